@@ -74,7 +74,9 @@
     spotlight: (state) => spotlight?.at(state) ?? null,
     nextIndexes(state) {
       const { session, scenario } = lessonState;
-      return loaded && session && scenario?.draws?.includes('nextIndex') ? loaded.nextIndexes(session.model, state) : [];
+      return loaded && session && scenario?.draws?.includes('nextIndex')
+        ? loaded.nextIndexes(session.model, state)
+        : [];
     },
   });
 

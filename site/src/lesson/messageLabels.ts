@@ -53,7 +53,7 @@ interface Sending {
 }
 
 const lastIndex = (n: NodeState): number => n.base + n.log.length;
-const termAt = (n: NodeState, index: number): number | undefined =>
+export const termAt = (n: NodeState, index: number): number | undefined =>
   index === n.base ? n.baseTerm : n.log[index - n.base - 1]?.term;
 
 /** Returns the commands from index `first` to `last` in a server's log, such as "b, d". A long list is counted. */
@@ -80,7 +80,14 @@ export function labelMessage(
   }
 
   const m = texts.stage;
-  const sending = { model, state, flight, body, sender: state.nodes[flight.from]!, receiver: state.nodes[flight.to]! };
+  const sending = {
+    model,
+    state,
+    flight,
+    body,
+    sender: state.nodes[flight.from]!,
+    receiver: state.nodes[flight.to]!,
+  };
   switch (method) {
     case 'AppendEntries':
       return labelAppendEntries(texts, sending);
@@ -105,7 +112,10 @@ export function labelMessage(
   }
 }
 
-function labelAppendEntries(texts: Texts, { model, state, flight, body, sender, receiver }: Sending): MessageLabel {
+function labelAppendEntries(
+  texts: Texts,
+  { model, state, flight, body, sender, receiver }: Sending,
+): MessageLabel {
   const m = texts.stage;
   const { index, logTerm, entryTerms } = body;
   const compares = [flight.from, flight.to].map((node) => ({ node, index }));
@@ -116,7 +126,7 @@ function labelAppendEntries(texts: Texts, { model, state, flight, body, sender, 
     // The entry before the new ones matters only while the leader doesn't know whether the follower has it.
     const isConfirmed = state.match[flight.from * model.nodes + flight.to]! >= index;
     if (isConfirmed) return { topic: 'entries', lines: [store], carries };
-    return { topic: 'entries', lines: [store, m.after(index, logTerm)], compares };
+    return { topic: 'entries', lines: [store, m.after(index, logTerm)], compares, carries };
   }
 
   if (index > receiver.base && termAt(receiver, index) !== logTerm)

@@ -2,7 +2,8 @@
 // 3.4 of labs/lessons/FORMAT.md lists the kinds of cards. The cards are derived from records that the trace already
 // contains, because adding records would change the hash that identifies a run.
 import type { Lang } from '../base/lang.ts';
-import { formatBytes, formatEntry, nodeName } from '../player/describe.ts';
+import { formatBytes, formatEntry, nodeName, translateResult } from '../player/describe.ts';
+import { type PlayerMessages, playerMessages } from '../player/messages.ts';
 import type { CardLine, ClusterState, Model, NodeState } from '../player/model.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
 import { lessonMessages } from './messages.ts';
@@ -43,6 +44,7 @@ export class NodeCards {
   private readonly model: Model;
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
+  private readonly playerText: PlayerMessages;
   private readonly stageText: StageMessages;
   /** In GFS, the chunk that a client last asked for, and the server that the master named, or '' before its answer. */
   private chunk = { name: '', server: '' };
@@ -56,6 +58,7 @@ export class NodeCards {
     this.model = model;
     this.settings = settings;
     this.m = lessonMessages(lang).cards;
+    this.playerText = playerMessages(lang);
     this.stageText = stageMessages(lang);
   }
 
@@ -115,7 +118,10 @@ export class NodeCards {
       return [{ label: this.m.sessions, value: this.m.empty }];
     return [...sessions.keys()].sort().map((client) => {
       const { serial, result } = sessions.get(client)!;
-      return { label: this.m.session(client), value: `#${serial} → ${result || '∅'}` };
+      return {
+        label: this.m.session(client),
+        value: `#${serial} → ${translateResult(this.playerText, result) || '∅'}`,
+      };
     });
   }
 

@@ -8,7 +8,7 @@ import { type ClusterState, type InFlightMessage, leadersOf, type Model } from '
 import { decodeRaftMessage } from '../player/raftMessage.ts';
 import type { LogSlot, Spotlight } from '../player/stage.ts';
 import { Kind } from '../player/trace.ts';
-import { labelMessage, type MessageLabel, type Texts, type Topic } from './messageLabels.ts';
+import { labelMessage, type MessageLabel, type Texts, type Topic, termAt } from './messageLabels.ts';
 import { eventsBetween } from './sentenceEvents.ts';
 import { stageMessages } from './stageMessages.ts';
 
@@ -126,11 +126,11 @@ export class SentenceSpotlight {
     return Math.max(from, to) >= this.model.servers;
   }
 
-  /** Reports whether a follower's refusal is outdated, because the leader has sent it other entries since. */
-  private isRepaired(c: Candidate, state: ClusterState): boolean {
-    const repairs = (next: Candidate): boolean =>
-      next.topic === 'entries' && next.to === c.from && next.record > c.endsAt && next.record < state.at;
-    return c.topic === 'mismatch' && this.candidates.some(repairs);
+  /** Reports whether a message is about a difference between two logs that has been repaired since. */
+  private isRepaired({ topic, compares }: Candidate, state: ClusterState): boolean {
+    if (!compares || (topic !== 'mismatch' && topic !== 'probe')) return false;
+    const [a, b] = compares.map(({ node, index }) => termAt(state.nodes[node]!, index));
+    return a === b;
   }
 
   private isCut({ from, to }: Candidate, state: ClusterState): boolean {
@@ -193,12 +193,13 @@ export class SentenceSpotlight {
     return c.record < this.before.at && !this.isEventful ? score : 0;
   }
 
-  /** Returns the positions that a message compares, and all copies of the entries that it carries. */
+  /** Returns the positions that a message compares. Once its entries have arrived, returns all their copies instead. */
   private slotsOf(c: Candidate, state: ClusterState): LogSlot[] {
     const copies = (c.carries ?? []).flatMap(({ index, term }) =>
-      state.nodes.flatMap((n, node) => (n.log[index - n.base - 1]?.term === term ? [{ node, index }] : [])),
+      state.nodes.flatMap((n, node) => (termAt(n, index) === term ? [{ node, index }] : [])),
     );
-    return this.isLost(c, state) ? copies : [...copies, ...(c.compares ?? [])];
+    const hasDelivered = c.carries !== undefined && c.endsAt < state.at;
+    return hasDelivered || this.isLost(c, state) ? copies : (c.compares ?? copies);
   }
 }
 
@@ -214,7 +215,8 @@ export function nextIndexes(model: Model, state: ClusterState): LogSlot[] {
   const found = new Map<number, LogSlot>();
   for (let at = state.at - 1; at >= model.first && found.size < model.servers - 1; at--) {
     const r = model.record(at)!;
-    if (r.kind !== Kind.Send || r.node !== leader || r.name !== 'AppendEntries' || found.has(r.peer)) continue;
+    if (r.kind !== Kind.Send || r.node !== leader || r.name !== 'AppendEntries' || found.has(r.peer))
+      continue;
     const body = decodeRaftMessage(r.name, r.data);
     if (body?.term !== state.nodes[leader]!.term) break;
 

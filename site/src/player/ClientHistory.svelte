@@ -3,11 +3,11 @@
   // each operation from call to return, so that concurrent operations are easy to see. If some operations demonstrate
   // a violation, they are highlighted (CSS class "witness") and the others are dimmed.
   import {
-    resultText,
     formatMilliseconds,
+    localOperationText,
     MAX_OPERATION_LENGTH,
     nodeName,
-    localOperationText,
+    resultText,
   } from './describe.ts';
   import { VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';

@@ -3,7 +3,14 @@
   // also handles clicks and drags on them. layout.ts computes the geometry, or stageLayout.ts in a lesson.
   import { type Snippet, untrack } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
-  import { localOperationText, messageText, nodeName, noteText, resultText, serverCaption } from './describe.ts';
+  import {
+    localOperationText,
+    messageText,
+    nodeName,
+    noteText,
+    resultText,
+    serverCaption,
+  } from './describe.ts';
   import { groupName, groupNumber } from './groups.ts';
   import {
     COMPACT_HEIGHT,
@@ -106,7 +113,13 @@
     void cutsKey;
     const cuts = untrack(() => cluster.cut);
     return stage
-      ? computeStageLayout(servers, model.clients, cuts, { width, height, inset: toolbarHeight }, stage.hasLogs)
+      ? computeStageLayout(
+          servers,
+          model.clients,
+          cuts,
+          { width, height, inset: toolbarHeight },
+          stage.hasLogs,
+        )
       : computeLayout(servers, model.clients, cuts, width, height, toolbarHeight, model.groupSize);
   });
 

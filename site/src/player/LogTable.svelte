@@ -53,7 +53,8 @@
   /** Returns a text such as "2 of 3". Only running members count, because only they can form a majority. */
   function describeSize(partition: number[], leader: number): string {
     const deciders = leader < 0 ? partition : [leader];
-    const members = Math.max(0, ...deciders.flatMap((i) => model.members(i, servers[i]!))) || model.initialMembers;
+    const members =
+      Math.max(0, ...deciders.flatMap((i) => model.members(i, servers[i]!))) || model.initialMembers;
     return m.groupOf(partition.filter((i) => i < members && servers[i]!.up).length, members);
   }
 

@@ -1,8 +1,7 @@
 <script lang="ts">
   // Draws the way of a message that a lesson's sentence is about. A lost message ends halfway, at a cross.
   import { termColourIndex } from './format.ts';
-  import { type MessagePath, pathPoints } from './layout.ts';
-  import { LOST_AT } from './stageLabels.ts';
+  import { LOST_AT, type MessagePath, pathPoints } from './layout.ts';
 
   let { path, term, lost }: { path: MessagePath; term: number; lost: boolean } = $props();
 

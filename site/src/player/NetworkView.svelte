@@ -5,7 +5,7 @@
   // The picture looks like an island in water, which explains the CSS names. The nodes are on a "plate" with a darker
   // "lip" as its edge, and "channels" of water separate the network partitions.
   import type { Snippet } from 'svelte';
-  import { COMPACT_WIDTH, type Layout, messagePath, pathPoints } from './layout.ts';
+  import { COMPACT_WIDTH, type Layout, LOST_AT, messagePath, pathPoints } from './layout.ts';
 
   interface Props {
     layout: Layout;
@@ -19,8 +19,6 @@
 
   const uid = $props.id();
   const compact = $derived(layout.width < COMPACT_WIDTH);
-  /** The fraction of a link at which the cross of a one-way fault is drawn. */
-  const BLOCKED_AT = 0.5;
 
   /**
    * Returns the points of the polyline that shows a link. The line curves around the servers in between, which would
@@ -69,9 +67,13 @@
 {/each}
 {#each layout.cutLinks as [i, j] (`${i}-${j}`)}
   {@const path = messagePath(layout, i, j, servers)}
-  {@const middle = path(BLOCKED_AT)}
+  {@const middle = path(LOST_AT)}
   {@const oneWay = worksBackwards(i, j)}
-  <polyline class="gap" class:one-way={oneWay} points={oneWay ? pathPoints(path, 0, BLOCKED_AT) : linkPoints(i, j)} />
+  <polyline
+    class="gap"
+    class:one-way={oneWay}
+    points={oneWay ? pathPoints(path, 0, LOST_AT) : linkPoints(i, j)}
+  />
   <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />
 {/each}
 

@@ -123,7 +123,11 @@
   {:else}
     <circle class="body" {r} />
   {/if}
-  <text class="name" y={(n.term > 0 && n.up) || crashed ? (isLeader ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
+  <text
+    class="name"
+    y={(n.term > 0 && n.up) || crashed ? (isLeader ? 8 : 2) : 7}
+    style:font-size="{small ? 15 : 20}px"
+  >
     {name}
   </text>
   {#if n.term > 0 && n.up}
@@ -131,7 +135,9 @@
       {m.termShort(n.term)}
     </text>
   {:else if crashed}
-    <text class="crashed" y={small ? 13 : 17} style:font-size="{small ? 9.5 : r < 30 ? 11.5 : 13}px">{m.crashed}</text>
+    <text class="crashed" y={small ? 13 : 17} style:font-size="{small ? 9.5 : r < 30 ? 11.5 : 13}px">
+      {m.crashed}
+    </text>
   {/if}
 </g>
 {#each tallies as tally, k (k)}

@@ -8,6 +8,9 @@
   const scale = $derived(placement.scale);
 </script>
 
+{#each placement.tethers as [a, b], i (i)}
+  <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
+{/each}
 {#each placement.cards as { lines, box }, i (i)}
   <NodeCard {lines} {box} {scale} />
 {/each}
@@ -28,6 +31,11 @@
 
 <style>
   .label {
+    pointer-events: none;
+  }
+  line {
+    stroke: var(--edge);
+    stroke-width: 1.2;
     pointer-events: none;
   }
   rect {

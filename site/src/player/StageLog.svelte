@@ -37,6 +37,17 @@
   style:font-size="{CELL_FONT_SIZE[small ? 'small' : 'large']}px"
   aria-hidden="true"
 >
+  {#each row.cells.filter((c) => c.kind !== 'earlier' && lit.includes(c.index)) as c (c.index)}
+    {@const glow = small ? 4 : 5.5}
+    <rect
+      class="light"
+      x={c.x - glow}
+      y={-glow}
+      width={c.width + 2 * glow}
+      height={height + 2 * glow}
+      rx="9"
+    />
+  {/each}
   {#each row.cells as c (`${c.kind} ${c.index}`)}
     <g
       class="{c.kind} t{termColourIndex(c.term)}"
@@ -44,9 +55,6 @@
       data-term={c.term || undefined}
       transform="translate({c.x + c.width / 2} 0)"
     >
-      {#if lit.includes(c.index)}
-        <rect class="light" x={-c.width / 2 - 4} y="-4" width={c.width + 8} height={height + 8} rx="8" />
-      {/if}
       <rect class="box" x={-c.width / 2} width={c.width} {height} rx="5" />
       <text y={height * (c.kind === 'earlier' ? 0.65 : 0.5)}>{c.text}</text>
       {#if c.kind === 'entry' || c.kind === 'snapshot'}
@@ -55,14 +63,17 @@
         </text>
       {/if}
       {#if !small && (c.kind === 'entry' || c.kind === 'missing')}
-        <text class="index" y={height + 14}>{c.index}</text>
+        <text class="index" y={height + 15}>{c.index}</text>
       {/if}
     </g>
   {/each}
 </g>
 {#if nextIndex !== undefined}
-  <!-- The triangle in the middle of the text points at the cell. -->
-  <g class="next-index" class:small transform="translate({next ? (next.x + next.width / 2) * row.scale : 0} {y.note})">
+  <g
+    class="next-index"
+    class:small
+    transform="translate({next ? (next.x + next.width / 2) * row.scale : 0} {y.note})"
+  >
     {#if next}
       <path d={above ? 'M-5 -8h10l-5 8z' : 'M-5 -1h10l-5 -8z'} />
     {/if}
@@ -116,7 +127,12 @@
     font-size: 10.5px;
     font-weight: 500;
   }
+  /* The outline keeps the text readable where a client's arrow passes behind it. */
   .say {
+    paint-order: stroke;
+    stroke: var(--plate);
+    stroke-width: 4;
+    stroke-linejoin: round;
     font-size: 15px;
   }
   .next-index {

@@ -70,7 +70,8 @@ export const translateOperation = (m: PlayerMessages, text: string): string =>
   translateFirstWord(m.operations, text);
 
 /** Translates an answer of the lessons' servers, such as "granted 3". */
-export const translateResult = (m: PlayerMessages, text: string): string => translateFirstWord(m.results, text);
+export const translateResult = (m: PlayerMessages, text: string): string =>
+  translateFirstWord(m.results, text);
 
 /** Formats a client's operation in the user's language. The operations of a student's test stay as they are. */
 export function localOperationText(
@@ -306,7 +307,10 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
     case Kind.Line:
       return say.line(r.name, model.lines[r.name] ?? '');
     case Kind.Invoke:
-      return say.invoke(peer, localOperationText(m, model, { name: r.name, argument: r.data }, MAX_OPERATION_LENGTH));
+      return say.invoke(
+        peer,
+        localOperationText(m, model, { name: r.name, argument: r.data }, MAX_OPERATION_LENGTH),
+      );
     case Kind.Return: {
       const name = model.history.findLast((o) => o.id === r.id)?.name ?? '';
       return say.returned(peer, resultText(m, model, name, r.data, MAX_OPERATION_LENGTH));

@@ -58,6 +58,9 @@ export interface Layout {
 /** A curve. It maps a message's progress, from 0 to 1, to the message's position. */
 export type MessagePath = (fraction: number) => Point;
 
+/** The fraction of its path at which a cut link, and a labelled message that is lost, are crossed out. */
+export const LOST_AT = 0.5;
+
 /** A cluster view narrower than this uses smaller icons and margins. */
 export const COMPACT_WIDTH = 480;
 /** A cluster view shorter than this uses smaller icons and margins. */
@@ -276,7 +279,9 @@ function layOutPartitions(
   const cut = (from: number, to: number): boolean => cuts[from * n + to] === 1;
   // A border means that nothing gets through, so a link that works in one direction still joins its two nodes.
   const linked = (i: number, j: number): boolean => !cut(i, j) || !cut(j, i);
-  const partitionOf = new Map(findConnectedComponents(servers, linked).flatMap((g, k) => g.map((i) => [i, k])));
+  const partitionOf = new Map(
+    findConnectedComponents(servers, linked).flatMap((g, k) => g.map((i) => [i, k])),
+  );
   const reachableServers = (c: number): number[] => [...partitionOf.keys()].filter((s) => linked(c, s));
   const onSameSide = (i: number, j: number): boolean => {
     if (i < servers && j < servers) return partitionOf.get(i) === partitionOf.get(j);
@@ -470,7 +475,12 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
   const below = SPACE_BELOW[l.radius < 25 ? 'small' : 'large'];
   const nodeBoxes = l.positions.map(({ x, y }, i) =>
     i < servers
-      ? { x, y: y + (l.logsAbove[i] ? -1 : 1) * (below / 2 - 4), width: 2 * l.radius + 16, height: 2 * l.radius + below + 8 }
+      ? {
+          x,
+          y: y + (l.logsAbove[i] ? -1 : 1) * (below / 2 - 4),
+          width: 2 * l.radius + 16,
+          height: 2 * l.radius + below + 8,
+        }
       : { x, y: y + 8, width: 96, height: 44 },
   );
   const overlap = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));

@@ -1,6 +1,6 @@
 // This file places the cards and labels on a lesson's stage, so that they cover no node, no log and no other label.
 // StageLabels.svelte draws them.
-import { type Box, type Layout, messagePath, type Point } from './layout.ts';
+import { type Box, type Layout, LOST_AT, messagePath, type Point } from './layout.ts';
 import type { CardLine } from './model.ts';
 import type { LabelledMessage, Spotlight } from './stage.ts';
 import { boxAround, findRoom, logOffsets, overlap, stageSizes, textWidth } from './stageLayout.ts';
@@ -23,6 +23,8 @@ export interface Placement {
   /** The boxes of the nodes, their logs and their texts. */
   nodes: Box[];
   cards: { lines: CardLine[]; box: Box }[];
+  /** Lines that lead from a card or an event to its node, in case it had to move away. */
+  tethers: [Point, Point][];
   labels: Label[];
   /** The factor by which cards and labels shrink on a phone. */
   scale: number;
@@ -30,79 +32,128 @@ export interface Placement {
 
 export const CARD = { rowHeight: 36, padding: 7 };
 export const LABEL = { fontSize: 15, detailSize: 12.5, lineHeight: 17, padding: 5 };
-/** The fraction of its path at which a lost message is crossed out. */
-export const LOST_AT = 0.5;
 /** The area by which a label may graze another box. The boxes include a margin. */
 export const MAX_OVERLAP = 40;
 
+/** Places the cards first, because they stay longest, and then the labels of messages and of events. */
 export function placeLabels(
   layout: Layout,
   servers: number,
   contents: NodeContents[],
   spotlight: Spotlight | null,
 ): Placement {
-  const { positions, radius, bounds } = layout;
-  const scale = stageSizes(radius).indexHeight === 0 ? 0.78 : 1;
-  const nodes = contents.flatMap((c, i) => nodeBoxes(layout, i, c));
-  const taken = [...nodes];
-  const view = { ...bounds, x: 3, width: layout.width - 6 };
-
-  const take = (box: Box): Box => {
-    taken.push({ x: box.x - 2, y: box.y - 2, width: box.width + 4, height: box.height + 4 });
-    return box;
-  };
-  /** Returns the centre for a box next to a node. Side 1 is towards the nearer edge, where no messages pass. */
-  const beside = (node: number, size: Point, side: number): Point => {
-    const { x, y } = positions[node]!;
-    const direction = x < layout.width / 2 - 1 ? -side : side;
-    return { x: x + direction * ((node < servers ? radius + 11 : 28) + size.x / 2), y };
-  };
-
-  const cards = contents.flatMap(({ card }, node) => {
-    if (card.length === 0) return [];
-    const size = cardSize(card, scale);
-    return [{ lines: card, box: take(findRoom(boxAround(beside(node, size, 1), size.x, size.y), taken, view)) }];
-  });
-
-  // The points along the arrows are small, so a label covers them only if it would otherwise move far away.
   const messages = spotlight?.messages ?? [];
-  const arrows = messages.flatMap(({ from, to, lost }) => {
-    const path = messagePath(layout, from, to, servers);
-    const points = lost ? [0.1, 0.3] : [0, 0.15, 0.3, 0.7, 0.85];
-    return [
-      ...points.map((fraction) => boxAround(path(fraction), 3, 3)),
-      boxAround(path(lost ? LOST_AT : 1), 14, 14),
-      boxAround(path(0.5), 6, 6),
-    ];
-  });
+  const placer = new Placer(layout, servers, contents, messages);
+  for (const [node, { card }] of contents.entries()) if (card.length > 0) placer.addCard(node, card);
+  for (const group of groupByLabel(messages, placer.scale < 1)) placer.addMessages(group);
+  for (const { node, lines } of spotlight?.events ?? []) placer.addEvent(node, lines);
+  return placer;
+}
 
-  const labels: Label[] = [];
-  /** Adds the first version of a label that finds room. On a crowded phone, that may be none. */
-  const addLabel = (kind: Label['kind'], versions: string[][], centreFor: (size: Point) => Point): void => {
-    for (const lines of versions) {
-      const size = labelSize(lines, kind, scale);
-      const box = findRoom(boxAround(centreFor(size), size.x, size.y), [...taken, ...arrows], view);
-      if (taken.some((other) => overlap(box, other) > MAX_OVERLAP)) continue;
-      labels.push({ kind, lines, box: take(box) });
-      return;
-    }
-  };
+class Placer implements Placement {
+  readonly nodes: Box[];
+  readonly cards: Placement['cards'] = [];
+  readonly tethers: Placement['tethers'] = [];
+  readonly labels: Label[] = [];
+  readonly scale: number;
 
-  for (const group of groupByLabel(messages, scale < 1)) {
+  private readonly layout: Layout;
+  private readonly servers: number;
+  private readonly view: Box;
+  /** The boxes that must stay visible. */
+  private readonly taken: Box[];
+  /** Small boxes along the arrows. A label covers them only if it would otherwise have to move far away. */
+  private readonly arrows: Box[];
+
+  constructor(layout: Layout, servers: number, contents: NodeContents[], messages: LabelledMessage[]) {
+    this.layout = layout;
+    this.servers = servers;
+    this.scale = layout.radius < 25 ? 0.78 : 1;
+    this.view = { ...layout.bounds, x: 3, width: layout.width - 6 };
+    this.nodes = contents.flatMap((c, i) => nodeBoxes(layout, i, c));
+    this.taken = [...this.nodes];
+    this.arrows = messages.flatMap(({ from, to, lost }) => {
+      const path = messagePath(layout, from, to, servers);
+      const dot = (fraction: number, size: number): Box =>
+        boxAround(path(fraction), size * this.scale, size * this.scale);
+      const end = lost ? LOST_AT : 1;
+      return [...Array.from({ length: 12 }, (_, i) => dot((end * i) / 12, 5)), dot(0.5, 16), dot(end, 18)];
+    });
+  }
+
+  addCard(node: number, lines: CardLine[]): void {
+    const size = cardSize(lines, this.scale);
+    const box = findRoom(boxAround(this.beside(node, size), size.x, size.y), this.taken, this.view);
+    this.take(box);
+    this.cards.push({ lines, box });
+    this.tie(box, node);
+  }
+
+  /** Adds one label in the middle of the given messages. */
+  addMessages(group: LabelledMessage[]): void {
     const { lines } = group[0]!;
-    const middles = group.map(({ from, to, lost }) => messagePath(layout, from, to, servers)(lost ? 0.3 : 0.5));
-    const mean = (axis: 'x' | 'y'): number => middles.reduce((sum, p) => sum + p[axis], 0) / middles.length;
-    addLabel('message', [lines, lines.slice(0, 1)], () => ({ x: mean('x'), y: mean('y') }));
-  }
-  for (const { node, lines } of spotlight?.events ?? []) {
-    const isCentred = Math.abs((positions[node]?.x ?? 0) - layout.width / 2) < 1;
-    addLabel('event', [lines, lines.slice(-1)], (size) =>
-      node < 0
-        ? { x: bounds.x + 10 + size.x / 2, y: bounds.y + 10 + size.y / 2 }
-        : beside(node, size, isCentred && contents[node]!.card.length > 0 ? -1 : 1),
+    const middles = group.map(({ from, to, lost }) =>
+      messagePath(this.layout, from, to, this.servers)(lost ? 0.3 : 0.5),
     );
+    const mean = (axis: 'x' | 'y'): number => middles.reduce((sum, p) => sum + p[axis], 0) / middles.length;
+    this.addLabel('message', [lines, lines.slice(0, 1)], () => ({ x: mean('x'), y: mean('y') }));
   }
-  return { nodes, cards, labels, scale };
+
+  /** Adds an event next to its node. An event of the whole cluster (node -1) goes into the top left corner. */
+  addEvent(node: number, lines: string[]): void {
+    const { x, y } = this.layout.bounds;
+    const box = this.addLabel('event', [lines, lines.slice(-1)], (size) =>
+      node < 0 ? { x: x + 10 + size.x / 2, y: y + 10 + size.y / 2 } : this.beside(node, size),
+    );
+    if (box && node >= 0) this.tie(box, node);
+  }
+
+  /** Adds the first version of a label that finds room, and returns its box. On a crowded phone, none may fit. */
+  private addLabel(kind: Label['kind'], versions: string[][], centreFor: (size: Point) => Point): Box | null {
+    for (const lines of versions) {
+      const size = labelSize(lines, kind, this.scale);
+      const wanted = boxAround(centreFor(size), size.x, size.y);
+      for (const avoided of [[...this.taken, ...this.arrows], this.taken]) {
+        const box = findRoom(wanted, avoided, this.view);
+        if (this.taken.some((other) => overlap(box, other) > MAX_OVERLAP)) continue;
+        this.take(box);
+        this.labels.push({ kind, lines, box });
+        return box;
+      }
+    }
+    return null;
+  }
+
+  private take({ x, y, width, height }: Box): void {
+    this.taken.push({ x: x - 2, y: y - 2, width: width + 4, height: height + 4 });
+  }
+
+  /**
+   * Returns the centre for a box between a node and the nearer edge, where no messages pass. A node in the middle has
+   * two such sides, and takes the left one if the right one is taken.
+   */
+  private beside(node: number, size: Point): Point {
+    const { x, y } = this.layout.positions[node]!;
+    const distance = (node < this.servers ? this.layout.radius + 11 : 28) + size.x / 2;
+    const [left, right] = [
+      { x: x - distance, y },
+      { x: x + distance, y },
+    ];
+    const fromMiddle = x - this.layout.width / 2;
+    if (Math.abs(fromMiddle) > 1) return fromMiddle < 0 ? left : right;
+    return this.cards.some(({ box }) => overlap(box, boxAround(right, size.x, size.y)) > 0) ? left : right;
+  }
+
+  private tie(box: Box, node: number): void {
+    const centre = this.layout.positions[node]!;
+    const nearest = {
+      x: Math.max(box.x, Math.min(box.x + box.width, centre.x)),
+      y: Math.max(box.y, Math.min(box.y + box.height, centre.y)),
+    };
+    const [dx, dy] = [nearest.x - centre.x, nearest.y - centre.y];
+    const part = (node < this.servers ? this.layout.radius + 3 : 24) / Math.hypot(dx, dy);
+    if (part < 1) this.tethers.push([nearest, { x: centre.x + part * dx, y: centre.y + part * dy }]);
+  }
 }
 
 /**

@@ -12,7 +12,7 @@ const LARGE = {
   cellHeight: 34,
   /** The height of the row of indexes below the log. */
   indexHeight: 13,
-  noteHeight: 17,
+  noteHeight: 19,
   clientHeight: 62,
   minWidth: 640,
   /** The minimum vertical distance between the two rows of servers. */
@@ -42,10 +42,14 @@ const GAP_BELOW = 22;
 const PADDING = 6;
 
 /** Returns the top of a server's log and the baseline of its line of text, relative to the server's centre. */
-export function logOffsets(sizes: StageSizes, above: boolean, isEmpty: boolean): { log: number; note: number } {
+export function logOffsets(
+  sizes: StageSizes,
+  above: boolean,
+  isEmpty: boolean,
+): { log: number; note: number } {
   const height = isEmpty ? 0 : sizes.cellHeight + sizes.indexHeight;
   const log = above ? -sizes.radius - GAP_ABOVE - height : sizes.radius + GAP_BELOW;
-  return { log, note: above ? log - 5 : log + height + sizes.noteHeight - (isEmpty ? 11 : 3) };
+  return { log, note: above ? log - 7 : log + height + sizes.noteHeight - (isEmpty ? 11 : 3) };
 }
 
 /** Computes the layout of a stage of the given size in px. `inset` is the height of the toolbar in px. */
@@ -59,7 +63,7 @@ export function computeStageLayout(
   const sizes = view.width < 520 || view.height < 430 || servers > 7 ? SMALL : LARGE;
   const { radius, margin } = sizes;
   const logHeight = hasLogs ? sizes.cellHeight + sizes.indexHeight : 0;
-  const above = PADDING + radius + GAP_ABOVE + (hasLogs ? logHeight + sizes.noteHeight : 0);
+  const above = PADDING + radius + GAP_ABOVE + logHeight + sizes.noteHeight;
   const below = PADDING + radius + GAP_BELOW + logHeight + sizes.noteHeight;
   const clientHeight = clients > 0 ? sizes.clientHeight : 0;
 
@@ -81,13 +85,15 @@ export function computeStageLayout(
     height: bounds.height - above - below - clientHeight,
   };
   const { positions, upper, logWidth } = placeServers(servers, area);
-  const spacing = Math.min(radius * 8, area.width / Math.max(1, clients));
+  const spacing = Math.min(radius * 6.6, area.width / Math.max(1, clients));
   for (let i = 0; i < clients; i++)
     positions.push({
       x: width / 2 + (i - (clients - 1) / 2) * spacing,
       y: bounds.y + bounds.height - clientHeight + 15,
     });
 
+  // The top server's region ends in a tip, which would otherwise reach into the messages of the four others.
+  const regionShift = sizes === LARGE && servers >= 5 ? -22 : 0;
   return {
     width,
     height,
@@ -98,9 +104,9 @@ export function computeStageLayout(
     positions,
     logCells: 0,
     logWidth,
-    logsAbove: upper.map((isUpper) => isUpper && hasLogs),
-    clientTextLength: Math.min(26, Math.floor(spacing / 7)),
-    ...connectNodes(servers, positions, cuts, bounds, radius, 0),
+    logsAbove: upper,
+    clientTextLength: Math.min(26, Math.floor(spacing / 6.3)),
+    ...connectNodes(servers, positions, cuts, bounds, radius, regionShift),
     pathCache: new Map(),
   };
 }

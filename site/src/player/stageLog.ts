@@ -24,7 +24,7 @@ export interface LogRow {
 }
 
 export const CELL_FONT_SIZE = { large: 15, small: 11.5 };
-const GAP = 3;
+const GAP = 4;
 /** A row that would have to shrink more than this leaves out its oldest cells instead. */
 const MIN_SCALE = 0.8;
 const MAX_COMMAND_LENGTH = 12;
@@ -56,7 +56,9 @@ export function layOutLog(
   const entries = log
     .slice(-MAX_CELLS)
     .map((e, i, shown) => cell('entry', last - shown.length + i + 1, commandText(m, e.data), e.term));
-  const missing = Array.from({ length: Math.min(3, through - last) }, (_, i) => cell('missing', last + i + 1, ''));
+  const missing = Array.from({ length: Math.min(3, through - last) }, (_, i) =>
+    cell('missing', last + i + 1, ''),
+  );
   const all = [...(base > 0 ? [cell('snapshot', base, m.snapshot)] : []), ...entries, ...missing];
 
   let cells = all;

@@ -128,6 +128,15 @@ test('a cut in one direction shows which one still works', () => {
   assert.deepEqual([l.cutLinks, l.oneWayLinks], [[[2, 1]], [[1, 2]]]);
 });
 
+test('a server that hears nobody is not drawn behind a border, because the others still hear it', () => {
+  const cuts = new Uint8Array(25);
+  for (let from = 1; from < 5; from++) cuts[from * 5] = 1;
+  const l = computeLayout(5, 0, cuts, ...VIEW_SIZES[0]);
+  assert.deepEqual(l.partitionBorders, []);
+  assert.deepEqual(l.cutLinks.map(String), ['1,0', '2,0', '3,0', '4,0']);
+  assert.deepEqual(l.oneWayLinks.map(String), ['0,1', '0,2', '0,3', '0,4']);
+});
+
 test('a cut between a client and any one server is drawn', () => {
   for (let server = 0; server < 5; server++) {
     const cuts = new Uint8Array(36);

@@ -1,0 +1,177 @@
+// Tests what a lesson's stage points out during a story, for the real lessons and for small scripts.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Lang } from '../../src/base/lang.ts';
+import { parseScript } from '../../src/cluster/session.ts';
+import { lessonNames } from '../../src/lesson/names.mjs';
+import { NodeCards } from '../../src/lesson/nodeCards.ts';
+import { parseSections } from '../../src/lesson/pages.ts';
+import { scenarioToScriptEnd, storyStartMs, stripForBrowser } from '../../src/lesson/scenarios.ts';
+import type { Scenario } from '../../src/lesson/schema.ts';
+import { nextIndexes, SentenceSpotlight } from '../../src/lesson/spotlight.ts';
+import { nodeName, noteText, serverCaption } from '../../src/player/describe.ts';
+import { playerMessages } from '../../src/player/messages.ts';
+import type { ClusterState, Model } from '../../src/player/model.ts';
+import type { Spotlight } from '../../src/player/stage.ts';
+import { MAX_OVERLAP, placeLabels } from '../../src/player/stageLabels.ts';
+import { computeStageLayout, overlap } from '../../src/player/stageLayout.ts';
+import { layOutLog } from '../../src/player/stageLog.ts';
+import { readLabFile, readLesson } from './course.ts';
+import { Engine } from './engine.ts';
+import { recordScenario } from './storyClaims.ts';
+
+const engine = await Engine.load();
+
+/** The last frame of a sentence. */
+interface Frame {
+  name: string;
+  lang: Lang;
+  claims: string;
+  scenario: Scenario;
+  model: Model;
+  state: ClusterState;
+  spotlight: Spotlight;
+}
+
+async function framesOf(lessonName: string): Promise<Frame[]> {
+  const lesson = stripForBrowser(readLesson(lessonName), 'en');
+  const frames: Frame[] = [];
+  for (const [id, { story }] of Object.entries(lesson.scripts ?? {})) {
+    if (!story) continue;
+    const scenario = scenarioToScriptEnd(lesson, id);
+    const { model } = await recordScenario(engine, scenario);
+    for (const lang of ['en', 'zh'] as const) {
+      const parts = parseSections(readLabFile(`lessons/${lessonName}/${lang}.md`)).flat();
+      const { sentences } = parts.find((p) => p.kind === 'story' && p.id === id)!;
+      for (const [i, { until, shows }] of story.entries()) {
+        const from = (story[i - 1]?.until ?? storyStartMs(lesson, id)) * 1e6;
+        const claims = shows?.['network'] ?? '';
+        const sentence = { text: sentences[i]!, from, until: until * 1e6, claims };
+        const state = model.stateAfter(model.countAt(until * 1e6));
+        const spotlight = new SentenceSpotlight(model, sentence, lang).at(state);
+        frames.push({
+          name: `${lessonName}: ${sentence.text}`,
+          lang,
+          claims,
+          scenario,
+          model,
+          state,
+          spotlight,
+        });
+      }
+    }
+  }
+  return frames;
+}
+
+const frames: Frame[] = [];
+for (const name of lessonNames() as string[]) frames.push(...(await framesOf(name)));
+
+const describeMessages = (model: Model, { messages }: Spotlight): string[] =>
+  messages.map((s) => `${nodeName(model, s.from)}>${nodeName(model, s.to)} ${s.lines.join(' / ')}`);
+
+test('each message that a sentence claims has a label', () => {
+  for (const { name, claims, model, spotlight } of frames)
+    for (const [, link] of claims.matchAll(/(\w+>\w+) [A-Z]/g))
+      assert.ok(
+        describeMessages(model, spotlight).some((text) => text.startsWith(link!)),
+        `${name}: ${link}`,
+      );
+});
+
+test('no arrow crosses a cut link', () => {
+  for (const { name, model, state, spotlight } of frames)
+    for (const { from, to, lost } of spotlight.messages)
+      assert.ok(lost || !state.cut[from * model.nodes + to], name);
+});
+
+test('Chinese labels contain no English except commands and values', () => {
+  for (const { name, spotlight } of frames.filter((f) => f.lang === 'zh'))
+    for (const line of [...spotlight.messages, ...spotlight.events].flatMap((s) => s.lines))
+      assert.doesNotMatch(line.replace(/\b(put|get|add|ok|ms|blue|red)\b/g, ''), /[a-z]{2}/, name);
+});
+
+for (const [device, view] of Object.entries({
+  phone: { width: 390, height: 340, inset: 0 },
+  desktop: { width: 983, height: 735, inset: 42 },
+})) {
+  test(`on a ${device}, no card or label covers a node, a log or another label`, () => {
+    const covered: string[] = [];
+    for (const { name, lang, scenario, model, state, spotlight } of frames) {
+      const m = playerMessages(lang);
+      const { settings } = parseScript(scenario.script.join('\n'));
+      const nodeCards = new NodeCards(model, () => settings, lang);
+      const hasLogs = scenario.script[0] === 'kind raft';
+      const layout = computeStageLayout(model.servers, model.clients, state.cut, view, hasLogs);
+      const contents = state.nodes.map((n, i) => ({
+        log: i < model.servers ? layOutLog(m, n, 0, layout.logWidth, layout.radius < 25) : undefined,
+        note: i < model.servers ? serverCaption(m, n, noteText(m, model, n)) : 'put x 1 → ok',
+        card: nodeCards.card(scenario.draws ?? [], i, state, state.t),
+      }));
+
+      const { nodes, cards, labels } = placeLabels(layout, model.servers, contents, spotlight);
+      const boxes = [...cards, ...labels].map((placed) => placed.box);
+      const isLabelled = spotlight.messages.length === 0 || labels.some((l) => l.kind === 'message');
+      assert.ok(isLabelled, `no room for a label: ${name}`);
+      if (boxes.some((a) => [...nodes, ...boxes].some((b) => a !== b && overlap(a, b) > MAX_OVERLAP)))
+        covered.push(name);
+    }
+    assert.deepEqual(covered, []);
+  });
+}
+
+const SCRIPT = [
+  'kind raft',
+  'fromZero',
+  'servers 3',
+  'exact',
+  'set electionMs 86400000 86400000',
+  'set latencyMs 50 50',
+  'set preVote false',
+  'set checkQuorum false',
+  'set heartbeatMs 200',
+];
+/** S0 and S1 store a and b. S2 has only a. */
+const BEHIND = ['100 timeOut S0', '310 propose S0 1 a', '730 partition S2/rest', '800 propose S0 1 b'];
+const OUTDATED_CANDIDATE = [...BEHIND, '1120 crash S0', '1130 healAll', '1200 timeOut S2'];
+const NEW_LEADER = [...BEHIND, '1120 crash S0', '1130 healAll', '1200 timeOut S1'];
+
+for (const [actions, from, until, expected, slots] of [
+  [['100 timeOut S0', '100 timeOut S1'], 140, 175, 'S1>S0 no: I voted for myself', []],
+  [OUTDATED_CANDIDATE, 1190, 1225, 'S2>S1 Vote for me in term 2? / my log ends at index 1, term 1', ['S2 1']],
+  // The refusal arrives at 1300 ms, and keeps its label.
+  [OUTDATED_CANDIDATE, 1225, 1400, 'S1>S2 no: my log is newer', ['S1 2', 'S2 1']],
+  [NEW_LEADER, 1301, 1325, 'S1>S2 Do you have index 2, term 1?', ['S1 2', 'S2 2']],
+  [NEW_LEADER, 1325, 1375, 'S2>S1 no: I have no index 2', ['S2 2', 'S1 2']],
+  [NEW_LEADER, 1375, 1425, 'S1>S2 store b / after index 1, term 1?', ['S1 1', 'S2 1']],
+] as const) {
+  test(`a message says: ${expected}`, async () => {
+    const { model } = await recordScenario(engine, {
+      script: SCRIPT,
+      actions: [...actions, `${until} wait`],
+    });
+    const claims = expected.startsWith('S1>S0') ? 'S1>S0 RequestVoteReply no' : '';
+    const sentence = { text: '', from: from * 1e6, until: until * 1e6, claims };
+    const spotlight = new SentenceSpotlight(model, sentence, 'en').at(model.stateAfter(model.count));
+
+    assert.ok(describeMessages(model, spotlight).includes(expected), `${describeMessages(model, spotlight)}`);
+    assert.deepEqual(
+      spotlight.slots.map((s) => `S${s.node} ${s.index}`),
+      slots,
+    );
+  });
+}
+
+test('nextIndex goes back after a refusal, and forward after a confirmation', async () => {
+  const { model } = await recordScenario(engine, { script: SCRIPT, actions: [...NEW_LEADER, '1600 wait'] });
+  const forS2 = (ms: number): number | undefined =>
+    nextIndexes(model, model.stateAfter(model.countAt(ms * 1e6))).find((s) => s.node === 2)?.index;
+  assert.deepEqual([1250, 1325, 1425, 1525].map(forS2), [undefined, 3, 2, 3]);
+});
+
+test('a server that told its client "ok" shows that after its crash', async () => {
+  const actions = ['100 timeOut S0', '310 propose S0 1 a', '500 crash S0', '600 wait'];
+  const { claimsAt } = await recordScenario(engine, { script: SCRIPT, actions, draws: ['answers'] });
+  const told = (ms: number): boolean => claimsAt(ms)['S0']!.includes('told its client: a: ok');
+  assert.deepEqual([400, 450, 600].map(told), [false, true, true]);
+});
