@@ -234,7 +234,7 @@
     fill: var(--ink);
   }
   .down .body {
-    fill: none;
+    fill: transparent;
     stroke: var(--edge);
     stroke-width: 2;
   }

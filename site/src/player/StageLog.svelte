@@ -30,6 +30,8 @@
   const next = $derived(row.cells.find((c) => c.index === nextIndex));
 </script>
 
+<!-- A press between the server and its log counts as a press on the server. -->
+<rect class="reach" x={-radius} y={Math.min(0, y.log)} width={2 * radius} height={Math.abs(y.log)} />
 <g
   class="tail"
   class:small
@@ -89,6 +91,9 @@
     text-anchor: middle;
     fill: var(--ink);
     font-weight: 700;
+  }
+  .reach {
+    fill: transparent;
   }
   .box {
     fill: var(--t);
