@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { actionKind, changesLinks } from '../../src/lesson/actionPatterns.ts';
 import { solutionActions, type Task } from '../../src/lesson/scenarios.ts';
 import { nodeName } from '../../src/player/describe.ts';
-import { computeLayout } from '../../src/player/layout.ts';
+import { computeStageLayout } from '../../src/player/stageLayout.ts';
 import { SHORT } from '../tools.ts';
 import { nodeNamesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
@@ -204,13 +204,12 @@ for (const { name, lesson, task } of CHECKLISTS) {
 
 /** Reports whether a straight line can separate the sides of a partition in a cluster view of this size. */
 function isDrawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
-  const { positions } = computeLayout(
+  const { positions } = computeStageLayout(
     model.servers,
     model.clients,
     new Uint8Array(model.nodes ** 2),
-    width,
-    height,
-    0,
+    { width, height, inset: 0 },
+    true,
   );
   const nodes = positions.map((place, i) => ({ ...place, name: nodeName(model, i) }));
   const first = partition.split('/')[0]!;
