@@ -1,7 +1,7 @@
 <script lang="ts">
   // Shows the current sentence of a story (a lesson's narrated animation) below the cluster, with one button to pause,
   // continue or replay it. It replaces the player's caption and timeline. A wide screen already shows the sentence next
-  // to the cluster, so there it gives way to a key for the log entries.
+  // to the cluster, so there a key for the log entries replaces it.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { playerMessages } from '../player/messages.ts';

@@ -155,6 +155,7 @@
     if (!stage) return null;
     const contents = cards.map((card, i) => ({
       card,
+      dots: talliesOf(model, cluster, i).reduce((sum, tally) => sum + tally.of, 0),
       log: stageLogs[i]?.row,
       note: stageLogs[i]?.note ?? clientCaption(i),
     }));

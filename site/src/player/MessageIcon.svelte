@@ -25,7 +25,7 @@
     trail: { x: number; y: number };
     /** The distances to the left and right edges of the view, in px. A label is shifted to stay between them. */
     edgeDistances: [number, number];
-    /** Whether a lesson's stage shows a label for the message. The icon then has no text of its own. */
+    /** Whether a lesson's stage shows a label for the message. The icon then contains no text. */
     labelled?: boolean;
   }
   let { m, flight: f, client, summary, trail, edgeDistances, labelled = false }: Props = $props();

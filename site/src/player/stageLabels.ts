@@ -11,6 +11,8 @@ export interface NodeContents {
   log: LogRow | undefined;
   note: string;
   card: CardLine[];
+  /** The number of dots in the server's counts of votes or confirmations. */
+  dots: number;
 }
 
 export interface Label {
@@ -83,7 +85,7 @@ class Placer implements Placement {
 
   addCard(node: number, lines: CardLine[]): void {
     const size = cardSize(lines, this.scale);
-    const box = findRoom(boxAround(this.beside(node, size), size.x, size.y), this.taken, this.view);
+    const box = findRoom(boxAround(this.nextTo(node, size), size.x, size.y), this.taken, this.view);
     this.take(box);
     this.cards.push({ lines, box });
     this.tie(box, node);
@@ -103,7 +105,7 @@ class Placer implements Placement {
   addEvent(node: number, lines: string[]): void {
     const { x, y } = this.layout.bounds;
     const box = this.addLabel('event', [lines, lines.slice(-1)], (size) =>
-      node < 0 ? { x: x + 10 + size.x / 2, y: y + 10 + size.y / 2 } : this.beside(node, size),
+      node < 0 ? { x: x + 10 + size.x / 2, y: y + 10 + size.y / 2 } : this.nextTo(node, size),
     );
     if (box && node >= 0) this.tie(box, node);
   }
@@ -132,7 +134,7 @@ class Placer implements Placement {
    * Returns the centre for a box between a node and the nearer edge, where no messages pass. A node in the middle has
    * two such sides, and takes the left one if the right one is taken.
    */
-  private beside(node: number, size: Point): Point {
+  private nextTo(node: number, size: Point): Point {
     const { x, y } = this.layout.positions[node]!;
     const distance = (node < this.servers ? this.layout.radius + 11 : 28) + size.x / 2;
     const [left, right] = [
@@ -157,22 +159,24 @@ class Placer implements Placement {
 }
 
 /**
- * Returns the messages that share a label. A request that a server sends to several others has one label. So have
- * equal replies if the stage is `crowded`. Lost messages get no label if the same server's other messages arrive.
+ * Returns the messages that share a label, which are those with the same text. But if some servers answer yes and
+ * others no, each answer gets a label, unless the stage is `crowded`. Lost messages get no label if the same server's
+ * other messages arrive.
  */
 function groupByLabel(messages: LabelledMessage[], crowded: boolean): LabelledMessage[][] {
   const shown = messages.filter(
     (a) => !a.lost || !messages.some((b) => !b.lost && b.from === a.from && b.lines[0] === a.lines[0]),
   );
+  const answersDiffer = shown.some((a) => shown.some((b) => a.to === b.to && a.lines[0] !== b.lines[0]));
   const groups = new Map<string, LabelledMessage[]>();
   for (const message of shown) {
-    const key = `${crowded || message.lost ? '' : message.from} ${message.lines}`;
+    const key = `${answersDiffer && !crowded ? message.from : ''} ${message.lines}`;
     groups.set(key, [...(groups.get(key) ?? []), message]);
   }
   return [...groups.values()];
 }
 
-function nodeBoxes(layout: Layout, node: number, { log, note }: NodeContents): Box[] {
+function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeContents): Box[] {
   const { x, y } = layout.positions[node]!;
   if (!log) return [boxAround({ x, y }, 50, 38), boxAround({ x, y: y + 29 }, textWidth(note, 13), 16)];
 
@@ -180,8 +184,8 @@ function nodeBoxes(layout: Layout, node: number, { log, note }: NodeContents): B
   const offsets = logOffsets(sizes, layout.logsAbove[node]!, log.cells.length === 0);
   const logHeight = sizes.cellHeight + sizes.indexHeight;
   return [
-    // The box extends downwards, to include the count of votes.
-    boxAround({ x, y: y + 5 }, 2 * layout.radius + 16, 2 * layout.radius + 26),
+    boxAround({ x, y }, 2 * layout.radius + 16, 2 * layout.radius + 16),
+    boxAround({ x, y: y + layout.radius + 14 }, 12 * dots, 14),
     boxAround({ x, y: y + offsets.log + logHeight / 2 }, log.width * log.scale, logHeight + 4),
     boxAround({ x, y: y + offsets.note - 5 }, textWidth(note, sizes.noteHeight - 2), sizes.noteHeight),
   ];

@@ -16,6 +16,7 @@ import type { Spotlight } from '../../src/player/stage.ts';
 import { MAX_OVERLAP, placeLabels } from '../../src/player/stageLabels.ts';
 import { computeStageLayout, overlap } from '../../src/player/stageLayout.ts';
 import { layOutLog } from '../../src/player/stageLog.ts';
+import { talliesOf } from '../../src/player/tallies.ts';
 import { readLabFile, readLesson } from './course.ts';
 import { Engine } from './engine.ts';
 import { recordScenario } from './storyClaims.ts';
@@ -106,6 +107,7 @@ for (const [device, view] of Object.entries({
       const contents = state.nodes.map((n, i) => ({
         log: i < model.servers ? layOutLog(m, n, 0, layout.logWidth, layout.radius < 25) : undefined,
         note: i < model.servers ? serverCaption(m, n, noteText(m, model, n)) : 'put x 1 → ok',
+        dots: talliesOf(model, state, i).reduce((sum, tally) => sum + tally.of, 0),
         card: nodeCards.card(scenario.draws ?? [], i, state, state.t),
       }));
 
