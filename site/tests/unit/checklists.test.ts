@@ -13,7 +13,7 @@ import { actionKind, changesLinks, matchesAction } from '../../src/lesson/action
 import { scenarioOf, scriptOf, solutionActions, type Task } from '../../src/lesson/scenarios.ts';
 import { controlActions, hasControl, settingOf } from '../../src/lesson/settingScales.ts';
 import { nodeName } from '../../src/player/describe.ts';
-import { computeLayout } from '../../src/player/layout.ts';
+import { computeStageLayout } from '../../src/player/stageLayout.ts';
 import { SHORT } from '../tools.ts';
 import { nodeNamesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
@@ -209,13 +209,12 @@ for (const { name, lesson, task } of CHECKLISTS) {
 
 /** Reports whether a straight line can separate the sides of a partition in a cluster view of this size. */
 function isDrawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
-  const { positions } = computeLayout(
+  const { positions } = computeStageLayout(
     model.servers,
     model.clients,
     new Uint8Array(model.nodes ** 2),
-    width,
-    height,
-    0,
+    { width, height, inset: 0 },
+    true,
   );
   const nodes = positions.map((place, i) => ({ ...place, name: nodeName(model, i) }));
   const first = partition.split('/')[0]!;

@@ -1,0 +1,206 @@
+// This file places the cards and labels on a lesson's stage, so that they cover no node, no log and no other label.
+// StageLabels.svelte draws them.
+import { type Box, type Layout, LOST_AT, messagePath, type Point } from './layout.ts';
+import type { CardLine } from './model.ts';
+import type { LabelledMessage, Spotlight } from './stage.ts';
+import { boxAround, findRoom, logOffsets, overlap, stageSizes, textWidth } from './stageLayout.ts';
+import type { LogRow } from './stageLog.ts';
+
+/** Everything that is drawn at a node. A client has no log. */
+export interface NodeContents {
+  log: LogRow | undefined;
+  note: string;
+  card: CardLine[];
+  /** The number of dots in the server's counts of votes or confirmations. */
+  dots: number;
+}
+
+export interface Label {
+  kind: 'message' | 'event';
+  lines: string[];
+  box: Box;
+}
+
+export interface Placement {
+  /** The boxes of the nodes, their logs and their texts. */
+  nodes: Box[];
+  cards: { lines: CardLine[]; box: Box }[];
+  /** Lines that lead from a card or an event to its node, in case it had to move away. */
+  tethers: [Point, Point][];
+  labels: Label[];
+  /** The factor by which cards and labels shrink on a phone. */
+  scale: number;
+}
+
+export const CARD = { rowHeight: 36, padding: 7 };
+export const LABEL = { fontSize: 15, detailSize: 12.5, lineHeight: 17, padding: 5 };
+/** The area by which a label may graze another box. The boxes include a margin. */
+export const MAX_OVERLAP = 40;
+
+/** Places the cards first, because they stay longest, and then the labels of messages and of events. */
+export function placeLabels(
+  layout: Layout,
+  servers: number,
+  contents: NodeContents[],
+  spotlight: Spotlight | null,
+): Placement {
+  const messages = spotlight?.messages ?? [];
+  const placer = new Placer(layout, servers, contents, messages);
+  for (const [node, { card }] of contents.entries()) if (card.length > 0) placer.addCard(node, card);
+  for (const group of groupByLabel(messages, placer.scale < 1)) placer.addMessages(group);
+  for (const { node, lines } of spotlight?.events ?? []) placer.addEvent(node, lines);
+  return placer;
+}
+
+class Placer implements Placement {
+  readonly nodes: Box[];
+  readonly cards: Placement['cards'] = [];
+  readonly tethers: Placement['tethers'] = [];
+  readonly labels: Label[] = [];
+  readonly scale: number;
+
+  private readonly layout: Layout;
+  private readonly servers: number;
+  private readonly view: Box;
+  /** The boxes that must stay visible. */
+  private readonly taken: Box[];
+  /** Small boxes along the arrows. A label covers them only if it would otherwise have to move far away. */
+  private readonly arrows: Box[];
+
+  constructor(layout: Layout, servers: number, contents: NodeContents[], messages: LabelledMessage[]) {
+    this.layout = layout;
+    this.servers = servers;
+    this.scale = layout.radius < 25 ? 0.78 : 1;
+    this.view = { ...layout.bounds, x: 3, width: layout.width - 6 };
+    this.nodes = contents.flatMap((c, i) => nodeBoxes(layout, i, c));
+    this.taken = [...this.nodes];
+    this.arrows = messages.flatMap(({ from, to, lost }) => {
+      const path = messagePath(layout, from, to, servers);
+      const dot = (fraction: number, size: number): Box =>
+        boxAround(path(fraction), size * this.scale, size * this.scale);
+      const end = lost ? LOST_AT : 1;
+      return [...Array.from({ length: 12 }, (_, i) => dot((end * i) / 12, 5)), dot(0.5, 16), dot(end, 18)];
+    });
+  }
+
+  addCard(node: number, lines: CardLine[]): void {
+    const size = cardSize(lines, this.scale);
+    const box = findRoom(boxAround(this.nextTo(node, size), size.x, size.y), this.taken, this.view);
+    this.take(box);
+    this.cards.push({ lines, box });
+    this.tie(box, node);
+  }
+
+  /** Adds one label in the middle of the given messages. */
+  addMessages(group: LabelledMessage[]): void {
+    const { lines } = group[0]!;
+    const middles = group.map(({ from, to, lost }) =>
+      messagePath(this.layout, from, to, this.servers)(lost ? 0.3 : 0.5),
+    );
+    const mean = (axis: 'x' | 'y'): number => middles.reduce((sum, p) => sum + p[axis], 0) / middles.length;
+    this.addLabel('message', [lines, lines.slice(0, 1)], () => ({ x: mean('x'), y: mean('y') }));
+  }
+
+  /** Adds an event next to its node. An event of the whole cluster (node -1) goes into the top left corner. */
+  addEvent(node: number, lines: string[]): void {
+    const { x, y } = this.layout.bounds;
+    const box = this.addLabel('event', [lines, lines.slice(-1)], (size) =>
+      node < 0 ? { x: x + 10 + size.x / 2, y: y + 10 + size.y / 2 } : this.nextTo(node, size),
+    );
+    if (box && node >= 0) this.tie(box, node);
+  }
+
+  /** Adds the first version of a label that finds room, and returns its box. On a crowded phone, none may fit. */
+  private addLabel(kind: Label['kind'], versions: string[][], centreFor: (size: Point) => Point): Box | null {
+    for (const lines of versions) {
+      const size = labelSize(lines, kind, this.scale);
+      const wanted = boxAround(centreFor(size), size.x, size.y);
+      for (const avoided of [[...this.taken, ...this.arrows], this.taken]) {
+        const box = findRoom(wanted, avoided, this.view);
+        if (this.taken.some((other) => overlap(box, other) > MAX_OVERLAP)) continue;
+        this.take(box);
+        this.labels.push({ kind, lines, box });
+        return box;
+      }
+    }
+    return null;
+  }
+
+  private take({ x, y, width, height }: Box): void {
+    this.taken.push({ x: x - 2, y: y - 2, width: width + 4, height: height + 4 });
+  }
+
+  /**
+   * Returns the centre for a box between a node and the nearer edge, where no messages pass. A node in the middle has
+   * two such sides, and takes the left one if the right one is taken.
+   */
+  private nextTo(node: number, size: Point): Point {
+    const { x, y } = this.layout.positions[node]!;
+    const distance = (node < this.servers ? this.layout.radius + 11 : 28) + size.x / 2;
+    const [left, right] = [
+      { x: x - distance, y },
+      { x: x + distance, y },
+    ];
+    const fromMiddle = x - this.layout.width / 2;
+    if (Math.abs(fromMiddle) > 1) return fromMiddle < 0 ? left : right;
+    return this.cards.some(({ box }) => overlap(box, boxAround(right, size.x, size.y)) > 0) ? left : right;
+  }
+
+  private tie(box: Box, node: number): void {
+    const centre = this.layout.positions[node]!;
+    const nearest = {
+      x: Math.max(box.x, Math.min(box.x + box.width, centre.x)),
+      y: Math.max(box.y, Math.min(box.y + box.height, centre.y)),
+    };
+    const [dx, dy] = [nearest.x - centre.x, nearest.y - centre.y];
+    const part = (node < this.servers ? this.layout.radius + 3 : 24) / Math.hypot(dx, dy);
+    if (part < 1) this.tethers.push([nearest, { x: centre.x + part * dx, y: centre.y + part * dy }]);
+  }
+}
+
+/**
+ * Returns the messages that share a label, which are those with the same text. But if some servers answer yes and
+ * others no, each answer gets a label, unless the stage is `crowded`. Lost messages get no label if the same server's
+ * other messages arrive.
+ */
+function groupByLabel(messages: LabelledMessage[], crowded: boolean): LabelledMessage[][] {
+  const shown = messages.filter(
+    (a) => !a.lost || !messages.some((b) => !b.lost && b.from === a.from && b.lines[0] === a.lines[0]),
+  );
+  const answersDiffer = shown.some((a) => shown.some((b) => a.to === b.to && a.lines[0] !== b.lines[0]));
+  const groups = new Map<string, LabelledMessage[]>();
+  for (const message of shown) {
+    const key = `${answersDiffer && !crowded ? message.from : ''} ${message.lines}`;
+    groups.set(key, [...(groups.get(key) ?? []), message]);
+  }
+  return [...groups.values()];
+}
+
+function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeContents): Box[] {
+  const { x, y } = layout.positions[node]!;
+  if (!log) return [boxAround({ x, y }, 50, 38), boxAround({ x, y: y + 29 }, textWidth(note, 13), 16)];
+
+  const sizes = stageSizes(layout.radius);
+  const offsets = logOffsets(sizes, layout.logsAbove[node]!, log.cells.length === 0);
+  const logHeight = sizes.cellHeight + sizes.indexHeight;
+  return [
+    boxAround({ x, y }, 2 * layout.radius + 16, 2 * layout.radius + 16),
+    boxAround({ x, y: y + layout.radius + 14 }, 12 * dots, 14),
+    boxAround({ x, y: y + offsets.log + logHeight / 2 }, log.width * log.scale, logHeight + 4),
+    boxAround({ x, y: y + offsets.note - 5 }, textWidth(note, sizes.noteHeight - 2), sizes.noteHeight),
+  ];
+}
+
+function cardSize(lines: CardLine[], scale: number): Point {
+  const width = Math.max(...lines.flatMap((l) => [textWidth(l.label, 13), textWidth(l.value, 15)]));
+  return { x: scale * (width + 2 * CARD.padding), y: scale * (lines.length * CARD.rowHeight + 6) };
+}
+
+/** Returns the font size of a label's line. Only the second line of a message is a detail. */
+export const lineSize = (kind: Label['kind'], line: number): number =>
+  kind === 'message' && line === 0 ? LABEL.fontSize : kind === 'event' ? 13.5 : LABEL.detailSize;
+
+function labelSize(lines: string[], kind: Label['kind'], scale: number): Point {
+  const width = Math.max(...lines.map((line, i) => textWidth(line, lineSize(kind, i))));
+  return { x: scale * (width + 16), y: scale * (lines.length * LABEL.lineHeight + 2 * LABEL.padding) };
+}
