@@ -48,7 +48,9 @@
   let selected = $state(-1);
 
   /** The tab of the details panel that the lesson asks to open, such as 'spacetime', or undefined. */
-  const view = $derived(ready ? lessonState.scenario?.view : undefined);
+  const view = $derived(
+    ready ? (lessonState.scenario?.view ?? (lessonState.scenario?.logs ? 'logs' : undefined)) : undefined,
+  );
   /** Whether the details panel is open. The "Details" button overrides this value until `view` changes. */
   let details = $derived(view !== undefined && innerWidth >= 1200);
   const narrating = $derived(ready && lessonState.narrating);

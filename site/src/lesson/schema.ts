@@ -194,7 +194,7 @@ const scenario = z.strictObject({
   script: z.array(nonEmpty),
   /** The actions that run before the learner gets control, each with a time in ms: "100 timeOut S0". */
   actions: z.array(nonEmpty).optional(),
-  /** Has no effect, because the cluster view itself shows the logs. Released lessons contain it. */
+  /** A shorthand for `view: 'logs'`. */
   logs: z.boolean().optional(),
   /** On a wide screen, the details panel starts open and shows this view. */
   view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
