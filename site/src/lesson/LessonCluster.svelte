@@ -204,7 +204,13 @@
 
 {#snippet subtitle()}
   {#if lessonState.story}
-    <Subtitle story={lessonState.story} sentences={stories[lessonState.story.name]!} {lang} {hasLogs} />
+    <Subtitle
+      story={lessonState.story}
+      sentences={stories[lessonState.story.name]!}
+      {lang}
+      {hasLogs}
+      tools={lessonState.minimalControls || lesson.calm ? undefined : leadingTools}
+    />
   {/if}
 {/snippet}
 

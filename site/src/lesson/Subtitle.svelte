@@ -1,8 +1,8 @@
 <script lang="ts">
   // Shows the current sentence of a story (a lesson's narrated animation) below the cluster, with one button to pause,
   // continue or replay it. It replaces the player's caption and timeline. A wide screen already shows the sentence next
-  // to the cluster, so there a key for the log entries replaces it.
-  import { tick } from 'svelte';
+  // to the cluster, so it shows only the key for the log entries.
+  import { type Snippet, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { playerMessages } from '../player/messages.ts';
   import { renderRichText } from './mentions.ts';
@@ -17,8 +17,10 @@
     lang: Lang;
     /** Whether the servers have logs. */
     hasLogs: boolean;
+    /** The buttons that a phone shows here, because it hides the toolbar during a story. */
+    tools: Snippet | undefined;
   }
-  let { story, sentences, lang, hasLogs }: Props = $props();
+  let { story, sentences, lang, hasLogs, tools }: Props = $props();
 
   const PAUSE_ICON = 'M7 5v10M13 5v10';
   const PLAY_ICON = 'M6.5 4.5v11l9-5.5z';
@@ -55,5 +57,8 @@
       <li class="uncommitted">{playerMessages(lang).entryOpen}</li>
       <li>{stageMessages(lang).termKey}</li>
     </ul>
+  {/if}
+  {#if tools}
+    <div class="story-tools">{@render tools()}</div>
   {/if}
 </div>
