@@ -1,7 +1,7 @@
 // Finds what happens to the servers and the network during a sentence of a story, such as "wins term 2". The stage
 // writes these events next to the servers, so that the sentence's last frame shows what has changed.
 import { nodeName } from '../player/describe.ts';
-import { findPartitions } from '../player/layout.ts';
+import { findSides } from '../player/layout.ts';
 import type { ClusterState, Model, NodeState } from '../player/model.ts';
 import type { Spotlight } from '../player/stage.ts';
 import { Role } from '../player/trace.ts';
@@ -79,6 +79,9 @@ function networkEvents({ stage: m }: Texts, model: Model, before: ClusterState, 
   // A one-way fault is easy to misread, so it keeps its label in later sentences.
   if (senders.length > 0) return [m.linksBreak(names(senders), names(receivers))];
 
-  const hasChanged = now.cut.some((value, i) => value !== before.cut[i]);
-  return hasChanged && findPartitions(model.servers, cut).length > 1 ? [m.splits] : [];
+  const sidesIn = (state: ClusterState): string[] =>
+    findSides(model.servers, (from, to) => state.cut[from * model.nodes + to] === 1).map(names);
+  const [oldSides, sides] = [sidesIn(before), sidesIn(now)];
+  if (sides.length === 1 || sides.join() === oldSides.join()) return [];
+  return [oldSides.length === 1 ? m.splits : m.regroups, sides.join(' | ')];
 }

@@ -8,6 +8,8 @@ const en = {
 
   heartbeat: 'heartbeat',
   heartbeatReply: 'I hear you',
+  stillLeader: 'Am I still your leader?',
+  stillLeaderReply: 'yes, you are',
   leads: (term: number) => `I lead term ${term}`,
   store: (commands: string) => `store ${commands}`,
   after: (index: number, term: number) => `after index ${index}, term ${term}?`,
@@ -42,6 +44,7 @@ const en = {
   crashes: 'crashes',
   restarts: 'restarts',
   splits: 'the network splits',
+  regroups: 'the sides are now',
   heals: 'the network heals',
   linksBreak: (from: string, to: string) => `cut one way: ${from} → ${to}`,
 
@@ -62,6 +65,8 @@ const zh: StageMessages = {
 
   heartbeat: '心跳',
   heartbeatReply: '收到',
+  stillLeader: '我还是你的领导者吗？',
+  stillLeaderReply: '是的',
   leads: (term) => `我是任期 ${term} 的领导者`,
   store: (commands) => `请写入 ${commands}`,
   after: (index, term) => `前一条是索引 ${index}、任期 ${term} 吗？`,
@@ -96,6 +101,7 @@ const zh: StageMessages = {
   crashes: '崩溃',
   restarts: '重启',
   splits: '网络分区',
+  regroups: '分区变为',
   heals: '网络恢复',
   linksBreak: (from, to) => `单向断开：${from} → ${to}`,
 

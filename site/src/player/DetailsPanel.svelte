@@ -69,8 +69,11 @@
   const stage = getStage();
   /** The zoom, in steps of 0.1, at which the space-time diagram reaches back to time 0. */
   const zoomForWholeRun = $derived(Math.ceil(10 * Math.log10(time / 0.8e6)) / 10);
+  const defaultZoom = $derived(stage?.showsWholeRun ? Math.max(2.8, Math.min(4.5, zoomForWholeRun)) : 2.8);
+  /** The zoom that the user chose, or null. */
+  let chosenZoom = $state<number | null>(null);
   /** The base-10 logarithm of the space-time diagram's time span in ms. For example, 3 shows one second. */
-  let zoom = $derived(stage?.showsWholeRun ? Math.max(2.8, Math.min(4.5, zoomForWholeRun)) : 2.8);
+  const zoom = $derived(chosenZoom ?? defaultZoom);
 
   const greatestTerm = $derived(Math.max(0, ...cluster.nodes.map((n) => n.term)));
   /** The term that the "Follow term" button offers: the selected server's term, or else the highest one. */
@@ -95,7 +98,7 @@
     if (!last) return;
 
     const from = Math.min(...all.map((o) => o.call));
-    zoom = Math.min(4.5, Math.max(1, Math.log10(((last.t - from) * 1.4) / 1e6)));
+    chosenZoom = Math.min(4.5, Math.max(1, Math.log10(((last.t - from) * 1.4) / 1e6)));
     ongo(last.at);
   }
 
@@ -198,7 +201,7 @@
         {follow}
         {followTerm}
         {onlyViolating}
-        bind:zoom
+        bind:zoom={() => zoom, (value) => (chosenZoom = value)}
         {onseek}
       />
     {:else if view === 'clients'}

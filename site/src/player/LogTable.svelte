@@ -3,7 +3,7 @@
   // grouped by network partition.
   import { formatEntry, nodeName } from './describe.ts';
   import { termColour, termTextColour } from './format.ts';
-  import { findPartitions } from './layout.ts';
+  import { findSides } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
   import { Role } from './trace.ts';
@@ -41,7 +41,7 @@
     return [...shown].filter((i) => i > 0).sort((a, b) => a - b);
   });
   const partitions = $derived(
-    findPartitions(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1),
+    findSides(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1),
   );
 
   /** Returns the ID of the partition's leader with the highest term, or -1 if it has no leader. */

@@ -110,6 +110,11 @@ export function findPartitions(servers: number, cut: (from: number, to: number) 
   return findConnectedComponents(servers, (i, j) => !cut(i, j) && !cut(j, i));
 }
 
+/** Returns the groups of servers between which nothing gets through. A link that works one way joins its two ends. */
+export function findSides(servers: number, cut: (from: number, to: number) => boolean): number[][] {
+  return findConnectedComponents(servers, (i, j) => !cut(i, j) || !cut(j, i));
+}
+
 /** Returns the connected components of the graph with the vertices 0 to n - 1 and the edges given by `joined`. */
 function findConnectedComponents(n: number, joined: (i: number, j: number) => boolean): number[][] {
   const all: number[][] = [];
@@ -279,9 +284,7 @@ function layOutPartitions(
   const cut = (from: number, to: number): boolean => cuts[from * n + to] === 1;
   // A border means that nothing gets through, so a link that works in one direction still joins its two nodes.
   const linked = (i: number, j: number): boolean => !cut(i, j) || !cut(j, i);
-  const partitionOf = new Map(
-    findConnectedComponents(servers, linked).flatMap((g, k) => g.map((i) => [i, k])),
-  );
+  const partitionOf = new Map(findSides(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
   const reachableServers = (c: number): number[] => [...partitionOf.keys()].filter((s) => linked(c, s));
   const onSameSide = (i: number, j: number): boolean => {
     if (i < servers && j < servers) return partitionOf.get(i) === partitionOf.get(j);
@@ -337,12 +340,12 @@ function layOutPartitions(
   }
 
   // Find the cuts that the borders don't show.
+  const oneWayCuts: [number, number][] = [];
   for (let i = 0; i < n; i++)
     for (let j = 0; j < n; j++) {
       if (!cut(i, j) || i === j || (i >= servers && j >= servers)) continue;
       if (!cut(j, i)) {
-        found.cutLinks.push([i, j]);
-        found.oneWayLinks.push([j, i]);
+        oneWayCuts.push([i, j]);
       } else if (i < j && j < servers && onSameSide(i, j)) {
         found.cutLinks.push([i, j]);
       } else if (i >= servers) {
@@ -354,7 +357,27 @@ function layOutPartitions(
         if (reachesPartition && !sharedBorder && !grouped) found.cutLinks.push([i, j]);
       }
     }
+
+  for (const [i, j] of thinOut(oneWayCuts, positions)) {
+    found.cutLinks.push([i, j]);
+    found.oneWayLinks.push([j, i]);
+  }
   return found;
+}
+
+/** More one-way links than this would hide the cluster. */
+const MAX_ONE_WAY_LINKS = 8;
+
+/** Returns the links to draw. If there are too many, keeps the shortest one of each sender and of each receiver. */
+function thinOut(links: [number, number][], positions: Point[]): [number, number][] {
+  if (links.length <= MAX_ONE_WAY_LINKS) return links;
+
+  const length = ([i, j]: [number, number]): number =>
+    Math.hypot(positions[i]!.x - positions[j]!.x, positions[i]!.y - positions[j]!.y);
+  const kept: [number, number][] = [];
+  for (const [from, to] of links.toSorted((a, b) => length(a) - length(b)))
+    if (!kept.some(([i]) => i === from) || !kept.some(([, j]) => j === to)) kept.push([from, to]);
+  return kept;
 }
 
 /**
