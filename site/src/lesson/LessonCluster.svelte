@@ -17,10 +17,12 @@
   import { renderInlineMarkdown } from './inlineMarkdown.ts';
   import { highlightMentionedNodes } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
+  import { nextIndexes } from './nextIndexes.ts';
   import { NodeCards } from './nodeCards.ts';
   import { BLOCK_SELECTOR } from './presenter.ts';
   import Subtitle from './Subtitle.svelte';
   import { type Lesson, quickActionsFor } from './scenarios.ts';
+  import type { SentenceSpotlight } from './spotlight.ts';
   import { lessonState } from './state.svelte.ts';
   import { prefersReducedMotion } from './storyPlayer.svelte.ts';
 
@@ -38,8 +40,8 @@
   const playgroundText = $derived(playgroundMessages(lang));
   /** The player component, or null until its code is loaded. */
   let View = $state.raw<typeof InteractivePlayer | null>(null);
-  /** The code that chooses the labels. It is loaded together with the player. */
-  let loaded = $state.raw<typeof import('./spotlight.ts') | null>(null);
+  /** The class that chooses the labels, or null until it is loaded together with the player. */
+  let Spotlight = $state.raw<typeof SentenceSpotlight | null>(null);
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
   /** The ID of the task whose success message the learner closed with "Read on", or ''. */
@@ -60,10 +62,10 @@
   const sentence = $derived(narrating ? (lessonState.story?.current ?? -1) : -1);
   const spotlight = $derived.by(() => {
     const { session, story } = lessonState;
-    if (!loaded || !session || !story || sentence < 0) return null;
+    if (!Spotlight || !session || !story || sentence < 0) return null;
     const text = stories[story.name]![sentence]!;
     const claims = story.sentences[sentence]!.shows?.['network'] ?? '';
-    return new loaded.SentenceSpotlight(session.model, { text, claims, ...story.spanOf(sentence) }, lang);
+    return new Spotlight(session.model, { text, claims, ...story.spanOf(sentence) }, lang);
   });
   provideStage({
     get hasLogs() {
@@ -76,9 +78,7 @@
     spotlight: (state) => spotlight?.at(state) ?? null,
     nextIndexes(state) {
       const { session, scenario } = lessonState;
-      return loaded && session && scenario?.draws?.includes('nextIndex')
-        ? loaded.nextIndexes(session.model, state)
-        : [];
+      return session && scenario?.draws?.includes('nextIndex') ? nextIndexes(session.model, state) : [];
     },
   });
 
@@ -117,7 +117,7 @@
     ready = true;
     void Promise.all([import('../playground/InteractivePlayer.svelte'), import('./spotlight.ts')]).then(
       ([playerModule, spotlightModule]) => {
-        loaded = spotlightModule;
+        Spotlight = spotlightModule.SentenceSpotlight;
         View = playerModule.default;
       },
     );

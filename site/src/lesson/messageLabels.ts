@@ -1,13 +1,13 @@
 // Puts a message into words, for the label that it carries during a story. The words come from the message's fields.
 // A refusal doesn't contain its reason, so the reason comes from the request and the state of the server that refused.
-import { nodeName } from '../player/describe.ts';
+import { formatEntry, nodeName } from '../player/describe.ts';
 import type { PlayerMessages } from '../player/messages.ts';
 import type { ClusterState, InFlightMessage, Model, NodeState } from '../player/model.ts';
 import { decodeRaftMessage, type RaftMessage } from '../player/raftMessage.ts';
 import type { LogSlot } from '../player/stage.ts';
 import { commandText } from '../player/stageLog.ts';
 import { toyMessageText } from '../player/toyMessage.ts';
-import { Kind } from '../player/trace.ts';
+import { Kind, type TraceRecord } from '../player/trace.ts';
 import type { StageMessages } from './stageMessages.ts';
 
 /** The texts in the learner's language. */
@@ -19,6 +19,7 @@ export interface Texts {
 /**
  * The purpose of a message. AppendEntries has several: 'entries' carries entries, 'probe' asks about an entry that the
  * receiver lacks, 'commit' tells it of a commit, 'announcement' of a new leader, and 'heartbeat' of nothing new.
+ * 'leaderCheck' is a heartbeat that a read has caused, or the reply to it.
  */
 export type Topic =
   | 'entries'
@@ -26,6 +27,7 @@ export type Topic =
   | 'commit'
   | 'announcement'
   | 'heartbeat'
+  | 'leaderCheck'
   | 'stored'
   | 'mismatch'
   | 'snapshot'
@@ -73,11 +75,8 @@ export function labelMessage(
 ): MessageLabel {
   const { method } = flight;
   const body = decodeRaftMessage(method, flight.body);
-  if (!body) {
-    const text = toyMessageText(texts.player, method, flight.body) || method;
-    const lines = [/^(-?\d+|∅)$/.test(text) ? texts.stage.answer(text) : text];
-    return { topic: method === 'Heartbeat' ? 'heartbeat' : 'other', lines };
-  }
+  if (!body)
+    return { topic: method === 'Heartbeat' ? 'heartbeat' : 'other', lines: [toyLabel(texts, model, flight)] };
 
   const m = texts.stage;
   const sending = {
@@ -112,6 +111,17 @@ export function labelMessage(
   }
 }
 
+/** Returns the label of a message that isn't Raft's. A bare value, "yes" or "no" gets the context that it needs. */
+function toyLabel({ player, stage }: Texts, model: Model, flight: InFlightMessage): string {
+  const text = toyMessageText(player, flight.method, flight.body) || flight.method;
+  if (/^(-?\d+|∅)$/.test(text)) return stage.answer(text);
+
+  const isYesOrNo = flight.method === 'Reply' && /^\d+ (yes|no)$/.test(formatEntry(flight.body));
+  const request = isYesOrNo ? causeOf(model, flight.record)?.record : undefined;
+  const question = request && toyMessageText(player, request.name, request.data);
+  return question ? `${question} → ${text}` : text;
+}
+
 function labelAppendEntries(
   texts: Texts,
   { model, state, flight, body, sender, receiver }: Sending,
@@ -135,6 +145,8 @@ function labelAppendEntries(
   if (receiver.term <= body.term && receiver.lead !== flight.from)
     return { topic: 'announcement', lines: [m.leads(body.term)] };
 
+  if (isLeaderCheck(model, flight.record)) return { topic: 'leaderCheck', lines: [m.stillLeader] };
+
   const committed = commandsText(texts, sender, receiver.commit + 1, Math.min(index, body.commit));
   if (committed) return { topic: 'commit', lines: [m.isCommitted(committed)] };
   return { topic: 'heartbeat', lines: [m.heartbeat] };
@@ -142,15 +154,18 @@ function labelAppendEntries(
 
 function labelAppendEntriesReply(texts: Texts, sending: Sending): MessageLabel {
   const m = texts.stage;
-  const { flight, body, sender } = sending;
+  const { model, flight, body, sender } = sending;
   const request = requestOf(sending);
   const { index } = body;
 
   if (!body.reject) {
     const carries = request?.entryTerms.map((term, i) => ({ index: request.index + 1 + i, term })) ?? [];
     const commands = commandsText(texts, sender, index - carries.length + 1, index);
-    if (!commands) return { topic: 'heartbeat', lines: [m.heartbeatReply] };
-    return { topic: 'stored', lines: [m.stored(commands)], carries };
+    if (commands) return { topic: 'stored', lines: [m.stored(commands)], carries };
+
+    const cause = causeOf(model, flight.record);
+    if (cause && isLeaderCheck(model, cause.at)) return { topic: 'leaderCheck', lines: [m.stillLeaderReply] };
+    return { topic: 'heartbeat', lines: [m.heartbeatReply] };
   }
 
   if (request && request.term < body.term) return { topic: 'mismatch', lines: [m.myTerm(body.term)] };
@@ -187,13 +202,33 @@ function labelVoteReply(m: StageMessages, sending: Sending): MessageLabel {
   return { ...say(m.newerLog), compares };
 }
 
-/** Returns the request that a reply answers. Servers reply at once, so it is the last message that the sender got. */
+/** Returns the request that a reply answers. */
 function requestOf({ model, flight }: Sending): RaftMessage | null {
-  let id: number | undefined;
-  for (let at = flight.record; at >= model.first; at--) {
-    const r = model.record(at)!;
-    if (r.kind === Kind.Receive && r.node === flight.from) id ??= r.id;
-    if (r.kind === Kind.Send && r.id === id) return decodeRaftMessage(r.name, r.data);
+  const request = causeOf(model, flight.record)?.record;
+  return request ? decodeRaftMessage(request.name, request.data) : null;
+}
+
+/** Reports whether the AppendEntries in the record `send` was sent because a client's read had just arrived. */
+function isLeaderCheck(model: Model, send: number): boolean {
+  const cause = causeOf(model, send);
+  return cause?.record.name === 'Get' && cause.arrival === model.record(send)!.t;
+}
+
+/** The record in which a message was sent, that record's number, and the time of the message's arrival in ns. */
+interface Cause {
+  record: TraceRecord;
+  at: number;
+  arrival: number;
+}
+
+/** Returns the last message that the sender in the record `send` got. Servers react at once, so that is the cause. */
+function causeOf(model: Model, send: number): Cause | null {
+  const sender = model.record(send)!.node;
+  let received: TraceRecord | undefined;
+  for (let at = send; at >= model.first; at--) {
+    const record = model.record(at)!;
+    if (record.kind === Kind.Receive && record.node === sender) received ??= record;
+    if (record.kind === Kind.Send && record.id === received?.id) return { record, at, arrival: received.t };
   }
   return null;
 }

@@ -66,14 +66,12 @@ export class NodeCards {
   card(kinds: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
     if (node >= this.model.servers) return kinds.includes('lease') ? this.clientLockCard(node, state) : [];
 
-    const isGfs = this.setting('variant', t) === 'gfs';
-    if (kinds.length === 0 && !isGfs) return [];
+    if (kinds.length === 0) return [];
 
     this.readTo(state.at);
     const server = state.nodes[node]!;
     const details = this.servers[node]!;
     if (!server.up) return kinds.includes('answers') ? this.answersCard(details) : [];
-    if (isGfs) return this.chunkCard(node);
 
     const builders: Record<NodeCardKind, () => CardLine[]> = {
       start: () => this.startCard(details),
@@ -82,6 +80,7 @@ export class NodeCards {
       lease: () => this.leaseCard(details.service, t),
       members: () => this.membersCard(node, server),
       answers: () => this.answersCard(details),
+      chunk: () => this.chunkCard(node),
       nextIndex: () => [], // drawn on the logs
     };
     return kinds.flatMap((name) => builders[name]());

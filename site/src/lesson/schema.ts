@@ -186,7 +186,16 @@ const goal = z
     'eitherOrder is for the second of two actions',
   );
 
-const nodeCardKind = z.enum(['start', 'vote', 'session', 'lease', 'members', 'answers', 'nextIndex']);
+const nodeCardKind = z.enum([
+  'start',
+  'vote',
+  'session',
+  'lease',
+  'members',
+  'answers',
+  'chunk',
+  'nextIndex',
+]);
 export type NodeCardKind = z.infer<typeof nodeCardKind>;
 
 const scenario = z.strictObject({

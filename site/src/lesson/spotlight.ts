@@ -4,7 +4,7 @@
 import type { Lang } from '../base/lang.ts';
 import { nodeName } from '../player/describe.ts';
 import { playerMessages } from '../player/messages.ts';
-import { type ClusterState, type InFlightMessage, leadersOf, type Model } from '../player/model.ts';
+import type { ClusterState, InFlightMessage, Model } from '../player/model.ts';
 import { decodeRaftMessage } from '../player/raftMessage.ts';
 import type { LogSlot, Spotlight } from '../player/stage.ts';
 import { Kind } from '../player/trace.ts';
@@ -37,6 +37,7 @@ const TOPIC_SCORES: Record<Topic, number> = {
   voteReply: 8,
   other: 8,
   announcement: 7,
+  leaderCheck: 7,
   voteRequest: 6,
   commit: 5,
   stored: 5,
@@ -165,8 +166,12 @@ export class SentenceSpotlight {
     // Requests belong together if they have the same sender, and replies if they have the same receiver.
     const [hub, peer] = best.method.endsWith('Reply') ? (['to', 'from'] as const) : (['from', 'to'] as const);
     const latest = new Map<number, Candidate>();
-    for (const c of candidates)
-      if (c[hub] === best[hub] && c.method === best.method && c.topic === best.topic) latest.set(c[peer], c);
+    for (const c of candidates) {
+      const isCopy = c[hub] === best[hub] && c.method === best.method && c.topic === best.topic;
+      // A message of the previous sentence that ended before this one was sent belongs to an earlier exchange.
+      const isOld = c.record < this.before.at && c.endsAt < best.record;
+      if (isCopy && !isOld) latest.set(c[peer], c);
+    }
     return [...latest.set(best[peer], best).values()];
   }
 
@@ -201,27 +206,4 @@ export class SentenceSpotlight {
     const hasDelivered = c.carries !== undefined && c.endsAt < state.at;
     return hasDelivered || this.isLost(c, state) ? copies : (c.compares ?? copies);
   }
-}
-
-/**
- * Returns the newest leader's nextIndex for each follower, as Figure 2 of the paper defines it. The trace doesn't
- * record this variable. It is one more than prevLogIndex in the latest AppendEntries, or than matchIndex if a reply
- * has arrived since.
- */
-export function nextIndexes(model: Model, state: ClusterState): LogSlot[] {
-  const [leader] = leadersOf(state, model.servers);
-  if (leader === undefined) return [];
-
-  const found = new Map<number, LogSlot>();
-  for (let at = state.at - 1; at >= model.first && found.size < model.servers - 1; at--) {
-    const r = model.record(at)!;
-    if (r.kind !== Kind.Send || r.node !== leader || r.name !== 'AppendEntries' || found.has(r.peer))
-      continue;
-    const body = decodeRaftMessage(r.name, r.data);
-    if (body?.term !== state.nodes[leader]!.term) break;
-
-    const match = state.match[leader * model.nodes + r.peer]!;
-    found.set(r.peer, { node: r.peer, index: Math.max(body.index, match) + 1 });
-  }
-  return [...found.values()];
 }

@@ -139,7 +139,7 @@
       if (follow && n.log[follow.index - n.base - 1]?.term === follow.term) lit.push(follow.index);
       const nextIndex = nextIndexes.find((s) => s.node === i)?.index;
       return {
-        row: layOutLog(m, n, Math.max(nextIndex ?? 0, ...lit), layout.logWidth, layout.radius < 25),
+        row: layOutLog(m, n, Math.max(nextIndex ?? 0, ...lit), layout.logWidth, layout.radius < 25, lit),
         // Raft doesn't persist the commit index, so a crashed server has none.
         commit: n.up ? n.commit : 0,
         radius: layout.radius,
@@ -151,15 +151,23 @@
     }),
   );
 
-  const placement = $derived.by(() => {
-    if (!stage) return null;
-    const contents = cards.map((card, i) => ({
-      card,
+  /** On a stage, everything that is drawn at each node. */
+  const contents = $derived(
+    (stage ? cards : []).map((card, i) => ({
+      // A card's bar moves in every frame, but takes no room of its own.
+      card: card.map(({ label, value }) => ({ label, value })),
       dots: talliesOf(model, cluster, i).reduce((sum, tally) => sum + tally.of, 0),
       log: stageLogs[i]?.row,
       note: stageLogs[i]?.note ?? clientCaption(i),
-    }));
-    return placeLabels(layout, servers, contents, spotlight);
+    })),
+  );
+  // Placing the labels is slow, and its inputs are new objects in every frame. So it depends on this string instead.
+  const placementKey = $derived(JSON.stringify([contents, spotlight]));
+  const placement = $derived.by(() => {
+    if (!stage) return null;
+    void placementKey;
+    const [nodes, labelled] = untrack(() => [contents, spotlight] as const);
+    return placeLabels(layout, servers, nodes, labelled);
   });
 
   /**
@@ -223,6 +231,8 @@
       if (n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
       parts.push(m.entries(n.base + n.log.length, n.commit));
     }
+    const nextIndex = stageLogs[i]?.nextIndex;
+    if (nextIndex !== undefined) parts.push(`nextIndex ${nextIndex}`);
     return parts.join(', ');
   }
 
@@ -478,7 +488,7 @@
           {/each}
         </g>
         {#if placement}
-          <StageLabels {placement} />
+          <StageLabels {placement} {cards} />
         {/if}
         {#if drag}
           <line class="slice" x1={drag.start.x} y1={drag.start.y} x2={drag.now.x} y2={drag.now.y} />
@@ -566,7 +576,7 @@
     cursor: pointer;
     outline: none;
   }
-  .aside {
+  .aside:not(.selected, :focus-visible) {
     opacity: 0.3;
   }
   .hit {

@@ -40,9 +40,7 @@
     for (let i = end; i > 0 && shown.size < columnCount; i--) shown.add(i);
     return [...shown].filter((i) => i > 0).sort((a, b) => a - b);
   });
-  const partitions = $derived(
-    findSides(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1),
-  );
+  const partitions = $derived(findSides(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1));
 
   /** Returns the ID of the partition's leader with the highest term, or -1 if it has no leader. */
   function leaderOf(partition: number[]): number {

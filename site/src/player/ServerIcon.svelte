@@ -125,7 +125,7 @@
   {/if}
   <text
     class="name"
-    y={crashed ? -1 : n.term > 0 && n.up ? (isLeader ? 8 : 2) : 7}
+    y={crashed ? (small ? -2 : -1) : n.term > 0 && n.up ? (isLeader ? 8 : 2) : 7}
     style:font-size="{small ? 15 : 20}px"
   >
     {name}
@@ -135,7 +135,7 @@
       {m.termShort(n.term)}
     </text>
   {:else if crashed}
-    <text class="crashed" y={small ? 10 : 14} style:font-size="{small ? 9.5 : r < 30 ? 11.5 : 13}px">
+    <text class="crashed" y={small ? 8.5 : 14} style:font-size="{small ? 8.5 : r < 30 ? 11.5 : 13}px">
       {m.crashed}
     </text>
   {/if}

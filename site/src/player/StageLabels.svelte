@@ -1,9 +1,15 @@
 <script lang="ts">
   // Draws the cards and labels of a lesson's stage, at the places that stageLabels.ts has chosen.
+  import type { CardLine } from './model.ts';
   import NodeCard from './NodeCard.svelte';
   import { LABEL, lineSize, type Placement } from './stageLabels.ts';
 
-  let { placement }: { placement: Placement } = $props();
+  interface Props {
+    placement: Placement;
+    /** The lines of each node's card. */
+    cards: CardLine[][];
+  }
+  let { placement, cards }: Props = $props();
 
   const scale = $derived(placement.scale);
 </script>
@@ -11,8 +17,12 @@
 {#each placement.tethers as [a, b], i (i)}
   <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
 {/each}
-{#each placement.cards as { lines, box }, i (i)}
-  <NodeCard {lines} {box} {scale} />
+{#each placement.pointers as [a, b], i (i)}
+  <line class="pointer" x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
+  <circle cx={b.x} cy={b.y} r="2.5" />
+{/each}
+{#each placement.cards as { node, box } (node)}
+  <NodeCard lines={cards[node]!} {box} {scale} />
 {/each}
 {#each placement.labels as { kind, lines, box }, i (i)}
   <g class="label about-{kind}" transform="translate({box.x} {box.y}) scale({scale})" aria-hidden="true">
@@ -36,6 +46,14 @@
   line {
     stroke: var(--edge);
     stroke-width: 1.2;
+    pointer-events: none;
+  }
+  .pointer {
+    stroke: var(--ink);
+    stroke-width: 1.5;
+  }
+  circle {
+    fill: var(--ink);
     pointer-events: none;
   }
   rect {

@@ -66,6 +66,12 @@
       {/if}
       {#if !small && (c.kind === 'entry' || c.kind === 'missing')}
         <text class="index" y={height + 15}>{c.index}</text>
+      {:else if (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
+        <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
+        <g class="badge" transform="translate({-c.width / 2} {above ? height : 0})">
+          <circle r="5.5" />
+          <text y="3">{c.index}</text>
+        </g>
       {/if}
     </g>
   {/each}
@@ -119,6 +125,13 @@
   }
   .light {
     fill: var(--now);
+  }
+  .badge circle {
+    fill: var(--ink);
+  }
+  .tail .badge text {
+    fill: var(--on-ink);
+    font-size: 8.5px;
   }
   .detail {
     font-size: 10.5px;

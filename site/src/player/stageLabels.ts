@@ -24,9 +24,11 @@ export interface Label {
 export interface Placement {
   /** The boxes of the nodes, their logs and their texts. */
   nodes: Box[];
-  cards: { lines: CardLine[]; box: Box }[];
+  cards: { node: number; box: Box }[];
   /** Lines that lead from a card or an event to its node, in case it had to move away. */
   tethers: [Point, Point][];
+  /** Lines that lead from a label to the arrow that it belongs to. */
+  pointers: [Point, Point][];
   labels: Label[];
   /** The factor by which cards and labels shrink on a phone. */
   scale: number;
@@ -56,11 +58,13 @@ class Placer implements Placement {
   readonly nodes: Box[];
   readonly cards: Placement['cards'] = [];
   readonly tethers: Placement['tethers'] = [];
+  readonly pointers: Placement['pointers'] = [];
   readonly labels: Label[] = [];
   readonly scale: number;
 
   private readonly layout: Layout;
   private readonly servers: number;
+  private readonly messages: LabelledMessage[];
   private readonly view: Box;
   /** The boxes that must stay visible. */
   private readonly taken: Box[];
@@ -70,6 +74,7 @@ class Placer implements Placement {
   constructor(layout: Layout, servers: number, contents: NodeContents[], messages: LabelledMessage[]) {
     this.layout = layout;
     this.servers = servers;
+    this.messages = messages;
     this.scale = layout.radius < 25 ? 0.78 : 1;
     this.view = { ...layout.bounds, x: 3, width: layout.width - 6 };
     this.nodes = contents.flatMap((c, i) => nodeBoxes(layout, i, c));
@@ -87,18 +92,31 @@ class Placer implements Placement {
     const size = cardSize(lines, this.scale);
     const box = findRoom(boxAround(this.nextTo(node, size), size.x, size.y), this.taken, this.view);
     this.take(box);
-    this.cards.push({ lines, box });
+    this.cards.push({ node, box });
     this.tie(box, node);
   }
 
-  /** Adds one label in the middle of the given messages. */
+  /** Adds one label for the given messages, and ties it to one of their arrows. */
   addMessages(group: LabelledMessage[]): void {
     const { lines } = group[0]!;
-    const middles = group.map(({ from, to, lost }) =>
-      messagePath(this.layout, from, to, this.servers)(lost ? 0.3 : 0.5),
-    );
-    const mean = (axis: 'x' | 'y'): number => middles.reduce((sum, p) => sum + p[axis], 0) / middles.length;
-    this.addLabel('message', [lines, lines.slice(0, 1)], () => ({ x: mean('x'), y: mean('y') }));
+    const anchor = this.anchorFor(group);
+    const box = this.addLabel('message', [lines, lines.slice(0, 1)], () => anchor);
+    if (box) this.pointers.push([nearestPoint(box, anchor), anchor]);
+  }
+
+  /** Returns the middle of the group's arrow that is farthest from all other arrows, so that it is unmistakable. */
+  private anchorFor(group: LabelledMessage[]): Point {
+    const pointOn = ({ from, to, lost }: LabelledMessage, fraction: number): Point =>
+      messagePath(this.layout, from, to, this.servers)(lost ? fraction * LOST_AT : fraction);
+    const choices = group.map((message) => {
+      const middle = pointOn(message, 0.5);
+      const others = this.messages
+        .filter((other) => other !== message)
+        .flatMap((other) => Array.from({ length: 11 }, (_, i) => pointOn(other, i / 10)));
+      const clearance = Math.min(...others.map((p) => Math.hypot(p.x - middle.x, p.y - middle.y)));
+      return { middle, clearance };
+    });
+    return choices.reduce((best, choice) => (choice.clearance > best.clearance ? choice : best)).middle;
   }
 
   /** Adds an event next to its node. An event of the whole cluster (node -1) goes into the top left corner. */
@@ -148,15 +166,17 @@ class Placer implements Placement {
 
   private tie(box: Box, node: number): void {
     const centre = this.layout.positions[node]!;
-    const nearest = {
-      x: Math.max(box.x, Math.min(box.x + box.width, centre.x)),
-      y: Math.max(box.y, Math.min(box.y + box.height, centre.y)),
-    };
+    const nearest = nearestPoint(box, centre);
     const [dx, dy] = [nearest.x - centre.x, nearest.y - centre.y];
     const part = (node < this.servers ? this.layout.radius + 3 : 24) / Math.hypot(dx, dy);
     if (part < 1) this.tethers.push([nearest, { x: centre.x + part * dx, y: centre.y + part * dy }]);
   }
 }
+
+const nearestPoint = (box: Box, to: Point): Point => ({
+  x: Math.max(box.x, Math.min(box.x + box.width, to.x)),
+  y: Math.max(box.y, Math.min(box.y + box.height, to.y)),
+});
 
 /**
  * Returns the messages that share a label, which are those with the same text. But if some servers answer yes and

@@ -9,6 +9,10 @@ import { type Box, connectNodes, type Layout, type Point } from './layout.ts';
 const LARGE = {
   radius: 33,
   margin: 14,
+  /** The distance from a server's edge to a log above it, which leaves room for the timer and the crown. */
+  gapAbove: 17,
+  /** The distance from a server's edge to a log below it, which also leaves room for the count of votes. */
+  gapBelow: 27,
   cellHeight: 34,
   /** The height of the row of indexes below the log. */
   indexHeight: 13,
@@ -22,6 +26,8 @@ const LARGE = {
 const SMALL: typeof LARGE = {
   radius: 21,
   margin: 5,
+  gapAbove: 13,
+  gapBelow: 24,
   cellHeight: 25,
   indexHeight: 0,
   noteHeight: 15,
@@ -34,10 +40,6 @@ export type StageSizes = typeof LARGE;
 
 export const stageSizes = (radius: number): StageSizes => (radius < LARGE.radius ? SMALL : LARGE);
 
-/** The distance from a server's edge to a log above it, which leaves room for the timer and the crown. */
-const GAP_ABOVE = 12;
-/** The distance from a server's edge to a log below it, which also leaves room for the count of votes. */
-const GAP_BELOW = 22;
 /** The space between the bounds and the outermost text. */
 const PADDING = 6;
 
@@ -48,7 +50,7 @@ export function logOffsets(
   isEmpty: boolean,
 ): { log: number; note: number } {
   const height = isEmpty ? 0 : sizes.cellHeight + sizes.indexHeight;
-  const log = above ? -sizes.radius - GAP_ABOVE - height : sizes.radius + GAP_BELOW;
+  const log = above ? -sizes.radius - sizes.gapAbove - height : sizes.radius + sizes.gapBelow;
   return { log, note: above ? log - 7 : log + height + sizes.noteHeight - (isEmpty ? 11 : 3) };
 }
 
@@ -63,8 +65,8 @@ export function computeStageLayout(
   const sizes = view.width < 520 || view.height < 430 || servers > 7 ? SMALL : LARGE;
   const { radius, margin } = sizes;
   const logHeight = hasLogs ? sizes.cellHeight + sizes.indexHeight : 0;
-  const above = PADDING + radius + GAP_ABOVE + logHeight + sizes.noteHeight;
-  const below = PADDING + radius + GAP_BELOW + logHeight + sizes.noteHeight;
+  const above = PADDING + radius + sizes.gapAbove + logHeight + sizes.noteHeight;
+  const below = PADDING + radius + sizes.gapBelow + logHeight + sizes.noteHeight;
   const clientHeight = clients > 0 ? sizes.clientHeight : 0;
 
   const minHeight = 2 * margin + above + sizes.minSpan + below + clientHeight;

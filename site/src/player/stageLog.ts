@@ -38,13 +38,17 @@ export function commandText(m: PlayerMessages, data: Uint8Array): string {
   return text.length > MAX_COMMAND_LENGTH ? `${text.slice(0, MAX_COMMAND_LENGTH - 1)}…` : text;
 }
 
-/** Arranges the end of a log in a row of at most `maxWidth`. Empty cells continue the row up to the index `through`. */
+/**
+ * Arranges a log in a row of at most `maxWidth`. Empty cells continue the row up to the index `through`. If the row is
+ * too long, its oldest cells are folded, but not the first and the last of the indexes in `lit`.
+ */
 export function layOutLog(
   m: PlayerMessages,
   { log, base }: NodeState,
   through: number,
   maxWidth: number,
   small: boolean,
+  lit: number[] = [],
 ): LogRow {
   const cell = (kind: LogCell['kind'], index: number, text: string, term = 0): LogCell => {
     const width = textWidth(text, CELL_FONT_SIZE[small ? 'small' : 'large']) + (small ? 7 : 12);
@@ -61,9 +65,21 @@ export function layOutLog(
   );
   const all = [...(base > 0 ? [cell('snapshot', base, m.snapshot)] : []), ...entries, ...missing];
 
+  /** Returns the row in which one cell stands for each run of the `hidden` cells. */
+  const fold = (hidden: LogCell[]): LogCell[] => {
+    const row: LogCell[] = [];
+    for (const [i, c] of all.entries()) {
+      if (!hidden.includes(c)) row.push(c);
+      else if (!hidden.includes(all[i + 1]!))
+        row.push(cell('earlier', c.index, `+${c.index - (row.at(-1)?.index ?? 0)}`));
+    }
+    return row;
+  };
+  const kept = [Math.min(...lit), Math.max(...lit)];
+  const foldable = all.slice(0, -1).filter((c) => !kept.includes(c.index));
   let cells = all;
-  for (let hidden = 1; hidden < all.length && widthOf(cells) * MIN_SCALE > maxWidth; hidden++)
-    cells = [cell('earlier', all[hidden - 1]!.index, `+${all[hidden - 1]!.index}`), ...all.slice(hidden)];
+  for (let count = 1; count <= foldable.length && widthOf(cells) * MIN_SCALE > maxWidth; count++)
+    cells = fold(foldable.slice(0, count));
 
   const width = Math.max(0, widthOf(cells));
   let x = -width / 2;

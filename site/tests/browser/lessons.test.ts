@@ -198,7 +198,7 @@ test('dragging a server onto a client cuts their link', async () => {
   const { page } = await site.open('lessons/11-reads/');
   await page.waitForSelector('.open .narration[data-heard="1"]');
   await page.locator('[data-name=S0]').dragTo(page.locator('[data-name=C1]'));
-  await page.locator('.stage :is(.gap, .arrow)').waitFor({ state: 'attached' });
+  await page.locator('.stage .gap').waitFor({ state: 'attached' });
 });
 
 test('the menu alone divides the network', async () => {

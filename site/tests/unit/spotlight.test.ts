@@ -4,14 +4,15 @@ import { test } from 'node:test';
 import type { Lang } from '../../src/base/lang.ts';
 import { parseScript } from '../../src/cluster/session.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
+import { nextIndexes } from '../../src/lesson/nextIndexes.ts';
 import { NodeCards } from '../../src/lesson/nodeCards.ts';
 import { parseSections } from '../../src/lesson/pages.ts';
 import { scenarioToScriptEnd, storyStartMs, stripForBrowser } from '../../src/lesson/scenarios.ts';
 import type { Scenario } from '../../src/lesson/schema.ts';
-import { nextIndexes, SentenceSpotlight } from '../../src/lesson/spotlight.ts';
+import { SentenceSpotlight } from '../../src/lesson/spotlight.ts';
 import { nodeName, noteText, serverCaption } from '../../src/player/describe.ts';
 import { playerMessages } from '../../src/player/messages.ts';
-import type { ClusterState, Model } from '../../src/player/model.ts';
+import type { ClusterState, Model, NodeState } from '../../src/player/model.ts';
 import type { Spotlight } from '../../src/player/stage.ts';
 import { MAX_OVERLAP, placeLabels } from '../../src/player/stageLabels.ts';
 import { computeStageLayout, overlap } from '../../src/player/stageLayout.ts';
@@ -26,6 +27,7 @@ const engine = await Engine.load();
 /** The last frame of a sentence. */
 interface Frame {
   name: string;
+  story: string;
   lang: Lang;
   claims: string;
   scenario: Scenario;
@@ -52,6 +54,7 @@ async function framesOf(lessonName: string): Promise<Frame[]> {
         const spotlight = new SentenceSpotlight(model, sentence, lang).at(state);
         frames.push({
           name: `${lessonName}: ${sentence.text}`,
+          story: id,
           lang,
           claims,
           scenario,
@@ -78,6 +81,53 @@ test('each message that a sentence claims has a label', () => {
         describeMessages(model, spotlight).some((text) => text.startsWith(link!)),
         `${name}: ${link}`,
       );
+});
+
+/** Returns the last frame of the English sentence that contains `words`. */
+const frameOf = (words: string): Frame => frames.find((f) => f.lang === 'en' && f.name.includes(words))!;
+const storyOf = (id: string): Frame[] => frames.filter((f) => f.lang === 'en' && f.story === id);
+
+test('labels say what their sentences say', () => {
+  const labels = ({ model, spotlight }: Frame): string[] => describeMessages(model, spotlight);
+  assert.deepEqual(labels(frameOf('frees the lock on both')), ['S1>C1 unlock → yes']);
+  assert.deepEqual(labels(storyOf('repair')[4]!), ['S1>S2 ok, I have d']);
+  assert.ok(labels(storyOf('read-index')[1]!).includes('S2>S0 Am I still your leader?'));
+  assert.ok(labels(storyOf('read-index')[2]!).includes('S0>S2 yes, you are'));
+});
+
+test('only a whole network splits', () => {
+  const event = ({ spotlight }: Frame) => spotlight.events.find((e) => e.node < 0)?.lines;
+  const story = storyOf('figure-eight');
+  assert.deepEqual(event(story[1]!), ['the network splits', 'S0 S1 | S2 S3 S4']);
+  assert.deepEqual(event(story[4]!), ['the sides are now', 'S0 S1 S2 | S3 S4']);
+});
+
+test('the repair of a log shows nextIndex going back and forward', () => {
+  const marks = storyOf('repair').map(({ scenario, model, state }) => {
+    assert.ok(scenario.draws?.includes('nextIndex'));
+    return nextIndexes(model, state).find((s) => s.node === 0)?.index;
+  });
+  assert.deepEqual(marks, [3, 3, 2, 2, 4]);
+});
+
+test('the early commit shows the client’s "ok" from the commit on', () => {
+  const cards = storyOf('early-commit').map(({ scenario, model, state }) =>
+    new NodeCards(model, () => new Map(), 'en').card(scenario.draws ?? [], 0, state, state.t),
+  );
+  assert.deepEqual(
+    cards.map((card) => card.some((line) => line.value === 'b: ok')),
+    [false, true, true],
+  );
+});
+
+test('a log that is too long folds other entries than the compared one', () => {
+  const log = Array.from({ length: 12 }, () => ({ term: 1, data: new TextEncoder().encode('a') }));
+  const node = { ...frames[0]!.state.nodes[0]!, base: 0, log } as NodeState;
+  const { cells } = layOutLog(playerMessages('en'), node, 0, 110, true, [4]);
+  assert.deepEqual(
+    cells.map((c) => (c.kind === 'entry' ? c.index : c.text)),
+    ['+3', 4, '+6', 11, 12],
+  );
 });
 
 test('no arrow crosses a cut link', () => {
