@@ -568,6 +568,14 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
     };
 
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
+  // On a stage, a link inside a partition also bends around the corners of the border, if a slight bend is enough.
+  if (l.logsAbove.length > 0 && l.partitionBorders.length > 0) {
+    const isFree = (path: MessagePath): boolean =>
+      clearance(path, others) > l.radius + 8 && !touchesBorder(path, l.partitionBorders);
+    const path = BENDS.slice(0, 5).map(bentPath).find(isFree);
+    if (path) return path;
+  }
+
   let best = bentPath(BENDS[0]!);
   let bestClearance = -1;
   for (const by of BENDS) {
@@ -580,6 +588,18 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
     }
   }
   return best;
+}
+
+/** Reports whether a path crosses one of the borders, or comes closer to it than the border is wide. */
+function touchesBorder(path: MessagePath, borders: [Point, Point][]): boolean {
+  const points = Array.from({ length: 49 }, (_, i) => path(i / 48));
+  return borders.some(([a, b]) => {
+    const [dx, dy] = [b.x - a.x, b.y - a.y];
+    return points.some(({ x, y }) => {
+      const along = Math.max(0, Math.min(1, ((x - a.x) * dx + (y - a.y) * dy) / (dx * dx + dy * dy)));
+      return Math.hypot(a.x + along * dx - x, a.y + along * dy - y) < 13;
+    });
+  });
 }
 
 /** Returns the approximate distance between a path and the nearest of the given positions. */
