@@ -9,31 +9,34 @@
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled } from './lectureMode.ts';
   import { lessonMessages } from './messages.ts';
-  import { findPageByHash, type Page } from './pages.ts';
+  import { findPageByHash, findResumePage, type LessonPage } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
     lang: Lang;
-    /** The name of the lesson's folder. */
-    lesson: string;
-    pages: Page[];
+    pages: LessonPage[];
     /** The targets of "Back" on the first page and of "Next" on the last page. */
     previousHref: string;
     nextHref: string;
     /** The text that replaces "Next" on the last page. */
     nextLabel: string;
   }
-  let { lang, lesson, pages, previousHref, nextHref, nextLabel }: Props = $props();
+  let { lang, pages, previousHref, nextHref, nextLabel }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
+  /** Whether there are too many page markers for the space between "Back" and "Next". */
+  const crowded = $derived(pages.length > 9);
   let ready = $state(false);
   let pageIndex = $state(0);
   /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
   let pagesRead = $state<boolean[]>([]);
-  const requiredIds = $derived(pages.flatMap((s) => s.required));
-  const doneCount = $derived(ready ? requiredIds.filter((id) => lessonState.isDone(lesson, id)).length : 0);
+  /** Returns the IDs of a page's required tasks and questions that the learner has solved. */
+  const solvedOn = (page: LessonPage): string[] =>
+    page.required.filter((id) => lessonState.isDone(page.lesson, id));
+  const requiredCount = $derived(pages.flatMap((s) => s.required).length);
+  const doneCount = $derived(ready ? pages.flatMap(solvedOn).length : 0);
 
   const pageHash = (i: number): string => `#scene-${pages[i]!.anchors[0]}`;
   const storyUnfinished = $derived(ready && lessonState.story !== null && !lessonState.story.finished);
@@ -44,13 +47,13 @@
    */
   function isDone(i: number): boolean {
     if (!ready) return false;
-    const solved = (id: string): boolean => lessonState.isDone(lesson, id);
+    const solved = (id: string): boolean => lessonState.isDone(pages[i]!.lesson, id);
     const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
     return (
       pagesRead[i] === true ||
-      doneCount === requiredIds.length ||
-      pages.slice(i).some((s) => s.required.some(solved))
+      doneCount === requiredCount ||
+      pages.slice(i).some((s) => solvedOn(s).length > 0)
     );
   }
 
@@ -244,14 +247,11 @@
     return sections.findIndex((s) => [...s.querySelectorAll('h2, h3')].some(isLinked));
   }
 
-  /** Opens the page that the URL's fragment names. By default, a returning learner gets the first unfinished page. */
+  /** Opens the page that the URL's fragment names. By default, a returning learner continues where they stopped. */
   function openFromUrl(): void {
     const linked = linkedPage();
-    const firstUnfinished = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
-    const hasProgress = requiredIds.some((id) => lessonState.isDone(lesson, id));
-    const defaultPage = hasProgress ? Math.max(0, firstUnfinished) : 0;
     const linksToTask = pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`);
-    showPage(pages[linked] ? linked : defaultPage, linksToTask);
+    showPage(pages[linked] ? linked : findResumePage(pages, solvedOn), linksToTask);
   }
 
   function followLink(): void {
@@ -294,7 +294,7 @@
   >
     ← <span>{m.back}</span>
   </a>
-  <ol>
+  <ol class:crowded>
     {#each pages as s, i (i)}
       <li>
         <a
@@ -313,6 +313,11 @@
       </li>
     {/each}
   </ol>
+  {#if crowded}
+    <span class="page-number">
+      {pageIndex < pages.length - 1 ? m.pageNumber(pageIndex + 1, pages.length - 1) : m.summary}
+    </span>
+  {/if}
   <a
     class="step next"
     class:now={storyUnfinished && !reminder}
@@ -338,3 +343,28 @@
   </p>
   <StorageWarning {lang} />
 </nav>
+
+<style>
+  .page-number {
+    display: none;
+    color: var(--quiet);
+    white-space: nowrap;
+  }
+  /* Next to the cluster, the text column is narrow, so many markers get a separate row. */
+  @media (min-width: 1001px) {
+    .crowded {
+      flex-basis: 100%;
+      justify-content: center;
+      order: -1;
+    }
+  }
+  /* On a phone, they would be too small to tap. */
+  @media (max-width: 600px) {
+    .crowded {
+      display: none;
+    }
+    .page-number {
+      display: block;
+    }
+  }
+</style>

@@ -1,14 +1,26 @@
 <script lang="ts">
   // Shows the current sentence of a story (a lesson's narrated animation) below the cluster, with one button to pause,
-  // continue or replay it. It replaces the player's caption and timeline.
-  import { tick } from 'svelte';
+  // continue or replay it. It replaces the player's caption and timeline. A wide screen already shows the sentence next
+  // to the cluster, so it shows only the key for the log entries.
+  import { type Snippet, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { playerMessages } from '../player/messages.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
+  import { stageMessages } from './stageMessages.ts';
   import { lessonState } from './state.svelte.ts';
   import type { StoryPlayer } from './storyPlayer.svelte.ts';
 
-  let { story, sentences, lang }: { story: StoryPlayer; sentences: string[]; lang: Lang } = $props();
+  interface Props {
+    story: StoryPlayer;
+    sentences: string[];
+    lang: Lang;
+    /** Whether the servers have logs. */
+    hasLogs: boolean;
+    /** The buttons that a phone shows here, because it hides the toolbar during a story. */
+    tools: Snippet | undefined;
+  }
+  let { story, sentences, lang, hasLogs, tools }: Props = $props();
 
   const PAUSE_ICON = 'M7 5v10M13 5v10';
   const PLAY_ICON = 'M6.5 4.5v11l9-5.5z';
@@ -39,4 +51,14 @@
     <svg viewBox="0 0 20 20" aria-hidden="true"><path d={control.icon} /></svg>
   </button>
   <p aria-live="polite" aria-atomic="true">{@html renderRichText(sentences[story.current] ?? '')}</p>
+  {#if hasLogs}
+    <ul class="key" aria-hidden="true">
+      <li class="committed">{playerMessages(lang).entryCommitted}</li>
+      <li class="uncommitted">{playerMessages(lang).entryOpen}</li>
+      <li>{stageMessages(lang).termKey}</li>
+    </ul>
+  {/if}
+  {#if tools}
+    <div class="story-tools">{@render tools()}</div>
+  {/if}
 </div>

@@ -14,7 +14,9 @@
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
   import type { Task } from './scenarios.ts';
+  import { defaultValueOf, hasControl, settingOf } from './settingScales.ts';
   import { lessonState } from './state.svelte.ts';
+  import TaskControl from './TaskControl.svelte';
 
   interface Props {
     /** The lesson's name. */
@@ -43,6 +45,7 @@
    * always includes them.
    */
   const unlocked = $derived(predictedChoice !== undefined || revealed || !task.expect || !ready);
+  const subgoals = $derived(active ? lessonState.subgoals : task.goal.steps);
   /** The number of completed checklist items, which is also the index of the current item. */
   const completed = $derived(active ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
   const helped = $derived(ready && lessonState.helpedTasks.has(task.id));
@@ -64,7 +67,7 @@
   const mistake = $derived(
     active && !lessonState.showingSolution && !lessonState.goalReached ? lessonState.mistake : null,
   );
-  const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[completed]!, lang) : '');
+  const explanation = $derived(mistake ? explainMistake(mistake, subgoals[completed]!, lang) : '');
 
   let box: HTMLElement;
   // Scroll to the message about a mistake, or else to the current checklist item. A phone shows only a few lines of
@@ -116,7 +119,8 @@
     <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}
       <ol class="steps">
-        {#each task.goal.steps as s, i (i)}
+        {#each subgoals as s, i (i)}
+          {@const setting = settingOf(s)}
           <li
             class:on={i < completed}
             class:next={active && i === completed}
@@ -125,9 +129,22 @@
             <span class="sign" aria-hidden="true"
               >{i < completed ? '✓' : mistake?.final && i === completed ? '✕' : ''}</span
             >
-            <span>{@html renderRichText(s.say?.[lang] ?? '')}</span>
+            <span class="item">{@html renderRichText(s.say?.[lang] ?? '')}</span>
             {#if i < completed}
               <span class="sr">({m.stepDone})</span>
+            {/if}
+            {#if setting && active && lessonState.session}
+              {@const { servers } = lessonState.session.model}
+              {#if hasControl(s, servers)}
+                <TaskControl
+                  {setting}
+                  value={lessonState.settings[setting] ?? defaultValueOf(setting, servers)}
+                  {servers}
+                  {lang}
+                />
+              {:else if i === completed}
+                <span class="quiet where">{m.settingsInMenu}</span>
+              {/if}
             {/if}
           </li>
         {/each}
@@ -151,7 +168,8 @@
       !revealed &&
       !lessonState.showingSolution &&
       !lessonState.minimalControls &&
-      !knowsControls}
+      !knowsControls &&
+      !settingOf(subgoals[0]!)}
       <p class="quiet">{m.howTo}</p>
     {/if}
     {#if active && lessonState.stuck && !mistake}
@@ -231,3 +249,16 @@
     <p role="alert">{m.solutionFailed(lessonState.solutionError)}</p>
   {/if}
 </section>
+
+<style>
+  /* A setting's control goes on a second line of its item. */
+  .steps li {
+    flex-wrap: wrap;
+  }
+  .item {
+    flex: 1;
+  }
+  .where {
+    flex-basis: 100%;
+  }
+</style>

@@ -20,6 +20,7 @@ import {
 import { type ClusterEvent, ClusterTracker } from './clusterTracker.ts';
 import { evaluateState, matchesEvent } from './predicates.ts';
 import type { ActionKind, Predicate, Subgoal } from './schema.ts';
+import { defaultValueOf, isOnTheWay, settingOf } from './settingScales.ts';
 
 const MS = 1e6;
 
@@ -73,8 +74,9 @@ export class GoalChecker {
   subgoalStartedAt = 0;
   /** The number of actions that the learner has done. */
   actionCount = 0;
+  /** The goal's subgoals. Two actions that work in either order are listed in the order that the learner chose. */
+  subgoals: readonly Subgoal[];
 
-  private readonly subgoals: readonly Subgoal[];
   private readonly forbiddenKinds: readonly ActionKind[];
   private readonly tracker: ClusterTracker;
   /** The time at which the task's setup ended and the learner got control of the cluster. */
@@ -241,8 +243,39 @@ export class GoalChecker {
     return isSameSetting(line, pattern);
   }
 
+  /** Reports whether an action moves the current subgoal's slider toward the requested values. */
+  private approachesSetting(line: string): boolean {
+    const subgoal = this.currentSubgoal!;
+    const setting = settingOf(subgoal);
+    if (!setting) return false;
+
+    const { config, serverCount } = this.tracker;
+    const from = config.get(setting)?.join(' ') ?? defaultValueOf(setting, serverCount);
+    return isOnTheWay(line, from, subgoal, serverCount);
+  }
+
+  /**
+   * Swaps the actions of the current and the next subgoal, if they work in either order and the learner does the next
+   * one. The other keys, such as `pause`, describe the time between the two actions, so they stay where they are.
+   */
+  private followLearnersOrder(line: string): void {
+    const i = this.subgoalIndex;
+    const [current, next] = [this.subgoals[i]!, this.subgoals[i + 1]];
+    const asksForLine = ({ do: pattern = '' }: Subgoal): boolean =>
+      changesLinks(pattern)
+        ? changesLinks(line)
+        : expandPattern(pattern, this.tracker).some((wanted) => matchesAction(line, wanted));
+    if (!next?.eitherOrder || asksForLine(current) || !asksForLine(next)) return;
+
+    this.subgoals = this.subgoals
+      .with(i, { ...current, do: next.do, say: next.say })
+      .with(i + 1, { ...next, do: current.do, say: current.say });
+    this.linkChanges = null;
+  }
+
   /** Checks an action against the checklist's current subgoal, and records either progress or a mistake. */
   private checkAction(line: string, t: number, actionsBefore: number): void {
+    this.followLearnersOrder(line);
     const { do: pattern = '', count = 1 } = this.currentSubgoal!;
     if (changesLinks(line) && changesLinks(pattern)) {
       this.linkChanges ??= { links: new LinkChangeMatcher(pattern, this.tracker), actionsBefore };
@@ -265,10 +298,16 @@ export class GoalChecker {
       return;
     }
 
+    // With the keyboard, each position that the task's slider passes is a separate action.
+    if (this.approachesSetting(line)) {
+      if (this.mistake?.kind === 'stray' && isSameSetting(this.mistake.line, line)) this.mistake = null;
+      return;
+    }
+
     // The checklist didn't ask for this action. An extra fault fails the task, because the text after the task
     // describes only the effects of the listed actions. Two kinds of actions are tolerated:
     // - an extra command, because it rarely changes those effects
-    // - a wrong value for the requested setting, because a slider passes through other values while it is dragged
+    // - a wrong value for the requested setting, because the learner can still choose the right one
     const final = !['propose', 'client'].includes(actionKind(line)) && !isSameSetting(line, pattern);
     this.mistake = {
       kind: 'stray',

@@ -1,5 +1,5 @@
 // Divides a lesson's Markdown into pages, and decides what the cluster view shows on each. A page begins at a "##"
-// heading. Directives such as ::task{id=two-sides} place interactive blocks between its paragraphs.
+// heading. Directives such as ::task{id=even-split} place interactive blocks between its paragraphs.
 import type { Lesson } from './scenarios.ts';
 
 /** A piece of a page: either Markdown text or one directive. */
@@ -32,6 +32,11 @@ export interface Page {
   narrated: boolean;
   /** The ID of the last required task on an earlier page, or ''. */
   previousTask: string;
+}
+
+/** A page with the name of its lesson's folder. The pages of the short path come from several lessons. */
+export interface LessonPage extends Page {
+  lesson: string;
 }
 
 const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
@@ -101,7 +106,23 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
   return pages;
 }
 
-/** Returns the index of the page to which a fragment such as #scene-3 or #task-two-sides leads, or -1. */
+/** Returns the sentences of each story in `blocks`. The keys are the same as in Lesson.scripts. */
+export const storiesIn = (blocks: readonly Block[]): Record<string, string[]> =>
+  Object.fromEntries(blocks.flatMap((b) => (b.kind === 'story' ? [[b.id, b.sentences]] : [])));
+
+/**
+ * Returns the index of the page on which a learner continues: the first unfinished page, or the first of the pages
+ * without tasks and questions that lead up to it. If every page is finished, the result is 0.
+ */
+export function findResumePage<P extends Page>(pages: readonly P[], solvedOn: (page: P) => string[]): number {
+  const firstUnfinished = pages.findIndex((p) => solvedOn(p).length < p.required.length);
+  if (firstUnfinished < 0) return 0;
+
+  const lastWorkedOn = pages.slice(0, firstUnfinished + 1).findLastIndex((p) => solvedOn(p).length > 0);
+  return Math.min(lastWorkedOn + 1, firstUnfinished);
+}
+
+/** Returns the index of the page to which a fragment such as #scene-3 or #task-even-split leads, or -1. */
 export function findPageByHash(pages: readonly Page[], hash: string): number {
   return pages.findIndex(
     ({ anchors, tasks, retired }) =>

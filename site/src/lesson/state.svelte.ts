@@ -8,7 +8,7 @@
 //
 // When the site is built, loader.ts, schema.ts and pages.ts read the lessons. In the browser, LessonPager.svelte turns
 // the pages, and LessonCluster.svelte shows the cluster. progress.ts stores the completed work, and curriculum.ts
-// derives the learner's place in the course from it.
+// derives the learner's place in the course from it. shortPath.ts combines pages of several lessons in one document.
 //
 // Each cluster first runs a scripted setup, and the learner then gets control. The player is the component that
 // displays the run, and its playhead can be at any time that was already simulated.
@@ -27,17 +27,19 @@ import { countCompletedActions, targetNodeOf } from '../playground/suggestedActi
 import { type Solution, scoreLearnerSolution } from './challengeScore.ts';
 import { GoalChecker, type Mistake } from './goals.ts';
 import { initialPageScenario, initialTaskScenario } from './initialScenario.ts';
-import type { Page } from './pages.ts';
+import type { LessonPage } from './pages.ts';
 import { type CompletedIds, emptyProgress, type ProgressData, ProgressStore } from './progress.ts';
 import {
   type Lesson,
   parseTimedAction,
+  type Subgoal,
   scriptOf,
   solutionActions,
   storyStartMs,
   type Task,
 } from './scenarios.ts';
 import type { Scenario } from './schema.ts';
+import { hasControl, settingOf } from './settingScales.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
 /** A solution must reach its goal within this time after its last action. */
@@ -56,16 +58,25 @@ class LessonState {
   /** The name of the lesson's folder, such as "03-majority". */
   name = '';
   lesson: Lesson | null = null;
+  /** The name of the open page's lesson. On the short path, it changes before `name` does. */
+  pageLesson = $state('');
   /** The active task, or null if the cluster only illustrates the page's text. */
   task = $state.raw<Task | null>(null);
   /** Whether the task's solution is being played, after a press of "Show me". */
   showingSolution = $state(false);
+  /** The active task's subgoals, in the order in which the learner is completing them. */
+  subgoals = $state.raw<readonly Subgoal[]>([]);
   /** The number of the active task's subgoals that are complete in the current run. */
   completedSubgoals = $state(0);
-  /** One of the actions that the current subgoal accepts, or ''. The control for this action gets the focus. */
+  /**
+   * One of the actions that the current subgoal accepts, or ''. The control for this action gets the focus. For a
+   * setting without a control in the checklist, it is only the verb "set", which leads to the cluster's menu.
+   */
   acceptedAction = $state('');
   /** The running cluster, or null while it is loading or if it failed to start. */
   session = $state.raw<LiveSession | null>(null);
+  /** The cluster's settings at the playhead, by name. For example, electionMs may be "600 1200". */
+  settings = $state<Record<string, string>>({});
   /** The IDs of the tasks that the learner skipped since the lesson was loaded. */
   skippedTasks = $state.raw<ReadonlySet<string>>(new Set());
   /** The scenario that sets up the current cluster. It is null until the first page opens. */
@@ -85,7 +96,11 @@ class LessonState {
   /** The learner's current mistake in the active task, or null. */
   mistake = $state.raw<Mistake | null>(null);
   /** Callbacks that control the player. LessonCluster.svelte sets them when it mounts. */
-  playerControls: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
+  playerControls: {
+    act(line: string): Promise<void>;
+    undo(): Promise<void>;
+    pauseAt(t: number): void;
+  } | null = null;
   /** Whether the learner went back in time and changed the cluster's setup. If so, the goal is no longer checked. */
   rewound = $state(false);
   /** Whether a goal without a checklist timed out and returned to its first subgoal. */
@@ -137,7 +152,7 @@ class LessonState {
   /** Counts the calls to loadCluster, so that a slow call can notice that a newer call has started. */
   private loadCount = 0;
   /** The open page. If `atTask` is true, the page's story is skipped, for example because a link led to a task. */
-  private currentPage: { page: Page; atTask: boolean } | undefined;
+  private currentPage: { page: LessonPage; atTask: boolean } | undefined;
   /** The number of leading elements of session.actions that belong to the setup. The rest are the learner's. */
   private setupActionCount = 0;
   /** The time at which the setup ended and the learner got control. */
@@ -184,9 +199,14 @@ class LessonState {
   }
 
   /** Sets up the cluster for a page and its first unsolved task. If `atTask` is true, the story is skipped. */
-  async openPage(page: Page, atTask: boolean): Promise<void> {
+  async openPage(page: LessonPage, atTask: boolean): Promise<void> {
     this.currentPage = { page, atTask };
-    if (!this.lesson) return;
+    this.pageLesson = page.lesson;
+    if (!this.lesson || page.lesson !== this.name) {
+      // The cluster view of the page's lesson has not mounted yet. When it does, it calls `open`.
+      this.closeCluster();
+      return;
+    }
 
     const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
@@ -213,6 +233,17 @@ class LessonState {
     this.setStory(story);
     if (atTask) this.story?.skip();
     await this.loadCluster(task, false, false);
+  }
+
+  /** Stops the cluster and its story, and abandons a cluster that is still loading. */
+  private closeCluster(): void {
+    this.loadCount++;
+    this.setStory(null);
+    void this.session?.close();
+    this.session = null;
+    this.scenario = null;
+    this.playing = false;
+    this.reset(null, false);
   }
 
   /**
@@ -274,6 +305,7 @@ class LessonState {
     this.solutionError = '';
 
     this.goal = null;
+    this.subgoals = task?.goal.steps ?? [];
     this.completedSubgoals = 0;
     this.acceptedAction = '';
     this.waitProgress = null;
@@ -296,7 +328,13 @@ class LessonState {
     session.freezeActions();
     this.setupActionCount = session.actions.length;
     this.handoverTime = this.shownTime;
+    this.settings = {};
+    this.publishSettings(session);
     if (this.task) this.checkGoal(session, this.task, true);
+  }
+
+  private publishSettings(session: LiveSession): void {
+    for (const [name, values] of session.settings(this.shownTime)) this.settings[name] = values.join(' ');
   }
 
   /** Starts the cluster. Later calls do nothing, so that they don't override the learner's own pause. */
@@ -409,6 +447,7 @@ class LessonState {
     this.shownRecords = recordCount;
     this.shownTime = time;
     if (session) untrack(() => this.story?.setPlayhead(time));
+    if (session) this.publishSettings(session);
 
     if (!session || !task || this.rewound) return;
     this.checkGoal(session, task, false);
@@ -457,7 +496,11 @@ class LessonState {
     if (!this.helpRequested && !this.helpedTasks.has(task.id)) return '';
     if (this.goal?.isWaiting || this.mistake?.final) return '';
 
-    const actions = solutionActions(task);
+    // If the learner swapped two actions of the checklist, swap them in the solution too.
+    const actions = solutionActions(task).map(({ at, line }) => {
+      const item = task.goal.steps.findIndex((s) => s.do === line);
+      return { at, line: item < 0 ? line : this.subgoals[item]!.do! };
+    });
     const completed = countCompletedActions(actions, learnerActions, session.model);
     const next = actions[completed];
     const previous = actions[completed - 1];
@@ -577,10 +620,13 @@ class LessonState {
     const advanced = completed > this.completedSubgoals;
     if (completed !== this.completedSubgoals)
       this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
+    this.subgoals = this.goal.subgoals;
     this.completedSubgoals = completed;
 
     // Keep acceptedAction while it is valid, because every change moves the keyboard focus.
-    const { acceptedActions } = this.goal;
+    const subgoal = this.goal.currentSubgoal;
+    const needsMenu = subgoal && settingOf(subgoal) && !hasControl(subgoal, model.servers);
+    const acceptedActions = needsMenu ? ['set'] : this.goal.acceptedActions;
     if (!acceptedActions.includes(this.acceptedAction)) this.acceptedAction = acceptedActions[0] ?? '';
     this.mistake = this.goal.mistake;
     if (advanced && !this.showingSolution) this.pauseOrResume(this.goal);

@@ -3,7 +3,7 @@
   // grouped by network partition.
   import { formatEntry, nodeName } from './describe.ts';
   import { termColour, termTextColour } from './format.ts';
-  import { findPartitions } from './layout.ts';
+  import { findSides } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
   import { Role } from './trace.ts';
@@ -40,14 +40,20 @@
     for (let i = end; i > 0 && shown.size < columnCount; i--) shown.add(i);
     return [...shown].filter((i) => i > 0).sort((a, b) => a - b);
   });
-  const partitions = $derived(
-    findPartitions(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1),
-  );
+  const partitions = $derived(findSides(model.servers, (a, b) => cluster.cut[a * model.nodes + b] === 1));
 
   /** Returns the ID of the partition's leader with the highest term, or -1 if it has no leader. */
   function leaderOf(partition: number[]): number {
     const leaders = partition.filter((i) => servers[i]!.up && servers[i]!.role === Role.Leader);
     return leaders.sort((a, b) => servers[b]!.term - servers[a]!.term)[0] ?? -1;
+  }
+
+  /** Returns a text such as "2 of 3". Only running members count, because only they can form a majority. */
+  function describeSize(partition: number[], leader: number): string {
+    const deciders = leader < 0 ? partition : [leader];
+    const members =
+      Math.max(0, ...deciders.flatMap((i) => model.members(i, servers[i]!))) || model.initialMembers;
+    return m.groupOf(partition.filter((i) => i < members && servers[i]!.up).length, members);
   }
 
   function movePage(by: number): void {
@@ -75,7 +81,7 @@
           {@const leader = leaderOf(partition)}
           <tr>
             <td class="group" colspan={indexes.length + 2}>
-              <b>{m.groupOf(partition.length, model.servers)}</b>
+              <b>{describeSize(partition, leader)}</b>
               {leader < 0 ? m.noLeader : m.ledBy(nodeName(model, leader), servers[leader]!.term)}
             </td>
           </tr>

@@ -92,10 +92,12 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
 
   await page.locator('.scenes li a').nth(2).click();
   await page.waitForSelector('[data-of=challenge][data-cluster=on]');
-  for (const n of [0, 1]) await act(page.locator('.node:not(.leader, .client)').nth(n), 'Cut off');
+  const leader = await page.getAttribute('.node.leader', 'data-node');
+  for (const n of ['0', '1', '2'].filter((n) => n !== leader).slice(0, 2))
+    await act(page.locator(`[data-node="${n}"]`), 'Crash');
   await act(page.locator('.node.leader'), 'Crash');
   await page.getByText(/[\d.]+ of 5 s/).waitFor();
-  await page.getByText('Your solution: 1 crash').waitFor();
+  await page.getByText('Your solution: 3 crashes').waitFor();
   assert.equal(await page.locator('.solutions ol').first().locator('li').count(), 3);
   assert.doesNotMatch(await page.innerText('#task-challenge'), /help/);
   assert.deepEqual(errors, []);
@@ -196,11 +198,11 @@ test('dragging a server onto a client cuts their link', async () => {
   const { page } = await site.open('lessons/11-reads/');
   await page.waitForSelector('.open .narration[data-heard="1"]');
   await page.locator('[data-name=S0]').dragTo(page.locator('[data-name=C1]'));
-  await page.locator('.stage :is(.gap, .arrow)').waitFor({ state: 'attached' });
+  await page.locator('.stage .gap').waitFor({ state: 'attached' });
 });
 
 test('the menu alone divides the network', async () => {
-  const { page, task } = await beginTask('03-majority', 'two-sides');
+  const { page, task } = await beginTask('03-majority', 'even-split');
   const leader = Number(await page.getAttribute('.node.leader', 'data-node'));
   await press(page, leader, 'Cut off');
   await task.locator('.setback', { hasText: 'under “Network”' }).getByRole('button').click();
@@ -212,7 +214,7 @@ test('the menu alone divides the network', async () => {
   for (const name of [`S${leader}`, leader === 0 ? 'S1' : 'S0'])
     await menu.getByRole('checkbox', { name }).check();
   await menu.getByRole('button', { name: 'Divide' }).click();
-  await task.locator('.steps .on', { hasText: 'second leader' }).waitFor();
+  await task.locator('.steps .on', { hasText: 'two and two' }).waitFor();
 });
 
 test('the menu changes the members', async () => {
@@ -222,6 +224,57 @@ test('the menu changes the members', async () => {
   await menu.getByText('Settings', { exact: true }).click();
   await menu.getByRole('combobox', { name: 'Members' }).selectOption('3');
   await waitForTaskEnd(page, 'removed-and-angry');
+});
+
+/** Fires the events of a drag that ends where it began, which don't include a change event. */
+const dragAwayAndBack = (slider: Locator): Promise<void> =>
+  slider.evaluate((input: HTMLInputElement) => {
+    for (const value of [input.max, input.value]) {
+      input.value = value;
+      input.dispatchEvent(new Event('input', { bubbles: true }));
+    }
+    input.dispatchEvent(new PointerEvent('pointerup', { bubbles: true }));
+  });
+
+test('a task’s slider shows its value during a drag, and acts on release', async () => {
+  const { page, task } = await beginTask('07-timeouts', 'too-nervous');
+  const slider = task.getByRole('slider', { name: 'Election timeout' });
+  await task.getByText('Election timeout: 600–1200 ms').waitFor();
+
+  await slider.hover();
+  await page.mouse.down();
+  await slider.hover({ position: { x: 2, y: 20 } });
+  await task.getByText('Election timeout: 110–220 ms').waitFor();
+  assert.equal(await task.locator('.steps .on').count(), 0);
+
+  await page.mouse.up();
+  await task.locator('.steps .on', { hasText: 'Election timeout: 110–220 ms' }).waitFor();
+});
+
+test('a task’s slider follows the cluster after a drag that ends where it began', async () => {
+  const { page, task } = await beginTask('07-timeouts', 'too-nervous');
+  const slider = task.getByRole('slider', { name: 'Election timeout' });
+  await slider.press('ArrowLeft');
+  await task.getByText('Election timeout: 500–1000 ms').waitFor();
+  assert.equal(await task.locator('.setback').count(), 0);
+
+  await dragAwayAndBack(slider);
+  await page.locator('.lesson-stage .tools .menu > summary').click();
+  await page.locator('.lesson-stage .tools .menu').getByText('Settings', { exact: true }).click();
+  const shortest = page.getByRole('slider', { name: 'Election timeout, min' });
+  await shortest.fill('300');
+  await task.getByText('Election timeout: 300–1000 ms', { exact: true }).waitFor();
+});
+
+test('a task’s slider and checkbox work with the keyboard', async () => {
+  const members = await beginTask('14-membership', 'removed-in-peace');
+  await members.task.getByRole('slider', { name: 'Members' }).press('ArrowLeft');
+  await members.task.locator('.steps .on', { hasText: 'Members: 3' }).waitFor();
+  await members.page.close();
+
+  const { page, task } = await beginTask('08-split-votes', 'let-chance-decide');
+  await task.getByRole('checkbox', { name: 'Random timeouts' }).press('Space');
+  await waitForTaskEnd(page, 'let-chance-decide');
 });
 
 test('a learner solves a task with the keyboard alone, and the focus leads the way', async (t) => {
@@ -259,11 +312,11 @@ test('a server’s long menu closes once its item is ticked', async () => {
 
 test('the learner’s own action stops the playback of a solution', async () => {
   const { page, errors } = await site.open('lessons/03-majority/');
-  const box = '[data-task="two-sides"]';
+  const box = '[data-task="even-split"]';
   await openPageWith(page, box);
   await page.locator(`${box} summary`).click();
   await page.locator(box).getByRole('button', { name: 'Show me' }).click();
-  await page.waitForSelector('[data-of="two-sides"][data-cluster=on] .node');
+  await page.waitForSelector('[data-of="even-split"][data-cluster=on] .node');
   await page.locator(`${box} .quiet`).waitFor();
   await page.getByText('The network is divided').waitFor();
 

@@ -8,10 +8,12 @@
 // that the challenge's text forbids.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actionKind, changesLinks } from '../../src/lesson/actionPatterns.ts';
-import { solutionActions, type Task } from '../../src/lesson/scenarios.ts';
+import { parseScript } from '../../src/cluster/session.ts';
+import { actionKind, changesLinks, matchesAction } from '../../src/lesson/actionPatterns.ts';
+import { scenarioOf, scriptOf, solutionActions, type Task } from '../../src/lesson/scenarios.ts';
+import { controlActions, hasControl, settingOf } from '../../src/lesson/settingScales.ts';
 import { nodeName } from '../../src/player/describe.ts';
-import { computeLayout } from '../../src/player/layout.ts';
+import { computeStageLayout } from '../../src/player/stageLayout.ts';
 import { SHORT } from '../tools.ts';
 import { nodeNamesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
@@ -131,6 +133,10 @@ function rulesOut(item: string, was: string, is: string, leaders: string[]): boo
   return /leader|follower/.test(item) && (leaders.includes(was) || leaders.includes(is));
 }
 
+/** Returns the texts of the items that are not completed yet. The first one is the current item. */
+const openItems = ({ goal }: SimulatedLearner): string[] =>
+  goal.subgoals.slice(goal.completedSubgoals).map((s) => s.say!.en);
+
 for (const { name, lesson, task } of CHECKLISTS) {
   const open = (): Promise<SimulatedLearner> => SimulatedLearner.open(engine, lesson, task);
   const actions = solutionActions(task);
@@ -148,7 +154,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       const learner = await open();
       const { goal } = learner;
       await playUpTo(learner, task, i);
-      const item = goal.completedSubgoals;
+      const [item] = openItems(learner);
       for (const { at, line } of actions.slice(i + 1)) {
         await learner.runTo(at * 1e6);
         await learner.tryAction(line);
@@ -159,7 +165,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       // The solution may contain the omitted action a second time, which then completes the open item. In that case,
       // require only that the task as a whole stays unsolved.
       const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
-      assert.ok(repeated ? !goal.solved : goal.completedSubgoals === item, report);
+      assert.ok(repeated ? !goal.solved : openItems(learner)[0] === item, report);
       assert.ok(goal.mistake || goal.acceptedActions.length > 0, `a silent dead end ${report}`);
     }
   });
@@ -168,8 +174,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     for (const [i, action] of actions.entries()) {
       const reference = await open();
       await playUpTo(reference, task, i);
-      const item = reference.goal.completedSubgoals;
-      const words = task.goal.steps[item]!.say.en;
+      const words = openItems(reference)[0]!;
       const leaders = ['leader', 'oldLeader'].map((role) => reference.resolveRoles(role));
 
       for (const { line, was, is } of swaps(reference.resolveRoles(action.line), reference)) {
@@ -178,7 +183,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
         await playUpTo(learner, task, i);
         if (!(await learner.tryAction(line))) continue;
 
-        if (rulesOut(words, was, is, leaders)) assert.equal(goal.completedSubgoals, item, learner.report);
+        if (rulesOut(words, was, is, leaders)) assert.equal(openItems(learner)[0], words, learner.report);
         // A 'partialCut' means that only some of the requested links were changed so far, so the learner can go on.
         if (goal.mistake && goal.mistake.kind !== 'partialCut') {
           assert.ok(goal.mistake.actionsToKeep <= i, `going back keeps the mistake: ${learner.report}`);
@@ -204,13 +209,12 @@ for (const { name, lesson, task } of CHECKLISTS) {
 
 /** Reports whether a straight line can separate the sides of a partition in a cluster view of this size. */
 function isDrawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
-  const { positions } = computeLayout(
+  const { positions } = computeStageLayout(
     model.servers,
     model.clients,
     new Uint8Array(model.nodes ** 2),
-    width,
-    height,
-    0,
+    { width, height, inset: 0 },
+    true,
   );
   const nodes = positions.map((place, i) => ({ ...place, name: nodeName(model, i) }));
   const first = partition.split('/')[0]!;
@@ -311,4 +315,87 @@ test('the challenge of lesson 14 takes any two commands', { skip: SHORT }, async
   const actions = task.solution.map((a) => a.replace(/ [ab]$/, ' hello'));
   const { goal, report } = await playTask('14-membership: challenge', actions);
   assert.ok(goal.solved, report);
+});
+
+/** Runs that solve their task, although they do two actions in the other order than the checklist. */
+const OTHER_ORDERS: [string, string[]][] = [
+  ['06-terms-and-elections: two-candidates', ['500 timeOut S1', '500 timeOut S0']],
+  [
+    '02-split-brain: held-twice',
+    ['500 partition C1,S0/C2,S1', '1000 client C2 lock -', '3000 client C1 lock -'],
+  ],
+  [
+    '02-split-brain: three-servers',
+    ['2000 partition C1,leader/C2,rest', '2500 client C2 lock -', '5000 client C1 lock -', '8000 healAll'],
+  ],
+  ['10-divergence: three-histories', ['1750 healAll', '4000 restart S1']],
+];
+
+for (const [name, actions] of OTHER_ORDERS) {
+  test(`${name}: equivalent actions work in either order`, async () => {
+    const { goal, report } = await playTask(name, actions);
+    assert.ok(goal.solved, report);
+  });
+}
+
+test('an action that works in either order counts only once', async () => {
+  const { goal, report } = await playTask('06-terms-and-elections: two-candidates', [
+    '500 timeOut S1',
+    '500 timeOut S1',
+  ]);
+  assert.deepEqual([goal.completedSubgoals, goal.mistake?.kind], [1, 'stray'], report);
+});
+
+test('lost messages solve the challenge of lesson 7 too, so its success message names no cause', async () => {
+  const { task } = TASKS.find((t) => t.name === '07-timeouts: challenge')!;
+  const { goal, report } = await playTask('07-timeouts: challenge', ['2000 set loss 0.9']);
+  assert.ok(goal.solved, report);
+  assert.doesNotMatch(`${task.won.title.en} ${task.won.text.en}`, /slow|arrive|lost/i);
+});
+
+for (const { name, lesson, task } of CHECKLISTS) {
+  const subgoal = task.goal.steps.find(settingOf);
+  if (!subgoal) continue;
+
+  test(`${name}: its control is easy to hit, and each accepted position solves it`, async () => {
+    const { servers } = parseScript(scriptOf(scenarioOf(lesson, task)));
+    const accepted = controlActions(subgoal, servers).filter((line) => matchesAction(line, subgoal.do!));
+    assert.ok(accepted.length >= (subgoal.do!.includes('..') ? 3 : 1), String(accepted));
+
+    for (const line of accepted) {
+      const learner = await SimulatedLearner.open(engine, lesson, task);
+      await learner.act(line);
+      await followList(learner, SLOW);
+      assert.ok(learner.goal.solved, learner.report);
+    }
+  });
+}
+
+test('an item has a control only if some position completes it', () => {
+  for (const [pattern, want] of [
+    ['set electionMs 101..150 140..300', true],
+    ['set electionMs 101..130 140..180', false],
+    ['set members 5', true],
+    ['set members 6', false],
+    ['set preVote false', true],
+    ['set loss 0.5', false],
+    ['crash leader', false],
+  ] as const)
+    assert.equal(hasControl({ do: pattern }, 5), want, pattern);
+});
+
+test('the positions on a slider’s way to its goal are no mistakes, but the wrong direction is', async () => {
+  const { lesson, task } = TASKS.find((t) => t.name === '07-timeouts: too-nervous')!;
+  const learner = await SimulatedLearner.open(engine, lesson, task);
+  const moveTo = async (ms: number): Promise<string | undefined> => {
+    await learner.act(`set electionMs ${ms} ${2 * ms}`);
+    await learner.runTo(learner.now + 10e6);
+    return learner.goal.mistake?.kind;
+  };
+
+  assert.equal(await moveTo(800), 'stray');
+  for (const ms of [600, 500, 400, 300, 250, 200]) assert.equal(await moveTo(ms), undefined, `${ms} ms`);
+  assert.equal(learner.goal.completedSubgoals, 0);
+  assert.equal(await moveTo(150), undefined);
+  assert.equal(learner.goal.completedSubgoals, 1);
 });

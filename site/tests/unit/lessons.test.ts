@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
 import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
-import { TASKS } from './course.ts';
+import { Kind } from '../../src/player/trace.ts';
+import { readLabFile, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { SimulatedLearner } from './learner.ts';
 
@@ -11,6 +12,15 @@ const engine = await Engine.load();
 
 /** One minute of virtual time, in ms. */
 const MINUTE = 60_000;
+
+/** The properties of the Raft paper. The banners of other properties describe the problem instead of naming it. */
+const NAMED = [
+  'Election Safety',
+  'Leader Append-Only',
+  'Log Matching',
+  'Leader Completeness',
+  'State Machine Safety',
+];
 
 for (const { name, lesson, task } of TASKS) {
   const script = parseScript(scriptOf(scenarioOf(lesson, task)));
@@ -20,7 +30,17 @@ for (const { name, lesson, task } of TASKS) {
     assert.ok(learner.goal.solved, learner.report);
   };
 
-  test(name, async () => solve(await SimulatedLearner.open(engine, lesson, task), 0));
+  test(name, async () => {
+    const learner = await SimulatedLearner.open(engine, lesson, task);
+    await solve(learner, 0);
+
+    // A banner names each of these properties when it breaks, so the lesson must have explained it by then.
+    const broken = learner.model.records.filter((r) => r.kind === Kind.Violation && NAMED.includes(r.name));
+    for (const lang of ['en', 'zh']) {
+      const [before] = readLabFile(`lessons/${name.split(':')[0]}/${lang}.md`).split(`::task{id=${task.id}}`);
+      for (const { name: property } of broken) assert.ok(before!.includes(property), `${lang}: ${property}`);
+    }
+  });
 
   test(`${name}, by a reader who first waits a minute`, async () => {
     const learner = await SimulatedLearner.open(engine, lesson, task);
