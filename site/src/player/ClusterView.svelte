@@ -28,6 +28,7 @@
   import ServerGroup from './ServerGroup.svelte';
   import ServerIcon from './ServerIcon.svelte';
   import StageLabels from './StageLabels.svelte';
+  import StagePointers from './StagePointers.svelte';
   import StageLog from './StageLog.svelte';
   import { getStage } from './stage.ts';
   import { placeLabels } from './stageLabels.ts';
@@ -443,6 +444,10 @@
             {/if}
           </g>
         {/each}
+
+        {#if placement}
+          <StagePointers pointers={placement.pointers} />
+        {/if}
 
         <!-- The messages have their own SVG group, so that adding or removing a message restyles only this group. -->
         <g>

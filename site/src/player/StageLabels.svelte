@@ -17,10 +17,6 @@
 {#each placement.tethers as [a, b], i (i)}
   <line x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
 {/each}
-{#each placement.pointers as [a, b], i (i)}
-  <line class="pointer" x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
-  <circle cx={b.x} cy={b.y} r="2.5" />
-{/each}
 {#each placement.cards as { node, box } (node)}
   <NodeCard lines={cards[node]!} {box} {scale} />
 {/each}
@@ -46,14 +42,6 @@
   line {
     stroke: var(--edge);
     stroke-width: 1.2;
-    pointer-events: none;
-  }
-  .pointer {
-    stroke: var(--ink);
-    stroke-width: 1.5;
-  }
-  circle {
-    fill: var(--ink);
     pointer-events: none;
   }
   rect {
