@@ -28,8 +28,8 @@
   import ServerGroup from './ServerGroup.svelte';
   import ServerIcon from './ServerIcon.svelte';
   import StageLabels from './StageLabels.svelte';
-  import StagePointers from './StagePointers.svelte';
   import StageLog from './StageLog.svelte';
+  import StagePointers from './StagePointers.svelte';
   import { getStage } from './stage.ts';
   import { placeLabels } from './stageLabels.ts';
   import { computeStageLayout } from './stageLayout.ts';
