@@ -53,10 +53,11 @@ func (s *finaleWatch) page() screen.Page {
 	if s.hasPassed() {
 		head = c.Tr("You have built Raft", "你实现了 Raft")
 		r.writeText(&b, s.headline())
-	} else {
-		if s.last.subject == s {
-			b.WriteString("\n" + s.labWatch.text())
-		}
+	} else if s.last.subject == s {
+		b.WriteString("\n" + s.labWatch.text())
+		r.writeText(&b, s.warning())
+	} else if s.saved != "" {
+		// The tests are still running. That deserves a warning only if the learner has already taken the code.
 		r.writeText(&b, s.warning())
 	}
 
