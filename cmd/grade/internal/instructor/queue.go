@@ -62,7 +62,7 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 
 	switch _, err := queue.Address(url); {
 	case err != nil:
-		return queue.Options{}, i18n.Errorf("--queue: %v", "--queue：%v", err)
+		return queue.Options{}, i18n.Errorf("--queue: %v", "--queue 的值无效：%v", err)
 	case (f.cert == "") != (f.key == ""):
 		return queue.Options{}, i18n.Errorf("--queue-cert and --queue-key must be used together",
 			"--queue-cert 和 --queue-key 必须同时给出")
