@@ -219,11 +219,11 @@ const failedRunHash = (r: Result): string =>
     .find((t) => t.failure)!
     .runs.find((x) => x.status === 'failed')!.hash;
 
-/** Asserts that the page for shared runs (/run/) displays the run's hash and the name of the violated property. */
-async function assertShowsRun(at: Page, hash: string, property: string): Promise<void> {
+/** Asserts that the page for shared runs (/run/) displays the run's hash and the headline of its violation. */
+async function assertShowsRun(at: Page, hash: string, headline: string): Promise<void> {
   await at.waitForSelector('.raftlab-player .node');
   assert.match(await at.locator('.about').innerText(), new RegExp(`hash ${hash.slice(0, 16)}`));
-  assert.match(await at.locator('.raftlab-player').innerText(), new RegExp(property));
+  assert.match(await at.locator('.raftlab-player').innerText(), new RegExp(headline));
 }
 
 test('the first cause appears while the other tests go on', async () => {
@@ -281,7 +281,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     mimeType: 'application/octet-stream',
     buffer: file.bytes,
   });
-  await assertShowsRun(runs.page, hash, 'Linearizability');
+  await assertShowsRun(runs.page, hash, 'A client got a wrong result');
   assert.equal(
     await runs.page.locator('[role=tabpanel] li.witness').count(),
     listed.length,

@@ -100,13 +100,13 @@ test('a click on a timeline event moves the player to its time', async () => {
   await page.close();
 });
 
-test('the report of a stall shows its timeline and blocked goroutines without scrolling', async () => {
+test('the report of a stall shows its key’s history and blocked goroutines without scrolling', async () => {
   views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
   const [server, client] = await page.locator('.activity').allInnerTexts();
   assert.match(server!, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*waits to receive from a channel/);
   assert.match(client!, /Where C\d waits/);
-  for (const part of ['.chain', '.activity li']) {
+  for (const part of ['.key-history', '.activity li']) {
     const box = await page.locator(part).first().boundingBox();
     assert.ok(box!.y < page.viewportSize()!.height, part);
   }
