@@ -133,6 +133,9 @@
    * the program was compiled, because its line numbers may have changed.
    */
   function highlightCode(highlight: CodeHighlight | undefined, focus: boolean): void {
+    // The cluster may start to play by itself just after a failure's cause was marked. That mark must stay.
+    if (!highlight && workbench.marksError) return;
+
     const isUnchanged = ({ file }: { file: string }): boolean =>
       activeRun?.program.options.files?.[file] === files[file];
     workbench.highlight(

@@ -166,6 +166,11 @@ export class Workbench {
     else this.editor.setHighlight(undefined);
   }
 
+  /** Whether the most recent highlight marks the cause of a failure. */
+  get marksError(): boolean {
+    return this.lastHighlight?.highlight?.isError ?? false;
+  }
+
   /**
    * Does the work of the next grading in advance, until the next edit. It compiles the files, by default the page's,
    * and runs each selection of tests in turn until one fails. No result is shown.
