@@ -118,7 +118,7 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 	checkText(t, do("paths C0"), `expected a server`)
 	checkText(t, do("paths S2 soon"), `expected a time`)
 
-	checkText(t, do("jump failure"), `Agreement: `, `!dump`)
+	checkText(t, do("jump failure"), `no server applied the command \d+ within 10 s`, `!dump`)
 	checkText(t, do("goroutines S2"), `\d\d goroutines like this one`, `!sendEntries.*sendEntries`)
 }
 
