@@ -312,7 +312,7 @@ func (e *eraser) ownSubmissions() map[string]bool {
 }
 
 // erasedSubmissions returns the hashes of the submissions that `now`, the folder after the erasure, no longer needs.
-// Besides the student's own, they include all stored code that no ledger entry refers to, whoever wrote it. Such code
+// Besides the student's own, they include all stored code that no ledger entry refers to, by any author. Such code
 // was only passed to the preview of a regrade, so its author is unknown, and removeFiles deletes it too.
 func (e *eraser) erasedSubmissions(now *folder) []string {
 	all := e.ownSubmissions()

@@ -155,7 +155,7 @@ func (r *redactor) redactAll(texts []string) []string {
 }
 
 // redactCommits returns a copy of a row's commits without the erased student's names in their tags. A tag links an
-// attempt to the rows of all teammates, so it must change in the same way everywhere, whoever the author is.
+// attempt to the rows of all teammates, so it must change in the same way everywhere, regardless of the author.
 func (r *redactor) redactCommits(commits []ledger.Commit) []ledger.Commit {
 	commits = slices.Clone(commits)
 	for i, c := range commits {

@@ -73,7 +73,7 @@ func (l *failureList) require(t *grader.TestResult) {
 
 	if !isT(group[0]) && !hasSameCause {
 		// Without a source line, t is in this group only because its symptom is similar. It may have another cause, so
-		// it gets a row of its own.
+		// it gets a separate row.
 		l.groups[i] = slices.DeleteFunc(slices.Clone(group), isT)
 		l.groups = slices.Insert(l.groups, 1, []*grader.TestResult{t})
 		l.relevant++

@@ -155,7 +155,7 @@
   /** On a stage, everything that is drawn at each node. */
   const contents = $derived(
     (stage ? cards : []).map((card, i) => ({
-      // A card's bar moves in every frame, but takes no room of its own.
+      // A card's bar moves in every frame, but takes no extra room.
       card: card.map(({ label, value }) => ({ label, value })),
       dots: talliesOf(model, cluster, i).reduce((sum, tally) => sum + tally.of, 0),
       log: stageLogs[i]?.row,

@@ -9,7 +9,7 @@ const DEBUG_NAMES = /\b(?:Debug|DPrintf)\b/;
 
 /**
  * Returns the learner's package raft as files of a checkout of the course. It omits the learner's tests. If the learner
- * has a Debug or DPrintf of their own, an empty util.go replaces the course's, which declares both.
+ * has their own Debug or DPrintf, an empty util.go replaces the course's, which declares both.
  */
 export function convertForCourse(course: Course, own: Files): Files {
   const files: Files = {};

@@ -119,7 +119,7 @@ func (b *builder) creditCommits() {
 }
 
 // repositoryInAuthorRows finds the repository of a clone that the instructor renamed, in the author's rows of the same
-// commit. It returns "" unless they name exactly one repository that is not among those with a clone of their own.
+// commit. It returns "" unless they name exactly one repository that has no separate clone.
 func (o *occurrence) repositoryInAuthorRows(cloned []string) (repository string) {
 	if o.author == nil {
 		return ""

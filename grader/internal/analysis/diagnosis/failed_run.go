@@ -60,7 +60,7 @@ var layers = []string{
 // parseProgram returns the call graph of the student's files.
 //
 // A package can have the name of a layer and yet be a helper. In the labs up to 2024, students may write a package rsm
-// with an API of their own, and may build the sharded service on their package kvraft.
+// with their own API, and may build the sharded service on their package kvraft.
 func parseProgram(files []callgraph.File) *callgraph.Graph {
 	code := callgraph.Parse(files, layers)
 
