@@ -86,11 +86,14 @@ func needsEvents(f *grader.Failure) bool {
 }
 
 // needsPaths reports whether the summary of f should show the statements that stuck nodes execute, instead of the
-// timeline. That requires a known cause, a test with clients (f.Servers is 0 without clients), or a test that names
-// the server at fault. Otherwise the grader could only guess which server is stuck.
+// timeline. That requires a known cause, a test with clients (f.Servers is 0 without clients), or a call such as Submit
+// that failed on a known server. Otherwise the grader could only guess which server is stuck.
 func needsPaths(f *grader.Failure) bool {
-	showsFaultyServer := func(a grader.Activity) bool { return a.Node == f.Server && len(a.Paths) > 0 }
-	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0 || slices.ContainsFunc(f.Activity, showsFaultyServer))
+	showsFailedCall := func(a grader.Activity) bool {
+		return f.Property == string(check.ClientProgress) && a.Node == f.Server && len(a.Paths) > 0
+	}
+	knowsStuckNode := f.Cause != nil || f.Servers > 0 || slices.ContainsFunc(f.Activity, showsFailedCall)
+	return isStall(f) && hasPaths(f) && knowsStuckNode
 }
 
 // needsDifference reports whether the summary should show f.Expected and f.Found. They add little once the cause is
