@@ -146,14 +146,23 @@ func TestTheGradersOwnFailureNamesNoCheck(t *testing.T) {
 }
 
 func TestPathsAppearIfTheTestNamesTheirServer(t *testing.T) {
-	for server, want := range map[int]bool{-1: false, 1: false, 2: true} {
+	for _, c := range []struct {
+		property check.Property
+		server   int
+		want     bool
+	}{
+		{check.ClientProgress, -1, false},
+		{check.ClientProgress, 1, false},
+		{check.ClientProgress, 2, true},
+		{check.Agreement, 2, false}, // the test names the leader, but a follower may be at fault
+	} {
 		res := withTests(0, 0)
 		f := res.Parts[0].Tests[0].Failure
-		f.Kind, f.Server = check.Liveness, server
+		f.Kind, f.Property, f.Server = check.Liveness, string(c.property), c.server
 		fired := activity.SourceLine{File: "raft/a.go", Line: 3, Text: "case <-timeout:"}
 		f.Activity = []grader.Activity{{Node: 2, Paths: []activity.Path{{Count: 1, Lines: []activity.SourceLine{fired}}}}}
-		if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, fired.Text) != want {
-			t.Errorf("server %d: want the path: %t, got:\n%s", server, want, out)
+		if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, fired.Text) != c.want {
+			t.Errorf("%s on server %d: want the path: %t, got:\n%s", c.property, c.server, c.want, out)
 		}
 	}
 }
