@@ -341,7 +341,7 @@ func (tr *trial) writeScript(name, text string) {
 }
 
 // closeGate makes the gradings wait in a phase. It must precede the start of the processes. grade prefers the go
-// command in GOROOT, so the script with the gates gets a GOROOT of its own.
+// command in GOROOT, so the script with the gates gets a separate GOROOT.
 func (tr *trial) closeGate(when phase) {
 	out, err := exec.Command("go", "env", "GOROOT").Output()
 	tr.must(err)

@@ -327,7 +327,7 @@ func TestScaleFilesWork(t *testing.T) {
 		merge := jobs.at("merge")
 		c.checkMerge(t, nil, "shard-2", "bash", "-eo", "pipefail", "-c", merge.step("merge"))
 
-		// A single artifact is extracted without a folder of its own, so each must contain its shard's folder.
+		// A single artifact is extracted without an enclosing folder, so each must contain its shard's folder.
 		share.at("steps", 4, "with", "path").expect("shard-*")
 		if merge.at("steps", 3, "with", "merge-multiple").v != true {
 			t.Error("the artifacts are not extracted into one folder")

@@ -113,7 +113,7 @@ func Courses() []Course {
 }
 
 // Convert returns the learner's package raft as files of a checkout of the course. It omits the learner's tests.
-// If the learner has a Debug or DPrintf of their own, an empty util.go replaces the course's, which declares both.
+// If the learner has their own Debug or DPrintf, an empty util.go replaces the course's, which declares both.
 func (c Course) Convert(own Files) Files {
 	files := Files{}
 	for name, old := range own {
