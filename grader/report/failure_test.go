@@ -159,6 +159,7 @@ func TestPathsAppearIfTheTestNamesTheirServer(t *testing.T) {
 		res := withTests(0, 0)
 		f := res.Parts[0].Tests[0].Failure
 		f.Kind, f.Property, f.Server = check.Liveness, string(c.property), c.server
+		res.Parts[0].Tests[1].Failure.Property = f.Property // both fail in the same way, so the report explains f
 		fired := activity.SourceLine{File: "raft/a.go", Line: 3, Text: "case <-timeout:"}
 		f.Activity = []grader.Activity{{Node: 2, Paths: []activity.Path{{Count: 1, Lines: []activity.SourceLine{fired}}}}}
 		if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, fired.Text) != c.want {
