@@ -35,7 +35,8 @@ func (l *logsValue) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// logValue is one log of a logsValue: a tuple of the first entry's index and the list of the entries' terms.
+// logValue describes one log in a logsValue. In Starlark, it is a tuple of the first entry's index and the entries'
+// terms. For example, (3, [1, 2]) has term 1 at index 3, and term 2 at index 4.
 type logValue wronglog.LogTerms
 
 // Unpack implements starlark.Unpacker.

@@ -394,12 +394,14 @@ func (a *app) loadAndSelect(o openRequest, wasm js.Value) (order []int, err erro
 		return nil, err
 	}
 	if a.program == nil {
-		if a.program, err = a.load(o, lab, bytesFromJS(wasm)); err != nil {
+		a.program, err = a.load(o, lab, bytesFromJS(wasm))
+		if err != nil {
 			return nil, err
 		}
 	}
 
-	if a.runs, err = a.program.Runs(a.spec); err != nil {
+	a.runs, err = a.program.Runs(a.spec)
+	if err != nil {
 		return nil, err
 	}
 	return a.program.RunOrder(a.spec)

@@ -311,7 +311,8 @@ func TestSilentlyLostConsumer(t *testing.T) {
 	w.AckWait = DefaultAckWait
 	k := &workerState{client: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
 	var err error
-	if k.consumer, err = k.subscribe(t.Context()); err != nil {
+	k.consumer, err = k.subscribe(t.Context())
+	if err != nil {
 		t.Fatal(err)
 	}
 

@@ -124,7 +124,8 @@ func TestCopyTakesOverACorrectedStep(t *testing.T) {
 	file := r.Folder + "/election.go"
 	save(file, strings.Replace(must(r.Read(dir))[file], "// EXAM:", "mine() //", 1))
 
-	// Neither spacing nor a step inside RequestVote counts.
+	// Two edits must not be reported as differences from the copy: a change of indentation, and a change to a step
+	// inside RequestVote, which the exam replaces anyway.
 	own.fill(count, strings.ReplaceAll(count.Solution, "\t", "  "))
 	own.fill(All()[5], "other()\n")
 	save(count.File, own[count.File])

@@ -93,7 +93,8 @@ func (b *builder) isNamedAfterTeam(a *ledger.Attempt) bool {
 func (b *builder) creditCommits() {
 	cloned := make(map[int][]string) // by ledger entry, the repositories that a clone is named after
 	for _, o := range b.occurrences {
-		if o.repository = cmp.Or(o.ClonedFrom, b.repositoryOf(o.Attempt)); o.repository != "" {
+		o.repository = cmp.Or(o.ClonedFrom, b.repositoryOf(o.Attempt))
+		if o.repository != "" {
 			cloned[o.entry] = append(cloned[o.entry], o.repository)
 		}
 	}
@@ -112,7 +113,8 @@ func (b *builder) creditCommits() {
 		if o.repository == "" {
 			o.repository = o.repositoryInAuthorRows(cloned[o.entry])
 		}
-		if o.credits = byRepository[o.repository]; o.credits != nil {
+		o.credits = byRepository[o.repository]
+		if o.credits != nil {
 			o.findCredited()
 		}
 	}
@@ -163,8 +165,9 @@ func (o *occurrence) findCredited() {
 		}
 	}
 
-	// The clone keeps its founder's name after the founder has moved to another team. So the name counts only if the
-	// founder has no rows, or if a row has the commit without naming a repository.
+	// A clone is named after the student who created the repository, even if that student has moved to another team.
+	// So that student gets the commit only if the tables list no commits for them, or list this commit without a
+	// repository.
 	if o.author != nil && !slices.Contains(o.credited, o.author) {
 		unlinked := func(st timeReport) bool { return st.repository == "" && slices.Contains(commits, st.commit) }
 		if len(o.author.commits) == 0 || slices.ContainsFunc(o.author.commits, unlinked) {
