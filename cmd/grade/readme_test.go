@@ -32,17 +32,22 @@ func TestREADMECommandsWorkInOrder(t *testing.T) {
 	}
 }
 
-// commandsIn returns the commands in the sh and console blocks of a Markdown text, without their comments.
-func commandsIn(text string) (commands []string) {
+// commandsIn returns the commands of a Markdown text, without their comments. The instructions in sh blocks come
+// first. The examples in console blocks follow, because the README shows a report before it explains the installation.
+func commandsIn(text string) []string {
+	var instructions, examples []string
 	for _, block := range regexp.MustCompile("(?ms)^```(sh|console)\n(.*?)^```").FindAllStringSubmatch(text, -1) {
 		for line := range strings.Lines(block[2]) {
 			line, _, _ = strings.Cut(line, "#")
 			line, prompt := strings.CutPrefix(line, "$ ")
 			line = strings.TrimSpace(line)
-			if line != "" && (prompt || block[1] == "sh") {
-				commands = append(commands, line)
+			switch {
+			case prompt:
+				examples = append(examples, line)
+			case block[1] == "sh" && line != "":
+				instructions = append(instructions, line)
 			}
 		}
 	}
-	return commands
+	return append(instructions, examples...)
 }
