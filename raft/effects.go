@@ -20,11 +20,14 @@ type Effects struct {
 	// Messages to send. The network may lose, duplicate and reorder them.
 	Messages []Message
 
-	// If Restore is set, replace the service's state by Snapshot.Data. Then apply
-	// the committed entries in Apply, in order. Only Commands matter to the service.
-	// Until it restarts, the server returns each index once.
+	// If Restore is set, replace the service's state by Snapshot.Data. It is set
+	// only for a snapshot from the leader. At a restart, the caller must load
+	// Disk.Snapshot.Data without being asked (see New).
 	Restore bool
-	Apply   []Entry
+
+	// Apply holds committed entries. In order, apply those whose Kind is Command,
+	// and skip the others. Until it restarts, the server returns no index twice.
+	Apply []Entry
 
 	// Reads answers calls to Server.ReadIndex. By now, the service's state is
 	// recent enough for every read that is OK.

@@ -78,6 +78,10 @@ type Server struct {
 }
 
 // New starts a server at time now from the contents of its disk.
+//
+// If disk.Snapshot.Index is not 0, the caller must load disk.Snapshot.Data into the
+// service. Effects.Restore is not set for this snapshot, and Effects.Apply starts
+// with the entry after it.
 func New(cfg Config, disk Disk, now time.Duration) (*Server, error) {
 	cfg, err := cfg.withDefaults()
 	if err != nil {
@@ -263,7 +267,8 @@ func (s *Server) resign() {
 	s.failReads()
 }
 
-// Status is a server's view of itself and its cluster.
+// Status is a server's view of itself and its cluster. For the progress of each
+// follower, see [Server.MatchIndex].
 type Status struct {
 	ID     ID
 	Term   uint64
@@ -275,11 +280,13 @@ type Status struct {
 	// Last are the ends of the log. If the log is empty, First is Last+1.
 	Applied, First, Last uint64
 	// MembersIndex is the index of the entry that set the current membership, or
-	// 0 for the initial one. Voter is false for learners and removed servers.
+	// 0 for the initial one. If the server took the membership from a snapshot, at
+	// a restart or from the leader, MembersIndex is that snapshot's index.
 	MembersIndex uint64
-	Voter        bool
-	Transferee   ID
-	Deadline     time.Duration
+	// Voter reports whether this server is a voter in its current membership.
+	Voter      bool
+	Transferee ID
+	Deadline   time.Duration
 }
 
 // Status returns the server's current state. Two values can be compared with ==.
@@ -288,6 +295,24 @@ func (s *Server) Status() Status {
 	return Status{ID: s.id, Term: s.term, Vote: s.vote, Role: s.role, Lead: s.lead,
 		Commit: s.log.commit, Applied: s.log.applied, First: s.log.base.Index + 1, Last: s.log.last(),
 		MembersIndex: m.index, Voter: m.IsVoter(s.id), Transferee: s.transferee, Deadline: s.Deadline()}
+}
+
+// MatchIndex returns a member's progress: the index up to which the leader knows
+// that the member's log equals its own (Figure 2). A learner has caught up when
+// this index reaches Status.Commit. ok is false if this server is not the leader,
+// or if id is not a member.
+//
+// Under each new leader, a follower's index starts at 0. It grows when the follower
+// acknowledges entries or a whole snapshot, and it does not fall when the follower
+// is down. The leader's own index is Status.Last.
+func (s *Server) MatchIndex(id ID) (index uint64, ok bool) {
+	switch {
+	case s.role != Leader || !s.members().Contains(id):
+		return 0, false
+	case id == s.id:
+		return s.log.last(), true
+	}
+	return s.peer(id).match, true
 }
 
 // Members returns the current membership.

@@ -8,7 +8,9 @@ type incoming struct {
 }
 
 // Compact replaces the log up to index by data, the service's state (section 7).
-// The entry at index must be applied. The caller must not modify data afterwards.
+// data must be the state right after the entry at index was applied. Once the
+// service has applied all that Effects returned, that index is Status.Applied. The
+// caller must not modify data afterwards.
 func (s *Server) Compact(index uint64, data []byte) error {
 	if index <= s.log.base.Index || index > min(s.log.applied, s.log.commit) {
 		return ErrNotApplied

@@ -24,7 +24,7 @@ func (s *Server) TransferLeadership(now time.Duration, to ID) error {
 	return nil
 }
 
-// handOver sends TimeoutNow to the transferee once its log is complete.
+// sendTimeoutNow sends TimeoutNow to the transferee once its log is complete.
 func (s *Server) sendTimeoutNow(p *peer) {
 	if s.role != Leader || p.id != s.transferee || p.match != s.log.last() {
 		return
