@@ -6,8 +6,8 @@
 // randomness is Config.Seed. It does not interpret commands: they belong to the
 // service, which is the state that you replicate.
 //
-// The file example_test.go holds a complete service: a replicated counter that
-// takes a snapshot, restarts and adds a server.
+// The file example_test.go shows a replicated counter that takes a snapshot,
+// restarts and adds a server.
 //
 // # Starting a server
 //
@@ -27,8 +27,8 @@
 //
 // Pass each incoming message to [Server.Step] and each command to
 // [Server.Propose]. Call [Server.Tick] when the time reaches [Server.Deadline].
-// After one or more inputs of any kind, call [Server.Effects], and finish these
-// steps in order before you call it again:
+// After one or more calls that change the server, including [Server.Compact], call
+// [Server.Effects]. Finish these steps in order before you call it again:
 //
 //  1. Persist. If Effects.Snapshot is not nil, replace everything on disk by
 //     [AppendImage]'s result and the snapshot's Data. Otherwise, if
@@ -37,21 +37,36 @@
 //  2. Send each of Effects.Messages to the server in its field To.
 //  3. If Effects.Restore is set, replace the service's state by the snapshot's Data.
 //  4. Apply the entries in Effects.Apply whose Kind is [Command]. Skip the other
-//     kinds: they are Raft's own, and their Data is not a command. Answer a
-//     client only after its command is applied (see [Server.Propose]).
-//  5. Answer Effects.Reads. Only a read through [Server.ReadIndex] or through the
-//     log is sure to see every committed command.
+//     kinds: they are Raft's own, and their Data is not a command.
+//  5. Answer the clients, as the next section explains.
 //  6. Set the timer to [Server.Deadline], which may have changed.
 //
 // The log grows until you pass the service's state to [Server.Compact]. Each server
 // does that on its own. The next Effects then holds the snapshot to persist.
 //
+// # Answering clients
+//
+// [Server.Propose] returns an index and a term. Wait until Effects.Apply has an entry
+// at that index, of any Kind. If the terms are equal, the command took effect.
+// Otherwise another leader replaced it, and the client must retry. If a restored
+// snapshot covers the index, the outcome is unknown.
+//
+// A server's state can be stale, even if it believes that it leads. To read without a
+// log entry, call [Server.ReadIndex] and wait for its [Read] in Effects.Reads. If OK
+// is false, send the client to the new leader. Otherwise answer once the service has
+// applied Read.Index.
+//
 // # Adding and removing a server
 //
 // Start a new server with an unused ID, the zero Disk and no Config.Members. On the
-// leader, add it as a learner with [Server.ChangeMembership]. Wait until its
-// [Server.MatchIndex] is at or near Status.Commit, and then make it a voter with a
-// second change. A voter that is far behind can delay commits until it catches up.
+// leader, add it as a learner with [Server.ChangeMembership]. Wait until that change
+// is complete and the learner's [Server.MatchIndex] is at or near Status.Commit. Then
+// make it a voter with a second change. A voter that is far behind can delay commits
+// until it catches up.
+//
+// If the second change fails, compare the indexes again before each retry. A new
+// leader's Status.Commit can be too low until it commits an entry of its term, so
+// even an empty learner can seem to have caught up.
 //
 // A removed server may never learn of its removal. Shut it down once the change is
 // complete.

@@ -36,16 +36,13 @@ func Example() {
 	must(leader.core.ChangeMembership(c.now, []raft.ID{1, 2, 3}, []raft.ID{4}))
 	c.runUntil(func() bool {
 		match, ok := leader.core.MatchIndex(4)
-		return ok && match >= leader.core.Status().Commit
+		return leader.changeIsComplete() && ok && match >= leader.core.Status().Commit
 	})
 	fmt.Println("learners:", leader.core.Members().Learners, "values:", c.values())
 
 	// The learner has caught up, so it can become a voter.
 	must(leader.core.ChangeMembership(c.now, []raft.ID{1, 2, 3, 4}, nil))
-	c.runUntil(func() bool {
-		status := leader.core.Status()
-		return !leader.core.Members().Joint() && status.MembersIndex <= status.Commit
-	})
+	c.runUntil(leader.changeIsComplete)
 	c.add(4)
 	fmt.Println("voters:", leader.core.Members().Voters, "values:", c.values())
 
@@ -109,6 +106,12 @@ func (r *replica) handleEffects(send func(packet []byte)) {
 // takeSnapshot replaces the applied entries by the counter's value. The next handleEffects persists the snapshot.
 func (r *replica) takeSnapshot() {
 	must(r.core.Compact(r.core.Status().Applied, []byte(strconv.Itoa(r.value))))
+}
+
+// changeIsComplete reports whether the latest change of the membership is committed.
+func (r *replica) changeIsComplete() bool {
+	status := r.core.Status()
+	return !r.core.Members().Joint() && status.MembersIndex <= status.Commit
 }
 
 // cluster stands in for a clock, and for a network that loses nothing.

@@ -136,6 +136,9 @@ func (s *Server) onMembershipChange() {
 // C_old,new. The leader appends C_new on its own once C_old,new is committed. The
 // change is complete when Members is no longer joint and Status.MembersIndex is
 // committed.
+//
+// It returns ErrChanging while an earlier change is incomplete, and ErrNotReady
+// until the leader has committed an entry of its term. Retry later in both cases.
 func (s *Server) ChangeMembership(now time.Duration, voters, learners []ID) error {
 	s.advance(now)
 	next := Membership{Voters: sorted(voters), Learners: sorted(learners)}
