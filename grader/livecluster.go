@@ -13,7 +13,7 @@ import (
 // LoadStage is like [Load], but also returns a live cluster: an interactive simulation of the program, in which a
 // learner on the website can crash servers and send commands. The cluster's methods are internal, and may change with
 // any release. Close the cluster before the program.
-func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livecluster.Stage, error) {
+func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livecluster.Cluster, error) {
 	wasm, code, err := withProbes(m)
 	if err != nil {
 		// The probes that record which statements run can't be added. The cluster still works, but shows no source

@@ -28,7 +28,7 @@ type liveRequest struct {
 	//	story      return the current scenario up to the time Until
 	//	scenario   return the current scenario up to the time Until, as a file for "grade replay"
 	//	follow     prepare for an action at the time Until, taking at most Budget
-	//	play       start the scenario in Story, and fast-forward to the time From
+	//	play       start Scenario, and fast-forward to the time From
 	//	watch      start the test run with the index Run; read variables between the times From and Until, then stop
 	//	advance    run up to the time Until, taking at most Budget
 	//	act        perform the action in Line
@@ -37,8 +37,8 @@ type liveRequest struct {
 	Answers     map[string]string // the variable that the learner chose for each piece of Raft state
 	Servers     int
 	Seed        uint64
-	Story       json.RawMessage
-	Run         int // an index into app.runs
+	Scenario    json.RawMessage `json:"story"`
+	Run         int             // an index into app.runs
 	Line        string
 	From, Until sim.Time
 	Budget      time.Duration // a limit on real time, in milliseconds despite the type; 0 means no limit
@@ -73,20 +73,20 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 		case "interpret":
 			return toJSON(s.Interpret(c.Answers)), nil
 		case "new":
-			return toJSON(s.NewStory(c.Servers, c.Seed)), nil
+			return toJSON(s.NewScenario(c.Servers, c.Seed)), nil
 		case "story":
-			return toJSON(s.Story(c.Until)), nil
+			return toJSON(s.Scenario(c.Until)), nil
 		case "scenario":
-			file, err := s.Story(c.Until).Scenario(c.Until)
+			file, err := s.Scenario(c.Until).File(c.Until)
 			return toJSON(file), err
 		case "follow":
 			return toJSON(s.Follow(c.Until, withinBudget)), nil
 		case "play":
 			// The scenario's type is in an internal package, so we can't declare a variable of that type. Instead, get
 			// a scenario without actions and decode into it.
-			story := s.Story(-1)
-			if err = json.Unmarshal(c.Story, &story); err == nil {
-				err = s.Play(story, c.From)
+			scenario := s.Scenario(-1)
+			if err = json.Unmarshal(c.Scenario, &scenario); err == nil {
+				err = s.Play(scenario, c.From)
 			}
 		case "watch":
 			r := a.runs[c.Run]
@@ -103,14 +103,14 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 		}
 
 		// The operation changed the simulation. Return the records that it produced.
-		f := s.Take()
-		f.Trace.Header.Module = a.program.ModuleHash()
+		u := s.Take()
+		u.Trace.Header.Module = a.program.ModuleHash()
 		records := sim.NewRecorder(true)
-		for i := range f.Trace.Records {
-			records.Watch(&f.Trace.Records[i])
+		for i := range u.Trace.Records {
+			records.Watch(&u.Trace.Records[i])
 		}
 		return map[string]any{
-			"footage": toJSON(f), "decoded": toJSON(report.Decode(&f.Trace)), "records": bytesToJS(records.Kept()), "line": c.Line,
+			"footage": toJSON(u), "decoded": toJSON(report.Decode(&u.Trace)), "records": bytesToJS(records.Kept()), "line": c.Line,
 		}, nil
 	}
 	return program, nil

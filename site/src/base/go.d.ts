@@ -525,14 +525,14 @@ export interface Fix {
   edits: Edit[];
 }
 
-export interface Gesture {
+export interface LiveAction {
   at: number;
   line: string;
 }
 
-export interface Story {
+export interface LiveScenario {
   setup: string;
-  gestures: Gesture[];
+  gestures: LiveAction[];
   readFrom?: number;
 }
 
@@ -557,7 +557,7 @@ export interface ServerStep {
   saved?: Record<string, string>;
 }
 
-export interface Footage {
+export interface LiveUpdate {
   now: number;
   ended: boolean;
   servers: number;

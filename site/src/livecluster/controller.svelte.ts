@@ -5,7 +5,7 @@
 // ClusterController (this file) decides which run is shown, and depends on no page or editor. There are three kinds of
 // runs:
 // - The user's scenario is a cluster with the actions, such as crashes, that the learner performed on it. The scenario
-//   is replayed after every code edit. In the Go API, a scenario is a Story, and its actions are `gestures`.
+//   is replayed after every code edit. Its type is LiveScenario.
 // - A guided scenario is an exercise's scripted sequence of actions (guidedScenario.svelte.ts).
 // - A test run comes from a grading, and can only be watched.
 //
@@ -17,7 +17,7 @@
 
 import type { Lang } from '../base/lang.ts';
 import { LiveSession, type TimedAction } from '../cluster/session.ts';
-import type { CompiledProgram, Failure, Meaning, Outcome, Story } from '../grader/api.ts';
+import type { CompiledProgram, Failure, LiveScenario, Meaning, Outcome } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import { describeRecord } from '../player/describe.ts';
@@ -100,7 +100,7 @@ export class ClusterController {
   /** The program that is loaded in the web worker. */
   private openedProgram: CompiledProgram | undefined;
   /** The user's scenario and its most recent run. Both are kept while a test is shown. */
-  private userScenario: { story: Story; clusterRun?: ClusterRun } | undefined;
+  private userScenario: { scenario: LiveScenario; clusterRun?: ClusterRun } | undefined;
   /** The learner's answers. Maps a piece of Raft state, such as "log", to the variable that holds it. */
   private variableAssignments = loadVariableAssignments();
   /** Resolves when the last queued change has finished. */
@@ -168,10 +168,10 @@ export class ClusterController {
     });
   }
 
-  /** Makes `story` the user's scenario and plays it from its start, as soon as a program is loaded. */
-  playScenario(story: Story): Promise<void> {
+  /** Makes `scenario` the user's scenario and plays it from its start, as soon as a program is loaded. */
+  playScenario(scenario: LiveScenario): Promise<void> {
     return this.enqueueChange(() => {
-      this.userScenario = { story };
+      this.userScenario = { scenario };
       return this.replayScenario();
     });
   }
@@ -179,7 +179,7 @@ export class ClusterController {
   /** Replaces the user's scenario with a new cluster that has no actions. */
   async restart(servers: number, seed: number): Promise<void> {
     await this.queueTail;
-    await this.playScenario(await callLiveCluster<Story>(this.worker, { op: 'new', servers, seed }));
+    await this.playScenario(await callLiveCluster<LiveScenario>(this.worker, { op: 'new', servers, seed }));
   }
 
   /** Shows a test run. A failed run opens paused at its failure, and a passed run plays from its start. */
@@ -203,13 +203,13 @@ export class ClusterController {
     const until = Math.floor(this.time);
     return this.enqueueChange(async () => {
       const oldRun = this.activeRun!;
-      const story = await callLiveCluster<Story>(this.worker, { op: 'story', until });
+      const scenario = await callLiveCluster<LiveScenario>(this.worker, { op: 'story', until });
 
-      const clusterRun = await this.runStory(oldRun.program, story, until);
+      const clusterRun = await this.runScenario(oldRun.program, scenario, until);
       // If readFrom is positive, the servers' variables were not read at the start of the run. Events that are
       // inferred from the variables are then missing, so the two runs are not compared.
       const difference =
-        (story.readFrom ?? 0) > 0
+        (scenario.readFrom ?? 0) > 0
           ? null
           : this.markFirstDifference(oldRun.model, clusterRun.model, until - 1);
       this.activate({ ...clusterRun, startTime: until, autoplay: false, ...(difference && { difference }) });
@@ -237,7 +237,7 @@ export class ClusterController {
       const { program, test, model } = this.activeRun!;
       if (test) return this.runTest(program, test);
       const startTime = this.time;
-      this.activate({ ...(await this.runStory(program, this.currentStory()!, model.end)), startTime });
+      this.activate({ ...(await this.runScenario(program, this.currentScenario()!, model.end)), startTime });
     });
   }
 
@@ -259,11 +259,11 @@ export class ClusterController {
   }
 
   /** Returns the user's scenario, including the actions that the learner added during its most recent run. */
-  private currentStory(): Story | undefined {
+  private currentScenario(): LiveScenario | undefined {
     const { userScenario } = this;
     return userScenario?.clusterRun
-      ? { ...userScenario.story, gestures: [...userScenario.clusterRun.session.actions] }
-      : userScenario?.story;
+      ? { ...userScenario.scenario, gestures: [...userScenario.clusterRun.session.actions] }
+      : userScenario?.scenario;
   }
 
   /**
@@ -282,11 +282,12 @@ export class ClusterController {
     const followsGuide = !this.userScenario || (oldRun?.runner && oldRun.runner.state !== 'left');
     if (this.scenarioRequest && followsGuide) return this.runGuidedScenario(program, this.scenarioRequest);
 
-    const story =
-      this.currentStory() ?? (await callLiveCluster<Story>(this.worker, { op: 'new', servers: 5, seed: 1 }));
-    const lastActionTime = story.gestures.at(-1)?.at ?? 0;
+    const scenario =
+      this.currentScenario() ??
+      (await callLiveCluster<LiveScenario>(this.worker, { op: 'new', servers: 5, seed: 1 }));
+    const lastActionTime = scenario.gestures.at(-1)?.at ?? 0;
     const until = Math.min(oldRun?.model.end ?? lastActionTime, lastActionTime + REPLAY_TAIL_NS);
-    const clusterRun = await this.runStory(program, story, until);
+    const clusterRun = await this.runScenario(program, scenario, until);
     if (!oldRun || oldRun.program.options.files === program.options.files) return this.activate(clusterRun);
 
     const difference = this.markFirstDifference(oldRun.model, clusterRun.model, until);
@@ -317,16 +318,16 @@ export class ClusterController {
     };
 
     await waitForTurn();
-    const story = await callLiveCluster<Story>(this.worker, {
+    const empty = await callLiveCluster<LiveScenario>(this.worker, {
       op: 'new',
       servers: scenario.servers,
       seed: 1,
     });
 
-    const plainRun = await this.runStory(program, story, 0);
+    const plainRun = await this.runScenario(program, empty, 0);
     const runner = new ScenarioRunner(scenario, interactive, plainRun.session, plainRun.model);
     const clusterRun = { ...plainRun, runner };
-    this.userScenario = { story, clusterRun };
+    this.userScenario = { scenario: empty, clusterRun };
     await runner.run(waitForTurn);
     await waitForTurn();
 
@@ -355,15 +356,19 @@ export class ClusterController {
   }
 
   /**
-   * Simulates the scenario `story` up to the time `until`, and stores it as the user's scenario. To show the returned
-   * run, pass it to the method `activate`.
+   * Simulates `scenario` up to the time `until`, and stores it as the user's scenario. To show the returned run,
+   * pass it to the method `activate`.
    */
-  private async runStory(program: CompiledProgram, story: Story, until: number): Promise<ClusterRun> {
+  private async runScenario(
+    program: CompiledProgram,
+    scenario: LiveScenario,
+    until: number,
+  ): Promise<ClusterRun> {
     await this.openProgram(program);
     const engine = new ProgramEngine(this.worker);
-    await engine.startScenario(story);
-    const clusterRun = await this.createRun(engine, program, story.gestures, until);
-    this.userScenario = { story, clusterRun };
+    await engine.startScenario(scenario);
+    const clusterRun = await this.createRun(engine, program, scenario.gestures, until);
+    this.userScenario = { scenario, clusterRun };
     return clusterRun;
   }
 

@@ -1,5 +1,5 @@
 // ProgramEngine runs the learner's program in a grader's web worker, as the Engine of a LiveSession. The Go side is
-// grader/internal/explore/livecluster. In its API, a scenario is a Story, and the scenario's actions are `gestures`.
+// grader/internal/explore/livecluster. In its JSON, a scenario is a `story`, and its actions are `gestures`.
 //
 // The simulation runs ahead of the playhead (the virtual time on display), and cannot run backward. An action at the
 // playhead would therefore require a replay of the whole scenario. To avoid that delay, the web worker keeps a second
@@ -9,7 +9,13 @@
 
 import { ActionError, type ClusterUpdate, type Engine } from '../cluster/api.ts';
 import { parseScript } from '../cluster/session.ts';
-import { type Decoded, type Failure, type Footage, GraderError, type Story } from '../grader/api.ts';
+import {
+  type Decoded,
+  type Failure,
+  GraderError,
+  type LiveScenario,
+  type LiveUpdate,
+} from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
@@ -39,7 +45,7 @@ export class ProgramEngine implements Engine {
   private readonly worker: GraderWorker;
   /** The failure with which the run ends, if this engine replays a failed test. */
   private readonly failure: Failure | undefined;
-  private story: Story = { setup: '', gestures: [] };
+  private scenario: LiveScenario = { setup: '', gestures: [] };
   private now = 0;
   private closed = false;
   private playheadTime = 0;
@@ -57,9 +63,9 @@ export class ProgramEngine implements Engine {
   }
 
   /** Starts a scenario. Records before time `from` are omitted. */
-  startScenario(story: Story, from = 0): Promise<ClusterUpdate> {
-    this.story = story;
-    return this.call({ op: 'play', story, from });
+  startScenario(scenario: LiveScenario, from = 0): Promise<ClusterUpdate> {
+    this.scenario = scenario;
+    return this.call({ op: 'play', story: scenario, from });
   }
 
   /**
@@ -72,18 +78,18 @@ export class ProgramEngine implements Engine {
 
   async create(script: string, from: number): Promise<ClusterUpdate> {
     const { actions, until } = parseScript(script);
-    await this.startScenario({ ...this.story, gestures: actions }, from);
+    await this.startScenario({ ...this.scenario, gestures: actions }, from);
     return this.advance(until, 0);
   }
 
   rewind(t: number): Promise<ClusterUpdate> {
-    const gestures = this.story.gestures.filter((g) => g.at <= t);
-    return this.prioritize(this.startScenario({ ...this.story, gestures }, Math.floor(t) + 1));
+    const actions = this.scenario.gestures.filter((a) => a.at <= t);
+    return this.prioritize(this.startScenario({ ...this.scenario, gestures: actions }, Math.floor(t) + 1));
   }
 
   async act(action: string): Promise<{ line: string; update: ClusterUpdate }> {
     const { line, ...update } = await this.prioritize(this.call({ op: 'act', line: action }));
-    this.story = { ...this.story, gestures: [...this.story.gestures, { at: update.now, line }] };
+    this.scenario = { ...this.scenario, gestures: [...this.scenario.gestures, { at: update.now, line }] };
     return { line, update };
   }
 
@@ -148,31 +154,31 @@ export class ProgramEngine implements Engine {
         throw e instanceof GraderError ? new ActionError(e.message) : e;
       });
 
-    const footage = JSON.parse(answer.footage) as Footage;
+    const update = JSON.parse(answer.footage) as LiveUpdate;
     const decoded = JSON.parse(answer.decoded) as Decoded;
     let records: ProgramRecord[] = new RecordDecoder().push(answer.records);
     for (const [i, r] of records.entries()) {
-      r.step = footage.steps[i];
+      r.step = update.steps[i];
       r.values = decoded.at[i]?.map((v) => decoded.values[v]!);
     }
 
     const { failure } = this;
     // The replay stops at the time of the failure, but the grader may have detected the failure later. The replay then
     // lacks a violation record, so add one.
-    if (failure && footage.ended && !this.ended && !records.some((r) => r.kind === Kind.Violation))
+    if (failure && update.ended && !this.ended && !records.some((r) => r.kind === Kind.Violation))
       records = [
         ...records,
         { ...newRecord(failure.time, Kind.Violation), node: failure.server, name: failure.property },
       ];
 
-    this.model ??= new ProgramModel(footage.servers, footage.clients, failure?.history);
+    this.model ??= new ProgramModel(update.servers, update.clients, failure?.history);
     const { model } = this;
-    model.groupSize = footage.groupSize;
-    model.lines = { ...model.lines, ...footage.lines };
+    model.groupSize = update.groupSize;
+    model.lines = { ...model.lines, ...update.lines };
     if (decoded.shards && model.count === 0) model.run.setShards(decoded.shards);
 
-    this.ended = footage.ended;
-    this.now = footage.now;
-    return { records, now: footage.now, flights, line: answer.line };
+    this.ended = update.ended;
+    this.now = update.now;
+    return { records, now: update.now, flights, line: answer.line };
   }
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Host gives a live cluster (Stage) access to the student's compiled program and to the lab.
+// Host gives a Cluster access to the student's compiled program and to the lab.
 type Host struct {
 	Lab     *script.Lab
 	Sources []submission.SourceFile
@@ -31,14 +31,14 @@ type Host struct {
 	Saved func(state []byte) map[string]string
 }
 
-// A Stage is the website's live cluster: a simulation of the learner's code that advances only on request. Start a run
-// with Play or Watch, continue it with Advance, and collect its events with Take. A Stage is not safe for concurrent
-// use.
-type Stage struct {
+// A Cluster is the website's live cluster: a simulation of the learner's code that advances only on request. Start a
+// run with Play or Watch, continue it with Advance, and collect its events with Take. A Cluster is not safe for
+// concurrent use.
+type Cluster struct {
 	host     Host
 	source   *source
 	layout   *layout
-	scenario Story
+	scenario Scenario
 	// `head` and `standby` are two runs of the same scenario, and either may be nil. The head run produces the events,
 	// so it is ahead of the animation that the learner watches. The standby run never gets ahead of the animation. A
 	// simulation can't go back in time, so when the learner acts, the standby run becomes the new head.
@@ -46,15 +46,15 @@ type Stage struct {
 }
 
 // New returns a live cluster without a run.
-func New(h Host) *Stage {
+func New(h Host) *Cluster {
 	src := readSource(h.Sources)
-	return &Stage{host: h, source: src, layout: src.inferLayout(nil)}
+	return &Cluster{host: h, source: src, layout: src.inferLayout(nil)}
 }
 
 // Close ends the current runs. Play or Watch can start a new run afterwards.
-func (s *Stage) Close() {
-	closeRun(&s.head)
-	closeRun(&s.standby)
+func (c *Cluster) Close() {
+	closeRun(&c.head)
+	closeRun(&c.standby)
 }
 
 // closeRun ends the run *r, if there is one, and sets *r to nil.
@@ -70,34 +70,34 @@ func closeRun(r **run) {
 //
 // The map `answers` contains the learner's own choices by Meaning.Name, such as "vote": "votedFor". The value "" means
 // that the program has no variable for that purpose.
-func (s *Stage) Interpret(answers map[string]string) []Meaning {
-	s.Close()
-	s.layout = s.source.inferLayout(answers)
-	return s.layout.meanings
+func (c *Cluster) Interpret(answers map[string]string) []Meaning {
+	c.Close()
+	c.layout = c.source.inferLayout(answers)
+	return c.layout.meanings
 }
 
-// NewStory returns an empty scenario for the lab. The scenario's network is slow enough for several messages to be in
-// flight at the same time.
-func (s *Stage) NewStory(servers int, seed uint64) Story {
+// NewScenario returns an empty scenario for the lab. The scenario's network is slow enough for several messages to be
+// in flight at the same time.
+func (c *Cluster) NewScenario(servers int, seed uint64) Scenario {
 	sc := hunt.Scenario{
-		Seed: seed, Servers: servers, Service: s.host.Lab.Service,
+		Seed: seed, Servers: servers, Service: c.host.Lab.Service,
 		Net: sim.Link{Min: 4 * sim.Millisecond, Max: 8 * sim.Millisecond},
 	}
 
 	// If the lab's tests have clients, the scenario gets two clients. If these tests use a single server or replica
 	// groups, the scenario takes its number of servers from them and ignores the parameter `servers`.
-	if t := s.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }); t != nil {
+	if t := c.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }); t != nil {
 		sc.Clients = 2
 		sc.GroupSize = t.Config.GroupSize
 		if t.Servers == 1 || sc.GroupSize > 0 {
 			sc.Servers = t.Servers
 		}
 	}
-	return Story{Setup: setupOf(sc), Gestures: []Gesture{}}
+	return Scenario{Setup: setupOf(sc), Actions: []Action{}}
 }
 
-func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
-	for _, p := range s.host.Lab.Parts {
+func (c *Cluster) findTest(match func(*script.Test) bool) *script.Test {
+	for _, p := range c.host.Lab.Parts {
 		if i := slices.IndexFunc(p.Tests, match); i >= 0 {
 			return p.Tests[i]
 		}
@@ -106,98 +106,98 @@ func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
 }
 
 // Play starts a scenario and fast-forwards it, so that Take reports only the events at or after the time `from`. To
-// save time, it continues s.standby if that run of the scenario hasn't reached `from` yet.
-func (s *Stage) Play(story Story, from sim.Time) error {
-	closeRun(&s.head)
-	if s.standby != nil && story.Setup == s.scenario.Setup && s.standby.canContinueTo(from-1, story.Gestures) {
-		s.head = s.standby
-		s.standby = nil
+// save time, it continues c.standby if that run of the scenario hasn't reached `from` yet.
+func (c *Cluster) Play(scenario Scenario, from sim.Time) error {
+	closeRun(&c.head)
+	if c.standby != nil && scenario.Setup == c.scenario.Setup && c.standby.canContinueTo(from-1, scenario.Actions) {
+		c.head = c.standby
+		c.standby = nil
 	} else {
-		closeRun(&s.standby)
-		t, err := story.test()
+		closeRun(&c.standby)
+		t, err := scenario.test()
 		if err != nil {
 			return err
 		}
-		s.head = s.start(t, t.Scenario.Seed, nil)
+		c.head = c.start(t, t.Scenario.Seed, nil)
 	}
 
-	s.scenario = story
-	s.head.reader.readFrom = story.ReadFrom
-	err := s.head.runTo(from-1, story.Gestures)
-	s.head.reader.startRecording()
+	c.scenario = scenario
+	c.head.reader.readFrom = scenario.ReadFrom
+	err := c.head.runTo(from-1, scenario.Actions)
+	c.head.reader.startRecording()
 	return err
 }
 
 // Watch starts a run of one of the lab's tests. The run will stop at the time `end`. The servers' variables are not
 // read before the time `from`.
-func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error {
-	s.Close()
-	t := s.findTest(func(t *script.Test) bool { return t.Part.Name == part && t.Name == test })
+func (c *Cluster) Watch(part, test string, seed uint64, from, end sim.Time) error {
+	c.Close()
+	t := c.findTest(func(t *script.Test) bool { return t.Part.Name == part && t.Name == test })
 	if t == nil {
 		return fmt.Errorf("the lab has no test %s/%s", part, test)
 	}
 
-	s.scenario = Story{ReadFrom: from, Setup: setupOf(hunt.Scenario{
+	c.scenario = Scenario{ReadFrom: from, Setup: setupOf(hunt.Scenario{
 		Seed: t.ClusterSeed(seed), Servers: t.Servers, Clients: t.Clients, Net: t.Link,
-		ServerConfig: t.ServerConfig(seed), Service: s.host.Lab.Service, OnlyHarm: t.OnlyHarm,
+		ServerConfig: t.ServerConfig(seed), Service: c.host.Lab.Service, OnlyHarm: t.OnlyHarm,
 	})}
-	s.head = s.start(t, seed, &callLog{})
-	s.head.end = end
-	s.head.reader.readFrom = from
-	s.head.reader.startRecording()
+	c.head = c.start(t, seed, &callLog{})
+	c.head.end = end
+	c.head.reader.readFrom = from
+	c.head.reader.startRecording()
 	return nil
 }
 
-// Story returns the current run as a scenario. The scenario contains the actions that the learner or the test
+// Scenario returns the current run as a scenario. The scenario contains the actions that the learner or the test
 // performed up to the given time.
-func (s *Stage) Story(until sim.Time) Story {
-	all := s.scenario.Gestures
-	if s.head != nil && s.head.calls != nil {
-		all = s.head.calls.gestures
+func (c *Cluster) Scenario(until sim.Time) Scenario {
+	all := c.scenario.Actions
+	if c.head != nil && c.head.calls != nil {
+		all = c.head.calls.actions
 	}
-	gestures := slices.DeleteFunc(append([]Gesture{}, all...), func(g Gesture) bool { return g.At > until })
-	return Story{
-		Setup:    s.scenario.Setup,
-		Gestures: gestures,
-		ReadFrom: min(s.scenario.ReadFrom, max(0, until-sim.Second)),
+	actions := slices.DeleteFunc(append([]Action{}, all...), func(a Action) bool { return a.At > until })
+	return Scenario{
+		Setup:    c.scenario.Setup,
+		Actions:  actions,
+		ReadFrom: min(c.scenario.ReadFrom, max(0, until-sim.Second)),
 	}
 }
 
 var errNoScenario = errors.New("the live cluster is not running a scenario")
 
 // Advance continues the current run up to time t. It stops early if the callback `more` returns false.
-func (s *Stage) Advance(t sim.Time, more func() bool) error {
-	if s.head == nil {
+func (c *Cluster) Advance(t sim.Time, more func() bool) error {
+	if c.head == nil {
 		return errNoScenario
 	}
-	return s.head.runWhile(more, t, s.scenario.Gestures)
+	return c.head.runWhile(more, t, c.scenario.Actions)
 }
 
-// Follow advances s.standby, the spare run that trails the animation, to time t. If the learner acts at that time, the
+// Follow advances c.standby, the spare run that trails the animation, to time t. If the learner acts at that time, the
 // scenario then need not be replayed from the start. Follow stops early if the callback `more` returns false, and
 // reports whether it is finished. It does nothing while a lab's test is running.
-func (s *Stage) Follow(t sim.Time, more func() bool) bool {
-	if s.head == nil || s.head.calls != nil {
+func (c *Cluster) Follow(t sim.Time, more func() bool) bool {
+	if c.head == nil || c.head.calls != nil {
 		return true
 	}
 
-	if s.standby == nil || !s.standby.canContinueTo(t, s.scenario.Gestures) {
-		closeRun(&s.standby)
-		s.standby = s.start(s.head.test, s.head.test.Scenario.Seed, nil)
+	if c.standby == nil || !c.standby.canContinueTo(t, c.scenario.Actions) {
+		closeRun(&c.standby)
+		c.standby = c.start(c.head.test, c.head.test.Scenario.Seed, nil)
 	}
-	err := s.standby.runWhile(more, t, s.scenario.Gestures)
-	return err != nil || s.standby.now >= min(t, s.standby.end)
+	err := c.standby.runWhile(more, t, c.scenario.Actions)
+	return err != nil || c.standby.now >= min(t, c.standby.end)
 }
 
 // Act performs an action, such as "crash S1", at the run's current time, and discards the scenario's later actions. It
 // returns the line that it added to the scenario. After an error, the scenario is unchanged.
 //
-// The line has the syntax of Gesture.Line, or is "dropMessage ID", "delayMessage ID MS" or "duplicateMessage ID MS".
-func (s *Stage) Act(line string) (string, error) {
-	if s.head == nil || s.head.calls != nil {
+// The line has the syntax of Action.Line, or is "dropMessage ID", "delayMessage ID MS" or "duplicateMessage ID MS".
+func (c *Cluster) Act(line string) (string, error) {
+	if c.head == nil || c.head.calls != nil {
 		return "", errNoScenario
 	}
-	r := s.head
+	r := c.head
 
 	// Message IDs change when the learner edits the code, so the scenario must not contain them. For example,
 	// "dropMessage 17" becomes "drop S0 S1 #2": the second message in flight from S0 to S1.
@@ -213,17 +213,17 @@ func (s *Stage) Act(line string) (string, error) {
 	}
 
 	now := max(r.now, 0)
-	gestures := append(slices.Clone(r.done), Gesture{now, line})
-	if err := r.runTo(now, gestures); err != nil {
+	actions := append(slices.Clone(r.done), Action{now, line})
+	if err := r.runTo(now, actions); err != nil {
 		// The failed action may have ended the run, so replay the scenario without it.
-		return "", errors.Join(err, s.Play(s.scenario, now+1))
+		return "", errors.Join(err, c.Play(c.scenario, now+1))
 	}
-	s.scenario.Gestures = gestures
+	c.scenario.Actions = actions
 	return line, nil
 }
 
-// Footage contains the events of the live cluster since the previous call of Stage.Take.
-type Footage struct {
+// An Update contains the events of the live cluster since the previous call of Cluster.Take.
+type Update struct {
 	Now       sim.Time `json:"now"`
 	Ended     bool     `json:"ended"`
 	Servers   int      `json:"servers"`
@@ -239,22 +239,22 @@ type Footage struct {
 }
 
 // Take returns the events since its previous call. Call it only after Play or Watch succeeded.
-func (s *Stage) Take() Footage {
-	r, reader := s.head, s.head.reader
-	f := Footage{
+func (c *Cluster) Take() Update {
+	r, reader := c.head, c.head.reader
+	u := Update{
 		Now: max(r.now, 0), Ended: r.now >= r.end, Steps: reader.steps, Lines: map[string]string{},
 		Servers: r.test.Servers, Clients: r.test.Clients, GroupSize: r.test.Config.GroupSize,
 	}
-	f.Trace = sim.Trace{Records: reader.records, Header: sim.Header{
-		Lab: s.host.Lab.Name, Servers: f.Servers, Clients: f.Clients, GroupSize: f.GroupSize, Types: s.host.Types,
+	u.Trace = sim.Trace{Records: reader.records, Header: sim.Header{
+		Lab: c.host.Lab.Name, Servers: u.Servers, Clients: u.Clients, GroupSize: u.GroupSize, Types: c.host.Types,
 	}}
 	for _, rec := range reader.records {
 		if rec.Kind == sim.RecLine {
-			f.Lines[rec.Name] = s.host.Lab.Source(rec.Name)
+			u.Lines[rec.Name] = c.host.Lab.Source(rec.Name)
 		}
 	}
 
 	reader.records = nil
 	reader.steps = map[int]*ServerStep{}
-	return f
+	return u
 }

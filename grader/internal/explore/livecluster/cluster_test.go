@@ -1,7 +1,6 @@
 package livecluster_test
 
-// These tests compile Raft servers from grader/testdata and run them as a live cluster (Stage). A Story is a scenario,
-// and a Gesture is one of its actions.
+// These tests compile Raft servers from grader/testdata and run them as a live cluster.
 
 import (
 	"fmt"
@@ -45,7 +44,7 @@ func always() bool { return true }
 //
 // The name is either a folder in testdata, or "designs/NAME", which applies the edits in designs/NAME.txtar to the
 // correct server. The remaining arguments are more edits, as pairs of old and new text.
-func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Stage, fstest.MapFS) {
+func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Cluster, fstest.MapFS) {
 	tier.Long(t)
 	var edits []txtar.File
 	if strings.HasPrefix(name, "designs/") {
@@ -89,20 +88,20 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 const end = 9 * sim.Second
 
 // eventfulScenario returns a scenario with elections, repeated commands, conflicts, snapshots and restarts.
-func eventfulScenario(s *livecluster.Stage) livecluster.Story {
-	story := s.NewStory(3, 1)
-	story.Setup = strings.TrimSuffix(story.Setup, ")") + ", snapshot_every = 14)"
+func eventfulScenario(s *livecluster.Cluster) livecluster.Scenario {
+	scenario := s.NewScenario(3, 1)
+	scenario.Setup = strings.TrimSuffix(scenario.Setup, ")") + ", snapshot_every = 14)"
 	for i, fault := range []string{"healAll", "partition S0/S1,S2", "partition S1/S0,S2", "crash S2", "restart S2", "healAll", "healAll"} {
 		for _, line := range []string{fault, "propose S0 5 a", "propose S1 5 b", "propose S2 5 c"} {
-			story.Gestures = append(story.Gestures, livecluster.Gesture{At: sim.Time(i+2) * sim.Second, Line: line})
+			scenario.Actions = append(scenario.Actions, livecluster.Action{At: sim.Time(i+2) * sim.Second, Line: line})
 		}
 	}
-	return story
+	return scenario
 }
 
 // play runs a scenario and returns its events between the times `from` and `until`.
-func play(s *livecluster.Stage, story livecluster.Story, from, until sim.Time) livecluster.Footage {
-	check(s.Play(story, from))
+func play(s *livecluster.Cluster, scenario livecluster.Scenario, from, until sim.Time) livecluster.Update {
+	check(s.Play(scenario, from))
 	check(s.Advance(until, always))
 	return s.Take()
 }
@@ -166,9 +165,9 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 				s.Interpret(map[string]string{"vote": vote, "commit": commit})
 			}
 
-			story := eventfulScenario(s)
-			records := play(s, story, 0, end).Trace.Records
-			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(story.Scenario(end)))))))
+			scenario := eventfulScenario(s)
+			records := play(s, scenario, 0, end).Trace.Records
+			rec := must(grader.RecordReplay(t.Context(), p, must(grader.ReadScenario("story", []byte(must(scenario.File(end)))))))
 			if f := rec.Outcome.Failure; f != nil {
 				t.Fatal(f.Message)
 			}
@@ -207,7 +206,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 			}
 
 			if servers[0].base == 0 || servers[0].Term < 2 {
-				t.Errorf("the story had no snapshot or no second election: %+v", servers[0])
+				t.Errorf("the scenario had no snapshot or no second election: %+v", servers[0])
 			}
 		})
 	}
@@ -224,7 +223,7 @@ func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
 
 // checkEntries rebuilds the servers' logs from the records in f. It checks that each entry has a term, and contains
 // the command that the server applies at that index.
-func checkEntries(t *testing.T, f livecluster.Footage) {
+func checkEntries(t *testing.T, f livecluster.Update) {
 	var servers [3]drawnServer
 	longest := 0
 	for _, r := range f.Trace.Records {
@@ -255,9 +254,9 @@ func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
 	}
 
 	_, s, files := loadCluster(t, "correct", vote, code+vote)
-	story := s.NewStory(7, 1)
-	story.ReadFrom = sim.Never
-	f := play(s, story, 0, 5*sim.Second)
+	scenario := s.NewScenario(7, 1)
+	scenario.ReadFrom = sim.Never
+	f := play(s, scenario, 0, 5*sim.Second)
 
 	var stopped []int
 	for i, r := range f.Trace.Records {
@@ -283,17 +282,17 @@ func events(records []sim.Record, from sim.Time) []sim.Record {
 	})
 }
 
-func TestStories(t *testing.T) {
+func TestScenarios(t *testing.T) {
 	t.Parallel()
 	p, s, files := loadCluster(t, "correct")
-	story := eventfulScenario(s)
-	whole := play(s, story, 0, end)
+	scenario := eventfulScenario(s)
+	whole := play(s, scenario, 0, end)
 
 	t.Run("going back changes nothing", func(t *testing.T) {
 		const from = 7*sim.Second + 5*sim.Millisecond
 		for _, followed := range []sim.Time{3 * sim.Second, 8 * sim.Second} {
 			s.Follow(followed, always)
-			if !reflect.DeepEqual(play(s, story, from, end).Trace.Records, events(whole.Trace.Records, from)) {
+			if !reflect.DeepEqual(play(s, scenario, from, end).Trace.Records, events(whole.Trace.Records, from)) {
 				t.Errorf("the run differs after following up to %d", followed)
 			}
 		}
@@ -332,9 +331,9 @@ func TestStories(t *testing.T) {
 
 	t.Run("long logs have every entry", func(t *testing.T) { checkEntries(t, whole) })
 
-	t.Run("a lost message stays lost, and bad gestures change nothing", func(t *testing.T) {
+	t.Run("a lost message stays lost, and bad actions change nothing", func(t *testing.T) {
 		sent := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecSend })]
-		play(s, s.NewStory(3, 1), 0, sent.T)
+		play(s, s.NewScenario(3, 1), 0, sent.T)
 		for _, bad := range []string{"", "crash S3", "crash S0 never", "dropMessage 999", "propose S0 0 x", "client S0 get - x"} {
 			if _, err := s.Act(bad); err == nil {
 				t.Errorf("%q was accepted", bad)
@@ -342,22 +341,22 @@ func TestStories(t *testing.T) {
 		}
 
 		must(s.Act(fmt.Sprint("dropMessage ", sent.ID)))
-		if got := play(s, s.Story(end), sent.T, sent.T).Trace.Records; got[len(got)-1].Kind != sim.RecDrop || got[len(got)-1].ID != sent.ID {
-			t.Errorf("the story ends with %+v", got[len(got)-1])
+		if got := play(s, s.Scenario(end), sent.T, sent.T).Trace.Records; got[len(got)-1].Kind != sim.RecDrop || got[len(got)-1].ID != sent.ID {
+			t.Errorf("the scenario ends with %+v", got[len(got)-1])
 		}
 	})
 
-	t.Run("a gesture can come before the events of its time", func(t *testing.T) {
+	t.Run("an action can come before the events of its time", func(t *testing.T) {
 		isReceive := func(r sim.Record) bool { return r.Kind == sim.RecReceive }
 		first := whole.Trace.Records[slices.IndexFunc(whole.Trace.Records, isReceive)]
-		story := s.NewStory(3, 1)
-		story.Gestures = []livecluster.Gesture{
+		scenario := s.NewScenario(3, 1)
+		scenario.Actions = []livecluster.Action{
 			{At: first.T, Line: fmt.Sprintf("c.until(%s, steps = 0)", script.DurationText(first.T))},
 			{At: first.T, Line: fmt.Sprintf("c.crash(%d)", first.Node)},
 		}
 
 		// The message that arrives at first.T is already in flight when c.until begins to wait.
-		got := play(s, story, first.T, first.T).Trace.Records
+		got := play(s, scenario, first.T, first.T).Trace.Records
 		if len(got) == 0 || got[0].Kind != sim.RecCrash || got[0].T != first.T || slices.ContainsFunc(got, isReceive) {
 			t.Errorf("want a crash at %d before the message arrives, got %+v", first.T, got)
 		}
@@ -371,7 +370,7 @@ func TestStories(t *testing.T) {
 			until := want[len(want)-1].T - 1
 			want = slices.DeleteFunc(want, func(r sim.Record) bool { return r.T > until })
 
-			taken := s.Story(until)
+			taken := s.Scenario(until)
 			taken.ReadFrom = sim.Never
 			got := sends(play(s, taken, 0, until).Trace.Records)
 			want = sends(want)
@@ -379,7 +378,7 @@ func TestStories(t *testing.T) {
 				for len(got) > 1 && len(want) > 1 && reflect.DeepEqual(got[0], want[0]) {
 					got, want = got[1:], want[1:]
 				}
-				before := s.Story(min(got[0].T, want[0].T)).Gestures
+				before := s.Scenario(min(got[0].T, want[0].T)).Actions
 				t.Errorf("%v goes another way at %d, after %v", r, want[0].T, before[max(0, len(before)-6):])
 			}
 		}

@@ -27,29 +27,29 @@ func spanAt(place string) *Span {
 	return &Span{File: place[:i], From: line, To: line}
 }
 
-func (s *Stage) span(from, to token.Pos) *Span {
-	file, first := s.host.Code.Position(from)
-	_, last := s.host.Code.Position(to)
+func (c *Cluster) span(from, to token.Pos) *Span {
+	file, first := c.host.Code.Position(from)
+	_, last := c.host.Code.Position(to)
 	return &Span{File: file, From: first, To: last}
 }
 
 // lineOf returns the first line of a statement, or nil for a nil statement.
-func (s *Stage) lineOf(at *exectrace.Statement) *Span {
+func (c *Cluster) lineOf(at *exectrace.Statement) *Span {
 	if at == nil {
 		return nil
 	}
-	return s.span(at.Node.Pos(), at.Node.Pos())
+	return c.span(at.Node.Pos(), at.Node.Pos())
 }
 
 // stepOf describes how a server handled the event ev. The list `ran` contains the statements that the server executed.
 // The caller fills in the result's field Changes.
-func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
+func (c *Cluster) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 	step := &ServerStep{Ran: map[string][]int{}}
 	if ev.Kind == sim.Receive {
 		step.Message = ev.Msg.ID
 	}
 	for _, at := range ran {
-		file, line := s.host.Code.Position(at.Node.Pos())
+		file, line := c.host.Code.Position(at.Node.Pos())
 		step.Ran[file] = append(step.Ran[file], line)
 	}
 
@@ -64,9 +64,9 @@ func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 	case i < 0 || ev.Kind == sim.Tick:
 	case isReply:
 		// The handling of a reply begins in the middle of the function that sent the request.
-		step.Handler = s.span(ran[i].Node.Pos(), ran[i].Function.End())
+		step.Handler = c.span(ran[i].Node.Pos(), ran[i].Function.End())
 	default:
-		step.Handler = s.span(ran[i].Function.Pos(), ran[i].Function.End())
+		step.Handler = c.span(ran[i].Function.Pos(), ran[i].Function.End())
 	}
 	return step
 }

@@ -42,7 +42,7 @@ type Assignment struct {
 // variables each time that the server has run. Before that, it only tracks the state that it will need later, such as
 // the messages in flight.
 type stateReader struct {
-	cluster   *Stage
+	cluster   *Cluster
 	recording bool
 	readFrom  sim.Time          // variables aren't read before this time
 	servers   []serverState     // indexed by node ID
@@ -50,7 +50,7 @@ type stateReader struct {
 	commands  knownCommands
 	dumps     map[uint64]bool // the IDs of requests for goroutine stacks, which are hidden from the learner
 
-	// The output since the last call of Stage.Take. steps[i], if present, describes the student's code behind
+	// The output since the last call of Cluster.Take. steps[i], if present, describes the student's code behind
 	// records[i].
 	records []sim.Record
 	steps   map[int]*ServerStep
@@ -77,9 +77,9 @@ type inFlightMessage struct {
 	from, to, copies int
 }
 
-func newStateReader(s *Stage, servers int) *stateReader {
+func newStateReader(cluster *Cluster, servers int) *stateReader {
 	return &stateReader{
-		cluster: s, servers: make([]serverState, servers),
+		cluster: cluster, servers: make([]serverState, servers),
 		commands: knownCommands{applied: map[uint64]string{}, started: map[int64][]byte{}},
 		dumps:    map[uint64]bool{}, steps: map[int]*ServerStep{},
 	}

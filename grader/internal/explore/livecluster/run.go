@@ -12,8 +12,7 @@ import (
 )
 
 // A run is a simulation that can be paused. It executes in a coroutine, and advances only when runTo resumes it.
-// Either one of the lab's tests drives it, or a "scenario" does: a list of actions (type Gesture), such as crashing a
-// server.
+// Either one of the lab's tests drives it, or the actions of a Scenario do.
 type run struct {
 	test   *script.Test
 	reader *stateReader
@@ -21,9 +20,9 @@ type run struct {
 	end    sim.Time // the time at which the run stops
 	err    error    // the error that ended the run early
 
-	calls *callLog  // the actions of the test so far; nil for a scenario
-	done  []Gesture // the actions of the scenario that were already performed
-	lines []string  // the Starlark lines that the scenario executes when it is resumed
+	calls *callLog // the actions of the test so far; nil for a scenario
+	done  []Action // the actions of the scenario that were already performed
+	lines []string // the Starlark lines that the scenario executes when it is resumed
 
 	resume func() (struct{}, bool) // runs until the next pause; returns false if the simulation ended
 	close  func()
@@ -32,12 +31,12 @@ type run struct {
 // start creates a paused run. If the parameter `calls` is not nil, the test t drives the cluster, and the test's
 // actions are recorded in `calls`. Otherwise t provides only the configuration, and the caller passes the actions to
 // runTo.
-func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
-	r := &run{test: t, reader: newStateReader(s, t.Servers), now: -1, end: t.TimeLimit, calls: calls}
+func (c *Cluster) start(t *script.Test, seed uint64, calls *callLog) *run {
+	r := &run{test: t, reader: newStateReader(c, t.Servers), now: -1, end: t.TimeLimit, calls: calls}
 	ctx, cancel := context.WithCancel(context.Background())
 	resume, stop := iter.Pull(func(yield func(struct{}) bool) {
-		r.err = s.host.Run(ctx, t, seed, func(c *script.RunConfig) {
-			r.configure(c, func() bool { return yield(struct{}{}) })
+		r.err = c.host.Run(ctx, t, seed, func(config *script.RunConfig) {
+			r.configure(config, func() bool { return yield(struct{}{}) })
 		})
 	})
 
@@ -97,9 +96,9 @@ func (r *run) execute(lines ...string) error {
 	return nil
 }
 
-// runTo advances the run to time t, and performs the actions that become due. The list `gestures` contains all actions
+// runTo advances the run to time t, and performs the actions that become due. The list `actions` contains all actions
 // of the scenario, so it must begin with r.done. The list is ignored if a test drives the run.
-func (r *run) runTo(t sim.Time, gestures []Gesture) error {
+func (r *run) runTo(t sim.Time, actions []Action) error {
 	t = min(t, r.end)
 	if t < max(r.now, 0) {
 		return nil
@@ -111,15 +110,15 @@ func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 		return r.err
 	}
 
-	for _, g := range gestures[len(r.done):] {
-		if g.At > t {
+	for _, a := range actions[len(r.done):] {
+		if a.At > t {
 			break
 		}
-		lines, err := nextLines(r.done, g, r.test)
+		lines, err := nextLines(r.done, a, r.test)
 		if err != nil {
 			return err
 		}
-		r.done = append(r.done, g)
+		r.done = append(r.done, a)
 		if err := r.execute(lines...); err != nil {
 			return err
 		}
@@ -133,9 +132,9 @@ func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 const timeSlice = 10 * sim.Millisecond
 
 // runWhile is like runTo, but stops early once the callback `more` returns false.
-func (r *run) runWhile(more func() bool, t sim.Time, gestures []Gesture) error {
+func (r *run) runWhile(more func() bool, t sim.Time, actions []Action) error {
 	for {
-		err := r.runTo(min(t, r.now+timeSlice), gestures)
+		err := r.runTo(min(t, r.now+timeSlice), actions)
 		if err != nil || r.now >= min(t, r.end) || !more() {
 			return err
 		}
@@ -144,8 +143,8 @@ func (r *run) runWhile(more func() bool, t sim.Time, gestures []Gesture) error {
 
 // canContinueTo reports whether continuing r up to time t gives the same result as a new run with the given actions.
 // For that, r must not be past t, and its actions so far must match the given actions, with none missed.
-func (r *run) canContinueTo(t sim.Time, gestures []Gesture) bool {
+func (r *run) canContinueTo(t sim.Time, actions []Action) bool {
 	n := len(r.done)
-	return r.err == nil && r.now <= t && n <= len(gestures) && slices.Equal(r.done, gestures[:n]) &&
-		(n == len(gestures) || gestures[n].At >= r.now)
+	return r.err == nil && r.now <= t && n <= len(actions) && slices.Equal(r.done, actions[:n]) &&
+		(n == len(actions) || actions[n].At >= r.now)
 }

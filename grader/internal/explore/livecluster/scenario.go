@@ -16,17 +16,17 @@ import (
 	"github.com/raftlab/raftlab/internal/action"
 )
 
-// A Story is a scenario of the live cluster: a cluster configuration, and a list of actions in order of time.
-type Story struct {
+// A Scenario is a configuration of the live cluster, and a list of actions in order of time.
+type Scenario struct {
 	// Setup is the configuration, written as the last line of a scenario file: for example, "scenario(run, seed = 1,
 	// servers = 3)".
-	Setup    string    `json:"setup"`
-	Gestures []Gesture `json:"gestures"`
+	Setup   string   `json:"setup"`
+	Actions []Action `json:"gestures"`
 	// ReadFrom is the time from which the servers' variables are read. Reading them is the slow part of a long run.
 	ReadFrom sim.Time `json:"readFrom,omitempty"`
 }
 
-// A Gesture is an action of a scenario, such as crashing a server. It takes place after all events up to and including
+// An Action is one step of a scenario, such as crashing a server. It takes place after all events up to and including
 // the time At.
 //
 // Line has one of two forms:
@@ -38,27 +38,27 @@ type Story struct {
 //
 // A scenario that was recorded from a lab's test may have to act between two events with the same time T. It then
 // contains the line "c.until(T, steps = N)", which stops after the Nth event of the run.
-type Gesture struct {
+type Action struct {
 	At   sim.Time `json:"at"`
 	Line string   `json:"line"`
 }
 
-func (g Gesture) isUntil() bool { return strings.HasPrefix(g.Line, "c.until(") }
+func (a Action) isUntil() bool { return strings.HasPrefix(a.Line, "c.until(") }
 
-// setupOf returns the settings of sc in the format of Story.Setup.
+// setupOf returns the settings of sc in the format of Scenario.Setup.
 func setupOf(sc hunt.Scenario) string {
 	file := strings.TrimSpace(sc.Script("", ""))
 	return file[strings.LastIndexByte(file, '\n')+1:]
 }
 
 // test returns an empty test with the scenario's cluster configuration.
-func (s Story) test() (*script.Test, error) {
+func (s Scenario) test() (*script.Test, error) {
 	_, t, err := script.LoadScenario("story", []byte("def run(c):\n    pass\n"+s.Setup))
 	return t, err
 }
 
-// Scenario returns a scenario file for "grade replay" that runs s up to the given time.
-func (s Story) Scenario(until sim.Time) (string, error) {
+// File returns a scenario file for "grade replay" that runs s up to the given time.
+func (s Scenario) File(until sim.Time) (string, error) {
 	t, err := s.test()
 	if err != nil {
 		return "", err
@@ -66,11 +66,11 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 
 	var b strings.Builder
 	b.WriteString("# A scenario from the website. Run it with: grade replay story.star FOLDER\n\ndef run(c):\n")
-	for i, g := range s.Gestures {
-		if g.At > until {
+	for i, a := range s.Actions {
+		if a.At > until {
 			break
 		}
-		lines, err := nextLines(s.Gestures[:i], g, t)
+		lines, err := nextLines(s.Actions[:i], a, t)
 		if err != nil {
 			return "", err
 		}
@@ -85,42 +85,42 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 
 func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) + ")" }
 
-// nextLines returns the Starlark lines that wait for the time of the action g and then perform g. The list `earlier`
-// contains the scenario's actions before g.
-func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
-	lines, err := translate(g.Line, t)
-	if g.isUntil() {
+// nextLines returns the Starlark lines that wait for the time of the action a and then perform a. The list `earlier`
+// contains the scenario's actions before a.
+func nextLines(earlier []Action, a Action, t *script.Test) ([]string, error) {
+	lines, err := translate(a.Line, t)
+	if a.isUntil() {
 		return lines, err
 	}
 
-	// Normally, a line c.until(g.At) comes first. Omit it if g is a Starlark call, and an earlier action at the same
+	// Normally, a line c.until(a.At) comes first. Omit it if a is a Starlark call, and an earlier action at the same
 	// time is one of these:
 	//   - c.until, which may have stopped between two simultaneous events. Waiting again would run past that point.
 	//   - c.gather, which collects a batch of events for a server. Waiting would end the batch.
 	for _, e := range slices.Backward(earlier) {
-		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
+		if e.At != a.At || !strings.HasPrefix(a.Line, "c.") {
 			break
 		}
 		if e.isUntil() || strings.HasPrefix(e.Line, "c.gather(") {
 			return lines, err
 		}
 	}
-	return append([]string{untilLine(g.At)}, lines...), err
+	return append([]string{untilLine(a.At)}, lines...), err
 }
 
 // translate returns the Starlark lines that perform an action such as "crash S1".
-func translate(gesture string, t *script.Test) ([]string, error) {
-	if strings.HasPrefix(gesture, "c.") {
-		return []string{gesture}, nil
+func translate(line string, t *script.Test) ([]string, error) {
+	if strings.HasPrefix(line, "c.") {
+		return []string{line}, nil
 	}
 
-	a, err := action.Parse(gesture)
+	a, err := action.Parse(line)
 	tr := &translation{test: t, err: err}
 	if err == nil {
 		tr.action(a)
 	}
 	if tr.err != nil {
-		return nil, fmt.Errorf("%q: %w", gesture, tr.err)
+		return nil, fmt.Errorf("%q: %w", line, tr.err)
 	}
 	return tr.lines, nil
 }
@@ -275,11 +275,11 @@ func (tr *translation) clientOperation(a action.Action) {
 // A callLog records what a lab's test does to the cluster, such as crashing a server or submitting a command. The
 // learner can then replay these actions and continue by hand. It implements script.CallRecorder.
 type callLog struct {
-	gestures []Gesture
+	actions []Action
 	// pendingUntil is a call of c.until that makes a replay stop exactly where the lab's test is now. The method Line
 	// inserts it before the next recorded action. It is the zero value if no such call is needed.
-	pendingUntil Gesture
-	lastUntil    Gesture // the last c.until that was added to gestures
+	pendingUntil Action
+	lastUntil    Action // the last c.until that was added to actions
 }
 
 // faultMethods are the Starlark methods that change the cluster without waiting.
@@ -296,13 +296,13 @@ func (l *callLog) End(sim.Time)           {}
 func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
 	switch {
 	case midway:
-		l.pendingUntil = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
+		l.pendingUntil = Action{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
 	case l.lastUntil.isUntil() && l.lastUntil.At == at:
 		// An earlier c.until stopped between two events with this same time. Another c.until is needed to let the
 		// remaining events happen.
-		l.pendingUntil = Gesture{at, untilLine(at)}
+		l.pendingUntil = Action{at, untilLine(at)}
 	default:
-		l.pendingUntil = Gesture{}
+		l.pendingUntil = Action{}
 	}
 }
 
@@ -315,8 +315,8 @@ func (l *callLog) Line(at sim.Time, line string) {
 	}
 
 	if l.pendingUntil.isUntil() && l.pendingUntil.At == at && l.pendingUntil != l.lastUntil {
-		l.gestures = append(l.gestures, l.pendingUntil)
+		l.actions = append(l.actions, l.pendingUntil)
 		l.lastUntil = l.pendingUntil
 	}
-	l.gestures = append(l.gestures, Gesture{at, line})
+	l.actions = append(l.actions, Action{at, line})
 }

@@ -55,12 +55,12 @@ func FuzzElements(f *testing.F) {
 
 // A learner can type actions for the cluster, such as "partition S0/S1,S2". Any text must either be rejected or yield
 // a valid scenario file.
-func FuzzGesture(f *testing.F) {
+func FuzzAction(f *testing.F) {
 	for _, line := range []string{"propose S0 2 \"é\\\n", "partition S0/S1,S2", "delay S0 S1 #1 50", "crash S1 before save"} {
 		f.Add(line)
 	}
 	f.Fuzz(func(t *testing.T, line string) {
-		file, err := Story{Setup: "scenario(run, seed = 1)", Gestures: []Gesture{{1, " " + string([]rune(line))}}}.Scenario(2)
+		file, err := Scenario{Setup: "scenario(run, seed = 1)", Actions: []Action{{1, " " + string([]rune(line))}}}.File(2)
 		if err != nil || len(file) > script.MaxScenarioSize {
 			return
 		}
