@@ -85,7 +85,7 @@ func TestOnlyHarmFails(t *testing.T) {
 	}
 }
 
-func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
+func TestPausesExcuseOnlyDelaysAndCosts(t *testing.T) {
 	const hold = "c.hold_goroutines(); "
 	for _, c := range []struct {
 		arguments, body string
@@ -132,7 +132,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 
 // The script requires that it ends within 3 s. With goroutine pauses, its wait of 2 s times out and gets a second try,
 // so the script takes too long. Without pauses it ends in time, so the grader must ignore the violation.
-func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
+func TestARunThatPassesWithoutPausesIsExcused(t *testing.T) {
 	out, err := runInlineTest(t.Context(), "only_harm = True", "",
 		`c.hold_goroutines(); c.wait_applied(1, within = 2 * s, harm = False); c.expect(c.now < 3 * s, "Recovery", "x")`)
 	if err != nil {

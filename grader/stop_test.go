@@ -21,7 +21,7 @@ func (silentServer) Step(_ sim.Time, _ *sim.Event, fx []sim.Effect) ([]sim.Effec
 func (silentServer) Close() {}
 
 // When the first run fails, FailFast must cancel the second run, which would otherwise block forever.
-func TestPointlessRunIsStopped(t *testing.T) {
+func TestFailFastCancelsLaterRuns(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func labWith(t *testing.T, tests string) *Lab {
 
 // The first run fails, and the second run hits an error in the test script. With FailFast, that error must be ignored,
 // because a single worker would never start the second run.
-func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
+func TestFailFastIgnoresErrorsOfLaterRuns(t *testing.T) {
 	lab := labWith(t, "def t(c):\n    c.wait_leader()\n    fail('a mistake')\ntest(t)\n")
 	for _, failFast := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {

@@ -28,7 +28,7 @@ func traceOf(t *testing.T, h sim.Header, records ...sim.Record) *sim.Trace {
 	return tr
 }
 
-func TestATraceTellsWhatBrokeInIt(t *testing.T) {
+func TestATraceContainsItsViolation(t *testing.T) {
 	boot := sim.Record{Kind: sim.RecBoot, Node: 0, Peer: -1, ID: 1}
 	line := sim.Record{T: 5, Kind: sim.RecLine, Node: -1, Peer: -1, Name: "election.star:12"}
 	broken := sim.Record{T: 9, Kind: sim.RecViolation, Node: 1, Peer: 2, Name: "Election Safety"}

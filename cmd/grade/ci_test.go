@@ -176,7 +176,7 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 }
 
 // The GitHub action must declare all required keys, and must not refer to any missing input, variable or file.
-func TestActionIsWhole(t *testing.T) {
+func TestActionIsComplete(t *testing.T) {
 	const name = ".github/actions/grade/action.yml"
 	doc := readYAML(t, name)[0]
 	for _, k := range []string{"name", "description", "inputs", "outputs", "runs"} {

@@ -268,7 +268,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 }
 
 // Malicious archives, and archives that different programs would unpack differently, are rejected with a reason.
-func TestUnfitArchives(t *testing.T) {
+func TestUnsafeArchivesAreRejected(t *testing.T) {
 	tier.Long(t) // it packs and unpacks very large archives
 	many := make([]member, MaxEntries+1)
 	for i := range many {

@@ -114,7 +114,7 @@ smithbob: node.go raft.go`
 }
 
 // Students with the same name never get each other's grade.
-func TestNamesakes(t *testing.T) {
+func TestStudentsWithTheSameName(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"all/leewei_1_9_lab.zip", "all/leewei_2_8_lab.zip", "plain/leewei.zip"} {
 		writeFile(t, filepath.Join(dir, name), submissionZip(t, ada))

@@ -103,7 +103,7 @@ func gradeFiles(t *testing.T, out string) map[string]string {
 // The instructor passes the submissions and the spreadsheets with their times in separate commands, in any order. Each
 // student must get the grade that the model in semester_test.go expects, unless a warning about submission times names
 // the student or a teammate. Passing the files together afterwards must repair all grades.
-func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
+func TestFilesInSeparateCommands(t *testing.T) { eachSeed(t, playApart) }
 
 var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|matches no attempt|shows a newer attempt`)
 

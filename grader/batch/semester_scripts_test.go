@@ -35,8 +35,9 @@ func TestMistakes(t *testing.T) {
 	playHistories(t, "testdata/mistakes.txtar")
 }
 
-// TestGuesses runs scripts in which an input is unclear or has no effect, and checks the resulting messages.
-func TestGuesses(t *testing.T) {
+// TestUnclearInputsAreReported runs scripts in which an input is unclear or has no effect, and checks the resulting
+// messages.
+func TestUnclearInputsAreReported(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/guesses.txtar")
 }

@@ -14,7 +14,7 @@ import (
 
 // checkDetectorStarts returns an error if the race detector can't start, and ignores other failures of the executable.
 // Shell scripts stand in for the executable.
-func TestADetectorThatCannotBeginIsTold(t *testing.T) {
+func TestADetectorThatCannotStartIsReported(t *testing.T) {
 	for _, c := range []struct{ name, script, want string }{
 		{"well", "exit 0", ""},
 		{"memory", "echo 'FATAL: ThreadSanitizer: unexpected memory mapping 0x7f12-0x7f13' >&2; exit 66", "the race detector can't start:\nFATAL: ThreadSanitizer: unexpected memory mapping"},

@@ -25,7 +25,7 @@ const benchmarkDir = "../testdata/ruler/"
 
 // Each planted mistake must fail the Go test that was written to expose it (its "proof"), and the correct server must
 // pass all of these tests. This shows that every mistake is a real bug.
-func TestRulerProofs(t *testing.T) {
+func TestBenchmarkSetHasOnlyRealBugs(t *testing.T) {
 	tier.Long(t)
 	halves := loadBenchmark(t)
 	server := os.DirFS(benchmarkDir + "server")
@@ -58,7 +58,7 @@ func TestRulerProofs(t *testing.T) {
 
 // The benchmark set must be split into its two halves by the hashes of the mistakes' names. The 20 mistakes with the
 // lowest hashes belong in the folder "a".
-func TestRulerHalves(t *testing.T) {
+func TestBenchmarkSetIsSplitByHash(t *testing.T) {
 	hash := func(m corpus.Bug) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(m.Name))) }
 	halves := loadBenchmark(t)
 	a, b := halves["a"], halves["b"]

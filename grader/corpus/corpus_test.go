@@ -160,7 +160,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 	t.Logf("%d bugs: %d kinds of %d, and %d own", len(bugs), planted, kinds, own)
 }
 
-func TestParseTellsWhatIsWrong(t *testing.T) {
+func TestParseErrorsNameTheProblem(t *testing.T) {
 	const good = `title: a
 breaks: b
 part: election

@@ -317,7 +317,7 @@ func TestTerminalConnects(t *testing.T) {
 
 // The lab's test "compaction/held" pauses some of the servers' goroutines on purpose. It must pause the same
 // goroutines in the native build as in the WebAssembly sandbox.
-func TestNativeRunsHoldTheSameGoroutines(t *testing.T) {
+func TestNativeRunsPauseTheSameGoroutines(t *testing.T) {
 	s := prepare(t, "../testdata/correct", grader.Run{Part: "compaction", Test: "held", Seed: 1}, "")
 	if same, exactly := s.Same(); !same || !exactly {
 		t.Errorf("the native run is different: %+v", s.Native)

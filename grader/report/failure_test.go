@@ -84,7 +84,7 @@ func TestAStackAppearsOnlyIfItAddsSomething(t *testing.T) {
 	}
 }
 
-func TestWaitsAppearOnlyIfTheyTellSomething(t *testing.T) {
+func TestOnlyRelevantWaitsAppear(t *testing.T) {
 	wait := func(function string, line int, text, state string) activity.Wait {
 		at := activity.SourceLine{File: "raft/a.go", Line: line, Text: text}
 		return activity.Wait{Count: 1, Function: function, At: at, State: i18n.Verbatim(state)}

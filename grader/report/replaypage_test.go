@@ -100,7 +100,7 @@ func unpackScript(t *testing.T, page, id string) []byte {
 	return b
 }
 
-func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
+func TestHTMLReplayContainsTheDecodedTrace(t *testing.T) {
 	p := samplePage(t)
 	var b strings.Builder
 	if err := WriteReplayPage(&b, p); err != nil {
@@ -149,7 +149,7 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 }
 
 // The HTML replay must work offline, so it must not refer to any other file.
-func TestPictureNeedsNoOtherFile(t *testing.T) {
+func TestHTMLReplayNeedsNoOtherFile(t *testing.T) {
 	var b strings.Builder
 	if err := WriteReplayPage(&b, samplePage(t)); err != nil {
 		t.Fatal(err)
@@ -161,7 +161,7 @@ func TestPictureNeedsNoOtherFile(t *testing.T) {
 	}
 }
 
-func TestPictureOfADamagedTraceIsRefused(t *testing.T) {
+func TestHTMLReplayOfADamagedTraceIsRefused(t *testing.T) {
 	p := samplePage(t)
 	p.Trace = p.Trace[:len(p.Trace)-1]
 	if err := WriteReplayPage(io.Discard, p); err == nil {

@@ -164,7 +164,7 @@ func TestReport(t *testing.T) {
 
 // The output of a student's program must not look like the report's own text, and its escape sequences must not reach
 // the terminal.
-func TestOutputOfProgramsIsTamed(t *testing.T) {
+func TestOutputOfProgramsIsSanitized(t *testing.T) {
 	out := string(render(report.Options{Verbose: true}, sampleResult()))
 	for _, bad := range []string{"\x1b", "\u202e"} {
 		if strings.Contains(out, bad) {

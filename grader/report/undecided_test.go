@@ -9,7 +9,7 @@ import (
 
 // A run can pass although its history of client operations was too long to check for linearizability. The report must
 // say so in both languages, and only if it happened.
-func TestUndecidedHistoriesAreTold(t *testing.T) {
+func TestUndecidedHistoriesAreReported(t *testing.T) {
 	result := func(keys ...string) *grader.Result {
 		return &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Name: "service", Status: grader.Passed, Tests: []grader.TestResult{
 			{Name: "many", Part: "service", Status: grader.Passed, Runs: []grader.RunResult{{Seed: 1, Status: grader.Passed}, {Seed: 2, Status: grader.Passed, Undecided: keys}}},

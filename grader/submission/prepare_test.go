@@ -71,7 +71,7 @@ func TestConfine(t *testing.T) {
 }
 
 // A go.mod above the student's folder is ignored if the code imports no package of that module.
-func TestStrangersGoMod(t *testing.T) {
+func TestUnrelatedGoModIsIgnored(t *testing.T) {
 	root := t.TempDir()
 	if err := os.CopyFS(filepath.Join(root, "hand-in"), labFiles(t, nil)); err != nil {
 		t.Fatal(err)

@@ -64,7 +64,7 @@ func (g *mock) expect(score float64, warned ...int) {
 	}
 }
 
-func TestPunctualSubmissionsKeepEarlierParts(t *testing.T) {
+func TestOnTimeSubmissionsKeepEarlierParts(t *testing.T) {
 	g := newMock(t, fourParts(t), fourDeadlines)
 	for i := range partNames {
 		g.submit(october(1+14*i), strings.Join(partNames[:i+1], " "))

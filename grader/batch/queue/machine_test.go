@@ -105,7 +105,7 @@ func sendLater(t *testing.T, o Options, j *batch.Job) chan *batch.Record {
 
 // A worker that has lost its temporary folder doesn't use up a job's tries, although it has several slots. The batch
 // names the machine and the cause. The worker continues when the folder is back.
-func TestSickWorker(t *testing.T) {
+func TestUnhealthyWorker(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows ignores TMPDIR")
 	}
@@ -138,7 +138,7 @@ func TestSickWorker(t *testing.T) {
 
 // A worker that is idle because it is sick ends with the cause, and takes no other job on its way out. The batch still
 // names the cause when the worker is gone.
-func TestSickWorkerGivesUp(t *testing.T) {
+func TestUnhealthyWorkerGivesUp(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("needs a shell")
 	}

@@ -287,7 +287,7 @@ func TestOnlyOthersWork(t *testing.T) {
 
 // A job that kills one worker after another is abandoned. Its result is "not graded" instead of zero points, and the
 // next batch tries the job again.
-func TestPoisonIsNamed(t *testing.T) {
+func TestJobThatKillsWorkersIsAbandoned(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
@@ -337,7 +337,7 @@ func TestPoisonIsNamed(t *testing.T) {
 }
 
 // Grading succeeds despite an unreadable result, an unreadable work order, and a missing submission.
-func TestDamageIsMended(t *testing.T) {
+func TestGradingRecoversFromDamagedData(t *testing.T) {
 	t.Parallel()
 	damaged := make(chan Event, 100)
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute, Tell: func(e Event) {

@@ -11,7 +11,7 @@ import (
 
 // In each of these programs, the symptom appears far from the faulty line. The diagnosis must find that line by going
 // backward through the execution trace, the list of executed statements.
-func TestTrailLeadsToTheMistake(t *testing.T) {
+func TestBackwardSliceFindsTheFaultyLine(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, test, rule string

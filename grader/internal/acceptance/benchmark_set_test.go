@@ -15,9 +15,10 @@ import (
 // in the report. At least heldOutFail of the bugs must fail a test.
 const heldOutFound, heldOutFail = 18, 16
 
-// TestRulerScore counts the bugs in testdata/ruler/b that the grader finds with its default settings. Nobody should
-// tune the lab for these bugs, so this test doesn't print their names, and testdata/verdicts.txt doesn't list them.
-func TestRulerScore(t *testing.T) {
+// TestBenchmarkSetScore counts the bugs in testdata/ruler/b that the grader finds with its default settings. Nobody
+// should tune the lab for these bugs, so this test doesn't print their names, and testdata/verdicts.txt doesn't list
+// them.
+func TestBenchmarkSetScore(t *testing.T) {
 	t.Parallel()
 	mistakes := bugsIn(t, "ruler/b")
 	found := 0

@@ -154,7 +154,7 @@ func TestSubmitMustReturnAfterKill(t *testing.T) {
 
 // This server panics if it can't get its lock within a second. The lab's test agreement/held pauses goroutines for
 // longer than that, so the grader itself provokes the panic, and must not deduct points for it.
-func TestAWatchdogThatNoticesAHoldCostsNoPoints(t *testing.T) {
+func TestAWatchdogThatNoticesAPauseCostsNoPoints(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "lock-with-watchdog")}.mustBuild(t)
 	test := &mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$")}).Parts[0].Tests[0]

@@ -140,7 +140,7 @@ func spin(stop chan struct{}) {
 }
 
 // If a buggy server applies a negative index, the message and the event log must show that negative number.
-func TestIndexBelowZeroIsTold(t *testing.T) {
+func TestNegativeIndexIsReported(t *testing.T) {
 	t.Parallel()
 	bug := corpus.Bug{Name: "index-below-zero", Edits: []corpus.Edit{{
 		File: "raft/apply.go", Old: "\t\t\t\t\tCommandIndex: rf.lastApplied,\n",

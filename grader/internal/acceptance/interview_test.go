@@ -43,7 +43,7 @@ func TestInterview(t *testing.T) {
 }
 
 // The grader must also be able to generate interview questions about servers with bugs.
-func TestInterviewsOfWrongServers(t *testing.T) {
+func TestInterviewsAboutBuggyServers(t *testing.T) {
 	t.Parallel()
 	for _, b := range bugsIn(t, "bugs")[:20] {
 		t.Run(b.Name, func(t *testing.T) {

@@ -139,7 +139,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 }
 
 // The grader must recognize from the files of the starter code which labs the student is working on.
-func TestSkeletonTellsItsLabs(t *testing.T) {
+func TestLabsAreDetectedFromTheSkeleton(t *testing.T) {
 	for lab, want := range map[string]string{
 		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
 	} {

@@ -191,7 +191,7 @@ func racesInOneRun(t *testing.T, files source, test string) grader.RaceRun {
 }
 
 // These two bugs from the benchmark set (testdata/ruler) fail no test, so only the race detector can find them.
-func TestRacesOfTheRulerAreFound(t *testing.T) {
+func TestRacesInTheBenchmarkSetAreFound(t *testing.T) {
 	all := fixtures(t)
 	for _, name := range []string{"ruler/loop/entries-shared", "ruler/loop/getstate-unguarded"} {
 		f := all[slices.IndexFunc(all, func(f fixture) bool { return f.name == name })]

@@ -11,7 +11,7 @@ import (
 // If a run fails after 8 s of virtual time or more, the test's remaining seeds would probably stall too. The grader
 // therefore skips those seeds, and reports how many it skipped. It skips nothing after a quick failure, or if the
 // number of seeds was set explicitly. The verdict is the same in all cases.
-func TestARunThatWaitsInVainEndsItsTest(t *testing.T) {
+func TestAStalledRunSkipsTheRemainingSeeds(t *testing.T) {
 	t.Parallel()
 	// The first edit makes the server hang by removing an Unlock. The second makes it fail quickly with a wrong reply.
 	hung := [2]string{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n"}

@@ -34,7 +34,7 @@ var revealingFields = map[string]string{
 
 // A report shows only a few of the servers' variables, and the variable that reveals the bug must be among them.
 // Recording the variables must not change the run.
-func TestStateTableHasTheTellingField(t *testing.T) {
+func TestStateTableHasTheRelevantField(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs")
 	found := 0

@@ -124,7 +124,7 @@ func gradeQuietTest(t *testing.T, program, test string, lab fs.FS) (*grader.Prog
 
 // A "strike" is a fault that the grader injects right after a server breaks a rule of Raft. Each kind of strike must
 // make a server with a matching bug fail, and the report's statements about that failure must be true.
-func TestEachStrikeShowsHarm(t *testing.T) {
+func TestEachTargetedFaultCausesAViolation(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct{ program, test, strike string }{
 		{"bugs/repair-not-saved", "old_leader", "rely_on_server"},
@@ -159,7 +159,7 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 //   - The lab allows the fault only in tests of another name.
 //
 // The last case is the control: the fault is injected, and the test fails.
-func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
+func TestTargetedFaultsAreInjectedOnlyWhereAllowed(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
 		name, program, test string
@@ -182,7 +182,7 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 
 // If the grader provoked a failure with a targeted fault ("strike"), every way to reproduce the failure must inject
 // the same fault again.
-func TestStrikesAreRepeated(t *testing.T) {
+func TestReplaysRepeatTargetedFaults(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
 	must := func(err error) {

@@ -32,7 +32,7 @@ func fromCase(name string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, name)) }
 }
 
-func TestHoldsExcuseNoRealBug(t *testing.T) {
+func TestRealBugsFailDespitePauses(t *testing.T) {
 	t.Parallel()
 	// This server's watchdog calls panic when the grader pauses a goroutine for long. The grader tolerates that
 	// deliberate panic. The edit replaces it with an index out of range, which must fail the test.
@@ -70,7 +70,7 @@ func TestAWatchdogsWordsDoNotMatter(t *testing.T) {
 }
 
 // This server panics whether or not the grader pauses its goroutines, so the panic must fail the test.
-func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
+func TestAPanicThatNeedsNoPauseFails(t *testing.T) {
 	t.Parallel()
 	p, res := gradeTest(t, fromCase("snapshot-panics"), "", "compaction/held")
 	i := slices.IndexFunc(res.Runs, func(run grader.RunResult) bool { return run.NoHolds })
@@ -96,7 +96,7 @@ func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 
 // These servers deviate from MIT's lab instructions, but they pass MIT's tests and violate neither safety nor
 // liveness. They get advice and lose no points.
-func TestOdditiesAreOnlyAdvice(t *testing.T) {
+func TestHarmlessDeviationsAreOnlyAdvice(t *testing.T) {
 	t.Parallel()
 	commandWithBothFlags := folder("correct").with(`CommandValid: +true,`, "$0 SnapshotValid: true,")
 	for _, c := range []struct {

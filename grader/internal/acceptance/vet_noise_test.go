@@ -17,9 +17,9 @@ import (
 
 var codeFlag = flag.String("code", "", "vet the submissions in the subfolders of `DIR` too")
 
-// TestVetNoise checks that "grade vet" reports nothing in the correct servers and services of all course years. With
-// -code, it also logs the findings in a folder of other submissions, for a person to review.
-func TestVetNoise(t *testing.T) {
+// TestVetHasNoFalsePositives checks that "grade vet" reports nothing in the correct servers and services of all
+// course years. With -code, it also logs the findings in a folder of other submissions, for a person to review.
+func TestVetHasNoFalsePositives(t *testing.T) {
 	root, version, err := build.FindGo(t.Context(), build.Options{})
 	if err != nil {
 		t.Fatal(err)

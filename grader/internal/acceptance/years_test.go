@@ -336,7 +336,7 @@ func TestConstantSeedIsNoLockstep(t *testing.T) {
 
 // Large amounts of debug output don't fail a test. If a server exits or panics, the failure shows the line in the
 // student's code.
-func TestNoiseOfACheckout(t *testing.T) {
+func TestDebugOutputAndExitsOfACheckout(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, code, property, message, stack string }{
 		{"megabytes of debug prints",

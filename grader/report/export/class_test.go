@@ -128,7 +128,7 @@ func checkClass(sheets ...*Sheet) error {
 // student's text was not escaped.
 var injectedHTML = regexp.MustCompile(`(?i)<(script|img|iframe|link|form|object|svg|details|testcase|h1>out)|<[a-z]+ ([^>]* )?(on[a-z]+=|src=|href="https?:)`)
 
-func TestTheLectureIsHeadedByWhatWentWrong(t *testing.T) {
+func TestClassReportHeadsAMistakeWithItsMessage(t *testing.T) {
 	c := &Class{Lang: "en", Graded: 2, Mistakes: []Mistake{
 		{Property: "No Panic", Message: "server 0 panicked", Explain: []string{"a hint"}, Students: make([]Row, 2)},
 	}}

@@ -70,7 +70,7 @@ func sheetOf(s string, state State) *Sheet {
 }
 
 // Even if a submission's output contains hostile text, each export format stays valid and reports the true results.
-func TestFormatsHoldHostileTexts(t *testing.T) {
+func TestFormatsSurviveHostileTexts(t *testing.T) {
 	c := newChecker(t)
 	for _, s := range hostileTexts {
 		for _, state := range []State{Graded, Rejected, Ungraded} {

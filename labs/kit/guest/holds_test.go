@@ -8,7 +8,7 @@ import (
 )
 
 // However often a line runs, it should be paused about once per siteInterval.
-func TestALoopIsHeldNoMoreOftenThanOtherCode(t *testing.T) {
+func TestALoopIsPausedNoMoreOftenThanOtherCode(t *testing.T) {
 	const rounds = 200
 	for _, every := range []time.Duration{time.Millisecond, 100 * time.Millisecond, time.Second} {
 		h, count, longest := holds{random: 1}, 0, time.Duration(0)

@@ -10,7 +10,7 @@ const wait = (name: string, text: string, state: string) => ({
   state: { en: state, zh: state },
 });
 
-test('waits appear only if they tell something', () => {
+test('only relevant waits appear', () => {
   const ticker = wait('ticker', 'time.Sleep(wait)', 'sleeps');
   const failure = { servers: 3 } as Failure;
   for (const [node, other, wanted] of [

@@ -85,7 +85,7 @@ func TestScriptReplaysToTheSameHash(t *testing.T) {
 }
 
 // Running a prefix of the script must reproduce the earlier state. The website goes back in time this way.
-func TestBackIsByExecution(t *testing.T) {
+func TestRewindReplaysTheScript(t *testing.T) {
 	a := run(t, fiveServers)
 	a.Advance(3*sim.Second, nil)
 	act(t, a, "propose leader 1 a")
@@ -287,7 +287,7 @@ func TestReadIndexWritesNothing(t *testing.T) {
 
 // Clients run random operations under message loss and crashes. Reads through the log or through ReadIndex must never
 // be stale, and the run must replay to the same hash.
-func TestClientsAtWork(t *testing.T) {
+func TestRandomClientOperationsUnderFaults(t *testing.T) {
 	for _, reads := range []string{"log", "index"} {
 		s := run(t, threeServers+"set loss 0.2\nset reads "+reads+"\n")
 		s.Advance(sim.Second, nil)
@@ -324,7 +324,7 @@ func TestClientsAtWork(t *testing.T) {
 
 // A follower that missed a put returns a stale value if any server may answer reads. The session must report that, and
 // must report nothing if reads go through the log.
-func TestFreshReadsIsSure(t *testing.T) {
+func TestFreshReadsReportsOnlyStaleReads(t *testing.T) {
 	for _, c := range []struct{ reads, want string }{
 		{"log", ""}, {"any", string(session.FreshReads)},
 	} {

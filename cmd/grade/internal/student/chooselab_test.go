@@ -39,7 +39,7 @@ func writeCheckout(t *testing.T) string {
 }
 
 // The folder determines the lab, even if two labs have a package of the same name.
-func TestFolderTellsTheLab(t *testing.T) {
+func TestFolderDeterminesTheLab(t *testing.T) {
 	src := writeCheckout(t)
 	// afterPass is part of the note about ungraded labs that is printed after all tests pass, or "" for no note.
 	for dir, want := range map[string]struct{ lab, afterPass string }{
@@ -71,7 +71,7 @@ func TestFolderTellsTheLab(t *testing.T) {
 }
 
 // The value of --run determines the lab, together with the course year and the folder.
-func TestRunTellsTheLab(t *testing.T) {
+func TestRunFlagDeterminesTheLab(t *testing.T) {
 	src := writeCheckout(t)
 	for _, x := range []struct{ edition, dir, run, lab string }{
 		{"", ".", "TestBasic4B", "kvraft"},

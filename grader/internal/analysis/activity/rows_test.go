@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-func TestASwitchStandsDirectlyBeforeItsCase(t *testing.T) {
+func TestASwitchComesDirectlyBeforeItsCase(t *testing.T) {
 	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(`package a
 		func f() {
 			switch role() {

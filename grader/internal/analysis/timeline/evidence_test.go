@@ -46,7 +46,7 @@ func TestADeposedLeaderIsShownWithTheElectionOfItsNewTerm(t *testing.T) {
 	}
 }
 
-func TestWithoutTheUsurpersRequestTheElectionIsStillShown(t *testing.T) {
+func TestWithoutTheNewLeadersRequestTheElectionIsStillShown(t *testing.T) {
 	r := newRun(t, 3, 0)
 	r.at(1).elect(1, 2, 4)
 	r.at(2).observe(0, 4, sim.Follower)

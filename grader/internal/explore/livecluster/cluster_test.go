@@ -392,7 +392,7 @@ func sends(records []sim.Record) []sim.Record {
 // Some tests fail only when the grader injects an additional fault (Run.Strike) to expose a suspected bug. Here, the
 // bug is a follower that doesn't save new entries. The live cluster must inject the same fault and show the same
 // violation.
-func TestWatchFollowsAStrike(t *testing.T) {
+func TestWatchRepeatsATargetedFault(t *testing.T) {
 	p, s, _ := loadCluster(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
 	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))
 	if out.Run.Strike == nil {
