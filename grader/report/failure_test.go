@@ -85,18 +85,18 @@ func TestAStackAppearsOnlyIfItAddsSomething(t *testing.T) {
 }
 
 func TestOnlyRelevantWaitsAppear(t *testing.T) {
-	wait := func(function string, line int, text, state string) activity.Wait {
+	wait := func(function string, line int, text string, kind activity.WaitKind) activity.Wait {
 		at := activity.SourceLine{File: "raft/a.go", Line: line, Text: text}
-		return activity.Wait{Count: 1, Function: function, At: at, State: i18n.Verbatim(state)}
+		return activity.Wait{Count: 1, Function: function, At: at, State: i18n.Verbatim("waits"), Kind: kind}
 	}
 	var (
-		ticker  = wait("ticker", 3, "time.Sleep(wait)", "sleeps")
-		applier = wait("applier", 4, "rf.cond.Wait()", "waits in Cond.Wait")
-		reader  = wait("reader", 5, "for m := range ch {", "waits to receive from a channel")
-		unmade  = wait("unmade", 5, "for m := range ch {", "receives from a nil channel")
-		blamed  = wait("blamed", 7, "time.Sleep(time.Hour)", "sleeps")
-		submit  = wait("Submit", 8, "time.Sleep(poll)", "sleeps")
-		locker  = wait("locker", 9, "rf.mu.Lock()", "waits for a lock")
+		ticker  = wait("ticker", 3, "time.Sleep(wait)", "")
+		applier = wait("applier", 4, "rf.cond.Wait()", activity.OnCond)
+		reader  = wait("reader", 5, "for m := range ch {", "")
+		unmade  = wait("unmade", 5, "for m := range ch {", activity.OnNilChannel)
+		blamed  = wait("blamed", 7, "time.Sleep(time.Hour)", "")
+		submit  = wait("Submit", 8, "time.Sleep(poll)", "")
+		locker  = wait("locker", 9, "rf.mu.Lock()", "")
 	)
 	for _, c := range []struct {
 		node  int // node 3 is a client

@@ -56,6 +56,7 @@ func TestPageTypes(t *testing.T) {
 			reflect.TypeFor[[]any]():                "Plain[]",
 			reflect.TypeFor[grader.Status]():        union(grader.Passed, grader.Failed, grader.Skipped, grader.Absent, grader.NotGraded),
 			reflect.TypeFor[check.Kind]():           union(check.Safety, check.Liveness, check.Budget, check.Fault, check.Engine),
+			reflect.TypeFor[activity.WaitKind]():    union(activity.OnNilChannel, activity.OnCond),
 			reflect.TypeFor[Cause]():                union(Usage, Build, Internal, Interrupt),
 			reflect.TypeFor[grader.Raft]():          "string",
 			reflect.TypeFor[submission.Kind]():      "string",

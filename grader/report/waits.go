@@ -6,7 +6,6 @@ import (
 	"go/token"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
@@ -47,9 +46,7 @@ func isSuspect(f *grader.Failure, w activity.Wait) bool {
 	return hasEnded || isPendingCall || isInCause
 }
 
-// waitsForWork reports whether w waits on a sync.Cond, or loops over a channel that isn't nil. Only w.State has the
-// type and the value, and it uses Go's names for them in every language.
+// waitsForWork reports whether w waits on a sync.Cond, or loops over a channel that isn't nil.
 func waitsForWork(w activity.Wait) bool {
-	return strings.Contains(w.State.En, "Cond.Wait") ||
-		(rangeLoop.MatchString(w.At.Text) && !strings.Contains(w.State.En, "nil"))
+	return w.Kind == activity.OnCond || (rangeLoop.MatchString(w.At.Text) && w.Kind != activity.OnNilChannel)
 }

@@ -92,6 +92,7 @@ export interface Wait {
   function: string;
   at: SourceLine;
   state: Text;
+  kind?: 'nil-channel' | 'cond';
 }
 
 export interface Activity {

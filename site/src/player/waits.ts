@@ -29,7 +29,5 @@ function isSuspect(f: Failure, w: Wait): boolean {
 
 /** Reports whether a goroutine waits on a sync.Cond, or loops over a channel that isn't nil. */
 function waitsForWork(w: Wait): boolean {
-  return (
-    w.state.en.includes('Cond.Wait') || (/^for\b.*\brange\b/.test(w.at.text) && !w.state.en.includes('nil'))
-  );
+  return w.kind === 'cond' || (/^for\b.*\brange\b/.test(w.at.text) && w.kind !== 'nil-channel');
 }

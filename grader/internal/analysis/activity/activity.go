@@ -74,7 +74,17 @@ type Wait struct {
 	At       SourceLine `json:"at"`
 	// State is a phrase such as "sends on a nil channel".
 	State i18n.Text `json:"state"`
+	// Kind identifies the states that code must recognize, whatever the wording of State. It is "" for all others.
+	Kind WaitKind `json:"kind,omitempty"`
 }
+
+// A WaitKind identifies what a goroutine is blocked on. Results store these values, so they must not change.
+type WaitKind string
+
+const (
+	OnNilChannel WaitKind = "nil-channel" // a send or a receive that blocks forever
+	OnCond       WaitKind = "cond"        // a call of sync.Cond.Wait
+)
 
 // PathsTitle returns the report's heading for a.Paths. It needs the number of servers to tell whether a.Node is a
 // server or a client.

@@ -1,6 +1,7 @@
 package activity
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"testing"
@@ -52,6 +53,31 @@ func TestWaitsFoldStacks(t *testing.T) {
 	want := []string{"1 loop raft.go:3 is in this statement", "2 loop raft.go:8 waits to send on a channel"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// A wait in an old stored result has only its text. It must get the same kind as a new wait.
+func TestOldAndNewWaitsHaveTheSameKind(t *testing.T) {
+	for _, c := range []struct {
+		state, oldText string
+		want           WaitKind
+	}{
+		{"chan send (nil chan)", "sends on a nil channel", OnNilChannel},
+		{"chan receive (nil chan)", "receives from a nil channel", OnNilChannel},
+		{"sync.Cond.Wait", "waits in Cond.Wait", OnCond},
+		{"sync.WaitGroup.Wait", "waits in WaitGroup.Wait", ""},
+		{"chan send", "waits to send on a channel", ""},
+	} {
+		waits := Waits(parse(), "goroutine 1 ["+c.state+"]:\nring()\n\tlab/raft.go:8\n")
+		if len(waits) != 1 || waits[0].Kind != c.want {
+			t.Errorf("%s: got %+v, want the kind %q", c.state, waits, c.want)
+		}
+
+		var old Wait
+		stored := fmt.Sprintf(`{"count": 2, "state": {"en": %q, "zh": ""}}`, c.oldText)
+		if err := json.Unmarshal([]byte(stored), &old); err != nil || old.Kind != c.want || old.Count != 2 {
+			t.Errorf("%s: got %+v and %v, want the kind %q", stored, old, err, c.want)
+		}
 	}
 }
 

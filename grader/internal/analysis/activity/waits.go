@@ -41,6 +41,7 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 			Function: shorten(outer.Function.Name.Name),
 			At:       sourceLine(code, inner.Node.Pos()),
 			State:    describeState(head[1], inner),
+			Kind:     waitKinds[head[1]],
 		}
 		if counts[w] == 0 {
 			waits = append(waits, w)
@@ -70,14 +71,12 @@ func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement
 	return frames
 }
 
-// The states of a goroutine that is blocked forever.
-var (
-	sendsOnNil      = i18n.New("sends on a nil channel", "向 nil channel 发送")
-	receivesFromNil = i18n.New("receives from a nil channel", "从 nil channel 接收")
-)
-
-// OnNilChannel reports whether the goroutines of a Wait are blocked on a nil channel.
-func OnNilChannel(w Wait) bool { return w.State == sendsOnNil || w.State == receivesFromNil }
+// waitKinds maps a goroutine's state in a stack dump to its kind.
+var waitKinds = map[string]WaitKind{
+	"chan send (nil chan)":    OnNilChannel,
+	"chan receive (nil chan)": OnNilChannel,
+	"sync.Cond.Wait":          OnCond,
+}
 
 // describeState turns a goroutine's state in a stack dump, such as "chan send", into a phrase. s is the student's
 // innermost statement on the stack. The lab's support code (the kit) also sleeps and uses channels, for example to
@@ -86,9 +85,9 @@ func describeState(state string, s *exectrace.Statement) i18n.Text {
 	onChannel := usesChannel(s) || is[*ast.RangeStmt](s)
 	switch {
 	case state == "chan send (nil chan)":
-		return sendsOnNil
+		return i18n.New("sends on a nil channel", "向 nil channel 发送")
 	case state == "chan receive (nil chan)":
-		return receivesFromNil
+		return i18n.New("receives from a nil channel", "从 nil channel 接收")
 	case strings.HasPrefix(state, "sync.Mutex"), strings.HasPrefix(state, "sync.RWMutex"):
 		return i18n.New("waits for a lock", "等待锁")
 	case state == "sync.Cond.Wait", state == "sync.WaitGroup.Wait":

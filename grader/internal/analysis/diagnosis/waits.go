@@ -43,7 +43,7 @@ func (r *replay) describeWait(at int, usual i18n.Text) i18n.Text {
 		return usual
 	}
 	for _, w := range activity.Waits(r.Code, r.Stacks[int(r.Marks[at].Server)]) {
-		if activity.OnNilChannel(w) && r.At(w.At.File, w.At.Line) == s {
+		if w.Kind == activity.OnNilChannel && r.At(w.At.File, w.At.Line) == s {
 			return w.State
 		}
 	}

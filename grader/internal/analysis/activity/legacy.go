@@ -1,0 +1,23 @@
+package activity
+
+import "encoding/json"
+
+// legacyWaitKinds maps the English Wait.State of an old stored result to its kind. The keys are the old wording, so
+// they must not change when the messages are reworded.
+var legacyWaitKinds = map[string]WaitKind{
+	"sends on a nil channel":      OnNilChannel,
+	"receives from a nil channel": OnNilChannel,
+	"waits in Cond.Wait":          OnCond,
+}
+
+// UnmarshalJSON decodes a Wait, and fills in the Kind, which the results of earlier releases lack.
+func (w *Wait) UnmarshalJSON(data []byte) error {
+	type fields Wait // has no UnmarshalJSON method, which avoids infinite recursion
+	if err := json.Unmarshal(data, (*fields)(w)); err != nil {
+		return err
+	}
+	if w.Kind == "" {
+		w.Kind = legacyWaitKinds[w.State.En]
+	}
+	return nil
+}
