@@ -42,6 +42,9 @@ type Finding struct {
 	Line    int       `json:"line"`
 	Col     int       `json:"col"`
 	Message i18n.Text `json:"message"`
+	// Expr is the expression whose memory is shared by mistake, such as "rf.log[next:]" or "reply". It is "" if the
+	// check is not about shared memory.
+	Expr string `json:"-"`
 }
 
 func (f Finding) String() string { return f.In("en") }
@@ -118,7 +121,9 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 				continue
 			}
 			if file, line, col, ok := t.Original(at); ok {
-				found = append(found, Finding{Check: name, File: file, Line: line, Col: col, Message: finding.Text(d)})
+				found = append(found, Finding{
+					Check: name, File: file, Line: line, Col: col, Message: finding.Text(d), Expr: finding.Expr(d),
+				})
 			}
 		}
 	}

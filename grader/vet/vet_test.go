@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"unicode"
@@ -15,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
+	"github.com/raftlab/raftlab/grader/vet/finding"
 )
 
 // correct is the folder of a correct solution of the Raft lab. The folder correct+"-kv" adds a key/value service.
@@ -59,7 +61,17 @@ func TestChecksFindTheirExamples(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, a := range vet.Analyzers() {
-		t.Run(a.Name, func(t *testing.T) { analysistest.Run(t, dir, a, a.Name) })
+		t.Run(a.Name, func(t *testing.T) {
+			// A report uses the expression to match a finding with a data race.
+			needsExpr := slices.Contains([]string{"sharedlog", "replyreuse", "loopclosure"}, a.Name)
+			for _, result := range analysistest.Run(t, dir, a, a.Name) {
+				for _, d := range result.Diagnostics {
+					if expr := finding.Expr(d); (expr != "") != needsExpr || !strings.Contains(d.Message, expr) {
+						t.Errorf("%q has the expression %q", d.Message, expr)
+					}
+				}
+			}
+		})
 	}
 }
 

@@ -70,10 +70,10 @@ func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 // variableName matches a name such as rf.log.
 var variableName = regexp.MustCompile(`[\pL\d_.]+`)
 
-// explainsRace reports whether a finding and a data race describe the same mistake. The finding's message must mention
-// the variable of the race.
+// explainsRace reports whether a finding and a data race describe the same mistake. The finding's expression must
+// contain the variable of the race.
 func explainsRace(f vet.Finding, r grader.Race) bool {
-	if !slices.Contains(variableName.FindAllString(f.Message.En, -1), r.Variable) {
+	if !slices.Contains(variableName.FindAllString(f.Expr, -1), r.Variable) {
 		return false
 	}
 	switch f.Check {

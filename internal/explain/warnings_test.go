@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
@@ -15,22 +14,22 @@ func TestOneMistakeAppearsOnce(t *testing.T) {
 		{"variable": "reply", "accesses": [{"stack": [{"file": "a.go", "line": 9}, {"file": "a.go", "line": 5}]}, {}]}
 	]}]}]}`
 	for _, c := range []struct {
-		check, message string
-		line           int
-		want           string // where the finding appears: "vet", the variable of a race, or "" for nowhere
+		check, expr string
+		line        int
+		want        string // where the finding appears: "vet", the variable of a race, or "" for nowhere
 	}{
-		{"sharedlog", "Entries shares memory with rf.log[next:]", 1, "rf.log"},
-		{"sharedlog", "Entries shares memory with rf.logs[next:]", 1, "vet"},
-		{"replyreuse", "reply is declared outside the loop", 5, "reply"},
-		{"replyreuse", "reply is declared outside the loop", 50, "vet"},
-		{"busyloop", "this loop can run without ever waiting", 3, ""},
-		{"staleterm", "rf.log is changed after the RPC", 5, ""},
+		{"sharedlog", "rf.log[next:]", 1, "rf.log"},
+		{"sharedlog", "rf.logs[next:]", 1, "vet"},
+		{"replyreuse", "reply", 5, "reply"},
+		{"replyreuse", "reply", 50, "vet"},
+		{"busyloop", "", 3, ""},
+		{"staleterm", "rf.log", 5, ""},
 	} {
 		var res grader.Result
 		if err := json.Unmarshal([]byte(result), &res); err != nil {
 			t.Fatal(err)
 		}
-		mergeFindings(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Message: i18n.Verbatim(c.message)}})
+		mergeFindings(&res, []vet.Finding{{Check: c.check, File: "a.go", Line: c.line, Expr: c.expr}})
 
 		got := ""
 		if res.Vet != nil {

@@ -23,7 +23,7 @@ func run(pass *analysis.Pass) (any, error) {
 	translating := *pass
 	translating.Report = func(d analysis.Diagnostic) {
 		name, _, _ := strings.Cut(strings.TrimPrefix(d.Message, "loop variable "), " ")
-		finding.Report(pass, d.Pos, i18n.Sprintf(
+		finding.ReportExpr(pass, d.Pos, name, i18n.Sprintf(
 			"before Go 1.22, all iterations share %s, so this may see a later value: copy it inside the loop",
 			"在 Go 1.22 之前，循环的各次迭代共用 %s，这里可能看到之后的值：请在循环体内复制它", name))
 	}

@@ -76,7 +76,7 @@ func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast
 		}
 
 		if !isAssigned(pass.TypesInfo, body, reply) && !endsLoop(body, call) {
-			finding.Report(pass, call.Pos(), i18n.Sprintf(
+			finding.ReportExpr(pass, call.Pos(), reply.Name(), i18n.Sprintf(
 				"%s is declared outside the loop, so all calls share it: use a new reply for each call",
 				"%s 在循环之外声明，所有调用共用它：请为每次调用使用新的 reply", reply.Name()))
 		}

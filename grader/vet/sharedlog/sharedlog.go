@@ -160,8 +160,9 @@ func (c *checker) checkMessages(body *ast.BlockStmt) {
 
 func (c *checker) checkField(value ast.Expr, field string) {
 	if part := c.findSharedSlice(value); part != nil {
-		finding.Report(c.pass, value.Pos(), i18n.Sprintf(
+		shared := types.ExprString(part)
+		finding.ReportExpr(c.pass, value.Pos(), shared, i18n.Sprintf(
 			"%s shares memory with %s, which may change while the message is encoded: copy it",
-			"%s 与 %s 共用内存，编码消息时后者可能变化：请复制一份", field, types.ExprString(part)))
+			"%s 与 %s 共用内存，编码消息时后者可能变化：请复制一份", field, shared))
 	}
 }
