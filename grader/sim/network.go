@@ -68,7 +68,8 @@ var (
 		Late: 2.0 / 3, LateMin: 200 * Millisecond, LateMax: 2200 * Millisecond, LateReplies: true}
 )
 
-// Reasons for dropping a message, in the Name of RecDrop.
+// Reasons for dropping a message, in the Name of RecDrop. They are IDs, although they read like phrases: run hashes
+// and stored traces contain them, so they must not change.
 const (
 	DropLoss  = "lost"
 	DropCut   = "cut"

@@ -6,7 +6,7 @@ import type { ParsedScript } from '../cluster/session.ts';
 import { formatEntry } from '../player/describe.ts';
 import { findPartitions } from '../player/layout.ts';
 import { applyRecord, type ClusterState, leadersOf, type NodeState, newState } from '../player/model.ts';
-import { Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
+import { DropReason, Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
 
 /** An event derived from a trace record. The optional fields are set only for the events that use them. */
 export interface ClusterEvent {
@@ -149,7 +149,7 @@ export class ClusterTracker {
         this.requestCounts.set(r.node, (this.requestCounts.get(r.node) ?? 0) + 1);
         break;
       case Kind.Drop:
-        if (r.name === 'dropped by hand') emit('dropped');
+        if (r.name === DropReason.Asked) emit('dropped');
         break;
       case Kind.Dup:
         emit('duplicated');

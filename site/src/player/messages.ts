@@ -3,6 +3,7 @@
 
 import type { Lang } from '../base/lang.ts';
 import { SETTING_MESSAGES, settingText } from './settingMessages.ts';
+import { DropReason } from './trace.ts';
 import { VIOLATION_HEADLINES } from './violations.ts';
 
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;
@@ -258,11 +259,11 @@ const en = {
   link: {} as Record<string, string>,
   /** The reasons for the loss of a message, keyed by the name of the Drop record. */
   lost: {
-    lost: 'lost',
-    cut: 'the link is cut',
-    'receiver down': 'the receiver is down',
-    'nobody waits for it': 'nobody waits for it any more',
-    'dropped by hand': 'dropped by hand',
+    [DropReason.Loss]: 'lost',
+    [DropReason.Cut]: 'the link is cut',
+    [DropReason.Down]: 'the receiver is down',
+    [DropReason.Stale]: 'nobody waits for it any more',
+    [DropReason.Asked]: 'dropped by hand',
   } as Record<string, string>,
   /** The sentences that describe the records of a trace. */
   say: {
@@ -572,11 +573,11 @@ const zh: PlayerMessages = {
   },
   link: { delay: '延迟', loss: '丢失率', dup: '重复率', late: '迟到率' },
   lost: {
-    lost: '丢失',
-    cut: '链路已切断',
-    'receiver down': '接收方宕机',
-    'nobody waits for it': '已无人等待它',
-    'dropped by hand': '被手动丢弃',
+    [DropReason.Loss]: '丢失',
+    [DropReason.Cut]: '链路已切断',
+    [DropReason.Down]: '接收方宕机',
+    [DropReason.Stale]: '已无人等待它',
+    [DropReason.Asked]: '被手动丢弃',
   },
   say: {
     boot: (n, incarnation) => (incarnation > 1 ? `${n} 重启` : `${n} 启动`),

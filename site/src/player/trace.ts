@@ -49,6 +49,15 @@ export const Kind = {
   Phase: 52,
 } as const;
 
+/** The IDs in the name of a Drop record. They match grader/sim/network.go, and messages.ts has their texts. */
+export const DropReason = {
+  Loss: 'lost',
+  Cut: 'cut',
+  Down: 'receiver down',
+  Stale: 'nobody waits for it',
+  Asked: 'dropped by hand',
+} as const;
+
 /** A server's role in Raft. Unknown means that the trace doesn't reveal the role. */
 export const Role = {
   Unknown: 0,

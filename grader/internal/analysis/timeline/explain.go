@@ -516,12 +516,14 @@ func (x *explainer) explainFault() {
 	}
 
 	x.addTrigger(i)
-	switch reason := x.violation.Found; {
+
+	// After a panic, Found is the first line that Go's runtime printed, and not a message of the grader.
+	switch printed := x.violation.Found.En; {
 	case x.events[i].name == sim.FaultProtocol:
 		x.out.Advice = []i18n.Text{} // the failure's message already explains the mistake
-	case x.events[i].name != sim.FaultPanic || outOfRange.MatchString(reason.En):
+	case x.events[i].name != sim.FaultPanic || outOfRange.MatchString(printed):
 		// Keep the property's general hints.
-	case nilAccess.MatchString(reason.En):
+	case nilAccess.MatchString(printed):
 		x.out.Advice = adviceNil
 	default:
 		x.out.Advice = adviceStack
