@@ -5,7 +5,7 @@
   import type { MessageSummary } from '../player/decodedRun.ts';
   import { formatEntry } from '../player/describe.ts';
   import { termColourIndex } from '../player/format.ts';
-  import type { Point } from '../player/layout.ts';
+  import type { Point } from '../player/geometry.ts';
   import MessageIcon from '../player/MessageIcon.svelte';
   import { playerMessages } from '../player/messages.ts';
   import { type InFlightMessage, timerLeft } from '../player/model.ts';

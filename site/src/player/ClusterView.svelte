@@ -11,15 +11,9 @@
     resultText,
     serverCaption,
   } from './describe.ts';
+  import type { Point } from './geometry.ts';
   import { groupName, groupNumber } from './groups.ts';
-  import {
-    COMPACT_HEIGHT,
-    COMPACT_WIDTH,
-    computeLayout,
-    messagePath,
-    type Point,
-    positionPopover,
-  } from './layout.ts';
+  import { COMPACT_HEIGHT, COMPACT_WIDTH, computeLayout, messagePath, positionPopover } from './layout.ts';
   import MessageArrow from './MessageArrow.svelte';
   import MessageIcon from './MessageIcon.svelte';
   import type { PlayerMessages } from './messages.ts';

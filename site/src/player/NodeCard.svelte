@@ -1,7 +1,7 @@
 <script lang="ts">
   // An info card next to a node in the cluster view. Lessons use it to show part of the node's state, such as its
   // vote.
-  import type { Box } from './layout.ts';
+  import type { Box } from './geometry.ts';
   import type { CardLine } from './model.ts';
   import { CARD } from './stageLabels.ts';
 

@@ -1,8 +1,8 @@
 <script lang="ts">
   // Draws the background of one Raft group in the cluster view of a sharded run, with the group's name and shards.
   import type { ShardStep } from '../base/go.d.ts';
+  import type { Box } from './geometry.ts';
   import { groupName, groupNumber, groupText, shardsOf } from './groups.ts';
-  import type { Box } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
 
   interface Props {

@@ -1,6 +1,6 @@
 // This file positions the servers in the cluster view when a run has several Raft groups, as in the sharded key/value
 // lab. Each group gets a rectangular area. All lengths are in px.
-import type { Box, Point } from './layout.ts';
+import type { Box, Point } from './geometry.ts';
 
 const GAP = 8;
 /** The height of the header that shows a group's name and shards. */

@@ -8,17 +8,8 @@
 // Nodes are numbered from 0: first the servers, then the clients. For n nodes, cuts[from * n + to] is 1 if the link is
 // cut in that direction.
 
+import type { Box, Point } from './geometry.ts';
 import { layOutGroupServers, layOutGroups } from './groupLayout.ts';
-
-export interface Point {
-  x: number;
-  y: number;
-}
-
-export interface Box extends Point {
-  width: number;
-  height: number;
-}
 
 export interface Layout {
   width: number;

@@ -1,6 +1,7 @@
 // This file places the cards and labels on a lesson's stage, so that they cover no node, no log and no other label.
 // StageLabels.svelte draws them.
-import { type Box, type Layout, LOST_AT, messagePath, type Point } from './layout.ts';
+import type { Box, Point } from './geometry.ts';
+import { type Layout, LOST_AT, messagePath } from './layout.ts';
 import type { CardLine } from './model.ts';
 import type { LabelledMessage, Spotlight } from './stage.ts';
 import { boxAround, findRoom, logOffsets, overlap, stageSizes, textWidth } from './stageLayout.ts';

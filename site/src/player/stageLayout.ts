@@ -3,7 +3,8 @@
 //
 // The servers stand in an upper and a lower row. The upper row has its logs above it and the lower row below it, which
 // keeps the middle free for messages and their labels.
-import { type Box, connectNodes, type Layout, type Point } from './layout.ts';
+import type { Box, Point } from './geometry.ts';
+import { connectNodes, type Layout } from './layout.ts';
 
 /** The sizes on a stage. SMALL is for phones. */
 const LARGE = {
