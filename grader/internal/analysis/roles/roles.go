@@ -1,6 +1,5 @@
 // Package roles identifies the variables of a student's server that hold Raft's state: the term, the vote, the log and
-// so on. The meaning of a variable is called its role. Students choose their own names and data structures, and no
-// other package interprets them.
+// so on. The meaning of a variable is called its role. Students choose their own names and data structures.
 //
 // Mistaking one variable for another would put false statements into a report, so a name only makes a variable a
 // candidate. [Infer] confirms the role if the variable's values agree with the server's visible behavior in at least
@@ -9,7 +8,8 @@
 // skipped.
 //
 // [Roles] is the result, and its [Layout] reads a server's [Log] from an execution trace. [Names] holds the patterns
-// for the usual names.
+// for the usual names. Package livecluster also uses these patterns, to choose the variables that the website draws.
+// It reports no bugs based on them, so it confirms nothing, and asks the learner if the names are unclear.
 package roles
 
 import (
