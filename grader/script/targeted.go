@@ -31,7 +31,7 @@ type Strike struct {
 // lab declares it with on_wrong_step(...).
 type targetedFault struct {
 	fn      *starlark.Function
-	rules   []string // the kinds of forbidden action that it follows, such as "vote-unsaved"
+	rules   []string // the wrong steps that trigger this fault, such as "vote-unsaved"
 	restart bool     // fn may restart servers
 	crash   bool     // crash the server immediately, before it can save anything else
 	test    string   // if not "", the fault applies only to tests with this name

@@ -413,8 +413,9 @@ func typeName(t ast.Expr, f *file) string {
 	return unknownType
 }
 
-// packageOf returns the real name of the package that f imports under the given name. If f is nil, it returns name
-// unchanged.
+// packageOf returns the real name of the package that f imports under the given name, or unknownType if f has no such
+// import. A package that the kit replaces gets the kit's name: for example, "tester" for "6.5840/tester1". If f is nil,
+// packageOf returns name unchanged.
 func (f *file) packageOf(name string) string {
 	if f == nil {
 		return name

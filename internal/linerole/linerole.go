@@ -7,5 +7,6 @@ package linerole
 
 import "github.com/raftlab/raftlab/grader/i18n"
 
-// Caller is the role of a call site: the line calls the function that contains the previous line in the cause's list.
+// Caller is the role of a call site. For example, if a cause lists a line in persist and then the line in Start that
+// calls persist, a report shows the label "called from here" next to the line in Start.
 var Caller = i18n.New("called from here", "从这里调用")

@@ -111,8 +111,8 @@ func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	return &out
 }
 
-// columnIndex returns the index of the column with the given header, or -1. It searches all columns. Table.Column
-// knows only the columns that are also written to the file for uploading grades.
+// columnIndex returns the index of the column with the given header, or -1. Unlike Table.Column, which finds only
+// the keys that the table's Kind declares, it searches all headers.
 func columnIndex(t *table.Table, name string) int {
 	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
 }

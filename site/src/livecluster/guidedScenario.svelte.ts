@@ -66,7 +66,7 @@ export interface GuidedScenario {
 
 /** The virtual time that an instruction waits for its condition before the scenario gives up. */
 const MAX_WAIT_NS = 2e9;
-/** The virtual time by which a waiting instruction advances the simulation when it needs more records. */
+/** While an instruction waits for its condition, the simulation advances in steps of this virtual time. */
 const ADVANCE_INTERVAL_NS = 25e6;
 
 /** Replaces the aliases in `text`. For example, if serverMapping[0] is 2, "$A" becomes "S2" and "#A" becomes "2". */

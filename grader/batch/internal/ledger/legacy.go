@@ -11,7 +11,6 @@ func (e *Entry) Legacy() bool { return e.Format == 1 }
 // and so replace it.
 func (e *Entry) correctsBooks() bool { return !e.Legacy() }
 
-// dropRestored is called when the instructor withdraws all files of this entry. Those files may have brought removed
-// students back into the class, and an entry of format 1 lists these students in Restored. Clearing the list removes
-// the students again.
+// dropRestored removes the students again whom this entry's files had brought back into the class. It is called when
+// the instructor withdraws all of these files. Only an entry of format 1 lists such students, in Restored.
 func (e *Entry) dropRestored() { e.Restored = nil }

@@ -19,7 +19,7 @@ type detector struct {
 	*pass
 	memory
 	server          host.Probed
-	incarnation     int // unique among all detectors in one execution of the run
+	incarnation     int // identifies this start of the node; no other start of any node has the same number
 	node            int
 	servers         int // the size of the cluster; node IDs from here up are clients
 	now             sim.Time
