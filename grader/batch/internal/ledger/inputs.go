@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
+	"iter"
 	"path/filepath"
 	"slices"
 	"time"
@@ -399,6 +400,24 @@ type Given struct {
 	From     string    // the results folder that the file was merged from, or ""
 	Status   Status
 	Refs     []Ref // one for each command that passed the file, unless withdrawn
+}
+
+// Rows iterates over the rows of all tables in all entries, the oldest entry first.
+func (l Log) Rows() iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		for _, e := range l {
+			if e.Input == nil {
+				continue
+			}
+			for _, t := range e.Input.Tables {
+				for _, row := range t.Rows {
+					if !yield(row) {
+						return
+					}
+				}
+			}
+		}
+	}
 }
 
 // Given lists the files of all entries, the oldest first.

@@ -27,19 +27,17 @@ type credit struct {
 func findRepositories(log ledger.Log) map[string]string {
 	repositories := make(map[string]string)
 	ambiguous := make(map[string]bool)
+	for row := range log.Rows() {
+		for _, commit := range row.Commits {
+			repositories[commit.Clone] = cmp.Or(repositories[commit.Clone], commit.Repository)
+			ambiguous[commit.Clone] = ambiguous[commit.Clone] || repositories[commit.Clone] != commit.Repository
+		}
+	}
+
 	for _, e := range log {
 		if e.Input == nil {
 			continue
 		}
-		for _, t := range e.Input.Tables {
-			for _, row := range t.Rows {
-				for _, commit := range row.Commits {
-					repositories[commit.Clone] = cmp.Or(repositories[commit.Clone], commit.Repository)
-					ambiguous[commit.Clone] = ambiguous[commit.Clone] || repositories[commit.Clone] != commit.Repository
-				}
-			}
-		}
-
 		owners := make(map[string]string)
 		for _, a := range e.Input.Attempts {
 			name := ledger.RepositoryKey(a.FileName())

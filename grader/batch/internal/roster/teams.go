@@ -62,17 +62,10 @@ func (g *group) membersAt(entry int) []*Student {
 func findTeamNames(log ledger.Log) map[string]bool {
 	names := make(map[string]bool)
 	people := make(map[string]bool)
-	for _, e := range log {
-		if e.Input == nil {
-			continue
-		}
-		for _, t := range e.Input.Tables {
-			for _, row := range t.Rows {
-				if row.Group != "" {
-					names[table.Fold(row.Group)] = true
-					people[table.Fold(row.ID)] = true
-				}
-			}
+	for row := range log.Rows() {
+		if row.Group != "" {
+			names[table.Fold(row.Group)] = true
+			people[table.Fold(row.ID)] = true
 		}
 	}
 
