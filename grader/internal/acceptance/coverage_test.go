@@ -10,7 +10,6 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/sched"
 )
 
@@ -62,14 +61,7 @@ func countCoverage(t *testing.T, p *grader.Program) map[string]int {
 					t.Fatal(err)
 				}
 
-				data, err := out.Trace.Encode()
-				if err != nil {
-					t.Fatal(err)
-				}
-				trace, err := sim.DecodeTrace(data)
-				if err != nil {
-					t.Fatal(err)
-				}
+				trace := decodeTrace(t, out.Trace)
 				observer.CountCoverage(trace, x.Config.Preempt == sched.Every, counts)
 			}
 		}

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // ChooseQuestions must choose different questions for different seeds. The model answer about a refused vote must
@@ -65,14 +64,7 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := rec.Outcome.Trace.Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	trace, err := sim.DecodeTrace(b)
-	if err != nil {
-		t.Fatal(err)
-	}
+	trace := decodeTrace(t, rec.Outcome.Trace)
 
 	if len(questions) < grader.Questions {
 		t.Errorf("only %d questions", len(questions))

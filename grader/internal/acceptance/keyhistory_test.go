@@ -196,14 +196,7 @@ func lastOperationsByKey(t *testing.T, p *grader.Program, result *grader.TestRes
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := out.Trace.Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	trace, err := sim.DecodeTrace(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	trace := decodeTrace(t, out.Trace)
 
 	seen := map[string]bool{}
 	for _, r := range slices.Backward(trace.Records) {

@@ -39,14 +39,7 @@ func observedRun(t *testing.T, files source) (w runWithSchema) {
 		t.Fatal(err)
 	}
 
-	data, err := out.Trace.Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	trace, err := sim.DecodeTrace(data)
-	if err != nil {
-		t.Fatal(err)
-	}
+	trace := decodeTrace(t, out.Trace)
 	w.Outcome = out
 	w.records = trace.Records
 	return w

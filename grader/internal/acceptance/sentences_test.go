@@ -189,10 +189,7 @@ func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (
 	which := grader.Run{Part: failed.Part, Test: failed.Name, Seed: failed.Failure.Seed}
 	out, err := p.Run(t.Context(), which)
 	must(err)
-	file, err := out.Trace.Encode()
-	must(err)
-	trace, err := sim.DecodeTrace(file)
-	must(err)
+	trace := decodeTrace(t, out.Trace)
 	run, err := newFailedRun(trace, failed.Failure.Time, failed.Failure.Stack)
 	must(err)
 

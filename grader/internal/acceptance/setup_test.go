@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/tier"
 	"github.com/raftlab/raftlab/labs"
@@ -137,6 +138,20 @@ func firstFailed(r *grader.Result) *grader.TestResult {
 		}
 	}
 	return nil
+}
+
+// decodeTrace returns the header and the records of a run's trace, as they would be read from its file.
+func decodeTrace(t testing.TB, recorded *grader.Trace) *sim.Trace {
+	t.Helper()
+	file, err := recorded.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	trace, err := sim.DecodeTrace(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return trace
 }
 
 // TestMain changes the working directory to grader, so that tests can refer to grader/testdata as "testdata".

@@ -29,14 +29,7 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := out.Trace.Encode()
-	if err != nil {
-		t.Fatal(err)
-	}
-	trace, err := sim.DecodeTrace(file)
-	if err != nil {
-		t.Fatal(err)
-	}
+	trace := decodeTrace(t, out.Trace)
 	types, _, err := payload.ParseModule(trace.Header.Types)
 	if err != nil {
 		t.Fatal(err)
