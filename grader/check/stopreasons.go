@@ -71,6 +71,14 @@ func causeOf(line string) (i18n.Text, bool) {
 			"没有快照，却调用了 Restore。只有 ReadSnapshot 返回了数据时才能调用它"), true
 	}
 
+	if code == "no-method" && len(values) == 2 && values[1] == "" {
+		return i18n.Sprintf(
+			"there is no RPC method %q, because the server has no handlers. A handler is an exported method in the "+
+				"student's code with two parameters, the second a pointer, and no results",
+			"没有 RPC 方法 %q，因为服务器没有任何处理函数。处理函数是学生代码中导出的方法，有两个参数，第二个是指针，没有返回值",
+			values[0]), true
+	}
+
 	args := make([]any, len(values))
 	for i, v := range values {
 		args[i] = v
