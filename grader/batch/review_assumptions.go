@@ -198,9 +198,11 @@ func (r *review) checkUnreadable() {
 	if unrecognized != nil {
 		r.addUnresolved(i18n.Sprintf(
 			`Not graded, because it is unclear which code to grade: %s. Ask for another submission, or set the student's points in the course file. `+
-				`If everyone has the lab in the same folder, name it there, such as folder = "lab3", and add --regrade`,
+				`If everyone has the lab in the same folder, name it there, such as folder = "lab3", and add --regrade. `+
+				`If your course doesn't use MIT's interface, see docs/instructors/other-courses.md`,
 			`无法确定该评哪些代码，所以没有评分：%s。请让学生重新提交，或在课程文件里设置其 points。`+
-				`如果全班的实验都在同名文件夹里，请在课程文件里写明，例如 folder = "lab3"，并加上 --regrade`, i18n.Join(unrecognized, comma)))
+				`如果全班的实验都在同名文件夹里，请在课程文件里写明，例如 folder = "lab3"，并加上 --regrade。`+
+				`如果你的课程用的不是 MIT 的接口，请参见 docs/instructors/other-courses.md`, i18n.Join(unrecognized, comma)))
 	}
 
 	cannotOpen := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }

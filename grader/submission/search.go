@@ -227,11 +227,17 @@ func noPackageError(f *folder, name string, lab Lab) error {
 	}
 
 	files, tests := 0, 0
+	otherInterface := false
 	for _, d := range f.dirs {
 		if d != nil {
 			files += len(d.sources)
 			tests += len(d.testFiles)
+			otherInterface = otherInterface || (name == raftPackage && hasOtherInterface(d, lab))
 		}
+	}
+
+	if otherInterface {
+		advice = otherCourseAdvice()
 	}
 
 	// Look for a specific cause in the usual folders: a symbolic link, a syntax error or a wrong package name.
@@ -276,8 +282,13 @@ func noPackageError(f *folder, name string, lab Lab) error {
 	}
 
 	switch {
+	case otherInterface:
+		return unrecognizedError(otherInterfaceProblem(lab).Reason, advice)
 	case files > 0:
 		if name == raftPackage {
+			if lab.customRaftAPI() == nil && len(lab.servicePackages()) == 0 {
+				advice = i18n.Sprintf("%v\n%v", "%v\n%v", advice, otherCourseAdvice())
+			}
 			return unrecognizedError(i18n.Sprintf(
 				"none of the Go files here belongs to a package raft with a func %s",
 				"这里的 Go 文件都不属于带有 func %s 的 package raft", lab.constructor()), advice)

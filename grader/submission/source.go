@@ -115,6 +115,10 @@ func Prepare(src Source) (*Tree, error) {
 		if !e.Unrecognized && l.usesStudentRaft() {
 			e.Unrecognized = lacksFunc(f.list(l.main.dir), l.lab.constructor())
 		}
+		if e.Kind.Student() && l.usesStudentRaft() && hasOtherInterface(f.list(l.main.dir), l.lab) {
+			e.Problems = []Problem{otherInterfaceProblem(l.lab)}
+			e.More = 0
+		}
 	}
 	return t, err
 }

@@ -1,0 +1,43 @@
+package submission
+
+// This file recognizes code that was written for another course's Raft interface. The usual advice, such as "go get"
+// for a package of that course's handout, would mislead its author.
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+func otherCourseAdvice() i18n.Text {
+	return i18n.New(
+		"If your course doesn't use MIT's interface, ask the course for its lab, and pass that folder with --lab. "+
+			"Instructors can write one with docs/instructors/other-courses.md",
+		"如果你的课程用的不是 MIT 的接口，请向课程索取它的实验，并用 --lab 指定那个文件夹。"+
+			"教师可以参照 docs/instructors/other-courses.md 编写实验")
+}
+
+// hasOtherInterface reports whether d contains a package raft that has neither the constructor nor the RPC package of
+// MIT's interface, but exports another function. Without such a function, the student may just not have written the
+// constructor yet. It returns false for a lab with its own interface.
+func hasOtherInterface(d *dir, lab Lab) bool {
+	if lab.customRaftAPI() != nil || !hasPackage(d, raftPackage) || !lacksFunc(d, lab.constructor()) {
+		return false
+	}
+	importsLabrpc := func(s source) bool { return bytes.Contains(s.src, []byte(`labrpc"`)) }
+	exportsFunc := func(s source) bool { return exportedFunc.Match(s.src) }
+	return !slices.ContainsFunc(d.sources, importsLabrpc) && slices.ContainsFunc(d.sources, exportsFunc)
+}
+
+// exportedFunc matches the declaration of an exported function that is not a method.
+var exportedFunc = regexp.MustCompile(`(?m)^func [A-Z]`)
+
+// otherInterfaceProblem returns the problem of a folder for which hasOtherInterface is true.
+func otherInterfaceProblem(lab Lab) Problem {
+	return Problem{Reason: i18n.Sprintf(
+		"package raft has no func %s and doesn't use labrpc, so it may be written for another course",
+		"package raft 没有 func %s，也没有使用 labrpc，所以它可能是为别的课程写的", lab.constructor()),
+		Advice: otherCourseAdvice()}
+}
