@@ -21,6 +21,7 @@ type Session struct {
 	Stdout, Stderr   io.Writer
 	Lang, color, Lab string // the values of --lang, --color and --lab
 	JSON             bool   // the value of --json
+	HasFormats       bool   // whether grade was started with --format
 
 	Checks       []func() error // validate the flags before the command runs
 	CommandNames []string       // the visible subcommands, used to suggest corrections for typos

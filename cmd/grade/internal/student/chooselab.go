@@ -26,6 +26,7 @@ type labChoice struct {
 	// byFolder is set if the command line named no lab, part or test. The student may then expect that all labs in the
 	// folder are graded.
 	byFolder bool
+	bundled  bool      // the lab was found in the student's folder; see bundledlab.go
 	note     i18n.Text // explains a choice that may surprise the student; usually empty
 	checkout *checkout
 }
@@ -34,8 +35,9 @@ type labChoice struct {
 // --run and --edition. It considers, in this order:
 //
 //  1. The flag --lab, or a lab's name among the arguments, such as kvraft.
-//  2. The requested parts and tests. Names such as 3A are interpreted for the checkout's course year.
-//  3. The folder, which also breaks a tie if several labs contain the requested tests.
+//  2. A lab that is bundled with the code in the current folder.
+//  3. The requested parts and tests. Names such as 3A are interpreted for the checkout's course year.
+//  4. The folder, which also breaks a tie if several labs contain the requested tests.
 //
 // If the choice is ambiguous, the error lists the checkout's labs.
 func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, error) {
@@ -52,6 +54,10 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
+	if choice, err := c.chooseBundledLab(co, dirs, words); choice != nil || err != nil {
+		return choice, err
+	}
+
 	byFolder := c.Lab == "" && len(words) == 0 && run == ""
 	choice := &labChoice{name: c.Lab, args: args, byFolder: byFolder, checkout: co}
 
@@ -90,6 +96,7 @@ func (c *Commands) announce(choice *labChoice) {
 	if !c.JSON && !choice.note.IsZero() {
 		c.NoteOnce(choice.note)
 	}
+	c.noteIgnoredLab(choice)
 }
 
 // folderAndLab returns the folder and the lab for a command that selects no tests, such as grade vet.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -46,9 +47,11 @@ func (c *Commands) initCI(dir, service string) error {
 	if root != dir {
 		settings.Directory = relativeYAMLPath(root, dir)
 	}
+	courseFile := ""
 	for _, folder := range []string{dir, root} {
 		course := filepath.Join(folder, "grade.toml")
 		if _, err := os.Stat(course); err == nil {
+			courseFile = course
 			settings.Course = relativeYAMLPath(root, course)
 			break
 		}
@@ -80,6 +83,7 @@ func (c *Commands) initCI(dir, service string) error {
 			name = rel
 		}
 	}
+	c.warnAboutCICourse(dir, courseFile)
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			File    string `json:"file"`
@@ -106,6 +110,29 @@ docs/instructors/ci.md。
 			"当前文件夹不在 Git 仓库里。请把这个文件移到你的仓库的根目录。\n")
 	}
 	return nil
+}
+
+// warnAboutCICourse warns if the CI job for dir would run the wrong lab, or if its course file has private entries.
+// file is "" if there is no course file.
+func (c *Commands) warnAboutCICourse(dir, file string) {
+	course := &batch.Course{}
+	if file != "" {
+		var err error
+		course, err = batch.ReadCourse(file)
+		if err != nil {
+			return // the job reports the error
+		}
+	}
+
+	if len(course.Students) > 0 {
+		c.Note("grade.toml has entries under [students]. Remove them, because students can read this file.\n",
+			"grade.toml 里有 [students] 条目。学生可以阅读这个文件，请删除这些条目。\n")
+	}
+	hasOwnLab := !isBuiltinLab(c.Lab) || isLabDir(filepath.Join(dir, bundledLabDir))
+	if hasOwnLab && course.Lab == "" {
+		c.Note("The job runs a built-in lab. To run yours, commit it as %s, next to a grade.toml with lab = %[1]q.\n",
+			"CI 任务运行的是内置实验。要运行你的实验，请把它提交为 %s，并在旁边的 grade.toml 里写上 lab = %[1]q。\n", bundledLabDir)
+	}
 }
 
 // repositoryOf returns the root of the Git repository that contains a folder. Outside of

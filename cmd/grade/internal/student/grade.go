@@ -27,6 +27,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	cmd.Args = cobra.ArbitraryArgs
 	cmd.ValidArgsFunction = c.completeParts
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		c.HasFormats = formats != nil
 		g := selected.grading()
 		if err := c.readSelection(g, selected.course, append(dir, args...)); err != nil {
 			return err
@@ -92,6 +93,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if err != nil {
 		return err
 	}
+	fmt.Fprint(c.HumanOutput(), c.bundledLabLine(g))
 	if hidden > 0 {
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
 			"截止时间之后才显示的测试：%d 项\n", hidden))

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/labs"
+	"github.com/raftlab/raftlab/labs/steps"
 )
 
 // InitCommand returns grade init, which writes a lab's skeleton, the code that a student starts from.
@@ -26,11 +27,17 @@ func (c *Commands) InitCommand() *cobra.Command {
 		Long: c.Tr(`Write the lab's skeleton to DIR, or to the current folder. The code compiles,
 and gopls and go vet accept it without a network.
 
-The folder must be empty, except for files whose names start with a dot.`,
+The folder must be empty, except for files whose names start with a dot.
+
+If --lab names a lab's folder, the skeleton gets a copy of that lab in _lab. Students
+can read it, so use a lab without hidden tests.`,
 			`把实验的代码骨架写入 DIR（省略时写入当前文件夹）。骨架可以直接编译，gopls 和
 go vet 不联网也不会报错。
 
-文件夹必须为空，但可以有以点开头的文件。`),
+文件夹必须为空，但可以有以点开头的文件。
+
+如果 --lab 指定的是实验所在的文件夹，该实验会被复制到骨架的 _lab 里。学生可以阅读它，
+所以请使用不含隐藏测试的实验。`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := append(args, ".")[0]
@@ -72,22 +79,53 @@ func (c *Commands) init(dir string) error {
 		return i18n.Errorf("the lab %s has no skeleton. Run grade in a folder that has its package %s, such as a checkout of the course",
 			"实验 %s 没有代码骨架。请在含有 package %s 的文件夹里运行 grade，例如课程的代码仓库", lab.Name, lab.Packages[0])
 	}
+	var copied []string
+	if !isBuiltinLab(c.Lab) {
+		skeleton, copied, err = bundleLab(lab, skeleton)
+		if err != nil {
+			return errNoSkeleton(err)
+		}
+	}
 	if err := os.CopyFS(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
 	}
 
 	if c.JSON {
-		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
+		return cli.WriteJSON(c.Stdout, struct {
+			Dir    string   `json:"dir"`
+			Copied []string `json:"copied,omitempty"` // the files of the lab, relative to Dir
+		}{dir, copied})
 	}
+	if copied != nil {
+		c.printBundled(lab, copied)
+	}
+	c.printFirstSteps(lab, dir, copied != nil)
+	return nil
+}
+
+// isBuiltinLab reports whether a value of --lab names a lab that comes with grade, and not a folder.
+func isBuiltinLab(name string) bool {
+	_, ok := labs.Named(name)
+	return ok || name == steps.LabName
+}
+
+// printFirstSteps tells the student how to begin with the skeleton in dir. If bundled is set, the skeleton contains
+// the lab.
+func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	cd := ""
 	if dir != "." {
 		cd = "    cd " + cli.Quote(dir) + "\n"
 	}
 	first := filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
+	if len(lab.Packages) == 1 && bundled {
+		c.Print("Your server goes into %s. To test it:\n\n%s    grade\n",
+			"请在 %s 里编写你的服务器。测试方法：\n\n%s    grade\n", first, cd)
+		return
+	}
 	if len(lab.Packages) == 1 {
 		c.Print("Your server goes into %s. Start with the election:\n\n%s    grade election\n",
 			"请在 %s 里编写你的服务器。先从选举开始：\n\n%s    grade election\n", first, cd)
-		return nil
+		return
 	}
 
 	// This lab builds on earlier labs. List the folders into which the student must copy their earlier solutions.
@@ -97,11 +135,14 @@ func (c *Commands) init(dir string) error {
 			below = append(below, p+"/")
 		}
 	}
-	part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
-	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    grade --lab %s %s\n",
-		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    grade --lab %s %s\n",
-		first, strings.Join(below, ", "), cd, cli.Quote(c.Lab), part.Name)
-	return nil
+	command := "grade"
+	if !bundled {
+		part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
+		command += " --lab " + cli.Quote(c.Lab) + " " + part.Name
+	}
+	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    %s\n",
+		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    %s\n",
+		first, strings.Join(below, ", "), cd, command)
 }
 
 // hasSkeleton reports whether the given starter code fits the lab. It fits if the lab itself defines it. Starter code

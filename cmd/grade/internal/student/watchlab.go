@@ -114,6 +114,7 @@ func (s *labWatch) text() string {
 		s.last.change.Write(&b, s.options())
 		r.Result(s.last.res)
 		r.RaceNote(s.last.res)
+		b.WriteString(s.c.bundledLabLine(s.g))
 		if next := s.nextPart(); next != "" {
 			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
 		}
