@@ -131,7 +131,10 @@ func matchesTest(patterns []string, t *script.Test) bool {
 // hidden, or count a test that should be dropped.
 func validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
 	for _, pattern := range patterns {
-		if !hasMatch(lab, pattern) {
+		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
+			return slices.ContainsFunc(p.Tests,
+				func(t *script.Test) bool { return matchesTest([]string{pattern}, t) })
+		}) {
 			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
 				"实验 %s 没有部分或测试 %q。部分请写 grade list 里的名称，测试请写成“部分/测试”", lab.Name, pattern)}

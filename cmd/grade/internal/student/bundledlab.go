@@ -35,11 +35,14 @@ func isLabDir(dir string) bool {
 	return err == nil
 }
 
+// writesForProgram reports whether the command writes its results for a program, such as an autograder.
+func (c *Commands) writesForProgram() bool { return c.JSON || c.HasFormats }
+
 // chooseBundledLab returns the choice of the checkout's bundled lab, or nil if there is none or the command must not
 // use it. dirs and words are the positional arguments that are folders, and those that aren't.
 func (c *Commands) chooseBundledLab(co *checkout, dirs, words []string) (*labChoice, error) {
 	path := co.findBundledLab()
-	if path == "" || c.Lab != "" || len(dirs) > 0 || c.JSON || c.HasFormats {
+	if path == "" || c.Lab != "" || len(dirs) > 0 || c.writesForProgram() {
 		return nil, nil
 	}
 	lab, err := c.OpenLab(path)

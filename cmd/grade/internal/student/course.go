@@ -36,21 +36,6 @@ func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 	return course, nil
 }
 
-// validateCourse checks the names in a course file. A course's own lab may be the students' copy, which lacks the
-// hidden tests.
-func (c *Commands) validateCourse(course *batch.Course, file string, lab *grader.Lab) error {
-	if isBuiltinLab(c.Lab) {
-		return course.Validate(file, lab)
-	}
-
-	missing, err := course.ValidateStudentCopy(file, lab)
-	if err == nil && len(missing) > 0 {
-		c.Note("%s hides %s, which this copy of the lab lacks. The final points may differ.\n",
-			"%s 隐藏了 %s，而这份实验里没有这些测试。最终得分可能不同。\n", file, strings.Join(missing, ", "))
-	}
-	return err
-}
-
 // applyCourseSpec applies the parts, seeds and limits from the course file to g. Parts and seeds from the command line
 // take precedence, so readArgs must be called first.
 func (c *Commands) applyCourseSpec(g *grading, course *batch.Course) error {

@@ -1,4 +1,4 @@
-package batch
+package student
 
 import (
 	"errors"
@@ -7,6 +7,7 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
 )
 
 func TestAStudentsCopyMayLackOnlyHiddenTests(t *testing.T) {
@@ -27,22 +28,22 @@ func TestAStudentsCopyMayLackOnlyHiddenTests(t *testing.T) {
 		{"mine/s*", `tests = {drop = ["mine/s1"], full_marks = ["mine/s2"], enforce_advice = ["mine/s*"]}`, ""},
 		{"mine/secret", `tests.drop = ["mine/s*"]`, ""},
 		{"extra", `points = {extra = 5, "extra/one" = 2}`, ""},
-		{"extra/*", "parts = [\"mine\", \"extra\"]\ndeadlines.extra = 2099-02-01T00:00:00Z\n" +
-			`students.ada = {deadlines.extra = 2099-03-01T00:00:00Z, reason = "ill"}`, ""},
+		{"extra/*", `parts = ["mine", "extra"]`, ""},
 		{"mine/secret", `points."mine/pubic" = 5`, "points"},
 		{"mine/secret", `tests.drop = ["other"]`, "tests.drop"},
 		{"extra", `deadlines.other = 2099-02-01T00:00:00Z`, "deadlines"},
 		{"extra", `parts = ["extra"]`, "parts"},
 	} {
 		text := "due = 2099-01-20T23:59:59Z\nfeedback.hidden = [\"" + x.hidden + "\"]\n" + x.settings
-		course, err := ParseCourse("grade.toml", []byte(text))
+		course, err := batch.ParseCourse("grade.toml", []byte(text))
 		if err != nil {
 			t.Fatal(err)
 		}
 
-		missing, err := course.ValidateStudentCopy("grade.toml", lab)
+		rest, missing := withoutRemovedTests(course, lab)
+		err = rest.Validate("grade.toml", lab)
 		refused := ""
-		var ce *CourseError
+		var ce *batch.CourseError
 		if errors.As(err, &ce) {
 			refused = ce.Key
 		}

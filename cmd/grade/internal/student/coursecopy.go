@@ -1,0 +1,84 @@
+package student
+
+// This file lets a course file work with the students' copy of a lab, from which the instructor has removed the hidden
+// tests.
+
+import (
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch"
+)
+
+// validateCourse checks the names in a course file.
+//
+// A removed test looks the same as a misspelled one, and a misspelling would reveal the test that should be hidden. An
+// autograder has no reader for a warning, so its lab must be complete, unless that lab is a bundled one.
+func (c *Commands) validateCourse(course *batch.Course, file string, lab *grader.Lab) error {
+	if isBuiltinLab(c.Lab) || (c.writesForProgram() && filepath.Base(c.Lab) != bundledLabDir) {
+		return course.Validate(file, lab)
+	}
+
+	rest, missing := withoutRemovedTests(course, lab)
+	if err := rest.Validate(file, lab); err != nil {
+		return err
+	}
+	if len(missing) > 0 {
+		c.Note("%s hides %s, which this copy of the lab lacks. The final points may differ.\n",
+			"%s 隐藏了 %s，而这份实验里没有这些测试。最终得分可能不同。\n", file, strings.Join(missing, ", "))
+	}
+	return nil
+}
+
+// withoutRemovedTests returns a copy of course without the names that feedback.hidden covers and the lab lacks. It also
+// returns the entries of feedback.hidden that it left out.
+func withoutRemovedTests(course *batch.Course, lab *grader.Lab) (rest batch.Course, missing []string) {
+	removed := func(name string) bool { return mayHide(course.Feedback.Hidden, name) && !hasMatch(lab, name) }
+	present := func(names []string) []string { return slices.DeleteFunc(slices.Clone(names), removed) }
+
+	rest = *course
+	rest.Feedback.Hidden = present(course.Feedback.Hidden)
+	rest.Tests.Drop = present(course.Tests.Drop)
+	rest.Tests.FullMarks = present(course.Tests.FullMarks)
+	rest.Tests.EnforceAdvice = present(course.Tests.EnforceAdvice)
+	rest.Points = maps.Clone(course.Points)
+	maps.DeleteFunc(rest.Points, func(name string, _ float64) bool { return removed(name) })
+	// An empty list would select all parts. So if the lab has none of the listed parts, keep them, which is an error.
+	if parts := present(course.Parts); len(parts) > 0 {
+		rest.Parts = parts
+	}
+
+	for _, pattern := range course.Feedback.Hidden {
+		if removed(pattern) {
+			missing = append(missing, pattern)
+		}
+	}
+	return rest, missing
+}
+
+// mayHide reports whether a pattern in hidden covers a name from another setting, judging by the names alone. For
+// example, "mine/secret" covers itself, the pattern "mine/s*" and the part "mine", which may have no other test.
+func mayHide(hidden []string, name string) bool {
+	overlap := func(a, b string) bool {
+		aMatches, _ := path.Match(a, b)
+		bMatches, _ := path.Match(b, a)
+		return a == b || aMatches || bMatches
+	}
+
+	part, test, isTest := strings.Cut(name, "/")
+	return slices.ContainsFunc(hidden, func(pattern string) bool {
+		hiddenPart, hiddenTest, hidesTest := strings.Cut(pattern, "/")
+		return overlap(part, hiddenPart) && (!isTest || !hidesTest || overlap(test, hiddenTest))
+	})
+}
+
+// hasMatch reports whether a name or pattern from a course file matches a part or a test of the lab.
+func hasMatch(lab *grader.Lab, pattern string) bool {
+	var course batch.Course
+	course.Feedback.Hidden = []string{pattern}
+	return course.Validate("", lab) == nil
+}
