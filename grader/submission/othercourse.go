@@ -5,7 +5,6 @@ package submission
 
 import (
 	"bytes"
-	"regexp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -19,20 +18,17 @@ func otherCourseAdvice() i18n.Text {
 			"教师可以参照 docs/instructors/other-courses.md 编写实验")
 }
 
-// hasOtherInterface reports whether d contains a package raft that has neither the constructor nor the RPC package of
-// MIT's interface, but exports another function. Without such a function, the student may just not have written the
-// constructor yet. It returns false for a lab with its own interface.
+// hasOtherInterface reports whether d contains a package raft that lacks the constructor of MIT's interface, and uses
+// another RPC package than labrpc. Without any RPC package, the student may just have left out a file. It returns false
+// for a lab with its own interface.
 func hasOtherInterface(d *dir, lab Lab) bool {
 	if lab.customRaftAPI() != nil || !hasPackage(d, raftPackage) || !lacksFunc(d, lab.constructor()) {
 		return false
 	}
 	importsLabrpc := func(s source) bool { return bytes.Contains(s.src, []byte(`labrpc"`)) }
-	exportsFunc := func(s source) bool { return exportedFunc.Match(s.src) }
-	return !slices.ContainsFunc(d.sources, importsLabrpc) && slices.ContainsFunc(d.sources, exportsFunc)
+	importsRPC := func(s source) bool { return bytes.Contains(s.src, []byte(`rpc"`)) }
+	return !slices.ContainsFunc(d.sources, importsLabrpc) && slices.ContainsFunc(d.sources, importsRPC)
 }
-
-// exportedFunc matches the declaration of an exported function that is not a method.
-var exportedFunc = regexp.MustCompile(`(?m)^func [A-Z]`)
 
 // otherInterfaceProblem returns the problem of a folder for which hasOtherInterface is true.
 func otherInterfaceProblem(lab Lab) Problem {
