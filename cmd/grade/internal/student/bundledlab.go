@@ -63,23 +63,26 @@ func (c *Commands) chooseBundledLab(co *checkout, dirs, words []string) (*labCho
 	return choice, nil
 }
 
-// noteIgnoredLab tells the user if a built-in lab was chosen although the checkout has a bundled lab.
-func (c *Commands) noteIgnoredLab(choice *labChoice) {
-	co := choice.checkout
-	isBuiltin := slices.ContainsFunc(co.labs, func(l *checkoutLab) bool { return l.Lab == choice.lab })
-	if path := co.findBundledLab(); path != "" && isBuiltin {
-		c.NoteOnce(i18n.Sprintf(
-			"Using the built-in lab %s, not the lab in %s. If this is your own folder, you can pass --lab %[2]s",
-			"使用内置实验 %s，而不是 %s 中的实验。如果这是你自己的文件夹，可以加上 --lab %[2]s",
-			choice.lab.Name, cli.Quote(path)))
-	}
+// ignoredLabNote returns the note for a built-in lab that was chosen although the checkout has a bundled lab at path.
+func ignoredLabNote(builtin, path string) i18n.Text {
+	return i18n.Sprintf(
+		"Using the built-in lab %s, not the lab in %s. If this is your own folder, you can pass --lab %[2]s",
+		"使用内置实验 %s，而不是 %s 中的实验。如果这是你自己的文件夹，可以加上 --lab %[2]s",
+		builtin, cli.Quote(path))
 }
 
-// bundledLabLine returns the line that names a bundled lab below the points, or "" for any other lab.
+// bundledLabLine returns the line below the points that says whether they come from the checkout's bundled lab. It
+// returns "" if there is no such lab, or if --lab names a folder.
 func (c *Commands) bundledLabLine(g *grading) string {
-	if g.choice == nil || !g.choice.bundled {
+	switch {
+	case g.choice == nil:
 		return ""
+	case g.choice.bundled:
+		return c.Tr("  These are the tests of the lab %s from %s.\n", "  以上是 %[2]s 中的实验 %[1]s 的测试。\n",
+			cli.Printable(g.lab.Name), g.choice.name)
+	case g.choice.ignoredLab != "":
+		return c.Tr("  These are the tests of the built-in lab %s, not of the lab in %s.\n",
+			"  以上是内置实验 %s 的测试，不是 %s 中的实验的测试。\n", g.lab.Name, cli.Quote(g.choice.ignoredLab))
 	}
-	return c.Tr("  These are the tests of the lab %s from %s.\n", "  以上是 %[2]s 中的实验 %[1]s 的测试。\n",
-		cli.Printable(g.lab.Name), g.choice.name)
+	return ""
 }

@@ -29,6 +29,8 @@ type labChoice struct {
 	bundled  bool      // the lab was found in the student's folder; see bundledlab.go
 	note     i18n.Text // explains a choice that may surprise the student; usually empty
 	checkout *checkout
+	// ignoredLab is the path of the checkout's bundled lab if a built-in lab was chosen instead, and otherwise "".
+	ignoredLab string
 }
 
 // chooseLab chooses the lab for a command that takes a student's folder. Its last two parameters are the values of
@@ -86,6 +88,10 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
 			chosen.Name, cli.Quote(dir))
 	}
+	choice.ignoredLab = co.findBundledLab()
+	if choice.ignoredLab != "" {
+		choice.name = chosen.Name // without --lab, a suggested command might run the bundled lab
+	}
 	choice.lab = chosen.Lab
 	choice.args = slices.Concat(words, dirs)
 	return choice, nil
@@ -96,7 +102,9 @@ func (c *Commands) announce(choice *labChoice) {
 	if !c.JSON && !choice.note.IsZero() {
 		c.NoteOnce(choice.note)
 	}
-	c.noteIgnoredLab(choice)
+	if choice.ignoredLab != "" {
+		c.NoteOnce(ignoredLabNote(choice.lab.Name, choice.ignoredLab))
+	}
 }
 
 // folderAndLab returns the folder and the lab for a command that selects no tests, such as grade vet.
