@@ -24,11 +24,11 @@ func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := course.Validate(file, lab); err != nil {
+	c.Lab = cmp.Or(c.Lab, course.Lab, labs.Names[0])
+	if err := c.validateCourse(course, file, lab); err != nil {
 		return nil, err
 	}
 
-	c.Lab = cmp.Or(c.Lab, course.Lab, labs.Names[0])
 	g.edition = cmp.Or(g.edition, course.Profile)
 	if course.Raft.IsReference() {
 		g.raft = string(course.Raft)
