@@ -180,7 +180,8 @@ func (r *runner) mGather(a call) (starlark.Value, error) {
 }
 
 // sentRequests maps each link, as {sender, receiver}, to its recent requests, oldest first. c.repeat duplicates them.
-// Consecutive identical requests, such as heartbeats, are stored only once.
+// A request with the same method and body as its predecessor is stored only once. Otherwise, a few seconds of
+// heartbeats would push out the old requests, whose duplicates are the most likely to expose a bug.
 type sentRequests map[[2]int][]sim.Message
 
 // maxSentRequests is the number of requests that are kept for each link.
@@ -195,7 +196,7 @@ func (s sentRequests) Watch(rec *sim.Record) {
 
 	link := [2]int{rec.Node, rec.Peer}
 	list := s[link]
-	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, rec.Data) {
+	if n := len(list); n > 0 && list[n-1].Method == rec.Name && bytes.Equal(list[n-1].Body, rec.Data) {
 		return
 	}
 	if len(list) == maxSentRequests {
