@@ -13,7 +13,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
+	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -270,7 +270,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	}
 	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields()
 	if err := d.Decode(&file); err != nil {
-		return nil, courseError(name, err)
+		return nil, courseError(name, text, reflect.TypeOf(file), err)
 	}
 
 	c := file.Course
@@ -319,11 +319,9 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	return &c, nil
 }
 
-// quotedNumber matches the TOML decoder's error for a string where a number is expected.
-var quotedNumber = regexp.MustCompile(`TOML string into .*\b(u?int|float)\d*$`)
-
-// courseError converts an error of the TOML decoder to a *CourseError for the named file.
-func courseError(name string, err error) error {
+// courseError converts an error of the TOML decoder to a *CourseError. name and text are those of the course file, and
+// target is the type into which it was decoded.
+func courseError(name, text string, target reflect.Type, err error) error {
 	var missing *toml.StrictMissingError
 	var decode *toml.DecodeError
 	switch {
@@ -335,14 +333,15 @@ func courseError(name string, err error) error {
 			"没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
-		if strings.Contains(decode.Error(), "TestRules.Further of type") { // the value is not a string
-			return &CourseError{File: name, Line: line, Key: "tests.further", Msg: i18n.Sprintf(
-				"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", extraCount+", "+extraAdvice)}
-		}
-		if quotedNumber.MatchString(decode.Error()) {
-			return &CourseError{File: name, Line: line, Msg: i18n.New(
-				"expected a number without quotation marks",
-				"应为不带引号的数")}
+		if settings, err := coursefile.Decode(text); err == nil { // the syntax is right, so a value must be wrong
+			key, expected := settings.WrongType(target, decode.Key())
+			if key == "tests.further" {
+				expected = i18n.Sprintf(
+					"expected one of %s, in quotation marks", "应为 %s 之一，并加上引号", extraCount+", "+extraAdvice)
+			}
+			if key != "" {
+				return &CourseError{File: name, Line: line, Key: key, Msg: expected}
+			}
 		}
 		return &CourseError{File: name, Line: line, Msg: i18n.Verbatim(strings.TrimPrefix(decode.Error(), "toml: "))}
 	}

@@ -36,7 +36,7 @@ func TestCourseFile(t *testing.T) {
 		{"[late]\nper_day = 20\n", "x.toml:2: late.per_day: a late policy needs a deadline"},
 		{"[feedback]\nlang = \"fr\"\n", "x.toml:2: feedback.lang: expected one of en, zh"},
 		{"[limits]\nmemory = \"lots\"\n", "x.toml:2: limits.memory: expected a size of at least"},
-		{"[limits]\ntime = \"-3s\"\n", "x.toml:2: expected a duration"},
+		{"[limits]\ntime = \"-3s\"\n", "x.toml:2: limits.time: expected a duration"},
 		{"[points]\nelection = -1\n", "x.toml:2: points.election: points can't be -1"},
 		{"[seeds]\nfirst = 3\nfirst_env = \"SEED\"\n", "x.toml:3: seeds.first_env"},
 		{"[feedback]\nhidden = [\"[\"]\n", "x.toml"},
