@@ -81,5 +81,26 @@ func (c *Session) DidYouMean(words string) string {
 	return c.Tr("; did you mean: grade %s", "；是不是想写：grade %s", words)
 }
 
+// IsTypo reports whether a and b differ by at most one typo: a missing, additional or wrong
+// letter, or two swapped letters.
+func IsTypo(a, b string) bool {
+	i := 0
+	for i < len(a) && i < len(b) && a[i] == b[i] {
+		i++
+	}
+	x, y := a[i:], b[i:]
+	switch {
+	case x == y:
+		return true
+	case len(x) == len(y):
+		return x[1:] == y[1:] || (len(x) > 1 && x[0] == y[1] && x[1] == y[0] && x[2:] == y[2:])
+	case len(x) == len(y)+1:
+		return x[1:] == y
+	case len(x)+1 == len(y):
+		return x == y[1:]
+	}
+	return false
+}
+
 // goTestFlags maps flags of go test to the equivalent flags of grade.
 var goTestFlags = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}

@@ -1,12 +1,10 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
@@ -27,8 +25,7 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 	} else if _, manifestErr := batch.ReadStore(name).Manifest(); manifestErr == nil {
 		lab, err = batch.OpenLab(name)
 	} else if _, statErr := os.Stat(filepath.Join(name, "lab.star")); statErr != nil {
-		return nil, i18n.Errorf("%v. The built-in labs are %s", "%v。内置的实验有 %s",
-			i18n.Message(ErrNoLab(name)), strings.Join(labs.Names, ", "))
+		return nil, errUnknownLab(name)
 	} else {
 		lab, err = grader.ReadLab(os.DirFS(name))
 	}
@@ -57,9 +54,9 @@ func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
 		}
 	}
 
-	lab, err := batch.OpenLab(cmp.Or(c.Lab, course.Lab))
+	lab, err := c.OpenCourseLab(file, course)
 	if err != nil {
-		return nil, nil, NoVerdict(err)
+		return nil, nil, err
 	}
 
 	c.NoteOnce(slices.Concat(course.Renamed, lab.Renamed())...)

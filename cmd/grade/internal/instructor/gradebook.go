@@ -93,9 +93,9 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 			return err
 		}
 		if c.Lab == "" && r.course.Lab != "" {
-			r.lab, err = batch.OpenLab(r.course.Lab)
+			r.lab, err = c.OpenCourseLab("", r.course)
 			if err != nil {
-				return cli.NoVerdict(err)
+				return err
 			}
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -160,40 +161,19 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 		words = append(words, p.Name)
 	}
 	for _, w := range words {
-		if isTypo(strings.ToLower(word), w) {
+		if cli.IsTypo(strings.ToLower(word), w) {
 			return c.DidYouMean(w)
 		}
 	}
 
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
-			if strings.EqualFold(word, t.Name) || isTypo(word, p.Name+"/"+t.Name) {
+			if strings.EqualFold(word, t.Name) || cli.IsTypo(word, p.Name+"/"+t.Name) {
 				return c.DidYouMean("--run " + p.Name + "/" + t.Name)
 			}
 		}
 	}
 	return ""
-}
-
-// isTypo reports whether a and b differ by at most one typo: a missing, additional or wrong
-// letter, or two swapped letters.
-func isTypo(a, b string) bool {
-	i := 0
-	for i < len(a) && i < len(b) && a[i] == b[i] {
-		i++
-	}
-	x, y := a[i:], b[i:]
-	switch {
-	case x == y:
-		return true
-	case len(x) == len(y):
-		return x[1:] == y[1:] || (len(x) > 1 && x[0] == y[1] && x[1] == y[0] && x[2:] == y[2:])
-	case len(x) == len(y)+1:
-		return x[1:] == y
-	case len(x)+1 == len(y):
-		return x == y[1:]
-	}
-	return false
 }
 
 // compileRunPattern compiles the value of --run, and returns nil for "". The value is a case-insensitive regular

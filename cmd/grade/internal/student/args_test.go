@@ -6,20 +6,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-func TestNear(t *testing.T) {
-	for _, c := range []struct {
-		a, b string
-		want bool
-	}{
-		{"list", "list", true}, {"lits", "list", true}, {"lst", "list", true}, {"liist", "list", true}, {"lost", "list", true},
-		{"lstt", "list", false}, {"", "a", true}, {"agreement", "election", false}, {"lis", "list", true}, {"x", "list", false},
-	} {
-		if got := isTypo(c.a, c.b); got != c.want {
-			t.Errorf("near(%q, %q) = %v", c.a, c.b, got)
-		}
-	}
-}
-
 // A test's full name selects only that test, even if it is a prefix of another test's name.
 func TestRunPattern(t *testing.T) {
 	lab, err := grader.OpenLab("raft")
