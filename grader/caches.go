@@ -149,7 +149,8 @@ func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	known := len(runs)
 	for i, o := range outcomes {
-		if o != nil && o.Run.Status == Passed {
+		// The file can't hold the output of print, so a run that printed must run again.
+		if o != nil && o.Run.Status == Passed && len(o.Run.Printed) == 0 {
 			runs[passedKey(pl.tests[pl.runs[i].test].Test, o.Run.Seed)] = Outcome{Run: o.Run}
 		}
 	}

@@ -58,7 +58,7 @@ func (c courseTable) add(files fs.FS) error {
 	}
 
 	var own courseTable
-	d := json.NewDecoder(bytes.NewReader(b))
+	d := json.NewDecoder(bytes.NewReader(withoutBOM(b)))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&own); err != nil {
 		return fmt.Errorf(`expected an object with {"except": [course years]} for parts and tests: %v`, err)

@@ -5,6 +5,7 @@ package grader
 // the simulator.
 
 import (
+	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"encoding/json"
@@ -249,7 +250,7 @@ func (h Hints) add(files fs.FS) error {
 	}
 
 	var own Hints
-	if err := json.Unmarshal(b, &own); err != nil {
+	if err := json.Unmarshal(withoutBOM(b), &own); err != nil {
 		return fmt.Errorf("expected an object of hints by property: %v", err)
 	}
 	maps.Copy(h, own)
@@ -310,6 +311,9 @@ func baseLabFinder(files fs.FS) func(name string) (fs.FS, bool) {
 		return overlayFS{kept, ours}, err == nil
 	}
 }
+
+// withoutBOM removes the byte order mark with which some editors start a file.
+func withoutBOM(b []byte) []byte { return bytes.TrimPrefix(b, []byte("\ufeff")) }
 
 func exists(files fs.FS, name string) bool {
 	_, err := fs.Stat(files, name)

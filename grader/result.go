@@ -331,6 +331,10 @@ type RunResult struct {
 	// start of a server or client. Output is absent if it is 0.
 	Output uint64 `json:"output,omitempty"`
 
+	// Printed holds the last lines that the test's script wrote with print. They are meant for the lab's author, so
+	// they are neither stored nor exported.
+	Printed []i18n.Text `json:"-"`
+
 	// Undecided lists the keys in a key/value store whose histories were too long to check for linearizability. It is
 	// absent if there are none.
 	Undecided []string `json:"undecided,omitempty"`

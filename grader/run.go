@@ -222,7 +222,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	case errors.Is(out.Err, script.ErrCancelled):
 		return nil, cmp.Or(ctx.Err(), out.Err)
 	case errors.As(out.Err, &mistake):
-		return nil, fmt.Errorf("test %s, seed %d: %w", name, seed, out.Err)
+		return nil, &brokenRun{test: name, seed: seed, err: out.Err, printed: out.Printed}
 	case out.Err != nil:
 		return nil, fmt.Errorf("%w: test %s, seed %d: %v", ErrEngine, name, seed, out.Err)
 	}
@@ -236,6 +236,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 			RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
 			Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
 			Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noPauses, OnlyRound: o.onlyRound,
+			Printed: out.Printed,
 		},
 	}
 	if out.Excused != nil {
@@ -278,6 +279,22 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		}}
 	}
 	return res, nil
+}
+
+// A brokenRun is the error of a run that ended at a mistake in the test's script.
+type brokenRun struct {
+	test    string
+	seed    uint64
+	err     error // a *script.Error
+	printed []i18n.Text
+}
+
+func (e *brokenRun) Error() string { return fmt.Sprintf("test %s, seed %d: %v", e.test, e.seed, e.err) }
+func (e *brokenRun) Unwrap() error { return e.err }
+
+// Printed identifies the run, and returns the last lines that the script printed before its mistake.
+func (e *brokenRun) Printed() (test string, seed uint64, lines []i18n.Text) {
+	return e.test, e.seed, e.printed
 }
 
 func (o runOptions) adjustConfig(c script.RunConfig) script.RunConfig {

@@ -23,7 +23,7 @@ import (
 )
 
 // withoutServers are the scripts that compile no server, so they also run with -short.
-var withoutServers = []string{"help", "labinit", "learners", "list", "reference", "ungraded"}
+var withoutServers = []string{"help", "labinit", "labmistakes", "learners", "list", "reference", "ungraded"}
 
 // TestScripts runs the scripts in testdata/script. Each one is named after its topic.
 func TestScripts(t *testing.T) {

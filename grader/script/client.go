@@ -162,7 +162,9 @@ func (a *call) clientOptions() (client int, wait bool, within duration, err erro
 	for _, p := range a.kw {
 		switch k, _ := starlark.AsString(p[0]); k {
 		case "wait":
-			wait = bool(p[1].Truth())
+			if err := (*condition)(&wait).Unpack(p[1]); err != nil {
+				return 0, false, 0, fmt.Errorf("%s: wait: %w", a.name, err)
+			}
 			continue
 		case "client":
 			client, _ = starlark.AsInt32(p[1])

@@ -375,15 +375,15 @@ func (r *runner) mSpawn(a call) (starlark.Value, error) {
 	if len(a.args) == 0 {
 		return nil, errors.New("spawn: expected a function and its arguments")
 	}
-	fn, ok := a.args[0].(starlark.Callable)
-	if !ok {
-		return nil, fmt.Errorf("spawn: expected a function, found %s", a.args[0].Type())
+	var fn callback
+	if err := fn.Unpack(a.args[0]); err != nil {
+		return nil, fmt.Errorf("spawn: %w", err)
 	}
 	if len(r.threads) >= 1000 {
 		return nil, errors.New("spawn: a test has at most 1000 threads")
 	}
 
-	th := r.spawn(fn.Name(), fn, a.args[1:], a.kw)
+	th := r.spawn(fn.Name(), fn.Callable, a.args[1:], a.kw)
 	join := starlark.NewBuiltin("join", func(*starlark.Thread, *starlark.Builtin, starlark.Tuple,
 		[]starlark.Tuple) (starlark.Value, error) {
 		if _, err := r.wait(sim.Never, func() bool { return th.done }); err != nil {
@@ -400,7 +400,7 @@ func (r *runner) mSpawn(a call) (starlark.Value, error) {
 // mWaitUntil implements c.wait_until. It polls a Starlark function, and returns whether the function returned true in
 // time.
 func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
-	var fn starlark.Callable
+	var fn callback
 	within := duration(5 * sim.Second)
 	every := duration(10 * sim.Millisecond)
 	if err := a.unpack("fn", &fn, "within?", &within, "every?", &every); err != nil {
@@ -409,11 +409,15 @@ func (r *runner) mWaitUntil(a call) (starlark.Value, error) {
 
 	end := r.cluster.Now() + sim.Time(within)
 	for {
-		v, err := starlark.Call(r.running.starlarkThread, fn, nil, nil)
+		v, err := starlark.Call(r.running.starlarkThread, fn.Callable, nil, nil)
 		if err != nil {
 			return nil, err
 		}
-		if v.Truth() {
+		var met condition
+		if err := met.Unpack(v); err != nil {
+			return nil, fmt.Errorf("wait_until: the result of %s: %w", fn.Name(), err)
+		}
+		if met {
 			return starlark.True, nil
 		}
 		if r.cluster.Now() >= end {

@@ -165,8 +165,7 @@ func (ld *loader) declarePart(
 ) (starlark.Value, error) {
 	p := &Part{File: th.Name}
 	var title textValue
-	var also, requires, uses starlark.Value
-	var points starlark.Value = starlark.MakeInt(0)
+	var also, requires, uses, points starlark.Value
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &p.Name, "title?", &title, "also?", &also,
 		"points?", &points, "requires?", &requires, "uses?", &uses); err != nil {
 		return nil, err
@@ -202,9 +201,12 @@ func (ld *loader) declarePart(
 	if err != nil {
 		return nil, err
 	}
-	p.Points, err = parsePoints(points)
-	if err != nil {
-		return nil, err
+	p.pointsOmitted = points == nil
+	if !p.pointsOmitted {
+		p.Points, err = parsePoints(points)
+		if err != nil {
+			return nil, err
+		}
 	}
 
 	p.Title = title.orDefault(p.Name)
@@ -254,7 +256,7 @@ func (ld *loader) declareTest(
 	}
 
 	if ld.part == nil || len(ld.lab.Parts) == 0 {
-		return nil, errors.New("test(...) is called before part(...)")
+		return nil, errors.New("test(...) is called before part(...). " + howToJoin("PART"))
 	}
 	if t.Name == "" {
 		t.Name = t.fn.Name()

@@ -57,6 +57,8 @@ type Lab struct {
 
 	sources         map[string][]string // lines of each loaded file, by file name
 	workPerFollower bool                // the limit on computation grows with the size of a Raft group
+	printed         printLog            // the output of print while the files were loaded
+	builtIn         fs.FS               // the folder of the built-in lab with the same name, or nil
 	targetedFaults  []*targetedFault
 	periods         []period // the parts for each range of years; nil if all years have the same tests
 }
@@ -97,7 +99,8 @@ type Part struct {
 	// File is the file that declares the part, such as "election.star".
 	File string
 
-	uses []feature // features that the part's tests may rely on
+	pointsOmitted bool      // part(...) has no argument points
+	uses          []feature // features that the part's tests may rely on
 }
 
 // A Test is a Starlark function together with the settings of the cluster on which it runs.

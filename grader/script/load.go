@@ -22,9 +22,6 @@ import (
 // dialect is the dialect of Starlark in which labs are written.
 var dialect = &syntax.FileOptions{Set: true, While: true, TopLevelControl: true}
 
-// maxSteps limits the Starlark steps of a thread, so that a test cannot loop forever.
-const maxSteps = 100_000_000
-
 // maxLoadSteps limits the Starlark steps for loading a file of a lab.
 const maxLoadSteps = 5_000_000
 
@@ -60,14 +57,20 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	}
 
 	l := ld.lab
+	if files, ok := named(l.Name); ok {
+		l.builtIn = files
+	}
 	for _, f := range ld.partFiles {
 		before := len(l.Parts)
 		if _, err := ld.load(f); err != nil {
 			return nil, err
 		}
-		if len(l.Parts) != before+1 {
-			return nil, &Error{f, fmt.Sprintf("expected one call of part(...) in a part's file, found %d",
-				len(l.Parts)-before)}
+		if found := len(l.Parts) - before; found != 1 {
+			msg := fmt.Sprintf("expected one call of part(...) in a part's file, found %d", found)
+			if found == 0 {
+				msg += ". " + howToJoin("PART")
+			}
+			return nil, &Error{f, msg}
 		}
 	}
 	if err := ld.loadTargetedFaults(); err != nil {
@@ -84,7 +87,7 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 		return nil, err
 	}
 	if err := l.checkPartNames(); err != nil {
-		return nil, &Error{"lab.star", err.Error()}
+		return nil, err
 	}
 
 	files := make([]string, 0, len(l.sources))
@@ -104,16 +107,26 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 func (l *Lab) checkPartNames() error {
 	for _, p := range l.Parts {
 		for _, other := range l.Parts {
-			if other != p && other.HasName(p.Name) && other.Editions[p.Name] == nil {
-				return fmt.Errorf("parts %s and %s share the name %q", p.Name, other.Name, p.Name)
+			if other == p || !other.HasName(p.Name) || other.Editions[p.Name] != nil {
+				continue
 			}
+			if other.Name == p.Name {
+				return &Error{other.File, fmt.Sprintf("%s already declares the part %s. %s", p.File, p.Name, howToJoin(p.Name))}
+			}
+			return &Error{"lab.star", fmt.Sprintf("parts %s and %s share the name %q", p.Name, other.Name, p.Name)}
 		}
 	}
 	return nil
 }
 
-// A move assigns a test to a later part, as requested by test(counts_in = "part"). The declaration stays in the file
-// of the earlier part, so that other labs that load this file keep working.
+// howToJoin explains how a file adds a test to a part that another file declares.
+func howToJoin(part string) string {
+	return fmt.Sprintf(`To add a test to an existing part, start your file with a part of another name and without `+
+		`points, such as part("extra"), and write test(..., counts_in = %q)`, part)
+}
+
+// A move assigns a test to another part, as requested by test(counts_in = "part"). The declaration stays in the file
+// of the original part, so that other labs that load this file keep working.
 type move struct {
 	test *Test
 	to   string
@@ -137,6 +150,22 @@ func (ld *loader) moveTests() error {
 		if err := ld.lab.Parts[i].add(t); err != nil {
 			return &Error{t.Pos, err.Error()}
 		}
+	}
+	return ld.removeEmptiedParts()
+}
+
+// removeEmptiedParts removes each part whose tests all moved to other parts.
+func (ld *loader) removeEmptiedParts() error {
+	for _, m := range ld.moves {
+		p := m.test.MovedFrom
+		if p == nil || len(p.Tests) > 0 {
+			continue
+		}
+		if p.Points > 0 {
+			return &Error{p.File, fmt.Sprintf("part %s has %g points, but all its tests count in other parts, and "+
+				"share the points of those. Remove the points from part(...)", p.Name, p.Points)}
+		}
+		ld.lab.Parts = slices.DeleteFunc(ld.lab.Parts, func(other *Part) bool { return other == p })
 	}
 	return nil
 }
@@ -346,10 +375,11 @@ func (ld *loader) exec(file string) (starlark.StringDict, error) {
 
 // run executes the source of a file.
 func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
+	src = repairSource(file, src)
 	ld.lab.sources[file] = strings.Split(strings.ReplaceAll(string(src), "\r\n", "\n"), "\n")
 	th := &starlark.Thread{
 		Name:  file,
-		Print: func(*starlark.Thread, string) {},
+		Print: func(th *starlark.Thread, text string) { ld.lab.printed.add(th, "", text) },
 		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
 			// In a file of the built-in lab raft, load("x.star") means "raft/x.star". But load("kv/x.star") already
 			// names a lab, because built-in labs keep no Starlark files in subfolders.

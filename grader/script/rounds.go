@@ -27,9 +27,9 @@ func (r *runner) mRound(a call) (starlark.Value, error) {
 	if len(a.args) == 0 {
 		return nil, errors.New("round: expected a function and its arguments")
 	}
-	fn, ok := a.args[0].(starlark.Callable)
-	if !ok {
-		return nil, fmt.Errorf("round: expected a function, found %s", a.args[0].Type())
+	var fn callback
+	if err := fn.Unpack(a.args[0]); err != nil {
+		return nil, fmt.Errorf("round: %w", err)
 	}
 	if r.rounds.current != 0 {
 		return nil, errors.New("round: another round is in progress")
@@ -47,7 +47,7 @@ func (r *runner) mRound(a call) (starlark.Value, error) {
 
 	// After a failure, the round stays in progress, so that the outcome can name it.
 	r.rounds.current = r.rounds.calls
-	if _, err := starlark.Call(r.running.starlarkThread, fn, a.args[1:], a.kw); err != nil {
+	if _, err := starlark.Call(r.running.starlarkThread, fn.Callable, a.args[1:], a.kw); err != nil {
 		return nil, err
 	}
 	if err := r.checkHistory(); err != nil {

@@ -142,6 +142,8 @@ type Outcome struct {
 	Line, Source string
 	// Lines holds the text of each script line that called a cluster method, keyed by "file:line".
 	Lines map[string]string
+	// Printed holds the last lines that the test wrote with print.
+	Printed []i18n.Text
 
 	Virtual sim.Time      // duration of the run in virtual time
 	Steps   uint64        // number of events that the servers handled
@@ -212,6 +214,7 @@ type runner struct {
 	running *thread // nil while no thread runs
 	outcome *Outcome
 	line    string // current line of the test script, such as "election.star:12"
+	printed printLog
 
 	lastCommand int64        // counter from which unique commands are generated
 	isolated    map[int]bool // servers isolated by the test
@@ -508,10 +511,11 @@ func (r *runner) resume(th *thread) {
 // spawn creates a thread that calls fn. The thread starts when r.loop schedules it.
 func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, kw []starlark.Tuple) *thread {
 	th := &thread{name: name}
-	th.starlarkThread = &starlark.Thread{Name: name, Print: func(_ *starlark.Thread, msg string) {
+	th.starlarkThread = &starlark.Thread{Name: name, Print: func(st *starlark.Thread, msg string) {
+		r.printed.add(st, fmt.Sprintf(" (%.3f s)", float64(r.cluster.Now())/float64(sim.Second)), msg)
 		r.cluster.Emit(sim.Record{Kind: sim.RecNote, Node: -1, Peer: -1, Name: "test", Data: []byte(msg)})
 	}}
-	th.starlarkThread.SetMaxExecutionSteps(maxSteps)
+	r.limitSteps(th.starlarkThread)
 	th.starlarkThread.SetLocal("thread", th)
 
 	th.next, th.stop = iter.Pull(func(yield func(struct{}) bool) {
@@ -659,6 +663,7 @@ func (r *runner) finish() {
 		outcome.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}
 
+	outcome.Printed = r.printed.output()
 	outcome.Line = r.line
 	outcome.Source = r.lab.Source(r.line)
 	outcome.Virtual = r.cluster.Now()

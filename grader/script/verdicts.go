@@ -224,7 +224,7 @@ func (r *runner) mFail(a call) (starlark.Value, error) {
 }
 
 func (r *runner) mExpect(a call) (starlark.Value, error) {
-	var cond starlark.Value
+	var cond condition
 	failure := failedCheck{server: -1}
 	err := a.unpack("condition", &cond, "property", &failure.property, "message", &failure.message,
 		"server?", &failure.server, "expected?", &failure.expected, "found?", &failure.found)
@@ -235,7 +235,7 @@ func (r *runner) mExpect(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	if cond.Truth() {
+	if cond {
 		return starlark.None, nil
 	}
 	return nil, failure.violate(r)

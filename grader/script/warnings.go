@@ -23,6 +23,21 @@ var (
 	timeMethods   = []string{"sleep", "until"}
 )
 
+// timesIn returns the arguments of a call that are times.
+func timesIn(call *syntax.CallExpr) (times []syntax.Expr) {
+	method, _ := call.Fn.(*syntax.DotExpr)
+	for i, arg := range call.Args {
+		if named, ok := arg.(*syntax.BinaryExpr); ok && named.Op == syntax.EQ {
+			if id, ok := named.X.(*syntax.Ident); ok && slices.Contains(timeArguments, id.Name) {
+				times = append(times, named.Y)
+			}
+		} else if i == 0 && method != nil && slices.Contains(timeMethods, method.Name.Name) {
+			times = append(times, arg)
+		}
+	}
+	return times
+}
+
 // Warnings finds times without a unit in the lab's files, such as c.sleep(10).
 func (l *Lab) Warnings() []Warning {
 	type number struct {
@@ -31,22 +46,11 @@ func (l *Lab) Warnings() []Warning {
 		text string
 	}
 	var found []number
-	check := func(file string, e syntax.Expr) {
-		if n, ok := e.(*syntax.Literal); ok && n.Raw != "0" && (n.Token == syntax.INT || n.Token == syntax.FLOAT) {
-			found = append(found, number{file, n.TokenPos.Line, n.Raw})
-		}
-	}
-
 	l.visitCalls(func(at string, call *syntax.CallExpr) {
 		file, _, _ := strings.Cut(at, ":")
-		method, _ := call.Fn.(*syntax.DotExpr)
-		for i, arg := range call.Args {
-			if named, ok := arg.(*syntax.BinaryExpr); ok && named.Op == syntax.EQ {
-				if id, ok := named.X.(*syntax.Ident); ok && slices.Contains(timeArguments, id.Name) {
-					check(file, named.Y)
-				}
-			} else if i == 0 && method != nil && slices.Contains(timeMethods, method.Name.Name) {
-				check(file, arg)
+		for _, e := range timesIn(call) {
+			if n, ok := e.(*syntax.Literal); ok && n.Raw != "0" && (n.Token == syntax.INT || n.Token == syntax.FLOAT) {
+				found = append(found, number{file, n.TokenPos.Line, n.Raw})
 			}
 		}
 	})

@@ -74,6 +74,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		run.Stop()
+		if course == nil { // otherwise, the test may be hidden
+			c.showPrintedBefore(err)
+		}
 		if cause := report.CauseOf(err); cause != report.Interrupt && cause != report.Usage {
 			if err := c.writeOutputs(outs, g, f.show, nil, err); err != nil {
 				return err
@@ -92,6 +95,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if err != nil {
 		return err
 	}
+	c.showPrinted(res, g.reference || f.show.Verbose)
 	if hidden > 0 {
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
 			"截止时间之后才显示的测试：%d 项\n", hidden))

@@ -98,6 +98,14 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 
 	// Check the lab's definition. If the lab can't be opened, gradeReference reports the error.
 	if lab, err := c.OpenLab(c.Lab); err == nil {
+		notes, err := lab.Lint(lab.Files())
+		for _, note := range notes {
+			fmt.Fprintln(c.Stderr, cli.Printable(note.In(c.Lang)))
+		}
+		if err != nil {
+			return cli.NoVerdict(err)
+		}
+
 		if _, err := fs.Stat(lab.Adapters, "adapter"); err != nil {
 			return i18n.Errorf("the lab has no adapter for its packages: %s. Add adapter/main.go.txt, or remove packages from lab.star",
 				"实验没有适用于这些包的适配器：%s。请添加 adapter/main.go.txt，或从 lab.star 里删除 packages",
@@ -107,10 +115,6 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 			return i18n.Errorf("the lab %s tests a service, and the reference is only a Raft. Run the tests on a correct server: grade --lab %s DIR",
 				"实验 %s 测试的是服务，而参考实现只有 Raft。请用一个正确的服务器运行这些测试：grade --lab %s DIR",
 				lab.Name, cli.Quote(cmp.Or(c.Lab, ".")))
-		}
-		for _, w := range lab.Warnings() {
-			c.Note("%s: %s is a time in nanoseconds. Add a unit, such as s or ms.\n",
-				"%s：%s 是以纳秒为单位的时间。请加上单位，例如 s 或 ms。\n", w.Pos, w.Time)
 		}
 	}
 

@@ -38,7 +38,8 @@ func (c *Commands) ViewCommand() *cobra.Command {
 with its fields, what each server saved and printed, the test's commands, and the moment
 the property broke. If nothing fails, you see the first run of the first test.
 
-Select tests and seeds as you do for grade.
+Select tests and seeds as you do for grade. To watch a test of a Raft lab without a
+solution, leave out DIR and add --raft reference.
 
 FILE is a saved run: a .zip file from grade --save, a .star file from grade hunt or
 --shrink, or a .trace file from the website. A .zip or .star file runs again, on the code
@@ -49,7 +50,8 @@ The HTML replay is a single file that works offline, so you can keep it or share
 保存和输出的内容、测试的命令，以及性质被破坏的时刻。如果全部通过，就显示第一项测试的第一次
 运行。
 
-选择测试和种子的方式与 grade 相同。
+选择测试和种子的方式与 grade 相同。如果没有解答也想查看 Raft 实验的测试，请省略 DIR，
+并加上 --raft reference。
 
 FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --shrink 写出的 .star 文件，
 或网站写出的 .trace 文件。.zip 和 .star 文件会再运行一次；给出 DIR 时，运行那里的代码。
@@ -96,6 +98,13 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 		return err
 	}
 	g.applyCourseHints(cmd, &f.show)
+
+	// In a lab without a service, --raft reference leaves nothing for a student to supply. The run is then the same as
+	// in grade lab check.
+	if grader.Raft(g.raft).IsReference() && g.lab.Service.Model == "" && g.dir == "" {
+		g.reference = true
+		g.raft = ""
+	}
 
 	run := c.StartQuietly()
 	defer run.Stop()

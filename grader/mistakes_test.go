@@ -1,0 +1,68 @@
+package grader
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// A mistake in a test's script is an error of the lab, with its line and its fix.
+func TestMistakesInARunAreLabErrors(t *testing.T) {
+	for body, want := range map[string]string{
+		`c.expect(lambda: False, "Agreement", "x")`:              `Remove "lambda:"`,
+		`c.expect(c.up, "Agreement", "x", harm = False)`:         "Call it: up(...)",
+		`c.wait_until(lambda: c.leader)`:                         "Call it: leader(...)",
+		`c.wait_until(c.up(0))`:                                  `put "lambda:" before it`,
+		`c.spawn(c.commit())`:                                    `put "lambda:" before it`,
+		`c.round(c.commit())`:                                    `put "lambda:" before it`,
+		`while c.leader() == None: pass`:                         "without waiting",
+		`while c.now < s: c.sleep(0)`:                            "without waiting",
+		`c.spawn(lambda: [0 for _ in range(s) if False]).join()`: "without waiting",
+	} {
+		_, err := runInlineTest(t.Context(), "only_harm = True", "", body)
+		mistake, ok := errors.AsType[*script.Error](err)
+		if !ok || !strings.HasPrefix(mistake.Pos, "p.star:6") || !strings.Contains(mistake.Msg, want) {
+			t.Errorf("%s: got %v, want %s at p.star:6", body, err, want)
+		}
+	}
+}
+
+func TestPlainValuesAreConditions(t *testing.T) {
+	for value, passes := range map[string]bool{"[0]": true, "2": true, `"x"`: true, "[]": false, "0": false, "None": false} {
+		out, err := runInlineTest(t.Context(), "", "", "c.expect("+value+`, "Agreement", "x")`)
+		if err != nil || (out.Failure == nil) != passes {
+			t.Errorf("%s: got %+v, %v", value, out, err)
+		}
+	}
+}
+
+func TestALoopThatNeverWaitsIsReportedAtItsLine(t *testing.T) {
+	for _, loop := range []string{"while True: c.isolate(0)", "while not found(): pass"} {
+		_, err := runInlineTest(t.Context(), "", "", "found = lambda: c.now > 100 * s\n    c.commit()\n    "+loop)
+		if mistake, ok := errors.AsType[*script.Error](err); !ok || mistake.Pos != "p.star:8" {
+			t.Errorf("%s: got %v, want an error at p.star:8", loop, err)
+		}
+	}
+}
+
+// Together, the five computations exceed the limit for steps without a wait.
+func TestAWaitResetsTheStepLimit(t *testing.T) {
+	const body = "for _ in range(5): c.sleep(1 * ms); [0 for _ in range(200000) if False]"
+	if _, err := runInlineTest(t.Context(), "", "", body); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestARunKeepsItsLastPrintedLines(t *testing.T) {
+	out, err := runInlineTest(t.Context(), "", "", `[print(i) for i in range(150)]; print("x" * 5000)`)
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := out.Run.Printed
+	if len(lines) != 101 || !strings.Contains(lines[0].En, "51") || lines[1].En != "p.star:6 (0.000 s): 51" ||
+		len(lines[100].En) > 1100 {
+		t.Errorf("got %v", lines)
+	}
+}

@@ -1,0 +1,49 @@
+package script
+
+// This file accepts Starlark files in the forms in which editors save them.
+
+import (
+	"bytes"
+	"encoding/binary"
+	"regexp"
+	"strings"
+	"unicode/utf16"
+)
+
+// codeFences matches the lines that open and close a Markdown code block.
+var codeFences = regexp.MustCompile("(?m)^```.*$")
+
+// repairSource converts a file to plain UTF-8. It decodes UTF-16, and removes byte order marks, end-of-file marks, and
+// the code fences and non-breaking spaces of text that was pasted from a web page. Line numbers stay the same.
+//
+// A file that parses as it is remains unchanged, because stored results refer to a lab by the hash of its text.
+func repairSource(file string, src []byte) []byte {
+	text := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(decodeUTF16(src))
+	text = codeFences.ReplaceAllString(text, "")
+	if text == string(src) {
+		return src
+	}
+	if _, err := dialect.Parse(file, src, 0); err == nil {
+		return src
+	}
+	return []byte(text)
+}
+
+// decodeUTF16 converts src to UTF-8 if it starts with a byte order mark of UTF-16. Otherwise it returns src as it is.
+func decodeUTF16(src []byte) string {
+	var order binary.ByteOrder
+	switch {
+	case bytes.HasPrefix(src, []byte("\xff\xfe")):
+		order = binary.LittleEndian
+	case bytes.HasPrefix(src, []byte("\xfe\xff")):
+		order = binary.BigEndian
+	default:
+		return string(src)
+	}
+
+	units := make([]uint16, len(src)/2)
+	for i := range units {
+		units[i] = order.Uint16(src[2*i:])
+	}
+	return string(utf16.Decode(units))
+}

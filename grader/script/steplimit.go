@@ -1,0 +1,69 @@
+package script
+
+// This file stops a test that loops forever. It counts Starlark's steps instead of wall time, so a test stops at the
+// same line on every machine.
+
+import (
+	"fmt"
+
+	"go.starlark.net/starlark"
+)
+
+const (
+	// maxSteps limits the steps of a thread in the whole run.
+	maxSteps = 100_000_000
+	// maxStepsPerInstant limits the steps of a thread while virtual time stands still.
+	maxStepsPerInstant = 3_000_000
+	// stepsPerCheck is the number of steps between two checks of these limits.
+	stepsPerCheck = 1000
+)
+
+// limitSteps makes the thread fail with a mistake in the lab if it exceeds maxSteps or maxStepsPerInstant.
+func (r *runner) limitSteps(th *starlark.Thread) {
+	instant := r.cluster.Now()
+	stepsBefore := uint64(0) // the thread's steps at its first check in this instant
+
+	th.SetMaxExecutionSteps(stepsPerCheck)
+	th.OnMaxSteps = func(*starlark.Thread) {
+		if now := r.cluster.Now(); now != instant {
+			instant = now
+			stepsBefore = th.Steps
+		}
+
+		switch {
+		case th.Steps-stepsBefore >= maxStepsPerInstant:
+			r.stopLoop(th)
+		case th.Steps >= maxSteps:
+			th.Cancel("too many steps")
+		default:
+			th.SetMaxExecutionSteps(th.Steps + stepsPerCheck)
+		}
+	}
+}
+
+// stopLoop ends the run of a thread that loops without waiting.
+//
+// The thread may be inside a function that the loop calls, or at an instruction that has no position of its own. To
+// find a line of the loop itself, stopLoop follows the thread a little longer, and takes the last line that it reaches
+// in the outermost function.
+func (r *runner) stopLoop(th *starlark.Thread) {
+	end := th.Steps + stepsPerCheck
+	depth := th.CallStackDepth()
+	pos := th.CallFrame(0).Pos
+
+	// The thread is already past its limit, so Starlark calls this function at every step.
+	th.OnMaxSteps = func(*starlark.Thread) {
+		if d, p := th.CallStackDepth(), th.CallFrame(0).Pos; d < depth || (d == depth && p.Line > pos.Line) {
+			depth = d
+			pos = p
+		}
+		if th.Steps < end {
+			return
+		}
+
+		r.outcome.Err = &Error{fmt.Sprintf("%s:%d", pos.Filename(), pos.Line), fmt.Sprintf(
+			"the test took %d million steps without waiting. Virtual time passes only in waits, so nothing changes "+
+				"while a loop polls. Use c.wait_until, or add c.sleep(10 * ms) to the loop", maxStepsPerInstant/1_000_000)}
+		th.Cancel("the test loops")
+	}
+}
