@@ -10,16 +10,16 @@ import (
 	"unicode/utf16"
 )
 
-// codeFences matches the lines that open and close a Markdown code block.
-var codeFences = regexp.MustCompile("(?m)^```.*$")
+// pastedMarkup matches the lines that open and close a Markdown code block, and a terminal's color codes.
+var pastedMarkup = regexp.MustCompile("(?m)^```.*$|\x1b\\[[0-9;]*m")
 
 // repairSource converts a file to plain UTF-8. It decodes UTF-16, and removes byte order marks, end-of-file marks, and
-// the code fences and non-breaking spaces of text that was pasted from a web page. Line numbers stay the same.
+// the markup and non-breaking spaces of pasted text. Line numbers stay the same.
 //
 // A file that parses as it is remains unchanged, because stored results refer to a lab by the hash of its text.
 func repairSource(file string, src []byte) []byte {
 	text := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(decodeUTF16(src))
-	text = codeFences.ReplaceAllString(text, "")
+	text = pastedMarkup.ReplaceAllString(text, "")
 	if text == string(src) {
 		return src
 	}

@@ -198,7 +198,7 @@ func countsFromZero(e syntax.Expr) bool {
 }
 
 // checkUncalledMethods warns about a method of the cluster c that lacks its parentheses, as in "if c.up:",
-// "c.leader == None", or "c.heal" on a line of its own.
+// "c.leader == None", or "c.heal" as a statement.
 func (lint *linter) checkUncalledMethods(file *syntax.File) {
 	walk(file, func(n syntax.Node) {
 		for _, operand := range valueOperands(n) {

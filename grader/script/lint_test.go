@@ -135,6 +135,7 @@ func TestFilesLoadHoweverTheyAreSaved(t *testing.T) {
 		"UTF-16BE":            inUTF16(binary.BigEndian),
 		"non-breaking spaces": strings.ReplaceAll(clean, " ", "\u00a0"),
 		"end-of-file mark":    clean + "\x1a",
+		"color codes":         "\x1b[32m" + clean + "\x1b[0m",
 		"code fence":          clean + "```",
 	} {
 		if mustLoad(t, labWith(text)).Hash != want {

@@ -111,7 +111,8 @@ func (l *Lab) checkPartNames() error {
 				continue
 			}
 			if other.Name == p.Name {
-				return &Error{other.File, fmt.Sprintf("%s already declares the part %s. %s", p.File, p.Name, howToJoin(p.Name))}
+				return &Error{other.File, fmt.Sprintf("%s already declares the part %s. %s",
+					p.File, p.Name, howToJoin(p.Name))}
 			}
 			return &Error{"lab.star", fmt.Sprintf("parts %s and %s share the name %q", p.Name, other.Name, p.Name)}
 		}

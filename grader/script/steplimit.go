@@ -43,7 +43,7 @@ func (r *runner) limitSteps(th *starlark.Thread) {
 
 // stopLoop ends the run of a thread that loops without waiting.
 //
-// The thread may be inside a function that the loop calls, or at an instruction that has no position of its own. To
+// The thread may be inside a function that the loop calls, or at an instruction for which Starlark records no line. To
 // find a line of the loop itself, stopLoop follows the thread a little longer, and takes the last line that it reaches
 // in the outermost function.
 func (r *runner) stopLoop(th *starlark.Thread) {
