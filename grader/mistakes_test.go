@@ -4,8 +4,11 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // A mistake in a test's script is an error of the lab, with its line and its fix.
@@ -52,6 +55,30 @@ func TestAWaitResetsTheStepLimit(t *testing.T) {
 	const body = "for _ in range(5): c.sleep(1 * ms); [0 for _ in range(200000) if False]"
 	if _, err := runInlineTest(t.Context(), "", "", body); err != nil {
 		t.Error(err)
+	}
+}
+
+// A student's program can make a test busy, so only the reference Raft has the low limit for steps without a wait.
+func TestALongComputationDoesNotStopAGrading(t *testing.T) {
+	lab, err := ReadLab(fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
+		"p.star": {Data: []byte(`part("p", points = 1)
+test(lambda c: [0 for _ in range(1000000) if False], name = "busy")
+test(lambda c: [0 for _ in range(1000 * s) if False], name = "endless")`)},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	student := NewProgram(lab, submission.Edition{}, func(Run) sim.Factory {
+		return Reference(lab).factories(t.Context())()
+	})
+
+	if out, err := student.Run(t.Context(), Run{"p", "busy", 1}); err != nil || out.Failure != nil {
+		t.Errorf("busy: got %+v, %v", out, err)
+	}
+	_, err = student.Run(t.Context(), Run{"p", "endless", 1})
+	if mistake, ok := errors.AsType[*script.Error](err); !ok || !strings.Contains(mistake.Msg, "without waiting") {
+		t.Errorf("endless: got %v", err)
 	}
 }
 

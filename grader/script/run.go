@@ -65,7 +65,7 @@ type RunConfig struct {
 	// can show the consequences.
 	Strict bool
 	// Reference is true if the servers are known to be correct. Exceeding the test's time limit is then reported as a
-	// mistake in the lab instead of a violation.
+	// mistake in the lab instead of a violation, and a loop that never waits is stopped sooner.
 	Reference bool
 	// Live, if not nil, replaces the test's function for interactive use. Each call returns the next Starlark
 	// expression to evaluate, such as "c.crash(1)", or false to cancel the run. Violations do not end such a run.

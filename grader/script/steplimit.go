@@ -12,13 +12,16 @@ import (
 const (
 	// maxSteps limits the steps of a thread in the whole run.
 	maxSteps = 100_000_000
-	// maxStepsPerInstant limits the steps of a thread while virtual time stands still.
-	maxStepsPerInstant = 3_000_000
+	// pollingSteps is the number of steps at one virtual time after which a thread is probably in a polling loop.
+	pollingSteps = 3_000_000
 	// stepsPerCheck is the number of steps between two checks of these limits.
 	stepsPerCheck = 1000
 )
 
-// limitSteps makes the thread fail with a mistake in the lab if it exceeds maxSteps or maxStepsPerInstant.
+// limitSteps makes the thread fail with a mistake in the lab if it exceeds maxSteps.
+//
+// On the reference Raft, where authors try their tests, a thread already fails after pollingSteps. A student's run must
+// go on: the test may only be busy, for example with the many messages that the student's program sent.
 func (r *runner) limitSteps(th *starlark.Thread) {
 	instant := r.cluster.Now()
 	stepsBefore := uint64(0) // the thread's steps at its first check in this instant
@@ -30,10 +33,12 @@ func (r *runner) limitSteps(th *starlark.Thread) {
 			stepsBefore = th.Steps
 		}
 
+		polls := th.Steps-stepsBefore >= pollingSteps
+		exhausted := th.Steps >= maxSteps
 		switch {
-		case th.Steps-stepsBefore >= maxStepsPerInstant:
+		case polls && (r.reference || exhausted):
 			r.stopLoop(th)
-		case th.Steps >= maxSteps:
+		case exhausted:
 			th.Cancel("too many steps")
 		default:
 			th.SetMaxExecutionSteps(th.Steps + stepsPerCheck)
@@ -45,7 +50,7 @@ func (r *runner) limitSteps(th *starlark.Thread) {
 //
 // The thread may be inside a function that the loop calls, or at an instruction for which Starlark records no line. To
 // find a line of the loop itself, stopLoop follows the thread a little longer, and takes the last line that it reaches
-// in the outermost function.
+// in the outermost function. A loop such as "while True: pass" has no recorded line at all, and gets an earlier one.
 func (r *runner) stopLoop(th *starlark.Thread) {
 	end := th.Steps + stepsPerCheck
 	depth := th.CallStackDepth()
@@ -62,8 +67,9 @@ func (r *runner) stopLoop(th *starlark.Thread) {
 		}
 
 		r.outcome.Err = &Error{fmt.Sprintf("%s:%d", pos.Filename(), pos.Line), fmt.Sprintf(
-			"the test took %d million steps without waiting. Virtual time passes only in waits, so nothing changes "+
-				"while a loop polls. Use c.wait_until, or add c.sleep(10 * ms) to the loop", maxStepsPerInstant/1_000_000)}
+			"a loop at or after this line took over %d million steps without waiting. Virtual time passes only in waits, "+
+				"so nothing changes while a loop polls. Use c.wait_until, or add c.sleep(10 * ms) to the loop",
+			pollingSteps/1_000_000)}
 		th.Cancel("the test loops")
 	}
 }
