@@ -13,20 +13,21 @@ import (
 // pastedMarkup matches the lines that open and close a Markdown code block, and a terminal's color codes.
 var pastedMarkup = regexp.MustCompile("(?m)^```.*$|\x1b\\[[0-9;]*m")
 
-// repairSource converts a file to plain UTF-8. It decodes UTF-16, and removes byte order marks, end-of-file marks, and
-// the markup and non-breaking spaces of pasted text. Line numbers stay the same.
+// repairSource converts a file to UTF-8 without a byte order mark. If the file then has a syntax error, repairSource
+// also removes end-of-file marks, and the markup and non-breaking spaces of pasted text. Line numbers stay the same.
 //
-// A file that parses as it is remains unchanged, because stored results refer to a lab by the hash of its text.
+// A file without a syntax error keeps these characters, because stored results refer to a lab by the hash of its text.
 func repairSource(file string, src []byte) []byte {
-	text := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(decodeUTF16(src))
-	text = pastedMarkup.ReplaceAllString(text, "")
-	if text == string(src) {
-		return src
+	text := strings.TrimPrefix(decodeUTF16(src), "\ufeff")
+	repaired := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(text)
+	repaired = pastedMarkup.ReplaceAllString(repaired, "")
+	if repaired == text {
+		return []byte(text)
 	}
-	if _, err := dialect.Parse(file, src, 0); err == nil {
-		return src
+	if _, err := dialect.Parse(file, text, 0); err == nil {
+		return []byte(text)
 	}
-	return []byte(text)
+	return []byte(repaired)
 }
 
 // decodeUTF16 converts src to UTF-8 if it starts with a byte order mark of UTF-16. Otherwise it returns src as it is.

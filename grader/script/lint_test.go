@@ -145,7 +145,9 @@ func TestFilesLoadHoweverTheyAreSaved(t *testing.T) {
 
 	// Stored results refer to a lab by its hash, so a file that needs no repair must keep its text.
 	valid := clean + "# a\u00a0comment"
-	if got := mustLoad(t, labWith(valid)).File("p.star"); got != valid {
-		t.Errorf("the file became %q", got)
+	for _, text := range []string{valid, "\ufeff" + valid} {
+		if got := mustLoad(t, labWith(text)).File("p.star"); got != valid {
+			t.Errorf("%q became %q", text, got)
+		}
 	}
 }
