@@ -58,6 +58,7 @@ type Lab struct {
 	sources         map[string][]string // lines of each loaded file, by file name
 	workPerFollower bool                // the limit on computation grows with the size of a Raft group
 	printed         printLog            // the output of print while the files were loaded
+	files           fs.FS               // the lab's own folder
 	builtIn         fs.FS               // the folder of the built-in lab with the same name, or nil
 	targetedFaults  []*targetedFault
 	periods         []period // the parts for each range of years; nil if all years have the same tests

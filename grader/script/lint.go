@@ -19,17 +19,16 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Lint returns notes for the author of the lab in the folder `files`: the output of print while the lab was loaded,
-// and a warning for each probable mistake, including those that Warnings finds. If a mistake is certain, Lint also
-// returns it as an *Error.
-func (l *Lab) Lint(files fs.FS) ([]i18n.Text, error) {
+// Lint returns notes for the lab's author: the output of print while the lab was loaded, and a warning for each
+// probable mistake, including those that Warnings finds. If a mistake is certain, Lint also returns it as an *Error.
+func (l *Lab) Lint() ([]i18n.Text, error) {
 	lint := &linter{notes: l.printed.output()}
 	for _, w := range l.Warnings() {
 		lint.warn(w.Pos, i18n.Sprintf("%s is a time in nanoseconds. Add a unit, such as s or ms.",
 			"%s 是以纳秒为单位的时间。请加上单位，例如 s 或 ms。", w.Time))
 	}
 
-	for _, name := range starlarkFiles(files) {
+	for _, name := range starlarkFiles(l.files) {
 		if _, loaded := l.sources[name]; loaded {
 			lint.checkFile(name, l.File(name))
 		} else if !l.sharesFile(name) {

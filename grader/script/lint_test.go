@@ -36,7 +36,7 @@ func TestBuiltInLabsHaveNoWarnings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if notes, err := l.Lint(files); len(notes) > 0 || err != nil {
+		if notes, err := l.Lint(); len(notes) > 0 || err != nil {
 			t.Errorf("%s: %v, %v", name, notes, err)
 		}
 	}
@@ -73,7 +73,7 @@ func TestLint(t *testing.T) {
 		{"pass # caf\xe9", "p.star: the file is not in UTF-8", false},
 	} {
 		files := labWith("part(\"p\", points = 1)\ndef t(c):\n    " + c.body + "\ntest(t)")
-		notes, err := mustLoad(t, files).Lint(files)
+		notes, err := mustLoad(t, files).Lint()
 		asExpected := len(notes) == 0
 		if c.warning != "" {
 			asExpected = len(notes) == 1 && strings.HasPrefix(notes[0].En, c.warning)

@@ -35,7 +35,7 @@ const (
 
 // loadDeclaration loads only lab.star, not the tests.
 func loadDeclaration(fsys fs.FS, named func(string) (fs.FS, bool)) (*loader, error) {
-	l := &Lab{Hints: -1, sources: map[string][]string{}, Adapters: fsys}
+	l := &Lab{Hints: -1, sources: map[string][]string{}, Adapters: fsys, files: fsys}
 	ld := &loader{lab: l, fsys: fsys, findLab: named, loaded: map[string]*module{}, labOfFile: map[string]string{}}
 	if _, err := ld.load("lab.star"); err != nil {
 		return nil, err

@@ -98,7 +98,7 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 
 	// Check the lab's definition. If the lab can't be opened, gradeReference reports the error.
 	if lab, err := c.OpenLab(c.Lab); err == nil {
-		notes, err := lab.Lint(lab.Files())
+		notes, err := lab.Lint()
 		for _, note := range notes {
 			fmt.Fprintln(c.Stderr, cli.Printable(note.In(c.Lang)))
 		}
