@@ -79,8 +79,8 @@ func (r *review) checkMachine() {
 	r.noteStudents(
 		i18n.New("Not graded, because the grading failed without evidence against the code",
 			"评分失败，但没有证据表明是代码的问题，所以没有评分"),
-		i18n.New("Run the command again. If only this submission keeps failing, use a machine that allows the course's [limits], or set the student's points in the course file",
-			"请再运行一次命令。如果只有这份提交一直失败，请换一台满足课程 [limits] 的机器，或在课程文件里设置该学生的 points"),
+		i18n.New("If the reason is an error in the lab, correct the lab first. Run the command again. If only this submission keeps failing, use a machine that allows the course's [limits], or set the student's points in the course file",
+			"如果原因是实验有错，请先改正实验。请再运行一次命令。如果只有这份提交一直失败，请换一台满足课程 [limits] 的机器，或在课程文件里设置该学生的 points"),
 		func(g *Grade) string {
 			if g.Verdict != Ungraded || !g.record.MachineDependent {
 				return ""
