@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/propertyname"
 )
 
 // replayFlags are the flags of grade replay.
@@ -326,7 +327,7 @@ func (c *Commands) reportReplay(
 		rep.Test(tr)
 		if r.Property != "" {
 			fmt.Fprint(out, c.Tr("It passes now: %s no longer breaks.\n",
-				"现在通过了：%s 不再被破坏。\n", r.Property))
+				"现在通过了：“%s”不再被破坏。\n", propertyname.Of(r.Property).In(c.Lang)))
 		}
 	}
 

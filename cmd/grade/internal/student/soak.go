@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/propertyname"
 )
 
 // SoakCommand returns grade soak, which runs each test with many seeds and reports the failure rates.
@@ -140,7 +141,8 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 				if s.First != nil && s.First.Property == p {
 					fmt.Fprint(c.Stdout, s.First.Message.In(c.Lang), c.Tr("; ", "；"))
 				}
-				c.Print("runs that fail the check %s: %d\n", "未通过 %s 检查的运行：%d 次\n", p, s.Properties[p])
+				c.Print("runs that fail the check %s: %d\n", "未通过“%s”检查的运行：%d 次\n",
+					propertyname.Of(p).In(c.Lang), s.Properties[p])
 			}
 		}
 		fmt.Fprintln(c.Stdout)

@@ -1,4 +1,4 @@
-// Package propertyname translates the names of properties, for the event log and for the reports.
+// Package propertyname translates the names of properties, for the event log, the reports and the commands.
 package propertyname
 
 import (
