@@ -199,3 +199,16 @@ func TestCallersCallTheirExercises(t *testing.T) {
 		}
 	}
 }
+
+// An exam with two parts counts once.
+func TestExamNames(t *testing.T) {
+	want := []string{"election", "agreement", "persistence", "compaction"}
+	if got := ExamsUpTo(len(All())); !slices.Equal(got, want) {
+		t.Errorf("the exams are %v, want %v", got, want)
+	}
+	for part, want := range map[string]string{"election": "election", "partition": "persistence", "own": ""} {
+		if got := ExamOf(part); got != want {
+			t.Errorf("ExamOf(%q) = %q, want %q", part, got, want)
+		}
+	}
+}

@@ -169,10 +169,23 @@ func TestsUpTo(n int) (tests []string) {
 	return slices.Compact(tests)
 }
 
-// ExamsUpTo returns the parts of the Raft lab that pass after the first n exercises.
-func ExamsUpTo(n int) (parts []string) {
+// ExamsUpTo returns the names of the exams that pass after the first n exercises. An exam is named after its first part.
+func ExamsUpTo(n int) (names []string) {
 	for _, s := range All()[:n] {
-		parts = append(parts, s.Exam...)
+		if s.Exam != nil {
+			names = append(names, s.Exam[0])
+		}
 	}
-	return parts
+	return names
+}
+
+// ExamOf returns the name of the exam that runs a part of the Raft lab, or "" if there is none. For example, the exam
+// "persistence" also runs the part "partition".
+func ExamOf(part string) string {
+	for _, s := range All() {
+		if slices.Contains(s.Exam, part) {
+			return s.Exam[0]
+		}
+	}
+	return ""
 }

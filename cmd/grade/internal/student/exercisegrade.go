@@ -1,8 +1,8 @@
 package student
 
 // This file implements the root command for an exercise folder, in which a learner builds Raft a few lines at a time
-// (see exercise.go). An exam is a whole part of the Raft lab, such as "election", that must pass after a certain
-// exercise.
+// (see exercise.go). An exam consists of whole parts of the Raft lab, such as "election", that must pass after a
+// certain exercise.
 
 import (
 	"context"
@@ -89,8 +89,8 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	if err != nil || failed == nil {
 		return false, nil
 	}
-	if part := failed.Parts[0].Name; slices.Contains(exams, part) {
-		c.Print("The exam %s fails.\n", "测验 %s 未通过。\n", part)
+	if exam := steps.ExamOf(failed.Parts[0].Name); slices.Contains(exams, exam) {
+		c.Print("The exam %s fails.\n", "测验 %s 未通过。\n", exam)
 		r.blameExam(failed)
 		r.writeUnsolved(c.Stdout)
 		fmt.Fprintln(c.Stdout)
@@ -121,8 +121,8 @@ func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) 
 }
 
 // firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. It
-// stops there because one failure is enough to determine the exit code. If that part is one of the given exams, the
-// result includes the cause of the failure. n is the number of the current exercise.
+// stops there because one failure is enough to determine the exit code. If that part belongs to one of the given exams,
+// the result includes the cause of the failure. n is the number of the current exercise.
 func (g *grading) firstFailedPart(
 	ctx context.Context, n int, exams []string, run *report.LiveProgress,
 ) (*grader.Result, error) {
@@ -141,7 +141,7 @@ func (g *grading) firstFailedPart(
 		case err != nil:
 			return nil, err
 		case res.Status == grader.Passed:
-		case slices.Contains(exams, part.Name):
+		case slices.Contains(exams, steps.ExamOf(part.Name)):
 			return res, findExerciseCause(ctx, program, res, n)
 		default:
 			return res, nil
