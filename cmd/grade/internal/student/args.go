@@ -133,6 +133,15 @@ func partNamed(lab *grader.Lab, name string) *script.Part {
 	return nil
 }
 
+// folderArg returns the argument that names the folder dir on a command line. It puts "./" before a name that would be
+// taken for a part of the lab, such as A, or for a flag.
+func folderArg(lab *grader.Lab, dir string) string {
+	if partNamed(lab, dir) != nil || strings.HasPrefix(dir, "-") {
+		return "." + string(filepath.Separator) + dir
+	}
+	return dir
+}
+
 func partNames(lab *grader.Lab) string {
 	var names []string
 	for _, p := range lab.Parts {

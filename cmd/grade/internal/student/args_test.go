@@ -1,6 +1,7 @@
 package student
 
 import (
+	"path/filepath"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -44,6 +45,23 @@ func TestRunPattern(t *testing.T) {
 		}
 		if got := re.MatchString(c.name); got != c.want {
 			t.Errorf("--run %s matches %s: %v", c.run, c.name, got)
+		}
+	}
+}
+
+// A suggested command must not name a folder in a way that reads as a part or a flag.
+func TestSuggestedFolder(t *testing.T) {
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for dir, want := range map[string]string{
+		"mine": "mine", "A": "./A", "3A": "./3A", "election": "./election", "-x": "./-x", "./A": "./A", "A/raft": "A/raft",
+	} {
+		g := &grading{lab: lab, courseDir: dir}
+		if got := filepath.ToSlash(g.withFlags("grade")); got != "grade "+want {
+			t.Errorf("the folder %s is suggested as %q, want %q", dir, got, "grade "+want)
 		}
 	}
 }

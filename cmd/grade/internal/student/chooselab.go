@@ -84,7 +84,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	}
 
 	if dir, _ := chosen.find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
-		dirs = []string{dir}
+		dirs = []string{folderArg(chosen.Lab, dir)}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
 			chosen.Name, cli.Quote(dir))
 	}

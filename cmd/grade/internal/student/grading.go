@@ -192,7 +192,7 @@ func (g *grading) withFlags(command string) string {
 	}
 	command += grader.Raft(g.raft).Flag()
 	if dir := cmp.Or(g.courseDir, g.dir); dir != "" {
-		command += " " + cli.Quote(dir)
+		command += " " + cli.Quote(folderArg(g.lab, dir))
 	}
 	return command
 }

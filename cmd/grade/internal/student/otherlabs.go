@@ -77,7 +77,7 @@ func (co *checkout) command(l *checkoutLab) string {
 		command += " --edition " + co.editionFlag
 	}
 	if co.dir != "." {
-		command += " " + cli.Quote(co.dir)
+		command += " " + cli.Quote(folderArg(l.Lab, co.dir))
 	}
 	return command
 }
