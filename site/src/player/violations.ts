@@ -2,26 +2,32 @@
 // grader/check/property.go needs a headline, and so does the playground's property "Fresh Reads".
 //
 // A property's name is a poor headline, because it often states what should hold. For example, "Leader Elected" reads
-// like good news.
+// like good news. The headlines of the Raft paper's five properties end with the name, because the lessons teach it.
 //
 // The labs' tests and the exercises' checks report several related mistakes under one property. A headline must be
 // true for all of these mistakes, so it is general. The failure's message gives the details.
 import type { Lang } from '../base/lang.ts';
 
 export const VIOLATION_HEADLINES: Record<string, Record<Lang, string>> = {
-  'Election Safety': { en: 'Election Safety is violated', zh: '选举安全性（Election Safety）被破坏' },
+  'Election Safety': {
+    en: 'Two servers could lead one term (Election Safety)',
+    zh: '两台服务器可能领导同一任期（选举安全性）',
+  },
   'State Machine Safety': {
-    en: 'State Machine Safety is violated',
-    zh: '状态机安全性（State Machine Safety）被破坏',
+    en: 'Servers disagree on a command (State Machine Safety)',
+    zh: '服务器对命令有分歧（状态机安全性）',
   },
   'Leader Completeness': {
-    en: 'Leader Completeness is violated',
-    zh: '领导者完整性（Leader Completeness）被破坏',
+    en: 'A committed entry could be lost (Leader Completeness)',
+    zh: '已提交的条目可能丢失（领导者完整性）',
   },
-  'Log Matching': { en: 'Log Matching is violated', zh: '日志匹配（Log Matching）被破坏' },
+  'Log Matching': {
+    en: 'Logs could diverge unnoticed (Log Matching)',
+    zh: '日志的分歧可能无法被发现（日志匹配）',
+  },
   'Leader Append-Only': {
-    en: 'Leader Append-Only is violated',
-    zh: '领导者只追加（Leader Append-Only）被破坏',
+    en: 'A leader changed its own entries (Leader Append-Only)',
+    zh: '领导者改动了自己的条目（领导者只追加）',
   },
   'Vote Once': { en: 'Two votes in one term', zh: '同一任期投了两次票' },
   'Apply Order': { en: 'Entries weren’t applied once each, in order', zh: '条目没有按顺序各应用一次' },

@@ -230,7 +230,7 @@ test('settings change while it runs, and a property breaks without persistence',
   await page.waitForSelector('p.broken');
   assert.match(
     (await page.textContent('p.broken'))!,
-    /(Election Safety|Leader Completeness) is violated, at \d+ ms|Two votes in one term, at \d+ ms/,
+    /\((Election Safety|Leader Completeness)\), at \d+ ms|Two votes in one term, at \d+ ms/,
   );
   await page.waitForFunction(() => {
     const box = (selector: string): DOMRect => document.querySelector(selector)!.getBoundingClientRect();

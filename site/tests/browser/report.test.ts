@@ -25,13 +25,13 @@ test('the run opens at the cause, and ends with decoded messages, the disk, note
   assert.ok(Math.abs(Number.parseFloat(await page.innerText('.clock')) - cause) < 1);
   await page.press('.raftlab-player', 'End');
   await page
-    .getByText(/Election Safety is violated\./)
+    .getByText(/Two servers could lead one term \(Election Safety\)\./)
     .first()
     .waitFor();
 
   const text = await page.innerText('.report');
   assert.match(text, /Election Safety · §5\.2/);
-  assert.match(text, /Election Safety is violated\. \w+/);
+  assert.match(text, /Two servers could lead one term \(Election Safety\)\. \w+/);
   assert.match(text, /sends Raft\.RequestVote \{Term: \d+, CandidateID: \d/);
   assert.match(text, /The test · election\.star:\d+/);
   assert.match(await page.innerText('.source .now'), /c\.\w+/);

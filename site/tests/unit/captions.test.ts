@@ -40,6 +40,8 @@ test('a violation says what went wrong, with the whole reason', () => {
     ['en', 'Leader Elected', 'no server sent an RPC', 'Leader election went wrong. No server sent an RPC.'],
     ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. S0 waits for a lock.'],
     ['zh', 'Leader Elected', '', '领导者选举出了问题。'],
+    ['en', 'Election Safety', '', 'Two servers could lead one term (Election Safety).'],
+    ['zh', 'Leader Completeness', '', '已提交的条目可能丢失（领导者完整性）。'],
     ['en', 'Fairness', '', '“Fairness” is violated.'],
     ['en', '', 'a spoiler', 'A property is violated. Which one?'],
   ] as const) {

@@ -13,7 +13,7 @@ const engine = await Engine.load();
 /** One minute of virtual time, in ms. */
 const MINUTE = 60_000;
 
-/** The properties of the Raft paper. The banners of other properties describe the problem instead of naming it. */
+/** The properties of the Raft paper. Only their banners name the property after the problem. */
 const NAMED = [
   'Election Safety',
   'Leader Append-Only',
