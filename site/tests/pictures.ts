@@ -39,7 +39,7 @@ const pictures: Picture[] = [
   },
   {
     bug: 'commit-without-followers',
-    test: 'agreement/basic',
+    test: 'agreement/bare_majority',
     async set(page) {
       await page.click('[data-view=spacetime]');
       await page.locator('.zoom input').fill('1'); // the highest zoom, which shows 10 ms
@@ -101,6 +101,7 @@ try {
     });
     await page.goto(`file://${dir}/run.html`);
     await page.waitForSelector('.report');
+    if ((await page.locator('.chain').count()) === 0) throw new Error(`${p.bug} no longer fails ${p.test}`);
     await p.set(page);
     await page.mouse.move(0, 0);
     await page.waitForTimeout(300);
