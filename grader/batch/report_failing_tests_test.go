@@ -35,3 +35,34 @@ func TestFeedbackSaysThatThePartsFirstGradedTestFailed(t *testing.T) {
 		}
 	}
 }
+
+// The score at the top includes the hidden tests, but the results below it don't. The feedback must say so.
+func TestFeedbackExplainsHiddenTests(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	part := grader.PartResult{Name: "election", Tests: []grader.TestResult{
+		{Part: "election", Name: "initial", Status: grader.Passed},
+		{Part: "election", Name: "reelection", Status: grader.Passed},
+		{Part: "election", Name: "many", Status: grader.Failed, Failure: &grader.Failure{}},
+	}}
+	record := &Record{Verdict: Graded, Result: &grader.Result{Status: grader.Failed, Parts: []grader.PartResult{part}}}
+
+	for _, c := range []struct {
+		lang   string
+		hidden []string
+		want   string
+	}{
+		{"en", []string{"election/many"}, "1 test is hidden until the deadline. " +
+			"The table and the verdict above cover only the visible tests.\nThe score at the top also includes the hidden tests."},
+		{"en", []string{"election/initial", "election/reelection"}, "2 tests are hidden until the deadline. The verdict above"},
+		{"zh", []string{"election/many"}, "上面的表格和结论只统计可见的测试。\n开头的总分还包含隐藏的测试。"},
+	} {
+		course := Course{Feedback: FeedbackRules{Hidden: c.hidden}}
+		text := string(course.score(lab, Entry{}, record).feedbackText(view{lang: c.lang, hideTests: true}))
+		if !strings.Contains(text, c.want) {
+			t.Errorf("want %q:\n%s", c.want, text)
+		}
+	}
+}

@@ -99,9 +99,7 @@ func (g *Grade) feedbackText(v view) []byte {
 	}
 
 	if hidden > 0 {
-		b.WriteString("\n" + i18n.Sprintf(
-			"%d tests are hidden until the deadline. Their points are already included.",
-			"有 %d 项测试在截止时间之后才显示，分数已计入。", hidden).In(v.lang) + "\n")
+		b.WriteString("\n" + g.explainHiddenTests(shown, hidden).In(v.lang) + "\n")
 	}
 	// Name the Go release unless r.Result did so, which happens for a failure whose seed is shown.
 	if shown.Status != grader.Failed || o.HideSeeds {
@@ -109,6 +107,25 @@ func (g *Grade) feedbackText(v view) []byte {
 			"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
 	}
 	return b.Bytes()
+}
+
+// explainHiddenTests says that n tests are hidden, and why the score at the top of the feedback differs from the points
+// of the visible tests.
+func (g *Grade) explainHiddenTests(shown *grader.Result, n int) i18n.Text {
+	count := i18n.Sprintf("%d tests are hidden until the deadline.", "有 %d 项测试在截止时间之后才显示。", n)
+	if n == 1 {
+		count = i18n.New("1 test is hidden until the deadline.", "有 1 项测试在截止时间之后才显示。")
+	}
+	if g.Verdict == Ungraded {
+		return count // the feedback has no score
+	}
+
+	scope := i18n.New("The table and the verdict above cover only the visible tests.", "上面的表格和结论只统计可见的测试。")
+	if shown.Status == grader.Failed && len(shown.Parts) == 1 { // the report of a single failing part has no table
+		scope = i18n.New("The verdict above covers only the visible tests.", "上面的结论只统计可见的测试。")
+	}
+	return i18n.Sprintf("%v %v\nThe score at the top also includes the hidden tests.",
+		"%v%v\n开头的总分还包含隐藏的测试。", count, scope)
 }
 
 // otherSteps returns the lines that explain how the grade was calculated, for printing below the total. It omits the

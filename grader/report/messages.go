@@ -70,7 +70,6 @@ type messages struct {
 	printedBy  string // args: node name
 	moreCauses string // args: number of omitted causes
 	panicAfter string // args: test name, source position
-	seeLine    string // args: source position, function
 	sameStep   string // args: list of source positions
 	firstCause string // args: test name
 	andMore    string // args: list of test names, number of omitted names
@@ -93,21 +92,15 @@ type messages struct {
 	onReference                string
 
 	// Advice and other remarks that cost no points.
-	adviceHead, extraHead    string
-	adviceLine               string // args: name of the measurement, value, unit, limit
-	extraLine                string // args: list of test names, message
-	harmlessStep, harmlessAt string // args: description, time
-	harmlessExpected         string // args: expected behavior
-	nextSentence             string // args: a sentence to append to another
-	alsoSee                  string // args: source position, function, the line's role in the mistake
-	sameMistake              string // args: name of the test that lost points
-	sameMistakeCount         string // args: names of the tests that lost points, number of tests that kept their points
-	floor                    string // args: a list of floorPart
-	floorPart                string // args: added points, part
-	postponed                string // args: number of skipped tests, part
-	undecided                string // args: number of runs, description of the first run
-	testAndSeed              string // args: test, seed
-	busyLoop                 string // args: list of source positions
+	extraHead    string
+	extraLine    string // args: list of test names, message
+	nextSentence string // args: a sentence to append to another
+	floor        string // args: a list of floorPart
+	floorPart    string // args: added points, part
+	postponed    string // args: number of skipped tests, part
+	undecided    string // args: number of runs, description of the first run
+	testAndSeed  string // args: test, seed
+	busyLoop     string // args: list of source positions
 
 	// The details of the build and the runs, in a verbose report.
 	detected      string // args: course year and the evidence for it
@@ -188,7 +181,6 @@ var english = messages{
 	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
 	panicAfter: "In %s, this mistake is followed by a panic at %s.",
 	inFrame:    ", in %s",
-	seeLine:    " See %s, in %s.",
 	sameStep:   "The same mistake also occurs at %s.",
 	moreCauses: "and %d more", phaseCause: "%s. Looking for the cause",
 
@@ -215,15 +207,7 @@ var english = messages{
 	onReference:      "Graded on the reference Raft, not on the submitted one",
 	skippedFile:      "Skipped %s: %s",
 	absent:           "not part of this year's lab",
-	adviceHead:       "Advice (costs no points)",
-	sameMistake:      "This test shows the same mistake as %s, which already lost points for it.",
-	sameMistakeCount: "A mistake costs points only once, so %[2]d of the tests kept their points despite the same mistake as %[1]s. Each fails if you run it alone.",
-	harmlessStep:     "%s That happened at %s. It breaks a rule of Raft, although it caused no failure in this run.",
-	adviceLine:       "%s: %s %s. Aim for at most %s.",
-	harmlessAt:       "%s (at %s).",
-	harmlessExpected: " Expected: %s.",
 	nextSentence:     " %s",
-	alsoSee:          " Also see %s, in %s (%s).",
 	courseTests:      "Your course's tests: %d of %d. ",
 	extraTests:       "Extra tests: %d of %d.",
 	extraHead:        "Advice from extra tests (costs no points)",
@@ -313,7 +297,6 @@ var chinese = messages{
 	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
 	inFrame:    "（%s 中）",
-	seeLine:    "请看 %s（%s 中）。",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",
 	moreCauses: "另有 %d 个", phaseCause: "%s。正在查找原因",
 
@@ -340,15 +323,7 @@ var chinese = messages{
 	onReference:      "使用参考 Raft 评分，而不是提交的 Raft",
 	skippedFile:      "跳过 %s：%s",
 	absent:           "不属于这一年的实验",
-	adviceHead:       "建议（不扣分）",
-	sameMistake:      "这个测试暴露的错误与 %s 相同，那个测试已经为此扣分。",
-	sameMistakeCount: "同一个错误只扣一次分。另有 %[2]d 个测试暴露了与 %[1]s 相同的错误，它们不再扣分；单独运行时，它们仍会失败。",
-	harmlessStep:     "%s这发生在 %s。这违反了 Raft 的规则，只是这次运行没有造成后果。",
-	adviceLine:       "%s：%s %s。建议不超过 %s。",
-	harmlessAt:       "%s（%s）。",
-	harmlessExpected: "期望：%s。",
 	nextSentence:     "%s",
-	alsoSee:          "另见 %s（%s 中，%s）。",
 	courseTests:      "你的课程也有的测试：通过 %d/%d 项。",
 	extraTests:       "额外测试：通过 %d/%d 项。",
 	extraHead:        "来自额外测试的建议（不扣分）",

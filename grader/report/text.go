@@ -10,6 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -168,16 +169,9 @@ func sanitize(s string) string {
 	return b.String()
 }
 
-// formatTime formats a virtual time in seconds.
-func formatTime(t sim.Time) string {
-	return fmt.Sprintf("%d.%06d s", t/sim.Second, t%sim.Second/sim.Microsecond)
-}
+func formatTime(t sim.Time) string { return wording.Time(t) }
 
-// formatNumber formats a number with at most two decimals.
-func formatNumber(f float64) string {
-	s := strconv.FormatFloat(f, 'f', 2, 64)
-	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
-}
+func formatNumber(f float64) string { return wording.Number(f) }
 
 // truncateMiddle shortens s to the given number of columns by replacing its middle with "...".
 func truncateMiddle(s string, room int) string {

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report/internal/advice"
 )
 
 // ErrUngraded means that a submission was not graded, so there is no score to report. If no results file is written,
@@ -63,6 +65,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 		g.ExtraData[safeLine(f.Name)] = safeLine(f.Value)
 	}
 
+	selected := s.selectAdvice()
 	part := ""
 	partNumber, testNumber := 0, 0
 	for n := range s.Tests {
@@ -87,7 +90,7 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 		switch {
 		case t.Status == grader.Passed:
 			x.Status = "passed"
-			x.Output = strings.TrimSpace(safeBlock(m.ok + "\n" + strings.Join(t.Advice, "\n")))
+			x.Output = strings.TrimSpace(safeBlock(m.ok + "\n" + strings.Join(s.gradescopeAdvice(t, selected[n]), "\n")))
 		case t.Story == "":
 			x.Output = safeLine(s.Verdict)
 		}
@@ -100,6 +103,17 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
 	return enc.Encode(&g)
+}
+
+// gradescopeAdvice returns the remarks in the output of the passing test t. selected is t's share of s.selectAdvice.
+func (s *Sheet) gradescopeAdvice(t *Test, selected []string) []string {
+	switch {
+	case t.Hidden && s.Secret:
+		return t.Advice // Gradescope withholds the whole test until its due date
+	case t.sameMistakeAs != "":
+		return append(slices.Clip(selected), advice.SameMistake(t.sameMistakeAs).In(s.Lang))
+	}
+	return selected
 }
 
 // heading returns the text above the individual tests. Its first line is the score or the verdict, and the other lines
@@ -121,7 +135,7 @@ func (s *Sheet) heading() string {
 				passed++
 			}
 		}
-		return strings.TrimSpace(fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, hidden) + "\n" + s.Tally)
+		return strings.TrimSpace(fmt.Sprintf(m.someHidden, passed, len(s.Tests)-hidden, m.describeHidden(hidden)) + "\n" + s.Tally)
 	case s.LateDays > 0:
 		out = fmt.Sprintf(m.points, formatPoints(s.Final), formatPoints(s.Max)) +
 			" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"

@@ -16,8 +16,8 @@ func TestGradescopeHeading(t *testing.T) {
 		s    Sheet
 	}{
 		{"1 of 3 tests failed: 14 of 20 points", Sheet{Tests: all}},
-		{"1 of 2 visible tests passed. 1 more tests are hidden until the deadline.", Sheet{Tests: all, Secret: true}},
-		{"1 of 2 visible tests passed. 1 more tests are hidden until the deadline.", Sheet{Tests: all, Secret: true, LateDays: 1, Final: 7}},
+		{"1 of 2 visible tests passed. 1 test is hidden until the deadline.", Sheet{Tests: all, Secret: true}},
+		{"1 of 2 visible tests passed. 1 test is hidden until the deadline.", Sheet{Tests: all, Secret: true, LateDays: 1, Final: 7}},
 		{"All 1 tests passed: 14 of 20 points", Sheet{Tests: all[:1], Secret: true}},
 		{"7 / 20 points (14 before the deduction for 1 late day)", Sheet{Tests: all, LateDays: 1, Final: 7}},
 		{"7 / 20 points (14 before the deduction for 2 late days)", Sheet{Tests: all, LateDays: 2, Final: 7}},

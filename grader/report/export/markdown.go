@@ -62,12 +62,13 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 		}
 	}
 
-	if len(s.Further) > 0 {
-		p.put("\n## " + m.extraHead + "\n\n")
-		for _, advice := range s.Further {
-			p.put("- " + escapeMarkdown(advice) + "\n")
-		}
+	if same := s.describeSameMistakes(m); same != "" {
+		p.put("\n" + escapeMarkdown(same) + "\n")
 	}
+	if races := s.formatRaces(); races != "" {
+		p.put("\n" + codeBlock(strings.Trim(races, "\n")))
+	}
+	s.writeAdvice(p, m)
 
 	if len(s.Facts) > 0 {
 		facts := "\n<details><summary>" + html.EscapeString(m.repeat) + "</summary>\n\n" +
@@ -90,8 +91,8 @@ func (t *Test) formatFailure() string {
 	return codeBlock(story)
 }
 
-// writeParts writes a table with the points for each part of the lab. Below it come the remarks that cost no points,
-// the data races, and the number of hidden tests.
+// writeParts writes a table with the points for each part of the lab. Below it come the number of hidden tests and
+// s.Tally.
 func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	type sum struct {
 		name            string
@@ -125,19 +126,11 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 		}
 	}
 
+	if n := s.countHidden(); n > 0 && s.Secret {
+		p.put("\n" + fmt.Sprintf(m.hiddenInScore, m.describeHidden(n)) + "\n")
+	}
 	if s.Tally != "" {
 		p.put("\n" + escapeMarkdown(s.Tally) + "\n")
-	}
-	for _, t := range s.Tests {
-		if len(t.Advice) > 0 && !(t.Hidden && s.Secret) {
-			p.put("\n" + escapeMarkdown(t.ID()+": "+strings.Join(t.Advice, " ")) + "\n")
-		}
-	}
-	if races := s.formatRaces(); races != "" {
-		p.put("\n" + codeBlock(strings.Trim(races, "\n")))
-	}
-	if n := s.countHidden(); n > 0 && s.Secret {
-		p.put("\n" + fmt.Sprintf(m.hidden, n) + "\n")
 	}
 }
 
@@ -207,6 +200,16 @@ func (p *limitedPage) put(piece string) {
 		return
 	}
 	p.b.WriteString(piece)
+}
+
+// putList adds a section with a list, unless the list is empty.
+func (p *limitedPage) putList(heading string, items []string) {
+	if len(items) > 0 {
+		p.put("\n## " + heading + "\n\n")
+	}
+	for _, item := range items {
+		p.put("- " + escapeMarkdown(item) + "\n")
+	}
 }
 
 func (p *limitedPage) write(w io.Writer) error {

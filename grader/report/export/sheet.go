@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/report/internal/advice"
 	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -135,6 +136,10 @@ type Test struct {
 
 	// localProperty is Property in the sheet's language. Property stays English, because programs read it.
 	localProperty string
+
+	// The next two fields are the source of Advice. With them, a report mentions a mistake once for all its tests.
+	findings      *advice.Findings // nil unless the Test comes from TestOf
+	sameMistakeAs string           // see grader.TestResult.SameMistakeAs
 }
 
 // ID returns "part/name", which identifies the test within its lab.
@@ -233,6 +238,8 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 		x.Virtual += time.Duration(run.Virtual)
 	}
 	x.Advice = report.Advice(t, o.Lang)
+	x.findings = new(advice.Find(t))
+	x.sameMistakeAs = t.SameMistakeAs
 	x.Races = t.Races
 
 	f := t.Failure

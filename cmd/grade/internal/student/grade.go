@@ -99,8 +99,8 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	fmt.Fprint(c.HumanOutput(), c.bundledLabLine(g))
 	c.showPrinted(res, g.reference || f.show.Verbose)
 	if hidden > 0 {
-		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",
-			"截止时间之后才显示的测试：%d 项\n", hidden))
+		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d. The points above cover only the visible tests.\n",
+			"截止时间之后才显示的测试：%d 项。上面的分数只统计可见的测试。\n", hidden))
 	}
 
 	if err := c.writeOutputs(outs, g, f.show, res, nil); err != nil {

@@ -2,9 +2,14 @@
 package wording
 
 import (
+	"fmt"
+	"strconv"
+	"strings"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/propertyname"
 )
 
@@ -22,6 +27,17 @@ func Property(f *grader.Failure) i18n.Text {
 		return i18n.Sprintf("%v, %s", "%v，%s", name, f.Section)
 	}
 	return name
+}
+
+// Time formats a virtual time in seconds.
+func Time(t sim.Time) string {
+	return fmt.Sprintf("%d.%06d s", t/sim.Second, t%sim.Second/sim.Microsecond)
+}
+
+// Number formats a number with at most two decimals.
+func Number(f float64) string {
+	s := strconv.FormatFloat(f, 'f', 2, 64)
+	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 
 // SameWay returns a sentence that says that n tests fail in the same way, and ends with the given list of their names.

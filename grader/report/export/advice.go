@@ -1,0 +1,60 @@
+package export
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/report/internal/advice"
+)
+
+// selectAdvice returns the advice to show for each of s.Tests. Like the terminal's report, it mentions each kind of
+// mistake only once. Hidden tests get no advice here, and don't affect the advice for other tests.
+func (s *Sheet) selectAdvice() [][]string {
+	findings := make([]advice.Findings, len(s.Tests))
+	for i, t := range s.Tests {
+		if t.findings != nil && !(t.Hidden && s.Secret) {
+			findings[i] = *t.findings
+		}
+	}
+
+	lines := advice.Select(findings, s.Lang)
+	for i, t := range s.Tests {
+		if t.findings == nil && !(t.Hidden && s.Secret) {
+			lines[i] = t.Advice // the test doesn't come from TestOf, so the kinds of its mistakes are unknown
+		}
+	}
+	return lines
+}
+
+// writeAdvice writes the Markdown sections with the remarks that cost no points, if there are any.
+func (s *Sheet) writeAdvice(p *limitedPage, m *messages) {
+	var items []string
+	for i, lines := range s.selectAdvice() {
+		for _, line := range lines {
+			items = append(items, s.Tests[i].ID()+": "+line)
+		}
+	}
+	p.putList(advice.Heading().In(s.Lang), items)
+	p.putList(m.extraHead, s.Further)
+}
+
+// describeSameMistakes returns a sentence on the visible tests that kept their points because another test already
+// lost points for the same mistake. It returns "" if there are none.
+func (s *Sheet) describeSameMistakes(m *messages) string {
+	count := 0
+	var penalized []string
+	for _, t := range s.Tests {
+		if t.sameMistakeAs == "" || (t.Hidden && s.Secret) {
+			continue
+		}
+		count++
+		if !slices.Contains(penalized, t.sameMistakeAs) {
+			penalized = append(penalized, t.sameMistakeAs)
+		}
+	}
+
+	if count == 0 {
+		return ""
+	}
+	return advice.SameMistakes(count, strings.Join(penalized, m.comma)).In(s.Lang)
+}
