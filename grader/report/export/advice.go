@@ -7,20 +7,24 @@ import (
 	"github.com/raftlab/raftlab/grader/report/internal/advice"
 )
 
+// hasCustomAdvice reports whether the package's caller wrote or changed t.Advice. Such advice is shown as it is, because
+// the kinds of its mistakes are unknown.
+func (t *Test) hasCustomAdvice() bool { return !slices.Equal(t.Advice, t.originalAdvice) }
+
 // selectAdvice returns the advice to show for each of s.Tests. Like the terminal's report, it mentions each kind of
 // mistake only once. Hidden tests get no advice here, and don't affect the advice for other tests.
 func (s *Sheet) selectAdvice() [][]string {
 	findings := make([]advice.Findings, len(s.Tests))
 	for i, t := range s.Tests {
-		if t.findings != nil && !(t.Hidden && s.Secret) {
-			findings[i] = *t.findings
+		if !t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
+			findings[i] = t.findings
 		}
 	}
 
 	lines := advice.Select(findings, s.Lang)
 	for i, t := range s.Tests {
-		if t.findings == nil && !(t.Hidden && s.Secret) {
-			lines[i] = t.Advice // the test doesn't come from TestOf, so the kinds of its mistakes are unknown
+		if t.hasCustomAdvice() && !(t.Hidden && s.Secret) {
+			lines[i] = t.Advice
 		}
 	}
 	return lines
@@ -38,13 +42,13 @@ func (s *Sheet) writeAdvice(p *limitedPage, m *messages) {
 	p.putList(m.extraHead, s.Further)
 }
 
-// describeSameMistakes returns a sentence on the visible tests that kept their points because another test already
-// lost points for the same mistake. It returns "" if there are none.
+// describeSameMistakes returns a sentence about the visible tests that kept their points because another test
+// already lost points for the same mistake. It returns "" if there are none.
 func (s *Sheet) describeSameMistakes(m *messages) string {
 	count := 0
 	var penalized []string
 	for _, t := range s.Tests {
-		if t.sameMistakeAs == "" || (t.Hidden && s.Secret) {
+		if t.sameMistakeAs == "" || t.hasCustomAdvice() || (t.Hidden && s.Secret) {
 			continue
 		}
 		count++

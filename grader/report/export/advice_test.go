@@ -69,6 +69,20 @@ func TestMarkdownKeepsAdviceOfCallers(t *testing.T) {
 	}
 }
 
+func TestFormatsFollowEditedAdvice(t *testing.T) {
+	s := sheetWithMistakes("en")
+	s.Tests[0].Advice[0] = "Ask your tutor."
+	s.Tests[0].Advice = s.Tests[0].Advice[:1]
+	s.Tests[1].Advice = nil
+	s.Tests[2].Advice = nil
+	markdown, gradescope := markdownAndGradescope(t, s)
+	for _, out := range []string{markdown, gradescope} {
+		if !strings.Contains(out, "Ask your tutor.") || strings.Contains(out, "Unsaved log.") {
+			t.Errorf("want only the edited advice:\n%s", out)
+		}
+	}
+}
+
 func TestMarkdownSummarizesSameMistakes(t *testing.T) {
 	s := sheetWithMistakes("en")
 	s.Tests[0].sameMistakeAs = "p/crash"

@@ -105,12 +105,13 @@ func WriteGradescope(w io.Writer, s *Sheet) error {
 	return enc.Encode(&g)
 }
 
-// gradescopeAdvice returns the remarks in the output of the passing test t. selected is t's share of s.selectAdvice.
+// gradescopeAdvice returns the remarks in the output of the passing test t. The parameter `selected` is the
+// advice that s.selectAdvice chose for t.
 func (s *Sheet) gradescopeAdvice(t *Test, selected []string) []string {
 	switch {
 	case t.Hidden && s.Secret:
 		return t.Advice // Gradescope withholds the whole test until its due date
-	case t.sameMistakeAs != "":
+	case t.sameMistakeAs != "" && !t.hasCustomAdvice():
 		return append(slices.Clip(selected), advice.SameMistake(t.sameMistakeAs).In(s.Lang))
 	}
 	return selected

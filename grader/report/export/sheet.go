@@ -137,9 +137,10 @@ type Test struct {
 	// localProperty is Property in the sheet's language. Property stays English, because programs read it.
 	localProperty string
 
-	// The next two fields are the source of Advice. With them, a report mentions a mistake once for all its tests.
-	findings      *advice.Findings // nil unless the Test comes from TestOf
-	sameMistakeAs string           // see grader.TestResult.SameMistakeAs
+	// TestOf sets the next three fields. They let a report mention a mistake once for all its tests.
+	findings       advice.Findings
+	sameMistakeAs  string   // see grader.TestResult.SameMistakeAs
+	originalAdvice []string // a copy of Advice, to notice a caller's changes
 }
 
 // ID returns "part/name", which identifies the test within its lab.
@@ -238,7 +239,8 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 		x.Virtual += time.Duration(run.Virtual)
 	}
 	x.Advice = report.Advice(t, o.Lang)
-	x.findings = new(advice.Find(t))
+	x.originalAdvice = slices.Clone(x.Advice)
+	x.findings = advice.Find(t)
 	x.sameMistakeAs = t.SameMistakeAs
 	x.Races = t.Races
 
