@@ -1,7 +1,7 @@
 package script
 
-// This file finds mistakes in a lab that loads and runs without an error. Load accepts them, because a stored lab must
-// keep grading as it did.
+// This file finds mistakes that cause no error when a lab is loaded or run. Load accepts them, because a stored lab
+// must keep grading as it did.
 
 import (
 	"cmp"

@@ -169,7 +169,8 @@ func TestsUpTo(n int) (tests []string) {
 	return slices.Compact(tests)
 }
 
-// ExamsUpTo returns the names of the exams that pass after the first n exercises. An exam is named after its first part.
+// ExamsUpTo returns the names of the exams that pass after the first n exercises. An exam is named after its first
+// part.
 func ExamsUpTo(n int) (names []string) {
 	for _, s := range All()[:n] {
 		if s.Exam != nil {

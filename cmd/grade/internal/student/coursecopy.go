@@ -14,10 +14,10 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// validateCourse checks the names in a course file.
+// validateCourse checks the names in a course file. If a course's own lab lacks a hidden test, it only warns.
 //
-// A removed test looks the same as a misspelled one, and a misspelling would reveal the test that should be hidden. An
-// autograder has no reader for a warning, so its lab must be complete, unless that lab is a bundled one.
+// But a removed test looks the same as a misspelled name, which would leave the real test visible. Nobody reads an
+// autograder's warnings, so with --json or --format a missing test is an error, except in a bundled lab.
 func (c *Commands) validateCourse(course *batch.Course, file string, lab *grader.Lab) error {
 	if isBuiltinLab(c.Lab) || (c.writesForProgram() && filepath.Base(c.Lab) != bundledLabDir) {
 		return course.Validate(file, lab)

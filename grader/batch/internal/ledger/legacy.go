@@ -11,6 +11,6 @@ func (e *Entry) Legacy() bool { return e.Format == 1 }
 // and so replace it.
 func (e *Entry) correctsBooks() bool { return !e.Legacy() }
 
-// dropRestored removes the students again whom this entry's files had brought back into the class. It is called when
+// dropRestored undoes the return of the students whom this entry's files brought back to the class. It is called when
 // the instructor withdraws all of these files. Only an entry of format 1 lists such students, in Restored.
 func (e *Entry) dropRestored() { e.Restored = nil }
