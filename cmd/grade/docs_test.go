@@ -132,9 +132,6 @@ func (g *guide) command(command string, shown []string) []string {
 	}
 
 	now, ok := updateExcerpt(shown, strings.Split(strings.TrimRight(said, "\n"), "\n"))
-	sameLine := func(a, b string) bool {
-		return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
-	}
 	if slices.EqualFunc(now, shown, sameLine) {
 		return shown
 	}
@@ -148,6 +145,16 @@ func (g *guide) command(command string, shown []string) []string {
 
 // volatileText matches output that may differ from the guide: the duration of a grading, and line numbers.
 var volatileText = regexp.MustCompile(`  \d+\.\d s$|\.star:\d+$|^ +\d+ │`)
+
+// sameLine reports whether two lines of output are equal, apart from their volatile text.
+func sameLine(a, b string) bool {
+	return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
+}
+
+// indexOfLine returns the index of the first of lines that is the same as line, or -1.
+func indexOfLine(lines []string, line string) int {
+	return slices.IndexFunc(lines, func(l string) bool { return sameLine(l, line) })
+}
 
 // shell runs a command in the guide's folder. It returns the standard output or, if that is empty, the standard error.
 // The special command "plant BUG DIR" writes a server with a planted bug.
@@ -188,12 +195,12 @@ func updateExcerpt(shown, now []string) ([]string, bool) {
 			end = len(shown)
 		}
 		if run := shown[:end]; len(run) > 0 {
-			from := slices.Index(now, run[0])
+			from := indexOfLine(now, run[0])
 			if from < 0 {
 				return nil, false
 			}
 			now = now[from:]
-			to := slices.Index(now[min(1, len(run)-1):], run[len(run)-1]) + min(1, len(run)-1)
+			to := indexOfLine(now[min(1, len(run)-1):], run[len(run)-1]) + min(1, len(run)-1)
 			if to < min(1, len(run)-1) {
 				return nil, false
 			}
