@@ -148,6 +148,7 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
     conclusion,
     hints = [],
     steps = [],
+    keyHistory,
   } = command.parts.flatMap((p) => p.tests).find((t) => t.failure)!.failure!;
 
   const shown = page.locator('.failure[aria-busy=false]');
@@ -158,8 +159,11 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
   const text = (await shown.textContent())!;
   for (const want of [cause?.title, conclusion, ...hints])
     if (want) assert.ok(text.includes(shortenServerNames(want.en)), `${want.en} in ${text}`);
-  for (const want of steps.flatMap((s) => [s.code, s.built, s.changes]))
-    if (want) assert.ok(text.includes(want), `${want} in ${text}`);
+  // If the failure has the history of a key, the page shows it instead of the steps.
+  const events = keyHistory
+    ? keyHistory.rows.flatMap((row) => (row.lines ?? []).map((l) => `${l.file}:${l.line}`))
+    : steps.flatMap((s) => [s.code, s.built, s.changes]);
+  for (const want of events) if (want) assert.ok(text.includes(want), `${want} in ${text}`);
   assert.deepEqual(
     await shown.locator('.cause .place').allInnerTexts(),
     (cause?.lines ?? []).map((l) => `${l.file}:${l.line}`),
