@@ -42,7 +42,7 @@
 //  6. Set the timer to [Server.Deadline], which may have changed.
 //
 // The log grows until you pass the service's state to [Server.Compact]. Each server
-// does that on its own. The next Effects then holds the snapshot to persist.
+// compacts independently. The next call of Effects returns the snapshot to persist.
 //
 // # Answering clients
 //

@@ -16,7 +16,8 @@ var pastedMarkup = regexp.MustCompile("(?m)^```.*$|\x1b\\[[0-9;]*m")
 // repairSource converts a file to UTF-8 without a byte order mark. If the file then has a syntax error, repairSource
 // also removes end-of-file marks, and the markup and non-breaking spaces of pasted text. Line numbers stay the same.
 //
-// A file without a syntax error keeps these characters, because stored results refer to a lab by the hash of its text.
+// A file that parses gets no such repair. A lab is identified by the hash of its text, so a needless change would make
+// stored results appear to come from another lab.
 func repairSource(file string, src []byte) []byte {
 	text := strings.TrimPrefix(decodeUTF16(src), "\ufeff")
 	repaired := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(text)

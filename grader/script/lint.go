@@ -47,7 +47,7 @@ func (l *Lab) Lint() ([]i18n.Text, error) {
 	return lint.notes, lint.err
 }
 
-// sharesFile reports whether other labs can load a file of l, which is the case in a built-in lab.
+// sharesFile reports whether other labs can load a file of l. Only a built-in lab shares its files.
 func (l *Lab) sharesFile(name string) bool {
 	if l.builtIn == nil {
 		return false
@@ -213,7 +213,8 @@ func (lint *linter) checkUncalledMethods(file *syntax.File) {
 	})
 }
 
-// valueOperands returns the operands of n for which a function makes no sense, although Starlark accepts one.
+// valueOperands returns the operands of n that should be values, such as the condition of an if statement. Starlark
+// also accepts a function there, but that is a mistake.
 func valueOperands(n syntax.Node) []syntax.Expr {
 	switch n := n.(type) {
 	case *syntax.ExprStmt:

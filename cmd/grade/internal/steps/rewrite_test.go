@@ -200,7 +200,7 @@ func TestCallersCallTheirExercises(t *testing.T) {
 	}
 }
 
-// An exam with two parts counts once.
+// The exam "persistence" runs the parts "persistence" and "partition", but is listed only once.
 func TestExamNames(t *testing.T) {
 	want := []string{"election", "agreement", "persistence", "compaction"}
 	if got := ExamsUpTo(len(All())); !slices.Equal(got, want) {

@@ -47,7 +47,8 @@ func withoutRemovedTests(course *batch.Course, lab *grader.Lab) (rest batch.Cour
 	rest.Tests.EnforceAdvice = present(course.Tests.EnforceAdvice)
 	rest.Points = maps.Clone(course.Points)
 	maps.DeleteFunc(rest.Points, func(name string, _ float64) bool { return removed(name) })
-	// An empty list would select all parts. So if the lab has none of the listed parts, keep them, which is an error.
+	// An empty list would select all parts. So if the lab has none of the listed parts, leave the list as it is, and
+	// let the validation reject it.
 	if parts := present(course.Parts); len(parts) > 0 {
 		rest.Parts = parts
 	}

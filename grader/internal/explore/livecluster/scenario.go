@@ -85,8 +85,8 @@ func (s Scenario) File(until sim.Time) (string, error) {
 
 func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) + ")" }
 
-// nextLines returns the Starlark lines that wait for the time of the action a and then perform a. The list `earlier`
-// contains the scenario's actions before a.
+// nextLines returns the Starlark lines for one action: a wait until its time, and then the action itself. The list
+// `earlier` contains the preceding actions of the scenario.
 func nextLines(earlier []Action, a Action, t *script.Test) ([]string, error) {
 	lines, err := translate(a.Line, t)
 	if a.isUntil() {
