@@ -34,6 +34,10 @@ type recorder struct {
 	last    sim.Record // the simulator's most recent record
 	records int        // number of records so far
 
+	// If elementPath is set, the only variable that the recorder reads is this element on the server elementServer.
+	elementServer int
+	elementPath   []string
+
 	// After dumpStep steps, the recorder stores the goroutine stacks of server dumpServer in `dump`. A dumpStep of 0
 	// turns this off.
 	dumpStep, dumpServer int
@@ -120,8 +124,12 @@ func (r *recorder) wrap(factory sim.Factory) sim.Factory {
 
 // readState returns the variables of a server, or nil if the server isn't running or can't be inspected.
 func (r *recorder) readState(node int) []host.Field {
-	if s, ok := r.running[node].(host.Inspector); ok {
+	s, ok := r.running[node].(host.Inspector)
+	switch {
+	case ok && r.elementPath == nil:
 		return s.State()
+	case ok && node == r.elementServer:
+		return []host.Field{{Value: s.Element(r.elementPath)}}
 	}
 	return nil
 }

@@ -22,6 +22,7 @@ type Recording struct {
 
 	program *Program
 	test    *script.Test
+	from    sim.Time // Steps omits the steps before this virtual time
 
 	// spans lists the ranges of steps whose variables were read.
 	spans []span
@@ -184,20 +185,48 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 		return nil, err
 	}
 
+	r.loadOnDemand(ctx, recorder{})
+	return r, nil
+}
+
+// loadOnDemand discards r's variables, and arranges to read them when they are needed, each time with a copy of the
+// given recorder.
+func (r *Recording) loadOnDemand(ctx context.Context, template recorder) {
 	r.spans = nil
 	r.loadSpan = func(i int) {
 		// Each load repeats the run from its beginning, and a search in the debugger can visit many steps. To need
 		// fewer loads, double the number of loaded steps each time, up to 16 times the first number.
 		reach := firstSpan << min(len(r.spans), 4)
-		rec := &recorder{span: &span{from: max(0, i-reach), to: i + reach}}
-		r.repeat(ctx, rec)
+		rec := template
+		rec.span = &span{from: max(0, i-reach), to: i + reach}
+		r.repeat(ctx, &rec)
 		for k := rec.span.from; k < min(rec.span.to, len(rec.steps), len(r.Steps)); k++ {
 			r.Steps[k].Changes = rec.steps[k].Changes
 			r.addLines(k)
 		}
 		r.spans = append(r.spans, *rec.span)
 	}
-	return r, nil
+}
+
+// Element returns a function that reads a value inside a server's variable after the first n steps. Unlike
+// [Recording.State], it also reaches the middle of a long slice. The path is the variable's name followed by indexes,
+// map keys and field names, such as "log", "3", "Term".
+//
+// The function returns "" while the server isn't running, "(absent)" if the element doesn't exist, and "(unknown)" if
+// the program is too old to look it up. It may repeat the run, so the program must stay open.
+func (r *Recording) Element(ctx context.Context, server int, path ...string) func(n int) string {
+	only := &Recording{Outcome: r.Outcome, Steps: slices.Clone(r.Steps), program: r.program, test: r.test}
+	for i := range only.Steps {
+		only.Steps[i].Changes = nil
+	}
+	only.loadOnDemand(ctx, recorder{from: r.from, elementServer: server, elementPath: path})
+
+	return func(n int) string {
+		if fields := only.State(n)[server]; len(fields) > 0 {
+			return fields[0].Value
+		}
+		return ""
+	}
 }
 
 // repeat executes the run again with rec attached, and stops at the end of rec.span.
@@ -313,7 +342,7 @@ func (p *Program) recordAgain(ctx context.Context, t *script.Test, before *Outco
 	rec.collectEvents()
 	return &Recording{
 		Outcome: out, Test: testResult(t, out), Steps: rec.steps,
-		program: p, test: t, spans: []span{*rec.span}, messages: rec.sent, decoder: rec.messages,
+		program: p, test: t, from: rec.from, spans: []span{*rec.span}, messages: rec.sent, decoder: rec.messages,
 	}, nil
 }
 

@@ -31,7 +31,8 @@ func TestConditions(t *testing.T) {
 			t.Errorf("%s: %s", text, problem.En)
 			continue
 		}
-		if got := c.holds(sampleState()); got != want {
+		value := c.valueIn(sampleState())
+		if got := c.holds(value, value); got != want {
 			t.Errorf("%s: found %v, expected %v", text, got, want)
 		}
 	}
@@ -43,15 +44,31 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-func FuzzElements(f *testing.F) {
-	f.Add("[1 2 3]")
-	f.Add(`[{1 "]"} {2 nil}]`)
-	f.Fuzz(func(t *testing.T, list string) { splitElements(list) })
+func FuzzCondition(f *testing.F) {
+	f.Add(`S0.log[1].Command["a<b"] == "]"`)
+	f.Add(`S0.nextIndex[-1] changed`)
+	f.Fuzz(func(t *testing.T, text string) {
+		c, problem := parseCondition(text, sampleState())
+		if problem != nil {
+			return
+		}
+		if again, _ := parseVariable(c.String(), sampleState()); again != c.variable {
+			t.Errorf("%v is parsed as %v", c.variable, again)
+		}
+	})
 }
 
-func TestElements(t *testing.T) {
-	if got := splitElements(`[{0 nil} {1 "a ] b"} 7]`); !slices.Equal(got, []string{"{0 nil}", `{1 "a ] b"}`, "7"}) {
-		t.Errorf("found %q", got)
+func TestPathsOfElements(t *testing.T) {
+	state := [][]host.Field{{{Name: "KV.data", Value: "{}"}, {Name: "log", Value: "{entries:[]}"}}}
+	for text, want := range map[string][]string{
+		`S0.data["a==\"],"] > 1`:     {"KV.data", `a=="],`},
+		`S0.data[-7][ 2 ] > 1`:       {"KV.data", "-7", "2"},
+		`S0.log.entries[3].Term > 1`: {"log", "entries", "3", "Term"},
+	} {
+		c, problem := parseCondition(text, state)
+		if problem != nil || !slices.Equal(c.path(), want) {
+			t.Errorf("%s: got %q and %v, want %q", text, c.path(), problem, want)
+		}
 	}
 }
 

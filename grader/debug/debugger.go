@@ -26,6 +26,8 @@ type Debugger struct {
 	current int
 	// states[n][server] caches the variables of a server after n steps.
 	states [][][]host.Field
+	// elements caches the functions that read values inside fields, such as S1.log[2].
+	elements map[variable]func(n int) string
 	// goroutines returns the locks and goroutines of a server after a step.
 	goroutines func(step, server int) (string, error)
 	// lastWhen is the result of the most recent "when" command. Repeating the command continues the search from the
@@ -42,7 +44,10 @@ type whenResult struct {
 // New returns a Debugger positioned after the last step of rec. The callback must return the locks and goroutine
 // stacks of a server after the given number of steps.
 func New(rec *grader.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
-	return &Debugger{rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines}
+	return &Debugger{
+		rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines,
+		elements: make(map[variable]func(int) string),
+	}
 }
 
 // A command describes one of the debugger's commands.
@@ -88,8 +93,9 @@ func init() {
 		},
 		{
 			name: "print", short: "p", args: "VAR,...",
-			help: i18n.New("show variables, such as S1.currentTerm", "显示变量，如 S1.currentTerm"),
-			run:  (*Debugger).print,
+			help: i18n.New(`show variables, such as S1.currentTerm, S1.log[3].Term or S1.data["key"]`,
+				`显示变量，如 S1.currentTerm、S1.log[3].Term 或 S1.data["key"]`),
+			run: (*Debugger).print,
 		},
 		{
 			name: "state", short: "s", args: "[SERVER]",
@@ -293,8 +299,13 @@ func (d *Debugger) until(arg string) string {
 		return problem.In(d.lang) + "\n"
 	}
 
+	initial := d.valueAt(c.variable, d.current)
 	for n := d.current + 1; n <= len(d.rec.Steps); n++ {
-		if c.holds(d.valuesAt(n)) {
+		value := d.valueAt(c.variable, n)
+		if initial == host.Unknown || value == host.Unknown {
+			return d.formatValue(host.Unknown) + "\n"
+		}
+		if c.holds(initial, value) {
 			return d.goTo(n)
 		}
 	}
@@ -303,21 +314,16 @@ func (d *Debugger) until(arg string) string {
 
 func (d *Debugger) print(arg string) string {
 	var b strings.Builder
-	for _, text := range strings.Split(arg, ",") {
+	for more := true; more; {
+		var text string
+		text, arg, more = cutOutsideQuotes(arg, ",")
 		v, problem := parseVariable(text, d.values())
 		if problem != nil {
 			return problem.In(d.lang) + "\n"
 		}
-		fmt.Fprintf(&b, "%v = %s\n", v, d.orStopped(v.value(d.values())))
+		fmt.Fprintf(&b, "%v = %s\n", v, d.formatValue(d.valueAt(v, d.current)))
 	}
 	return b.String()
-}
-
-func (d *Debugger) orStopped(value string) string {
-	if value == "" {
-		return i18n.New("(stopped)", "（已停止）").In(d.lang)
-	}
-	return value
 }
 
 // parseServer parses "S1" or "1", and reports whether that server exists.
@@ -344,7 +350,7 @@ func (d *Debugger) state(arg string) string {
 		}
 		fmt.Fprintf(&b, "S%d\n", server)
 		if fields == nil {
-			fmt.Fprintf(&b, "  %s\n", d.orStopped(""))
+			fmt.Fprintf(&b, "  %s\n", d.formatValue(""))
 		}
 
 		nameWidth := 0
@@ -383,7 +389,7 @@ func (d *Debugger) stacks(arg string) string {
 		return err.Error() + "\n"
 	}
 	if text == "" {
-		return d.orStopped("") + "\n"
+		return d.formatValue("") + "\n"
 	}
 
 	// Hide the goroutine that produced the stack dump, since it is not part of the student's program.

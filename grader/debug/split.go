@@ -4,28 +4,38 @@ package debug
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
-// beforeSemicolon matches a line up to its first semicolon outside of quotes.
-var beforeSemicolon = regexp.MustCompile(`^((?:[^";]|"(?:[^"\\]|\\.)*")*);`)
+// quoted is the regular expression for a string in double quotes.
+const quoted = `"(?:[^"\\]|\\.)*"`
+
+// cutOutsideQuotes is like strings.Cut, but ignores a separator inside a quoted string.
+func cutOutsideQuotes(text, separator string) (before, after string, found bool) {
+	m := regexp.MustCompile(`^((?:[^"]|` + quoted + `)*?)` + regexp.QuoteMeta(separator)).FindStringSubmatch(text)
+	if m == nil {
+		return text, "", false
+	}
+	return m[1], text[len(m[0]):], true
+}
 
 // cutCommand splits a line after its first command. The callback `state` returns the servers' variables. It is called
 // only for the command "until", because loading the variables may require repeating the run.
 func cutCommand(line string, state func() [][]host.Field) (first, rest string) {
-	m := beforeSemicolon.FindStringSubmatch(line)
-	if m == nil {
+	first, rest, found := cutOutsideQuotes(line, ";")
+	if !found {
 		return line, ""
 	}
 
-	name, args, _ := strings.Cut(strings.TrimSpace(m[1]), " ")
+	name, args, _ := strings.Cut(strings.TrimSpace(first), " ")
 	isUntil := strings.EqualFold(name, "until") || strings.EqualFold(name, "u")
 	if isUntil && endsInBareString(args, state()) {
 		return line, ""
 	}
-	return m[1], line[len(m[0]):]
+	return first, rest
 }
 
 // endsInBareString reports whether the right side of a condition may be an unquoted string. Such a string extends to
@@ -39,10 +49,13 @@ func endsInBareString(text string, state [][]host.Field) bool {
 	// Check whether the variable is a string, in which case its value is quoted. Look at all servers, because the
 	// server in the condition may be stopped and have no values.
 	for server := range state {
-		value := variable{server: server, field: c.field, index: c.index}.value(state)
-		if value != "" && value != "nil" {
+		value := variable{server: server, field: c.field, selectors: c.selectors}.valueIn(state)
+		if isValue(value) && value != "nil" {
 			return strings.HasPrefix(value, `"`)
 		}
 	}
-	return true
+
+	// The variable's type is unknown, as for S0.log[3].Term. A number is unlikely to be the beginning of a string.
+	_, err := strconv.ParseFloat(c.want, 64)
+	return err != nil
 }

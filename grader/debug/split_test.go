@@ -13,6 +13,7 @@ func TestSemicolonInAValueDoesNotEndTheCommand(t *testing.T) {
 	for _, want := range []struct{ first, rest string }{
 		{`jump cause`, ` paths; quit`},
 		{`until S0.term > 3`, ` paths`},
+		{`until S0.log[3].Term > 3`, ` paths`},
 		{`until S1.term > 3`, `paths`},
 		{`until S0.name changed`, ` paths`},
 		{`until S0.name == "a;b"`, ``},

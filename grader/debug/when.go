@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
 // when implements the command "when". It moves back to the most recent step that changed a variable or assigned to it,
@@ -21,14 +22,19 @@ func (d *Debugger) when(arg string) string {
 		from--
 	}
 
-	now := v.value(d.valuesAt(from))
+	now := d.valueAt(v, from)
 	for n := from; n > 0; n-- {
+		before := d.valueAt(v, n-1)
+		if now == host.Unknown || before == host.Unknown {
+			return d.formatValue(host.Unknown) + "\n"
+		}
+
 		note := ""
-		if v.value(d.valuesAt(n-1)) == now {
+		if before == now {
 			// Step n didn't change the value, but it may have assigned the same value again. That can't be detected
 			// for a list element such as nextIndex[2], because the index of an assignment is not recorded.
 			all := d.assignments(n, v)
-			if all == nil || v.index >= 0 {
+			if all == nil || v.selectors != "" {
 				continue
 			}
 			note = d.formatLine("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
@@ -40,7 +46,7 @@ func (d *Debugger) when(arg string) string {
 		d.current = n
 		return d.formatStep() + note + d.formatVerdict() + d.formatEarlierAssignments(v)
 	}
-	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
+	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, d.formatValue(now))
 }
 
 // formatLastChange returns a line that names the last step, at or before step n, in which the value of v changed. It
@@ -49,9 +55,9 @@ func (d *Debugger) when(arg string) string {
 // This line saves the user from repeating the command "when" many times. For example, a follower may assign the same
 // role again at every heartbeat.
 func (d *Debugger) formatLastChange(v variable, n int) string {
-	now := v.value(d.valuesAt(n))
+	now := d.valueAt(v, n)
 	for ; n > 0; n-- {
-		if v.value(d.valuesAt(n-1)) != now {
+		if d.valueAt(v, n-1) != now {
 			return d.formatLine("    it has had this value since #%d", "    从 #%d 起一直是这个值", n)
 		}
 	}

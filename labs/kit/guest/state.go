@@ -23,11 +23,13 @@ const (
 // state returns all fields of the student's server as alternating names and values. A service's fields have a prefix,
 // as in "KVServer.data". The fields of the last value in Node.Remote, usually the Raft, have none. The grader undoes
 // all changes to memory afterwards, so this code can allocate and iterate over maps without affecting the run.
-func (s *server) state() []string {
+//
+// If path is not empty, state returns only the text of that element, as described for wire.FxState.
+func (s *server) state(path []string) []string {
 	if s.node == nil || s.unstarted {
 		return nil
 	}
-	d := describer{start: virtualStart()}
+	d := describer{start: virtualStart(), path: path}
 	all := s.node.Remote
 	for i, x := range all {
 		v := indirect(reflect.ValueOf(x))
@@ -41,6 +43,9 @@ func (s *server) state() []string {
 		d.root = v.Type()
 		d.fields(v, prefix, 0)
 	}
+	if len(path) > 0 {
+		return []string{d.element(d.found, path[1:])}
+	}
 	return d.out
 }
 
@@ -52,6 +57,10 @@ type describer struct {
 	start   int64        // virtual time at which the process's monotonic clock was 0
 	lists   int          // how many lists enclose the current value; structs in lists omit field names
 	b       []byte       // the text of the current field's value
+
+	// If path is not empty, the method fields formats nothing, and stores the field named path[0] in `found`.
+	path  []string
+	found reflect.Value
 }
 
 // fields appends the fields of the struct v to d.out. It flattens two levels of nested structs, as in "log.entries".
@@ -72,6 +81,12 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 				d.fields(f, prefix, depth+1)
 			} else {
 				d.fields(f, prefix+t.Name+".", depth+1)
+			}
+			continue
+		}
+		if len(d.path) > 0 {
+			if prefix+t.Name == d.path[0] {
+				d.found = f
 			}
 			continue
 		}
@@ -307,6 +322,7 @@ func indirect(v reflect.Value) reflect.Value { // follows all pointers and inter
 	return v
 }
 
-func (s *server) emitState() {
-	s.emit(&wire.Frame{Kind: wire.FxState, X: wire.AppendTexts(nil, s.state()...)})
+func (s *server) emitState(encodedPath []byte) {
+	path, _ := wire.ParseTexts(encodedPath) // the grader encoded it
+	s.emit(&wire.Frame{Kind: wire.FxState, X: wire.AppendTexts(nil, s.state(path)...)})
 }

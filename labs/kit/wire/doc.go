@@ -44,7 +44,9 @@
 // [FxRespond] answers the request with the ID A. For EvStart, B is the index, C is the term, and Flag is set on a
 // leader. Other requests return a number in B or data in X.
 //
-// [FxState] reports the server's fields. X holds alternating names and values, encoded by AppendTexts.
+// [FxState] reports the server's fields. X holds alternating names and values, encoded by AppendTexts. If the X of
+// EvState holds a path, such as the texts "log", "3" and "Term", the answer is a single text instead: the value of that
+// element, or "" if it doesn't exist.
 //
 // [FxBusy] reports a busy loop, whose stack is X. If the loop repeats an RPC without sleeping, Name is the method.
 package wire

@@ -1,11 +1,8 @@
 package livecluster
 
-// This file derives a server's Raft state from the printed values of its variables. The kit (our code inside the
-// student's program) prints a struct as {3 "x"} and a slice as [a b c]. It abbreviates a long slice as [a b ...20
-// more... c d e f g h], and cuts off a text that is too long.
+// This file derives a server's Raft state from the printed values of its variables.
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -106,7 +103,7 @@ func (l *layout) buildView(s *serverState, known knownCommands) serverView {
 // buildLog returns the server's log without its dummy entry. The first entry has the index base+1. The log is nil if
 // the indexes cannot be determined.
 func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log []sim.LogEntry) {
-	entries := parseList(valueOf(s.fields, l.log))
+	entries := host.ParseList(valueOf(s.fields, l.log), maxEntries)
 	base, err := strconv.ParseUint(valueOf(s.fields, l.snapshot), 10, 64)
 	if len(entries) == 0 {
 		return base, nil
@@ -164,82 +161,14 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 }
 
 func (l *layout) hasEntries(fields []host.Field) bool {
-	return len(parseList(valueOf(fields, l.log))) > 0
+	return len(host.ParseList(valueOf(fields, l.log), maxEntries)) > 0
 }
 
 // entryField returns field i of a printed log entry such as {3 "x"}. It returns "" if i is -1 or the entry is
 // incomplete.
 func (l *layout) entryField(entry string, i int) string {
-	if members, whole := splitBracketed(entry); whole && len(members) == l.entryFields && i >= 0 {
+	if members, whole := host.SplitBracketed(entry); whole && len(members) == l.entryFields && i >= 0 {
 		return members[i]
 	}
 	return ""
-}
-
-// shownLast is the number of elements that follow "...N more..." in the printed value of a long slice.
-const shownLast = 6
-
-// parseList returns the elements of a printed slice, with "" for each omitted element. It returns nil if the text is
-// cut off so early that the length is unknown, or if more than maxEntries elements are omitted.
-func parseList(list string) []string {
-	items, whole := splitBracketed(list)
-	for i, item := range items {
-		count, ok := strings.CutSuffix(strings.TrimPrefix(item, "..."), " more...")
-		if n, err := strconv.Atoi(count); ok && err == nil {
-			if n < 0 || n > maxEntries {
-				return nil
-			}
-			all := make([]string, i+n+shownLast)
-			copy(all, items[:i])
-			copy(all[i+n:], items[i+1:])
-			return all
-		}
-	}
-
-	if !whole {
-		return nil
-	}
-	return items
-}
-
-// units are the words that can follow a number in a printed value, as in "13 bytes".
-var units = []string{"s", "bytes", "more..."}
-
-// splitBracketed splits a printed slice or struct into its top-level values. The result `whole` reports whether the
-// closing bracket was found. If the text is cut off, the incomplete last value is dropped.
-func splitBracketed(text string) (items []string, whole bool) {
-	depth, begin := 0, 1
-	add := func(end int) {
-		switch item := text[begin:end]; {
-		case len(items) > 0 && slices.Contains(units, item):
-			items[len(items)-1] += " " + item
-		case item != "":
-			items = append(items, item)
-		}
-		begin = end + 1
-	}
-
-	for i := 0; i < len(text); i++ {
-		switch c := text[i]; {
-		case c == '[' || c == '{':
-			depth++
-		case depth == 0:
-			return nil, false
-		case c == '"':
-			quoted, err := strconv.QuotedPrefix(text[i:])
-			if err != nil {
-				return items, false
-			}
-			i += len(quoted) - 1
-		case c == ' ' && depth == 1:
-			add(i)
-		case c == ']' || c == '}':
-			depth--
-			if depth == 0 {
-				add(i)
-				return items, true
-			}
-		}
-	}
-	return items, false
 }

@@ -1,7 +1,6 @@
 package livecluster
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
@@ -9,23 +8,6 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 )
-
-// parseList splits a printed slice into its elements, with "" for each element that the text omits.
-func TestElements(t *testing.T) {
-	for text, want := range map[string][]string{
-		`[]`:                              nil,
-		`nil`:                             nil,
-		`[{0 nil} {1 "a} \"b"}]`:          {`{0 nil}`, `{1 "a} \"b"}`},
-		`[200 bytes 1.5 s]`:               {`200 bytes`, `1.5 s`},
-		`[{0 nil} {1 "cut o...`:           nil,
-		`[a b ...2 more... c d e f g h]`:  {"a", "b", "", "", "c", "d", "e", "f", "g", "h"},
-		`[a b ...2 more... c {1 "cut ...`: {"a", "b", "", "", "c", "", "", "", "", ""},
-	} {
-		if got := parseList(text); !slices.Equal(got, want) {
-			t.Errorf("%s: got %q, want %q", text, got, want)
-		}
-	}
-}
 
 func TestACandidateThatKeepsTheLockIsDrawnInItsNewTerm(t *testing.T) {
 	const code = `package raft
@@ -42,15 +24,6 @@ func TestACandidateThatKeepsTheLockIsDrawnInItsNewTerm(t *testing.T) {
 	if got := layout.buildView(server, knownCommands{}).status; got.Role != sim.Candidate || got.Term != 1 {
 		t.Errorf("got %+v, want a candidate in term 1", got)
 	}
-}
-
-func FuzzElements(f *testing.F) {
-	f.Add(`[{0 nil} {1 "a"} ...2 more... {1 [2 3]}]`)
-	f.Fuzz(func(t *testing.T, text string) {
-		if n := len(parseList(text)); n > len(text)+maxEntries {
-			t.Errorf("%d elements", n)
-		}
-	})
 }
 
 // A learner can type actions for the cluster, such as "partition S0/S1,S2". Any text must either be rejected or yield

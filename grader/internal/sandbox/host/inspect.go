@@ -1,6 +1,8 @@
 package host
 
 import (
+	"cmp"
+
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -17,9 +19,18 @@ type Inspector interface {
 	// State returns the fields of the student's server struct, including unexported ones. It returns nil if the server
 	// is not running.
 	State() []Field
+	// Element returns the text of a value inside a field. The path is the field's name followed by indexes, map keys
+	// and names, such as "log", "3", "Term". The result may be Absent or Unknown, and is "" if the server is not running.
+	Element(path []string) string
 	// Goroutines returns a text with the held locks, an empty line, and the goroutines' stack traces.
 	Goroutines() string
 }
+
+// These results of Inspector.Element differ from the text of every value.
+const (
+	Absent  = "(absent)"  // the element doesn't exist
+	Unknown = "(unknown)" // the program can't look up the element
+)
 
 // State implements Inspector.
 func (s *server) State() []Field {
@@ -28,8 +39,25 @@ func (s *server) State() []Field {
 	if err != nil {
 		return nil
 	}
+	return pairUp(texts)
+}
 
-	// The texts alternate between names and values.
+// Element implements Inspector.
+func (s *server) Element(path []string) string {
+	s.inspect(wire.Frame{Kind: wire.EvState, X: wire.AppendTexts(nil, path...)})
+	texts, err := wire.ParseTexts(s.encodedState)
+	if err != nil || len(texts) == 0 {
+		return ""
+	}
+	if len(texts) > 1 {
+		// The program in a failure that release 0.8 or earlier saved ignores the path, and reports all fields.
+		return ElementInText(pairUp(texts), path)
+	}
+	return cmp.Or(texts[0], Absent)
+}
+
+// pairUp converts alternating names and values to fields.
+func pairUp(texts []string) []Field {
 	var fields []Field
 	for i := 0; i+1 < len(texts); i += 2 {
 		fields = append(fields, Field{texts[i], texts[i+1]})
