@@ -194,19 +194,23 @@ func (p *historyRunner) read(name string) string {
 	}
 	var all strings.Builder
 	for name, data := range snapshot(p.T, p.path(p.out)) {
-		all.WriteString(name + "\n" + string(data) + unpackAll(data))
+		all.WriteString(name + "\n" + unpackAll(data) + "\n")
 	}
 	return strings.ReplaceAll(all.String(), p.dir, "")
 }
 
-// unpackAll returns the contents of a zip file and of the zip files in it, or "" for other data.
-func unpackAll(data []byte) (text string) {
-	if files, err := zipFS(data); err == nil {
-		fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error {
-			data, _ := fs.ReadFile(files, name) // a folder reads as empty
-			text += string(data) + unpackAll(data)
-			return nil
-		})
+// unpackAll returns data as searchable text. For a zip file, that is the names and contents of its files, including
+// nested zip files. The compressed bytes are left out, because they can spell a short name such as "ana" by chance.
+func unpackAll(data []byte) string {
+	z, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
+		return string(data)
+	}
+
+	text := z.Comment
+	for _, f := range z.File {
+		data, _ := fs.ReadFile(z, f.Name) // a folder reads as empty
+		text += "\n" + f.Name + "\n" + f.Comment + "\n" + unpackAll(data)
 	}
 	return text
 }
