@@ -68,3 +68,50 @@ func TestGoTestFollowsGrade(t *testing.T) {
 		goTest(withGrade, false, "grade: exit status 1")
 	}
 }
+
+// ownUnitTest saves a snapshot and reads it back, as a learner's own test might.
+const ownUnitTest = `package kv
+
+import (
+	"bytes"
+	"testing"
+
+	"raftlab.example/lab/labgob"
+	"raftlab.example/lab/tester"
+)
+
+func TestRoundTrip(t *testing.T) {
+	type put struct{ Key string }
+	labgob.Register(put{})
+	var b bytes.Buffer
+	if err := labgob.NewEncoder(&b).Encode([]any{put{"k"}}); err != nil {
+		t.Fatal(err)
+	}
+	disk := tester.MakePersister()
+	disk.Save(nil, b.Bytes())
+	clear(b.Bytes())
+
+	var got []any
+	if err := labgob.NewDecoder(bytes.NewReader(disk.ReadSnapshot())).Decode(&got); err != nil || got[0] != (put{"k"}) {
+		t.Fatal(got, err)
+	}
+}
+`
+
+func TestOwnUnitTestsCanEncodeAndSave(t *testing.T) {
+	tier.Long(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, skeleton(t, "kv")); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "kv", "own_test.go"), []byte(ownUnitTest), 0o666); err != nil {
+		t.Fatal(err)
+	}
+
+	cmd := exec.Command("go", "test", "-v", "-run", "RoundTrip", "./kv")
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "GOWORK=off")
+	if out, err := cmd.CombinedOutput(); !strings.Contains(string(out), "PASS: TestRoundTrip") {
+		t.Errorf("%v\n%s", err, out)
+	}
+}

@@ -184,6 +184,11 @@ var courseBodyHashes = map[string]string{
 // differsFromCourse reports whether f changes the body of a function from MIT's original persister.go. Stubs that only
 // panic don't count as changes.
 func differsFromCourse(f *file) bool {
+	// Our own skeleton has a Persister for the student's unit tests. Unlike MIT's, it shares a file with Annotate.
+	if f.ast.Scope.Lookup("Annotate") != nil {
+		return false
+	}
+
 	return slices.ContainsFunc(f.ast.Decls, func(d ast.Decl) bool {
 		fn, ok := d.(*ast.FuncDecl)
 		if !ok || fn.Body == nil || courseBodyHashes[fn.Name.Name] == "" {
