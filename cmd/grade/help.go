@@ -97,10 +97,12 @@ func (c *commands) setHelp(root *cobra.Command) {
 	}
 	mainFlags.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
 
+	labs := c.Tr("Labs, in order: raft, kv, lock, kvlock, shardkv. To begin: grade help init",
+		"实验的顺序：raft、kv、lock、kvlock、shardkv。如何开始：grade help init")
 	moreHelp := c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes")
 	flags := c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags.Flags())
-	root.SetUsageTemplate(usage + rootHelp + flags + "\n" + moreHelp + "\n")
+	root.SetUsageTemplate(usage + rootHelp + flags + "\n" + labs + "\n" + moreHelp + "\n")
 }
 
 // exitCodesTopic returns "grade help exit-codes". Cobra treats a command without a Run function as a help topic.

@@ -72,7 +72,6 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		if chosen != co.raft() || chosen != co.defaultLab() {
 			choice.name = chosen.Name
 		}
-		choice.note = co.noteOnSkeletonLabs(chosen)
 		if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && chosen == co.raft() {
 			choice.note = why
 		}

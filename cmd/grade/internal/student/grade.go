@@ -117,6 +117,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 	if res.Status == grader.Passed {
 		c.noteUngraded(g.choice)
+		fmt.Fprint(c.Stderr, c.nextLabLine(g, res))
 	}
 	return exitStatus(res)
 }

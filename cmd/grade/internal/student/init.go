@@ -1,6 +1,7 @@
 package student
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -24,15 +25,31 @@ func (c *Commands) InitCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [DIR]",
 		Short: c.Tr("Create a skeleton to start from", "生成实验的代码骨架"),
-		Long: c.Tr(`Write the lab's skeleton to DIR, or to the current folder. The code compiles,
-and gopls and go vet accept it without a network.
+		Long: c.Tr(`Write a lab's skeleton and handout to DIR, or to the current folder. The code
+compiles, and gopls and go vet accept it without a network.
+
+Choose the lab with --lab. If you learn on your own, do them in this order:
+
+  raft      Raft itself (the default)
+  kv        a key/value service on your Raft
+  lock      a lock with leases on that service
+  kvlock    a key/value server without Raft, and a lock on it
+  shardkv   a sharded service on your Raft and that server
 
 The folder must be empty, except for files whose names start with a dot.
 
 If --lab names a lab's folder, the skeleton gets a copy of that lab in _lab. Students
 can read it, so use a lab without hidden tests.`,
-			`把实验的代码骨架写入 DIR（省略时写入当前文件夹）。骨架可以直接编译，gopls 和
+			`把实验的代码骨架和实验说明写入 DIR（省略时写入当前文件夹）。骨架可以直接编译，gopls 和
 go vet 不联网也不会报错。
+
+用 --lab 选择实验。自学时请按以下顺序完成：
+
+  raft      Raft 本身（默认）
+  kv        基于你的 Raft 的键值服务
+  lock      基于该服务的带租约的锁
+  kvlock    不用 Raft 的键值服务器，以及它上面的锁
+  shardkv   基于你的 Raft 和该服务器的分片服务
 
 文件夹必须为空，但可以有以点开头的文件。
 
@@ -76,15 +93,22 @@ func (c *Commands) init(dir string) error {
 		return errNoSkeleton(err)
 	}
 	if !hasSkeleton(lab, skeleton) {
+		if l, ok := labWithSkeleton(c.Lab); ok {
+			return i18n.Errorf("the lab %s has no skeleton of its own. It is the first half of the lab %s: %s",
+				"实验 %s 没有单独的代码骨架，它是实验 %s 的前半部分：%s", lab.Name, l.name, l.initCommand("."))
+		}
 		return i18n.Errorf("the lab %s has no skeleton. Run grade in a folder that has its package %s, such as a checkout of the course",
 			"实验 %s 没有代码骨架。请在含有 package %s 的文件夹里运行 grade，例如课程的代码仓库", lab.Name, lab.Packages[0])
 	}
 	var copied []string
-	if !isBuiltinLab(c.Lab) {
+	onPath, hasHandout := labWithSkeleton(cmp.Or(c.Lab, lab.Name))
+	if hasHandout {
+		skeleton, err = withHandouts(onPath.name, skeleton)
+	} else if !isBuiltinLab(c.Lab) {
 		skeleton, copied, err = bundleLab(lab, skeleton)
-		if err != nil {
-			return errNoSkeleton(err)
-		}
+	}
+	if err != nil {
+		return errNoSkeleton(err)
 	}
 	if err := os.CopyFS(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
@@ -99,7 +123,18 @@ func (c *Commands) init(dir string) error {
 	if copied != nil {
 		c.printBundled(lab, copied)
 	}
+	if hasHandout {
+		c.Print("Created the lab %s. Its handout is %s.\n", "已创建实验 %s，实验说明见 %s。\n",
+			onPath.name, filepath.Join(dir, handoutFile(onPath.name, c.Lang)))
+	}
 	c.printFirstSteps(lab, dir, copied != nil)
+
+	// The argument of "grade init kv" names a folder, but the learner probably meant the lab.
+	if meant, ok := labWithSkeleton(filepath.Base(dir)); ok && c.Lab == "" && meant.name != onPath.name {
+		c.Print("\nThis is the Raft lab, in a folder named %s. For the lab %[1]s, run: %s\n",
+			"\n这是 Raft 实验，只是文件夹名叫 %s。要创建实验 %[1]s，请运行：%s\n",
+			filepath.Base(dir), meant.initCommand(filepath.Dir(dir)))
+	}
 	return nil
 }
 
@@ -128,12 +163,23 @@ func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 		return
 	}
 
+	onPath, isOnPath := labWithSkeleton(c.Lab)
+	if onPath.firstLab != "" {
+		c.Print("Your server goes into %s. To test it:\n\n%s    grade --lab %s\n",
+			"请在 %s 里编写你的服务器。测试方法：\n\n%s    grade --lab %s\n",
+			filepath.Join(dir, onPath.firstFile), cd, onPath.firstLab)
+		return
+	}
+
 	// This lab builds on earlier labs. List the folders into which the student must copy their earlier solutions.
 	var below []string
 	for _, p := range slices.Backward(lab.Packages[1:]) {
 		if slices.Contains(labs.Names, p) {
 			below = append(below, p+"/")
 		}
+	}
+	if isOnPath {
+		below = onPath.reuses
 	}
 	command := "grade"
 	if !bundled {

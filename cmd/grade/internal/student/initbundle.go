@@ -42,15 +42,12 @@ var bundledTestTemplate = template.Must(template.New("").Parse(bundledTestText))
 
 // bundleLab returns the skeleton with a copy of the lab, and the paths of the copied files in the new skeleton.
 func bundleLab(lab *grader.Lab, skeleton fs.FS) (bundled fs.FS, copied []string, err error) {
-	files := map[string][]byte{"grade.toml": []byte(bundledCourse)}
-	err = fs.WalkDir(skeleton, ".", func(name string, e fs.DirEntry, err error) error {
-		if err == nil && !e.IsDir() {
-			files[name], err = fs.ReadFile(skeleton, name)
-		}
-		return err
-	})
+	files, err := readSkeleton(skeleton)
 	if err != nil {
 		return nil, nil, err
+	}
+	if _, ok := files["grade.toml"]; !ok {
+		files["grade.toml"] = []byte(bundledCourse)
 	}
 
 	// Adapt only the files that come from a built-in skeleton. The lab's author may have written the others.
@@ -77,12 +74,29 @@ func bundleLab(lab *grader.Lab, skeleton fs.FS) (bundled fs.FS, copied []string,
 		copied = append(copied, to)
 	}
 
+	bundled, err = skeletonFS(files)
+	return bundled, copied, err
+}
+
+// readSkeleton returns the contents of a skeleton's files by path.
+func readSkeleton(skeleton fs.FS) (map[string][]byte, error) {
+	files := make(map[string][]byte)
+	err := fs.WalkDir(skeleton, ".", func(name string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			files[name], err = fs.ReadFile(skeleton, name)
+		}
+		return err
+	})
+	return files, err
+}
+
+// skeletonFS is the inverse of readSkeleton.
+func skeletonFS(files map[string][]byte) (fs.FS, error) {
 	var archive txtar.Archive
 	for name, data := range files {
 		archive.Files = append(archive.Files, txtar.File{Name: name, Data: data})
 	}
-	bundled, err = txtar.FS(&archive)
-	return bundled, copied, err
+	return txtar.FS(&archive)
 }
 
 // isFromBuiltinSkeleton reports whether the skeleton of a built-in lab has a file with this name and content.

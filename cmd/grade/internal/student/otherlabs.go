@@ -108,18 +108,6 @@ func labNames(labs []*checkoutLab) string {
 	return strings.Join(names, ", ")
 }
 
-// noteOnSkeletonLabs returns a note that names the chosen lab and the alternatives. It applies to folders from "grade
-// init" that contain several labs. The note is empty for other folders, and if the Raft lab was chosen.
-func (co *checkout) noteOnSkeletonLabs(chosen *checkoutLab) i18n.Text {
-	i := slices.Index(co.skeletonLabs, chosen)
-	if i < 0 || len(co.skeletonLabs) == 1 || chosen == co.raft() || co.enclosing != nil {
-		return i18n.Text{}
-	}
-	return i18n.Sprintf("Grading the lab %s because of the folder's contents. To grade %s, use --lab",
-		"根据文件夹的内容，按实验 %s 评分。要评 %s，请使用 --lab",
-		chosen.Name, labNames(slices.Concat(co.skeletonLabs[:i], co.skeletonLabs[i+1:])))
-}
-
 // noteUngraded lists the labs in the folder that were not graded. It is called after all tests pass, so that the
 // student doesn't assume that the other labs passed too.
 func (c *Commands) noteUngraded(choice *labChoice) {

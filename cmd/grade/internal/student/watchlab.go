@@ -118,6 +118,7 @@ func (s *labWatch) text() string {
 		if next := s.nextPart(); next != "" {
 			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
 		}
+		b.WriteString(s.c.nextLabLine(s.g, s.last.res))
 	}
 	return b.String()
 }
