@@ -175,7 +175,7 @@ func TestHoverAndDefinition(t *testing.T) {
 	for _, c := range []struct{ src, code, doc, def string }{
 		{"func f(rf *Raft) { rf.persist‸er.Save(nil, nil) }", "field persister *tester.Persister", "the disk", "raft/raft.go:14"},
 		{"func f(rf *Raft) { rf.Vo‸te(nil, nil) }", "func (*Raft).Vote(args *VoteArgs, reply *VoteReply)", "Vote answers a candidate.", "raft/raft.go:23"},
-		{"func f(rf *Raft) { rf.persister.Save‸(nil, nil) }", "func (*tester.Persister).Save(raftstate []byte, snapshot []byte)", "Save ", "tester/tester.go:20"},
+		{"func f(rf *Raft) { rf.persister.Save‸(nil, nil) }", "func (*tester.Persister).Save(raftstate []byte, snapshot []byte)", "Save ", "tester/tester.go:31"},
 		{"func f(VoteArgs‸) {}", "type VoteArgs struct {\n\tTerm      int\n\tCandidate int\n}", "", "raft/raft.go:18"},
 		{"const pause‸ = 6 / 2", "const pause untyped int = 3", "", "raft/raft.go:25"},
 		{"func f() { len‸(nil) }", "builtin len", "", ""},
