@@ -201,6 +201,12 @@ func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 
 // checkEmpty returns an error if dir contains anything but hidden files. A missing folder counts as empty.
 func (c *Commands) checkEmpty(dir string) error {
+	if dir == "" {
+		// This comes from an unset variable in a shell. os.CopyFS would write to the root of the file system.
+		return i18n.Errorf("the folder's name is empty. Name a new folder, such as: grade init mylab",
+			"文件夹名为空。请给出一个新文件夹，例如：grade init mylab")
+	}
+
 	entries, err := os.ReadDir(dir)
 	if err != nil && !os.IsNotExist(err) {
 		return errNoSkeleton(err)

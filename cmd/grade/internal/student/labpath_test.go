@@ -84,3 +84,9 @@ func TestAFullScoreNamesTheNextLab(t *testing.T) {
 		}
 	}
 }
+
+func TestInitRefusesAnEmptyFolderName(t *testing.T) {
+	if err := new(Commands).checkEmpty(""); err == nil {
+		t.Error("the name was accepted")
+	}
+}
