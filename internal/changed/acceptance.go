@@ -75,7 +75,7 @@ var acceptanceTable = []acceptanceRow{
 	// The labs, the exercises, the documents and the planted bugs.
 	{"labs/*/*.star", "handouts"},
 	{"labs/raft/*.star", "coverage"},
-	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame", "clinic hunt"},
+	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame internal/repair", "clinic hunt"},
 	{"docs/students/mit-*.md labs/*/handout", "differences handouts"},
 	{"grader/corpus", "benchmark_set benchprograms examplebug features flags mutants rates selection verdicts"},
 }

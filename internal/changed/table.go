@@ -50,7 +50,7 @@ var table = []tableRow{
 	// The website, and the labs.
 	{"site wasm internal/action labs/lessons/toys", "test-types; test-site; " + ownTests},
 	{"labs/lessons", "test-tour; test-browser FILES=lessons"},
-	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame", "test-cmd; test-site"},
+	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame internal/repair", "test-cmd; test-site"},
 	{"labs/raft/*.star", "test-verdicts TESTS={tests}; test-cmd RUN=ChaptersPassTheirExams"},
 	{"labs/*/*.star", "test-verdicts TESTS={tests}"},
 	{"labs/*/hints.json", "test-docs; test-cmd RUN=Scripts"},

@@ -2,8 +2,9 @@
 // serves raftlab itself and is not meant for use by other modules.
 //
 // Each file in the folder cases describes a [Case], which plants one bug in a correct server. The learner sees only
-// the function with the bug, so that nobody sees a finished lab by accident. The rest of the server is still compiled
-// from source, because precompiling it would need a custom linker.
+// the function with the bug and a list of the server's names, so that nobody sees a finished lab by accident. The rest
+// of the server is still compiled from source, because precompiling it would need a custom linker. Package
+// internal/repair decides whether a repair is correct.
 //
 // The folder runs contains a recording of each case's failing run, so that the website can open a case without the
 // compiler. To record the runs again:
@@ -25,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-//go:embed cases/*.json server/*.txtar
+//go:embed cases/*.json server/*.txtar server/names.txt
 var files embed.FS
 
 // A Case is one broken server. The learner watches a failing run, names the violated property, finds the timeline
@@ -43,6 +44,10 @@ type Case struct {
 
 	Property string   `json:"property"` // the property that the run violates
 	Others   []string `json:"others"`   // other properties, offered as wrong answers
+
+	// Event describes the run's first wrong step if the failure's timeline lacks it, and is empty otherwise. The clinic
+	// adds it to the timeline after the server's name, as in "server 0 votes for the old leader".
+	Event i18n.Text `json:"event,omitzero"`
 
 	// Clue identifies the event in the failure's timeline that the learner must find.
 	Clue   Clue      `json:"clue"`

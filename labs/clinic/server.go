@@ -14,10 +14,15 @@ import (
 // comes from server/server.txtar, a copy of the correct server in grader/testdata/correct. site/src/clinic/serverSource.ts
 // implements the same logic for the website.
 
-// Code returns the initial text of the learner's file, which contains only the buggy function.
+// Code returns the initial text of the learner's file: the buggy function, and a comment that lists the server's names.
+// The list is the same in all cases, so that it gives away no repair.
 func (c *Case) Code() (string, error) {
 	_, fn, err := c.split()
-	return "package raft\n\n" + fn, err
+	if err != nil {
+		return "", err
+	}
+	names, err := fs.ReadFile(files, "server/names.txt")
+	return "package raft\n\n" + fn + "\n" + string(names), err
 }
 
 // Server returns the source files of the whole server. The argument is the text of the learner's file.
@@ -68,20 +73,26 @@ func (c *Case) split() (*txtar.Archive, string, error) {
 	return nil, "", fmt.Errorf("clinic case %s: its correct fix is not in %s", c.Name, c.File)
 }
 
-var importLine = regexp.MustCompile(`(?m)^(?:import |\t)("[\w./]+")$`)
+var (
+	packageClause   = regexp.MustCompile(`(?m)^\x{FEFF}?[ \t]*package raft\b`)
+	importLine      = regexp.MustCompile(`(?m)^(?:import |\t)("[\w./]+")$`)
+	commentOrString = regexp.MustCompile(`//.*|/\*(?s:.*?)\*/|"(?:\\.|[^"\\\n])*"`)
+)
 
 // withImports adds the missing imports to the learner's code. It considers only packages that the server imports too.
 // The imports go on the line of the package clause, so that the compiler's line numbers match the learner's file.
 func withImports(server *txtar.Archive, code string) string {
+	// A call that the learner has commented out needs no import, and Go would reject an unused one.
+	statements := commentOrString.ReplaceAllString(code, " ")
 	imports := ""
 	for _, f := range server.Files {
 		for _, m := range importLine.FindAllStringSubmatch(string(f.Data), -1) {
 			name := path.Base(strings.Trim(m[1], `"`))
 			used := regexp.MustCompile(`(^|[^.\w])` + name + `\.[A-Z]`)
-			if used.MatchString(code) && !strings.Contains(code+imports, m[1]) {
+			if used.MatchString(statements) && !strings.Contains(code+imports, m[1]) {
 				imports += "; import " + m[1]
 			}
 		}
 	}
-	return strings.Replace(code, "package raft\n", "package raft"+imports+"\n", 1)
+	return packageClause.ReplaceAllString(code, "${0}"+imports)
 }

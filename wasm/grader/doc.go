@@ -24,7 +24,7 @@
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
 //  6. result() combines the outcomes of all runs into the verdict.
 //  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy
-//     of the verdict, so it changes no result and delays no grading.
+//     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //
 // hunt() searches random scenarios for a failure, and shrinks the scenario that fails. The website passes that
 // scenario to open(), which uses it instead of the lab's tests. The failure can then be shown and repeated like the

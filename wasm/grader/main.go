@@ -75,6 +75,7 @@ func main() {
 		"review":  jsFunc(a.review),
 		"races":   jsFunc(a.races),
 		"blame":   jsFunc(blameExercise),
+		"repair":  jsFunc(a.judgeRepair),
 		"hunt":    jsFunc(a.hunt),
 		"decoded": jsFunc(decodeTrace),
 		"stage":   jsFunc(a.callLiveCluster),

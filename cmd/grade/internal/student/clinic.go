@@ -22,7 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/repair"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
@@ -49,13 +49,19 @@ func (c *Commands) ClinicCommand() *cobra.Command {
 
 The first call shows how the server fails. You name the property that breaks and the event
 that shows the mistake. Then you get the function with the bug as a Go file in the current
-folder. Repair it, and call the same command again to test it. The rest of the server is
-correct and comes with grade, so your editor may report undefined names.`,
+folder. Repair it, and call the same command again to test it. The server is repaired when
+it passes all tests of the Raft lab without breaking a rule of Raft, and has no data race.
+
+The rest of the server is correct and comes with grade, so your editor may report undefined
+names. The end of your file lists the fields and methods that you can use.`,
 			`列出 20 台有错误的服务器（从易到难），或者开始其中一个病例。
 
 第一次运行会显示服务器怎样出错。你先说出哪条性质被破坏、哪个事件暴露了错误，然后会在
 当前文件夹得到一个 Go 文件，里面是有错误的函数。改好之后，再运行同一条命令来测试。
-服务器的其余部分是正确的，包含在 grade 里，所以编辑器可能不认识某些名字。`),
+通过 Raft 实验的全部测试、不违反 Raft 的规则、也没有数据竞争，才算修好。
+
+服务器的其余部分是正确的，包含在 grade 里，所以编辑器可能不认识某些名字。
+文件末尾列出了你可以使用的字段和方法。`),
 		Example: c.Tr(`  grade clinic                    list the cases
   grade clinic 4                  start case 4, or test your repair
   grade clinic 4 --html run.html  also write the failing run as an HTML replay`,
@@ -110,33 +116,7 @@ func (c *Commands) runCase(ctx context.Context, f *clinicFlags, k *clinic.Case) 
 	if err != nil {
 		return err
 	}
-
-	program, res, err := c.gradeCase(ctx, k, string(code), grader.Spec{})
-	if err != nil {
-		return err
-	}
-	defer program.Close()
-
-	if c.JSON {
-		c.Stdout.Write(res.JSON())
-		return exitStatus(res)
-	}
-	if res.Status == grader.Passed {
-		c.printParagraph(c.Tr("The test passes. You have repaired the server.",
-			"测试通过。服务器修好了。"))
-		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) +
-			plainText(k.Rule.In(c.Lang)))
-		return nil
-	}
-
-	if err := explain.Failures(ctx, program, res, explain.Options{Variables: true}); err != nil {
-		return cli.NoVerdict(err)
-	}
-	c.Report(c.Stdout, f.show).Failure(&res.Parts[0].Tests[0])
-	fmt.Fprintln(c.Stdout)
-	c.printParagraph(c.Tr("The server still fails. Change %s and try again, or delete the file to start over.",
-		"服务器还是有错。请修改 %s 再试，或删除这个文件重新开始。", file))
-	return exitStatus(res)
+	return c.testRepair(ctx, f, k, file, string(code))
 }
 
 // startCase shows how the server fails, asks what is wrong, and writes the learner's file.
@@ -156,8 +136,11 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 	defer program.Close()
 
 	test := &res.Parts[0].Tests[0]
+	if err := repair.AddWrongStep(ctx, program, test, k.Event); err != nil {
+		return cli.NoVerdict(err)
+	}
 	if f.html != "" {
-		if err := c.writeFailureHTML(ctx, program, res, f.show, f.html); err != nil {
+		if err := c.writeCaseHTML(ctx, f, program, test); err != nil {
 			return err
 		}
 	}
@@ -192,16 +175,19 @@ func (c *Commands) startCase(ctx context.Context, f *clinicFlags, k *clinic.Case
 		c.Tr("No, this property holds in this run.", "不对，这条性质没有被破坏。"))
 	c.printParagraph(c.Tr("Right: ", "对：") + test.Failure.Message.In(c.Lang))
 
-	c.printParagraph(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
-	c.ask(answers, k.Clue.Find(english), c.Tr("No. Raft allows this, or it only follows from the mistake.",
-		"不对。这是 Raft 允许的，或者只是那个错误的后果。"))
-	c.printParagraph(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
+	// The event is missing if the run could not be traced, for example with an unknown Go release.
+	if right := k.Clue.Find(english); len(right) > 0 {
+		c.printParagraph(c.Tr("Which event shows the mistake?", "哪个事件暴露了错误？"))
+		c.ask(answers, right, c.Tr("No. Raft allows this, or it only follows from the mistake.",
+			"不对。这是 Raft 允许的，或者只是那个错误的后果。"))
+		c.printParagraph(c.Tr("Right: ", "对：") + plainText(k.Moment.In(c.Lang)))
+	}
 
 	if err := os.WriteFile(file, []byte(code), 0o666); err != nil {
 		return err
 	}
-	c.printParagraph(c.Tr("The function with the bug is in %s. Repair it, then test it:",
-		"有错误的函数在 %s 里。改好之后测试：", file))
+	c.printParagraph(c.Tr("The function with the bug is in %s, above the names that you can use. Repair it, then test it:",
+		"有错误的函数在 %s 里，函数下面列出了可用的名字。改好之后测试：", file))
 	fmt.Fprintf(c.Stdout, "    %s\n", f.show.Replay(test))
 	return nil
 }
@@ -223,9 +209,35 @@ func (c *Commands) gradeCase(
 	spec.Match = regexp.MustCompile("^" + k.Test + "$")
 	run := c.StartQuietly()
 	defer run.Stop()
-	g := &grading{lab: lab, source: submission.Source{Files: files, Dir: "."}, spec: spec}
-	program, res, err := g.grade(ctx, run)
-	return program, res, cli.NoVerdict(err)
+	// With the package's folder as Dir, messages name the learner's file without a folder, as it is on the disk.
+	program, err := cli.Build(ctx, lab, submission.Source{Files: files, Dir: "raft"}, 0, run)
+	if err != nil {
+		return nil, nil, cli.NoVerdict(err)
+	}
+	res, err := grader.Grade(ctx, program, spec, clinicOptions(run))
+	if err != nil {
+		program.Close()
+		return nil, nil, cli.NoVerdict(err)
+	}
+	return program, res, nil
+}
+
+// clinicOptions returns grader options that update the progress display. The display omits failures, because their
+// messages would answer the case's first question.
+func clinicOptions(run *report.LiveProgress) grader.Options {
+	return grader.Options{PassedDir: cli.ModuleDir(), Progress: func(p grader.Progress) {
+		p.Failed = nil
+		run.Progress(p)
+	}}
+}
+
+// writeCaseHTML writes the HTML replay of the run that t.Failure describes.
+func (c *Commands) writeCaseHTML(ctx context.Context, f *clinicFlags, p *grader.Program, t *grader.TestResult) error {
+	page, err := c.recordReplayPage(ctx, p, t, &grader.RunResult{Seed: t.Failure.Seed}, f.show)
+	if err != nil {
+		return err
+	}
+	return c.writePage(page, f.html)
 }
 
 // printParagraph writes a paragraph and an empty line.

@@ -1,0 +1,79 @@
+package student
+
+// This file implements the second half of grade clinic, which tests the learner's repair of a case.
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/repair"
+	"github.com/raftlab/raftlab/labs/clinic"
+)
+
+// testRepair tests the code in the learner's file, and prints the verdict.
+func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Case, file, code string) error {
+	c.Code = cli.OpenCode(".")
+	program, res, err := c.gradeCase(ctx, k, code, grader.Spec{})
+	if err != nil {
+		return err
+	}
+	defer program.Close()
+
+	v := &repair.Verdict{
+		Headline: i18n.New("The server still fails", "服务器还是有错"), Failed: report.FixFirst(res), Result: res,
+	}
+	if v.Failed == nil {
+		c.Report(c.HumanOutput(), report.Options{}).Text("", c.Tr(
+			"The test %s passes now. Checking the lab's other tests.", "测试 %s 现在通过了。正在检查实验的其他测试。", k.Test))
+		v, err = c.judgeRepair(ctx, program, file)
+		if err != nil {
+			return cli.NoVerdict(err)
+		}
+	}
+
+	if f.html != "" && v.Failed != nil {
+		if err := c.writeCaseHTML(ctx, f, program, v.Failed); err != nil {
+			return err
+		}
+	}
+
+	switch {
+	case c.JSON:
+		c.Stdout.Write(v.Result.JSON())
+	case v.Failed == nil:
+		fmt.Fprintln(c.Stdout)
+		c.printParagraph(c.Tr("All tests pass. %v.", "所有测试都通过了。%v。", v.Headline))
+		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) +
+			plainText(k.Rule.In(c.Lang)))
+	default:
+		// The variables are read at the end of a run, so they don't fit a mistake after which the run went on.
+		_, failedRun := firstRun(v.Result, grader.Failed)
+		details := explain.Options{Variables: failedRun != nil}
+		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), details); err != nil {
+			return cli.NoVerdict(err)
+		}
+		c.Report(c.Stdout, f.show).Failure(v.Failed)
+		fmt.Fprintln(c.Stdout)
+		c.printParagraph(c.Tr("%v. Change %s and try again, or delete the file to start over.",
+			"%v。请修改 %s 再试，或删除这个文件重新开始。", v.Headline, file))
+	}
+	return exitStatus(v.Result)
+}
+
+// judgeRepair runs the whole lab, and decides whether the server is repaired.
+func (c *Commands) judgeRepair(ctx context.Context, program *grader.Program, file string) (*repair.Verdict, error) {
+	run := c.StartQuietly()
+	defer run.Stop()
+
+	o := clinicOptions(run)
+	res, err := grader.Grade(ctx, program, grader.Spec{}, o)
+	if err != nil {
+		return nil, err
+	}
+	return repair.Judge(ctx, program, res, file, o)
+}

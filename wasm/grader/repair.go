@@ -1,0 +1,25 @@
+//go:build js && wasm
+
+package main
+
+import (
+	"context"
+	"syscall/js"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/repair"
+)
+
+// judgeRepair implements the JavaScript function repair(outcomes, file). It decides whether a server of the bug clinic
+// is repaired. The arguments are the outcomes of the whole Raft lab, and the path of the learner's file.
+func (a *app) judgeRepair(args []js.Value) (any, error) {
+	res, err := a.verdictOf(args[0].String())
+	if err != nil {
+		return nil, err
+	}
+	verdict, err := repair.Judge(context.Background(), a.program, res, args[1].String(), grader.Options{Workers: 1})
+	if err != nil {
+		return nil, err
+	}
+	return toJSON(verdict), nil
+}
