@@ -68,6 +68,9 @@ func TestEveryCaseIsComplete(t *testing.T) {
 			}
 
 			texts := []i18n.Text{c.Title, c.Story, c.Moment, c.Rule}
+			if !c.Event.IsZero() {
+				texts = append(texts, c.Event)
+			}
 			for _, f := range c.Fixes {
 				texts = append(texts, f.Why)
 			}
@@ -177,7 +180,7 @@ var correctEvents = map[string][]int{
 	"01-no-patience":               {4},
 	"02-one-vote-for-life":         {1, 3},
 	"03-two-of-five":               {2, 5},
-	"04-forgotten-vote":            {6},
+	"04-forgotten-vote":            {1, 6},
 	"05-too-sure":                  {1},
 	"06-skipped":                   {2},
 	"07-everybody-or-nobody":       {2, 4, 6},
@@ -189,10 +192,10 @@ var correctEvents = map[string][]int{
 	"13-first-check-then-commit":   {3},
 	"14-longer-is-not-newer":       {3},
 	"15-counted-too-early":         {1},
-	"16-saved-a-little-later":      {3},
-	"17-the-old-leader-talks-on":   {0, 4, 6},
+	"16-saved-a-little-later":      {1},
+	"17-the-old-leader-talks-on":   {5, 7},
 	"18-between-two-saves":         {0},
-	"19-the-second-time-as-leader": {1},
+	"19-the-second-time-as-leader": {0, 2},
 	"20-figure-eight":              {6},
 }
 
