@@ -8,18 +8,24 @@ import (
 	"compress/gzip"
 	"errors"
 	"os"
+	"path"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/repair"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
 // The buggy server of each clinic case must violate the expected property, and the failure's explanation must contain
-// an event that matches Case.Clue. With -update, this test also records the runs that the website shows.
+// an event that matches Case.Clue. If the lab's report names a first wrong step, that step must be a correct answer.
+// With -update, this test also records the runs that the website shows.
 func TestClinicRuns(t *testing.T) {
 	t.Parallel()
 	for _, c := range clinicCases(t) {
@@ -43,6 +49,9 @@ func TestClinicRuns(t *testing.T) {
 				t.Fatalf("%s passes, expected a failure", c.Test)
 			}
 
+			if err := repair.AddWrongStep(t.Context(), program, test, c.Event); err != nil {
+				t.Fatal(err)
+			}
 			var steps []string
 			for _, s := range test.Failure.Steps {
 				steps = append(steps, s.What.En)
@@ -55,27 +64,120 @@ func TestClinicRuns(t *testing.T) {
 			if *update {
 				recordCase(t, c, program, test)
 			}
+
+			events := slices.Clone(test.Failure.Steps)
+			if err := grader.FindCauses(t.Context(), program, res); err != nil {
+				t.Fatal(err)
+			}
+			cause := test.Failure.Cause
+			isCause := func(i int) bool { return events[i].Time == cause.Time && events[i].Server == cause.Server }
+			if cause == nil || (cause.Kind == "wrong" && !slices.ContainsFunc(c.Clue.Find(steps), isCause)) {
+				t.Errorf("no correct answer is the cause %+v:\n%s", cause, strings.Join(steps, "\n"))
+			}
 		})
 	}
 }
 
-// The correct fix of each case must make the case's test pass, and the wrong fixes must not.
+// The clinic must accept the correct fix of each case, and the wrong fixes must fail the case's own test.
 func TestClinicFixes(t *testing.T) {
 	t.Parallel()
+	// Cases that break the same function have the same repaired code, which needs to run the whole lab only once.
+	judged := map[string]bool{}
 	for _, c := range clinicCases(t) {
 		t.Run(c.Name, func(t *testing.T) {
-			code, err := c.Code()
-			if err != nil {
-				t.Fatal(err)
-			}
 			for _, f := range c.Fixes {
-				fixed := strings.Replace(code, c.Broken+"\n", f.Code+"\n", 1)
-				if passes := failureOf(t, clinicSetup(t, c, fixed)) == nil; passes != f.Correct {
-					t.Errorf("%s passes: %v, expected %v, with\n%s", c.Test, passes, f.Correct, fixed)
+				fixed := editCase(t, c, c.Broken+"\n", f.Code+"\n")
+				if !f.Correct && failureOf(t, clinicSetup(t, c, fixed)) == nil {
+					t.Errorf("%s passes with the wrong fix\n%s", c.Test, f.Code)
+				}
+				if f.Correct && !judged[fixed] {
+					judged[fixed] = true
+					checkRepair(t, c, fixed, repaired)
 				}
 			}
 		})
 	}
+}
+
+// Each case must accept a correct repair that it doesn't offer, and refuse repairs that only satisfy its own test.
+func TestClinicRepairs(t *testing.T) {
+	t.Parallel()
+	archive, err := txtar.ParseFile("../labs/clinic/testdata/repairs.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, c := range clinicCases(t) {
+		hasCorrect := false
+		for _, f := range archive.Files {
+			if !strings.HasPrefix(f.Name, c.Name[:2]+"/") {
+				continue
+			}
+			want := path.Base(f.Name)
+			hasCorrect = hasCorrect || want == repaired
+
+			old, replacement, ok := strings.Cut(string(f.Data), "=>\n")
+			if !ok {
+				old, replacement = c.Broken+"\n", string(f.Data)
+			}
+			t.Run(path.Dir(f.Name), func(t *testing.T) { checkRepair(t, c, editCase(t, c, old, replacement), want) })
+		}
+		if !hasCorrect {
+			t.Errorf("repairs.txtar has no correct repair for %s", c.Name)
+		}
+	}
+}
+
+// repaired is the expectation that the clinic accepts a repair.
+const repaired = "repaired"
+
+// checkRepair checks the clinic's verdict on code. `want` is the constant repaired, or the property that must fail.
+func checkRepair(t *testing.T, c clinic.Case, code, want string) {
+	t.Helper()
+	program := clinicSetup(t, c, code).mustBuild(t)
+	res, err := grader.Grade(t.Context(), program, grader.Spec{}, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	own := res.Only(func(test *grader.TestResult) bool { return test.Part+"/"+test.Name == c.Test })
+	if f := firstFailure(own); f != nil {
+		t.Fatalf("the case's own test fails: %s", f.Message.En)
+	}
+
+	file := "raft/" + c.Name + ".go"
+	v, err := repair.Judge(t.Context(), program, res, file, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v.Failed == nil {
+		if want != repaired || v.Result.Status != grader.Passed {
+			t.Errorf("the repair is accepted with the status %s, expected %s", v.Result.Status, want)
+		}
+		return
+	}
+
+	f := v.Failed.Failure
+	if f.Property != want || v.Result.Status != grader.Failed {
+		t.Errorf("%s breaks %s with the status %s, expected %s: %s",
+			v.Failed.Name, f.Property, v.Result.Status, want, f.Message.En)
+	}
+	if f.Cause != nil {
+		for _, line := range f.Cause.Lines {
+			if line.File != file {
+				t.Errorf("the cause quotes the hidden line %s", line.Place())
+			}
+		}
+	}
+}
+
+// editCase returns the learner's file of a case after one replacement.
+func editCase(t *testing.T, c clinic.Case, old, replacement string) string {
+	t.Helper()
+	code, err := c.Code()
+	if err != nil || !strings.Contains(code, old) {
+		t.Fatalf("the code of %s lacks %q (%v)", c.Name, old, err)
+	}
+	return strings.Replace(code, old, replacement, 1)
 }
 
 func clinicCases(t *testing.T) []clinic.Case {
