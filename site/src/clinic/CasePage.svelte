@@ -5,7 +5,7 @@
   //
   // The failing run is recorded, so a case opens without the compiler. To record the runs again, use `go test -run
   // TestClinicRuns ./grader/internal/acceptance -update`. Two components load on demand: RepairEditor edits and tests
-  // the buggy function, and RepairedRun then plays the same test on the repaired code. cases.ts declares the format of
+  // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
@@ -23,7 +23,7 @@
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
-  import { type Case, ENUM_NAMES, type Fix, findCauseSteps, type PassedRepair, reindent } from './cases.ts';
+  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, findCauseSteps, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 
   interface Props {
@@ -69,11 +69,11 @@
    * fix again also counts as a change and resets the editor.
    */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
-  /** The result of the last test of the learner's code, if that test passed. */
-  let repair = $state.raw<PassedRepair>();
-  /** Whether to show the failing run even if the case is solved. */
+  /** The result of the last check of the learner's code, if the case's own test passed. */
+  let repair = $state.raw<CheckedRepair>();
+  /** Whether to show the failing run even if the case is solved, or there is a run of the learner's code. */
   let revisitingBug = $state(false);
-  const showsBug = $derived(!repaired || revisitingBug);
+  const showsBug = $derived((!repaired && !repair) || revisitingBug);
   let details = $state(false);
 
   // `editing` and `replayedRepair` are the conditions under which the markup imports RepairEditor and RepairedRun.
@@ -171,20 +171,18 @@
     document.activeElement?.scrollIntoView({ block: 'nearest' });
   }
 
-  async function onRepairPassed(passed: PassedRepair): Promise<void> {
-    repair = passed;
-    revisitingBug = false;
+  /** Shows the result of a check. A case that was solved before stays solved, whatever the result. */
+  async function onRepairChecked(checked: CheckedRepair | undefined): Promise<void> {
+    repair = checked;
+    revisitingBug = !checked;
+    if (!checked?.repaired) return;
+
     lessonState.markDone('clinic', name);
 
     await tick();
     ruleSection?.scrollIntoView({ block: 'nearest' });
     // A passing test removes the test button. If that button had the focus, focus the link to the next case.
     if (document.activeElement === document.body) ruleSection?.querySelector('a')?.focus();
-  }
-
-  function onRepairFailed(): void {
-    repair = undefined;
-    revisitingBug = true;
   }
 
   onMount(() => {
@@ -259,7 +257,12 @@
     {#if replayedRepair}
       {#key replayedRepair}
         {#await import('./RepairedRun.svelte') then { default: RepairedRun }}
-          <RepairedRun {lang} {clinicCase} repair={replayedRepair} tools={fixTools} waiting={solved} />
+          <RepairedRun
+            {lang}
+            repair={replayedRepair}
+            tools={fixTools}
+            waiting={replayedRepair.repaired ? solved : loading}
+          />
         {/await}
       {/key}
     {:else if !showsBug}
@@ -279,13 +282,13 @@
         bind:view
       />
     {:else}
-      <p class="loading" role="status">{loadError ? m.failed(loadError) : m.loading}</p>
+      {@render loading(loadError ? m.failed(loadError) : m.loading)}
     {/if}
   {/snippet}
   {#snippet write()}
     {#if editing}
       {#await import('./RepairEditor.svelte') then { default: Repair }}
-        <Repair {lang} {name} {clinicCase} {chosen} onpass={onRepairPassed} onfail={onRepairFailed} />
+        <Repair {lang} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
       {/await}
     {/if}
   {/snippet}
@@ -296,14 +299,20 @@
     <b class="which">{m.recorded}</b>
   {/if}
   {#if repair}
-    <button type="button" onclick={() => (revisitingBug = false)}>{m.watchFix}</button>
+    <button type="button" onclick={() => (revisitingBug = false)}>
+      {repair.repaired ? m.watchFix : m.watchChange}
+    </button>
   {/if}
   <button type="button" aria-pressed={details} onclick={() => (details = !details)}>{m.details}</button>
 {/snippet}
 
 {#snippet fixTools()}
-  <b class="which">✓ {m.withFix}</b>
+  <b class="which">{repair?.repaired ? `✓ ${m.withFix}` : m.withChange}</b>
   <button type="button" onclick={() => (revisitingBug = true)}>{m.watchBug}</button>
+{/snippet}
+
+{#snippet loading(status: string)}
+  <p class="loading" role="status">{status}</p>
 {/snippet}
 
 {#snippet solved(status: string)}

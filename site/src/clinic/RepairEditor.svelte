@@ -1,18 +1,22 @@
 <script lang="ts">
   // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
-  // compiles that function with the rest of the server, and runs the case's test.
+  // compiles that function with the rest of the server, and starts a RepairCheck.
   import { onMount, tick, untrack } from 'svelte';
+  import names from '../../../labs/clinic/server/names.txt?raw';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
+  import { CancelledError } from '../grader/workerClient.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { simplifyMessage } from '../player/simplifyMessage.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
   import { codeMessages } from '../workbench/messages.ts';
+  import SourceLink from '../workbench/SourceLink.svelte';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
-  import type { Case, Fix, PassedRepair } from './cases.ts';
+  import type { Case, CheckedRepair, Fix } from './cases.ts';
   import { clinicMessages } from './messages.ts';
+  import { RepairCheck } from './repairCheck.svelte.ts';
   import { extractBuggyFunction, withImports } from './serverSource.ts';
 
   interface Props {
@@ -22,17 +26,17 @@
     clinicCase: Case;
     /** The proposed fix that the learner chose, if any. Each new value replaces the editor's text. */
     chosen: { fix: Fix } | null;
-    onpass: (repair: PassedRepair) => void;
-    onfail: () => void;
+    /** Called when a check ends. The argument is undefined if the case's own test failed. */
+    onchecked: (repair: CheckedRepair | undefined) => void;
   }
-  let { lang, name, clinicCase, chosen, onpass, onfail }: Props = $props();
+  let { lang, name, clinicCase, chosen, onchecked }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const cm = $derived(codeMessages(lang));
   // svelte-ignore state_referenced_locally
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
-  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive));
+  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive), names);
   let code = $state(buggyCode);
   /** Counts the edits of `code`. */
   let version = $state(0);
@@ -48,13 +52,16 @@
       code = text;
       errorText = '';
       version++;
+      check.reset();
     },
     run: () => void runTest(),
     showError: (text) => (errorText = text),
   });
   const { downloads, grading } = workbench;
-  const passed = $derived(grading.verdict?.result.status === 'passed');
-  const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
+  // svelte-ignore state_referenced_locally
+  const check: RepairCheck = new RepairCheck(workbench, clinicCase, file);
+  const repaired = $derived(check.verdict !== undefined && !check.verdict.failed);
+  const ownFailure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
   /** Whether the code is unchanged since it was graded. */
   const verdictIsCurrent = $derived(grading.graded?.version === version);
   /** The proposed fix that the editor's code matches exactly, if any. Its explanation appears with the verdict. */
@@ -69,11 +76,16 @@
     if (!downloads.workerPool || grading.phase) return;
 
     errorText = '';
-    const finished = await workbench.grade({ lang, run: `^${clinicCase.test}$` });
-    if (!finished) errorText = cm.cancelled;
+    try {
+      const repair = await check.run(files(), lang);
+      if (repair || grading.verdict?.result.status === 'failed') onchecked(repair);
+    } catch (e) {
+      errorText = e instanceof CancelledError ? cm.cancelled : String(e);
+    }
+  }
 
-    if (passed) onpass({ verdict: grading.verdict!, workerPool: downloads.workerPool });
-    else if (grading.verdict) onfail();
+  function scrollIntoView(card: Element): void {
+    card.scrollIntoView({ block: 'nearest' });
   }
 
   onMount(() => {
@@ -81,6 +93,7 @@
     // If no fix is chosen, the learner opened the editor with the button "Show the code". That button has now
     // disappeared, so move the focus to the editor.
     if (!chosen) workbench.editor.goToLine(1);
+    return () => check.reset();
   });
 
   // Whenever the learner chooses a fix, apply it to the code and move the cursor to the first replaced line.
@@ -100,7 +113,7 @@
   });
 </script>
 
-<EditorPane bind:this={editorPane} {workbench} label={passed && verdictIsCurrent ? '' : m.test}>
+<EditorPane bind:this={editorPane} {workbench} label={repaired ? '' : m.test}>
   {#snippet bar()}
     <span>{workbench.downloadStatus || clinicCase.file}</span>
     <button type="button" class="btn aside" onclick={() => workbench.editor.replace(buggyCode)}>
@@ -111,22 +124,45 @@
     {#if errorText}
       <p class="told">{errorText}</p>
     {/if}
-    {#if grading.verdict && verdictIsCurrent && !grading.phase}
-      <div
-        class="card"
-        class:passed
-        class:wrong={!passed}
-        data-verdict={passed ? 'passed' : 'failed'}
-        {@attach (card) => card.scrollIntoView({ block: 'nearest' })}
-      >
-        <h2>{passed ? m.passes : m.stillFails}</h2>
-        {#if failure}
-          <p>{simplifyMessage(failure.message[lang])}</p>
+    {#if check.progress !== undefined}
+      <div class="card" data-verdict="pending" {@attach scrollIntoView}>
+        <h2>{m.ownTestPasses}</h2>
+        <!-- The surrounding element is a live region, which would announce each change of the progress. -->
+        <p><progress value={check.progress} aria-hidden="true"></progress> {m.checkingOthers}</p>
+      </div>
+    {:else if check.verdict?.failed}
+      {@const { part, name: test, failure } = check.verdict.failed}
+      {@const explanation = failure.cause?.what ?? failure.hints?.[0]}
+      <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
+        <h2>{check.verdict.headline[lang]}</h2>
+        <p><code>{part}/{test}</code> {simplifyMessage(failure.message[lang])}</p>
+        {#if explanation}
+          <p>{simplifyMessage(explanation[lang])}</p>
         {/if}
-        {#if matchingFix}
-          <p>{@html renderInlineMarkdown(matchingFix.why[lang])}</p>
-        {/if}
+        {#each failure.cause?.lines ?? [] as { line, role }, i (i)}
+          <p>
+            <SourceLink position="{clinicCase.file}:{line}" ongo={() => workbench.editor.goToLine(line)} />
+            {role[lang]}
+          </p>
+        {/each}
+      </div>
+    {:else if check.verdict}
+      <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
+        <h2>{check.verdict.headline[lang]}</h2>
+        {@render fixExplanation()}
+      </div>
+    {:else if grading.verdict && ownFailure && verdictIsCurrent && !grading.phase}
+      <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
+        <h2>{m.stillFails}</h2>
+        <p>{simplifyMessage(ownFailure.message[lang])}</p>
+        {@render fixExplanation()}
       </div>
     {/if}
   </div>
 </EditorPane>
+
+{#snippet fixExplanation()}
+  {#if matchingFix}
+    <p>{@html renderInlineMarkdown(matchingFix.why[lang])}</p>
+  {/if}
+{/snippet}

@@ -1,7 +1,9 @@
 // Types and helpers for the cases of the bug clinic. A case is a Raft server with one planted bug, which the learner
 // finds and repairs. Case and Fix mirror the types in labs/clinic/clinic.go.
+import type { CompiledProgram } from '../grader/api.ts';
 import type { Text } from '../lesson/scenarios.ts';
-import type { Verdict, WorkerPool } from '../workbench/workerPool.ts';
+import type { TestRun } from '../livecluster/controller.svelte.ts';
+import type { WorkerPool } from '../workbench/workerPool.ts';
 
 /** A proposed replacement for the buggy lines. The learner chooses among several. */
 export interface Fix {
@@ -40,9 +42,12 @@ export interface Case {
   rule: Text;
 }
 
-/** The verdict of a repair that passed the case's test, and the worker pool that can replay the test. */
-export interface PassedRepair {
-  verdict: Verdict;
+/** A repair that passed the case's test and has run the whole lab, with everything needed to play one of its runs. */
+export interface CheckedRepair {
+  repaired: boolean;
+  /** The run that shows the remaining mistake, or the case's own run if the server is repaired. */
+  run: TestRun;
+  program: CompiledProgram;
   workerPool: WorkerPool;
 }
 

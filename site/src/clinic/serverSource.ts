@@ -8,12 +8,12 @@ import type { Case } from './cases.ts';
 
 /**
  * Plants the case's bug in the correct server, and splits the result in two. `code` is a Go file that contains only
- * the buggy function, and `server` contains all other code.
+ * the buggy function and the comment `names`, and `server` contains all other code.
  *
  * The correct version of the function stays in `server`, renamed to `_`. Deleting it could leave unused imports, which
  * Go rejects.
  */
-export function extractBuggyFunction(c: Case, correct: Files): { server: Files; code: string } {
+export function extractBuggyFunction(c: Case, correct: Files, names = ''): { server: Files; code: string } {
   const text = correct[c.file]!;
   const fix = `${c.fixes.find((f) => f.correct)!.code}\n`;
   const at = text.indexOf(fix);
@@ -27,7 +27,7 @@ export function extractBuggyFunction(c: Case, correct: Files): { server: Files; 
       [c.file]:
         text.slice(0, start) + head.replace(/^func \(rf \*Raft\) \w+/, 'func (rf *Raft) _') + text.slice(at),
     },
-    code: `package raft\n\n${head}${c.broken}\n${text.slice(at + fix.length, end)}`,
+    code: `package raft\n\n${head}${c.broken}\n${text.slice(at + fix.length, end)}\n${names}`,
   };
 }
 
@@ -36,13 +36,15 @@ export function extractBuggyFunction(c: Case, correct: Files): { server: Files; 
  * imports are appended to the first line, so that the compiler's line numbers match the editor's.
  */
 export function withImports(server: Files, code: string): string {
+  // A call that the learner has commented out needs no import, and Go would reject an unused one.
+  const statements = code.replace(/\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"/g, ' ');
   let imports = '';
   for (const text of Object.values(server)) {
     for (const [, path] of text.matchAll(/^(?:import |\t)("[\w./]+")$/gm)) {
       const name = /(\w+)"$/.exec(path!)![1]!;
-      const isUsed = new RegExp(`(^|[^.\\w])${name}\\.[A-Z]`).test(code);
+      const isUsed = new RegExp(`(^|[^.\\w])${name}\\.[A-Z]`).test(statements);
       if (isUsed && !(code + imports).includes(path!)) imports += `; import ${path}`;
     }
   }
-  return code.replace('package raft\n', `package raft${imports}\n`);
+  return code.replace(/^\s*package raft\b/m, `$&${imports}`);
 }

@@ -1,7 +1,7 @@
 // Solves every case of the bug clinic in both languages. To save time, the repairs are compiled and graded in Node.js.
 // In the browser, each case's page would have to start the compiler again.
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { extractBuggyFunction, withImports } from '../../src/clinic/serverSource.ts';
 import { openSite, type Site } from '../browser/browser.ts';
@@ -21,6 +21,7 @@ after(async () => {
 });
 
 const correct = readTxtar(`${root}labs/clinic/server/server.txtar`);
+const names = readFileSync(`${root}labs/clinic/server/names.txt`, 'utf8');
 const cases = readdirSync(`${root}labs/clinic/cases`)
   .filter((f) => /^\d/.test(f))
   .map((f) => f.replace('.json', ''));
@@ -28,7 +29,7 @@ const cases = readdirSync(`${root}labs/clinic/cases`)
 for (const name of cases) {
   test(`${name}: the diagnosis leads to a repair that passes`, async () => {
     const c = readCase(name);
-    const { server, code } = extractBuggyFunction(c, correct);
+    const { server, code } = extractBuggyFunction(c, correct, names);
     const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
 
     for (const lang of ['en', 'zh'] as const) {
@@ -56,3 +57,56 @@ test('the page tests a repair, and then shows the Raft rule', async (t) => {
   t.after(() => siteWithCompiler.close());
   await solve(siteWithCompiler, 'zh', cases[0]!);
 });
+
+test('a call that is commented out gets no import', () => {
+  const code = 'package raft\n// time.Sleep(1)\nvar s, n = "//", slices.Max(list)\n';
+  assert.equal(withImports(correct, code).split('\n')[0], 'package raft; import "slices"');
+});
+
+const wrongRepairs = [
+  {
+    name: '14-longer-is-not-newer',
+    change: 'return lastTerm >= rf.entry(rf.lastIndex()).Term',
+    report: /another test fails.*agreement\/rejoin/s,
+  },
+  {
+    name: '20-figure-eight',
+    change: 'if index > rf.commitIndex && rf.entry(rf.lastIndex()).Term == rf.currentTerm {',
+    report: /breaks a rule of Raft.*persistence\/figure8.*replication.go:7/s,
+  },
+];
+
+for (const { name, change, report } of wrongRepairs) {
+  test(`${name}: a repair that only satisfies the case's test neither earns nor loses the tick`, async (t) => {
+    const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
+    t.after(() => siteWithCompiler.close());
+    const { page, errors } = await diagnose(siteWithCompiler, 'en', name);
+    const c = readCase(name);
+    const { code } = extractBuggyFunction(c, correct, names);
+    const rule = page.locator('[data-rule]');
+    const startCheck = async (lines: string): Promise<void> => {
+      await page.locator('.repair .cm-content').press('Control+a');
+      await page.keyboard.insertText(code.replace(c.broken, () => lines));
+      await page.getByRole('button', { name: 'Test the code' }).click();
+      await page.waitForSelector('[data-verdict=pending]');
+    };
+
+    // The edit stops the check of the correct repair.
+    const fix = c.fixes.find((f) => f.correct)!.code;
+    await startCheck(fix);
+    await startCheck(change);
+    assert.match(await page.locator('[data-verdict=failed]').innerText(), report);
+    await page.getByText('With your change').waitFor();
+    assert.notEqual(await page.locator('[data-test]').getAttribute('data-test'), c.test);
+    assert.equal(await rule.count(), 0);
+
+    await startCheck(fix);
+    await rule.waitFor();
+
+    await startCheck(change);
+    await page.waitForSelector('[data-verdict=failed]');
+    await page.reload();
+    await rule.waitFor();
+    assert.deepEqual(errors, []);
+  });
+}

@@ -1,0 +1,87 @@
+// Checks the learner's repair of a case in two stages, like the check of an exercise:
+//
+// 1. The case's own test runs while the learner waits. Its result appears at once.
+// 2. If it passes, the lab's other tests run in the background. The Go package internal/repair then decides whether the
+//    server is repaired, as it does for `grade clinic`.
+import type { Lang } from '../base/lang.ts';
+import type { Failure, Files, Text } from '../grader/api.ts';
+import { CancelledError } from '../grader/workerClient.ts';
+import type { Workbench } from '../workbench/workbench.svelte.ts';
+import type { Verdict } from '../workbench/workerPool.ts';
+import type { Case, CheckedRepair } from './cases.ts';
+
+/** The clinic's decision about a repair. It mirrors Verdict in internal/repair. */
+export interface RepairVerdict {
+  headline: Text;
+  /** The test to show to the learner. It is absent if the server is repaired. */
+  failed?: { part: string; name: string; failure: Failure };
+}
+
+export class RepairCheck {
+  /** The finished fraction of the second stage, or undefined unless that stage is running. */
+  progress = $state<number>();
+  /** The result of the second stage for the code in the editor. */
+  verdict = $state.raw<RepairVerdict>();
+
+  private readonly workbench: Workbench;
+  private readonly clinicCase: Case;
+  /** The path of the learner's file. */
+  private readonly file: string;
+  private stop = new AbortController();
+
+  constructor(workbench: Workbench, clinicCase: Case, file: string) {
+    this.workbench = workbench;
+    this.clinicCase = clinicCase;
+    this.file = file;
+  }
+
+  /** Stops the second stage, and forgets its result. Call it when the code changes. */
+  reset(): void {
+    this.stop.abort();
+    this.stop = new AbortController();
+    this.progress = undefined;
+    this.verdict = undefined;
+  }
+
+  /**
+   * Checks the files, and returns the run to play. Returns undefined if the check ends before the second stage has a
+   * result. Throws a CancelledError if the learner presses "Cancel".
+   */
+  async run(files: Files, lang: Lang): Promise<CheckedRepair | undefined> {
+    this.reset();
+    const { signal } = this.stop;
+    const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$` };
+    if (!(await this.workbench.grade(ownTest, { files, reusesRuns: true })))
+      throw new CancelledError('ended');
+    if (signal.aborted || this.workbench.grading.verdict?.result.status !== 'passed') return undefined;
+
+    // As on a lab page, a separate worker searches for causes and races, so that the next check need not wait for it.
+    const pool = this.workbench.downloads.workerPool!;
+    const judge = pool.createWorker();
+    signal.addEventListener('abort', () => judge.client.terminate());
+    this.progress = 0;
+    try {
+      const lab = await pool.gradeInBackground(files, { lang, lab: 'raft' }, signal, (done, total) => {
+        this.progress = done / total;
+      });
+      await judge.open(lab.options, lab.wasm);
+      this.verdict = await judge.callJson<RepairVerdict>('repair', JSON.stringify(lab.outcomes), this.file);
+      return { program: lab, workerPool: pool, run: this.runToPlay(lab), repaired: !this.verdict.failed };
+    } catch (e) {
+      if (signal.aborted) return undefined;
+      throw e;
+    } finally {
+      judge.client.terminate();
+      if (!signal.aborted) this.progress = undefined;
+    }
+  }
+
+  /** Returns the run with the mistake. For a repaired server, it returns the run that used to fail. */
+  private runToPlay(lab: Verdict): CheckedRepair['run'] {
+    const { failed } = this.verdict!;
+    const name = failed ? `${failed.part}/${failed.name}` : this.clinicCase.test;
+    const { seed } = failed?.failure ?? this.clinicCase;
+    const index = lab.runs.findIndex((run) => `${run.part}/${run.test}` === name && run.seed === seed);
+    return { name, index, outcome: { ...lab.outcomes[index]!, ...(failed && { failure: failed.failure }) } };
+  }
+}
