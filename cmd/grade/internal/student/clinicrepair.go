@@ -51,10 +51,7 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) +
 			plainText(k.Rule.In(c.Lang)))
 	default:
-		// The variables are read at the end of a run, so they don't fit a mistake after which the run went on.
-		_, failedRun := firstRun(v.Result, grader.Failed)
-		details := explain.Options{Variables: failedRun != nil}
-		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), details); err != nil {
+		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), explain.Options{Variables: true}); err != nil {
 			return cli.NoVerdict(err)
 		}
 		c.Report(c.Stdout, f.show).Failure(v.Failed)
