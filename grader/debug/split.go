@@ -4,7 +4,6 @@ package debug
 
 import (
 	"regexp"
-	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
@@ -55,7 +54,9 @@ func endsInBareString(text string, state [][]host.Field) bool {
 		}
 	}
 
-	// The variable's type is unknown, as for S0.log[3].Term. A number is unlikely to be the beginning of a string.
-	_, err := strconv.ParseFloat(c.want, 64)
-	return err != nil
+	// The variable's type is unknown, as for S0.log[3].Term. Guess it from the value in the condition.
+	return !nonString.MatchString(c.want)
 }
+
+// nonString matches printed values that are not strings, such as -1, 1.5 s, true, nil and {1 1001}.
+var nonString = regexp.MustCompile(`^(-?[\d.]+( s|m?s)?|true|false|nil|[\[{].*[\]}])$`)
