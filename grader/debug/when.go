@@ -1,6 +1,7 @@
 package debug
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -40,6 +41,9 @@ func (d *Debugger) when(arg string) string {
 			note = d.formatLine("    assigns to %s, which was %s  %s  %s", "    给 %s 赋值，此前为 %s  %s  %s",
 				v.field, now, all[0].Code, strings.Map(spaceIfUnprintable, all[0].Source))
 			note += d.formatLastChange(v, n)
+		} else if v.valueIn(d.valuesAt(n)) == host.Unknown {
+			// The step shows the change of the whole field, whose text may omit this element.
+			note = fmt.Sprintf("    %v: %s → %s\n", v, d.formatValue(before), d.formatValue(now))
 		}
 
 		d.lastWhen = whenResult{v, n}
