@@ -60,7 +60,7 @@ func Judge(ctx context.Context, p *grader.Program, res *grader.Result, file stri
 // refuse returns the verdict that the server is not repaired, because of the failure of t.
 func refuse(res *grader.Result, file string, t *grader.TestResult, headline i18n.Text) *Verdict {
 	hideOtherFiles(t.Failure, file)
-	// Only computes the totals again, which matters if t passed in the lab.
+	// The method Only recomputes the totals, which change if t passed in the lab.
 	return &Verdict{Headline: headline, Failed: t, Result: res.Only(func(*grader.TestResult) bool { return true })}
 }
 

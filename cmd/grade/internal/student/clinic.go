@@ -231,8 +231,13 @@ func clinicOptions(run *report.LiveProgress) grader.Options {
 	}}
 }
 
-// writeCaseHTML writes the HTML replay of the run that t.Failure describes.
+// writeCaseHTML writes the HTML replay of the run that t.Failure describes. If t is nil, it only prints a note.
 func (c *Commands) writeCaseHTML(ctx context.Context, f *clinicFlags, p *grader.Program, t *grader.TestResult) error {
+	if t == nil {
+		c.noteNoReplay(f.html)
+		return nil
+	}
+
 	page, err := c.recordReplayPage(ctx, p, t, &grader.RunResult{Seed: t.Failure.Seed}, f.show)
 	if err != nil {
 		return err

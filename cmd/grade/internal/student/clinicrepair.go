@@ -5,6 +5,7 @@ package student
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
@@ -36,7 +37,7 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 		}
 	}
 
-	if f.html != "" && v.Failed != nil {
+	if f.html != "" {
 		if err := c.writeCaseHTML(ctx, f, program, v.Failed); err != nil {
 			return err
 		}
@@ -53,6 +54,11 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	default:
 		if err := explain.Failures(ctx, program, explain.Alone(v.Failed), explain.Options{Variables: true}); err != nil {
 			return cli.NoVerdict(err)
+		}
+		if !strings.HasPrefix(v.Failed.Failure.Code, file+":") {
+			// The server stopped in our part of it, such as raft.go. The report would call that line "Your code", and
+			// quote it from any raft.go in the current folder.
+			v.Failed.Failure.Code = ""
 		}
 		c.Report(c.Stdout, f.show).Failure(v.Failed)
 		fmt.Fprintln(c.Stdout)

@@ -20,8 +20,7 @@ func (c *Commands) writeFailureHTML(
 ) error {
 	t, run := firstRun(failuresToKeep(res), grader.Failed)
 	if t == nil {
-		c.Note("grade: no test failed, so %s was not written\n",
-			"grade：没有测试失败，所以没有写 %s\n", file)
+		c.noteNoReplay(file)
 		return nil
 	}
 
@@ -30,6 +29,10 @@ func (c *Commands) writeFailureHTML(
 		return err
 	}
 	return c.writePage(p, file)
+}
+
+func (c *Commands) noteNoReplay(file string) {
+	c.Note("grade: no test failed, so %s was not written\n", "grade：没有测试失败，所以没有写 %s\n", file)
 }
 
 // failuresToKeep returns the result in which --save and --html look for failures. If res contains a failing run, it
