@@ -578,7 +578,7 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 	}
 	reply := func(offset uint64, done bool) Message {
 		return Message{Kind: InstallSnapshotReply, From: 3, Term: s.term, Index: 1, LogTerm: 1,
-			Offset: offset, Done: done}
+			Offset: offset, Done: done, Round: s.round}
 	}
 
 	s.peer(3).next = 1 // as if server 3 had reported an empty log
