@@ -44,8 +44,9 @@ type Config struct {
 	MaxUncommittedEntries int
 
 	// LeaseReads lets a leader answer reads without asking the other servers while
-	// its lease lasts. It relies on clocks that differ by no more than ClockDrift,
-	// and on Stickiness on every server, so it is off by default.
+	// its lease lasts. It relies on clocks that differ by no more than ClockDrift, so
+	// it is off by default. Set it on all servers or on none: it also makes a follower
+	// honor the leader's lease after a restart or a change of term.
 	LeaseReads bool
 
 	// Off turns features off.
@@ -58,16 +59,20 @@ type Config struct {
 // Features are optional: Raft is safe without them. Setting a field in Config.Off
 // turns the feature off, which shows what it is good for.
 type Features struct {
-	PreVote        bool // ask before raising the term (dissertation, 9.6)
-	CheckQuorum    bool // a leader without a majority steps down (dissertation, 6.2)
-	Stickiness     bool // grant no vote while a leader is active (section 6; dissertation, 4.2.3)
-	NoOp           bool // a new leader appends an empty entry (section 8)
-	Pipelining     bool // send more entries before the answer arrives (dissertation, 10.2.1)
-	Coalescing     bool // send many entries in one AppendEntries
-	FastBackup     bool // skip a conflicting term in one step (end of section 5.3)
-	EagerCommit    bool // tell idle followers about a commit before the next heartbeat
-	BackPressure   bool // return ErrBusy instead of growing without limit
-	ChunkedInstall bool // split snapshots into chunks (section 7)
+	PreVote      bool // ask before raising the term (dissertation, 9.6)
+	CheckQuorum  bool // a leader without a majority steps down (dissertation, 6.2)
+	Stickiness   bool // grant no vote while a leader is active (section 6; dissertation, 4.2.3)
+	NoOp         bool // a new leader appends an empty entry (section 8)
+	Pipelining   bool // send more entries before the answer arrives (dissertation, 10.2.1)
+	Coalescing   bool // send many entries in one AppendEntries
+	FastBackup   bool // skip a conflicting term in one step (end of section 5.3)
+	EagerCommit  bool // tell idle followers about a commit before the next heartbeat
+	BackPressure bool // return ErrBusy instead of growing without limit
+
+	// ChunkedInstall splits snapshots into chunks (section 7), and adapts each transfer
+	// to the follower's progress, as Server.Compact describes. Without it, the leader
+	// simply repeats one whole snapshot until the follower confirms it.
+	ChunkedInstall bool
 }
 
 // Rules are the rules that Raft's safety depends on. RandomTimeouts affects only

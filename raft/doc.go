@@ -69,7 +69,7 @@
 // even an empty learner can seem to have caught up.
 //
 // A removed server may never learn of its removal. Shut it down once the change is
-// complete.
+// complete, as [Server.ChangeMembership] defines it.
 //
 // # What the package leaves out
 //
@@ -79,6 +79,9 @@
 //     A new server has to answer the leader before it knows the membership.
 //   - A log file. You store the image, the snapshot's data and the records, and
 //     keep the records separate and in order for [ReadDisk].
+//   - Reading from disk on demand. The log and the snapshot must fit in memory. A
+//     follower also holds the snapshot that it is receiving. For each follower that
+//     is behind, a leader may hold an older snapshot and the entries after it.
 //   - Checksums. Decoding rejects malformed bytes, but a flipped bit can go
 //     unnoticed. You detect damage, and drop a last record that a crash cut short.
 //   - Deduplication of commands. If a client retries after a timeout, its command

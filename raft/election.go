@@ -151,6 +151,19 @@ func (s *Server) sticky() bool {
 	return !s.cfg.Off.Stickiness && (s.role == Leader || s.now < s.leaderContact+s.cfg.ElectionTimeoutMin)
 }
 
+// protectsLeader reports whether the server must refuse a RequestVote, without
+// adopting its term, because a leader is active.
+func (s *Server) protectsLeader(m *Message) bool {
+	if m.Force || !s.sticky() {
+		return false
+	}
+	// To keep the leader undisturbed, it is enough to refuse higher terms. A lease
+	// needs more. Another message, such as a late rejection, may already have raised
+	// this server's term to the candidate's. The leader does not know that, and still
+	// relies on the promise not to vote.
+	return m.Term > s.term || s.cfg.LeaseReads
+}
+
 // mayElect implements the election restriction: the candidate's log must be at
 // least as up-to-date as the voter's (section 5.4.1).
 func (s *Server) mayElect(m *Message) bool {

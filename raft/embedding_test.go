@@ -105,3 +105,15 @@ func TestMemberWithLostDiskNeedsNewID(t *testing.T) {
 	c.runFor(time.Second)
 	wantValues(t, c, 6, 6, 0, 6)
 }
+
+func TestOverwrittenChangeIsNotComplete(t *testing.T) {
+	c := startCounter(1, 2, 3)
+	old := c.awaitLeader()
+	must(old.core.ChangeMembership(c.now, []raft.ID{1, 2, 4}, nil))
+	old.handleEffects(func([]byte) {})
+	old.boot(c.now + time.Minute) // its clock is ahead, so another server times out first
+	c.runFor(time.Second)
+	if old.hasChangedTo([]raft.ID{1, 2, 4}, nil) || !old.hasChangedTo([]raft.ID{1, 2, 3}, nil) {
+		t.Errorf("the members are %v, want the old membership, committed", old.core.Members())
+	}
+}

@@ -2,6 +2,7 @@ package raft_test
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"time"
 
@@ -36,13 +37,13 @@ func Example() {
 	must(leader.core.ChangeMembership(c.now, []raft.ID{1, 2, 3}, []raft.ID{4}))
 	c.runUntil(func() bool {
 		match, ok := leader.core.MatchIndex(4)
-		return leader.changeIsComplete() && ok && match >= leader.core.Status().Commit
+		return leader.hasChangedTo([]raft.ID{1, 2, 3}, []raft.ID{4}) && ok && match >= leader.core.Status().Commit
 	})
 	fmt.Println("learners:", leader.core.Members().Learners, "values:", c.values())
 
 	// The learner has caught up, so it can become a voter.
 	must(leader.core.ChangeMembership(c.now, []raft.ID{1, 2, 3, 4}, nil))
-	c.runUntil(leader.changeIsComplete)
+	c.runUntil(func() bool { return leader.hasChangedTo([]raft.ID{1, 2, 3, 4}, nil) })
 	c.add(4)
 	fmt.Println("voters:", leader.core.Members().Voters, "values:", c.values())
 
@@ -108,10 +109,11 @@ func (r *replica) takeSnapshot() {
 	must(r.core.Compact(r.core.Status().Applied, []byte(strconv.Itoa(r.value))))
 }
 
-// changeIsComplete reports whether the latest change of the membership is committed.
-func (r *replica) changeIsComplete() bool {
-	status := r.core.Status()
-	return !r.core.Members().Joint() && status.MembersIndex <= status.Commit
+// hasChangedTo reports whether the change to these voters and learners is complete. Both lists must be sorted.
+func (r *replica) hasChangedTo(voters, learners []raft.ID) bool {
+	members, status := r.core.Members(), r.core.Status()
+	return slices.Equal(members.Voters, voters) && slices.Equal(members.Learners, learners) &&
+		!members.Joint() && status.MembersIndex <= status.Commit
 }
 
 // cluster stands in for a clock, and for a network that loses nothing.

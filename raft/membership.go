@@ -133,9 +133,12 @@ func (s *Server) onMembershipChange() {
 
 // ChangeMembership starts a change to the given voters and learners (section 6).
 // If the voters change, the cluster first enters the joint configuration
-// C_old,new. The leader appends C_new on its own once C_old,new is committed. The
-// change is complete when Members is no longer joint and Status.MembersIndex is
-// committed.
+// C_old,new. The leader appends C_new on its own once C_old,new is committed.
+//
+// The change is complete when Members has the requested voters and learners, is not
+// joint, and Status.MembersIndex is committed. Check all three: a new leader can
+// overwrite the change, and the old membership then meets the last two conditions.
+// In that case, ask the new leader for the change.
 //
 // It returns ErrChanging while an earlier change is incomplete, and ErrNotReady
 // until the leader has committed an entry of its term. Retry later in both cases.

@@ -34,8 +34,10 @@ type State struct {
 
 // Snapshot replaces the log up to and including Index (section 7).
 type Snapshot struct {
-	Index   uint64 // lastIncludedIndex
-	Term    uint64 // lastIncludedTerm
+	Index uint64 // lastIncludedIndex
+	Term  uint64 // lastIncludedTerm
+	// Members is the membership at Index. An empty value stands for the cluster's
+	// initial membership, which a server that was added later may not know.
 	Members Membership
 	Data    []byte // the service's state; must not be modified
 }

@@ -104,7 +104,8 @@ func New(cfg Config, disk Disk, now time.Duration) (*Server, error) {
 	s.log.reset(position{disk.Snapshot.Index, disk.Snapshot.Term})
 	members := cfg.Members
 	if disk.Snapshot.Index > 0 {
-		members = disk.Snapshot.Members
+		members = disk.Snapshot.membersOr(cfg.Members)
+		s.snapshot.Members = members
 	}
 	s.memberships = []membershipAt{{disk.Snapshot.Index, members}}
 
@@ -159,7 +160,7 @@ func (s *Server) Step(now time.Duration, m *Message) error {
 	case m.Kind == PreVoteReply && !m.Reject:
 		s.onPreVoteGranted(m)
 		return nil
-	case m.Kind == RequestVote && m.Term > s.term && !m.Force && s.sticky():
+	case m.Kind == RequestVote && s.protectsLeader(m):
 		s.refuse(m)
 		return nil
 	case m.Term > s.term: // Figure 2, "Rules for Servers: All Servers"

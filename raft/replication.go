@@ -25,9 +25,13 @@ type peer struct {
 	round       uint64
 	// sending is the snapshot that is being sent to the follower, or nil. acked is
 	// the number of bytes that the follower has received. Meanwhile, waiting is
-	// true while a chunk is unanswered.
-	sending *Snapshot
-	acked   uint64
+	// true while a chunk is unanswered, and chunkRound is the round in which it was sent.
+	sending    *Snapshot
+	acked      uint64
+	chunkRound uint64
+	// backlog is nil unless the follower is receiving a snapshot, or catching up after
+	// one.
+	backlog *backlog
 }
 
 // inflight is a ring buffer. It holds the last index of each unanswered
@@ -98,9 +102,23 @@ func (s *Server) lastQuorumContact() time.Duration {
 	return time.Duration(s.quorumValue(uint64(s.now), func(p *peer) uint64 { return uint64(p.lastContact) }))
 }
 
+// logFor returns the log in which to look for the entry at p.next.
+//
+// Sending from a backlog is safe: its entries are committed, so they are exactly the
+// ones that the leader's log would hold if it had not been compacted.
+func (s *Server) logFor(p *peer) *raftLog {
+	if p.backlog != nil && p.next <= s.log.base.Index {
+		return &p.backlog.raftLog
+	}
+	return &s.log
+}
+
 // replicate sends a follower everything that is pending for it (section 5.3).
 func (s *Server) replicate(p *peer) {
-	if p.sending == nil && p.next <= s.log.base.Index {
+	if p.backlog != nil && p.match >= s.log.commit {
+		p.backlog = nil // the follower has caught up
+	}
+	if p.sending == nil && p.next <= s.logFor(p).base.Index {
 		s.beginInstall(p)
 	}
 	if p.sending != nil {
@@ -113,7 +131,7 @@ func (s *Server) replicate(p *peer) {
 		maxBytes = 0 // sends one entry per message
 	}
 	for p.next <= s.log.last() && !p.waiting && !p.inflight.full() {
-		entries := s.log.batch(p.next, maxBytes)
+		entries := s.logFor(p).batch(p.next, maxBytes)
 		s.sendAppendEntries(p, entries)
 		if p.streaming {
 			p.next += uint64(len(entries))
@@ -132,7 +150,7 @@ func (s *Server) replicate(p *peer) {
 
 func (s *Server) sendAppendEntries(p *peer, entries []Entry) {
 	prev := p.next - 1
-	prevTerm, _ := s.log.term(prev)
+	prevTerm, _ := s.logFor(p).term(prev)
 	s.out = append(s.out, Message{Kind: AppendEntries, From: s.id, To: p.id, Term: s.term,
 		Index: prev, LogTerm: prevTerm, Entries: entries, Commit: s.log.commit, Round: s.round})
 	p.sentCommit = s.log.commit
@@ -240,7 +258,7 @@ func (s *Server) backtrack(p *peer, m *Message) {
 	p.next = m.Index
 	if !s.cfg.Off.FastBackup {
 		// If the hint lies before the log's base, next does too. The follower then
-		// gets the snapshot.
+		// gets its backlog or the snapshot.
 		p.next = min(m.HintIndex, s.log.lastAtMost(m.HintIndex, m.HintTerm).Index) + 1
 	}
 	p.next = max(p.match+1, min(p.next, m.Index))
@@ -257,6 +275,9 @@ func (s *Server) advanceCommit() {
 		n := s.quorumValue(s.log.last(), func(p *peer) uint64 { return p.match })
 		if n <= s.log.commit {
 			return
+		}
+		if n > s.log.last() {
+			return // only with Config.Unsafe can followers acknowledge entries that the leader lacks
 		}
 		if t, _ := s.log.term(n); t != s.term && !s.cfg.Unsafe.CommitCurrentTermOnly {
 			return

@@ -244,6 +244,23 @@ func TestLeaseAnswersReadsAtOnce(t *testing.T) {
 	}
 }
 
+// Dissertation, 6.4.1: a follower grants no vote during the leader's lease, even if its term has risen since.
+func TestNoVoteDuringLease(t *testing.T) {
+	s := boot(t, Config{LeaseReads: true}, Disk{})
+	answer(t, s, Message{Kind: AppendEntries, From: 2, Term: 1, Round: 1})
+	give(t, s, Message{Kind: PreVoteReply, From: 3, Term: 2, Reject: true})
+
+	request := Message{Kind: RequestVote, From: 3, Term: 2}
+	s.now = 149 * ms
+	if !answer(t, s, request).Reject {
+		t.Error("voted during the lease")
+	}
+	s.now = 150 * ms
+	if answer(t, s, request).Reject {
+		t.Error("refused to vote after the lease")
+	}
+}
+
 // Dissertation, 3.10: to transfer its leadership, the leader brings the target server's log up to date, and then sends
 // TimeoutNow. The leader rejects proposals until the transfer succeeds or an election timeout passes.
 func TestLeadershipTransfer(t *testing.T) {
@@ -308,6 +325,17 @@ func TestUnsafeRulesLoseState(t *testing.T) {
 	answer(t, s, Message{Kind: AppendEntries, From: 3, Term: 2, Entries: []Entry{{1, 2, NoOp, nil}}})
 	if s.log.commit != 0 || s.log.last() != 1 {
 		t.Errorf("commit %d, last %d: the committed entries should be lost", s.log.commit, s.log.last())
+	}
+}
+
+// Without Persistence, a server can lead the same term twice, and get replies about a log that it has forgotten.
+func TestUnsafeLeaderCommitsOnlyEntriesThatItHas(t *testing.T) {
+	s := boot(t, Config{Unsafe: Rules{Persistence: true, CommitCurrentTermOnly: true}}, Disk{})
+	lead(t, s)
+	give(t, s, ack(2, s, 100))
+	give(t, s, ack(3, s, 100))
+	if s.log.commit > s.log.last() {
+		t.Errorf("commit %d, last %d", s.log.commit, s.log.last())
 	}
 }
 

@@ -11,16 +11,84 @@ type incoming struct {
 // data must be the state right after the entry at index was applied. Once the
 // service has applied all that Effects returned, that index is Status.Applied. The
 // caller must not modify data afterwards.
+//
+// A follower that lacks one of the replaced entries gets the leader's newest
+// snapshot. It is fine to compact again during that transfer: the leader keeps the
+// later entries for the follower until it has caught up. Only if they outgrow the
+// snapshot by 64 MiB does the follower need another snapshot.
 func (s *Server) Compact(index uint64, data []byte) error {
 	if index <= s.log.base.Index || index > min(s.log.applied, s.log.commit) {
 		return ErrNotApplied
 	}
 	term, _ := s.log.term(index)
 	s.snapshot = Snapshot{Index: index, Term: term, Members: s.membersAt(index), Data: data}
+	for _, p := range s.peers {
+		s.extendBacklog(p)
+	}
 	s.log.compact(position{index, term})
 	s.dropCompactedMemberships()
 	s.saveSnapshot = true
 	return nil
+}
+
+// membersOr returns the snapshot's membership, or initial if it has none.
+//
+// The initial membership is in no log entry, so a server that was added later knows
+// none until it reaches the first change. A snapshot that it takes before then has no
+// members. Every change names at least one voter, so such a snapshot covers no
+// change, and the initial membership is still in effect at its index.
+//
+// If this server was added later too, initial may be empty as well. That is harmless:
+// it is no member at that index, and the entry that adds it lists all members.
+func (s *Snapshot) membersOr(initial Membership) Membership {
+	if len(s.Members.Voters) == 0 {
+		return initial
+	}
+	return s.Members
+}
+
+// backlog holds the compacted entries that one follower needs after its snapshot. It
+// ends at the base of the leader's log.
+type backlog struct {
+	raftLog
+	bytes int // memoryOf(entries)
+}
+
+// memoryOf estimates the number of bytes that entries occupy.
+func memoryOf(entries []Entry) int {
+	const entrySize = 48
+	n := entrySize * len(entries)
+	for i := range entries {
+		n += len(entries[i].Data)
+	}
+	return n
+}
+
+// backlogSlack is the number of bytes by which a backlog may outgrow the snapshot.
+const backlogSlack = 64 << 20
+
+// extendBacklog keeps the entries that a new snapshot is about to replace, if p is
+// still catching up from an earlier one. Without them, a follower whose transfer
+// takes longer than the time between two compactions would never get past snapshots.
+func (s *Server) extendBacklog(p *peer) {
+	b := p.backlog
+	if b == nil {
+		return
+	}
+
+	replaced := s.log.slice(b.last()+1, s.snapshot.Index)
+	b.append(replaced...)
+	b.bytes += memoryOf(replaced)
+	if term, ok := b.term(p.match); ok && p.match > b.base.Index {
+		b.bytes -= memoryOf(b.slice(b.base.Index+1, p.match))
+		b.compact(position{p.match, term})
+	}
+
+	// A follower that is down, or slower than the clients, must not exhaust the
+	// leader's memory. By now, the snapshot is also cheaper to send than the entries.
+	if b.bytes > len(s.snapshot.Data)+backlogSlack {
+		p.backlog = nil
+	}
 }
 
 // dropCompactedMemberships removes memberships that the snapshot makes obsolete.
@@ -37,6 +105,9 @@ func (s *Server) beginInstall(p *peer) {
 	p.sending, p.acked = &snapshot, 0
 	p.streaming, p.waiting = false, false
 	p.inflight.clear()
+	if !s.cfg.Off.ChunkedInstall {
+		p.backlog = &backlog{raftLog: raftLog{base: s.log.base}}
+	}
 }
 
 // sendChunk sends the next chunk unless the previous one is unanswered. In that
@@ -57,6 +128,9 @@ func (s *Server) sendChunk(p *peer) {
 		Index: p.sending.Index, LogTerm: p.sending.Term, Members: &p.sending.Members,
 		Offset: p.acked, Data: data, Done: done,
 	})
+	if !p.waiting {
+		p.chunkRound = s.round
+	}
 	p.waiting, p.heartbeatDue = true, false
 }
 
@@ -73,6 +147,12 @@ func (s *Server) onInstallSnapshot(m *Message) {
 	}
 
 	in := &s.incoming
+	if in.term == m.Term && at.Index < in.at.Index && len(in.data) > 0 {
+		// A leader never goes back to an older snapshot, so this message was delayed.
+		// It must not discard the chunks of the newer one.
+		s.reply(m, r)
+		return
+	}
 	if in.term != m.Term || in.at != at {
 		*in = incoming{term: m.Term, at: at}
 	}
@@ -92,6 +172,10 @@ func (s *Server) onInstallSnapshot(m *Message) {
 // entries that follow the snapshot if the log matches it, and discards the whole
 // log otherwise (Figure 13, rules 6 and 7).
 func (s *Server) install(snapshot Snapshot) {
+	// The oldest membership was set at or before log.base, which the snapshot covers.
+	// So if the snapshot covers no change, that membership is the initial one.
+	snapshot.Members = snapshot.membersOr(s.memberships[0].Membership)
+
 	at := position{snapshot.Index, snapshot.Term}
 	memberships := []membershipAt{{at.Index, snapshot.Members}}
 	if s.log.matches(at) {
@@ -119,10 +203,7 @@ func (s *Server) onInstallSnapshotReply(m *Message) {
 		return
 	}
 	if !m.Done {
-		// If the follower restarted and lost the first chunks, Offset tells where to
-		// continue.
-		p.acked = min(m.Offset, uint64(len(p.sending.Data)))
-		p.waiting = false
+		s.continueInstall(p, m)
 		return
 	}
 	p.match = max(p.match, m.Index)
@@ -130,4 +211,27 @@ func (s *Server) onInstallSnapshotReply(m *Message) {
 	p.sending, p.waiting, p.streaming = nil, false, true
 	s.advanceCommit()
 	s.sendTimeoutNow(p)
+}
+
+// continueInstall chooses the next chunk after the follower reported that it has only
+// m.Offset bytes of the snapshot.
+func (s *Server) continueInstall(p *peer, m *Message) {
+	if !s.cfg.Off.ChunkedInstall && m.Offset <= p.acked {
+		// A reply without progress suggests a loss only if it answers a heartbeat that
+		// was sent after the chunk. Otherwise the chunk is still on its way. A second
+		// copy would cause a second reply, and so a second copy of every later chunk.
+		// Waiting cannot stall the transfer, because each heartbeat has a new round.
+		if !p.waiting || m.Round <= p.chunkRound {
+			return
+		}
+
+		// The follower has nothing, perhaps because it was down. So starting over costs
+		// nothing, and picks up any snapshot that was taken meanwhile.
+		if m.Offset == 0 {
+			s.beginInstall(p)
+			return
+		}
+	}
+	p.acked = min(m.Offset, uint64(len(p.sending.Data)))
+	p.waiting = false
 }

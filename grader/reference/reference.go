@@ -36,7 +36,7 @@ type Service interface {
 
 // Lab returns a configuration that meets the requirements of the Raft lab. The first command must get index 1, so new
 // leaders append no no-op entry. Leaders send at most ten heartbeats per second. Only one AppendEntries is in flight
-// to each follower, so that concurrent commands share a message.
+// to each follower, so that concurrent commands share a message. A snapshot is sent in one message.
 func Lab() raft.Config {
 	return raft.Config{
 		ElectionTimeoutMin:    300 * time.Millisecond,
@@ -44,7 +44,7 @@ func Lab() raft.Config {
 		HeartbeatInterval:     100 * time.Millisecond,
 		MaxInflight:           1,
 		MaxUncommittedEntries: 1 << 20,
-		Off:                   raft.Features{NoOp: true},
+		Off:                   raft.Features{NoOp: true, ChunkedInstall: true},
 	}
 }
 
@@ -120,6 +120,10 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		}
 		if err != nil {
 			fx = append(fx, sim.Effect{Kind: sim.Note, Text: "bad message", Data: []byte(err.Error())})
+		}
+		if ev.More && s.oneWay {
+			// The next event collects this one's effects. RPCs can't wait, because each reply needs its incomingCall.
+			return fx, sim.Time(s.core.Deadline())
 		}
 	case sim.CallFailed:
 		// There is nothing to do, because the core retransmits lost messages on its own timers.

@@ -94,6 +94,8 @@ func (s *Settings) config() raft.Config {
 			// from the next AppendEntries. A cluster that sets Members keeps the no-op entry, because without it a new
 			// leader could not change the membership immediately.
 			NoOp: s.Members == 0, EagerCommit: true,
+			// Snapshots are sent whole, as in the lab. The hashes in shared links depend on these messages.
+			ChunkedInstall: true,
 		},
 		Unsafe: raft.Rules{
 			CommitCurrentTermOnly: !s.CommitRule, Persistence: !s.Persistence, RandomTimeouts: !s.RandomTimeouts,

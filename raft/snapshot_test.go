@@ -1,0 +1,123 @@
+package raft
+
+import (
+	"slices"
+	"testing"
+)
+
+// This file tests snapshots of servers that join late or fall behind. The helpers are in rules_test.go.
+
+func compact(t *testing.T, s *Server, data string) {
+	t.Helper()
+	if err := s.Compact(s.log.applied, []byte(data)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// A new server can compact before it knows any membership. Its snapshot must not erase the membership of a voter, even
+// if an earlier release already saved it to that voter's disk.
+func TestSnapshotWithoutMembers(t *testing.T) {
+	newcomer, err := New(Config{ID: 4}, Disk{}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	give(t, newcomer, Message{Kind: AppendEntries, From: 2, Term: 1, Entries: diskOf(1, 1, 1).Entries, Commit: 2})
+	compact(t, newcomer, "state")
+	snapshot := newcomer.Effects().Snapshot
+	if snapshot == nil || snapshot.Index != 2 {
+		t.Fatalf("Compact succeeded, but the snapshot to save is %+v", snapshot)
+	}
+
+	// The receiver has a change that never committed, and that the snapshot overwrites.
+	disk := diskOf(2, 1)
+	disk.Entries = append(disk.Entries, Entry{2, 2, MembershipChange, encodeMembership(nil, Membership{Voters: []ID{2}})})
+	receiver := boot(t, Config{}, disk)
+	give(t, receiver, Message{Kind: InstallSnapshot, From: 4, Term: 3, Index: 2, LogTerm: 1,
+		Members: &snapshot.Members, Data: snapshot.Data, Done: true})
+	restarted := boot(t, Config{}, Disk{State: State{Term: 3}, Snapshot: *snapshot})
+
+	for name, s := range map[string]*Server{"receiver": receiver, "restarted": restarted} {
+		want := []ID{1, 2, 3}
+		if !slices.Equal(s.Members().Voters, want) || !slices.Equal(s.Snapshot().Members.Voters, want) {
+			t.Fatalf("%s: members %v, and %v in the snapshot", name, s.Members(), s.Snapshot().Members)
+		}
+		lead(t, s)
+	}
+}
+
+// A follower never mixes the chunks of two leaders, and keeps its chunks when an older snapshot arrives late.
+func TestChunksOfDifferentSnapshots(t *testing.T) {
+	s := boot(t, Config{}, Disk{})
+	for _, c := range []struct{ term, index, offset, want uint64 }{
+		{term: 1, index: 9, offset: 0, want: 2},
+		{term: 1, index: 5, offset: 0, want: 0},
+		{term: 1, index: 9, offset: 2, want: 4},
+		{term: 2, index: 9, offset: 4, want: 0},
+	} {
+		r := answer(t, s, Message{Kind: InstallSnapshot, From: ID(1 + c.term), Term: c.term, Index: c.index, LogTerm: 1,
+			Offset: c.offset, Data: []byte("ab")})
+		if r.Offset != c.want {
+			t.Errorf("%+v: the follower has %d bytes", c, r.Offset)
+		}
+	}
+}
+
+// compactDuringTransfer returns a leader that sent server 3 a snapshot up to index 1, and then committed and compacted
+// the given number of commands of 1 MiB.
+func compactDuringTransfer(t *testing.T, cfg Config, commands int) *Server {
+	s := boot(t, cfg, Disk{})
+	lead(t, s)
+	give(t, s, ack(2, s, 1))
+	compact(t, s, "old")
+	s.Effects()
+
+	command := make([]byte, 1<<20)
+	for range commands {
+		give(t, s, ack(2, s, s.appendOwn(Command, command)))
+		compact(t, s, "new")
+	}
+	s.Tick(s.Deadline())
+	s.Effects()
+	return s
+}
+
+func TestCompactionDuringTransfer(t *testing.T) {
+	// Saved runs of the labs and of the playground rely on the behavior without ChunkedInstall.
+	whole := Config{Off: Features{ChunkedInstall: true}}
+	for _, c := range []struct {
+		name      string
+		cfg       Config
+		commands  int
+		installed bool
+		wantKind  MessageKind
+		wantIndex uint64
+	}{
+		{"a slow follower gets the entries", Config{}, 5, true, AppendEntries, 1},
+		{"the backlog is limited", Config{}, 70, true, InstallSnapshot, 71},
+		{"a returning follower gets the newest snapshot", Config{}, 5, false, InstallSnapshot, 6},
+		{"a whole snapshot has no backlog", whole, 5, true, InstallSnapshot, 6},
+		{"a whole snapshot is repeated", whole, 5, false, InstallSnapshot, 1},
+	} {
+		s := compactDuringTransfer(t, c.cfg, c.commands)
+		m := give(t, s, Message{Kind: InstallSnapshotReply, From: 3, Term: 1, Index: 1, Round: s.round, Done: c.installed})[0]
+		if m.To != 3 || m.Kind != c.wantKind || m.Index != c.wantIndex || m.LogTerm != 1 {
+			t.Errorf("%s: sent %v at %d.%d to %d", c.name, m.Kind, m.Index, m.LogTerm, m.To)
+		}
+	}
+}
+
+func TestBacklogShrinksAsFollowerCatchesUp(t *testing.T) {
+	s := compactDuringTransfer(t, Config{}, 5)
+	give(t, s, Message{Kind: InstallSnapshotReply, From: 3, Term: 1, Index: 1, Done: true})
+	give(t, s, ack(3, s, 5))
+	give(t, s, ack(2, s, propose(t, s, "x")))
+	compact(t, s, "newer")
+	if b := s.peer(3).backlog; b.base.Index != 5 || b.last() != 7 || b.bytes != memoryOf(b.entries) {
+		t.Errorf("the backlog has %d bytes after index %d up to %d, want entries 6 and 7", b.bytes, b.base.Index, b.last())
+	}
+
+	give(t, s, ack(3, s, 7))
+	if s.peer(3).backlog != nil {
+		t.Error("the follower has caught up, but still has a backlog")
+	}
+}
