@@ -12,10 +12,19 @@ import (
 // has no API for either, because no real server needs one. So this file, and no other, writes to the core's private
 // fields through reflection.
 
-// coreField returns a pointer to the private field of core with the given name. T must be the field's type.
-func coreField[T any](core *raft.Server, name string) *T {
-	return (*T)(unsafe.Pointer(reflect.ValueOf(core).Elem().FieldByName(name).UnsafeAddr()))
+// coreField returns a pointer to the private field of core with the given path. T must be the field's type.
+func coreField[T any](core *raft.Server, path ...string) *T {
+	field := reflect.ValueOf(core).Elem()
+	for _, name := range path {
+		field = field.FieldByName(name)
+	}
+	return (*T)(unsafe.Pointer(field.UnsafeAddr()))
 }
+
+// tolerateViolations makes the core overwrite a committed entry instead of panicking, so that the learner sees the
+// violation. The current settings can't tell whether that will be needed: the damage from a rule that was off can
+// reach a server long after the rule is on again.
+func tolerateViolations(core *raft.Server) { *coreField[bool](core, "log", "unsafe") = true }
 
 // reconfigure applies c to a running Raft server, but keeps the server's identity and the options that Settings
 // doesn't control. It restarts the running timers. The parameter spread is a random number that selects the new
