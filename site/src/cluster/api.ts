@@ -28,6 +28,8 @@ export type WorkerRequest =
 export interface WorkerResponse {
   /** The error message, or undefined if the request succeeded. */
   error?: string;
+  /** Whether the error is a panic of the Go program. */
+  panicked?: boolean;
   /** The cluster's current virtual time. */
   now: number;
   /**
@@ -58,6 +60,9 @@ export class ActionError extends Error {
     this.isUnresolvedName = message === 'nobody';
   }
 }
+
+/** The Go program panicked. Its cluster is lost, so the next request must be `create`. */
+export class PanicError extends Error {}
 
 /** The browser lacks WebAssembly or web workers, or the web worker failed. */
 export class NoWasmError extends Error {}
@@ -196,8 +201,10 @@ export class ClusterWorker implements Engine {
     const id = this.nextId++;
     return new Promise((done, fail) => {
       this.pendingCalls.set(id, {
-        done: (response) =>
-          response.error === undefined ? done(response) : fail(new ActionError(response.error)),
+        done: (response) => {
+          if (response.error === undefined) done(response);
+          else fail(response.panicked ? new PanicError(response.error) : new ActionError(response.error));
+        },
         fail,
       });
       this.worker.postMessage({ id, call: request });

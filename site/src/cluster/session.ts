@@ -6,7 +6,7 @@
 // unless a comment gives another unit.
 
 import { type MarkKind, Model } from '../player/model.ts';
-import { ActionError, type ClusterUpdate, ClusterWorker, type Engine } from './api.ts';
+import { ActionError, type ClusterUpdate, ClusterWorker, type Engine, PanicError } from './api.ts';
 
 /** An action, such as "crash S1", and the virtual time at which it was performed. */
 export interface TimedAction {
@@ -84,6 +84,13 @@ export function parseScript(script: string): ParsedScript {
   return parsed;
 }
 
+/** Returns a script without its `at` and `until` lines. */
+const headerOf = (script: string): string =>
+  script
+    .split('\n')
+    .filter((l) => l !== '' && !/^(at|until) /.test(l))
+    .join('\n');
+
 /** Returns an empty model for the run of a script. */
 export function createModel(parsed: ParsedScript): Model {
   const model = new Model(parsed.servers, parsed.clients);
@@ -119,6 +126,11 @@ export class LiveSession {
   actions: readonly TimedAction[];
   /** The time beyond which `advance` does not run the cluster. `runTo` ignores this limit. */
   timeLimit = Infinity;
+  /**
+   * Set if the simulator panicked. The run then stays at its last good state until the user changes its history.
+   * `action` is the action that panicked, if any. It is not part of `actions`.
+   */
+  panic: { error: PanicError; action?: TimedAction } | undefined;
   private readonly engine: Engine;
   private readonly subscribers = new Set<(forked: boolean) => void>();
   /** Resolves when the last queued job has finished. */
@@ -140,10 +152,7 @@ export class LiveSession {
     const parsed = parseScript(script);
     this.engine = engine;
     this.initialScript = parsed;
-    this.scriptHeader = script
-      .split('\n')
-      .filter((l) => l !== '' && !/^(at|until) /.test(l))
-      .join('\n');
+    this.scriptHeader = headerOf(script);
     this.actions = parsed.actions;
 
     this.model = model ?? createModel(parsed);
@@ -155,10 +164,31 @@ export class LiveSession {
     this.applyUpdate(update);
   }
 
-  /** Runs `script` on raftlab's own servers in a new web worker. */
+  /** Runs `script` on raftlab's own servers in a new web worker. If the script panics, the run ends before that. */
   static async create(script: string): Promise<LiveSession> {
-    const { cluster, update } = await ClusterWorker.create(script);
-    return new LiveSession(cluster, script, update);
+    try {
+      const { cluster, update } = await ClusterWorker.create(script);
+      return new LiveSession(cluster, script, update);
+    } catch (e) {
+      if (!(e instanceof PanicError) || script === headerOf(script)) throw e;
+      return LiveSession.replayUntilPanic(script);
+    }
+  }
+
+  /** Runs a script one action at a time, so that the part before its panic is kept. */
+  private static async replayUntilPanic(script: string): Promise<LiveSession> {
+    const session = await LiveSession.create(headerOf(script));
+    const { actions, until } = parseScript(script);
+    try {
+      for (const { at, line } of actions) {
+        await session.runTo(at);
+        await session.act(line);
+      }
+      await session.runTo(until);
+    } catch (e) {
+      if (!(e instanceof PanicError)) throw e;
+    }
+    return session;
   }
 
   /**
@@ -177,19 +207,37 @@ export class LiveSession {
   }
 
   get ended(): boolean {
-    return this.engine.ended === true;
+    return this.engine.ended === true || this.panic !== undefined;
   }
 
   /** Simulates toward time t. The call is limited to less than one animation frame, so it may stop before t. */
   advance(t: number): Promise<void> {
-    return this.enqueue(async () => this.applyUpdate(await this.engine.advance(Math.min(t, this.timeLimit))));
+    return this.enqueue(() => this.simulate(Math.min(t, this.timeLimit)));
   }
 
-  /** Runs until time t or the end of the run, however long that takes. */
+  /** Runs until time t or the end of the run, however long that takes. Throws a PanicError after a panic. */
   runTo(t: number): Promise<void> {
     return this.enqueue(async () => {
-      while (this.model.end < t && !this.ended) this.applyUpdate(await this.engine.advance(t, 200));
+      while (this.model.end < t && !this.ended) await this.simulate(t, 200);
+      if (this.panic) throw this.panic.error;
     });
+  }
+
+  private async simulate(t: number, budget?: number): Promise<void> {
+    if (this.panic) return;
+    try {
+      this.applyUpdate(await this.engine.advance(t, budget));
+    } catch (error) {
+      if (!(error instanceof PanicError)) throw error;
+      await this.recover({ error });
+    }
+  }
+
+  /** Rebuilds the cluster that a panic destroyed. That is safe, because the history holds only what succeeded. */
+  private async recover(panic: LiveSession['panic']): Promise<void> {
+    await this.restore(this.history);
+    this.panic = panic;
+    this.notify(false);
   }
 
   /**
@@ -197,7 +245,7 @@ export class LiveSession {
    * is discarded. The method `undo` can restore that part.
    *
    * `line` may contain several actions, one per line, which are undone together. If the engine rejects any of the
-   * actions, this method throws an ActionError and leaves the session unchanged.
+   * actions, this method throws an ActionError and leaves the session unchanged. After a panic, it throws a PanicError.
    */
   act(line: string, t = Infinity): Promise<void> {
     return this.enqueue(async () => {
@@ -208,7 +256,9 @@ export class LiveSession {
       try {
         for (const action of line.split('\n')) results.push(await this.engine.act(action));
       } catch (e) {
-        if (fork || results.length > 0) await this.restore(before);
+        if (e instanceof PanicError)
+          await this.recover({ error: e, action: { at: Math.min(t, before.end), line } });
+        else if (fork || results.length > 0) await this.restore(before);
         throw e;
       }
 
@@ -219,6 +269,7 @@ export class LiveSession {
         this.applyUpdate(update);
       }
 
+      this.panic = undefined;
       this.undoStack.push(before);
       this.redoStack = [];
       this.notify(false);
@@ -239,7 +290,7 @@ export class LiveSession {
   }
 
   get canUndo(): boolean {
-    return this.userActions.length > 0;
+    return this.userActions.length > 0 || this.panic?.action !== undefined;
   }
 
   get canRedo(): boolean {
@@ -249,6 +300,12 @@ export class LiveSession {
   /** Restores the history from before the last action. Returns that action, or undefined if it cannot be undone. */
   undo(): Promise<TimedAction | undefined> {
     return this.enqueue(async () => {
+      const panicked = this.panic?.action;
+      if (panicked) {
+        await this.restore(this.history);
+        return panicked;
+      }
+
       const last = this.actions.at(-1);
       if (!last || !this.canUndo) return undefined;
 
@@ -257,6 +314,16 @@ export class LiveSession {
       this.redoStack.push(this.history);
       await this.restore(to);
       return last;
+    });
+  }
+
+  /** Undoes all of the user's actions at once. The method `redo` brings them back. */
+  reset(): Promise<void> {
+    return this.enqueue(async () => {
+      const actions = this.actions.filter((a) => this.frozenActions.has(a));
+      this.undoStack = [];
+      this.redoStack = [this.history];
+      await this.restore({ actions, end: actions.at(-1)?.at ?? 0 });
     });
   }
 
@@ -323,6 +390,7 @@ export class LiveSession {
     const update = await this.engine.create(this.formatScript(to), from);
 
     this.actions = to.actions;
+    this.panic = undefined;
     if (from === 0) this.model.clear();
     this.model.truncate(this.model.countAt(from - 1), from);
     this.model.append(

@@ -32,10 +32,24 @@ declare const Go: GoLoader;
 
 const base = new URL(`${import.meta.env.BASE_URL.replace(/\/?$/, '/')}wasm/`, self.location.origin);
 
+declare const fs: { writeSync(fd: number, bytes: Uint8Array): number };
+/** The output of the Go program. It prints only when it dies from a panic or a fatal error. */
+let output = '';
+
+/** Redirects the program's output, which Go's loader passes to its global object `fs`. */
+function keepOutput(): void {
+  output = '';
+  fs.writeSync = (_, bytes) => {
+    output += new TextDecoder().decode(bytes);
+    return bytes.length;
+  };
+}
+
 async function load(): Promise<WasmCluster> {
   // Go's loader defines the global class Go. It is imported as a module, because the content security policy forbids
   // evaluating text as code.
   await import(/* @vite-ignore */ new URL('wasm_exec.js', base).href);
+  keepOutput();
   const go = new Go();
   const file = await fetch(new URL('cluster.wasm', base));
   if (!file.ok) throw new Error(`cluster.wasm: ${file.status}`);
@@ -53,7 +67,7 @@ async function load(): Promise<WasmCluster> {
   });
 }
 
-const engine = load();
+let engine = load();
 /** The cluster's current virtual time in nanoseconds. */
 let now = 0;
 
@@ -106,6 +120,12 @@ self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest }>) =>
     response = handleRequest(await engine, call);
   } catch (e) {
     response = { error: e instanceof Error ? e.message : String(e), now };
+  }
+
+  if (output !== '') {
+    console.warn(output); // includes the stack trace
+    response = { error: output.split('\n')[0]!, panicked: true, now: 0 };
+    engine = load();
   }
 
   const transfer: Transferable[] = [];

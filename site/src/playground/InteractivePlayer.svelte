@@ -6,7 +6,7 @@
   // An action is a line of text such as "crash S1". It takes effect at the playhead, the virtual time on display.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { ActionError } from '../cluster/api.ts';
+  import { ActionError, PanicError } from '../cluster/api.ts';
   import type { LiveSession, TimedAction } from '../cluster/session.ts';
   import { nodeName } from '../player/describe.ts';
   import { playerMessages } from '../player/messages.ts';
@@ -16,6 +16,7 @@
   import ClusterMenu from './ClusterMenu.svelte';
   import { MenuFocus } from './focus.ts';
   import { actionText, playgroundMessages } from './messages.ts';
+  import PanicNotice from './PanicNotice.svelte';
   import { resolveRoles, targetNodeOf } from './suggestedAction.ts';
 
   interface Props {
@@ -151,7 +152,14 @@
     void version;
     return session.canRedo;
   });
+  const panic = $derived.by(() => {
+    void version;
+    return session.panic;
+  });
 
+  $effect(() => {
+    if (panic) playing = false;
+  });
   $effect(() => onplayhead?.(at, time));
 
   // Select the node that the suggested action applies to, so that the node's menu opens. When the suggestion goes
@@ -211,6 +219,7 @@
       // playhead in place.
       onplayhead?.(at, time);
     } catch (e) {
+      if (e instanceof PanicError) return; // PanicNotice reports it
       if (!(e instanceof ActionError)) throw e;
       statusText = e.isUnresolvedName ? m.nobody : m.actionFailed(e.message);
       refused = true;
@@ -229,6 +238,12 @@
 
   async function redo(): Promise<void> {
     seekToAction(await session.redo(), m.redone);
+  }
+
+  async function reset(): Promise<void> {
+    await session.reset();
+    statusText = '';
+    pauseAt(model.end);
   }
 
   /** Moves the playhead to an action that was undone or redone, and reports the action in the toolbar. */
@@ -329,6 +344,9 @@
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
 <div class="bench" bind:this={root} onkeydown={onKeyDown} onpointerdown={() => (usedPointer = true)}>
+  {#if panic}
+    <PanicNotice {m} reason={panic.error.message} onundo={canUndo ? undo : undefined} onreset={reset} />
+  {/if}
   <Player
     bind:this={player}
     {model}
@@ -362,6 +380,7 @@
 
 <style>
   .bench {
+    position: relative;
     block-size: 100%;
     min-block-size: 0;
   }
