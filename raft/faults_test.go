@@ -22,11 +22,11 @@ var (
 	seeds     = flag.Int("seeds", 60, "number of seeds that TestRandomFaults runs")
 )
 
-// TestRandomFaults runs clusters of 5 and 7 servers under random faults: crashes
+// TestRandomFaults runs clusters of 1 to 7 voters under random faults: crashes
 // between any two effects, lost, duplicated and reordered messages, one-way
-// partitions, snapshots, leadership transfers and membership changes. It checks
-// the invariants after every event. In the end it repairs everything, and the
-// cluster must work again.
+// partitions, the faults of a machine, snapshots, leadership transfers and
+// membership changes. It checks the invariants and contracts after every event. In
+// the end it repairs the faults, and the cluster must work again.
 func TestRandomFaults(t *testing.T) {
 	elections, commits, snapshots := 0, uint64(0), 0
 	for i := range *seeds {
@@ -57,14 +57,16 @@ type faultRun struct {
 	cfg     raft.Config
 	// promised holds each command that a leader accepted, keyed by the index and term that the leader returned.
 	promised map[slot][]byte
+
+	machines  []*machine
+	contracts *contracts
 }
 
 // runSeed simulates one run with the given seed. It returns the invariant checker, which holds the run's statistics,
 // and a description of the first failure, or "".
 func runSeed(seed uint64) (v *invariants, wrong string) {
 	r := sim.NewRNG(seed, 99) // 99 selects one of the seed's independent random streams
-	d := &faultRun{r: r, n: 5 + 2*int(r.N(2)), noop: !r.Chance(0.2), promised: map[slot][]byte{}}
-	d.v = newInvariants(d.n)
+	d := &faultRun{r: r, n: 5 + 2*int(r.N(2)), noop: !r.Chance(0.2)}
 	defer func() {
 		if p := recover(); p != nil {
 			v, wrong = d.v, fmt.Sprint("panic: ", p)
@@ -72,10 +74,11 @@ func runSeed(seed uint64) (v *invariants, wrong string) {
 	}()
 
 	d.cfg = d.config()
-	d.Cluster = sim.New(sim.Config{Servers: d.n, Seed: seed, New: reference.New(reference.Options{
-		Config: d.cfg, OneWay: !r.Chance(0.2)})}, d.v)
-	defer d.Cluster.Close()
-	d.BootAll()
+	d.boot(seed)
+	defer d.Close()
+	if len(d.cfg.Members.Voters) < d.n && r.Chance(0.3) {
+		d.newcomerLeads()
+	}
 
 	for steps := 20 + r.N(30); steps > 0 && d.v.violation == "" && d.wrong == ""; steps-- {
 		d.injectFault()
@@ -100,6 +103,27 @@ func runSeed(seed uint64) (v *invariants, wrong string) {
 		}
 	}
 	return d.v, d.wrong
+}
+
+// boot starts d.n servers with the configuration d.cfg.
+func (d *faultRun) boot(seed uint64) {
+	d.promised = map[slot][]byte{}
+	d.v = newInvariants(d.n)
+	d.contracts = &contracts{v: d.v, cfg: d.cfg, servers: make([]serverFacts, d.n), forced: map[uint64]bool{}}
+
+	drift := sim.Time(50 * d.r.N(2)) // none, or as much as the default ClockDrift allows
+	for range d.n {
+		d.machines = append(d.machines, &machine{clockSpeed: d.r.Between(1000-drift, 1000+drift)})
+	}
+
+	options := reference.Options{Config: d.cfg, OneWay: !d.r.Chance(0.2)}
+	newServer := func(n, incarnation int, seed uint64) sim.Server {
+		options.Config.Members = d.contracts.initialMembers(n)
+		d.machines[n].Server = reference.New(options)(n, incarnation, seed)
+		return d.machines[n]
+	}
+	d.Cluster = sim.New(sim.Config{Servers: d.n, Seed: seed, New: newServer}, d.v, d.contracts)
+	d.BootAll()
 }
 
 // config returns a random configuration. Its limits are so low that a short run reaches them, and some features are
@@ -130,7 +154,7 @@ func (d *faultRun) config() raft.Config {
 
 	voters := d.n
 	if d.noop { // only runs with no-op entries change the membership, so only they start with spare servers
-		voters = 3 + int(r.N(int64(d.n-2)))
+		voters = 1 + int(r.N(int64(d.n)))
 	}
 	for i := range voters {
 		cfg.Members.Voters = append(cfg.Members.Voters, raft.ID(i+1))
@@ -180,7 +204,8 @@ func (d *faultRun) propose(n int) {
 // snapshot asks server n to take a snapshot at one of its last three applied indexes.
 func (d *faultRun) snapshot(n int) {
 	if st := d.Status(n); st.Applied > 0 {
-		d.Request(n, "snapshot", st.Applied-uint64(d.r.N(3)), fmt.Appendf(nil, "the state at %d", st.Applied), nil)
+		index := st.Applied - uint64(d.r.N(3))
+		d.Request(n, "snapshot", index, stateAt(n, index, 16), nil)
 	}
 }
 
@@ -199,7 +224,7 @@ func (d *faultRun) read(n int) {
 func (d *faultRun) injectFault() {
 	r := d.r
 	a, b := d.node(), d.node()
-	switch r.N(18) {
+	switch r.N(24) {
 	case 0:
 		d.Cut(a, b) // cut the link in one direction only
 	case 1:
@@ -263,6 +288,114 @@ func (d *faultRun) injectFault() {
 		d.lateVotes()
 	case 17:
 		d.delayedLeader()
+	case 18: // the whole process stands still, and then handles all waiting messages at once
+		if l := d.leader(); l >= 0 && r.Chance(0.3) {
+			a = l
+		}
+		d.machines[a].pausedUntil = d.Now() + r.Between(0, 2*sim.Second)
+	case 19:
+		for _, m := range d.machines {
+			m.batchFor = r.Between(0, 20*sim.Millisecond) * sim.Time(r.N(2))
+		}
+	case 20:
+		d.machines[a].perByte = r.Between(0, 100*sim.Microsecond)
+	case 21:
+		d.flappingLinks()
+	case 22:
+		d.pauseThroughElection(a)
+	case 23:
+		d.interruptCatchUp(a)
+	}
+}
+
+// calmDown repairs the network and restarts all servers. It returns the leader half a second later, or -1.
+func (d *faultRun) calmDown() int {
+	d.Heal(-1, -1)
+	d.SetLink(-1, -1, sim.Reliable)
+	d.BootAll()
+	d.RunUntil(d.Now() + 500*sim.Millisecond)
+	return d.latestLeader()
+}
+
+// pauseThroughElection tries to give server f two entries, and a new leader's replacement for the second, in one batch.
+func (d *faultRun) pauseThroughElection(f int) {
+	l := d.calmDown()
+	if l < 0 {
+		return
+	}
+	d.machines[f].pausedUntil = d.Now() + 600*sim.Millisecond
+	d.start(l)
+	d.Cut(-1, l)
+	d.RunUntil(d.Now() + 5*sim.Millisecond)
+	d.Cut(l, -1)
+	d.Heal(l, f)
+	d.start(l)
+}
+
+// interruptCatchUp lets server f miss some entries, and crashes it again before it can acknowledge them. It then gets a
+// snapshot that its log already covers. The leader may crash during that transfer, and its successor has a different
+// snapshot for the same index.
+func (d *faultRun) interruptCatchUp(f int) {
+	l := d.calmDown()
+	if l < 0 || l == f {
+		return
+	}
+	d.Crash(f)
+	index := d.start(l)
+	if d.noop {
+		d.change(l)
+	}
+	d.RunUntil(d.Now() + 20*sim.Millisecond)
+	d.Boot(f)
+	d.SetCrashPoint(f, &sim.CrashPoint{Effect: sim.WriteAhead})
+	d.RunUntil(d.Now() + 100*sim.Millisecond)
+
+	for n := range d.n {
+		d.Request(n, "snapshot", index, stateAt(n, index, 30*d.cfg.MaxChunkBytes), nil)
+	}
+	d.Boot(f)
+	d.RunUntil(d.Now() + d.r.Between(0, 100*sim.Millisecond))
+	if d.r.Chance(0.5) {
+		d.Crash(l)
+	}
+}
+
+// newcomerLeads adds the last server, which takes a snapshot while it catches up, and then becomes the leader. A voter
+// that was down meanwhile needs this snapshot. Only at the start of a run can it be older than every membership entry.
+func (d *faultRun) newcomerLeads() {
+	d.RunUntil(sim.Second)
+	l, newcomer := d.leader(), d.n-1
+	if l < 0 {
+		return
+	}
+	d.Crash((l + 1) % len(d.cfg.Members.Voters))
+	for range d.r.N(60) {
+		d.start(l)
+		d.RunUntil(d.Now() + sim.Millisecond)
+	}
+
+	d.change(l)
+	for end := d.Now() + 200*sim.Millisecond; d.Next() < end && d.Status(newcomer).Applied == 0; {
+		d.Step()
+	}
+	d.snapshot(newcomer)
+	d.Request(l, "transfer", uint64(newcomer), nil, nil)
+	d.RunUntil(d.Now() + 200*sim.Millisecond)
+	d.BootAll()
+	d.RunUntil(d.Now() + 200*sim.Millisecond)
+}
+
+// flappingLinks makes elections overlap with a leader's heartbeats. No commands arrive, so any server can win.
+func (d *faultRun) flappingLinks() {
+	d.SetLink(-1, -1, sim.Link{Min: 100 * sim.Microsecond, Max: 5 * sim.Millisecond,
+		Late: 0.4, LateMin: 20 * sim.Millisecond, LateMax: 200 * sim.Millisecond})
+	for range 6 {
+		if l := d.leader(); l >= 0 {
+			d.Cut(l, -1)
+		}
+		d.RunUntil(d.Now() + d.r.Between(100*sim.Millisecond, 250*sim.Millisecond))
+		d.Heal(-1, -1)
+		d.RunUntil(d.Now() + d.r.Between(50*sim.Millisecond, 200*sim.Millisecond))
 	}
 }
 
@@ -351,192 +484,6 @@ func (d *faultRun) change(leader int) {
 	}
 }
 
-// recoverAll repairs all faults, and checks that the cluster works again. It then checks that the cluster stays
-// available under a few specific faults, such as the crash of a minority.
-func (d *faultRun) recoverAll() string {
-	for n := range d.n {
-		d.SetCrashPoint(n, nil)
-	}
-	d.Heal(-1, -1)
-	d.SetLink(-1, -1, sim.Reliable)
-	d.BootAll()
-	d.RunUntil(d.Now() + sim.Second)
-	for n := range d.n {
-		d.Request(n, "resume", 0, nil, nil)
-	}
-	d.RunUntil(d.Now() + 5*sim.Second)
-
-	checks := []func() string{d.works, d.followerReturns, d.deposedLeader, d.leaderCannotReceive, d.minorityDown}
-	for _, phase := range checks {
-		if wrong := phase(); wrong != "" {
-			return wrong + d.statuses()
-		}
-		if d.v.violation != "" {
-			return d.v.violation
-		}
-	}
-	return ""
-}
-
-// The method works checks a cluster without faults. The leader must not change, all members must apply the leader's
-// commands, and an idle cluster must send only heartbeats.
-func (d *faultRun) works() string {
-	l := d.latestLeader()
-	if l < 0 {
-		return "no leader 6 s after the last fault"
-	}
-
-	term := d.Status(l).Term
-	var last uint64
-	for range 3 {
-		if last = d.start(l); last == 0 {
-			return fmt.Sprintf("leader %d rejected a command", l)
-		}
-		d.RunUntil(d.Now() + sim.Second)
-	}
-
-	// Count the messages of one idle second. The limit allows a request and a reply for each follower and heartbeat,
-	// with a margin of ten heartbeats.
-	sent := uint64(0)
-	for n := range d.n {
-		sent -= d.Cluster.Stats(n).Sent
-	}
-	d.RunUntil(d.Now() + sim.Second)
-	for n := range d.n {
-		sent += d.Cluster.Stats(n).Sent
-	}
-	if most := 2 * uint64(d.n-1) * uint64(time.Second/d.cfg.HeartbeatInterval+10); sent > most {
-		return fmt.Sprintf("an idle cluster sent %d messages in a second, want at most %d", sent, most)
-	}
-
-	voters, learners := d.membership()
-	for _, n := range append(voters, learners...) {
-		if d.v.nodes[n].applied < last {
-			return fmt.Sprintf("member %d has not applied command %d after a second", n, last)
-		}
-	}
-	return d.stillLeads(l, term)
-}
-
-// followerReturns checks that a follower cannot depose a working leader. The follower first returns from a partition,
-// and then stops receiving the leader's messages.
-func (d *faultRun) followerReturns() string {
-	voters, _ := d.membership()
-	if len(voters) < 3 || d.cfg.Off.PreVote || d.cfg.Off.Stickiness {
-		return ""
-	}
-	l := d.latestLeader()
-	term, f := d.Status(l).Term, voters[0]
-	if f == l {
-		f = voters[1]
-	}
-
-	d.Cut(f, -1)
-	d.Cut(-1, f)
-	d.RunUntil(d.Now() + 1500*sim.Millisecond)
-	d.Heal(-1, -1)
-	d.RunUntil(d.Now() + sim.Second)
-	if wrong := d.stillLeads(l, term); wrong != "" {
-		return "after a follower returned from a partition: " + wrong
-	}
-
-	d.Cut(l, f)
-	d.RunUntil(d.Now() + 1500*sim.Millisecond)
-	if wrong := d.stillLeads(l, term); wrong != "" {
-		return "while a follower could not hear the leader: " + wrong
-	}
-	d.Heal(-1, -1)
-	d.RunUntil(d.Now() + sim.Second)
-	return d.stillLeads(l, term)
-}
-
-// deposedLeader checks that an old leader, which does not know that it was replaced, cannot prevent further elections.
-func (d *faultRun) deposedLeader() string {
-	voters, _ := d.membership()
-	if len(voters) < 5 || !d.cfg.Off.CheckQuorum { // with CheckQuorum, the old leader steps down by itself
-		return ""
-	}
-
-	old := d.latestLeader()
-	d.Cut(-1, old)
-	d.Cut(old, -1)
-	wrong := d.elects("while the leader was partitioned", func(n int) bool { return n != old })
-	if wrong != "" {
-		return wrong
-	}
-
-	// The old leader can send again, but still receives nothing. Crash its successor to force another election.
-	d.Heal(old, -1)
-	next := d.latestLeader()
-	d.Crash(next)
-	wrong = d.elects("while a deposed leader kept sending", func(n int) bool { return n != old })
-	d.Heal(-1, -1)
-	d.BootAll()
-	d.RunUntil(d.Now() + sim.Second)
-	return wrong
-}
-
-// leaderCannotReceive checks that the cluster replaces a leader that can send but
-// not receive.
-func (d *faultRun) leaderCannotReceive() string {
-	voters, _ := d.membership()
-	if len(voters) < 3 || d.cfg.Off.CheckQuorum {
-		return ""
-	}
-	l := d.latestLeader()
-	d.Cut(-1, l)
-	return d.elects("while the leader could not receive", func(n int) bool { return n != l })
-}
-
-// minorityDown checks that a majority makes progress without the other servers, even if one server's service stops
-// reading committed commands.
-func (d *faultRun) minorityDown() string {
-	d.Heal(-1, -1)
-	d.RunUntil(d.Now() + sim.Second)
-	voters, _ := d.membership()
-	l := d.latestLeader()
-	down := (len(voters) - 1) / 2
-	for i, n := range voters { // crash the leader, and others from the end of the list
-		if down > 0 && (n == l || len(voters)-i <= down) {
-			d.Crash(n)
-			down--
-		}
-	}
-
-	for _, n := range voters {
-		if d.Up(n) {
-			d.Request(n, "pause", 0, nil, nil)
-			break
-		}
-	}
-	return d.elects("with a minority down", d.Up)
-}
-
-// elects checks that a leader commits at least four more entries within about 6 s. Only leaders for which may(server)
-// is true get commands. The parameter `when` describes the situation for the failure message.
-func (d *faultRun) elects(when string, may func(int) bool) string {
-	committed := len(d.v.committed)
-	for range 60 {
-		d.RunUntil(d.Now() + 100*sim.Millisecond)
-		if l := d.latestLeader(); l >= 0 && may(l) {
-			d.start(l)
-			d.RunUntil(d.Now() + 300*sim.Millisecond)
-			if len(d.v.committed) >= committed+4 {
-				return ""
-			}
-		}
-	}
-	return "no command could be committed within 6 s " + when
-}
-
-// stillLeads checks that server l is still the leader in the given term.
-func (d *faultRun) stillLeads(l int, term uint64) string {
-	if st := d.Status(l); st.Role != sim.Leader || st.Term != term {
-		return fmt.Sprintf("server %d lost its leadership of term %d for no reason", l, term)
-	}
-	return ""
-}
-
 // latestLeader returns the running leader with the highest term, or -1 if there is none.
 func (d *faultRun) latestLeader() int {
 	l := -1
@@ -569,27 +516,14 @@ func (d *faultRun) start(n int) (index uint64) {
 
 // membership returns the servers of the last committed membership.
 func (d *faultRun) membership() (voters, learners []int) {
-	lists := [3][]int{}
-	for _, id := range d.cfg.Members.Voters {
-		lists[0] = append(lists[0], int(id)-1)
+	m := membersAfter(d.cfg.Members, d.v.committed)
+	for _, id := range m.Voters {
+		voters = append(voters, int(id)-1)
 	}
-
-	for _, e := range d.v.committed {
-		if len(e.Data) == 0 || e.Data[0] == 'c' { // a no-op, or a command such as "c7"
-			continue
-		}
-		// The entry is a membership: the lists of voters, outgoing voters and learners, each preceded by its length.
-		// All numbers are below 128, so each takes one byte.
-		b := e.Data
-		for i := range lists {
-			lists[i] = nil
-			for _, id := range b[1 : 1+b[0]] {
-				lists[i] = append(lists[i], int(id)-1)
-			}
-			b = b[1+b[0]:]
-		}
+	for _, id := range m.Learners {
+		learners = append(learners, int(id)-1)
 	}
-	return lists[0], lists[2]
+	return voters, learners
 }
 
 func (d *faultRun) statuses() string {

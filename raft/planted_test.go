@@ -493,6 +493,59 @@ var bugs = []bug{
 		old: `	if s.cfg.Off.BackPressure || s.firstOfTerm == 0 {`,
 		new: `	if s.cfg.Off.BackPressure || s.firstOfTerm == 0 && planted != 60 {`,
 	},
+	{
+		number: 61, name: "every reply to a heartbeat repeats a chunk", file: "snapshot.go",
+		old: `if !p.waiting || m.Round <= p.chunkRound {`,
+		new: `if (!p.waiting || m.Round <= p.chunkRound) && planted != 61 {`,
+	},
+	{
+		number: 62, name: "votes during a lease once its term has risen", file: "election.go",
+		old: `|| s.cfg.LeaseReads`,
+		new: `|| s.cfg.LeaseReads && planted != 62`,
+	},
+	{
+		number: 63, name: "a snapshot without members erases the membership", file: "snapshot.go",
+		old: `if len(s.Members.Voters) == 0 {`,
+		new: `if len(s.Members.Voters) == 0 && planted != 63 {`,
+	},
+	{
+		number: 64, name: "a returning follower gets an obsolete snapshot", file: "snapshot.go",
+		old: `if m.Offset == 0 {`,
+		new: `if m.Offset == 0 && planted != 64 {`,
+	},
+	{
+		number: 65, name: "keeps no entries for a follower that gets a snapshot", file: "replication.go",
+		old: `if p.backlog != nil && p.next`,
+		new: `if planted != 65 && p.backlog != nil && p.next`,
+	},
+	{
+		number: 66, name: "a snapshot gets a later membership", file: "membership.go",
+		old: `for i > 0 && s.memberships`,
+		new: `for planted != 66 && i > 0 && s.memberships`,
+	},
+	{
+		number: 67, name: "a received snapshot drops the memberships after it", file: "snapshot.go",
+		old: `if m.index > at.Index {`,
+		new: `if m.index > at.Index && planted != 67 {`,
+	},
+	{
+		number: 68, name: "a truncation marks unsaved entries as saved", file: "log.go",
+		old: `	l.saved = min(l.saved, index-1)`,
+		new: `	l.saved = min(l.saved, index-1)
+	if planted == 68 {
+		l.saved = index - 1
+	}`,
+	},
+	{
+		number: 69, name: "a restart ignores the snapshot's members", file: "raft.go",
+		old: `if disk.Snapshot.Index > 0 {`,
+		new: `if disk.Snapshot.Index > 0 && planted != 69 {`,
+	},
+	{
+		number: 70, name: "mixes the chunks of two leaders", file: "snapshot.go",
+		old: `if in.term != m.Term ||`,
+		new: `if in.term != m.Term && planted != 70 ||`,
+	},
 }
 
 // plantedSource is an additional file for package raft. It declares the variables and helpers that the edits use.
