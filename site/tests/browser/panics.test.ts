@@ -57,7 +57,7 @@ async function playUntil(page: Page, seconds: number): Promise<void> {
   await page.locator('.panic').waitFor({ state: 'detached' });
   await play(page);
   await page.waitForFunction(
-    (s) => Number.parseFloat(document.querySelector('.clock')!.textContent) > s,
+    (s) => Number.parseFloat(document.querySelector('.clock')!.textContent) > 1000 * s,
     seconds,
   );
 }
@@ -78,7 +78,7 @@ test('the run continues after a committed entry is overwritten', async (t) => {
     '3500 healAll',
   );
   await playUntil(page, 5);
-  assert.ok((await page.locator('.mark.violation').count()) > 0);
+  assert.ok((await page.locator('.mark.broken').count()) > 0);
 });
 
 test('a panic is explained, also after a reload, and the last action can be undone', async (t) => {

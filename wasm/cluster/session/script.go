@@ -27,8 +27,8 @@ import (
 const scriptHead = "raftlab-cluster 1"
 
 // Engine is the version of the simulation. It must change whenever an existing script may make the nodes behave
-// differently. Don't change it for a fix to a checker, because then every older link would open with a warning.
-// Violations count toward a run's hash, so the links that such a fix affects get a warning anyway.
+// differently. Don't change it for a fix that affects only runs with a wrong result, because then every older link
+// would open with a warning. Such a fix changes the hashes of those runs, so their links get a warning anyway.
 const Engine = "4"
 
 // Script describes a session and all actions in it.

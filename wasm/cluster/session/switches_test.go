@@ -154,3 +154,12 @@ func TestRandomControls(t *testing.T) {
 		})
 	}
 }
+
+// Shared links contain the run's hash. This one is from a release.
+func TestSnapshotsAndErasedDisksKeepTheReleasedHash(t *testing.T) {
+	s := playground(t, "servers 3\nset snapshotEvery 5")
+	play(t, s, "crash S2", "propose S0 70 b", "propose S0 9 c", "restart S2", "set persistence false; crash S1; restart S1")
+	if got, want := s.Hash(), "e617b6f27a0a31582e0b507a313806acaf681aa069858bd724dbaa3367326959"; got != want {
+		t.Errorf("the hash is %s, want %s", got, want)
+	}
+}
