@@ -72,17 +72,7 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	var respond *sim.Effect
 	switch ev.Kind {
 	case sim.Boot:
-		saved := ev.Boot.Disk
-		if !s.settings.Persistence {
-			// Erase the disk. If it were only ignored, new records would follow old ones that they don't fit.
-			saved = sim.Disk{}
-			fx = append(fx, sim.Effect{Kind: sim.Save})
-		}
-		disk, err := raft.ReadDisk(saved.State, saved.Snapshot, saved.WAL)
-		if err == nil {
-			s.core, err = raft.New(s.cfg, disk, now)
-		}
-		if err != nil {
+		if err := s.startCore(ev.Boot.Disk, now); err != nil {
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: sim.FaultPanic, Data: []byte(err.Error())}), sim.Never
 		}
 		tolerateViolations(s.core)

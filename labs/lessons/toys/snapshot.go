@@ -21,6 +21,29 @@ func (s *replica) maybeCompact() bool {
 	return s.core.Compact(s.applied, s.service.snapshot(s.settings.Sessions == SessionsSaved)) == nil
 }
 
+// startCore starts the core from the saved state.
+//
+// A restart without persistence ignores the disk, but doesn't erase it, and shared links depend on that. So new records
+// can follow old data that they don't fit, such as entry 1 after a snapshot at index 5. startCore then skips the oldest
+// writes until the rest is valid. It never skips a write made since that restart, because those are valid on their own.
+func (s *replica) startCore(saved sim.Disk, now time.Duration) error {
+	for {
+		disk, err := raft.ReadDisk(saved.State, saved.Snapshot, saved.WAL)
+		if err == nil {
+			s.core, err = raft.New(s.cfg, disk, now)
+		}
+		if err == nil || len(saved.WAL) == 0 {
+			return err
+		}
+
+		if len(saved.State) > 0 {
+			saved.State, saved.Snapshot = nil, nil
+		} else {
+			saved.WAL = saved.WAL[1:]
+		}
+	}
+}
+
 // restoreFromDisk runs when the server boots. It restores the service from the saved snapshot, and reports the saved
 // log to the simulator.
 func (s *replica) restoreFromDisk(fx []sim.Effect) []sim.Effect {

@@ -66,7 +66,7 @@ func New(script *Script) (*Session, error) {
 	s.cluster = sim.New(sim.Config{
 		Servers: script.Servers, Clients: script.Clients, Seed: script.Seed, Exact: script.Exact,
 		Link: s.link, New: s.trackServers(toys.New(script.Kind, script.Servers, &s.settings)),
-	}, runWatcher{s}, s.safety, s.reads)
+	}, hashFilter{s.hasher}, recentWatcher{s}, s.safety, s.reads)
 	s.applyLinks(false)
 	for _, l := range script.Load {
 		if err := s.startLoad(l); err != nil {
@@ -129,19 +129,11 @@ func (h hashFilter) Watch(r *sim.Record) {
 	}
 }
 
-// runWatcher forwards records to the session's recorders. The cluster can't hold Session.recent directly, because each
-// call of Session.Take replaces that recorder.
-type runWatcher struct{ s *Session }
+// recentWatcher forwards records to the recorder Session.recent. The cluster can't hold that recorder directly,
+// because each call of Session.Take replaces the recorder.
+type recentWatcher struct{ s *Session }
 
-func (w runWatcher) Watch(r *sim.Record) {
-	// Without persistence, a Raft server erases its disk at boot with an empty save. The learner should not see a save
-	// there, and the hashes in shared links don't include one.
-	if r.Kind == sim.RecSave && len(r.Data) == 0 && w.s.script.Kind == toys.KindRaft {
-		return
-	}
-	hashFilter{w.s.hasher}.Watch(r)
-	w.s.recent.Watch(r)
-}
+func (w recentWatcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
 
 // Close releases the cluster.
 func (s *Session) Close() { s.cluster.Close() }

@@ -68,7 +68,7 @@ func TestRunContinuesAfterCommittedEntryIsLost(t *testing.T) {
 	}
 }
 
-func TestRestartWithoutPersistenceErasesTheDisk(t *testing.T) {
+func TestRestartSkipsForgottenSnapshot(t *testing.T) {
 	for _, persistence := range []string{"false", "true"} {
 		s := playground(t, "servers 3\nset snapshotEvery 5")
 		play(t, s, "propose S0 3 b", "set persistence false; "+restartThree, "propose leader 1 x",
@@ -77,6 +77,19 @@ func TestRestartWithoutPersistenceErasesTheDisk(t *testing.T) {
 		if got := s.States()[1]; got.First != 1 || len(got.Log) != 1 {
 			t.Errorf("persistence %s: S1 has the state %+v, want only the new entry", persistence, got)
 		}
+	}
+}
+
+// The forgotten entries have a higher term than the one that the server saved last.
+func TestRestartSkipsForgottenEntries(t *testing.T) {
+	s := playground(t, "servers 3")
+	play(t, s, restartThree, restartThree, "propose leader 1 b", "set persistence false; "+restartThree)
+	want := s.States()[1].Term
+
+	play(t, s, "set persistence true; set preVote true; partition S1/rest; crash S1; restart S1")
+	violations(t, s)
+	if got := s.States()[1]; got.Term != want || len(got.Log) != 0 {
+		t.Errorf("S1 has the state %+v, want term %d and an empty log", got, want)
 	}
 }
 
@@ -156,10 +169,19 @@ func TestRandomControls(t *testing.T) {
 }
 
 // Shared links contain the run's hash. This one is from a release.
-func TestSnapshotsAndErasedDisksKeepTheReleasedHash(t *testing.T) {
+func TestSnapshotsAndIgnoredDisksKeepTheReleasedHash(t *testing.T) {
 	s := playground(t, "servers 3\nset snapshotEvery 5")
 	play(t, s, "crash S2", "propose S0 70 b", "propose S0 9 c", "restart S2", "set persistence false; crash S1; restart S1")
 	if got, want := s.Hash(), "e617b6f27a0a31582e0b507a313806acaf681aa069858bd724dbaa3367326959"; got != want {
+		t.Errorf("the hash is %s, want %s", got, want)
+	}
+}
+
+// S1 ignores its log at the first restart, and finds it again at the second.
+func TestPersistenceOffAndOnKeepsTheReleasedHash(t *testing.T) {
+	s := playground(t, "servers 3")
+	play(t, s, "set persistence false; crash S1; restart S1; set persistence true; crash S1; restart S1")
+	if got, want := s.Hash(), "a94f77ae4fd1a9428742533a4a7132dc3454533a9d104f3ee8dc131bd7bd67c4"; got != want {
 		t.Errorf("the hash is %s, want %s", got, want)
 	}
 }
