@@ -104,8 +104,8 @@ func New(cfg Config, disk Disk, now time.Duration) (*Server, error) {
 	s.log.reset(position{disk.Snapshot.Index, disk.Snapshot.Term})
 	members := cfg.Members
 	if disk.Snapshot.Index > 0 {
+		// s.snapshot stays as it was saved, so it cannot carry a wrong cfg.Members to others.
 		members = disk.Snapshot.membersOr(cfg.Members)
-		s.snapshot.Members = members
 	}
 	s.memberships = []membershipAt{{disk.Snapshot.Index, members}}
 

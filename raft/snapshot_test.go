@@ -36,12 +36,44 @@ func TestSnapshotWithoutMembers(t *testing.T) {
 		Members: &snapshot.Members, Data: snapshot.Data, Done: true})
 	restarted := boot(t, Config{}, Disk{State: State{Term: 3}, Snapshot: *snapshot})
 
+	want := []ID{1, 2, 3}
+	if got := receiver.Snapshot().Members; !slices.Equal(got.Voters, want) {
+		t.Errorf("the receiver saves the members %v", got)
+	}
 	for name, s := range map[string]*Server{"receiver": receiver, "restarted": restarted} {
-		want := []ID{1, 2, 3}
-		if !slices.Equal(s.Members().Voters, want) || !slices.Equal(s.Snapshot().Members.Voters, want) {
-			t.Fatalf("%s: members %v, and %v in the snapshot", name, s.Members(), s.Snapshot().Members)
+		if !slices.Equal(s.Members().Voters, want) {
+			t.Fatalf("%s: members %v", name, s.Members())
 		}
 		lead(t, s)
+	}
+}
+
+// A new server can also receive a snapshot without members. It learns them from the entry that adds it. If it then
+// restarts with today's members in its Config, it must not pass them on as the members of that old snapshot.
+func TestNewcomerGetsSnapshotWithoutMembers(t *testing.T) {
+	s, err := New(Config{ID: 5}, Disk{}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	give(t, s, Message{Kind: InstallSnapshot, From: 4, Term: 1, Index: 2, LogTerm: 1, Members: &Membership{}, Done: true})
+	if s.Snapshot().Index != 2 || s.Deadline() != Never {
+		t.Fatalf("want snapshot 2 and no election timer, got %+v", s.Status())
+	}
+
+	joint := Membership{Voters: []ID{3, 4, 5}, Outgoing: []ID{1, 2, 3}}
+	entries := []Entry{{3, 1, MembershipChange, encodeMembership(nil, joint)}}
+	give(t, s, Message{Kind: AppendEntries, From: 4, Term: 1, Index: 2, LogTerm: 1, Entries: entries})
+	if !s.Status().Voter {
+		t.Fatalf("the members are %v, want %v", s.Members(), joint)
+	}
+
+	disk := Disk{State: State{Term: 1}, Snapshot: s.Snapshot(), Entries: entries}
+	s, err = New(Config{ID: 5, Members: Membership{Voters: joint.Voters}}, disk, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !s.Members().Joint() || len(s.Snapshot().Members.Voters) > 0 {
+		t.Errorf("after the restart, the members are %v, and %v in the snapshot", s.Members(), s.Snapshot().Members)
 	}
 }
 
