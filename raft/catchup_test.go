@@ -71,7 +71,7 @@ func (d *faultRun) catchUp(l, f int, t transfer) (copies float64, took sim.Time,
 // slowFollower checks that a follower catches up although its snapshot takes many heartbeats and compactions.
 func (d *faultRun) slowFollower() string {
 	voters, _ := d.membership()
-	// Without PreVote and Stickiness, a removed server can depose the leader by way of the restarted follower.
+	// If PreVote or Stickiness is off, a removed server can raise the restarted follower's term, and so depose the leader.
 	if len(voters) < 3 || d.cfg.Off.ChunkedInstall || d.cfg.Off.PreVote || d.cfg.Off.Stickiness {
 		return ""
 	}

@@ -10,9 +10,10 @@ import (
 type Config struct {
 	// ID is this server's ID in the cluster. It must not be None.
 	ID ID
-	// Members is the initial membership of the cluster. The server ignores it once
-	// its disk holds a newer one. Leave it empty for a server that will be added
-	// to an existing cluster.
+	// Members is the initial membership of the cluster. Leave it empty for a server
+	// that will be added to an existing cluster. Pass the same value at every restart,
+	// even after the membership has changed: it still applies to the part of the log
+	// before the first change.
 	Members Membership
 	// Seed determines all random choices. Servers may share a seed, because ID is
 	// mixed in.
@@ -69,9 +70,11 @@ type Features struct {
 	EagerCommit  bool // tell idle followers about a commit before the next heartbeat
 	BackPressure bool // return ErrBusy instead of growing without limit
 
-	// ChunkedInstall splits snapshots into chunks (section 7), and adapts each transfer
-	// to the follower's progress, as Server.Compact describes. Without it, the leader
-	// simply repeats one whole snapshot until the follower confirms it.
+	// ChunkedInstall splits snapshots into chunks (section 7), and lets a follower catch
+	// up with one snapshot, as Server.Compact describes. Without it, the leader repeats
+	// one whole snapshot until the follower confirms it, and keeps no compacted entries.
+	// A follower that was down may then install an obsolete snapshot before the newest
+	// one. If transfers take longer than the time between compactions, it never catches up.
 	ChunkedInstall bool
 }
 

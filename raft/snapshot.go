@@ -15,7 +15,8 @@ type incoming struct {
 // A follower that lacks one of the replaced entries gets the leader's newest
 // snapshot. It is fine to compact again during that transfer: the leader keeps the
 // later entries for the follower until it has caught up. Only if they outgrow the
-// snapshot by 64 MiB does the follower need another snapshot.
+// snapshot by 64 MiB does the follower need another snapshot. This paragraph does not
+// apply if Config.Off.ChunkedInstall is set: see [Features].
 func (s *Server) Compact(index uint64, data []byte) error {
 	if index <= s.log.base.Index || index > min(s.log.applied, s.log.commit) {
 		return ErrNotApplied
@@ -39,7 +40,7 @@ func (s *Server) Compact(index uint64, data []byte) error {
 // change, and the initial membership is still in effect at its index.
 //
 // If this server was added later too, initial may be empty as well. That is harmless:
-// it is no member at that index, and the entry that adds it lists all members.
+// the server is not a member at that index, and the entry that adds it lists all members.
 func (s *Snapshot) membersOr(initial Membership) Membership {
 	if len(s.Members.Voters) == 0 {
 		return initial
@@ -79,6 +80,8 @@ func (s *Server) extendBacklog(p *peer) {
 	replaced := s.log.slice(b.last()+1, s.snapshot.Index)
 	b.append(replaced...)
 	b.bytes += memoryOf(replaced)
+
+	// Drop the entries that the follower has acknowledged.
 	if term, ok := b.term(p.match); ok && p.match > b.base.Index {
 		b.bytes -= memoryOf(b.slice(b.base.Index+1, p.match))
 		b.compact(position{p.match, term})

@@ -122,7 +122,8 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			fx = append(fx, sim.Effect{Kind: sim.Note, Text: "bad message", Data: []byte(err.Error())})
 		}
 		if ev.More && s.oneWay {
-			// The next event collects this one's effects. RPCs can't wait, because each reply needs its incomingCall.
+			// Batch this message with the next event, which returns the effects of both. RPCs can't be batched, because
+			// s.incomingCall remembers only one request to reply to.
 			return fx, sim.Time(s.core.Deadline())
 		}
 	case sim.CallFailed:
