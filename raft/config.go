@@ -10,9 +10,10 @@ import (
 type Config struct {
 	// ID is this server's ID in the cluster. It must not be None.
 	ID ID
-	// Members is the initial membership of the cluster. The server ignores it once
-	// its disk holds a newer one. Leave it empty for a server that will be added
-	// to an existing cluster.
+	// Members is the initial membership of the cluster. Leave it empty for a server
+	// that will be added to an existing cluster. Pass the same value at every restart,
+	// even after the membership has changed: it still applies to the part of the log
+	// before the first change.
 	Members Membership
 	// Seed determines all random choices. Servers may share a seed, because ID is
 	// mixed in.
@@ -44,8 +45,9 @@ type Config struct {
 	MaxUncommittedEntries int
 
 	// LeaseReads lets a leader answer reads without asking the other servers while
-	// its lease lasts. It relies on clocks that differ by no more than ClockDrift,
-	// and on Stickiness on every server, so it is off by default.
+	// its lease lasts. It relies on clocks that differ by no more than ClockDrift, so
+	// it is off by default. Set it on all servers or on none: it also makes a follower
+	// honor the leader's lease after a restart or a change of term.
 	LeaseReads bool
 
 	// Off turns features off.
@@ -58,16 +60,22 @@ type Config struct {
 // Features are optional: Raft is safe without them. Setting a field in Config.Off
 // turns the feature off, which shows what it is good for.
 type Features struct {
-	PreVote        bool // ask before raising the term (dissertation, 9.6)
-	CheckQuorum    bool // a leader without a majority steps down (dissertation, 6.2)
-	Stickiness     bool // grant no vote while a leader is active (section 6; dissertation, 4.2.3)
-	NoOp           bool // a new leader appends an empty entry (section 8)
-	Pipelining     bool // send more entries before the answer arrives (dissertation, 10.2.1)
-	Coalescing     bool // send many entries in one AppendEntries
-	FastBackup     bool // skip a conflicting term in one step (end of section 5.3)
-	EagerCommit    bool // tell idle followers about a commit before the next heartbeat
-	BackPressure   bool // return ErrBusy instead of growing without limit
-	ChunkedInstall bool // split snapshots into chunks (section 7)
+	PreVote      bool // ask before raising the term (dissertation, 9.6)
+	CheckQuorum  bool // a leader without a majority steps down (dissertation, 6.2)
+	Stickiness   bool // grant no vote while a leader is active (section 6; dissertation, 4.2.3)
+	NoOp         bool // a new leader appends an empty entry (section 8)
+	Pipelining   bool // send more entries before the answer arrives (dissertation, 10.2.1)
+	Coalescing   bool // send many entries in one AppendEntries
+	FastBackup   bool // skip a conflicting term in one step (end of section 5.3)
+	EagerCommit  bool // tell idle followers about a commit before the next heartbeat
+	BackPressure bool // return ErrBusy instead of growing without limit
+
+	// ChunkedInstall splits snapshots into chunks (section 7), and lets a follower catch
+	// up with one snapshot, as Server.Compact describes. Without it, the leader repeats
+	// one whole snapshot until the follower confirms it, and keeps no compacted entries.
+	// A follower that was down may then install an obsolete snapshot before the newest
+	// one. If transfers take longer than the time between compactions, it never catches up.
+	ChunkedInstall bool
 }
 
 // Rules are the rules that Raft's safety depends on. RandomTimeouts affects only

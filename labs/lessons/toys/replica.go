@@ -72,13 +72,10 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	var respond *sim.Effect
 	switch ev.Kind {
 	case sim.Boot:
-		disk, err := raft.ReadDisk(ev.Boot.Disk.State, ev.Boot.Disk.Snapshot, ev.Boot.Disk.WAL)
-		if err == nil {
-			s.core, err = raft.New(s.cfg, disk, now)
-		}
-		if err != nil {
+		if err := s.startCore(ev.Boot.Disk, now); err != nil {
 			return append(fx, sim.Effect{Kind: sim.Fault, Text: sim.FaultPanic, Data: []byte(err.Error())}), sim.Never
 		}
+		tolerateViolations(s.core)
 		fx = s.restoreFromDisk(fx)
 	case sim.Tick:
 		s.core.Tick(now)
