@@ -5,7 +5,7 @@
   // This is the main component of this folder. The editor, the compiler and the grader come from ../workbench.
   //
   // - project.svelte.ts holds the learner's files. All labs share one folder, because the service labs build on the
-  //   learner's Raft. store.ts saves that folder in IndexedDB, and merge.ts combines the edits of several tabs.
+  //   learner's Raft. labFiles.ts tells the labs' files apart, and ../storage saves them.
   // - LabVerdict shows the test results, using TestList and TestFailure.
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
   // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
@@ -24,6 +24,7 @@
     fromZip,
     isProvidedFile,
     isValidPath,
+    MAX_SIZE,
     toZip,
     validateFolder,
   } from '../workbench/folder.ts';
@@ -42,6 +43,7 @@
   import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
   import LabVerdict from './LabVerdict.svelte';
+  import { pathForImport, resetLab } from './labFiles.ts';
   import { Project } from './project.svelte.ts';
 
   /** The localStorage key for the choice between running a service on the learner's Raft or on the reference Raft. */
@@ -402,12 +404,9 @@
     else notice = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
   }
 
-  /** Resets the files to the skeleton. A lab that builds on Raft resets only its own files. */
   function startOver(): void {
-    showReplacedFolder(
-      pageLab === 'raft' ? m.resetDone : m.resetLabDone,
-      project.replace(pageLab === 'raft' ? skeleton : { ...project.files, ...labSkeleton }),
-    );
+    const files = resetLab(project.files, pageLab, pageLab === 'raft' ? skeleton : labSkeleton, packages);
+    showReplacedFolder(m.resetDone, project.replace(files));
   }
 
   function newFile(): void {
@@ -434,7 +433,7 @@
 
   /**
    * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the whole folder,
-   * and Go files are added to the lab's package.
+   * and Go files are added to the packages that they declare.
    */
   async function importFiles(list: Iterable<File>): Promise<void> {
     const picked = [...list];
@@ -455,8 +454,11 @@
       }
 
       const goFiles: Files = {};
-      for (const f of picked)
-        if (f.name.endsWith('.go') && f.size < 1 << 22) goFiles[`${pageLab}/${f.name}`] = await f.text();
+      for (const f of picked.filter(({ name }) => name.endsWith('.go'))) {
+        if (f.size > MAX_SIZE) throw new FolderError('too-large');
+        const code = await f.text();
+        goFiles[pathForImport(project.files, f.name, code, pageLab)] = code;
+      }
       validateFolder(goFiles);
       showReplacedFolder(
         m.opened(Object.keys(goFiles).length),
@@ -487,18 +489,19 @@
       if (draft) importExerciseRaft(Number(draft));
     });
 
-    const onPageHide = (): void => project.saveOnUnload();
-    const save = (): void => void project.flush();
-    addEventListener('pagehide', onPageHide);
-    document.addEventListener('visibilitychange', save);
-    return () => {
-      removeEventListener('pagehide', onPageHide);
-      document.removeEventListener('visibilitychange', save);
-      project.close();
-    };
+    return () => project.close();
   });
 </script>
 
+<!-- A page that the Back button restores has missed the other pages' notifications. -->
+<svelte:window
+  onbeforeunload={(e) => {
+    if (!project.saveOnUnload()) e.preventDefault();
+  }}
+  onpagehide={() => project.saveOnUnload()}
+  onpageshow={() => project.refresh()}
+/>
+<svelte:document onvisibilitychange={() => project.flush()} />
 <svelte:body
   ondragover={(e) => {
     e.preventDefault();
@@ -560,7 +563,7 @@
           {/if}
         </p>
       {/if}
-      {#if project.saveStatus === 'failed' || project.saveStatus === 'newer'}
+      {#if project.cannotSave}
         <p class="told bad" role="alert">{project.saveStatus === 'failed' ? m.notSaved : m.newerPage}</p>
       {/if}
       <div class="grading" bind:this={result}>

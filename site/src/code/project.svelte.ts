@@ -3,16 +3,24 @@
 
 import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
+import { isVersionError, newId } from '../storage/database.ts';
+import { sameFiles } from '../storage/files.ts';
+import {
+  CHANNEL,
+  ConflictError,
+  load,
+  type SavedFolder,
+  save,
+  writeUnloadBackup,
+} from '../storage/labFolder.ts';
+import { mergeFolders } from '../storage/merge.ts';
 import { isProvidedFile } from '../workbench/folder.ts';
-import { mergeFolders } from './merge.ts';
-import { ConflictError, isVersionError, load, type SavedFolder, save, writeUnloadBackup } from './store.ts';
 
 /** The delay between the last change and the automatic save. */
 const SAVE_DELAY_MS = 400;
 
 export class Project {
-  /** The starter code, which is used if no files are stored. */
-  readonly skeleton: Files;
+  private readonly tabId = newId();
   /** The path of the file to open first. */
   private readonly mainFile: string;
   files = $state.raw<Files>({});
@@ -31,8 +39,11 @@ export class Project {
   saveStatus = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
   /** The revision number of the stored files when this tab last read or wrote them, or 0 if none are stored. */
   private revision = 0;
-  /** The files that this tab last read or wrote. They are the common ancestor for merging another tab's changes. */
-  private savedFiles: Files = {};
+  /**
+   * The files that this tab last read or wrote, or at first the skeleton. They are the common ancestor for merging
+   * another tab's changes.
+   */
+  private savedFiles: Files;
   /** The channel on which tabs notify each other of a new revision. */
   private channel: BroadcastChannel | undefined;
   /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
@@ -43,9 +54,9 @@ export class Project {
 
   constructor(skeleton: Files, mainFile: string, onMerge: (copies: string[]) => void) {
     this.onMerge = onMerge;
-    this.skeleton = skeleton;
     this.mainFile = mainFile;
-    this.files = skeleton;
+    this.files = { ...skeleton };
+    this.savedFiles = this.files;
     this.activeFile = this.defaultFile();
   }
 
@@ -54,13 +65,17 @@ export class Project {
    * stored revision number.
    */
   open(): Promise<void> {
-    this.channel = new BroadcastChannel('raftlab-code');
-    this.channel.onmessage = () => {
-      // A failure can be ignored here, because the next save also detects the new revision.
-      this.queue = this.queue.then(() => this.pull()).catch(() => undefined);
-    };
+    this.channel = new BroadcastChannel(CHANNEL);
+    this.channel.onmessage = () => void this.refresh();
 
     this.queue = this.read();
+    return this.queue;
+  }
+
+  /** Merges in the changes that other pages have saved. */
+  refresh(): Promise<void> {
+    // A failure can be ignored here, because the next save also detects the new revision.
+    this.queue = this.queue.then(() => this.pull()).catch(() => undefined);
     return this.queue;
   }
 
@@ -69,7 +84,7 @@ export class Project {
       const saved = await load();
       if (saved && this.version > 0) {
         // The learner edited the skeleton while the files were loading. Keep both the edits and the stored work.
-        this.merge(this.skeleton, saved);
+        this.merge(saved);
       } else if (saved) {
         this.revision = saved.revision;
         this.savedFiles = saved.files;
@@ -121,9 +136,14 @@ export class Project {
     };
   }
 
+  get cannotSave(): boolean {
+    return this.saveStatus === 'failed' || this.saveStatus === 'newer';
+  }
+
   private markChanged(): void {
     this.version++;
-    if (this.saveStatus !== 'newer') this.saveStatus = 'busy';
+    // A warning stays until a save succeeds.
+    if (!this.cannotSave) this.saveStatus = 'busy';
     clearTimeout(this.timer);
     this.timer = setTimeout(() => void this.flush(), SAVE_DELAY_MS);
   }
@@ -141,24 +161,33 @@ export class Project {
   private async save(): Promise<void> {
     if (this.saveStatus !== 'busy' && this.saveStatus !== 'failed') return;
 
-    const { version, files } = this;
     try {
-      this.revision = await save(files, this.revision, version);
-      this.savedFiles = files;
-      this.channel?.postMessage(this.revision);
-      requestPersistentStorage();
-      // If the files changed during the save, the status remains 'busy' until that change is saved too.
-      if (this.version === version) this.saveStatus = '';
+      // If another tab saved first, merge its changes and try again.
+      while (!(await this.saveUnlessOutdated())) await this.pull();
     } catch (e) {
-      if (!(e instanceof ConflictError)) {
-        this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
-        return;
-      }
-
-      // Another tab saved first. Merge its changes and try again.
-      await this.pull();
-      await this.save();
+      this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
     }
+  }
+
+  private async saveUnlessOutdated(): Promise<boolean> {
+    const folder = this.toFolder();
+    try {
+      this.revision = await save(folder);
+    } catch (e) {
+      if (e instanceof ConflictError) return false;
+      throw e;
+    }
+
+    this.savedFiles = folder.files;
+    this.channel?.postMessage(this.revision);
+    requestPersistentStorage();
+    // If the files changed during the save, another save follows.
+    this.saveStatus = this.version === folder.change ? '' : 'busy';
+    return true;
+  }
+
+  private toFolder(): Required<SavedFolder> {
+    return { files: this.files, revision: this.revision, by: this.tabId, change: this.version };
   }
 
   /** Merges the changes that another tab saved into this tab's files. */
@@ -166,12 +195,12 @@ export class Project {
     const theirs = await load();
     if (!theirs || theirs.revision === this.revision) return;
 
-    this.merge(this.savedFiles, theirs);
+    this.merge(theirs);
   }
 
-  /** Merges a stored folder into this tab's files, given the common ancestor of both. */
-  private merge(ancestor: Files, theirs: SavedFolder): void {
-    const { files, copies } = mergeFolders(ancestor, this.files, theirs.files);
+  /** Merges a stored folder into this tab's files. */
+  private merge(theirs: SavedFolder): void {
+    const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
     this.files = files;
     this.savedFiles = theirs.files;
     this.revision = theirs.revision;
@@ -181,14 +210,21 @@ export class Project {
     this.onMerge(copies);
   }
 
-  /** Saves when the page is closing. It also writes a synchronous backup, because the save may not finish in time. */
-  saveOnUnload(): void {
-    if (this.saveStatus === '' || this.saveStatus === 'newer' || this.version === 0) return;
-    writeUnloadBackup(this.files, this.revision, this.version);
+  /**
+   * Saves when the page is closing. It also writes a synchronous backup, because the save may not finish in time.
+   * Returns false if leaving the page may lose edits.
+   */
+  saveOnUnload(): boolean {
+    if (this.saveStatus !== 'busy' && sameFiles(this.files, this.savedFiles)) return true;
+    if (this.saveStatus === 'newer') return false;
+
     void this.flush();
+    return writeUnloadBackup(this.toFolder()) && !this.cannotSave;
   }
 
   close(): void {
+    clearTimeout(this.timer);
     this.channel?.close();
+    this.channel = undefined;
   }
 }

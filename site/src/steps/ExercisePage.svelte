@@ -11,7 +11,6 @@
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
-  import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
   import { isProvidedFile } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
@@ -158,14 +157,15 @@
     {showingFinale ? (drafts.sharedFiles ? t.theirRaft : isProven ? t.built : t.finale) : t.title} | raftlab
   </title>
 </svelte:head>
+<!-- A page that the Back button restores has missed the storage events. -->
 <svelte:window
   onhashchange={() => pageState.openFromUrl()}
   onbeforeunload={(e) => {
-    if (pageState.background.mayEarnPass) e.preventDefault();
+    if (drafts.hasUnsavedEdits) pageState.syncStorage();
+    if (drafts.hasUnsavedEdits || pageState.background.mayEarnPass) e.preventDefault();
   }}
-  onstorage={(e) => {
-    if (Drafts.ownsKey(e.key)) pageState.reloadDrafts();
-  }}
+  onstorage={() => pageState.syncStorage()}
+  onpageshow={() => pageState.syncStorage()}
 />
 
 <CodingLayout

@@ -54,6 +54,7 @@ const en = {
   draft: 'Draft',
   fresh: 'Start here from working code',
   added: 'This is a new draft. Your earlier code is in the menu ⋯.',
+  forked: 'Another tab has changed this draft, so your edit started a new one. Both are in the menu ⋯.',
   save: 'Save as zip',
   open: 'Open a zip',
 
@@ -200,6 +201,7 @@ const zh: typeof en = {
   draft: '草稿',
   fresh: '用现成的代码从这里开始',
   added: '这是一份新草稿。之前的代码在菜单 ⋯ 里。',
+  forked: '另一个标签页改过这份草稿，所以你的改动存成了一份新草稿。两份都在菜单 ⋯ 里。',
   save: '存为 zip',
   open: '打开 zip',
 

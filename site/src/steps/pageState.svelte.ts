@@ -342,8 +342,12 @@ export class ExercisePageState {
       return;
     }
 
-    this.notice = this.drafts.sharedFiles ? this.t.added : '';
+    const { sharedFiles, activeIndex } = this.drafts;
     this.drafts.write(file, text);
+    if (sharedFiles) this.notice = this.t.added;
+    else if (this.drafts.activeIndex !== activeIndex) this.notice = this.t.forked;
+    // The learner is in the middle of typing, and needs time to read why the draft has changed.
+    else if (this.notice !== this.t.forked) this.notice = '';
     this.staysOnRecording = false;
     this.checks.stopOutdatedWork();
   }
@@ -479,9 +483,12 @@ export class ExercisePageState {
     this.workbench.editor.retainFiles(this.drafts.files);
   }
 
-  /** Reloads the drafts after another tab changed them. */
-  reloadDrafts(): void {
-    this.drafts.read();
+  /** Picks up the code and the progress that other pages have stored, and retries a failed save. */
+  syncStorage(): void {
+    this.progress.load();
+    this.doneIds = this.progress.all.done;
+    if (!this.drafts.sync()) return;
+
     this.readDraft();
     this.checks.stopOutdatedWork();
     this.workbench.showFile(this.workbench.activeFile);

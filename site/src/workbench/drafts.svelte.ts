@@ -1,13 +1,19 @@
 // Stores the learner's code for the exercises in localStorage. A draft is one complete set of files. Code from
-// elsewhere, such as a zip or a share link, always becomes a new draft, so that no work is overwritten.
+// elsewhere, such as a zip or a share link, always becomes a new draft, so that no work is overwritten. So does an
+// edit of a draft that another page has changed in the meantime.
 //
 // A draft may also contain copies of its package raft, in which the learner takes the exams. For example,
 // exams/election/raft.go is a copy of raft/raft.go. The editor and the grader see either the package or one copy, and
 // always under the name raft.
 import type { Files } from '../grader/api.ts';
-
-/** The storage key of the active draft's index. Draft n is stored as JSON under the key "raftlab-steps/n". */
-const KEY = 'raftlab-steps';
+import {
+  parseDraft,
+  readActiveIndex,
+  readDrafts,
+  writeActiveIndex,
+  writeDraft,
+} from '../storage/draftStore.ts';
+import { filterFiles } from '../storage/files.ts';
 
 /** An exam's copy of package raft. */
 interface Copy {
@@ -19,7 +25,7 @@ interface Copy {
 
 /** Returns the files that are in a folder (`inside` is true) or outside it. */
 const select = (files: Files, folder: string, inside: boolean): Files =>
-  Object.fromEntries(Object.entries(files).filter(([name]) => name.startsWith(`${folder}/`) === inside));
+  filterFiles(files, (name) => name.startsWith(`${folder}/`) === inside);
 
 /** Returns the files of the folder `from`, moved to the folder `to`. */
 const moved = (files: Files, from: string, to: string): Files =>
@@ -47,18 +53,24 @@ export class Drafts {
   sharedFiles = $state.raw<Files>();
   /** A counter that increases whenever the files may have changed. */
   version = $state(0);
-  /** Whether an access to localStorage failed, for example because the storage is full or blocked. */
+  /** Whether the last access to localStorage failed, for example because the storage is full or blocked. */
   storageFailed = $state(false);
   /** The files that a learner without any draft starts with. */
   private readonly initialFiles: Files;
+  /** The JSON of each draft when this page last read or wrote it, by index. */
+  private readonly seen = new Map<number, string>();
+  /** The indexes of the drafts that this page still has to write. */
+  private readonly unsaved = new Set<number>();
 
   constructor(initialFiles: Files) {
     this.initialFiles = initialFiles;
-    this.read();
-    this.tryStorage(() => {
-      const index = Number(localStorage.getItem(KEY));
-      if (this.all[index]) this.activeIndex = index;
-    });
+    this.sync();
+    if (!this.storageFailed) this.activeIndex = readActiveIndex();
+  }
+
+  /** Whether leaving the page would lose edits. */
+  get hasUnsavedEdits(): boolean {
+    return this.unsaved.size > 0;
   }
 
   /**
@@ -96,38 +108,52 @@ export class Drafts {
     else this.files = { ...select(own, 'raft', false), ...moved(whole, copy.folder, 'raft') };
   }
 
-  /** Reports whether a localStorage key belongs to a draft. */
-  static ownsKey(key: string | null): boolean {
-    return key?.startsWith(`${KEY}/`) ?? false;
-  }
-
-  /** Reloads the list of drafts from localStorage, to pick up changes from other tabs. */
-  read(): void {
-    if (this.storageFailed) return;
-
-    this.tryStorage(() => {
-      const all: Files[] = [];
-      for (;;) {
-        const text = localStorage.getItem(`${KEY}/${all.length}`);
-        if (text === null) break;
-        all.push(this.parse(text));
-      }
-
-      this.all = all;
-      this.version++;
-    });
-  }
-
-  /** Parses a stored draft. A damaged draft becomes the initial files plus damaged.txt, which holds the raw text. */
-  private parse(text: string): Files {
+  /**
+   * Reads the changes of other pages, and writes the unsaved drafts. Returns true if another page changed the active
+   * draft. The caller must then call `open`.
+   */
+  sync(): boolean {
+    const active = this.all[this.activeIndex];
     try {
-      const files: unknown = JSON.parse(text);
-      if (files instanceof Object && Object.values(files).every((t) => typeof t === 'string'))
-        return files as Files;
+      const stored = readDrafts();
+      this.mergeStored(stored);
+      if (this.hasUnsavedEdits) this.writeUnsaved(stored);
+      this.storageFailed = false;
     } catch {
-      // Invalid JSON counts as a damaged draft.
+      this.storageFailed = true;
     }
-    return { ...this.initialFiles, 'damaged.txt': text };
+    return this.all[this.activeIndex] !== active;
+  }
+
+  private mergeStored(stored: Map<number, string>): void {
+    const changed = [...stored].filter(([index, text]) => this.seen.get(index) !== text);
+    if (changed.length === 0) return;
+
+    const all = [...this.all];
+    for (const [index, text] of changed) {
+      all[index] = parseDraft(text, this.initialFiles);
+      this.seen.set(index, text);
+    }
+
+    // If both pages changed a draft, the stored one keeps its place, and this page's becomes a new draft.
+    for (const [index] of changed) {
+      if (!this.unsaved.delete(index)) continue;
+      if (this.activeIndex === index) this.activeIndex = all.length;
+      this.unsaved.add(all.length);
+      all.push(this.all[index]!);
+    }
+    this.all = Array.from(all, (files) => files ?? this.initialFiles);
+  }
+
+  private writeUnsaved(stored: Map<number, string>): void {
+    // If the storage was cleared, this page has the only copy of the other drafts too.
+    for (const index of this.seen.keys()) if (!stored.has(index)) this.unsaved.add(index);
+
+    for (const index of this.unsaved) {
+      this.seen.set(index, writeDraft(index, this.all[index]!));
+      this.unsaved.delete(index);
+    }
+    writeActiveIndex(this.activeIndex);
   }
 
   /** Stores the new text of a file. If code from a share link is open, this creates a new draft. */
@@ -143,6 +169,7 @@ export class Drafts {
 
   /** Stores the files as a new draft, and makes that draft active. */
   add(files: Files): void {
+    this.sync();
     // A first-time visitor who edits code from a share link also gets a blank draft, for writing their own solution.
     if (this.sharedFiles && this.all.length === 0) this.saveActive(this.initialFiles);
 
@@ -155,21 +182,17 @@ export class Drafts {
     this.activeIndex = index;
     this.sharedFiles = undefined;
     this.version++;
-    this.tryStorage(() => localStorage.setItem(KEY, String(index)));
+    try {
+      writeActiveIndex(index);
+    } catch {
+      this.storageFailed = true;
+    }
   }
 
   private saveActive(files: Files): void {
     this.show(files);
     this.all = Object.assign([...this.all], { [this.activeIndex]: files });
-    this.tryStorage(() => localStorage.setItem(`${KEY}/${this.activeIndex}`, JSON.stringify(files)));
-  }
-
-  /** Runs code that accesses localStorage, and sets `storageFailed` if it throws. */
-  private tryStorage(work: () => void): void {
-    try {
-      work();
-    } catch {
-      this.storageFailed = true;
-    }
+    this.unsaved.add(this.activeIndex);
+    this.sync();
   }
 }

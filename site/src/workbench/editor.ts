@@ -234,6 +234,8 @@ export class Editor {
           if (e.key === 'Escape') view.setTabFocusMode(60_000);
         },
       }),
+      // A dropped file is for the page to import. By default, CodeMirror would also paste its text.
+      EditorView.domEventHandlers({ drop: (e) => Boolean(e.dataTransfer?.files.length) }),
       EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
       this.themeCompartment.of(this.colorTheme()),
       this.diffCompartment.of([]),

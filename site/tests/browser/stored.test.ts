@@ -4,12 +4,12 @@
 // The lab pages save the learner's folder in IndexedDB. A page that closes with unsaved edits writes them to
 // localStorage as an unload backup.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, afterEach, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { STUBS_FILE } from '../../src/steps/folder.ts';
-import { fromZip } from '../../src/workbench/folder.ts';
 import {
   draftsOf,
   learnersCode,
@@ -20,7 +20,8 @@ import {
   savedFile,
 } from '../released/released.ts';
 import { captureDownload, openEmpty, openSite, type Site } from './browser.ts';
-import { clickMenuItem, openFile, stallRequests, TOOLCHAIN, waitForSave } from './coding.ts';
+import { openFile, stallRequests, TOOLCHAIN, waitForSave } from './coding.ts';
+import { downloadFiles, press } from './learner.ts';
 import { exercisePage } from './steps.ts';
 
 let site: Site;
@@ -110,13 +111,6 @@ async function write(page: Page, text: string): Promise<void> {
 
 const waitForLine = (page: Page, text: string): Promise<void> =>
   page.locator('.cm-line', { hasText: text }).waitFor();
-
-const press = (page: Page, name: string): Promise<void> =>
-  page.getByRole('button', { name, exact: true }).click();
-
-/** Returns the files in the editor, by saving them as a zip. */
-const downloadFiles = async (page: Page): Promise<Files> =>
-  fromZip((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
 
 const releases = new Map(RELEASED);
 
@@ -333,6 +327,47 @@ describe('release 40a43ab2', () => {
       learnersCode(await exercisePage(page).files()),
       learnersCode(readSavedZip('40a43ab2/step-26.zip')),
     );
+  });
+});
+
+/** Returns the storage of a release that added only a few entries. */
+const additionsOf = (release: string) => ({
+  ...(JSON.parse(readFileSync(savedFile(`${release}/storage.json`), 'utf8')) as object),
+  folders: {},
+});
+
+test('release d35a2f3d: a part that passed in the lab finishes no exercise', async () => {
+  const page = await openWithStorage(additionsOf('d35a2f3d'), '');
+  assert.equal(await page.locator('.go[data-ready] a').getAttribute('href'), '/code/election/');
+  await page.goto(`${site.url}steps/`);
+  await assertFinishedItems(page, []);
+});
+
+test('release 1a771119: the playground continues its run', async () => {
+  const page = await openWithStorage(additionsOf('1a771119'), 'playground/');
+  await page.locator('.node.leader').waitFor();
+  assert.equal(await page.locator('.node[data-name^=S]').count(), 3);
+});
+
+describe('release 79a04838', () => {
+  const r = releases.get('79a04838')!;
+
+  test('the exam stays passed, and its copy and both drafts open whole', async () => {
+    const page = await openWithStorage(storageOf(r), 'steps/#exam-election');
+    await assertFinishedItems(page, ['exam-election']);
+    await waitForLine(page, '// my exam');
+    assert.deepEqual(await downloadFiles(page), { ...draftsOf(r)[1], 'raft-step.txt': '9\n' });
+
+    await exercisePage(page).open(r.steps![0]!);
+    await exercisePage(page).draft(0);
+    assert.deepEqual(await downloadFiles(page), { ...draftsOf(r)[0], 'raft-step.txt': '1\n' });
+  });
+
+  test('the zip with an exam opens whole', async () => {
+    const page = await openWithStorage({ folders: {} }, 'steps/');
+    await page.locator('input[type=file]').setInputFiles(savedFile('79a04838/exam.zip'));
+    await page.waitForURL(/#follow$/);
+    assert.deepEqual(await downloadFiles(page), readSavedZip('79a04838/exam.zip'));
   });
 });
 

@@ -2,8 +2,8 @@
 // produced. Tests use them to check that the current release still reads all of them.
 import { readdirSync, readFileSync } from 'node:fs';
 import { strFromU8, unzipSync } from 'fflate';
-import type { SavedFolder } from '../../src/code/store.ts';
 import type { Files } from '../../src/grader/api.ts';
+import type { SavedFolder } from '../../src/storage/labFolder.ts';
 
 /** The contents of a release's JSON fixture. */
 export interface Released {

@@ -10,6 +10,7 @@ import { fillGap, solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { emptied, findDiffering, findObstacle, findUnwritten, takenOver } from '../../src/steps/rewrite.ts';
 import { findMethod } from '../../src/steps/source.ts';
+import { fakeBrowser } from './fakeBrowser.ts';
 import { loadGraderApi } from './graders.ts';
 
 const { Drafts } = await import('../../src/workbench/drafts.svelte.ts');
@@ -79,11 +80,8 @@ test('a copy takes over a corrected step, and keeps the rewrite', () => {
   for (const want of ['mine()', 'log.Print()', 'import "log"']) assert.ok(copy[file].includes(want), want);
 });
 
-test('a draft stores a copy at its first edit, and keeps it apart from its own code', (t) => {
-  const stored = new Map<string, string>();
-  const value = { getItem: (key: string) => stored.get(key) ?? null, setItem: stored.set.bind(stored) };
-  Object.defineProperty(globalThis, 'localStorage', { value, configurable: true });
-  t.after(() => Reflect.deleteProperty(globalThis, 'localStorage'));
+test('a draft stores a copy at its first edit, and keeps it apart from its own code', () => {
+  const stored = fakeBrowser().texts;
 
   const own = { 'go.mod': 'module', 'raft/a.go': 'a', 'raft/b.go': 'b' };
   const copy = { folder: 'exams/x', create: () => ({ ...own, 'raft/a.go': 'empty' }) };

@@ -1,7 +1,7 @@
 // Tests the three-way merge that runs when two tabs edit the learner's folder at the same time.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mergeFolders } from '../../src/code/merge.ts';
+import { mergeFolders } from '../../src/storage/merge.ts';
 
 // The files before either tab's edits. mergeFolders takes these files, then this tab's, and then the other tab's.
 const before = { a: '1', b: '1', c: '1' };

@@ -1,37 +1,24 @@
-// Tests what a Project saves if the learner edits the skeleton before the stored folder is loaded.
+// Tests how a Project saves the lab folder when the storage changes under it, and which files belong to a lab.
 import './svelte.ts';
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import type { SavedFolder } from '../../src/code/store.ts';
+import { type TestContext, test } from 'node:test';
+import { pathForImport, resetLab } from '../../src/code/labFiles.ts';
 import type { Files } from '../../src/grader/api.ts';
+import { load, save } from '../../src/storage/labFolder.ts';
+import { fakeBrowser } from './fakeBrowser.ts';
 
 const { Project } = await import('../../src/code/project.svelte.ts');
 
-/** Returns a request or transaction that calls the named handler in a later task, as IndexedDB does. */
-function respond(handler: string, fields: Record<string, unknown>): object {
-  setImmediate(() => (fields[handler] as () => void)());
-  return fields;
-}
-
 /** Edits raft.go while the given files are loading. Returns the files that are stored after the next save. */
 async function editWhileLoading(files: Files): Promise<Files> {
-  let stored: SavedFolder = { files, revision: 3 };
-  const transaction = () => {
-    // Create the request first, so that it succeeds before the transaction completes.
-    const request = respond('onsuccess', { result: stored });
-    const put = (folder: SavedFolder): void => {
-      stored = folder;
-    };
-    return respond('oncomplete', { objectStore: () => ({ get: () => request, put }) });
-  };
-  const open = () => respond('onsuccess', { result: { transaction, close() {} } });
-  Object.assign(globalThis, { indexedDB: { open } });
+  fakeBrowser();
+  await save({ files, revision: 0 });
 
   const project = new Project({ 'raft.go': 'skeleton', 'log.go': 'skeleton' }, 'raft.go', () => {});
   void project.open();
   project.write('raft.go', 'early edit');
   await project.flush().finally(() => project.close());
-  return stored.files;
+  return (await load())!.files;
 }
 
 test('an early edit keeps the work in other files', async () => {
@@ -44,4 +31,76 @@ test('an early edit keeps a copy of the work in the same file', async () => {
     'raft.go': 'early edit',
     'raft.go.other.txt': 'work',
   });
+});
+
+async function openTab(t: TestContext) {
+  const project = new Project({ 'raft.go': 'skeleton' }, 'raft.go', () => {});
+  t.after(() => project.close());
+  await project.open();
+  return project;
+}
+
+function edit(project: InstanceType<typeof Project>, file: string, text: string): Promise<void> {
+  project.write(file, text);
+  return project.flush();
+}
+
+test('a tab that shows the skeleton takes over another tab’s first edit', async (t) => {
+  fakeBrowser();
+  const idle = await openTab(t);
+  await edit(await openTab(t), 'raft.go', 'work');
+  await idle.refresh();
+  assert.deepEqual(idle.files, { 'raft.go': 'work' });
+});
+
+test('after the storage was cleared, an old tab doesn’t overwrite a new tab’s work', async (t) => {
+  const browser = fakeBrowser();
+  const old = await openTab(t);
+  await edit(old, 'old.go', 'before');
+  browser.clear();
+  await edit(await openTab(t), 'new.go', 'work');
+  await edit(old, 'old.go', 'after');
+  assert.deepEqual((await load())!.files, { 'raft.go': 'skeleton', 'new.go': 'work', 'old.go': 'after' });
+});
+
+test('an unload backup opens although the disk is still full', async (t) => {
+  fakeBrowser().quota = 0;
+  const closed = await openTab(t);
+  await edit(closed, 'raft.go', 'work');
+  assert.equal(closed.saveOnUnload(), false);
+  assert.deepEqual((await openTab(t)).files, { 'raft.go': 'work' });
+});
+
+test('a reset replaces only its own lab’s package', () => {
+  const packages = { raft: ['raft'], kv: ['kv', 'raft'], lock: ['lock', 'kv', 'raft'] };
+  const skeleton = { 'go.mod': 'new', 'raft/a.go': 'new', 'kv/a.go': 'new', 'lock/a.go': 'new' };
+  const files = {
+    'go.mod': 'mine',
+    'notes.md': 'mine',
+    'raft/a.go': 'mine',
+    'kv/a.go': 'package raft',
+    'lock/a.go': 'mine',
+  };
+  for (const lab of Object.keys(packages))
+    assert.deepEqual(resetLab({ ...files, [`${lab}/b.go`]: 'mine' }, lab, skeleton, packages), {
+      ...files,
+      [`${lab}/a.go`]: 'new',
+    });
+
+  for (const path of ['raft.go', 'src/raft1/raft.go'])
+    assert.deepEqual(
+      resetLab({ 'go.mod': 'mine', [path]: 'package raft' }, 'raft', skeleton, packages),
+      skeleton,
+    );
+});
+
+test('an imported file goes into the package that it declares', () => {
+  const files = { 'src/raft1/raft.go': 'package raft', 'kv/server.go': 'package kv' };
+  for (const [code, path] of [
+    ['package raft', 'src/raft1/x.go'],
+    ['\ufeff// package kv\r\n/*\npackage kv\n*/ package raft_test', 'src/raft1/x.go'],
+    ['package lock', 'lock/x.go'],
+    ['func f() {}', 'kv/x.go'],
+  ])
+    assert.equal(pathForImport(files, 'x.go', code!, 'kv'), path);
 });

@@ -2,7 +2,7 @@
 // newer than the folder in IndexedDB.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isBackupNewer, type SavedFolder } from '../../src/code/store.ts';
+import { isBackupNewer, type SavedFolder } from '../../src/storage/labFolder.ts';
 
 /**
  * Returns a saved folder. The parameter `by` is the ID of the tab that wrote it. `revision` counts the saves of all
