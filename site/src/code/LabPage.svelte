@@ -15,6 +15,8 @@
   import type { Edit, Files, Lab } from '../grader/api.ts';
   import { idsForPassedPart } from '../lesson/curriculum.ts';
   import { ProgressStore } from '../lesson/progress.ts';
+  import { filterFiles } from '../storage/files.ts';
+  import { type Reason, saveVersion } from '../storage/versions.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
@@ -28,6 +30,7 @@
     toZip,
     validateFolder,
   } from '../workbench/folder.ts';
+  import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import {
     availableLabs,
@@ -39,6 +42,8 @@
   } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import { applyEdits, toUtf8Offset } from '../workbench/offsets.ts';
+  import Versions from '../workbench/Versions.svelte';
+  import { versionMessages } from '../workbench/versionMessages.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
@@ -114,9 +119,7 @@
   let comparing = $state(false);
   /** Whether files are being dragged over the page. */
   let dropping = $state(false);
-  /**
-   * The message below the editor. `action` adds a button such as "Undo", and `bad` styles the message as an error.
-   */
+  /** The message below the editor. `action` adds a button, and `bad` styles the message as an error. */
   let notice = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
 
   /** The parts and tests of the lab that is being graded. Undefined until the grader is loaded. */
@@ -199,7 +202,7 @@
 
   /**
    * Applies the edits of a quick fix or a rename. The editor's undo covers only the open file, so if the edits change
-   * another file, a notice offers to undo all edits together.
+   * another file, the files are first saved as a version.
    */
   function editFiles(edits: readonly Edit[]): void {
     const files = { ...project.files };
@@ -210,10 +213,11 @@
         edits.filter((e) => e.file === f),
       );
 
-    const undo = project.replace(files);
+    const changesOthers = changed.size > 1 || !changed.has(project.activeFile);
+    if (changesOthers) void saveVersion(project.snapshot, 'edit');
+    project.replace(files);
     workbench.editor.applyEdits(edits.filter((e) => e.file === project.activeFile));
-    if (changed.size > 1 || !changed.has(project.activeFile))
-      showReplacedFolder(m.changed(changed.size), undo);
+    if (changesOthers) notice = { text: m.changed(changed.size) };
     checker.schedule(0);
   }
 
@@ -293,11 +297,26 @@
 
   async function run(input: GradingInput = { files: project.files }): Promise<void> {
     if (!prepareRun()) return;
+    const recordResult =
+      'files' in input ? keepRun(project.snapshot, testScope === 'part' ? part : testScope) : undefined;
     if (!(await workbench.grade(testSelection(), input))) notice = { text: m.cancelled };
+    recordResult?.(grading, passedParts());
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
 
     // If the part passed, move the keyboard focus from the run button to the link to the next part.
     if (document.activeElement?.matches('.runbar .btn')) result.querySelector<HTMLElement>('.now')?.focus();
+  }
+
+  /** Returns the parts that the last run passed completely, such as "raft/election". */
+  function passedParts(): string[] {
+    return (lab?.parts ?? [])
+      .filter((p) => grading.passedPart(p.name, lab))
+      .map((p) => `${labName}/${p.name}`);
+  }
+
+  /** Returns the title of a part, or of another value of `testScope`. */
+  function titleOfRun(subject: string): string {
+    return PART_TITLES[subject]?.[lang] ?? { all: m.allParts, found: m.foundScenario }[subject] ?? subject;
   }
 
   /** Saves the files and clears old messages before a run. Returns false if the grader is busy or not loaded yet. */
@@ -342,20 +361,25 @@
 
   // Managing files
 
-  /** Updates the editor after the project's files were replaced, and shows `text` with an "Undo" button. */
-  function showReplacedFolder(text: string, undo: () => void): void {
+  /** Replaces the files, and shows `text` below the editor. */
+  function showFolder(files: Files, text: string): void {
+    project.replace(files);
     refreshEditor();
-    const { version } = project;
-    const onUndo = (): void => {
-      const editedFiles = project.version !== version && project.files;
-      undo();
-      refreshEditor();
-      notice = undefined;
-      // If the learner edited the files after they were replaced, the undo discarded those edits too. Offer to restore
-      // them.
-      if (editedFiles) showReplacedFolder(m.editsUndone, () => project.replace(editedFiles));
-    };
-    notice = { text, action: [m.undo, onUndo] };
+    notice = { text };
+  }
+
+  /** Saves the files as a version, and then changes them. Returns false if the learner cancels. */
+  async function changeFolder(
+    reason: Reason,
+    change: (files: Files) => Files,
+    text: string,
+  ): Promise<boolean> {
+    // The stored files may still be loading.
+    await project.refresh();
+    if (!(await keepOrAsk(() => project.snapshot, reason, lang))) return false;
+
+    showFolder(change(project.files), text);
+    return true;
   }
 
   function refreshEditor(): void {
@@ -366,10 +390,7 @@
 
   /** Adds the missing skeleton files of this page's lab. Existing files are kept. */
   function beginLab(): void {
-    showReplacedFolder(
-      m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab),
-      project.replace({ ...labSkeleton, ...project.files }),
-    );
+    showFolder({ ...labSkeleton, ...project.files }, m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab));
     showTodo();
     void setLab(pageLab);
   }
@@ -377,7 +398,7 @@
   /**
    * Replaces the files in raft/ with the Raft that the learner wrote on the exercise page. That page can store several
    * copies of the code, called drafts, and `draft` is the index of the copy to import. If the learner already edited
-   * raft/ in the labs, this function asks for confirmation and downloads a backup first.
+   * raft/ in the labs, this function asks for confirmation first.
    */
   function importExerciseRaft(draft: number): void {
     history.replaceState(null, '', location.pathname);
@@ -387,26 +408,22 @@
     if (draftFiles.length === 0) showError(m.noOwnRaft);
     if (draftFiles.every(([name, text]) => project.files[name] === text)) return;
 
-    const adopt = (): void => {
-      const others = Object.entries(project.files).filter((file) => !inRaft(file));
-      showReplacedFolder(m.usesOwnRaft, project.replace(Object.fromEntries([...others, ...draftFiles])));
-      setRaft('submitted');
+    const withDraft = (files: Files): Files =>
+      Object.fromEntries([...Object.entries(files).filter((file) => !inRaft(file)), ...draftFiles]);
+    const adopt = async (): Promise<void> => {
+      if (await changeFolder('import', withDraft, m.usesOwnRaft)) setRaft('submitted');
     };
 
     const unwritten = Object.entries(project.files)
       .filter(inRaft)
       .every(([name, text]) => skeleton[name] === text);
-    const saveAndAdopt = (): void => {
-      download('raft-before.zip', toZip(project.files), 'application/zip');
-      adopt();
-    };
-    if (unwritten) adopt();
-    else notice = { text: m.ownRaft, action: [m.useOwnRaft, saveAndAdopt] };
+    if (unwritten) void adopt();
+    else notice = { text: m.ownRaft, action: [m.useOwnRaft, adopt] };
   }
 
   function startOver(): void {
-    const files = resetLab(project.files, pageLab, pageLab === 'raft' ? skeleton : labSkeleton, packages);
-    showReplacedFolder(m.resetDone, project.replace(files));
+    const ownSkeleton = pageLab === 'raft' ? skeleton : labSkeleton;
+    void changeFolder('reset', (files) => resetLab(files, pageLab, ownSkeleton, packages), m.resetDone);
   }
 
   function newFile(): void {
@@ -427,8 +444,7 @@
   }
 
   function removeFile(name: string): void {
-    const { [name]: _, ...rest } = project.files;
-    showReplacedFolder(m.removed(name), project.replace(rest));
+    void changeFolder('remove', (files) => filterFiles(files, (n) => n !== name), m.removed(name));
   }
 
   /**
@@ -450,7 +466,8 @@
       if (single && first.name.endsWith('.zip')) {
         if (first.size > 64 << 20) throw new FolderError('too-large');
         const files = fromZip(new Uint8Array(await first.arrayBuffer()));
-        return showReplacedFolder(m.imported(Object.keys(files).length), project.replace(files));
+        await changeFolder('import', () => files, m.imported(Object.keys(files).length));
+        return;
       }
 
       const goFiles: Files = {};
@@ -460,9 +477,10 @@
         goFiles[pathForImport(project.files, f.name, code, pageLab)] = code;
       }
       validateFolder(goFiles);
-      showReplacedFolder(
+      await changeFolder(
+        'import',
+        (files) => ({ ...files, ...goFiles }),
         m.opened(Object.keys(goFiles).length),
-        project.replace({ ...project.files, ...goFiles }),
       );
     } catch (e) {
       showError(e instanceof FolderError ? m.trouble[e.code] : String(e));
@@ -638,6 +656,12 @@
       {checker.problems.length > 0 ? m.problems(checker.problems.length) : m.noProblems}
     {/if}
   </span>
+  <Versions
+    {lang}
+    current={project.snapshot}
+    titleOf={titleOfRun}
+    onrestore={(files) => showFolder(files, versionMessages(lang).restored)}
+  />
   <EditorMenu label={m.menu}>
     <button onclick={() => workbench.format()} disabled={!workerPool} title={m.formatTitle}>
       {m.format}

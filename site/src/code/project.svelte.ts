@@ -8,12 +8,14 @@ import { sameFiles } from '../storage/files.ts';
 import {
   CHANNEL,
   ConflictError,
+  labSnapshot,
   load,
   type SavedFolder,
   save,
   writeUnloadBackup,
 } from '../storage/labFolder.ts';
 import { mergeFolders } from '../storage/merge.ts';
+import { type Snapshot, saveVersion } from '../storage/versions.ts';
 import { isProvidedFile } from '../workbench/folder.ts';
 
 /** The delay between the last change and the automatic save. */
@@ -48,6 +50,8 @@ export class Project {
   private channel: BroadcastChannel | undefined;
   /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
   private readonly onMerge: (copies: string[]) => void;
+  /** Whether this tab has only followed another tab's edits since it last saved its files as a version. */
+  private followsOtherTab = false;
   private timer: ReturnType<typeof setTimeout> | undefined;
   /** Resolves when all loads and saves requested so far are finished. Each new load or save waits for it. */
   private queue: Promise<void> = Promise.resolve();
@@ -121,19 +125,16 @@ export class Project {
     this.markChanged();
   }
 
-  /** Replaces all files, and returns a function that undoes the replacement. */
-  replace(files: Files): () => void {
-    const { files: old, activeFile } = this;
+  get snapshot(): Snapshot {
+    return labSnapshot(this.files);
+  }
+
+  /** Replaces all files. The caller must first save a version, unless it only adds files. */
+  replace(files: Files): void {
     // Copy the object, because a Svelte prop is a proxy, which IndexedDB can't store.
     this.files = { ...files };
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();
     this.markChanged();
-
-    return () => {
-      this.files = old;
-      this.activeFile = activeFile;
-      this.markChanged();
-    };
   }
 
   get cannotSave(): boolean {
@@ -142,6 +143,7 @@ export class Project {
 
   private markChanged(): void {
     this.version++;
+    this.followsOtherTab = false;
     // A warning stays until a save succeeds.
     if (!this.cannotSave) this.saveStatus = 'busy';
     clearTimeout(this.timer);
@@ -200,6 +202,10 @@ export class Project {
 
   /** Merges a stored folder into this tab's files. */
   private merge(theirs: SavedFolder): void {
+    // The other tab may never have seen these files, for example if the storage was cleared before it opened.
+    if (!this.followsOtherTab) void saveVersion(this.snapshot, 'otherTab');
+    this.followsOtherTab = true;
+
     const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
     this.files = files;
     this.savedFiles = theirs.files;

@@ -17,6 +17,7 @@
   import { PART_TITLES } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
+  import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
   import EarlierTests from './EarlierTests.svelte';
@@ -81,6 +82,11 @@
   function titleOf(entry: CourseItem): string {
     const label = entry.kind === 'exam' ? entry.label + t.colon : `${entry.exerciseNumber}. `;
     return (pageState.isDone(entry) ? '✓ ' : '') + label + entry.title;
+  }
+
+  function titleOfCheck(name: string): string {
+    const entry = items.find((s) => s.name === name);
+    return entry ? entry.label + t.colon + entry.title : name;
   }
 
   /**
@@ -352,6 +358,15 @@
         <span class="aside">{t.examCopy}</span>
       {:else}
         <label class="aside"><input type="checkbox" bind:checked={pageState.wholeFile}> {t.whole}</label>
+      {/if}
+      {#if !drafts.sharedFiles}
+        <Versions
+          {lang}
+          current={drafts.snapshot}
+          titleOf={titleOfCheck}
+          prepare={(files) => (exam.isOpen ? files : pageState.withProvidedCode(files))}
+          onrestore={(files) => pageState.restoreVersion(files)}
+        />
       {/if}
       <DraftMenu
         {lang}

@@ -11,6 +11,7 @@ import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
 import type { Files, Result } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
+import type { ResultRecorder } from '../workbench/keepVersion.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { selectTests } from './backgroundTests.svelte.ts';
 import { type Blame, type FailedCheck, failedRuns, fromBlameAnswer, toBlameQuestion } from './blame.ts';
@@ -25,6 +26,7 @@ interface CheckedCode {
   files: Files;
   /** Whether the code comes from a share link. Checking such code finishes no exercise. */
   isShared: boolean;
+  recordResult: ResultRecorder;
 }
 
 export class CheckRunner {
@@ -81,12 +83,19 @@ export class CheckRunner {
 
     // Remember the files and the item, because the learner may edit or open another item while the tests run.
     const { item, exercise } = this.page;
-    const checked = { item, exercise, files: drafts.files, isShared: drafts.sharedFiles !== undefined };
+    const checked = {
+      item,
+      exercise,
+      files: drafts.files,
+      isShared: drafts.sharedFiles !== undefined,
+      recordResult: this.page.keepRun(),
+    };
     this.page.notice = '';
     this.page.lastCheck = undefined;
     this.page.background.stopOutdated();
     const hasTwoStages = this.hasTwoStages();
     await this.runTests(checked.files, hasTwoStages);
+    checked.recordResult(grading);
 
     const { verdict } = grading;
     if (!verdict) return;
@@ -158,6 +167,8 @@ export class CheckRunner {
   /** Records and shows the verdict of all of a check's tests. */
   private async conclude(checked: CheckedCode, verdict: Verdict): Promise<void> {
     const { background, workbench } = this.page;
+    checked.recordResult({ verdict }, verdict.result.status === 'passed' ? [checked.item.name] : []);
+
     // An exam runs only some of the exercises' tests, so its verdict doesn't replace that of an exercise's check.
     const isExercise = checked.item.kind !== 'exam';
     const isShown = verdict === workbench.grading.verdict && this.shows(checked);

@@ -142,9 +142,11 @@ export class ExamState {
     page.notice = '';
     page.lastCheck = undefined;
     this.failed = undefined;
+    const recordResult = page.keepRun();
     await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
 
     const { verdict, runs } = grading;
+    recordResult(grading, verdict?.result.status === 'passed' ? [item.name] : []);
     if (!verdict) return;
     if (verdict.result.status === 'passed') page.saveRewritePass(item);
     // The learner may have opened another item while the tests ran.

@@ -123,7 +123,7 @@ const en = {
   toLab: 'Open the key/value lab',
   fromScratch: 'Write it again, on your own',
   emptySkeleton:
-    'The Raft lab has the same tests, and starts from an empty skeleton. If it shows earlier code, choose “Start over” in its menu.',
+    'The Raft lab has the same tests, and starts from an empty skeleton. If it shows earlier code, choose “Start over” in its menu. That code stays under “Versions”.',
   toRaftLab: 'Open the Raft lab',
   toCourse: 'Take it to MIT’s course',
   mayForbid:
@@ -264,7 +264,7 @@ const zh: typeof en = {
   toLab: '打开键值服务实验',
   fromScratch: '自己从头再写一遍',
   emptySkeleton:
-    'Raft 实验的测试还是这些，但从空的代码骨架开始。如果那里显示的是以前的代码，请在菜单里选择“重新开始”。',
+    'Raft 实验的测试还是这些，但从空的代码骨架开始。如果那里显示的是以前的代码，请在菜单里选择“重新开始”。以前的代码会保留在“版本”里。',
   toRaftLab: '打开 Raft 实验',
   toCourse: '带到 MIT 的课程里',
   mayForbid: '课程可能禁止提交来自教程的代码，而这份代码大部分是我们写的。请先问问你的老师。',

@@ -28,9 +28,12 @@ import {
 } from '../lesson/curriculum.ts';
 import { ProgressStore } from '../lesson/progress.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
+import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
+import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
+import { versionMessages } from '../workbench/versionMessages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
@@ -475,11 +478,13 @@ export class ExercisePageState {
 
   // Drafts
 
-  /** Loads the active draft, and adds the provided code that the open exercise needs. */
+  /** Adds the provided code that the open exercise needs. */
+  withProvidedCode(files: Files): Files {
+    return padEmptyGaps(this.exercisesSoFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number));
+  }
+
   private readDraft(): void {
-    this.drafts.open((files) =>
-      padEmptyGaps(this.exercisesSoFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number)),
-    );
+    this.drafts.open((files) => this.withProvidedCode(files));
     this.workbench.editor.retainFiles(this.drafts.files);
   }
 
@@ -511,7 +516,20 @@ export class ExercisePageState {
     this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.doneIds));
   }
 
-  addDraft(files: Files, item: CourseItem): void {
+  /** Saves the code of a check that is starting, unless it is someone else's. */
+  keepRun(): ResultRecorder {
+    return this.drafts.sharedFiles ? () => {} : keepRun(this.drafts.snapshot, this.item.name);
+  }
+
+  restoreVersion(files: Files): void {
+    this.drafts.restore(files);
+    this.openDraft(this.item);
+    this.notice = versionMessages(this.lang).restored;
+  }
+
+  addDraft(files: Files, item: CourseItem, reason: 'reset' | 'import' = 'reset'): void {
+    // The old draft stays, so nothing is lost if this fails.
+    if (!this.drafts.sharedFiles) void saveVersion(this.drafts.snapshot, reason);
     this.drafts.add(files);
     this.openDraft(item);
     if (this.drafts.activeIndex > 0) this.notice = this.t.added;
@@ -529,7 +547,11 @@ export class ExercisePageState {
       const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = fromZip(
         new Uint8Array(await zip.arrayBuffer()),
       );
-      this.addDraft(files, this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item);
+      this.addDraft(
+        files,
+        this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item,
+        'import',
+      );
     } catch (e) {
       this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.code] : String(e);
     }

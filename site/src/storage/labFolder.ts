@@ -7,9 +7,10 @@
 // release that changes the format incompatibly must raise the database's version, which locks older releases out.
 
 import type { Files } from '../grader/api.ts';
-import { newId, transact } from './database.ts';
+import { newId, type Transaction, transact } from './database.ts';
 import { isFiles, isObject } from './files.ts';
 import { mergeFolders } from './merge.ts';
+import { type Snapshot, withRoom } from './versions.ts';
 
 export interface SavedFolder {
   files: Files;
@@ -34,6 +35,9 @@ const KEY = 'raft';
 const BROKEN_KEY = 'raft-broken';
 /** The name of the BroadcastChannel on which tabs notify each other of a new revision. */
 export const CHANNEL = 'raftlab-code';
+
+/** All labs share one folder, so they share one list of versions too. */
+export const labSnapshot = (files: Files): Snapshot => ({ scope: 'labs', files });
 
 const isSavedFolder = (o: unknown): o is SavedFolder =>
   isObject(o) && Number.isSafeInteger(o['revision']) && isFiles(o['files']);
@@ -133,7 +137,7 @@ export async function load(): Promise<SavedFolder | undefined> {
  * ConflictError if a different revision is stored.
  */
 export function save({ files, revision, by = newId(), change = 0 }: SavedFolder): Promise<number> {
-  return transact(NAME, [STORE], async (tx) => {
+  const write = async (tx: Transaction): Promise<number> => {
     const store = tx.objectStore(STORE);
     const value: unknown = await store.get(KEY);
     const old = isSavedFolder(value) ? value : undefined;
@@ -145,5 +149,6 @@ export function save({ files, revision, by = newId(), change = 0 }: SavedFolder)
     const next = (old?.revision ?? Math.floor(Math.random() * 2 ** 48)) + 1;
     await store.put({ ...old, files, revision: next, by, change } satisfies SavedFolder, KEY);
     return next;
-  });
+  };
+  return withRoom(() => transact(NAME, [STORE], write));
 }

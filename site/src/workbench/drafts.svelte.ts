@@ -5,7 +5,10 @@
 // A draft may also contain copies of its package raft, in which the learner takes the exams. For example,
 // exams/election/raft.go is a copy of raft/raft.go. The editor and the grader see either the package or one copy, and
 // always under the name raft.
+
+import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
+import { newId } from '../storage/database.ts';
 import {
   parseDraft,
   readActiveIndex,
@@ -13,7 +16,8 @@ import {
   writeActiveIndex,
   writeDraft,
 } from '../storage/draftStore.ts';
-import { filterFiles } from '../storage/files.ts';
+import { changedFiles, filterFiles } from '../storage/files.ts';
+import { type Snapshot, saveVersion } from '../storage/versions.ts';
 
 /** An exam's copy of package raft. */
 interface Copy {
@@ -35,6 +39,19 @@ const moved = (files: Files, from: string, to: string): Files =>
 
 /** The folder of a draft that contains all copies. */
 const COPIES = 'exams';
+
+/** Returns the scope of the versions that contain a draft's file: the folder of its copy, or else "steps". */
+const scopeOf = (name: string): string =>
+  name.startsWith(`${COPIES}/`) ? name.split('/', 2).join('/') : 'steps';
+
+/** Saves the parts of a draft that another page has replaced. */
+function saveReplaced(draft: number, old: Files, now: Files): void {
+  const replaced = changedFiles(old, now).filter((name) => name in old);
+  for (const scope of new Set(replaced.map(scopeOf))) {
+    const files = scope === 'steps' ? select(old, COPIES, false) : moved(old, scope, 'raft');
+    void saveVersion({ scope, draft, files }, 'otherTab');
+  }
+}
 
 export class Drafts {
   /** The stored drafts, oldest first. */
@@ -61,11 +78,29 @@ export class Drafts {
   private readonly seen = new Map<number, string>();
   /** The indexes of the drafts that this page still has to write. */
   private readonly unsaved = new Set<number>();
+  /** The indexes of the drafts that another page has changed since this page last edited them. */
+  private readonly followed = new Set<number>();
+  private readonly pageId = newId();
 
   constructor(initialFiles: Files) {
     this.initialFiles = initialFiles;
     this.sync();
     if (!this.storageFailed) this.activeIndex = readActiveIndex();
+  }
+
+  /** The code in the editor. The exercises and each exam have separate versions. */
+  get snapshot(): Snapshot {
+    const { copy, files, activeIndex: draft } = this;
+    return copy
+      ? { scope: copy.folder, draft, files: select(files, 'raft', true) }
+      : { scope: 'steps', draft, files };
+  }
+
+  /** Replaces the code of `snapshot`, and keeps the rest of the draft. */
+  restore(files: Files): void {
+    const { copy, whole } = this;
+    if (copy) this.saveActive({ ...this.withoutCopy(copy.folder), ...moved(files, 'raft', copy.folder) });
+    else this.saveActive({ ...select(whole, COPIES, true), ...files });
   }
 
   /** Whether leaving the page would lose edits. */
@@ -131,8 +166,14 @@ export class Drafts {
 
     const all = [...this.all];
     for (const [index, text] of changed) {
+      const old = all[index];
       all[index] = parseDraft(text, this.initialFiles);
       this.seen.set(index, text);
+
+      // The other page may never have seen the old code, for example if it runs an earlier release.
+      if (!old || this.unsaved.has(index) || this.followed.has(index)) continue;
+      saveReplaced(index, old, all[index]);
+      this.followed.add(index);
     }
 
     // If both pages changed a draft, the stored one keeps its place, and this page's becomes a new draft.
@@ -193,6 +234,13 @@ export class Drafts {
     this.show(files);
     this.all = Object.assign([...this.all], { [this.activeIndex]: files });
     this.unsaved.add(this.activeIndex);
+    this.followed.delete(this.activeIndex);
     this.sync();
+    requestPersistentStorage();
+    if (!this.unsaved.has(this.activeIndex)) return;
+
+    // localStorage holds only a few megabytes, so there may still be room for a version. Further edits update it.
+    const { snapshot } = this;
+    void saveVersion(snapshot, 'unsaved', { id: `${this.pageId} ${snapshot.scope} ${snapshot.draft}` });
   }
 }

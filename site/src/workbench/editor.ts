@@ -125,6 +125,52 @@ const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   return true;
 });
 
+function colorTheme(): Extension {
+  const isDark = document.documentElement.dataset['theme'] === 'dark';
+  return [
+    EditorView.theme({}, { dark: isDark }),
+    syntaxHighlighting(isDark ? darkSyntax : lightSyntax, { fallback: true }),
+  ];
+}
+
+/**
+ * Shows a read-only diff of a file, and returns a function that removes it. `unchangedLabel` stands for folded lines,
+ * with a $ for their number.
+ */
+export function mountDiff(
+  parent: Element,
+  path: string,
+  before: string,
+  after: string,
+  unchangedLabel: string,
+): () => void {
+  const view = new EditorView({
+    parent,
+    doc: after,
+    extensions: [
+      lineNumbers(),
+      EditorView.lineWrapping,
+      EditorView.editable.of(false),
+      EditorState.readOnly.of(true),
+      EditorState.tabSize.of(2),
+      EditorState.phrases.of({ '$ unchanged lines': unchangedLabel }),
+      EditorView.contentAttributes.of({ 'aria-label': path }),
+      path.endsWith('.go') ? go() : [],
+      colorTheme(),
+      baseTheme,
+      unifiedMergeView({
+        original: before,
+        mergeControls: false,
+        gutter: false,
+        collapseUnchanged: {},
+        // With the default limit, two edits far apart in a long file would mark all lines between them.
+        diffConfig: { scanLimit: 20_000, timeout: 500 },
+      }),
+    ],
+  });
+  return () => view.destroy();
+}
+
 /** Returns the quick fixes that apply to a problem. */
 export const fixesOf = (p: Problem, fixes: readonly Fix[]): Fix[] =>
   fixes.filter((f) => f.file === p.file && f.line === p.line && f.col === p.col);
@@ -237,7 +283,7 @@ export class Editor {
       // A dropped file is for the page to import. By default, CodeMirror would also paste its text.
       EditorView.domEventHandlers({ drop: (e) => Boolean(e.dataTransfer?.files.length) }),
       EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
-      this.themeCompartment.of(this.colorTheme()),
+      this.themeCompartment.of(colorTheme()),
       this.diffCompartment.of([]),
       baseTheme,
       EditorView.updateListener.of((u) => {
@@ -246,16 +292,8 @@ export class Editor {
     ];
   }
 
-  private colorTheme(): Extension {
-    const isDark = document.documentElement.dataset['theme'] === 'dark';
-    return [
-      EditorView.theme({}, { dark: isDark }),
-      syntaxHighlighting(isDark ? darkSyntax : lightSyntax, { fallback: true }),
-    ];
-  }
-
   private updateColors(): void {
-    this.view.dispatch({ effects: this.themeCompartment.reconfigure(this.colorTheme()) });
+    this.view.dispatch({ effects: this.themeCompartment.reconfigure(colorTheme()) });
   }
 
   /** Opens a file. Its undo history is restored, unless the text changed while another file was open. */

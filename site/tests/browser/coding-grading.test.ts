@@ -378,7 +378,7 @@ test('a hunt finds a scenario in which the server fails; after the fix, the scen
   assert.match(await runTests(page), /PASSED/);
 });
 
-test('the editor’s menu formats, compares, starts over with undo, and saves a zip', async () => {
+test('the editor’s menu formats, compares, starts over, restores, and saves a zip', async () => {
   await importFiles(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
   await openFile(page, 'raft/x.go');
   await clickMenuItem(page, 'Format');
@@ -390,7 +390,9 @@ test('the editor’s menu formats, compares, starts over with undo, and saves a 
   await clickMenuItem(page, 'Start over');
   await page.locator('select.file', { hasText: 'labrpc/labrpc.go' }).waitFor();
   await waitForSave(page);
-  await button('Undo').click();
+  await button('Versions').click();
+  await button('Restore this version').click();
+  await page.getByText('The version was restored').waitFor();
   const { bytes } = await captureDownload(page, () => clickMenuItem(page, 'Save as zip'));
   assert.deepEqual(fromZip(bytes), { ...correct, 'raft/x.go': 'package raft\n\nvar x = 1\n' });
 });

@@ -304,8 +304,12 @@ describe('release 40a43ab2', () => {
       if (folders === r.indexedDB.folders) {
         await page.getByText('That replaces the files').waitFor();
         assert.deepEqual(raft(await downloadFiles(page)), raft(r.indexedDB.folders['raft']!.files));
-        const [backup] = await Promise.all([page.waitForEvent('download'), press(page, 'Use that Raft')]);
-        assert.equal(backup.suggestedFilename(), 'raft-before.zip');
+        await press(page, 'Use that Raft');
+        await page.getByText('now runs on the Raft from your steps').waitFor();
+        await press(page, 'Versions');
+        await page.getByRole('radio', { name: 'Before an import' }).first().check();
+        await page.locator('dialog summary', { hasText: 'raft/raft.go' }).waitFor();
+        await press(page, 'Close');
       }
       await page.getByText('now runs on the Raft from your steps').waitFor();
       assert.deepEqual(raft(await downloadFiles(page)), raft(draftsOf(r)[0]!));

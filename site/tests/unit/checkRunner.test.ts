@@ -48,6 +48,7 @@ function fakePage(files = solvedFolder(exerciseSet, 7)) {
     exercisesSoFar: steps.slice(0, 7),
     drafts: { files, whole: files },
     suspects: [],
+    keepRun: () => ignore,
     lastCheck: undefined as ExercisePageState['lastCheck'],
     savePass: ({ kind }: { kind: string }) => passes.push(kind),
     workbench: {

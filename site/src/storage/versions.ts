@@ -1,0 +1,158 @@
+// Keeps earlier versions of the learner's code, for all coding pages. They are in a separate database, so tabs of
+// releases without versions can still open the current code.
+import type { Files } from '../grader/api.ts';
+import { newId, type Transaction, transact } from './database.ts';
+import { sameFiles } from './files.ts';
+
+/** The code on a page at one moment. */
+export interface Snapshot {
+  /** The list of versions that the code belongs to: "labs", "steps", "exams/NAME" or "clinic/NAME". */
+  scope: string;
+  /** The index of the draft, on the exercise page. */
+  draft?: number;
+  files: Files;
+}
+
+/**
+ * The reason for a version. 'run' is the code that was tested, and 'unsaved' is code that didn't fit into localStorage.
+ * All others are the code from just before something replaced it.
+ */
+export type Reason = 'run' | 'unsaved' | 'import' | 'reset' | 'restore' | 'remove' | 'edit' | 'otherTab';
+
+/** Describes a version. Its files are stored separately, so that listing the versions is cheap. */
+export interface Version extends Omit<Snapshot, 'files'> {
+  id: string;
+  /** The time in milliseconds since 1970. */
+  time: number;
+  reason: Reason;
+  /** The total length of the files. */
+  size: number;
+  /** The name of the part, test, exercise or exam that a run tested. */
+  subject?: string;
+  /** The number of a run's tests, or 'noBuild' after a compile error. It is absent if the run didn't finish. */
+  result?: { passed: number; total: number } | 'noBuild';
+  /** The names of the parts, exercises and exams that the run passed completely. */
+  passes?: string[];
+}
+
+export const MAX_VERSIONS_PER_SCOPE = 100;
+export const MAX_TOTAL_SIZE = 20_000_000;
+
+const inDatabase = <T>(work: (tx: Transaction) => Promise<T>): Promise<T> =>
+  transact('raftlab-versions', ['versions', 'files'], work);
+
+/** Returns all versions, newest first. */
+async function readAll(tx: Transaction): Promise<Version[]> {
+  const versions: Version[] = await tx.objectStore('versions').getAll();
+  return versions.sort((a, b) => b.time - a.time);
+}
+
+async function remove(tx: Transaction, versions: Version[]): Promise<void> {
+  for (const { id } of versions) {
+    await tx.objectStore('versions').delete(id);
+    await tx.objectStore('files').delete(id);
+  }
+}
+
+/**
+ * Returns the versions that may be dropped, oldest first. The last version that passed a part always stays. So does
+ * the last one with each reason: after a reset, for example, it is the only copy of the learner's work.
+ */
+function findDroppable(newestFirst: Version[]): Version[] {
+  const seen = new Set<string>();
+  const droppable: Version[] = [];
+  for (const version of newestFirst) {
+    const { scope, draft, reason, passes = [] } = version;
+    const roles = [reason, ...passes.map((name) => `passed ${name}`)].map(
+      (role) => `${scope} ${draft} ${role}`,
+    );
+    if (roles.every((role) => seen.has(role))) droppable.unshift(version);
+    for (const role of roles) seen.add(role);
+  }
+  return droppable;
+}
+
+/** Returns the oldest versions that must go to meet the limits. Only droppable versions count toward a scope's. */
+function findExcess(newestFirst: Version[]): Version[] {
+  const droppable = findDroppable(newestFirst);
+  const counts = new Map<string, number>();
+  for (const { scope } of droppable) counts.set(scope, (counts.get(scope) ?? 0) + 1);
+  let size = newestFirst.reduce((sum, version) => sum + version.size, 0);
+
+  const excess: Version[] = [];
+  for (const version of droppable) {
+    const count = counts.get(version.scope)!;
+    if (count <= MAX_VERSIONS_PER_SCOPE && size <= MAX_TOTAL_SIZE) continue;
+    excess.push(version);
+    counts.set(version.scope, count - 1);
+    size -= version.size;
+  }
+  return excess;
+}
+
+/** Runs a write to any database. While the disk is full, it drops old versions and tries again. */
+export async function withRoom<T>(write: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await write();
+    } catch (e) {
+      if (!(e instanceof DOMException && e.name === 'QuotaExceededError')) throw e;
+      await inDatabase(async (tx) => {
+        const droppable = findDroppable(await readAll(tx));
+        if (droppable.length === 0) throw e;
+        await remove(tx, droppable.slice(0, Math.ceil(droppable.length / 4)));
+      });
+    }
+  }
+}
+
+/** Stores a version, and reports whether that succeeded. Passing an existing `id` updates that version. */
+export async function saveVersion(
+  { files, ...place }: Snapshot,
+  reason: Reason,
+  details: Partial<Pick<Version, 'id' | 'subject' | 'result' | 'passes'>> = {},
+): Promise<boolean> {
+  const { id = newId() } = details;
+  const size = Object.values(files).reduce((sum, text) => sum + text.length, 0);
+
+  const write = async (tx: Transaction): Promise<void> => {
+    const versions = await readAll(tx);
+    // A run keeps its time when the result arrives. Other versions must sort first, even if the clock was set back.
+    const begun = versions.find((version) => version.id === id && reason === 'run');
+    const time = begun?.time ?? Math.max(Date.now(), (versions[0]?.time ?? 0) + 1);
+
+    await tx
+      .objectStore('versions')
+      .put({ ...place, ...details, id, time, reason, size } satisfies Version, id);
+    if (!begun) await tx.objectStore('files').put(files, id);
+    await remove(tx, findExcess(await readAll(tx)));
+  };
+
+  try {
+    await withRoom(() => inDatabase(write));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Stores the code that the caller is about to replace, and reports whether that succeeded. If the learner types during
+ * the write, the version includes those edits too.
+ */
+export async function saveBeforeReplacing(current: () => Snapshot, reason: Reason): Promise<boolean> {
+  const id = newId();
+  for (;;) {
+    const snapshot = current();
+    if (!(await saveVersion(snapshot, reason, { id }))) return false;
+    if (sameFiles(snapshot.files, current().files)) return true;
+  }
+}
+
+/** Returns the versions of a scope, newest first. */
+export const listVersions = async (scope: string): Promise<Version[]> =>
+  (await inDatabase(readAll)).filter((version) => version.scope === scope);
+
+/** Returns a version's files, or undefined if the version was dropped. */
+export const readVersion = (id: string): Promise<Files | undefined> =>
+  inDatabase((tx) => tx.objectStore('files').get(id));

@@ -1,0 +1,34 @@
+// The two occasions on which a coding page saves a version: a test run, and an action that replaces the code.
+import type { Lang } from '../base/lang.ts';
+import type { Result } from '../grader/api.ts';
+import { newId } from '../storage/database.ts';
+import { type Reason, type Snapshot, saveBeforeReplacing, saveVersion } from '../storage/versions.ts';
+import type { GradingError } from './grading.svelte.ts';
+import { versionMessages } from './versionMessages.ts';
+
+/** Adds a grading's result to a run's version. `passes` names the parts or exercises that passed completely. */
+export type ResultRecorder = (
+  grading: { verdict?: { result: Result } | undefined; error?: GradingError | undefined },
+  passes?: string[],
+) => void;
+
+/** Saves the code of a test run that is starting. A check with several stages may record a result after each. */
+export function keepRun(snapshot: Snapshot, subject: string): ResultRecorder {
+  const run = { id: newId(), subject };
+  void saveVersion(snapshot, 'run', run);
+
+  return ({ verdict, error }, passes = []) => {
+    if (verdict) {
+      const tests = verdict.result.parts.flatMap((part) => part.tests);
+      const result = { passed: tests.filter((test) => test.status === 'passed').length, total: tests.length };
+      void saveVersion(snapshot, 'run', { ...run, result, passes });
+    } else if (error?.problems.length) {
+      void saveVersion(snapshot, 'run', { ...run, result: 'noBuild' });
+    }
+  };
+}
+
+/** Saves the current code, and reports whether the page may replace it. If saving fails, the learner decides. */
+export async function keepOrAsk(current: () => Snapshot, reason: Reason, lang: Lang): Promise<boolean> {
+  return (await saveBeforeReplacing(current, reason)) || confirm(versionMessages(lang).replaceAnyway);
+}

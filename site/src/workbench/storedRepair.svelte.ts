@@ -1,0 +1,53 @@
+// The learner's repair of a bug clinic case, as reactive state that is saved at each edit.
+import { requestPersistentStorage } from '../base/persist.ts';
+import { newId } from '../storage/database.ts';
+import { readRepairs, repairSnapshot, writeRepair } from '../storage/repairs.ts';
+import { type Snapshot, saveVersion } from '../storage/versions.ts';
+
+export class StoredRepair {
+  readonly name: string;
+  code = $state('');
+  hasUnsavedEdits = $state(false);
+  /** The stored text when this page last read or wrote it. */
+  private seen: string | undefined;
+  /** The ID of the version that holds the edits if localStorage refuses them. */
+  private readonly unsavedId = newId();
+
+  /** Opens the stored repair of the named case, or else `initialCode`. */
+  constructor(name: string, initialCode: string) {
+    this.name = name;
+    this.code = initialCode;
+    this.sync();
+  }
+
+  get snapshot(): Snapshot {
+    return repairSnapshot(this.name, this.code);
+  }
+
+  write(code: string): void {
+    if (code === this.code) return;
+    this.code = code;
+    this.hasUnsavedEdits = true;
+    this.sync();
+    requestPersistentStorage();
+  }
+
+  /** Writes the unsaved edits. Without any, it reads the changes of other pages. */
+  sync(): void {
+    try {
+      const stored = readRepairs()[this.name];
+      if (stored !== undefined && stored !== this.seen) {
+        this.seen = stored;
+        if (this.hasUnsavedEdits) void saveVersion(repairSnapshot(this.name, stored), 'otherTab');
+        else this.code = stored;
+      }
+      if (!this.hasUnsavedEdits) return;
+
+      writeRepair(this.name, this.code);
+      this.seen = this.code;
+      this.hasUnsavedEdits = false;
+    } catch {
+      if (this.hasUnsavedEdits) void saveVersion(this.snapshot, 'unsaved', { id: this.unsavedId });
+    }
+  }
+}
