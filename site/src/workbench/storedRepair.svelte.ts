@@ -37,9 +37,9 @@ export class StoredRepair {
     try {
       const stored = readRepairs()[this.name];
       if (stored !== undefined && stored !== this.seen) {
+        if (this.hasUnsavedEdits) return void this.resolveConflict(stored);
         this.seen = stored;
-        if (this.hasUnsavedEdits) void saveVersion(repairSnapshot(this.name, stored), 'otherTab');
-        else this.code = stored;
+        this.code = stored;
       }
       if (!this.hasUnsavedEdits) return;
 
@@ -49,5 +49,12 @@ export class StoredRepair {
     } catch {
       if (this.hasUnsavedEdits) void saveVersion(this.snapshot, 'unsaved', { id: this.unsavedId });
     }
+  }
+
+  /** Saves another page's text as a version, and only then overwrites it with this page's edits. */
+  private async resolveConflict(stored: string): Promise<void> {
+    if (!(await saveVersion(repairSnapshot(this.name, stored), 'otherTab'))) return;
+    this.seen = stored;
+    if (this.hasUnsavedEdits) this.sync();
   }
 }

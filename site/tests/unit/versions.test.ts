@@ -1,0 +1,79 @@
+// Tests which versions are kept when the limits are reached or the disk is full.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { labSnapshot, load, save } from '../../src/storage/labFolder.ts';
+import {
+  listVersions,
+  MAX_TOTAL_SIZE,
+  MAX_VERSIONS_PER_SCOPE,
+  readVersion,
+  saveBeforeReplacing,
+  saveVersion,
+} from '../../src/storage/versions.ts';
+import { fakeBrowser } from './fakeBrowser.ts';
+
+const code = (size = 1) => labSnapshot({ 'raft.go': 'x'.repeat(size) });
+const ids = async (scope = 'labs'): Promise<string[]> => (await listVersions(scope)).map((v) => v.id);
+
+/** Saves two passes of one part, a pass of another and a reset, followed by `runs` failed runs. */
+async function work(runs: number, size: number): Promise<void> {
+  await saveVersion(code(), 'run', { id: 'first pass', passes: ['election'] });
+  await saveVersion(code(), 'run', { id: 'agreement', passes: ['election', 'agreement'] });
+  await saveVersion(code(), 'run', { id: 'election', passes: ['election'] });
+  await saveVersion(code(), 'reset', { id: 'reset' });
+  for (let i = 0; i < runs; i++) await saveVersion(code(size), 'run', { id: `${i}` });
+}
+const PRECIOUS = ['reset', 'election', 'agreement'];
+
+test('many runs push out old versions, but not the last pass of a part, or another list’s', async () => {
+  fakeBrowser();
+  for (const id of ['a', 'b']) await saveVersion({ ...code(), scope: 'steps' }, 'run', { id });
+  await work(MAX_VERSIONS_PER_SCOPE + 5, 1);
+  assert.deepEqual((await ids()).slice(-4), ['4', ...PRECIOUS]);
+  assert.equal(await readVersion('3'), undefined);
+  assert.deepEqual(await ids('steps'), ['b', 'a']);
+});
+
+test('large versions stay within the total size', async () => {
+  fakeBrowser();
+  await work(4, MAX_TOTAL_SIZE / 4);
+  assert.deepEqual(await ids(), ['3', '2', '1', ...PRECIOUS]);
+});
+
+test('on a full disk, the current code takes the room of old versions, but not of the last passes', async () => {
+  const browser = fakeBrowser();
+  await work(4, 10_000);
+  browser.quota = browser.usage();
+  const { files } = code(15_000);
+  const revision = await save({ files, revision: 0 });
+  assert.deepEqual(await ids(), ['3', '2', ...PRECIOUS]);
+
+  await assert.rejects(save({ files: code(100_000).files, revision }), { name: 'QuotaExceededError' });
+  assert.equal(await saveVersion(code(100_000), 'reset'), false);
+  assert.deepEqual(await ids(), ['3', ...PRECIOUS]);
+  assert.deepEqual((await load())!.files, files);
+});
+
+test('a late result and a clock that is set back leave the order alone', async (t) => {
+  fakeBrowser();
+  await saveVersion(code(), 'run', { id: 'a' });
+  t.mock.method(Date, 'now', () => 0);
+  await saveVersion(code(), 'run', { id: 'b' });
+  await saveVersion(code(), 'run', { id: 'a', result: 'noBuild' });
+  assert.deepEqual(
+    (await listVersions('labs')).map((v) => [v.id, v.result]),
+    [
+      ['b', undefined],
+      ['a', 'noBuild'],
+    ],
+  );
+});
+
+test('the version before a reset includes the edits made while it was written', async () => {
+  fakeBrowser();
+  let current = code(1);
+  const saved = saveBeforeReplacing(() => current, 'reset');
+  current = code(2);
+  await saved;
+  assert.deepEqual(await Promise.all((await ids()).map(readVersion)), [current.files]);
+});
