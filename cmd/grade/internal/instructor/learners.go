@@ -1,7 +1,7 @@
 package instructor
 
 // This file implements grade progress, which prints a table of the progress files that learners export from the
-// website. site/src/lesson/progress.ts writes those files.
+// website. site/src/lesson/backup.ts writes those files, which also contain the learner's code.
 
 import (
 	"encoding/json"
@@ -14,6 +14,9 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
+
+// maxBackupSize is the size limit of a progress file in bytes. The website has the same limit.
+const maxBackupSize = 64 << 20
 
 // A learner summarizes one progress file.
 type learner struct {
@@ -58,7 +61,7 @@ func (c *Commands) progress(files []string) error {
 	var result error
 	width := 0
 	for _, file := range files {
-		data, err := c.ReadLimited(file, 1<<20, i18n.New("%s: %v", "%s：%v").In(c.Lang))
+		data, err := c.ReadLimited(file, maxBackupSize, i18n.New("%s: %v", "%s：%v").In(c.Lang))
 		if err != nil {
 			return err
 		}
@@ -121,6 +124,7 @@ func readLearner(data []byte) (l learner, ok bool) {
 		case section == "code":
 			l.Labs++
 		case section == "steps": // the table has no column for exercises
+		case strings.HasPrefix(name, "code/"): // "lab/code/election", for example, records where a part was passed
 		case section != "clinic":
 			l.Lessons++
 		case !strings.HasSuffix(name, "-property") && !strings.HasSuffix(name, "-moment"):
