@@ -15,8 +15,10 @@
   import type { Edit, Files, Lab } from '../grader/api.ts';
   import { idsForPassedPart } from '../lesson/curriculum.ts';
   import { ProgressStore } from '../lesson/progress.ts';
-  import { filterFiles } from '../storage/files.ts';
+  import { saveBackup } from '../lesson/saveBackup.ts';
+  import { filterFiles, sameFiles } from '../storage/files.ts';
   import { type Reason, saveVersion } from '../storage/versions.ts';
+  import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
@@ -426,6 +428,13 @@
     void changeFolder('reset', (files) => resetLab(files, pageLab, ownSkeleton, packages), m.resetDone);
   }
 
+  async function backUp(): Promise<void> {
+    await project.refresh();
+    // An untouched skeleton isn't worth replacing another browser's folder with.
+    const isUntouched = project.version === 0 && sameFiles(project.files, skeleton);
+    await saveBackup(lang, isUntouched ? {} : { labs: project.files });
+  }
+
   function newFile(): void {
     const name = prompt(m.newFileName, pageLab === 'raft' ? 'raft/log.go' : `${pageLab}/more.go`)?.trim();
     if (name === undefined) return;
@@ -602,6 +611,7 @@
           ongo={goTo}
           oncause={showCause}
           onrun={runTest}
+          onbackup={backUp}
         />
       </div>
     </EditorPane>
@@ -678,6 +688,7 @@
     >
       {m.exportZip}
     </button>
+    <BackupMenuItems {lang} onsave={backUp} />
     <button onclick={startOver}>{m.reset}</button>
     <button onclick={() => (clusterHidden = !clusterHidden)}>
       {clusterHidden ? m.showCluster : m.hideCluster}

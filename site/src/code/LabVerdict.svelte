@@ -4,6 +4,7 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
+  import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { LAB_PARTS } from '../workbench/labs.ts';
@@ -38,6 +39,7 @@
     oncause: (file: string, line: number) => void;
     /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
+    onbackup: () => void;
   }
   let {
     m,
@@ -53,6 +55,7 @@
     ongo,
     oncause,
     onrun,
+    onbackup,
   }: Props = $props();
 
   const { runs, verdict, graded, huntResult, races } = $derived(grading);
@@ -157,6 +160,9 @@
       {/if}
       {#if passedPart && nextPart}
         <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
+      {/if}
+      {#if passedPart}
+        <BackupOffer {lang} onsave={onbackup} />
       {/if}
     </div>
   {/if}

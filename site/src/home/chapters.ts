@@ -79,6 +79,12 @@ interface Chapter {
   rows: Row[];
 }
 
+/** Reports whether a lesson is the last one of its chapter. */
+export const isLastLesson = (curriculum: CourseItem[], name: string): boolean =>
+  groupIntoChapters(curriculum, new Set(), 'en').some(({ rows }) =>
+    rows.some((row) => row.items.at(-1)!.name === name),
+  );
+
 /** Divides the curriculum into chapters, and counts the finished items in each. */
 export function groupIntoChapters(curriculum: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
   const m = curriculumMessages(lang);

@@ -1,5 +1,5 @@
-// Remembers the page on which the learner last worked, for the home page's "Continue" link. The location is specific
-// to this browser, so it is not part of the exported progress.
+// Remembers the page on which the learner last worked, for the home page's "Continue" link. A backup includes it
+// (storage/allCode.ts).
 
 const KEY = 'raftlab-last';
 /** Using one of these controls counts as working on a page. Reading, scrolling and following links don't count. */

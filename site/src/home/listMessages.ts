@@ -31,7 +31,7 @@ const en = {
   files: 'Your files',
   local:
     'Nothing is installed, and nothing is sent anywhere. After the first download, everything works offline.',
-  keep: 'Your files are stored only in this browser, and browsers may delete a website’s data: Safari does after seven days without a visit. So save them as a zip from time to time. If you unpack the zip, the grade command gives the same verdict for its folder.',
+  keep: 'Your files are stored only in this browser, and browsers may delete a website’s data: Safari does after seven days without a visit. So choose “Save a backup” from time to time. To get the same verdict from the grade command, choose “Save as zip”, and unpack the zip.',
   case: (n: number) => `Case ${n}`,
   levels: { easy: 'Start here', medium: 'Look closer', hard: 'The hardest cases' },
   terminal: 'In the terminal',
@@ -65,7 +65,7 @@ const zh: typeof en = {
   },
   files: '你的文件',
   local: '不用安装，什么都不会发送出去。第一次下载之后，离线也能使用。',
-  keep: '你的文件只保存在这个浏览器中。浏览器可能会删除网页存储的数据：Safari 在七天没有访问后就会删除。所以请不时把它们存为 zip。解压之后，也可以用 grade 命令给这个文件夹评分，结论相同。',
+  keep: '你的文件只保存在这个浏览器中。浏览器可能会删除网页存储的数据：Safari 在七天没有访问后就会删除。所以请不时“保存备份”。“存为 zip”并解压之后，也可以用 grade 命令给这个文件夹评分，结论相同。',
   case: (n) => `病例 ${n}`,
   levels: { easy: '从这里开始', medium: '再看仔细些', hard: '最难的几个' },
   terminal: '在终端里',

@@ -1,56 +1,61 @@
 <script lang="ts">
-  // The buttons on the list of lessons that export and import the learner's progress as a file. An import adds to the
-  // existing progress.
+  // The buttons on the list of lessons that save and open a backup. Opening one adds to the existing progress.
   import { onMount } from 'svelte';
+  import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
-  import { lessonMessages } from './messages.ts';
-  import { decodeProgress, encodeProgress, ProgressError } from './progress.ts';
+  import { adoptCode } from '../storage/allCode.ts';
+  import { type Backup, decodeBackup, MAX_BACKUP_SIZE } from './backup.ts';
+  import { backupMessages } from './backupMessages.ts';
+  import { ProgressError } from './progress.ts';
   import StorageWarning from './StorageWarning.svelte';
+  import { saveBackup } from './saveBackup.ts';
   import { lessonState } from './state.svelte.ts';
 
   let { lang }: { lang: Lang } = $props();
 
-  const m = $derived(lessonMessages(lang));
+  const m = $derived(backupMessages(lang));
   let ready = $state(false);
   let importMessage = $state('');
   let importFailed = $state(false);
+  /** The page on which the learner last worked before saving the opened backup, or ''. */
+  let resumePath = $state('');
   let input: HTMLInputElement;
   onMount(() => {
     ready = true;
     return lessonState.watchProgress();
   });
 
-  function exportFile(): void {
-    const url = URL.createObjectURL(
-      new Blob([encodeProgress(lessonState.progressData)], { type: 'application/json' }),
-    );
-    const a = document.createElement('a');
-    a.href = url;
-    a.download = 'raftlab-progress.json';
-    a.click();
-    setTimeout(() => URL.revokeObjectURL(url), 10_000);
-  }
-
   async function importFile(): Promise<void> {
     const file = input.files?.[0];
     if (!file) return;
 
+    importMessage = '';
     importFailed = true;
+    resumePath = '';
     try {
-      // Don't load a huge file into memory. decodeProgress accepts at most 400,000 characters, so read only slightly
-      // more than that.
-      const n = lessonState.mergeProgress(decodeProgress(await file.slice(0, 400_001).text()));
-      importMessage = m.imported(n);
-      importFailed = false;
+      if (file.size > MAX_BACKUP_SIZE) throw new ProgressError('foreign');
+      const backup = decodeBackup(await file.text());
+      await adopt(backup).catch(() => (importMessage = m.notStored(file.name)));
     } catch (e) {
-      if (!(e instanceof ProgressError)) importMessage = m.unreadable(file.name);
-      else if (e.code === 'newer') importMessage = m.newer(file.name);
-      else if (e.code === 'damaged') importMessage = m.damaged(file.name);
-      else importMessage = m.foreign(file.name);
+      importMessage = m[e instanceof ProgressError ? e.code : 'unreadable'](file.name);
     }
 
     // Clear the input, so that choosing the same file again fires another change event.
     input.value = '';
+  }
+
+  async function adopt({ progress, code }: Backup): Promise<void> {
+    const sentences = [m.imported(lessonState.mergeProgress(progress))];
+    const replaced = await adoptCode(code);
+    if (code.labs || code.drafts.length > 0 || Object.keys(code.repairs).length > 0)
+      sentences.push(m.withCode);
+    if (code.drafts.length > 0) sentences.push(m.draftsStay);
+    if (replaced) sentences.push(m.replaced);
+
+    importMessage = sentences.join(lang === 'zh' ? '' : ' ');
+    importFailed = false;
+    // The file could contain any text, and the link must stay on this website.
+    resumePath = /^\w[\w/#-]+$/.exec(code.settings['raftlab-last'] ?? '')?.[0] ?? '';
   }
 </script>
 
@@ -58,18 +63,28 @@
   <p>{m.keptHere}</p>
   <StorageWarning {lang} />
   <div class="row">
-    <button type="button" class="btn" disabled={!ready} onclick={exportFile}>{m.export}</button>
-    <button type="button" class="btn" disabled={!ready} onclick={() => input.click()}>{m.import}</button>
+    <button
+      type="button"
+      class="btn"
+      disabled={!ready}
+      onclick={() => saveBackup(lang, { progress: lessonState.progressData })}
+    >
+      {m.save}
+    </button>
+    <button type="button" class="btn" disabled={!ready} onclick={() => input.click()}>{m.open}</button>
     <input
       bind:this={input}
       type="file"
       accept=".json,application/json"
       hidden
       onchange={importFile}
-      aria-label={m.import}
+      aria-label={m.open}
     >
   </div>
   <p role="status" class:bad={importFailed}>{importMessage}</p>
+  {#if resumePath}
+    <p><a href={href(lang, resumePath)}>{m.resume}</a></p>
+  {/if}
 </div>
 
 <style>

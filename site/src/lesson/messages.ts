@@ -114,28 +114,13 @@ const en = {
   mixed: 'At least one of your choices is wrong.',
   chooseFirst: 'Choose an answer first.',
   pickAll: 'Choose all that apply.',
-  progress: 'Your progress',
-  keptHere:
-    'Your progress is stored only in this browser. Browsers may delete a website’s data: Safari does after seven days without a visit. A file is safe, and works in other browsers too.',
+  progress: 'Your progress and code',
   notKept: {
     refused:
-      'This browser blocks storage for this website, so your progress is lost when you leave. Under Lessons you can export it as a file.',
+      'This browser blocks storage for this website, so your progress is lost when you leave. Under Lessons you can save a backup.',
     newer:
       'Another tab has a newer version of this website, so this tab no longer saves your progress. Reload it to continue.',
   },
-  export: 'Export as a file',
-  import: 'Import a file',
-  imported: (n: number) =>
-    n === 0
-      ? 'The file was imported. It contains no new progress.'
-      : `The file was imported. Newly completed: ${n}.`,
-  foreign: (name: string) =>
-    `${name} is not a raftlab progress file. Choose a file created with “Export as a file”. Nothing was changed.`,
-  newer: (name: string) =>
-    `${name} was made by a newer version of raftlab. Reload the page and try again. Nothing was changed.`,
-  damaged: (name: string) =>
-    `${name} is damaged. Export it again from the original browser. Nothing was changed.`,
-  unreadable: (name: string) => `${name} could not be read. Nothing was changed.`,
   figure: 'Figure 16: how long a cluster is without a leader',
   figureText:
     'For each range of election timeouts: the share of trials in which there was a leader again within that time.',
@@ -271,20 +256,11 @@ const zh: LessonMessages = {
   mixed: '至少有一项选错了。',
   chooseFirst: '请先选一个答案。',
   pickAll: '选出所有正确的选项。',
-  progress: '你的进度',
-  keptHere:
-    '进度只保存在这个浏览器里。浏览器可能会删除网页存储的数据：Safari 在七天没有访问后就会删除。导出为文件更保险，也能在别的浏览器里使用。',
+  progress: '你的进度和代码',
   notKept: {
-    refused: '这个浏览器不允许本站保存数据，离开页面后进度就会丢失。可以在“课程”页把进度导出为文件。',
+    refused: '这个浏览器不允许本站保存数据，离开页面后进度就会丢失。可以在“课程”页保存备份。',
     newer: '另一个标签页打开了本站的新版本，所以这个标签页不再保存进度。请重新加载页面。',
   },
-  export: '导出为文件',
-  import: '导入文件',
-  imported: (n) => (n === 0 ? '文件已导入，其中没有新的进度。' : `文件已导入，新增 ${n} 项。`),
-  foreign: (name) => `${name} 不是 raftlab 的进度文件。请选择用“导出为文件”得到的文件。没有改动任何内容。`,
-  newer: (name) => `${name} 由更新版本的 raftlab 生成。请重新加载页面再试。没有改动任何内容。`,
-  damaged: (name) => `${name} 已损坏。请在原来的浏览器里重新导出。没有改动任何内容。`,
-  unreadable: (name) => `无法读取 ${name}。没有改动任何内容。`,
   figure: '图 16：集群有多久没有领导者',
   figureText: '对每个选举超时范围：在该时长之内重新有了领导者的试验所占的比例。',
   withoutLeader: '没有领导者的时间，毫秒（对数）',

@@ -1,4 +1,4 @@
-// Stores the learner's progress in localStorage, and encodes it as a file for export and import.
+// Stores the learner's progress in localStorage, and encodes it for backups (backup.ts).
 //
 // Several releases of the website may share one browser's storage, because a tab can stay open for weeks. So a release
 // may only add fields to the format, and must preserve the fields that it doesn't know. Any other change needs a
@@ -12,6 +12,7 @@ const KEY = 'raftlab-progress';
 const BACKUP_KEY = 'raftlab-progress-copy';
 /** The key under which unreadable progress is saved before it is overwritten. */
 const DAMAGED_KEY = 'raftlab-progress-broken';
+/** The format's version. backup.ts uses 2, so the next one here is 3. */
 const VERSION = 1;
 /** The maximum length of an imported file, in characters. */
 const MAX_FILE_LENGTH = 400_000;
@@ -134,8 +135,8 @@ function parseProgress(text: string): { progress: ProgressData; intact: boolean 
 
 /** Parses an exported file. Throws a ProgressError unless the whole file is valid. */
 export function decodeProgress(text: string): ProgressData {
-  if (text.length > MAX_FILE_LENGTH) throw new ProgressError('foreign');
   const { progress, intact } = parseProgress(text);
+  if (text.length > MAX_FILE_LENGTH) throw new ProgressError('foreign');
   if (!intact) throw new ProgressError('damaged');
   return progress;
 }

@@ -21,7 +21,7 @@ const en = {
   wrong: 'wrong',
   question: 'Question',
   lesson: (n: number) => `Lesson ${n}`,
-  share: 'Your result is part of your progress file, which you can export and hand in.',
+  share: 'Your result is part of your backup, which you can save and hand in.',
 };
 
 export type QuizMessages = typeof en;
@@ -45,7 +45,7 @@ const zh: QuizMessages = {
   wrong: '错',
   question: '问题',
   lesson: (n) => `第 ${n} 课`,
-  share: '结果保存在你的进度文件里，可以导出并交给老师。',
+  share: '结果包含在你的备份里，可以保存备份并交给老师。',
 };
 
 export const quizMessages = (lang: Lang): QuizMessages => (lang === 'zh' ? zh : en);

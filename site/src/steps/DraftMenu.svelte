@@ -1,7 +1,8 @@
 <script lang="ts">
   // The "⋯" menu of the exercise page. It switches between the learner's drafts (separately stored copies of the
-  // code), starts a new draft from working code, and saves or opens a zip.
+  // code), starts a new draft from working code, and saves or opens a zip or a backup.
   import type { Lang } from '../base/lang.ts';
+  import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import type { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import { exerciseMessages } from './messages.ts';
@@ -13,12 +14,13 @@
     onchoose: (draft: number) => void;
     /** Downloads the open draft as a zip. */
     onsave: () => void;
+    onbackup: () => void;
     /** Imports a zip as a new draft. */
     onopen: (zip: File) => void;
     /** Starts a draft in which the earlier exercises are solved. If undefined, the menu item is hidden. */
     onfresh: (() => void) | undefined;
   }
-  let { lang, drafts, onchoose, onsave, onopen, onfresh }: Props = $props();
+  let { lang, drafts, onchoose, onsave, onbackup, onopen, onfresh }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
   let picker: HTMLInputElement;
@@ -50,5 +52,6 @@
   {/if}
   <button type="button" onclick={onsave}>{t.save}</button>
   <button type="button" onclick={() => picker.click()}>{t.open}</button>
+  <BackupMenuItems {lang} onsave={onbackup} />
 </EditorMenu>
 <input type="file" accept=".zip" hidden bind:this={picker} onchange={openPickedZip}>

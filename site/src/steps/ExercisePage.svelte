@@ -8,6 +8,7 @@
   // rewrite in examState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
@@ -373,6 +374,7 @@
         {drafts}
         onchoose={(draft) => pageState.chooseDraft(draft)}
         onsave={() => pageState.saveZip()}
+        onbackup={() => pageState.saveBackup()}
         onopen={(zip) => pageState.openZip(zip)}
         onfresh={startFresh}
       />
@@ -423,6 +425,9 @@
               {t.tryIt}
             {/if}
           </p>
+          {#if isExam && !drafts.sharedFiles}
+            <BackupOffer {lang} onsave={() => pageState.saveBackup()} />
+          {/if}
           {#if isExam}
             <ExamSummary {lang} result={lastCheck!.result!} />
           {/if}

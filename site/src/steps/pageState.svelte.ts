@@ -27,6 +27,7 @@ import {
   passedInLabId,
 } from '../lesson/curriculum.ts';
 import { ProgressStore } from '../lesson/progress.ts';
+import { saveBackup } from '../lesson/saveBackup.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
 import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
@@ -555,6 +556,12 @@ export class ExercisePageState {
     } catch (e) {
       this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.code] : String(e);
     }
+  }
+
+  saveBackup(): void {
+    this.syncStorage();
+    const { all, activeIndex } = this.drafts;
+    void saveBackup(this.lang, { progress: this.progress.all, drafts: all, activeDraft: activeIndex });
   }
 
   saveZip(): void {

@@ -338,12 +338,12 @@ test('progress can be exported and imported, and invalid files are refused witho
   await page.reload();
   await page.waitForSelector('[data-keep][data-ready]');
   const mine = (
-    await captureDownload(page, () => page.getByRole('button', { name: 'Export as a file' }).click())
+    await captureDownload(page, () => page.getByRole('button', { name: 'Save a backup' }).click())
   ).bytes.toString();
   assert.match(mine, /03-majority\/why-odd/);
 
   const files: [string, string, RegExp][] = [
-    ['other.json', '{"name":"x"}', /other\.json is not a raftlab progress file/],
+    ['other.json', '{"name":"x"}', /other\.json is not a raftlab backup/],
     ['cut.json', mine.slice(0, -8), /cut\.json is damaged/],
     ['new.json', '{"raftlab":"progress","version":9,"done":[]}', /newer version/],
     [

@@ -192,7 +192,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
         .locator('[data-keep] [role=status]', { hasText: `Newly completed: ${done.size}.` })
         .waitFor();
 
-      const { bytes } = await captureDownload(page, () => press(page, 'Export as a file'));
+      const { bytes } = await captureDownload(page, () => press(page, 'Save a backup'));
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
       assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
       await page.goto(`${site.url}steps/`);

@@ -8,8 +8,9 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { decodeLink, decodeTraceLink } from '../../src/cluster/share.ts';
 import type { Files, Result } from '../../src/grader/api.ts';
+import { decodeBackup } from '../../src/lesson/backup.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { decodeProgress, ProgressStore } from '../../src/lesson/progress.ts';
+import { ProgressStore } from '../../src/lesson/progress.ts';
 import type { Lesson, Question } from '../../src/lesson/scenarios.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { EXERCISE_LAB } from '../../src/steps/exercises.ts';
@@ -61,7 +62,7 @@ for (const [release, r] of RELEASED) {
 
   test(`${release}: progress is read, also from a file, and one more task loses nothing of it`, () => {
     const was = progressOf(r);
-    const file = decodeProgress(r.progressFile);
+    const file = decodeBackup(r.progressFile).progress;
     assert.deepEqual([file.done, file.answered, file.quiz], [was.done, was.answered, was.quiz]);
 
     const storage = memoryStorage(r.localStorage);

@@ -1,0 +1,11 @@
+<script lang="ts">
+  // Offers a backup in the last lesson of a chapter. It is a separate island, so other lessons don't load its code.
+  import type { Lang } from '../base/lang.ts';
+  import BackupOffer from './BackupOffer.svelte';
+  import { saveBackup } from './saveBackup.ts';
+  import { lessonState } from './state.svelte.ts';
+
+  let { lang }: { lang: Lang } = $props();
+</script>
+
+<BackupOffer {lang} onsave={() => saveBackup(lang, { progress: lessonState.progressData })} />

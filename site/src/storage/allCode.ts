@@ -1,0 +1,113 @@
+// Collects all of the learner's code for a backup, and adds a backup's code to this browser's.
+import type { Files } from '../grader/api.ts';
+import { parseDraft, readActiveIndex, readDrafts, writeActiveIndex, writeDraft } from './draftStore.ts';
+import { isFiles, isObject, sameFiles } from './files.ts';
+import { CHANNEL, ConflictError, labSnapshot, load, save } from './labFolder.ts';
+import { readRepairs, repairSnapshot, writeRepair } from './repairs.ts';
+import { type Snapshot, saveVersion } from './versions.ts';
+
+export interface AllCode {
+  /** The folder of all labs, or null if the learner hasn't begun any. */
+  labs: Files | null;
+  /** The drafts of the exercises, including their exams. */
+  drafts: Files[];
+  /** The index in `drafts` of the draft that the learner last used. */
+  activeDraft: number;
+  /** The repairs in the bug clinic, by the names of their cases. */
+  repairs: Record<string, string>;
+  /** The entries of localStorage that SETTINGS lists. */
+  settings: Record<string, string>;
+}
+
+/** The keys for the last page, for the Raft that services run on, and for the meaning of the learner's variables. */
+const SETTINGS = ['raftlab-last', 'raftlab-raft', 'raftlab-variables'];
+
+export const noCode = (): AllCode => ({ labs: null, drafts: [], activeDraft: 0, repairs: {}, settings: {} });
+
+export const isAllCode = (o: unknown): o is AllCode =>
+  isObject(o) &&
+  (o['labs'] === null || isFiles(o['labs'])) &&
+  Array.isArray(o['drafts']) &&
+  o['drafts'].every(isFiles) &&
+  Number.isSafeInteger(o['activeDraft']) &&
+  isFiles(o['repairs']) &&
+  isFiles(o['settings']);
+
+/** Returns the stored code. If a part of the storage is unreadable, it returns the rest, and `isComplete` is false. */
+export async function collectCode(): Promise<{ code: AllCode; isComplete: boolean }> {
+  const code = noCode();
+  let isComplete = true;
+  try {
+    code.labs = (await load())?.files ?? null;
+  } catch {
+    isComplete = false;
+  }
+
+  try {
+    const drafts = readDrafts();
+    code.drafts = [...drafts.values()].map((text) => parseDraft(text, {}));
+    code.activeDraft = Math.max(0, [...drafts.keys()].indexOf(readActiveIndex()));
+    code.repairs = readRepairs();
+    for (const key of SETTINGS) {
+      const value = localStorage.getItem(key);
+      if (value !== null) code.settings[key] = value;
+    }
+  } catch {
+    isComplete = false;
+  }
+  return { code, isComplete };
+}
+
+/**
+ * Makes a backup's code the current code, and reports whether it replaced any. Replaced code becomes a version first.
+ * If the storage is unusable, this function throws. Nothing is lost then, and calling it again adds the rest.
+ */
+export async function adoptCode(code: AllCode): Promise<boolean> {
+  let replaced = code.labs !== null && (await adoptLabs(code.labs));
+  if (code.drafts.length > 0) adoptDrafts(code);
+  for (const [name, text] of Object.entries(code.repairs)) {
+    const old = readRepairs()[name];
+    if (old !== undefined && old !== text) {
+      await keep(repairSnapshot(name, old));
+      replaced = true;
+    }
+    writeRepair(name, text);
+  }
+
+  for (const [key, value] of Object.entries(code.settings))
+    if (SETTINGS.includes(key)) localStorage.setItem(key, value);
+  return replaced;
+}
+
+async function keep(snapshot: Snapshot): Promise<void> {
+  if (!(await saveVersion(snapshot, 'import'))) throw new Error(`cannot save a version of ${snapshot.scope}`);
+}
+
+async function adoptLabs(files: Files): Promise<boolean> {
+  const old = await load();
+  if (old && sameFiles(old.files, files)) return false;
+  if (old) await keep(labSnapshot(old.files));
+
+  try {
+    const revision = await save({ files, revision: old?.revision ?? 0 });
+    const channel = new BroadcastChannel(CHANNEL);
+    channel.postMessage(revision);
+    channel.close();
+  } catch (e) {
+    // A lab page saved in the meantime, so its edits need a version too.
+    if (e instanceof ConflictError) return adoptLabs(files);
+    throw e;
+  }
+  return old !== undefined;
+}
+
+/** Appends the drafts that this browser doesn't have yet. */
+function adoptDrafts({ drafts, activeDraft }: AllCode): void {
+  const stored = new Map([...readDrafts()].map(([index, text]) => [index, parseDraft(text, {})]));
+  let nextIndex = Math.max(-1, ...stored.keys()) + 1;
+  for (const [i, files] of drafts.entries()) {
+    const index = [...stored].find(([, other]) => sameFiles(files, other))?.[0] ?? nextIndex++;
+    if (!stored.has(index)) writeDraft(index, files);
+    if (i === activeDraft) writeActiveIndex(index);
+  }
+}

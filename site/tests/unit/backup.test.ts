@@ -1,0 +1,86 @@
+// Tests the format of a backup, and how its code joins the code that a browser already has.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { decodeBackup, encodeBackup } from '../../src/lesson/backup.ts';
+import { emptyProgress, ProgressStore } from '../../src/lesson/progress.ts';
+import { type AllCode, adoptCode, collectCode } from '../../src/storage/allCode.ts';
+import { load, save } from '../../src/storage/labFolder.ts';
+import { listVersions, readVersion } from '../../src/storage/versions.ts';
+import { draftsOf, progressOf, RELEASED } from '../released/released.ts';
+import { fakeBrowser } from './fakeBrowser.ts';
+
+const codeOf = (text: string): AllCode => ({
+  labs: { 'raft/raft.go': text },
+  drafts: [{ 'raft/raft.go': text }, { 'raft/raft.go': 'common' }],
+  activeDraft: 0,
+  repairs: { '04-forgotten-vote': text },
+  settings: { 'raftlab-last': text },
+});
+
+for (const [release, r] of RELEASED)
+  test(`${release}: a backup carries all work to another browser`, async () => {
+    const { texts, clear } = fakeBrowser();
+    for (const [key, text] of Object.entries(r.localStorage)) texts.set(key, text);
+    await save(r.indexedDB.folders['raft']!);
+    const labs = (await load())!.files;
+    const file = encodeBackup({
+      progress: new ProgressStore(() => localStorage).all,
+      ...(await collectCode()),
+    });
+
+    clear();
+    const { progress, code } = decodeBackup(file);
+    assert.equal(await adoptCode(code), false);
+    assert.deepEqual(progress, { ...progressOf(r), more: {} });
+    assert.deepEqual((await load())!.files, labs);
+    assert.deepEqual(draftsOf({ ...r, localStorage: Object.fromEntries(texts) }), draftsOf(r));
+    for (const key of ['raftlab-steps', 'raftlab-last', 'raftlab-raft'])
+      if (key in r.localStorage) assert.equal(texts.get(key), r.localStorage[key]);
+  });
+
+test('a backup adds drafts and keeps replaced code as versions, and opening it again changes nothing', async () => {
+  fakeBrowser();
+  await adoptCode(codeOf('mine'));
+  assert.equal(await adoptCode(codeOf('theirs')), true);
+  assert.equal(await adoptCode(codeOf('theirs')), false);
+
+  const drafts = [...codeOf('mine').drafts, { 'raft/raft.go': 'theirs' }];
+  assert.deepEqual((await collectCode()).code, { ...codeOf('theirs'), drafts, activeDraft: 2 });
+  for (const scope of ['labs', 'clinic/04-forgotten-vote']) {
+    const versions = await Promise.all((await listVersions(scope)).map((v) => readVersion(v.id)));
+    assert.deepEqual(
+      versions.flatMap((files) => Object.values(files!)),
+      ['mine'],
+    );
+  }
+});
+
+test('a backup replaces nothing if there is no room for a version', async () => {
+  const browser = fakeBrowser();
+  await adoptCode(codeOf('my long code'));
+  browser.quota = browser.usage();
+  await assert.rejects(adoptCode(codeOf('short')));
+  await assert.rejects(adoptCode({ ...codeOf('short'), labs: null, drafts: [] }));
+  assert.deepEqual((await collectCode()).code, codeOf('my long code'));
+});
+
+test('a backup’s settings can’t overwrite code', async () => {
+  fakeBrowser();
+  await adoptCode({ ...codeOf('mine'), settings: { 'raftlab-steps/0': '{}' } });
+  assert.deepEqual((await collectCode()).code.drafts, codeOf('mine').drafts);
+});
+
+test('an unusable backup is refused with the right reason, even if it is large', () => {
+  const code = codeOf('键'.repeat(200_000));
+  const text = encodeBackup({ progress: emptyProgress(), code });
+  assert.deepEqual(decodeBackup(text).code, code);
+  assert.throws(() => decodeBackup(text.slice(0, -9)), { code: 'damaged' });
+  assert.throws(() => decodeBackup(text.replace('"version": 2', '"version": 3')), { code: 'newer' });
+  assert.throws(() => decodeBackup('{"version":2}'), { code: 'foreign' });
+
+  for (const field of Object.keys(code))
+    for (const value of [undefined, 'text', [7], { a: 7 }]) {
+      const damaged = encodeBackup({ progress: emptyProgress(), code: { ...codeOf(''), [field]: value } });
+      assert.throws(() => decodeBackup(damaged), { code: 'damaged' }, damaged);
+    }
+});
