@@ -10,8 +10,11 @@
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { simplifyMessage } from '../player/simplifyMessage.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
+  import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import RepairVersions from '../workbench/RepairVersions.svelte';
   import SourceLink from '../workbench/SourceLink.svelte';
+  import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { Case, CheckedRepair, Fix } from './cases.ts';
@@ -37,7 +40,9 @@
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
   const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive), names);
-  let code = $state(buggyCode);
+  // svelte-ignore state_referenced_locally
+  const stored = new StoredRepair(name, buggyCode);
+  const { code } = $derived(stored);
   /** Counts the edits of `code`. */
   let version = $state(0);
   let editorPane: EditorPane;
@@ -49,7 +54,7 @@
     lang,
     source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
     write: (_, text) => {
-      code = text;
+      stored.write(text);
       errorText = '';
       version++;
       check.reset();
@@ -76,12 +81,20 @@
     if (!downloads.workerPool || grading.phase) return;
 
     errorText = '';
+    const recordResult = keepRun(stored.snapshot, clinicCase.test);
     try {
       const repair = await check.run(files(), lang);
+      recordResult(repair ? { verdict: repair.program } : grading, repair?.repaired ? [name] : []);
       if (repair || grading.verdict?.result.status === 'failed') onchecked(repair);
     } catch (e) {
       errorText = e instanceof CancelledError ? cm.cancelled : String(e);
     }
+  }
+
+  /** Replaces the editor's text. Code that the learner wrote is saved as a version first. */
+  async function replaceCode(text: string, reason: 'reset' | 'edit'): Promise<void> {
+    const isOwn = code !== buggyCode && !matchingFix;
+    if (!isOwn || (await keepOrAsk(() => stored.snapshot, reason, lang))) workbench.editor.replace(text);
   }
 
   function scrollIntoView(card: Element): void {
@@ -99,8 +112,8 @@
   // Whenever the learner chooses a fix, apply it to the code and move the cursor to the first replaced line.
   $effect(() => {
     if (!chosen) return;
-    untrack(() => {
-      workbench.editor.replace(withFix(chosen.fix.code));
+    void untrack(async () => {
+      await replaceCode(withFix(chosen.fix.code), 'edit');
       workbench.editor.goToLine(buggyCode.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
     });
   });
@@ -116,11 +129,15 @@
 <EditorPane bind:this={editorPane} {workbench} label={repaired ? '' : m.test}>
   {#snippet bar()}
     <span>{workbench.downloadStatus || clinicCase.file}</span>
-    <button type="button" class="btn aside" onclick={() => workbench.editor.replace(buggyCode)}>
+    <button type="button" class="btn aside" onclick={() => replaceCode(buggyCode, 'reset')}>
       {m.reset}
     </button>
+    <RepairVersions {lang} repair={stored} onreplace={(text) => workbench.editor.replace(text)} />
   {/snippet}
   <div role="status">
+    {#if stored.hasUnsavedEdits}
+      <p class="told bad">{cm.repairNotSaved}</p>
+    {/if}
     {#if errorText}
       <p class="told">{errorText}</p>
     {/if}

@@ -1,9 +1,8 @@
 // Types and helpers for the cases of the bug clinic. A case is a Raft server with one planted bug, which the learner
 // finds and repairs. Case and Fix mirror the types in labs/clinic/clinic.go.
-import type { CompiledProgram } from '../grader/api.ts';
 import type { Text } from '../lesson/scenarios.ts';
 import type { TestRun } from '../livecluster/controller.svelte.ts';
-import type { WorkerPool } from '../workbench/workerPool.ts';
+import type { Verdict, WorkerPool } from '../workbench/workerPool.ts';
 
 /** A proposed replacement for the buggy lines. The learner chooses among several. */
 export interface Fix {
@@ -47,7 +46,7 @@ export interface CheckedRepair {
   repaired: boolean;
   /** The run that shows the remaining mistake, or the case's own run if the server is repaired. */
   run: TestRun;
-  program: CompiledProgram;
+  program: Verdict;
   workerPool: WorkerPool;
 }
 
