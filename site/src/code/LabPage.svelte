@@ -740,6 +740,19 @@
       grid-template-columns: minmax(0, 21fr) minmax(0, min(48%, 50rem)) minmax(0, 32fr);
     }
   }
+  /* A service's toolbar has three drop-downs, which need two rows on a narrow screen. */
+  @media (width <= 45rem) {
+    :global(.desk.coding .bar:has(.lab)) {
+      flex-wrap: wrap;
+    }
+    .file:has(+ .lab),
+    .lab {
+      flex: 1 1 45%;
+    }
+    .raft {
+      flex: 1 1 15%;
+    }
+  }
   .what {
     align-self: stretch;
     max-inline-size: 14rem;

@@ -168,6 +168,10 @@ export class Project {
       while (!(await this.saveUnlessOutdated())) await this.pull();
     } catch (e) {
       this.saveStatus = isVersionError(e) ? 'newer' : 'failed';
+      // Dropping versions may not have helped, because Chromium frees the room of small values only much later.
+      // localStorage has a separate quota there. Use it now, in case the tab ends without an unload event.
+      if (this.saveStatus === 'failed' && !sameFiles(this.files, this.savedFiles))
+        writeUnloadBackup(this.toFolder());
     }
   }
 

@@ -8,7 +8,7 @@ export interface Backup {
   code: AllCode;
 }
 
-/** A plain progress file has version 1. Releases that know only that version refuse a backup instead of dropping its code. */
+/** A plain progress file has version 1. Older releases thus refuse a backup, instead of ignoring its code. */
 const VERSION = 2;
 
 /** The limit in bytes, here and in `grade progress`. It is far more than a browser stores for the website. */

@@ -7,7 +7,7 @@
 // release that changes the format incompatibly must raise the database's version, which locks older releases out.
 
 import type { Files } from '../grader/api.ts';
-import { newId, type Transaction, transact } from './database.ts';
+import { newId, read, type Transaction, transact } from './database.ts';
 import { isFiles, isObject } from './files.ts';
 import { mergeFolders } from './merge.ts';
 import { type Snapshot, withRoom } from './versions.ts';
@@ -103,7 +103,7 @@ function recoverFiles(backup: SavedFolder, saved: SavedFolder | undefined): File
  * function first saves those edits.
  */
 export async function load(): Promise<SavedFolder | undefined> {
-  const value: unknown = await transact(NAME, [STORE], (tx) => tx.objectStore(STORE).get(KEY));
+  const value: unknown = await read(NAME, [STORE], (db) => db.get(STORE, KEY));
   const saved = isSavedFolder(value) ? value : undefined;
 
   const backups = readBackups();

@@ -1,7 +1,7 @@
 // Keeps earlier versions of the learner's code, for all coding pages. They are in a separate database, so tabs of
 // releases without versions can still open the current code.
 import type { Files } from '../grader/api.ts';
-import { newId, type Transaction, transact } from './database.ts';
+import { newId, read, type Transaction, transact } from './database.ts';
 import { sameFiles } from './files.ts';
 
 /** The code on a page at one moment. */
@@ -38,14 +38,13 @@ export interface Version extends Omit<Snapshot, 'files'> {
 export const MAX_VERSIONS_PER_SCOPE = 100;
 export const MAX_TOTAL_SIZE = 20_000_000;
 
-const inDatabase = <T>(work: (tx: Transaction) => Promise<T>): Promise<T> =>
-  transact('raftlab-versions', ['versions', 'files'], work);
+const NAME = 'raftlab-versions';
+const STORES = ['versions', 'files'];
 
-/** Returns all versions, newest first. */
-async function readAll(tx: Transaction): Promise<Version[]> {
-  const versions: Version[] = await tx.objectStore('versions').getAll();
-  return versions.sort((a, b) => b.time - a.time);
-}
+const sortNewestFirst = (versions: Version[]): Version[] => versions.sort((a, b) => b.time - a.time);
+
+const readAll = async (tx: Transaction): Promise<Version[]> =>
+  sortNewestFirst(await tx.objectStore('versions').getAll());
 
 async function remove(tx: Transaction, versions: Version[]): Promise<void> {
   for (const { id } of versions) {
@@ -97,7 +96,7 @@ export async function withRoom<T>(write: () => Promise<T>): Promise<T> {
       return await write();
     } catch (e) {
       if (!(e instanceof DOMException && e.name === 'QuotaExceededError')) throw e;
-      await inDatabase(async (tx) => {
+      await transact(NAME, STORES, async (tx) => {
         const droppable = findDroppable(await readAll(tx));
         if (droppable.length === 0) throw e;
         await remove(tx, droppable.slice(0, Math.ceil(droppable.length / 4)));
@@ -129,7 +128,7 @@ export async function saveVersion(
   };
 
   try {
-    await withRoom(() => inDatabase(write));
+    await withRoom(() => transact(NAME, STORES, write));
     return true;
   } catch {
     return false;
@@ -150,9 +149,11 @@ export async function saveBeforeReplacing(current: () => Snapshot, reason: Reaso
 }
 
 /** Returns the versions of a scope, newest first. */
-export const listVersions = async (scope: string): Promise<Version[]> =>
-  (await inDatabase(readAll)).filter((version) => version.scope === scope);
+export async function listVersions(scope: string): Promise<Version[]> {
+  const versions: Version[] = await read(NAME, STORES, (db) => db.getAll('versions'));
+  return sortNewestFirst(versions.filter((version) => version.scope === scope));
+}
 
 /** Returns a version's files, or undefined if the version was dropped. */
 export const readVersion = (id: string): Promise<Files | undefined> =>
-  inDatabase((tx) => tx.objectStore('files').get(id));
+  read(NAME, STORES, (db) => db.get('files', id));

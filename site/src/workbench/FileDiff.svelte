@@ -62,6 +62,15 @@
       padding: 0;
       background: var(--broken-soft);
     }
+    /* CodeMirror's tint would leave comments with too little contrast. */
+    .cm-editor .cm-content .cm-deletedText {
+      background: linear-gradient(var(--broken) 0 0) bottom / 100% 2px no-repeat;
+    }
+    /* Many fonts lack CodeMirror's symbol. */
+    .cm-collapsedLines::before,
+    .cm-collapsedLines::after {
+      content: "⋯";
+    }
     /* The signs tell the two kinds of lines apart without color. */
     :is(.cm-changedLine, .cm-deletedLine)::before {
       position: absolute;

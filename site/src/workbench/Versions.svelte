@@ -209,5 +209,8 @@
     dialog[open] {
       grid-template: auto fit-content(28%) minmax(0, 1fr) auto / minmax(0, 1fr);
     }
+    section {
+      border-block-start: 1px solid var(--edge);
+    }
   }
 </style>

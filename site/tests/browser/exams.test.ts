@@ -57,6 +57,13 @@ test('a rewrite fails until it is right, survives a reload, and leaves the steps
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 1, 'only the exam');
   assert.equal(await steps.act(), 'Your cluster survives two crashes');
 
+  // Each check has left a version with its result, and the chapter's end offers a backup.
+  await page.locator('.passed').getByRole('button', { name: 'Save a backup' }).waitFor();
+  await steps.press('Versions');
+  await page.getByRole('radio', { name: /✓ (\d+) of \1 tests pass/, checked: true }).waitFor();
+  assert.equal(await page.getByRole('radio', { name: '✗' }).count(), 2);
+  await steps.press('Close');
+
   // Step 9 is in a file of the same name, but undo must not bring the exam's code there.
   await steps.open('follow');
   await editorShows('STEP 9');

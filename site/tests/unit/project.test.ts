@@ -63,11 +63,11 @@ test('after the storage was cleared, an old tab doesn’t overwrite a new tab’
   assert.deepEqual((await load())!.files, { 'raft.go': 'skeleton', 'new.go': 'work', 'old.go': 'after' });
 });
 
-test('an unload backup opens although the disk is still full', async (t) => {
+test('if IndexedDB stays full, an edit survives even a tab that ends without an unload event', async (t) => {
   fakeBrowser().quota = 0;
   const closed = await openTab(t);
   await edit(closed, 'raft.go', 'work');
-  assert.equal(closed.saveOnUnload(), false);
+  assert.equal(closed.saveStatus, 'failed');
   assert.deepEqual((await openTab(t)).files, { 'raft.go': 'work' });
 });
 
