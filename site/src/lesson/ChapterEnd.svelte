@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Offers a backup in the last lesson of a chapter. It is a separate island, so other lessons don't load its code.
+  // Offers a backup in the last lesson of a chapter. It is a separate island, so its code loads only when needed.
   import type { Lang } from '../base/lang.ts';
   import BackupOffer from './BackupOffer.svelte';
   import { saveBackup } from './saveBackup.ts';

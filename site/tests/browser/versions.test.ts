@@ -149,8 +149,10 @@ test('a backup from a chapter’s end continues in another browser, and keeps th
   const { name, bytes } = await captureDownload(page, () => clickMenuItem(page, 'Save a backup'));
 
   await page.goto(`${home.url}lessons/03-majority/`);
+  await page.locator('nav ol:has([aria-current=step]) a').last().click();
+  await page.locator('.summary').getByText('Save a backup').scrollIntoViewIfNeeded();
   const offer = page.locator('.summary astro-island:not([ssr]) button', { hasText: 'Save a backup' });
-  const offered = await captureDownload(page, () => offer.dispatchEvent('click'));
+  const offered = await captureDownload(page, () => offer.click());
   const codeIn = (file: Buffer) => ({ ...decodeBackup(file.toString()).code, settings: {} });
   assert.deepEqual(codeIn(offered.bytes), codeIn(bytes));
 
