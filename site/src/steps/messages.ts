@@ -54,6 +54,7 @@ const en = {
   draft: 'Draft',
   fresh: 'Start here from working code',
   added: 'This is a new draft. Your earlier code is in the menu ⋯.',
+  forked: 'Another tab has changed this draft, so your edit started a new one. Both are in the menu ⋯.',
   save: 'Save as zip',
   open: 'Open a zip',
 
@@ -122,7 +123,7 @@ const en = {
   toLab: 'Open the key/value lab',
   fromScratch: 'Write it again, on your own',
   emptySkeleton:
-    'The Raft lab has the same tests, and starts from an empty skeleton. If it shows earlier code, choose “Start over” in its menu.',
+    'The Raft lab has the same tests, and starts from an empty skeleton. If it shows earlier code, choose “Start over” in its menu. That code stays under “Versions”.',
   toRaftLab: 'Open the Raft lab',
   toCourse: 'Take it to MIT’s course',
   mayForbid:
@@ -200,6 +201,7 @@ const zh: typeof en = {
   draft: '草稿',
   fresh: '用现成的代码从这里开始',
   added: '这是一份新草稿。之前的代码在菜单 ⋯ 里。',
+  forked: '另一个标签页改过这份草稿，所以你的改动存成了一份新草稿。两份都在菜单 ⋯ 里。',
   save: '存为 zip',
   open: '打开 zip',
 
@@ -262,7 +264,7 @@ const zh: typeof en = {
   toLab: '打开键值服务实验',
   fromScratch: '自己从头再写一遍',
   emptySkeleton:
-    'Raft 实验的测试还是这些，但从空的代码骨架开始。如果那里显示的是以前的代码，请在菜单里选择“重新开始”。',
+    'Raft 实验的测试还是这些，但从空的代码骨架开始。如果那里显示的是以前的代码，请在菜单里选择“重新开始”。以前的代码会保留在“版本”里。',
   toRaftLab: '打开 Raft 实验',
   toCourse: '带到 MIT 的课程里',
   mayForbid: '课程可能禁止提交来自教程的代码，而这份代码大部分是我们写的。请先问问你的老师。',

@@ -27,10 +27,14 @@ import {
   passedInLabId,
 } from '../lesson/curriculum.ts';
 import { ProgressStore } from '../lesson/progress.ts';
+import { saveBackup } from '../lesson/saveBackup.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
+import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
+import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
+import { versionMessages } from '../workbench/versionMessages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
@@ -342,8 +346,12 @@ export class ExercisePageState {
       return;
     }
 
-    this.notice = this.drafts.sharedFiles ? this.t.added : '';
+    const { sharedFiles, activeIndex } = this.drafts;
     this.drafts.write(file, text);
+    if (sharedFiles) this.notice = this.t.added;
+    else if (this.drafts.activeIndex !== activeIndex) this.notice = this.t.forked;
+    // The learner is in the middle of typing, and needs time to read why the draft has changed.
+    else if (this.notice !== this.t.forked) this.notice = '';
     this.staysOnRecording = false;
     this.checks.stopOutdatedWork();
   }
@@ -471,17 +479,22 @@ export class ExercisePageState {
 
   // Drafts
 
-  /** Loads the active draft, and adds the provided code that the open exercise needs. */
+  /** Adds the provided code that the open exercise needs. */
+  withProvidedCode(files: Files): Files {
+    return padEmptyGaps(this.exercisesSoFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number));
+  }
+
   private readDraft(): void {
-    this.drafts.open((files) =>
-      padEmptyGaps(this.exercisesSoFar, addCodeUpTo(this.exerciseSet, files, this.exercise.number)),
-    );
+    this.drafts.open((files) => this.withProvidedCode(files));
     this.workbench.editor.retainFiles(this.drafts.files);
   }
 
-  /** Reloads the drafts after another tab changed them. */
-  reloadDrafts(): void {
-    this.drafts.read();
+  /** Picks up the code and the progress that other pages have stored, and retries a failed save. */
+  syncStorage(): void {
+    this.progress.load();
+    this.doneIds = this.progress.all.done;
+    if (!this.drafts.sync()) return;
+
     this.readDraft();
     this.checks.stopOutdatedWork();
     this.workbench.showFile(this.workbench.activeFile);
@@ -504,7 +517,20 @@ export class ExercisePageState {
     this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.doneIds));
   }
 
-  addDraft(files: Files, item: CourseItem): void {
+  /** Saves the code of a check that is starting, unless it is someone else's. */
+  keepRun(): ResultRecorder {
+    return this.drafts.sharedFiles ? () => {} : keepRun(this.drafts.snapshot, this.item.name);
+  }
+
+  restoreVersion(files: Files): void {
+    this.drafts.restore(files);
+    this.openDraft(this.item);
+    this.notice = versionMessages(this.lang).restored;
+  }
+
+  addDraft(files: Files, item: CourseItem, reason: 'reset' | 'import' = 'reset'): void {
+    // The old draft stays, so nothing is lost if this fails.
+    if (!this.drafts.sharedFiles) void saveVersion(this.drafts.snapshot, reason);
     this.drafts.add(files);
     this.openDraft(item);
     if (this.drafts.activeIndex > 0) this.notice = this.t.added;
@@ -522,10 +548,20 @@ export class ExercisePageState {
       const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = fromZip(
         new Uint8Array(await zip.arrayBuffer()),
       );
-      this.addDraft(files, this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item);
+      this.addDraft(
+        files,
+        this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item,
+        'import',
+      );
     } catch (e) {
       this.notice = e instanceof FolderError ? codeMessages(this.lang).trouble[e.code] : String(e);
     }
+  }
+
+  saveBackup(): void {
+    this.syncStorage();
+    const { all, activeIndex } = this.drafts;
+    void saveBackup(this.lang, { progress: this.progress.all, drafts: all, activeDraft: activeIndex });
   }
 
   saveZip(): void {
