@@ -344,7 +344,8 @@ type RunResult struct {
 	BusyLoops []string `json:"busyLoops,omitempty"`
 
 	// Undeclared describes a mistake by the lab's author: the test used a feature, such as restarts, that its part of
-	// the lab doesn't list in `uses`. It is absent if there was no such mistake.
+	// the lab doesn't list in `uses`, or it overlapped two operations of one clerk. It is absent if there was no such
+	// mistake.
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
 
 	// WrongSteps lists the servers' actions that Raft forbids, and is absent if there are none. It contains only the
@@ -570,7 +571,7 @@ func indentedJSON(v any) []byte {
 }
 
 // Undeclared returns a message for each test that used a feature, such as restarts, that its part of the lab doesn't
-// list in `uses`. These are mistakes by the lab's author.
+// list in `uses`, or that overlapped two operations of one clerk. These are mistakes by the lab's author.
 func (r *Result) Undeclared() []i18n.Text {
 	var list []i18n.Text
 	for _, p := range r.Parts {

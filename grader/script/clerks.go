@@ -35,6 +35,8 @@ func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
+	r.clerksOf(client).current = new(clerk)
+
 	// The student's MakeClerk may take IDs from a counter in a package variable, but each client node has a separate
 	// copy of that counter. To keep the IDs unique, the node first skips the other clients' IDs by creating Clients-1
 	// unused clerks.
@@ -50,6 +52,7 @@ func (r *runner) mUseClerk(a call) (starlark.Value, error) {
 	if err := a.unpack("client", &client, "number", &number, "within?", &within); err != nil {
 		return nil, err
 	}
+	r.clerksOf(client).use(number)
 	return starlark.None, r.changeClerk(client, "use clerk", number, within)
 }
 

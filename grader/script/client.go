@@ -53,10 +53,12 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 		queue.current = o
 	}
 
+	releaseClerk := r.occupyClerk(o)
 	checkResult := r.history.Invoke(o)
 	r.cluster.Emit(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: n, ID: o.ID, Name: o.Op,
 		Data: []byte(o.CallText())})
 	r.cluster.Request(n, o.Op, o.Version, wire.AppendTexts(nil, texts...), func(e *sim.Effect) {
+		releaseClerk()
 		answered = true
 		o.Return = r.cluster.Now()
 		answerErr = readAnswer(o, e)

@@ -156,7 +156,8 @@ type Outcome struct {
 	// set for it.
 	Deadlines map[i18n.Text]sim.Time
 	// Undeclared warns the lab's author that the test used a feature, such as persistence, that is not declared for
-	// this part of the lab. The run continues anyway. The text is empty if there is nothing to warn about.
+	// this part of the lab, or that it overlapped two operations of one clerk. The run continues anyway. The text is
+	// empty if there is nothing to warn about.
 	Undeclared i18n.Text
 	// Undecided lists the service's keys for which the linearizability check reached its work limit without a result.
 	Undecided []string
@@ -231,6 +232,7 @@ type runner struct {
 	history         *history.History
 	lastOperationID uint64
 	queues          map[int]*operationQueue // by client; created when the test first calls the client with wait = False
+	clerks          map[int]*clientClerks   // by client
 	heldLocks       map[clientLock]bool
 	clerkFeatures   map[string]bool // caches the result of askClerkFeatures; nil before the first call
 	putLoops        putLoops
@@ -314,6 +316,7 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 		outcome:        &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated:       map[int]bool{},
 		queues:         map[int]*operationQueue{},
+		clerks:         map[int]*clientClerks{},
 		heldLocks:      map[clientLock]bool{},
 		lastCommand:    1000,
 		recorder:       options.Recorder,

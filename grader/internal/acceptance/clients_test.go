@@ -69,6 +69,38 @@ c.sleep(9 * s)`, "Client Progress", `client 0's Append("a", "y") has not returne
 	}
 }
 
+// A test that overlaps two operations of one clerk still runs, but the result tells the lab's author.
+func TestOverlappingOperationsAreAMistakeOfTheLab(t *testing.T) {
+	t.Parallel()
+	files := correctKV(t)
+	const begin = "c.get(0, 'a')\nfirst = c.spawn(c.get, 0, 'a')\nc.sleep(1 * us)\n"
+	const overlap = `p.star:6: the test t calls Get("b") on client 0, whose Get("a") has not returned`
+	for name, x := range map[string]struct{ body, want string }{
+		"two threads":       {begin + "c.get(0, 'b')", overlap},
+		"in the background": {begin + "c.get(0, 'b', wait = False); c.sleep(1 * s)", overlap},
+		"two clients":       {begin + "c.get(1, 'b')", ""},
+		"a new clerk":       {begin + "c.new_clerk(0)\nc.get(0, 'b')", ""},
+		"a numbered clerk":  {begin + "c.use_clerk(0, 1)\nc.get(0, 'b')", ""},
+		"after a join":      {begin + "first.join()\nc.get(0, 'b')", ""},
+		"queued":            {"c.get(0, 'a', wait = False)\nc.get(0, 'b')", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, err := tryGrade(t, setup{Dir: ".", Files: files, Lab: clientLab(x.body)})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			got := ""
+			for _, mistake := range r.Undeclared() {
+				got, _, _ = strings.Cut(mistake.En, ". ")
+			}
+			if got != x.want {
+				t.Errorf("expected %q, found %q", x.want, got)
+			}
+		})
+	}
+}
+
 // An operation on a client that doesn't exist or isn't running yet is an error in the lab's script. It must not count
 // as a failure of the student's code.
 func TestAClientThatIsNotUpIsAMistakeOfTheTest(t *testing.T) {
