@@ -4,7 +4,7 @@
 # keys that other replicas served before. Comparing snapshots instead would give false positives: equal states can have
 # different encodings, and a snapshot may include data that only one server needs.
 
-load("work.star", "join", "say")
+load("work.star", "OUTAGE_LIMIT", "join", "say")
 
 def others(servers, *without):
     return [i for i in servers if i not in without]
@@ -47,7 +47,7 @@ def retry(c, requests, first, servers):
     results = []
 
     def read(r):
-        results.append(c.get(r.client, r.key, within = 23 * s)) # those 3 s, plus the usual limit of 20 s
+        results.append(c.get(r.client, r.key, within = OUTAGE_LIMIT))
 
     for r in requests:
         c.reach(r.client, first) # For up to 3 s, the clients reach only these servers.

@@ -2,7 +2,6 @@ package kv
 
 import (
 	"math/rand"
-	"sync"
 	"time"
 
 	"raftlab.example/lab/kvapi"
@@ -17,7 +16,6 @@ type Clerk struct {
 	servers []*labrpc.ClientEnd
 	client  int64
 
-	mu     sync.Mutex
 	serial int64
 	leader int
 }
@@ -30,8 +28,6 @@ func MakeClerk(servers []*labrpc.ClientEnd) kvapi.Clerk {
 // do sends an operation until some server says that it is done. All tries have
 // the same serial number.
 func (ck *Clerk) do(op Op) Reply {
-	ck.mu.Lock()
-	defer ck.mu.Unlock()
 	ck.serial++
 	op.Client, op.Serial = ck.client, ck.serial
 	for tries := 1; ; tries++ {
