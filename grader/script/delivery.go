@@ -106,7 +106,7 @@ func (k *messageKind) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// eachLink unpacks the Starlark arguments "source" and "target", each a server or a list of servers. It calls f for
+// eachLink unpacks the Starlark arguments "source" and "target", each a node or a list of nodes. It calls f for
 // each link from a source to a target. The parameter `more` lists additional arguments to unpack, as pairs of name and
 // pointer.
 func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
@@ -115,11 +115,11 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 		return err
 	}
 
-	sources, err := r.parseServers(source, nil)
+	sources, err := r.parseLinkEnds(source)
 	if err != nil {
 		return err
 	}
-	targets, err := r.parseServers(target, nil)
+	targets, err := r.parseLinkEnds(target)
 	if err != nil {
 		return err
 	}
@@ -132,6 +132,14 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 		}
 	}
 	return nil
+}
+
+// parseLinkEnds converts a node or a list of nodes. None, such as c.leader() during an election, selects no node.
+func (r *runner) parseLinkEnds(v starlark.Value) ([]int, error) {
+	if v == starlark.None {
+		return nil, nil
+	}
+	return parseNodes(v, r.checkNode)
 }
 
 // mBlock makes messages on the given links queue up at the receiver, until c.deliver or c.unblock releases them.

@@ -359,7 +359,7 @@ func (r *runner) mNetwork(a call) (starlark.Value, error) {
 	}
 	for _, n := range []int{from, to} {
 		if n >= 0 {
-			if err := r.checkServer(n); err != nil {
+			if err := r.checkNode(n); err != nil {
 				return nil, err
 			}
 		}

@@ -1,4 +1,4 @@
-# A sweep tries a fault at every request of one short operation. The labs shardkv and kvlock use it.
+# A sweep tries a fault at every request of one short operation. The labs kv, lock, kvlock and shardkv use it.
 #
 # It runs the operation once and counts its requests, so it needs no RPC names. Each round then runs the operation
 # again, injects a fault at one request, lets an event happen meanwhile, and ends the fault. A sweep demands no progress
@@ -105,6 +105,20 @@ def lose(c, op, message):
         c.intercept(message.source, message.target, "drop")
     return until_ended(c, hold_next)
 
+def hold(c, op, message):
+    """Holds all requests of the client. Unlike `delay`, this also stalls a clerk that retries after a timeout."""
+    c.block(c.client(op.client), op.servers)
+    return lambda: c.unblock(c.client(op.client), op.servers)
+
+def hold_replies(c, op, message):
+    c.block(op.servers, c.client(op.client))
+    return lambda: c.unblock(op.servers, c.client(op.client))
+
+def lose_and_hold(c, op, message):
+    if message:
+        c.intercept(message.source, message.target, "drop")
+    return hold(c, op, message)
+
 def cut_off(c, op, message):
     c.reach(op.client, [])
     return lambda: c.reach(op.client, range(c.servers))
@@ -142,9 +156,18 @@ LOSE_REPLY = fault(text("loses its reply, and the next request is delayed", "的
 CUT = fault(text("is lost, and its sender is cut off for a while", "丢失，发送方暂时断开"), cut_off)
 CUT_REPLY = fault(text("loses its reply, and its sender is cut off for a while", "的回复丢失，发送方暂时断开"), at_reply(cut_off))
 ABANDON = fault(text("is lost, and its sender never comes back", "丢失，发送方再也没有回来"), cut_off_for_good)
+HOLD = fault(text("is delayed, and so are its retries", "被延迟，它的重试也被延迟"), hold)
+HOLD_REPLY = fault(text("gets its reply late", "的回复被延迟"), at_reply(hold_replies))
+LOSE_AND_HOLD = fault(text("is lost, and its retries are delayed", "丢失，它的重试被延迟"), lose_and_hold)
+LOSE_REPLY_AND_HOLD = fault(text("loses its reply, and its retries are delayed", "的回复丢失，它的重试被延迟"), at_reply(lose_and_hold))
 
 # The faults that a clerk must survive.
 CLERK_FAULTS = [DELAY, LOSE, LOSE_REPLY, CUT, CUT_REPLY]
+
+def deliver_copies(c, client, count):
+    """Delivers to each server a copy of the last `count` requests that the client has sent to it, oldest first."""
+    for back in reversed(range(count)):
+        c.repeat(c.client(client), range(c.servers), back = back)
 
 def event(description, run, within = STALL):
     """Describes what happens during a fault. The fault ends when `run` returns, or after the time `within`.

@@ -127,10 +127,11 @@ def random_walk(c, kinds, snapshots = False):
     c.heal()
     retry(c, stranded, servers, servers)
 
-def many_clerks(c, most):
+def many_clerks(c, most, clients = None):
     """Creates up to `most` clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""
     c.quiet() # End all faults and goroutine pauses.
-    each, end = c.rand(most // 2, most) // c.clients, c.now + 10 * s
+    clients = clients or range(c.clients)
+    each, end = c.rand(most // 2, most) // len(clients), c.now + 10 * s
 
     def visit(client):
         key = "guests%d" % client
@@ -140,4 +141,4 @@ def many_clerks(c, most):
                 c.append(client, key, "<%d>" % n)
         c.get(client, key)
 
-    join([c.spawn(visit, i) for i in range(c.clients)])
+    join([c.spawn(visit, i) for i in clients])

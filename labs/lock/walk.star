@@ -1,4 +1,4 @@
-# The randomized test of the labs lock and kvlock. It catches locks that mishandle a lost request or reply.
+# The randomized test of the lab kvlock. It catches locks that mishandle a lost request or reply.
 
 # A message takes 4 ms, so the test can act while it is in flight.
 steady = link(min = 4*ms, max = 4*ms)
