@@ -2,7 +2,7 @@
 # The rounds need no assertions, because every result is checked for linearizability.
 
 load("losses.star", "LOSS_LIMIT", "drop_requests")
-load("sweep.star", "HOLD", "HOLD_REPLY", "LOSE_AND_HOLD", "LOSE_REPLY_AND_HOLD", "delay", "deliver_copies", "disturb", "event", "operation", "reply_to", "run_until", "start_task", "sweep", "wait_for")
+load("sweep.star", "HOLD", "HOLD_REPLY", "LOSE_AND_HOLD", "LOSE_REPLY_AND_HOLD", "delay", "deliver_copies", "disturb", "event", "hold", "operation", "reply_to", "run_until", "start_task", "sweep", "wait_for")
 load("walk.star", "force_snapshot", "others")
 
 RIVAL, VICTIM, BYSTANDER = 0, 1, 2
@@ -64,10 +64,16 @@ def late_reply(c, keys): # Catches a clerk that takes the reply to an earlier op
 
     end_delay = delay(c, op, reply)
     wait_for(c, task, 2500 * ms) # A clerk without a timeout waits for the reply.
-    c.hold(c.client(VICTIM), request.target, "call", by = 60 * ms)
-    c.spawn(end_delay)
-    task.join()
-    c.get(VICTIM, keys[-1])
+
+    def next_operation():
+        task.join()
+        c.get(VICTIM, keys[-1])
+
+    end_hold = hold(c, op, None)
+    get = c.spawn(next_operation)
+    end_delay()
+    end_hold()
+    get.join()
 
 def outage(c): # Catches a clerk that gives up.
     c.describe_round(text("All requests of an Append are lost for 12 s.", "Append 的所有请求在 12 秒内全部丢失。"))

@@ -130,13 +130,16 @@ def late_copies(c, lock):
     defend(c, lock)
 
 def late_release(c, lock):
-    c.describe_round(text("A client calls Release after its lease has ended, and after another client has taken and released the lock.",
-        "一个客户端的租约到期，另一个客户端获取并释放了这把锁，之后前者才调用 Release。"))
-    acquire(c, VICTIM, lock)
-    start_waiting(c, RIVAL, lock, PAST_LEASE)()
+    c.describe_round(text("A client calls Release after its lease has ended, and after another client has taken and released the lock. Then it acquires again.",
+        "一个客户端的租约到期，另一个客户端获取并释放了这把锁，之后前者才调用 Release，然后再次获取锁。"))
+    acquire(c, RIVAL, lock)
+    start_waiting(c, THIRD, lock, PAST_LEASE)()
+    c.release(THIRD, lock)
     c.release(RIVAL, lock)
-    c.release(VICTIM, lock)
-    turn(c, THIRD, lock)
+
+    # The third client sees the same holder again, and must not continue the timer of its previous Acquire.
+    acquire(c, RIVAL, lock)
+    defend(c, lock)
 
 def own_lease(c, lock):
     c.describe_round(text("A client sleeps past the end of its lease, and then calls Acquire again.", "一个客户端睡过了自己的租约，然后再次调用 Acquire。"))
@@ -144,13 +147,6 @@ def own_lease(c, lock):
     c.sleep(PAST_LEASE)
     start_waiting(c, VICTIM, lock, PAST_LEASE)()
     c.release(VICTIM, lock)
-
-def second_wait(c, lock): # Catches a timer that survives from one Acquire to the next.
-    c.describe_round(text("A client waits for the same holder twice, more than 2 s apart.", "一个客户端两次等待同一个持有者，间隔超过 2 秒。"))
-    for pause in [0, PAST_LEASE]:
-        c.sleep(pause)
-        acquire(c, RIVAL, lock)
-        defend(c, lock)
 
 def acquire_with_losses(c, lock):
     # The losses can outlast a holder's lease, so an Acquire that gives up need not violate mutual exclusion.
@@ -167,7 +163,7 @@ def sweep_leases(c):
         turn(c, client, "l")
 
     locks = [] # The last one is the lock of the current round.
-    for play in [late_release, late_copies, own_lease, second_wait]:
+    for play in [late_release, late_copies, own_lease]:
         c.round(play, c, new_lock(locks))
     sweep_turn(c, locks)
     sweep_waiter(c, locks)
