@@ -62,7 +62,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
 	f.show.WholeParts = g.showsWholeParts()
-	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
+	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.checksLab
 
 	run := c.Start(f.show)
 	defer run.Stop()
@@ -97,7 +97,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return err
 	}
 	fmt.Fprint(c.HumanOutput(), c.bundledLabLine(g))
-	c.showPrinted(res, g.reference || f.show.Verbose)
+	c.showPrinted(res, g.checksLab || f.show.Verbose)
 	if hidden > 0 {
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d. The points above cover only the visible tests.\n",
 			"截止时间之后才显示的测试：%d 项。上面的分数只统计可见的测试。\n", hidden))
@@ -110,9 +110,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return err
 	}
 
-	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
-		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that its part doesn't list in the setting uses.\n",
-			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
+	if g.checksLab && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
+		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe tests pass, but the lab has a mistake, which is described above.\n",
+			"\n测试都通过了，但实验本身有错，见上面的说明。\n"))
 		return cli.ExitWith(cli.ExitFailed)
 	}
 	if res.Status == grader.Passed {

@@ -23,6 +23,7 @@ type grading struct {
 	serverFlags
 	edition   string        // the course year from --edition; "" to detect it
 	reference bool          // test the grader's reference Raft instead of a student's code
+	checksLab bool          // a mistake in the lab's tests fails the command
 	course    *batch.Course // nil without a course file
 
 	// showCause is an optional callback. It receives one explained failure while the other tests are still running.

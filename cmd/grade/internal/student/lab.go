@@ -1,7 +1,8 @@
 package student
 
 // This file implements the commands for lab authors. "grade lab init" creates a lab's definition, lab.star. "grade lab
-// check" runs a lab's tests on the reference Raft, which is the grader's own correct implementation.
+// check" runs a lab's tests on the reference Raft, which is the grader's own correct implementation, or on the
+// author's solution if the lab tests a service.
 
 import (
 	"cmp"
@@ -11,6 +12,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -43,7 +45,7 @@ also gets the corrections of later releases.`,
 		"以实验 `LAB` 为基础：%s（默认 raft）", strings.Join(labs.Names, ", ")))
 	c.RestrictFlag(create, "from", labs.Names...)
 
-	lab.AddCommand(create, c.labCheckCommand("check [DIR] [PART...]", c.labCheck))
+	lab.AddCommand(create, c.labCheckCommand("check [DIR] [SOLUTION] [PART...]", c.labCheck))
 	return lab
 }
 
@@ -64,12 +66,18 @@ failure means that the test is wrong. A test is also wrong if it relies on a log
 disk or snapshots, and its part doesn't list them in the setting "uses".
 
 DIR is the lab's folder. Without DIR, lab check runs the lab in the current folder
-or, if there is none, the built-in Raft lab.`,
+or, if there is none, the built-in Raft lab.
+
+A lab that tests a service runs on your correct solution in the folder SOLUTION.
+Its tests are also wrong if they overlap two operations of one clerk.`,
 			`用参考 Raft 运行实验的测试。正确的测试它都能通过，所以一旦失败，就说明测试
 写错了。如果测试依赖日志、磁盘或快照，而它所属的部分没有在 uses 里列出，也算写错。
 
 DIR 是实验所在的文件夹。省略时使用当前文件夹里的实验；如果没有，就使用内置的 Raft
-实验。`),
+实验。
+
+测试服务的实验要在你的正确解答上运行，SOLUTION 是它所在的文件夹。如果测试让同一个
+clerk 的两个操作重叠，也算写错。`),
 		Example: c.Tr(`  grade lab check mylab                      run all tests of your lab
   grade lab check mylab --seeds 1000         run each test with 1000 seeds
   grade lab check --run partition/           run some tests of the built-in lab`,
@@ -88,11 +96,11 @@ DIR 是实验所在的文件夹。省略时使用当前文件夹里的实验；�
 }
 
 // labCheck runs a lab's tests on the reference Raft. It takes the lab from the first argument if that is a folder,
-// otherwise from --lab, and otherwise from the current folder.
+// otherwise from --lab, and otherwise from the current folder. After --lab, a folder without lab.star is a solution.
 func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string) error {
-	if len(args) > 0 && isDir(args[0]) {
+	if len(args) > 0 && isDir(args[0]) && (c.Lab == "" || hasLabFile(args[0])) {
 		c.Lab, args = args[0], args[1:]
-	} else if _, err := os.Stat("lab.star"); err == nil && c.Lab == "" {
+	} else if hasLabFile(".") && c.Lab == "" {
 		c.Lab = "."
 	}
 
@@ -112,9 +120,7 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 				strings.Join(lab.Packages, ", "))
 		}
 		if lab.Service.Model != "" {
-			return i18n.Errorf("the lab %s tests a service, and the reference is only a Raft. Run the tests on a correct server: grade --lab %s DIR",
-				"实验 %s 测试的是服务，而参考实现只有 Raft。请用一个正确的服务器运行这些测试：grade --lab %s DIR",
-				lab.Name, cli.Quote(cmp.Or(c.Lab, ".")))
+			return c.checkOnSolution(ctx, f, lab.Name, args)
 		}
 	}
 
@@ -126,9 +132,29 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 	return err
 }
 
+func hasLabFile(dir string) bool {
+	_, err := os.Stat(filepath.Join(dir, "lab.star"))
+	return err == nil
+}
+
+// checkOnSolution runs the tests of a service on the author's solution, whose folder must be among args.
+func (c *Commands) checkOnSolution(ctx context.Context, f *labCheckFlags, labName string, args []string) error {
+	if !slices.ContainsFunc(args, isDir) {
+		return i18n.Errorf("the lab %s tests a service, and the reference is only a Raft. Add the folder of a correct solution: grade lab check %s SOLUTION",
+			"实验 %s 测试的是服务，而参考实现只有 Raft。请再给出正确解答所在的文件夹：grade lab check %s SOLUTION",
+			labName, "--lab "+cli.Quote(cmp.Or(c.Lab, ".")))
+	}
+
+	g := &grading{runFlags: f.runFlags, serverFlags: serverFlags{workers: f.workers}, checksLab: true}
+	if err := c.readArgs(g, args); err != nil {
+		return err
+	}
+	return c.grade(ctx, g, &f.gradeFlags, f.formats, nil)
+}
+
 // gradeReference runs the tests of the parts in args on the reference Raft.
 func (c *Commands) gradeReference(ctx context.Context, f *labCheckFlags, args []string) error {
-	g := &grading{runFlags: f.runFlags, serverFlags: serverFlags{workers: f.workers}, reference: true}
+	g := &grading{runFlags: f.runFlags, serverFlags: serverFlags{workers: f.workers}, reference: true, checksLab: true}
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
@@ -217,10 +243,9 @@ lab(
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
 
-	// "grade lab check" refuses a lab that tests a service.
 	if base.Service.Model != "" {
-		c.Print("Edit %s. Then run the tests on a correct server:\n\n    grade --lab %s DIR\n",
-			"请编辑 %s，然后用一个正确的服务器运行这些测试：\n\n    grade --lab %s DIR\n", file, cli.Quote(dir))
+		c.Print("Edit %s. Then check the lab on a correct solution:\n\n    grade lab check %s SOLUTION\n",
+			"请编辑 %s，然后用一份正确的解答检查实验：\n\n    grade lab check %s SOLUTION\n", file, cli.Quote(dir))
 		return nil
 	}
 	c.Print("Edit %s. Then check the lab:\n\n    grade lab check %s\n",
