@@ -40,14 +40,31 @@ func (t *Trace) Changes() (list []Change) {
 			if !maps[len(p)-1] || !isData(before) || !isData(after) {
 				return true
 			}
-			if old, now := contentOf(before), contentOf(after); old != now {
-				list = append(list, Change{Slot: slotAt(p), Server: s.Server, At: s.At, Old: old, New: now, Boot: s.Boot})
+			c := Change{Slot: slotAt(p), Server: s.Server, At: s.At, Old: contentOf(before), New: contentOf(after), Boot: s.Boot}
+			switch {
+			case c.Old == c.New:
+			case first > 0 && t.completes(c, list[first-1]):
+				list[first-1].New = c.New
+			default:
+				list = append(list, c)
 			}
 			return false
 		})
 		slices.SortFunc(list[first:], func(a, b Change) int { return strings.Compare(a.Path+" "+a.Key, b.Path+" "+b.Key) })
 	}
 	return list
+}
+
+// completes reports whether c is the second half of the assignment that made the previous change.
+//
+// Go stores a string's length before its pointer, and the state may be read in between. That reading shows the old
+// bytes with the new length. For example, appending "<1>" to "<0>" could seem to give "<0><0>" first.
+func (t *Trace) completes(c, previous Change) bool {
+	old, torn := previous.Old.Text, previous.New.Text
+	return c.Server == previous.Server && c.Slot == previous.Slot &&
+		len(torn) == len(c.New.Text) && len(torn) != len(old) &&
+		(strings.HasPrefix(torn, old) || strings.HasPrefix(old, torn)) &&
+		!slices.ContainsFunc(t.Marks[previous.At+1:c.At], func(m Mark) bool { return m.Kind != Ran })
 }
 
 func isMap(v *Value) bool { return v != nil && v.Kind == Map }
