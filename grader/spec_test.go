@@ -179,6 +179,23 @@ func TestOldNamesLeadToReplacements(t *testing.T) {
 	}
 }
 
+func TestSweepsReplaceTestsOfServices(t *testing.T) {
+	for _, old := range []struct{ lab, part, test string }{
+		{"kv", "faults", "lost_index"},
+		{"kv", "snapshots", "restarts"},
+		{"lock", "leases", "next_lease"},
+		{"lock", "leases", "walk"},
+	} {
+		lab, err := OpenLab(old.lab)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if x, err := lab.test(old.part, old.test); err != nil || x.Part.Name != old.part || x.Name != "sweep" {
+			t.Errorf("%v: expected the part's sweep, found %+v, %v", old, x, err)
+		}
+	}
+}
+
 // The tests in the lab's First list start first, and each test runs once before any test runs twice.
 func TestOrder(t *testing.T) {
 	lab, err := OpenLab("raft")

@@ -120,7 +120,7 @@ describe('the website agrees with the grade command', () => {
       'kv',
       'the correct service',
       withoutRaft,
-      '^(service/concurrent|faults/old_leader|snapshots/restarts)$',
+      '^(service/concurrent|faults/old_leader|snapshots/sweep)$',
       'passed',
     ],
     [
