@@ -17,6 +17,8 @@ import (
 //	base lab             testdata/correct
 //	base variants/actor  another design of Raft
 //	base correct-kv      testdata/correct with our key/value service and lock
+//	base designs/NAME    a program in testdata/designs
+//	base empty           no files
 //	base y2021           the Raft of that course year
 //	base kvraft2024      the key/value service of that course year
 //	base shardkv2024     the sharded service of 2024
@@ -39,6 +41,9 @@ func writeCase(t *testing.T, name string) string {
 		file := filepath.Join(dir, filepath.FromSlash(f.Name))
 		if f.Name[0] <= '9' {
 			return false
+		}
+		if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+			t.Fatal(err)
 		}
 		if err := os.WriteFile(file, f.Data, 0o666); err != nil {
 			t.Fatal(err)
@@ -72,6 +77,12 @@ func writeCase(t *testing.T, name string) string {
 // as "correct" or "kvraft2024". The comment on writeCase lists the names.
 func writeBase(t *testing.T, base string) string {
 	t.Helper()
+	if base == "empty" {
+		return t.TempDir()
+	}
+	if strings.HasPrefix(base, "designs/") {
+		return writeCase(t, "../"+base)
+	}
 	if base == "lab" {
 		base = "correct"
 	}

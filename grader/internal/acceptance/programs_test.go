@@ -112,7 +112,8 @@ func fixtures(t *testing.T) []fixture {
 	// testdata/verdicts.txt.
 	for _, f := range list {
 		correctKVRaft := f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/")
-		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || correctKVRaft) {
+		ownService := (f.lab == "kv" || f.lab == "lock") && !strings.HasPrefix(f.name, "bugs-in/")
+		if f.missingParts == nil && (ownService || correctKVRaft) {
 			f.name += "-on-reference"
 			f.onReference = true
 			list = append(list, f)

@@ -39,7 +39,7 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	end := slices.IndexFunc(trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecViolation || r.T > f.Time })
 	c := &traceChecker{
 		servers: trace.Header.Servers, records: trace.Records[:end], types: types, sends: map[uint64]int{},
-		end: f.Time,
+		end: f.Time, onlyRound: out.Run.OnlyRound,
 	}
 	for i, r := range c.records {
 		if r.Kind == sim.RecSend {
@@ -128,6 +128,8 @@ type traceChecker struct {
 	end     sim.Time       // the time of the failure
 	time    sim.Time       // the time of the current statement
 	words   []string       // the variable parts of the current statement, such as "server 1"
+
+	onlyRound int // the only round of the test that ran, or 0
 }
 
 // number returns c.words[i] as a number or node ID. "server 2" is node 2, and "client 0" is the first node after the
@@ -430,6 +432,9 @@ var statements = []statement{
 			})
 			return i >= 0 && secondsText(c.records[i].T) == c.words[1]
 		}),
+	newStatement("The test tries one fault per round. This round passes on a fresh cluster, so the earlier rounds or the timing matter too.",
+		// The round passes in another run, which grader/rounds_test.go checks. This run must then be the whole one.
+		func(c *traceChecker) bool { return c.onlyRound == 0 }),
 	newStatement("the course's tester cannot see this violation, but it can see the failure that follows: ANY",
 		// That failure is in another run. TestACourseTestFailsForTheConsequence checks it.
 		func(c *traceChecker) bool { return c.words[0] != "" }),
