@@ -4,7 +4,7 @@
 # keys that other replicas served before. Comparing snapshots instead would give false positives: equal states can have
 # different encodings, and a snapshot may include data that only one server needs.
 
-load("work.star", "join", "say")
+load("work.star", "OUTAGE_LIMIT", "join", "say")
 
 def others(servers, *without):
     return [i for i in servers if i not in without]
@@ -47,7 +47,7 @@ def retry(c, requests, first, servers):
     results = []
 
     def read(r):
-        results.append(c.get(r.client, r.key, within = 23 * s)) # those 3 s, plus the usual limit of 20 s
+        results.append(c.get(r.client, r.key, within = OUTAGE_LIMIT))
 
     for r in requests:
         c.reach(r.client, first) # For up to 3 s, the clients reach only these servers.
@@ -127,10 +127,11 @@ def random_walk(c, kinds, snapshots = False):
     c.heal()
     retry(c, stranded, servers, servers)
 
-def many_clerks(c, most):
+def many_clerks(c, most, clients = None):
     """Creates up to `most` clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""
     c.quiet() # End all faults and goroutine pauses.
-    each, end = c.rand(most // 2, most) // c.clients, c.now + 10 * s
+    clients = clients or range(c.clients)
+    each, end = c.rand(most // 2, most) // len(clients), c.now + 10 * s
 
     def visit(client):
         key = "guests%d" % client
@@ -140,4 +141,4 @@ def many_clerks(c, most):
                 c.append(client, key, "<%d>" % n)
         c.get(client, key)
 
-    join([c.spawn(visit, i) for i in range(c.clients)])
+    join([c.spawn(visit, i) for i in clients])
