@@ -120,10 +120,12 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
 
 test('an expired or damaged short link shows a notice', async () => {
   const site = await openProfile();
-  const { page } = await site.open(`playground/#s1.r${'A'.repeat(20)}`);
+  const { page } = await site.open(`s/r${'A'.repeat(20)}`);
   await page.waitForSelector('.notice:has-text("has expired")');
   await page.waitForSelector('.raftlab-player');
-  const damaged = await site.open('playground/#s1.rAAA');
+  const trace = await site.open(`s/t${'A'.repeat(20)}`);
+  await trace.page.waitForSelector('.notice:has-text("has expired")');
+  const damaged = await site.open('s/rAAA');
   await damaged.page.waitForSelector('.notice:has-text("damaged")');
   await damaged.page.waitForSelector('.raftlab-player');
 });

@@ -272,8 +272,14 @@ func (s *Service) handleDownload(w http.ResponseWriter, r *http.Request, id stri
 // handleShortLink redirects to the page that shows a run, in the visitor's language. The URL's fragment contains the
 // run's ID, which the page uses to download the run.
 func (s *Service) handleShortLink(w http.ResponseWriter, r *http.Request, id string) {
-	if s.findRun(w, r, id) == nil {
+	// A browser is redirected even if the link has expired or is damaged, because the page explains that better than a
+	// JSON error does.
+	isBrowser := strings.Contains(r.Header.Get("Accept"), "text/html")
+	if !isBrowser && s.findRun(w, r, id) == nil {
 		return
+	}
+	if !idPattern.MatchString(id) {
+		id = "damaged"
 	}
 
 	to := "/"
