@@ -6,6 +6,7 @@
   // 3. Download the trace as a file.
   //
   // SharedRunPage opens all three forms.
+  import { copyText } from '../base/clipboard.ts';
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
   import { encodeTraceLink } from '../cluster/share.ts';
@@ -51,21 +52,25 @@
   let savedAsFile = $state(false);
   let busy = $state(false);
 
+  /** Returns a link that contains the whole trace. Throws if the trace doesn't fit. */
+  async function longLink(): Promise<string> {
+    const fragment = await encodeTraceLink(trace);
+    if (!fragment) throw new RangeError('the trace does not fit into a link');
+    return new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
+  }
+
   async function share(): Promise<void> {
     busy = true;
-    const uploaded = await uploadRun(TRACE_TYPE, trace);
-    const fragment = uploaded ? null : await encodeTraceLink(trace);
+    const upload = uploadRun(TRACE_TYPE, trace);
+    const bestLink = upload.then((short) => short?.link ?? longLink());
+    // A failure to copy is harmless, because the link is also shown on the page.
+    const copied = await copyText(bestLink);
+    const uploaded = await upload;
+    link = await bestLink.catch(() => '');
     busy = false;
 
     isShortLink = uploaded !== null;
-    if (uploaded || fragment) {
-      link = uploaded?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
-      // A failure to copy is harmless, because the link is also shown on the page. Over plain HTTP, the browser
-      // provides no clipboard.
-      const copied = await navigator.clipboard?.writeText(link).then(
-        () => true,
-        () => false,
-      );
+    if (link) {
       status = uploaded
         ? m.link(
             copied,

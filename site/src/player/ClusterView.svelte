@@ -530,6 +530,7 @@
     position: absolute;
     inset: 0;
     font-family: var(--sans);
+    -webkit-user-select: none;
     user-select: none;
     touch-action: pan-y;
   }

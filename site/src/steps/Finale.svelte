@@ -3,6 +3,7 @@
   // crash the leader, split the network and cut the power. This pane checks off these three trials, and offers to
   // share the code, to take it to a course, or to write it again. A visitor who opens a share link sees the finale
   // too, with different texts.
+  import { copyText } from '../base/clipboard.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -79,18 +80,13 @@
 
   /** Creates a link that contains the code, and tries to copy it to the clipboard. */
   async function share(): Promise<void> {
-    const fragment = await encodeFolderLink(exerciseSet.skeleton, files);
-    if (!fragment) {
-      shareStatus = t.tooLong;
-      return;
-    }
-
-    link = new URL(`#${fragment}`, location.href).href;
-    const copied = await navigator.clipboard?.writeText(link).then(
-      () => true,
-      () => false,
-    );
-    shareStatus = t.shared(copied);
+    const newLink = encodeFolderLink(exerciseSet.skeleton, files).then((fragment) => {
+      if (!fragment) throw new RangeError('the code does not fit into a link');
+      return new URL(`#${fragment}`, location.href).href;
+    });
+    const copied = await copyText(newLink);
+    link = await newLink.catch(() => '');
+    shareStatus = link ? t.shared(copied) : t.tooLong;
   }
 </script>
 
