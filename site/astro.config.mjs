@@ -1,9 +1,12 @@
 // The build configuration of the website: static Astro pages with the Starlight theme and Svelte components.
+import { fileURLToPath } from 'node:url';
 import starlight from '@astrojs/starlight';
 import svelte from '@astrojs/svelte';
 import { defineConfig } from 'astro/config';
+import { buildSync } from 'esbuild';
 import headers from './scripts/headers.mjs';
 import keepStyles from './scripts/keep-styles.mjs';
+import largeFiles from './scripts/large-files.ts';
 import offline from './scripts/offline.mjs';
 
 // The website works on any static host. To serve it from a subfolder, set SITE_BASE:
@@ -21,11 +24,24 @@ const preview = {
   'og:image:alt': 'A Raft cluster: a leader and four followers, each with its log',
 };
 
+const [pageLoading] = buildSync({
+  entryPoints: [fileURLToPath(new URL('./src/base/pageLoading.ts', import.meta.url))],
+  define: { 'import.meta.env.BASE_URL': JSON.stringify(base) },
+  bundle: true,
+  minify: true,
+  charset: 'utf8',
+  write: false,
+}).outputFiles;
+
 export default defineConfig({
   base,
   trailingSlash: 'always',
   devToolbar: { enabled: false },
-  vite: { plugins: [keepStyles()] },
+  vite: {
+    plugins: [keepStyles()],
+    // With these targets, the build adds the prefixes that Safari needs, as in -webkit-user-select.
+    build: { cssTarget: ['safari16.4', 'chrome111', 'firefox121'] },
+  },
   integrations: [
     starlight({
       title: 'raftlab',
@@ -45,12 +61,7 @@ export default defineConfig({
           tag: 'meta',
           attrs: { property, content },
         })),
-        {
-          // The service worker downloads the whole website for offline use. Register it 10 seconds after the page
-          // loads, so that it doesn't slow down the page's own downloads.
-          tag: 'script',
-          content: `if ('serviceWorker' in navigator && isSecureContext) addEventListener('load', () => setTimeout(() => navigator.serviceWorker.register('${base}sw.js').catch(() => {}), 10000));`,
-        },
+        { tag: 'script', content: pageLoading.text },
       ],
       credits: false,
       // Wrap long lines in code blocks, because keyboard users cannot scroll the blocks sideways.
@@ -59,6 +70,7 @@ export default defineConfig({
       disable404Route: true, // src/pages/404.astro replaces Starlight's page
     }),
     svelte(),
+    largeFiles(),
     offline(base),
     headers(base),
   ],

@@ -38,7 +38,6 @@ for (const f of readdirSync(out, { recursive: true })) {
   if (f.endsWith('.br') && !existsSync(out + f.slice(0, -3))) rmSync(out + f);
 }
 
-const sum = createHash('sha256');
 const sizes = {};
 const old = existsSync(`${out}sizes.json`) ? JSON.parse(readFileSync(`${out}sizes.json`, 'utf8')) : {};
 await Promise.all(
@@ -69,13 +68,12 @@ await Promise.all(
   }),
 );
 
-for (const f of files) sum.update(`${f} ${sizes[f].hash}\n`);
 writeFileSync(
   `${out}sizes.json`,
   JSON.stringify({
-    key: sum.digest('hex').slice(0, 16),
     quality: Math.min(...files.map((f) => sizes[f].quality)),
-    files: sizes,
+    // The order is fixed, because the hash of this file becomes part of its URL.
+    files: Object.fromEntries(files.map((f) => [f, sizes[f]])),
   }),
 );
 

@@ -18,13 +18,14 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
+import { checkFileSizes, splitLargeFiles } from './large-files.ts';
 import { zipPacks } from './zip-packs.mjs';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 export const dist = join(root, 'site/dist');
 export const outDir = join(root, 'bin/edge');
-/** Larger files are split into parts, because Cloudflare limits a static file to 25 MiB. */
-const MAX_FILE_BYTES = 24 << 20;
+/** Cloudflare's limit for a static file. */
+const MAX_FILE_BYTES = 25 << 20;
 /** The maximum gzipped size of the Worker's code. This is raftlab's own budget, and exceeding it fails the build. */
 export const MAX_WORKER_BYTES = 2e6;
 
@@ -57,54 +58,26 @@ export function workerSize(folder) {
  * Hard-links the built website into the folder `to`, with these changes for Cloudflare:
  * - The .br copies are left out, because Cloudflare compresses responses itself.
  * - The toolchain's .pack files get .gz copies, because Cloudflare does not compress that file type.
- * - Toolchain files above MAX_FILE_BYTES are split into parts, which are listed in manifest.json. The drawback is that
- *   browsers cannot cache the machine code of a split WebAssembly module.
+ * - Toolchain files above MAX_FILE_BYTES are split into parts. Any other file above that limit fails the build.
  * - share.json gets the URL of the Worker's API, which enables short links.
  */
 function assembleSite(to) {
   if (!existsSync(join(dist, 'index.html'))) throw new Error('site/dist is missing: run `make site` first');
   rmSync(to, { recursive: true, force: true });
 
-  const manifestFile = join(dist, 'toolchain/go/manifest.json');
-  const manifest = JSON.parse(readFileSync(manifestFile, 'utf8'));
-  const sizes = JSON.parse(readFileSync(join(dist, 'toolchain/sizes.json'), 'utf8'));
-
   for (const f of readdirSync(dist, { recursive: true, withFileTypes: true })) {
     const path = join(f.parentPath, f.name).slice(dist.length + 1);
     if (!f.isFile() || path.endsWith('.br')) continue;
     mkdirSync(dirname(join(to, path)), { recursive: true });
-    const asset = Object.values(manifest.files).find(
-      (p) => p.parts.length === 1 && path === `toolchain/go/${p.parts[0]}`,
-    );
-    if (!asset || asset.bytes <= MAX_FILE_BYTES) {
-      linkSync(join(dist, path), join(to, path));
-      continue;
-    }
-
-    const whole = readFileSync(join(dist, path));
-    delete sizes.files[`go/${f.name}`];
-    asset.parts = [];
-    for (let at = 0; at < whole.length; at += MAX_FILE_BYTES) {
-      const part = whole.subarray(at, at + MAX_FILE_BYTES);
-      const name = `${f.name}-${asset.parts.length}.part`;
-      writeFileSync(join(to, 'toolchain/go', name), part);
-      asset.parts.push(name);
-      sizes.files[`go/${name}`] = {
-        bytes: part.length,
-      };
-    }
+    linkSync(join(dist, path), join(to, path));
   }
 
-  replaceFile(join(to, 'toolchain/go/manifest.json'), JSON.stringify(manifest));
-  replaceFile(join(to, 'toolchain/sizes.json'), JSON.stringify(sizes));
+  splitLargeFiles(to, MAX_FILE_BYTES);
   zipPacks(to);
-  replaceFile(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
-}
-
-/** Deletes and recreates a file. Writing in place would also change the hard-linked original in site/dist. */
-function replaceFile(file, text) {
-  rmSync(file, { force: true });
-  writeFileSync(file, text);
+  // Writing in place would also change the hard-linked original in site/dist.
+  rmSync(join(to, 'share.json'));
+  writeFileSync(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
+  checkFileSizes(to, MAX_FILE_BYTES);
 }
 
 export function build() {

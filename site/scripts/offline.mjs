@@ -1,7 +1,7 @@
 // An Astro integration that makes the website work offline after the first visit. It fills in the template
 // scripts/sw.js and writes the result to dist/sw.js. That service worker caches the files of one build.
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
 /** The files that the service worker downloads when it is installed. Other files are cached on first use. */
@@ -25,17 +25,15 @@ export default function offline(base) {
         const sum = createHash('sha256');
         for (const f of files) sum.update(f).update(readFileSync(`${root}/${f}`));
 
-        // The service worker keeps the Go toolchain in a separate cache, named after the toolchain's hash. Visitors
-        // then don't have to download an unchanged toolchain again after each new build of the website.
-        const sizes = `${root}/toolchain/sizes.json`;
-        const toolchainKey = existsSync(sizes) ? JSON.parse(readFileSync(sizes, 'utf8')).key : 'none';
-
+        const toolchainFolders = new Set(
+          files.filter((f) => f.startsWith('toolchain/')).map((f) => f.split('/')[1]),
+        );
         const precacheUrls = files
           .filter((f) => PRECACHED.test(f) && !NOT_PRECACHED.test(f))
           .map((f) => base + f.replace(/(^|\/)index\.html$/, '$1'));
         const code = readFileSync(new URL('./sw.js', import.meta.url), 'utf8')
           .replace("'BUILD'", JSON.stringify(sum.digest('hex').slice(0, 16)))
-          .replace("'BIG'", JSON.stringify(toolchainKey))
+          .replace("['TOOLCHAIN']", JSON.stringify([...toolchainFolders]))
           .replace("['FIRST']", JSON.stringify(precacheUrls));
         writeFileSync(`${root}/sw.js`, code);
       },

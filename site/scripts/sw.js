@@ -1,64 +1,94 @@
 // The service worker that makes the website work offline. At build time, scripts/offline.mjs replaces the placeholder
 // values of the next three constants.
+//
+// A new release takes over as soon as it is downloaded, so that a reload always gets it. Open tabs keep running their
+// own release, because they ask for its files by hashed URLs, and its cache stays until the last of these tabs is gone.
 const BUILD_HASH = 'BUILD';
-const TOOLCHAIN_KEY = 'BIG';
+const TOOLCHAIN_FOLDERS = ['TOOLCHAIN'];
 const PRECACHE_URLS = ['FIRST'];
 
-const siteCacheName = `raftlab-${BUILD_HASH}`;
-// The large Go toolchain has a separate cache, which survives new builds of the website. src/grader/load.ts also
-// writes to this cache.
-const toolchainCacheName = `raftlab-big-${TOOLCHAIN_KEY}`;
+const SITE_CACHE = `raftlab-${BUILD_HASH}`;
+/** All releases share this cache, which src/grader/storedFiles.ts fills and reads. */
+const TOOLCHAIN_CACHE = 'raftlab-toolchain';
+/** The cache entry with the IDs of the tabs that were open when this release took over. */
+const OLD_TABS = 'old-tabs.json';
 
-// addAll is atomic: if any download fails, nothing is cached and the installation fails.
-self.addEventListener('install', (e) => {
-  e.waitUntil(
-    caches
-      .open(siteCacheName)
-      .then((c) => c.addAll(PRECACHE_URLS.map((f) => new Request(f, { cache: 'no-cache' }))))
-      .then(() => self.skipWaiting()),
-  );
-});
+/** Matches the files that may come from any release's cache, because no release reuses their URLs. */
+const VERSIONED = /\/(_astro|wasm|toolchain)\//;
+const HASHED_TOOLCHAIN = /\/toolchain\/([0-9a-f]{16})\//;
+/** Matches the downloads that a coding page needs, in the releases whose toolchain had no hashed URLs. */
+const UNHASHED_TOOLCHAIN = /\/toolchain\/(sizes\.json|go\/(export|objects|kit|more)\.)/;
 
-// Delete the caches of other builds and toolchains.
-self.addEventListener('activate', (e) => {
-  e.waitUntil(
-    caches
-      .keys()
-      .then((all) =>
-        Promise.all(
-          all
-            .filter((n) => n.startsWith('raftlab-') && n !== siteCacheName && n !== toolchainCacheName)
-            .map((n) => caches.delete(n)),
-        ),
-      )
-      .then(() => self.clients.claim()),
-  );
-});
+const openTabs = async () =>
+  (await self.clients.matchAll({ includeUncontrolled: true })).map((tab) => tab.id);
 
-// Serve each request from the cache if possible. Otherwise fetch the file and cache it. Each build has its own service
-// worker and cache, which keeps the files of different builds apart.
+async function install() {
+  const cache = await caches.open(SITE_CACHE);
+  // addAll is atomic: if any download fails, nothing is cached and the installation fails.
+  await cache.addAll(PRECACHE_URLS.map((url) => new Request(url, { cache: 'no-cache' })));
+  await self.skipWaiting();
+}
+
+async function activate() {
+  await self.clients.claim();
+  const cache = await caches.open(SITE_CACHE);
+  await cache.put(OLD_TABS, new Response(JSON.stringify(await openTabs())));
+}
+
+/** Deletes the files of other releases, once no tab can need them. */
+async function deleteOldReleases() {
+  const cache = await caches.open(SITE_CACHE);
+  const oldTabs = await (await cache.match(OLD_TABS))?.json();
+  if (!oldTabs || (await openTabs()).some((id) => oldTabs.includes(id))) return;
+
+  const names = await caches.keys();
+  // One of the caches may belong to an even newer release. That release will clean up instead.
+  if (self.registration.installing || self.registration.waiting) return;
+  for (const name of names)
+    if (name.startsWith('raftlab-') && name !== SITE_CACHE && name !== TOOLCHAIN_CACHE)
+      await caches.delete(name);
+
+  const toolchain = await caches.open(TOOLCHAIN_CACHE);
+  for (const request of await toolchain.keys())
+    if (!TOOLCHAIN_FOLDERS.includes(HASHED_TOOLCHAIN.exec(request.url)?.[1])) await toolchain.delete(request);
+  await cache.delete(OLD_TABS);
+}
+
+/** Reloads a tab whose release is gone from the host, and is too old to offer a reload itself. */
+async function reloadTab(id) {
+  const tab = await self.clients.get(id);
+  const url = new URL(tab.url);
+  if (url.searchParams.get('release') === BUILD_HASH) return;
+  // Navigating to the same URL would only scroll to its fragment.
+  url.searchParams.set('release', BUILD_HASH);
+  await tab.navigate(url);
+}
+
+/** Serves a request from the cache if possible. Otherwise it fetches the file and caches it. */
+async function respond(e, path) {
+  const cache = await caches.open(SITE_CACHE);
+  const cached = await (VERSIONED.test(path) ? caches : cache).match(path, { ignoreVary: true });
+  if (cached) return cached;
+
+  const response = await fetch(e.request);
+  if (response.status === 404 && UNHASHED_TOOLCHAIN.test(path) && e.clientId)
+    e.waitUntil(reloadTab(e.clientId));
+  // Ignore a failed write, for example on a full disk. The next visit then downloads the file again.
+  if (response.ok && response.type === 'basic')
+    e.waitUntil(cache.put(path, response.clone()).catch(() => undefined));
+  return response;
+}
+
+self.addEventListener('install', (e) => e.waitUntil(install()));
+self.addEventListener('activate', (e) => e.waitUntil(activate()));
 self.addEventListener('fetch', (e) => {
-  const url = new URL(e.request.url);
-  if (e.request.method !== 'GET' || url.origin !== self.location.origin) return;
-  // The website adds "?net" to the URL of a WebAssembly module to bypass this service worker. Chromium does not cache
-  // a module's compiled machine code if the response comes from a service worker.
-  if (url.search === '?net') return;
+  const { origin, pathname } = new URL(e.request.url);
+  if (e.request.method !== 'GET' || origin !== self.location.origin) return;
+  // Pages store the toolchain themselves, because Chromium caches no machine code for a service worker's responses.
+  if (HASHED_TOOLCHAIN.test(pathname)) return;
   // These routes belong to the Cloudflare Worker that stores shared runs. They are not static files.
-  if (/^\/(api|s)\//.test(url.pathname)) return;
+  if (/^\/(api|s)\//.test(pathname)) return;
 
-  e.respondWith(
-    (async () => {
-      const cache = await caches.open(
-        url.pathname.includes('/toolchain/') ? toolchainCacheName : siteCacheName,
-      );
-      const cached = await cache.match(e.request, { ignoreSearch: true });
-      if (cached) return cached;
-
-      const response = await fetch(e.request);
-      // Ignore a failed write, for example on a full disk. The next visit then downloads the file again.
-      if (response.ok && response.type === 'basic')
-        e.waitUntil(cache.put(e.request, response.clone()).catch(() => undefined));
-      return response;
-    })(),
-  );
+  e.respondWith(respond(e, pathname));
+  if (e.request.mode === 'navigate') e.waitUntil(deleteOldReleases());
 });

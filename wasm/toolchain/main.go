@@ -43,8 +43,7 @@ type Manifest struct {
 
 // A File is one download.
 type File struct {
-	// Parts lists the files to concatenate. This command always writes a single part. "make edge" splits large files
-	// afterwards, because Cloudflare limits a file to 25 MiB.
+	// Parts contains the file's name. The website's build may split the file, but records that in sizes.json.
 	Parts []string `json:"parts"`
 	Bytes int      `json:"bytes"` // the total size
 }

@@ -2,6 +2,7 @@
 // implementation are written in Go, and compiled to WebAssembly from wasm/cluster.
 //
 // - api.ts (this file) is the main thread's client for the web worker in worker.ts, which runs the module.
+// - load.ts downloads the module.
 // - session.ts adds the history of a run, with undo and redo.
 // - share.ts and short.ts turn a run into a link.
 // - nodeLoader.ts runs the same module in Node.js.
@@ -14,6 +15,7 @@
 // Times are nanoseconds of virtual time unless a comment gives another unit.
 
 import { RecordDecoder, type TraceRecord } from '../player/trace.ts';
+import { sendSimulator } from './load.ts';
 
 /** A request to the web worker. Each `op` is documented at the method of ClusterWorker that has the same name. */
 export type WorkerRequest =
@@ -64,7 +66,7 @@ export class ActionError extends Error {
 /** The Go program panicked. Its cluster is lost, so the next request must be `create`. */
 export class PanicError extends Error {}
 
-/** The browser lacks WebAssembly or web workers, or the web worker failed. */
+/** The browser lacks WebAssembly or web workers. */
 export class NoWasmError extends Error {}
 
 /** The cluster's progress during one call of an Engine. */
@@ -106,6 +108,7 @@ export interface Engine {
 /** A ClusterWorker owns one web worker that runs wasm/cluster, with one cluster at a time. */
 export class ClusterWorker implements Engine {
   private readonly worker: Worker;
+  private readonly ready: Promise<void>;
   private nextId = 0;
   /** The calls that await a response, by request ID. The web worker repeats the ID in its response. */
   private readonly pendingCalls = new Map<
@@ -115,6 +118,7 @@ export class ClusterWorker implements Engine {
 
   private constructor(worker: Worker) {
     this.worker = worker;
+    this.ready = sendSimulator(worker);
     worker.onmessage = (e: MessageEvent<{ id: number; answer: WorkerResponse }>) => {
       const pending = this.pendingCalls.get(e.data.id);
       this.pendingCalls.delete(e.data.id);
@@ -122,7 +126,7 @@ export class ClusterWorker implements Engine {
     };
     worker.onerror = (e) => {
       e.preventDefault();
-      this.failAll(new NoWasmError(e.message || 'the worker could not start'));
+      this.failAll(new Error(e.message));
     };
   }
 
@@ -197,7 +201,8 @@ export class ClusterWorker implements Engine {
     this.pendingCalls.clear();
   }
 
-  private call(request: WorkerRequest): Promise<WorkerResponse> {
+  private async call(request: WorkerRequest): Promise<WorkerResponse> {
+    await this.ready;
     const id = this.nextId++;
     return new Promise((done, fail) => {
       this.pendingCalls.set(id, {

@@ -42,11 +42,11 @@ export function shortId(fragment: string): string | null {
   return /^s1\.([rt][\w-]{20})$/.exec(fragment)?.[1] ?? (fragment.startsWith('s1.') ? '' : null);
 }
 
-/** Returns the URL of the API that stores runs, or '' if this host has none or share.json cannot be read. */
+/** Returns the URL of the API that stores runs, or '' if this host has none. Throws on a network error. */
 export async function fetchServiceUrl(): Promise<string> {
+  const text = await (await fetch(`${base}share.json`, { signal: AbortSignal.timeout(10_000) })).text();
   try {
-    const r = await fetch(`${base}share.json`);
-    const { runs } = (await r.json()) as { runs?: unknown };
+    const { runs } = JSON.parse(text) as { runs?: unknown };
     return typeof runs === 'string' ? runs : '';
   } catch {
     return '';
@@ -62,7 +62,7 @@ export async function uploadRun(
   body: Uint8Array | string,
 ): Promise<ShortLink | null> {
   const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body;
-  const serviceUrl = bytes.length <= MAX_UPLOAD_BYTES[type] ? await fetchServiceUrl() : '';
+  const serviceUrl = bytes.length <= MAX_UPLOAD_BYTES[type] ? await fetchServiceUrl().catch(() => '') : '';
   if (!serviceUrl) return null;
 
   try {
@@ -85,17 +85,14 @@ export async function uploadRun(
  * Downloads a stored run with its content type. Throws a LinkError, with code 'gone' for an unknown or expired ID.
  */
 export async function fetchRun(id: string): Promise<{ type: string; bytes: Uint8Array }> {
-  const serviceUrl = id ? await fetchServiceUrl() : '';
-  if (!serviceUrl) throw new LinkError('broken');
-
-  let r: Response;
   try {
-    r = await fetch(`${serviceUrl}/${id}`, { signal: AbortSignal.timeout(30_000) });
-  } catch {
-    throw new LinkError('offline');
-  }
+    const serviceUrl = id ? await fetchServiceUrl() : '';
+    if (!serviceUrl) throw new LinkError('broken');
 
-  if (r.status === 404) throw new LinkError('gone');
-  if (!r.ok) throw new LinkError('offline');
-  return { type: r.headers.get('content-type') ?? '', bytes: new Uint8Array(await r.arrayBuffer()) };
+    const r = await fetch(`${serviceUrl}/${id}`, { signal: AbortSignal.timeout(30_000) });
+    if (!r.ok) throw new LinkError(r.status === 404 ? 'gone' : 'offline');
+    return { type: r.headers.get('content-type') ?? '', bytes: new Uint8Array(await r.arrayBuffer()) };
+  } catch (e) {
+    throw e instanceof LinkError ? e : new LinkError('offline');
+  }
 }

@@ -1,5 +1,7 @@
 // The web worker that runs the cluster simulator (wasm/cluster). Its client is ClusterWorker in api.ts.
 
+// Go's loader defines the global class Go.
+import '../../public/wasm/wasm_exec.js';
 import type { WorkerRequest, WorkerResponse } from './api.ts';
 
 /**
@@ -30,8 +32,6 @@ export type GoLoader = new () => {
 };
 declare const Go: GoLoader;
 
-const base = new URL(`${import.meta.env.BASE_URL.replace(/\/?$/, '/')}wasm/`, self.location.origin);
-
 declare const fs: { writeSync(fd: number, bytes: Uint8Array): number };
 /** The output of the Go program. It prints only when it dies from a panic or a fatal error. */
 let output = '';
@@ -46,19 +46,9 @@ function keepOutput(): void {
 }
 
 async function load(): Promise<WasmCluster> {
-  // Go's loader defines the global class Go. It is imported as a module, because the content security policy forbids
-  // evaluating text as code.
-  await import(/* @vite-ignore */ new URL('wasm_exec.js', base).href);
   keepOutput();
   const go = new Go();
-  const file = await fetch(new URL('cluster.wasm', base));
-  if (!file.ok) throw new Error(`cluster.wasm: ${file.status}`);
-
-  // The browser caches the machine code only with streaming compilation, which requires the right content type.
-  const isWasm = file.headers.get('content-type')?.startsWith('application/wasm');
-  const { instance } = isWasm
-    ? await WebAssembly.instantiateStreaming(file, go.importObject)
-    : await WebAssembly.instantiate(await file.arrayBuffer(), go.importObject);
+  const instance = await WebAssembly.instantiate(simulator, go.importObject);
 
   // The Go program passes its API to the global function raftlabReady once it is running.
   return new Promise((ready) => {
@@ -67,7 +57,8 @@ async function load(): Promise<WasmCluster> {
   });
 }
 
-let engine = load();
+let simulator: WebAssembly.Module;
+let engine: Promise<WasmCluster>;
 /** The cluster's current virtual time in nanoseconds. */
 let now = 0;
 
@@ -113,7 +104,13 @@ function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResp
   return response;
 }
 
-self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest }>) => {
+self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest } | WebAssembly.Module>) => {
+  if (!('id' in m.data)) {
+    simulator = m.data;
+    engine = load();
+    return;
+  }
+
   const { id, call } = m.data;
   let response: WorkerResponse;
   try {
@@ -133,3 +130,6 @@ self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest }>) =>
   if (response.flights) transfer.push(response.flights.buffer);
   self.postMessage({ id, answer: response }, { transfer });
 };
+
+// load.ts responds to this message with the compiled simulator.
+self.postMessage({});

@@ -2,11 +2,12 @@
   // The page that replays a shared run. The run's trace comes from a short link, from a link that contains the whole
   // trace, or from a file that the visitor opens. ShareRunButton creates all three forms.
   import { onMount } from 'svelte';
+  import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { decodeTraceLink, LinkError } from '../cluster/share.ts';
   import { fetchRun, shortId, TRACE_TYPE } from '../cluster/short.ts';
   import { decodePayloads } from '../grader/grader.ts';
-  import { fetchSizes, formatMegabytes } from '../grader/load.ts';
+  import { fetchSizes } from '../grader/load.ts';
   import type { Decoded } from '../player/decodedRun.ts';
   import { decodeTrace, traceIsIntact } from '../player/trace.ts';
   import RunPlayer from './RunPlayer.svelte';
@@ -67,6 +68,13 @@
       return await decodePayloads(bytes, (done, total) => {
         downloadStatus = m.decoding(formatMegabytes(done), formatMegabytes(total));
       });
+    } catch (e) {
+      if (e instanceof LoadError) {
+        // Offer the button again.
+        decodeRequested = false;
+        notice = e.message;
+      }
+      throw e;
     } finally {
       downloadStatus = '';
     }
@@ -89,8 +97,11 @@
       isStudentRun = Boolean(header.module);
       if (isStudentRun && !decoderSize)
         decoderSize = await fetchSizes().then(
-          (x) => formatMegabytes(x.files['grader.wasm']?.packed ?? 0),
-          () => '',
+          (sizes) => formatMegabytes(sizes.grader),
+          () => {
+            pageLoading?.report('failed');
+            return '';
+          },
         );
     } catch {
       notice = m.broken;
@@ -159,6 +170,7 @@
           type="button"
           onclick={() => {
             decodeRequested = true;
+            notice = '';
           }}
         >
           {m.decode(decoderSize)}

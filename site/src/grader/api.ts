@@ -23,10 +23,7 @@ export interface Manifest {
   go: string;
   /** Identifies this build of the toolchain. */
   key: string;
-  /**
-   * The tools and packs by name, such as "compile". A large file may be split into several parts, because some web
-   * hosts limit the size of files.
-   */
+  /** The tools and packs by name, such as "compile". */
   files: Record<string, { parts: string[]; bytes: number }>;
   /** The export data that the compiler reads, by import path. */
   export: Record<string, PackLocation>;

@@ -1,6 +1,8 @@
 // The web worker that runs one instance of the grader (wasm/grader). Its client is GraderWorker in grader.ts.
 
 import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
+// Go's loader defines the global class Go.
+import '../../public/wasm/wasm_exec.js';
 
 /** The functions that wasm/grader/main.go exposes to JavaScript, by name. */
 interface GraderApi {
@@ -9,13 +11,13 @@ interface GraderApi {
 
 /**
  * A request from the main thread. The response repeats its `id`.
- * - start: instantiates the grader. It must finish before any other request is sent.
+ * - start: instantiates the grader. It must be the first request.
  * - open: loads a learner's program. `order` is the GradingOptions as JSON.
  * - hunt: runs a random scenario, and reports progress while it shrinks a failure.
  * - call: calls any other function of the grader.
  */
 export type WorkerRequest =
-  | { id: number; op: 'start'; module: WebAssembly.Module; loader: string }
+  | { id: number; op: 'start'; module: WebAssembly.Module }
   | {
       id: number;
       op: 'open';
@@ -34,10 +36,9 @@ declare const Go: new () => {
 /** Runs the learner's program on the browser's WebAssembly engine, on behalf of the grader. */
 const hostEngine = engine();
 let api: GraderApi;
+let started: Promise<void>;
 
-async function start(module: WebAssembly.Module, loader: string): Promise<void> {
-  // Go's loader defines the global class Go.
-  await import(/* @vite-ignore */ loader);
+async function start(module: WebAssembly.Module): Promise<void> {
   const go = new Go();
   const instance = await WebAssembly.instantiate(module, {
     ...go.importObject,
@@ -58,12 +59,11 @@ async function start(module: WebAssembly.Module, loader: string): Promise<void> 
 self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
   const request = e.data;
   try {
+    if (request.op === 'start') started = start(request.module);
+    await started;
+
     let answer: unknown;
     switch (request.op) {
-      case 'start':
-        await start(request.module, request.loader);
-        answer = '{}';
-        break;
       case 'open': {
         if (request.compiled) hostEngine.modules.set(request.compiled.hash, request.compiled.module);
         const opened = api['open']!(request.order, request.wasm) as string;

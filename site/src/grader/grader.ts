@@ -4,7 +4,7 @@
 // - grader.ts (this file) is the main thread's client for the web worker in grader-worker.ts.
 // - workerClient.ts matches a web worker's responses to the requests.
 // - api.ts declares the types of the messages.
-// - load.ts downloads the grader and the Go toolchain.
+// - load.ts downloads the grader and the Go toolchain, and storedFiles.ts keeps them for later visits.
 //
 // WorkerPool (workbench/workerPool.ts) spreads a grading over several of these web workers.
 
@@ -16,7 +16,7 @@ import {
   type GradingOptions,
   type Run,
 } from './api.ts';
-import { type EditorAssets, type GraderModule, loadGrader, type ProgressCallback } from './load.ts';
+import { type EditorAssets, loadGrader, type ProgressCallback } from './load.ts';
 import { WorkerClient } from './workerClient.ts';
 
 /** The grader's response after it loads a learner's program. */
@@ -33,21 +33,23 @@ export class GraderWorker {
   readonly client: WorkerClient;
   /** The options of the last call of `open`. */
   options: GradingOptions | undefined;
-  private readonly ready: Promise<unknown>;
 
   /**
    * Starts the web worker. `library` describes Go's standard library, and is needed to check code and plan builds.
    */
-  constructor(grader: GraderModule, library?: Pick<EditorAssets, 'manifest' | 'export'>) {
+  constructor(grader: WebAssembly.Module, library?: Pick<EditorAssets, 'manifest' | 'export'>) {
     this.client = new WorkerClient(
-      new Worker(new URL('./grader-worker.ts', import.meta.url), { type: 'module', name: 'grader' }),
+      'grader-worker.js',
+      () => new Worker(new URL('./grader-worker.ts', import.meta.url), { type: 'module', name: 'grader' }),
     );
-    this.ready = this.client
-      .call({ op: 'start', module: grader.grader, loader: grader.loader })
-      .then(() => library && this.callRaw('library', JSON.stringify(library.manifest), library.export));
+    // If the grader can't start, the next call reports the error.
+    this.client.setUp('start', { op: 'start', module: grader }).catch(() => undefined);
+    if (library) this.provide('library', JSON.stringify(library.manifest), library.export);
+  }
 
-    // Avoid an unhandled rejection. The next call awaits `ready` and reports the error.
-    this.ready.catch(() => undefined);
+  /** Gives the grader data that it keeps for later calls. */
+  provide(name: 'library' | 'docs', ...args: unknown[]): void {
+    this.client.setUp(name, { op: 'call', name, args }).catch(() => undefined);
   }
 
   /** Calls a function of the grader, and returns its result without parsing it or checking for an error. */
@@ -57,13 +59,11 @@ export class GraderWorker {
 
   /** Calls a function of the grader that returns JSON, and parses the result. Throws a GraderError on failure. */
   async callJson<T>(name: string, ...args: unknown[]): Promise<T> {
-    await this.ready;
     return parseResponse<T>(await this.callRaw(name, ...args));
   }
 
   /** Calls a function of the grader that returns a JavaScript object. Throws a GraderError on failure. */
   async callObject<T>(name: string, ...args: unknown[]): Promise<T> {
-    await this.ready;
     const v = await this.callRaw(name, ...args);
     return typeof v === 'string' ? parseResponse<T>(v) : (v as T);
   }
@@ -78,9 +78,7 @@ export class GraderWorker {
     compiled?: { hash: string; module: WebAssembly.Module },
   ): Promise<OpenedProgram & { compiled: WebAssembly.Module }> {
     this.options = options;
-    await this.ready;
-
-    const response = await this.client.call<{ opened: string; compiled: WebAssembly.Module }>({
+    const response = await this.client.setUp<{ opened: string; compiled: WebAssembly.Module }>('open', {
       op: 'open',
       order: JSON.stringify(options),
       wasm,

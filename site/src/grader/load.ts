@@ -4,32 +4,30 @@
 // The files are large, so they load in three phases. The editor's assets come first, because they are enough to write
 // code and see errors. The compiler and the linker follow. Rarely imported packages load on demand.
 
+import { LoadError, readBody, readModule, readText } from '../base/fetchFile.ts';
 import type { Manifest } from './api.ts';
+import { readStoredFile } from './storedFiles.ts';
 
-/** The contents of sizes.json, which lists the toolchain's files so that downloads can show their progress. */
-export interface DownloadSizes {
-  /**
-   * A hash of all toolchain files. The offline cache is named after this hash, so the cache stays valid across builds
-   * of the website as long as the toolchain is unchanged.
-   */
-  key: string;
-  /**
-   * The files by path. `bytes` is the uncompressed size, and `packed` the size of the download. If `zipped` is set,
-   * there is a copy with the suffix .gz, for hosts that don't compress packs themselves.
-   */
-  files: Record<string, { bytes: number; packed: number; zipped?: boolean }>;
+/** A file on the host. `path` is relative to the website's base, and `bytes` is the uncompressed size. */
+interface Part {
+  path: string;
+  bytes: number;
 }
 
-export interface GraderModule {
-  /** The URL of Go's WebAssembly loader, wasm_exec.js. */
-  loader: string;
-  grader: WebAssembly.Module;
+/** The contents of sizes.json, which lists the toolchain's files. */
+export interface ToolchainIndex {
+  /**
+   * The files by name, such as "go/link.wasm". `bytes` is the uncompressed size, and `packed` the size of the
+   * download. The build adds `parts`. There are several parts if the host limits the size of a file.
+   */
+  files: Record<string, { bytes: number; packed: number; parts?: Part[] }>;
 }
 
 /** The files that the editor needs to check code without compiling it. */
-export interface EditorAssets extends GraderModule {
+export interface EditorAssets {
+  grader: WebAssembly.Module;
   manifest: Manifest;
-  sizes: DownloadSizes;
+  index: ToolchainIndex;
   /** The pack with the standard library's export data, which the type checker reads. */
   export: Uint8Array;
 }
@@ -42,224 +40,146 @@ export interface CompilerAssets {
 /** Receives the progress of a download, in compressed bytes. */
 export type ProgressCallback = (done: number, total: number) => void;
 
-const base = `${import.meta.env.BASE_URL.replace(/\/?$/, '/')}`;
-const folder = `${base}toolchain/`;
+const GRADER_FILE = 'grader.wasm';
+const EDITOR_FILES = [GRADER_FILE, 'go/export.pack', 'go/manifest.json'];
+const COMPILER_FILES = ['go/compile.wasm', 'go/link.wasm', 'go/objects.pack', 'go/kit.pack'];
 
-/** A file could not be fetched. */
-export class LoadError extends Error {
-  readonly file: string;
-  constructor(file: string, why: string) {
-    super(`${file}: ${why}`);
-    this.file = file;
+const urlOf = (path: string): string => import.meta.env.BASE_URL + path;
+
+const packedSize = (index: ToolchainIndex, names: readonly string[]): number =>
+  names.reduce((sum, name) => sum + index.files[name]!.packed, 0);
+
+/** A Download fetches several files, and adds up their progress. */
+class Download {
+  private done = 0;
+  private readonly total: number;
+  private readonly index: ToolchainIndex;
+  private readonly progress: ProgressCallback | undefined;
+
+  constructor(index: ToolchainIndex, names: readonly string[], progress?: ProgressCallback) {
+    this.index = index;
+    this.progress = progress;
+    this.total = packedSize(index, names);
+    progress?.(0, this.total);
   }
-}
 
-/** Fetches `url`, and throws a LoadError on a network error or an HTTP error status. */
-async function fetchOk(url: string): Promise<Response> {
-  let r: Response;
-  try {
-    r = await fetch(url);
-  } catch (e) {
-    throw new LoadError(url, String(e instanceof Error ? e.message : e));
-  }
-  if (!r.ok) throw new LoadError(url, `HTTP ${r.status}`);
-  return r;
-}
-
-/** Returns the URL of a toolchain file, or of its .gz copy if there is one. */
-const fileUrl = (sizes: DownloadSizes, name: string): string =>
-  folder + name + (sizes.files[name]?.zipped ? '.gz' : '');
-
-/** Starts downloading a file, and returns a stream of its uncompressed contents. */
-async function openStream(sizes: DownloadSizes, name: string): Promise<ReadableStream<Uint8Array>> {
-  const r = await fetchOk(fileUrl(sizes, name));
-  // Some servers send a .gz file with "Content-Encoding: gzip". The browser then decompresses the file itself.
-  const packed = sizes.files[name]?.zipped && r.headers.get('content-encoding') !== 'gzip';
-  return packed ? r.body!.pipeThrough(new DecompressionStream('gzip')) : r.body!;
-}
-
-/** Downloads the parts of a file and concatenates them. `onBytes` receives the uncompressed size of each chunk. */
-async function fetchBytes(
-  sizes: DownloadSizes,
-  names: string[],
-  onBytes: (n: number) => void,
-): Promise<Uint8Array> {
-  const chunks: Uint8Array[] = [];
-  let size = 0;
-  for (const name of names) {
-    const reader = (await openStream(sizes, name)).getReader();
-    for (;;) {
-      const { done, value } = await reader.read();
-      if (done) break;
-      chunks.push(value);
-      size += value.length;
-      onBytes(value.length);
+  async bytes(name: string): Promise<Uint8Array<ArrayBuffer>> {
+    const whole = new Uint8Array(this.index.files[name]!.bytes);
+    let at = 0;
+    for (const { path, bytes } of this.partsOf(name)) {
+      const end = at + bytes;
+      await readStoredFile(urlOf(path), async (response) => {
+        await readBody(response, (chunk) => {
+          whole.set(chunk, at);
+          at += chunk.length;
+          this.count(name, chunk.length);
+        });
+        if (at !== end) throw new LoadError(path);
+      });
     }
+    return whole;
   }
 
-  const out = new Uint8Array(size);
-  let at = 0;
-  for (const c of chunks) {
-    out.set(c, at);
-    at += c.length;
+  async text(name: string): Promise<string> {
+    return new TextDecoder().decode(await this.bytes(name));
   }
-  return out;
+
+  async module(name: string): Promise<WebAssembly.Module> {
+    const parts = this.partsOf(name);
+    if (parts.length > 1) return WebAssembly.compile(await this.bytes(name));
+
+    const { path, bytes } = parts[0]!;
+    return readStoredFile(urlOf(path), (response) => readModule(response, bytes, (n) => this.count(name, n)));
+  }
+
+  private partsOf(name: string): Part[] {
+    const { parts, bytes } = this.index.files[name]!;
+    return parts ?? [{ path: `toolchain/${name}`, bytes }];
+  }
+
+  /** Records the arrival of `n` uncompressed bytes, which it converts with the file's compression ratio. */
+  private count(name: string, n: number): void {
+    const { packed, bytes } = this.index.files[name]!;
+    this.done += (n * packed) / bytes;
+    this.progress?.(Math.min(this.done, this.total), this.total);
+  }
 }
 
 /**
- * Downloads and compiles a WebAssembly module whose parts are `names`. A module with a single part is compiled
- * straight from the network response, because only then can the browser cache the machine code for the next visit.
+ * Works like Promise.all, but lets the other downloads finish before it reports a failure. They are then stored, and a
+ * retry fetches only the file that failed.
  */
-async function fetchModule(
-  sizes: DownloadSizes,
-  names: string[],
-  onBytes: (n: number) => void,
-): Promise<WebAssembly.Module> {
-  const size = sizes.files[names[0]!]?.bytes ?? 0;
-  if (names.length === 1) {
-    // The query "?net" bypasses the service worker, because Chromium caches no machine code for a service worker's
-    // responses. If the network is down, the second request gets the service worker's copy.
-    const r = await fetchOk(`${folder}${names[0]!}?net`).catch(() => fetchOk(folder + names[0]!));
-    if (r.headers.get('content-type')?.startsWith('application/wasm')) {
-      const m = await WebAssembly.compileStreaming(r);
-      onBytes(size);
-      return m;
+async function finishAll<const T extends readonly Promise<unknown>[]>(downloads: T) {
+  await Promise.allSettled(downloads);
+  return Promise.all(downloads);
+}
+
+let loadedIndex: ToolchainIndex | undefined;
+
+async function loadIndex(): Promise<ToolchainIndex> {
+  loadedIndex ??= await readStoredFile(urlOf(TOOLCHAIN_INDEX_PATH), async (response) => {
+    try {
+      return JSON.parse(await readText(response)) as ToolchainIndex;
+    } catch (e) {
+      throw new LoadError(response.url, e);
     }
-
-    const b = await r.arrayBuffer();
-    onBytes(size);
-    return WebAssembly.compile(b);
-  }
-
-  return WebAssembly.compile((await fetchBytes(sizes, names, onBytes)) as Uint8Array<ArrayBuffer>);
+  });
+  return loadedIndex;
 }
 
-/** Adds up the progress of several downloads, in compressed bytes. */
-class ProgressMeter {
-  private done = 0;
-  private readonly total: number;
-  private readonly progress: ProgressCallback;
-  private readonly sizes: DownloadSizes;
-  constructor(sizes: DownloadSizes, names: string[], progress: ProgressCallback) {
-    this.sizes = sizes;
-    this.progress = progress;
-    this.total = names.reduce((n, f) => n + (sizes.files[f]?.packed ?? 0), 0);
-    progress(0, this.total);
-  }
-
-  /**
-   * Returns a callback that records the arrival of `n` uncompressed bytes of the named file. The callback converts `n`
-   * to compressed bytes, using the file's compression ratio.
-   */
-  track(name: string): (n: number) => void {
-    const f = this.sizes.files[name];
-    const ratio = f ? f.packed / f.bytes : 1;
-    return (n) => {
-      this.done += n * ratio;
-      this.progress(Math.min(this.done, this.total), this.total);
-    };
-  }
-}
-
-let editorAssets: Promise<EditorAssets> | undefined;
-
-export const formatMegabytes = (n: number): string => `${(n / 1e6).toFixed(1)} MB`;
-
-export async function fetchSizes(): Promise<DownloadSizes> {
-  return (await (await fetchOk(`${folder}sizes.json`)).json()) as DownloadSizes;
-}
-
-const goLoaderUrl = (): string => new URL(`${base}wasm/wasm_exec.js`, location.href).href;
-const fetchGraderModule = (sizes: DownloadSizes, meter: ProgressMeter): Promise<WebAssembly.Module> =>
-  fetchModule(sizes, ['grader.wasm'], meter.track('grader.wasm'));
-
-/** Downloads only the grader, without the Go toolchain. */
-export async function loadGrader(progress: ProgressCallback): Promise<GraderModule> {
-  const sizes = await fetchSizes();
+/** Returns the compressed bytes that loadGrader, loadEditorAssets and loadCompilerAssets download. */
+export async function fetchSizes(): Promise<{ grader: number; editor: number; tools: number }> {
+  const index = await loadIndex();
   return {
-    loader: goLoaderUrl(),
-    grader: await fetchGraderModule(sizes, new ProgressMeter(sizes, ['grader.wasm'], progress)),
+    grader: packedSize(index, [GRADER_FILE]),
+    editor: packedSize(index, EDITOR_FILES),
+    tools: packedSize(index, COMPILER_FILES),
   };
 }
 
-/** Downloads the editor's assets. Later calls share the first call's result, and receive no progress. */
-export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
-  editorAssets ??= (async () => {
-    const sizes = await fetchSizes();
-    const meter = new ProgressMeter(sizes, ['grader.wasm', 'go/export.pack'], progress);
-    const [manifest, grader, exportData] = await Promise.all([
-      fetchOk(`${folder}go/manifest.json`).then((r) => r.json() as Promise<Manifest>),
-      fetchGraderModule(sizes, meter),
-      fetchBytes(sizes, ['go/export.pack'], meter.track('go/export.pack')),
-    ]);
+/** Downloads only the grader, without the Go toolchain. */
+export async function loadGrader(progress: ProgressCallback): Promise<WebAssembly.Module> {
+  return new Download(await loadIndex(), [GRADER_FILE], progress).module(GRADER_FILE);
+}
 
-    void cacheForOffline(sizes, [
-      'sizes.json',
-      'grader.wasm',
-      'go/manifest.json',
-      'go/docs.json',
-      'go/export.pack',
-    ]);
-    return { manifest, sizes, loader: goLoaderUrl(), grader, export: exportData };
-  })().catch((e: unknown) => {
-    editorAssets = undefined; // let the next call retry the download
-    throw e;
-  });
-  return editorAssets;
+export async function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
+  const index = await loadIndex();
+  const download = new Download(index, EDITOR_FILES, progress);
+  const [grader, exportData, manifest] = await finishAll([
+    download.module(GRADER_FILE),
+    download.bytes('go/export.pack'),
+    download.text('go/manifest.json'),
+  ]);
+  return { index, grader, export: exportData, manifest: JSON.parse(manifest) as Manifest };
 }
 
 /** Downloads the doc comments of Go's standard library, as JSON. */
-export const loadDocs = async (): Promise<string> => (await fetchOk(`${folder}go/docs.json`)).text();
+export const loadDocs = ({ index }: EditorAssets): Promise<string> =>
+  new Download(index, []).text('go/docs.json');
 
 /** Downloads the compiler, the linker and the packs that every build needs. */
 export async function loadCompilerAssets(
   assets: EditorAssets,
   progress: ProgressCallback,
 ): Promise<CompilerAssets> {
-  const { files } = assets.manifest;
-  const names = ['compile', 'link', 'objects', 'kit'];
-  const parts = (name: string) => files[name]!.parts.map((p) => `go/${p}`);
-  const meter = new ProgressMeter(assets.sizes, names.flatMap(parts), progress);
-  const trackAsset = (name: string) => meter.track(parts(name)[0]!);
-
-  const [compile, link, objects, kit] = await Promise.all([
-    fetchModule(assets.sizes, parts('compile'), trackAsset('compile')),
-    fetchModule(assets.sizes, parts('link'), trackAsset('link')),
-    fetchBytes(assets.sizes, parts('objects'), trackAsset('objects')),
-    fetchBytes(assets.sizes, parts('kit'), trackAsset('kit')),
+  const download = new Download(assets.index, COMPILER_FILES, progress);
+  const [compile, link, objects, kit] = await finishAll([
+    download.module('go/compile.wasm'),
+    download.module('go/link.wasm'),
+    download.bytes('go/objects.pack'),
+    download.bytes('go/kit.pack'),
   ]);
-
-  void cacheForOffline(assets.sizes, names.flatMap(parts));
   return { tools: { compile, link }, packs: { export: assets.export, objects, kit } };
-}
-
-/** Copies the named files into the service worker's cache (scripts/sw.js), so that they are available offline. */
-async function cacheForOffline(sizes: DownloadSizes, names: string[]): Promise<void> {
-  try {
-    // On a first visit, the downloads may finish before the service worker starts. The service worker then never sees
-    // the files, so this function fills the cache itself.
-    await navigator.serviceWorker.ready;
-    const cache = await caches.open(`raftlab-big-${sizes.key}`);
-    for (const url of names.map((name) => fileUrl(sizes, name))) {
-      if (await cache.match(url)) continue;
-      // The file was just downloaded, so this request normally hits the browser's HTTP cache.
-      const r = await fetch(url.endsWith('.wasm') ? `${url}?net` : url);
-      if (r.ok) await cache.put(url, r);
-    }
-  } catch {
-    // The disk is full, or there is no service worker. Only later visits need the copies, so ignore the error.
-  }
 }
 
 /** Downloads an additional pack, for code that imports a rarely used package. */
 export function loadPack(
-  assets: EditorAssets,
+  { index }: EditorAssets,
   name: string,
   progress: ProgressCallback,
 ): Promise<Uint8Array> {
-  const parts = assets.manifest.files[name]!.parts.map((p) => `go/${p}`);
-  const meter = new ProgressMeter(assets.sizes, parts, progress);
-  return fetchBytes(assets.sizes, parts, meter.track(parts[0]!));
+  const file = `go/${name}.pack`;
+  return new Download(index, [file], progress).bytes(file);
 }
 
 /** Returns the names of the features that the coding pages need and this browser lacks. */
@@ -270,5 +190,6 @@ export function missingBrowserFeatures(): string[] {
   if (typeof Worker !== 'function') out.push('Web Workers');
   if (typeof BigInt64Array !== 'function') out.push('BigInt');
   if (typeof indexedDB !== 'object') out.push('IndexedDB');
+  if (typeof DecompressionStream !== 'function') out.push('DecompressionStream');
   return out;
 }

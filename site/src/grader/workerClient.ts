@@ -1,10 +1,16 @@
 // WorkerClient turns the messages to and from a web worker into calls that return promises. It serves the web workers
 // of the grader and the compiler.
+//
+// Safari keeps a page in memory after the visitor leaves it, for the Back button. The web workers of two coding pages
+// would exceed the memory of an iPad. So a client ends its web worker when the page is left, and later starts a new one
+// that repeats the setup and the unanswered calls. In the same way, it replaces a web worker that could not start.
+
+import { LoadError, waitForNetwork } from '../base/fetchFile.ts';
 
 /** The call was cancelled on purpose, for example by WorkerClient.terminate. */
 export class CancelledError extends Error {}
 
-/** The web worker threw an exception or could not start. */
+/** The web worker threw an exception. */
 export class WorkerError extends Error {}
 
 /** The compiler or the linker rejected the code. `output` contains its error messages. */
@@ -16,7 +22,13 @@ export class CompileError extends Error {
   }
 }
 
+type Request = Record<string, unknown>;
+
+/** No call has this ID, so the responses to repeated setup requests are ignored. */
+const NO_CALL = 0;
+
 interface PendingCall {
+  request: Request;
   done(answer: unknown): void;
   fail(e: Error): void;
   progress?: ((p: { done: number; total: number }) => void) | undefined;
@@ -36,47 +48,99 @@ interface Message {
 }
 
 export class WorkerClient {
-  private readonly worker: Worker;
-  private lastId = 0;
-  private terminated = false;
+  private readonly script: string;
+  private readonly createWorker: () => Worker;
+  private worker: Worker | undefined;
+  private lastId = NO_CALL;
+  private isPageHidden = false;
+  private readonly lifetime = new AbortController();
   private readonly pendingCalls = new Map<number, PendingCall>();
+  /** The requests that bring a new web worker into the current state, by name. */
+  private readonly setup = new Map<string, Request>();
+  /** Ends the wait for the web worker's script. */
+  private stopWaiting: (() => void) | undefined;
 
-  constructor(worker: Worker) {
-    this.worker = worker;
-    worker.onmessage = (e: MessageEvent<Message>) => {
-      const pending = this.pendingCalls.get(e.data.id);
-      if (e.data.progress) {
-        pending?.progress?.(e.data.progress);
-        return;
-      }
+  /** `script` names the web worker in error messages. The web worker must handle its requests in order. */
+  constructor(script: string, createWorker: () => Worker) {
+    this.script = script;
+    this.createWorker = createWorker;
+    this.startWorker();
 
-      this.pendingCalls.delete(e.data.id);
-      if (e.data.output !== undefined) pending?.fail(new CompileError(e.data.output));
-      else if (e.data.thrown !== undefined) pending?.fail(new WorkerError(e.data.thrown));
-      else pending?.done(e.data.answer);
+    const onPageTransition = ({ type, persisted }: PageTransitionEvent): void => {
+      if (!persisted) return;
+      this.isPageHidden = type === 'pagehide';
+      if (this.isPageHidden) this.stopWorker();
+      else if (this.pendingCalls.size > 0) this.startWorker();
     };
-    worker.onerror = (e) => {
-      e.preventDefault();
-      this.failAll(new WorkerError(e.message || 'the worker could not start'));
-    };
+    for (const type of ['pagehide', 'pageshow'] as const)
+      globalThis.addEventListener?.(type, onPageTransition, { signal: this.lifetime.signal });
   }
 
-  /** Sends `message` to the web worker, and resolves with the result. */
-  call<T>(message: Record<string, unknown>, progress?: PendingCall['progress']): Promise<T> {
-    if (this.terminated) return Promise.reject(new CancelledError('ended'));
+  /** Sends `request` to the web worker, and resolves with the result. */
+  call<T>(request: Request, progress?: PendingCall['progress']): Promise<T> {
+    if (this.lifetime.signal.aborted) return Promise.reject(new CancelledError('ended'));
 
     const id = ++this.lastId;
     return new Promise<T>((done, fail) => {
-      this.pendingCalls.set(id, { done: done as (a: unknown) => void, fail, progress });
-      this.worker.postMessage({ id, ...message });
+      this.startWorker();
+      this.pendingCalls.set(id, { request, done: done as (a: unknown) => void, fail, progress });
+      this.worker?.postMessage({ id, ...request });
     });
+  }
+
+  /** Works like `call`, and repeats the request in each later web worker. It replaces the setup with the same name. */
+  setUp<T>(name: string, request: Request): Promise<T> {
+    // Until the call has ended, a new web worker gets it as a pending call, in its original order.
+    return this.call<T>(request).finally(() => this.setup.set(name, request));
   }
 
   /** Stops the web worker. All pending and future calls fail with a CancelledError. */
   terminate(): void {
-    this.terminated = true;
-    this.worker.terminate();
+    this.lifetime.abort();
+    this.stopWorker();
     this.failAll(new CancelledError('ended'));
+  }
+
+  private startWorker(): void {
+    if (this.worker || this.isPageHidden) return;
+
+    const worker = this.createWorker();
+    this.worker = worker;
+    void waitForNetwork(new Promise<void>((done) => (this.stopWaiting = done)));
+    worker.onmessage = (e: MessageEvent<Message>) => this.receive(e.data);
+    worker.onerror = (e) => {
+      e.preventDefault();
+      // The event has a message only if the script arrived and threw an exception.
+      if (e.message) {
+        this.failAll(new WorkerError(e.message));
+        return;
+      }
+      this.stopWorker();
+      this.failAll(new LoadError(this.script));
+    };
+
+    for (const request of this.setup.values()) worker.postMessage({ id: NO_CALL, ...request });
+    for (const [id, { request }] of this.pendingCalls) worker.postMessage({ id, ...request });
+  }
+
+  private stopWorker(): void {
+    this.stopWaiting?.();
+    this.worker?.terminate();
+    this.worker = undefined;
+  }
+
+  private receive({ id, progress, output, thrown, answer }: Message): void {
+    this.stopWaiting?.();
+    const pending = this.pendingCalls.get(id);
+    if (progress) {
+      pending?.progress?.(progress);
+      return;
+    }
+
+    this.pendingCalls.delete(id);
+    if (output !== undefined) pending?.fail(new CompileError(output));
+    else if (thrown !== undefined) pending?.fail(new WorkerError(thrown));
+    else pending?.done(answer);
   }
 
   private failAll(e: Error): void {

@@ -9,6 +9,7 @@
   //
   // During a task, it also moves the keyboard focus to the control that the learner needs next.
   import { onMount, untrack } from 'svelte';
+  import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { provideStage } from '../player/stage.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
@@ -42,6 +43,7 @@
   let View = $state.raw<typeof InteractivePlayer | null>(null);
   /** The class that chooses the labels, or null until it is loaded together with the player. */
   let Spotlight = $state.raw<typeof SentenceSpotlight | null>(null);
+  let playerError = $state('');
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
   /** The ID of the task whose success message the learner closed with "Read on", or ''. */
@@ -119,6 +121,9 @@
       ([playerModule, spotlightModule]) => {
         Spotlight = spotlightModule.SentenceSpotlight;
         View = playerModule.default;
+      },
+      () => {
+        playerError = new LoadError('InteractivePlayer.js').message;
       },
     );
   });
@@ -241,11 +246,11 @@
   data-cluster={ready && lessonState.session && View ? 'on' : undefined}
   data-of={ready ? (lessonState.task?.id ?? '') : undefined}
 >
-  {#if ready && lessonState.clusterError !== ''}
+  {#if ready && (playerError || lessonState.clusterError)}
     <p class="notice" role="alert">
       {lessonState.clusterError === 'no-wasm'
         ? playgroundText.noWasm
-        : playgroundText.failed(lessonState.clusterError)}
+        : playgroundText.failed(playerError || lessonState.clusterError)}
     </p>
   {:else if ready && lessonState.session && View}
     {#key lessonState.session}
@@ -276,6 +281,6 @@
       />
     {/key}
   {:else}
-    <p class="loading">{playgroundText.loading}</p>
+    <p class="loading" data-loading={View ? undefined : ''}>{playgroundText.loading}</p>
   {/if}
 </div>

@@ -112,7 +112,17 @@ export class ClusterController {
   constructor(worker: GraderWorker, lang: Lang) {
     this.worker = worker;
     this.lang = lang;
+    globalThis.addEventListener?.('pageshow', this.onPageShow);
   }
+
+  /** Repeats the run when the visitor comes back to the page, because leaving it has ended the web worker. */
+  private readonly onPageShow = ({ persisted }: PageTransitionEvent): void => {
+    if (!persisted) return;
+    void this.enqueueChange(() => {
+      const { activeRun } = this;
+      return activeRun?.test ? this.runTest(activeRun.program, activeRun.test) : this.replayScenario();
+    });
+  };
 
   /**
    * Replays the current scenario with a new version of the program. If the player is already showing a test run of the
@@ -255,6 +265,7 @@ export class ClusterController {
   }
 
   close(): void {
+    globalThis.removeEventListener?.('pageshow', this.onPageShow);
     this.worker.client.terminate();
   }
 

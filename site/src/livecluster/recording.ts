@@ -7,6 +7,7 @@
 //
 //   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
 
+import { fetchGzippedText } from '../base/fetchFile.ts';
 import type { ProgramRecord } from './model.ts';
 
 export interface Recording {
@@ -38,6 +39,5 @@ export function decodeRecording(json: string): Recording {
 
 /** Downloads and decodes a gzipped recording. */
 export async function fetchRecording(url: string): Promise<Recording> {
-  const { body } = await fetch(url);
-  return decodeRecording(await new Response(body!.pipeThrough(new DecompressionStream('gzip'))).text());
+  return decodeRecording(await fetchGzippedText(url));
 }

@@ -7,6 +7,8 @@
   // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
   // the default cluster (scenarios.ts).
   import { onMount } from 'svelte';
+  import { copyText } from '../base/clipboard.ts';
+  import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { asActionTarget, LiveSession, runActions } from '../cluster/session.ts';
@@ -43,6 +45,8 @@
   let clients = $state(1);
   let seed = $state(1);
   let errorText = $state('');
+  /** Whether `errorText` is about a download. The link or the saved run must then stay, so that a reload opens it. */
+  let downloadFailed = false;
   let playing = $state(true);
   /** The initial playhead in virtual nanoseconds, or undefined for the session's current time. */
   let startTime = $state<number | undefined>(undefined);
@@ -75,6 +79,7 @@
       errorText = '';
       return true;
     } catch (e) {
+      downloadFailed = e instanceof LoadError;
       errorText = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
       return false;
     }
@@ -133,7 +138,7 @@
     });
   }
 
-  /** Opens the run that this tab saved. Returns false if there is none, or if it fails to open. */
+  /** Opens the run that this tab saved. Returns false if there is none, or if it is damaged. */
   async function resume(): Promise<boolean> {
     const saved = loadRun();
     if (!saved) return false;
@@ -144,6 +149,7 @@
       created.freezeActions(saved.given);
       return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
+    if (!opened && downloadFailed) return true;
     untouched = saved.untouched;
     // Show no error for a saved run that fails to open, because the caller opens the default cluster instead.
     errorText = '';
@@ -170,17 +176,14 @@
    */
   async function share(): Promise<void> {
     if (!session) return;
-    const shared = { engine: ENGINE_VERSION, ...(await session.hashAndScript()) };
-    // The address bar always gets the long link, which contains the whole script and never expires.
-    history.replaceState(null, '', `#${await encodeLink(shared)}`);
-    const shortLink = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
-
-    let copied = true;
-    try {
-      await navigator.clipboard.writeText(shortLink?.link ?? location.href);
-    } catch {
-      copied = false; // the browser denied access to the clipboard
-    }
+    const upload = session.hashAndScript().then(async (run) => {
+      const shared = { engine: ENGINE_VERSION, ...run };
+      // The address bar always gets the long link, which contains the whole script and never expires.
+      history.replaceState(null, '', `#${await encodeLink(shared)}`);
+      return uploadRun(SCRIPT_TYPE, serializeRun(shared));
+    });
+    const copied = await copyText(upload.then((short) => short?.link ?? location.href));
+    const shortLink = await upload;
 
     shortUrl = shortLink?.link ?? '';
     if (shortLink) notice = m.sharedShort(copied, shortLink.until);
@@ -205,6 +208,7 @@
       shortUrl = '';
       scenario = -1;
       const opened = await open(shared.script);
+      if (!opened && downloadFailed) return true;
       if (!opened) throw new LinkError('broken');
 
       const { hash } = await session!.hashAndScript();
@@ -214,7 +218,10 @@
       return true;
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
+      const { hash } = location;
       await openPreset(-1);
+      // These two notices recommend a reload, which needs the link.
+      if (e.code === 'offline' || e.code === 'newer') history.replaceState(null, '', hash);
       notice = { newer: m.newerLink, gone: m.goneLink, offline: m.offlineLink, broken: m.brokenLink }[e.code];
       return true;
     }

@@ -62,6 +62,8 @@
     {#if grading.phase}
       <progress max={grading.total || 1} value={grading.done} aria-label={m.phaseCheck}></progress>
       <span>{grading.statusText}</span>
+    {:else if downloads.fetching?.what === 'editor'}
+      <span>{workbench.downloadStatus}</span>
     {:else if options}
       {@render options()}
     {:else}

@@ -3,6 +3,7 @@
   // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
   // recording or a placeholder.
   import { type Snippet, untrack } from 'svelte';
+  import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { type Files, GraderError } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
@@ -74,7 +75,8 @@
   });
   $effect(() => {
     const source = sourceToCompile;
-    if (!source || !controller || !downloads.compilerReady || suspended || postponed || compiling) return;
+    const canCompile = downloads.compilerReady && !downloads.error;
+    if (!source || !controller || !canCompile || suspended || postponed || compiling) return;
     untrack(() => void compile(source));
   });
 
@@ -111,6 +113,9 @@
       void controller!.loadProgram(program);
     } catch (e) {
       if (e instanceof CancelledError || source.files !== files) return;
+
+      // The source is compiled again when the learner retries the download.
+      if (e instanceof LoadError) return downloads.fail(e);
 
       compiledSource = source;
       if (e instanceof GraderError && e.response.problems) checker.setProblems(e.response.problems);

@@ -46,9 +46,10 @@ export class Builder {
   private readonly editorWorker: GraderWorker;
   private compiler: WorkerClient | undefined;
   private compilerAssets: Promise<CompilerAssets> | undefined;
+  /** The callers that wait for `compilerAssets`. */
+  private readonly downloadListeners = new Set<ProgressCallback>();
   /** The packs (archives of precompiled packages) that were downloaded on demand, by name. */
   private readonly extraPacks = new Map<string, Uint8Array>();
-  private compilerReady: Promise<unknown> = Promise.resolve();
   /** The number of calls to `cancel`. If it changes while a compilation is waiting, that compilation stops. */
   private cancelCount = 0;
   /** The unfinished builds and the kept ones. The build that was asked for last comes last. */
@@ -68,11 +69,15 @@ export class Builder {
 
   /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
   loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
-    this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
+    const report: ProgressCallback = (done, total) => {
+      for (const listener of this.downloadListeners) listener(done, total);
+    };
+    this.downloadListeners.add(progress);
+    this.compilerAssets ??= loadCompilerAssets(this.assets, report).catch((e: unknown) => {
       this.compilerAssets = undefined;
       throw e;
     });
-    return this.compilerAssets;
+    return this.compilerAssets.finally(() => this.downloadListeners.delete(progress));
   }
 
   /**
@@ -138,21 +143,17 @@ export class Builder {
   }
 
   private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
-    if (!this.compiler) {
-      this.compiler = new WorkerClient(
-        new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
-      );
-      const packs = { ...tools.packs, ...Object.fromEntries(this.extraPacks) };
-      this.compilerReady = this.compiler.call({
-        op: 'start',
-        manifest: this.assets.manifest,
-        tools: tools.tools,
-        packs,
-      });
-    }
+    if (this.compiler) return this.compiler;
 
-    await this.compilerReady;
-    return this.compiler;
+    const compiler = new WorkerClient(
+      'compiler-worker.js',
+      () =>
+        new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
+    );
+    this.compiler = compiler;
+    const packs = { ...tools.packs, ...Object.fromEntries(this.extraPacks) };
+    await compiler.setUp('start', { op: 'start', manifest: this.assets.manifest, tools: tools.tools, packs });
+    return compiler;
   }
 
   private async compile(
@@ -184,7 +185,7 @@ export class Builder {
         listener.onPhase('download');
         const bytes = await loadPack(this.assets, pack, listener.onProgress);
         this.extraPacks.set(pack, bytes);
-        await compiler.call({ op: 'pack', name: pack, bytes });
+        await compiler.setUp(pack, { op: 'pack', name: pack, bytes });
       }
     }
 

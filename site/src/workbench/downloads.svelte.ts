@@ -3,7 +3,8 @@
 // There are two downloads. The first, 'editor', contains the grader and its type checker, so that the learner sees
 // errors early. The second, 'tools', contains the Go compiler and linker.
 
-import { fetchSizes, formatMegabytes, LoadError, loadEditorAssets } from '../grader/load.ts';
+import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
+import { fetchSizes } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { SourceSnapshot } from './checker.svelte.ts';
 import type { CodeMessages } from './messages.ts';
@@ -24,6 +25,7 @@ export class Downloads {
   compilerReady = $state(false);
   /** Whether the warm-up build is running. That build lets the browser optimize the compiler's WebAssembly early. */
   warming = $state(false);
+  private compilerRequested = false;
   private readonly m: () => CodeMessages;
 
   constructor(m: () => CodeMessages) {
@@ -32,7 +34,7 @@ export class Downloads {
 
   /**
    * Downloads the grader, creates the worker pool and calls `onReady`. Then downloads the compiler, except on phones.
-   * A failure is stored in `error`.
+   * A failure is stored in `error`, and the next call continues where it happened.
    */
   async load(
     onReady: (workerPool: WorkerPool) => Promise<void>,
@@ -41,16 +43,17 @@ export class Downloads {
   ): Promise<void> {
     this.error = '';
     try {
-      await this.loadSizes();
-      await loadEditorAssets((done, total) => {
+      const { editor, tools } = await fetchSizes();
+      this.sizes = { editor: formatMegabytes(editor), tools: formatMegabytes(tools) };
+      this.workerPool ??= await WorkerPool.open((done, total) => {
         this.fetching = { what: 'editor', done, total };
       });
-      this.workerPool = await WorkerPool.open(() => undefined);
       this.fetching = undefined;
       await onReady(this.workerPool);
 
       // The compiler is large, so phones download it only when it is needed.
-      this.compilerDeferred = matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
+      this.compilerDeferred =
+        !this.compilerRequested && matchMedia('(pointer: coarse) and (max-width: 45rem)').matches;
       if (!this.compilerDeferred) await this.loadCompiler(this.workerPool, source, lang);
     } catch (e) {
       this.fail(e);
@@ -60,25 +63,15 @@ export class Downloads {
   /** Downloads the compiler on a phone, where the method `load` skips that download. */
   fetchCompiler(source: () => SourceSnapshot, lang: string): Promise<void> {
     this.compilerDeferred = false;
+    this.compilerRequested = true;
     return this.loadCompiler(this.workerPool!, source, lang).catch((e: unknown) => this.fail(e));
   }
 
-  private fail(e: unknown): void {
+  /** Shows an error, with a button that retries the downloads. */
+  fail(e: unknown): void {
     this.fetching = undefined;
     if (e instanceof LoadError) this.error = this.m().loadFailed(e.file);
     else if (!(e instanceof CancelledError)) this.error = String(e instanceof Error ? e.message : e);
-  }
-
-  private async loadSizes(): Promise<void> {
-    const { files } = await fetchSizes();
-    const totalSize = (names: RegExp): string =>
-      formatMegabytes(
-        Object.entries(files).reduce((n, [name, size]) => (names.test(name) ? n + size.packed : n), 0),
-      );
-    this.sizes = {
-      editor: totalSize(/^(grader\.wasm|go\/export)/),
-      tools: totalSize(/^go\/(compile|link|objects|kit)/),
-    };
   }
 
   private async loadCompiler(

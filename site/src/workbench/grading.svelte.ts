@@ -2,6 +2,7 @@
 // current or most recent grading, from which components show the progress and the results. WorkerPool does the actual
 // work.
 
+import { LoadError } from '../base/fetchFile.ts';
 import {
   GraderError,
   type Lab,
@@ -11,7 +12,6 @@ import {
   type Result,
   type Run,
 } from '../grader/api.ts';
-import { LoadError } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { CodeMessages } from './messages.ts';
 import type {

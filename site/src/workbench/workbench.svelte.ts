@@ -14,9 +14,10 @@
 // The pages also share their components. CodingLayout arranges the task's text, the editor and the cluster. EditorPane
 // shows the editor with its run button and the result, and LiveCluster shows the cluster.
 
+import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';
 import { type Edit, type Files, GraderError } from '../grader/api.ts';
-import { formatMegabytes, missingBrowserFeatures } from '../grader/load.ts';
+import { missingBrowserFeatures } from '../grader/load.ts';
 import { ClusterController } from '../livecluster/controller.svelte.ts';
 import type { CodeHighlight } from '../livecluster/model.ts';
 import { Checker, type SourceSnapshot } from './checker.svelte.ts';
@@ -83,7 +84,7 @@ export class Workbench {
     this.checker = new Checker(
       host.source,
       () => this.updateDiagnostics(),
-      (e) => host.showError(String(e)),
+      (e) => (e instanceof LoadError ? this.downloads.fail(e) : host.showError(String(e))),
       host.onPause ?? (() => this.rehearse()),
       host.showsWarnings ?? false,
     );
@@ -138,7 +139,8 @@ export class Workbench {
       this.checker.schedule(0);
       await host.onReady?.(workerPool);
     };
-    void this.downloads.load(onReady, host.source, host.lang);
+    const loading = this.downloads.load(onReady, host.source, host.lang);
+    globalThis.pageLoading?.postponeOfflineCopy(loading);
   }
 
   /** Downloads the compiler on a phone, where the method `load` skips that download. */
@@ -200,7 +202,10 @@ export class Workbench {
     const completed = await grading.run(downloads.workerPool!, input, selection, this.host.source().version);
 
     // Grading source files downloads the compiler if necessary, so the compiler is available now.
-    if (grading.verdict && 'files' in input) downloads.compilerReady = true;
+    if (grading.verdict && 'files' in input) {
+      downloads.compilerReady = true;
+      downloads.error = '';
+    }
     if (grading.error?.problems.length) this.checker.setProblems(grading.error.problems);
     return completed;
   }

@@ -65,6 +65,8 @@ const MAX_EARLY_SEARCHES = 2;
 
 /** The maximum number of workers that run tests in parallel on any machine. */
 const MAX_GRADERS = 6;
+/** Phones and tablets have many cores, but close a tab that uses much memory. */
+const MAX_GRADERS_ON_TOUCH_DEVICES = 2;
 
 const ignore = (): void => undefined;
 const silentListener: GradingListener = {
@@ -150,17 +152,19 @@ export class WorkerPool {
 
   private constructor(assets: EditorAssets) {
     this.assets = assets;
-    this.editorWorker = new GraderWorker(assets, assets);
+    this.editorWorker = this.createWorker();
     this.builder = new Builder(assets, this.editorWorker);
-    this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, MAX_GRADERS));
+    const isTouchDevice = globalThis.matchMedia?.('(pointer: coarse)').matches;
+    const limit = isTouchDevice ? MAX_GRADERS_ON_TOUCH_DEVICES : MAX_GRADERS;
+    this.maxGraders = Math.min(navigator.hardwareConcurrency || 2, limit);
   }
 
   /** Downloads the grader and creates a pool. The compiler is downloaded separately, by `loadCompiler`. */
   static async open(progress: ProgressCallback): Promise<WorkerPool> {
     const workerPool = new WorkerPool(await loadEditorAssets(progress));
     // The standard library's documentation is optional, so load it in the background and ignore a failure.
-    void loadDocs()
-      .then((text) => workerPool.editorWorker.callJson('docs', text))
+    void loadDocs(workerPool.assets)
+      .then((text) => workerPool.editorWorker.provide('docs', text))
       .catch(() => undefined);
     return workerPool;
   }
@@ -229,7 +233,7 @@ export class WorkerPool {
 
   /** Starts a new grader worker. The caller must terminate it. */
   createWorker(): GraderWorker {
-    return new GraderWorker(this.assets, this.assets);
+    return new GraderWorker(this.assets.grader, this.assets);
   }
 
   /**
@@ -332,7 +336,9 @@ export class WorkerPool {
     // Create the first worker now, so that it starts up while the compiler is running.
     this.grader(0);
     try {
-      return await this.jobs.run('foreground', work);
+      const job = this.jobs.run('foreground', work);
+      globalThis.pageLoading?.postponeOfflineCopy(job);
+      return await job;
     } finally {
       this.running = false;
     }

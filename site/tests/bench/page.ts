@@ -14,7 +14,7 @@ const lines = Object.entries(correct)
   .filter(([n]) => n.endsWith('.go'))
   .reduce((n, [, t]) => n + t.split('\n').length - 1, 0);
 const server = await serve(`${root}site/dist`);
-const sizes = JSON.parse(readFileSync(`${root}site/dist/toolchain/sizes.json`, 'utf8')) as {
+const sizes = JSON.parse(readFileSync(`${root}site/public/toolchain/sizes.json`, 'utf8')) as {
   quality: number;
   files: Record<string, { packed: number }>;
 };

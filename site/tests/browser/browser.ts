@@ -40,11 +40,11 @@ const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
  * The timeout of each browser operation. It is so long that only a hang reaches it, even on a busy machine. To fail
  * sooner, set the environment variable HANGS, for example to 20000.
  */
-const TIMEOUT_MS = Number(process.env['HANGS'] ?? 240_000);
+export const TIMEOUT_MS = Number(process.env['HANGS'] ?? 240_000);
 
 /** The environment variable in which tests/setup.ts passes the addresses of the shared Chromium and web server. */
 export const SHARED_SERVERS_ENV = 'SHARED_SERVERS';
-const dist = fileURLToPath(new URL('../../dist', import.meta.url));
+export const dist = fileURLToPath(new URL('../../dist', import.meta.url));
 
 /** A browser profile, and the address of the website under test. */
 export interface Site {
@@ -95,7 +95,8 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
       const page = await context.newPage();
       const errors: string[] = [];
       page.on('console', (m) => {
-        if (m.type() === 'error') errors.push(m.text());
+        // The coding pages look for modules in the HTTP cache, and Chromium logs each miss.
+        if (m.type() === 'error' && !m.text().includes('ERR_CACHE_MISS')) errors.push(m.text());
       });
       page.on('pageerror', (e) => errors.push(String(e)));
       await page.goto(url + path);

@@ -58,7 +58,7 @@ export async function openCoding(
 export const TOOLCHAIN = /\/toolchain\//;
 
 /** Matches only the compiler's downloads. If a test stalls them, the grader still loads and type-checks code. */
-export const COMPILER = /\/toolchain\/go\/(compile|link|objects|kit)/;
+export const COMPILER = /\/toolchain\/\w+\/(compile|link|objects|kit)/;
 
 /** Leaves all requests whose URL matches unanswered, as on a very slow connection. */
 export async function stallRequests(site: Site, files: RegExp): Promise<void> {

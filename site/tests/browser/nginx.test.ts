@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { headersOf, parseHeadersFile } from '../../scripts/headers.mjs';
+import { publishedPath } from '../../scripts/large-files.ts';
 import { openSite } from './browser.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -105,8 +106,8 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
     ['zh/playground/', 200, 'text/html'],
     ['sw.js', 200, 'application/javascript'],
     [asset, 200, 'application/javascript'],
-    ['wasm/cluster.wasm', 200, 'application/wasm'],
-    ['toolchain/go/manifest.json', 200, 'application/json'],
+    [publishedPath(dist, 'cluster.wasm'), 200, 'application/wasm'],
+    [publishedPath(dist, 'manifest.json'), 200, 'application/json'],
     ['nothing/here', 404, 'text/html'],
     ['_astro/none.js', 404, 'text/html'],
   ] as const) {
@@ -126,11 +127,11 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
   assert.deepEqual([moved.status, moved.headers.get('location')], [301, '/playground/']);
 
   for (const [path, encoding] of [
-    ['wasm/cluster.wasm', 'gzip'],
+    [publishedPath(dist, 'cluster.wasm'), 'gzip'],
     ...(hasBrotli
       ? [
-          ['toolchain/go/compile.wasm', 'br'],
-          ['toolchain/go/objects.pack', 'br'],
+          [publishedPath(dist, 'compile.wasm'), 'br'],
+          [publishedPath(dist, 'objects.pack'), 'br'],
         ]
       : []),
   ]) {

@@ -6,6 +6,9 @@ import { captureDownload } from './browser.ts';
 /** Matches the card with a check's verdict, once no test is running and the failure's cause is known. */
 export const FINAL_VERDICT = '.stepper:not(:has(.earlier-tests)) :is(.passed, .failed[aria-busy=false])';
 
+/** A solution of the first exercise. */
+export const STEP_1 = 'rf.currentTerm++\nrf.role = candidate\nrf.votedFor = rf.me\nrf.votes = 1';
+
 export function exercisePage(page: Page) {
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   const menu = () => page.getByLabel('Drafts and files').click();

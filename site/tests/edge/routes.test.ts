@@ -10,6 +10,7 @@ import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { outDir, startEdge, workerModules } from '../../scripts/edge.mjs';
 import { headersOf, parseHeadersFile } from '../../scripts/headers.mjs';
+import { publishedPath } from '../../scripts/large-files.ts';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import {
   type Edge,
@@ -467,7 +468,7 @@ test('static files are served with the headers in _headers', async () => {
     'zh/playground/',
     'sw.js',
     'share.json',
-    'wasm/cluster.wasm',
+    publishedPath(`${outDir}/site`, 'cluster.wasm'),
     asset,
   ]) {
     const r = await get(path, { headers: { 'accept-encoding': 'br' } });
@@ -493,7 +494,9 @@ test('static files are served with the headers in _headers', async () => {
     assert.match(await r.text(), /<html/, `${path}: the site’s own page`);
   }
 
-  const packed = await get('wasm/cluster.wasm', { headers: { 'accept-encoding': 'br' } });
+  const packed = await get(publishedPath(`${outDir}/site`, 'cluster.wasm'), {
+    headers: { 'accept-encoding': 'br' },
+  });
   assert.equal(packed.headers.get('content-type'), 'application/wasm');
   assert.equal(packed.headers.get('content-encoding'), 'br');
 });
@@ -515,7 +518,7 @@ test('only dynamic routes reach the Go program', async () => {
       'playground/',
       'sw.js',
       'share.json',
-      'wasm/cluster.wasm',
+      publishedPath(`${outDir}/site`, 'cluster.wasm'),
     ])
       assert.notEqual(await ask(path), 418, path);
   } finally {

@@ -127,15 +127,7 @@ test('after the first visit it works offline', async () => {
     const { page: p } = await openCoding(cachedSite, 'code/election/', correct);
 
     await waitForCompiler(p);
-    // Wait until the service worker has cached the large files, which it does in the background.
-    while (
-      !(await p.evaluate(async () =>
-        (
-          await Promise.all(['kit', 'export'].map((pack) => caches.match(`/toolchain/go/${pack}.pack`)))
-        ).every(Boolean),
-      ))
-    )
-      await p.waitForTimeout(200);
+    await p.waitForFunction(() => navigator.serviceWorker.controller);
 
     server.close();
     await cachedSite.context.setOffline(true);

@@ -4,7 +4,9 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
 import { dist, MAX_WORKER_BYTES, outDir, workerSize } from '../../scripts/edge.mjs';
+import { readIndex } from '../../scripts/large-files.ts';
 import { withoutGo } from '../edge/worker.ts';
 
 test('no static file or unknown path reaches the Go program', async () => {
@@ -59,19 +61,14 @@ test('the Worker fits its size budget, and the files fit Cloudflare’s limits',
   for (const f of files) assert.ok(statSync(`${f.parentPath}/${f.name}`).size <= 25 << 20, f.name);
 
   // The build splits files that exceed Cloudflare's size limit. Joining the parts must give the original file.
-  interface Pieces {
-    files: Record<string, { parts: string[]; bytes: number }>;
-  }
-  const read = (folder: string): Pieces =>
-    JSON.parse(readFileSync(`${folder}/toolchain/go/manifest.json`, 'utf8')) as Pieces;
-  const [whole, cut] = [read(dist), read(`${outDir}/site`)];
-  assert.ok(
-    Object.values(cut.files).some((f) => f.parts.length > 1),
-    'something is cut',
+  const split = Object.entries(readIndex(`${outDir}/site`).files).filter(
+    ([, file]) => file.parts!.length > 1,
   );
-  for (const [name, { parts }] of Object.entries(cut.files)) {
-    const together = (folder: string, names: string[]): Buffer =>
-      Buffer.concat(names.map((p) => readFileSync(`${folder}/toolchain/go/${p}`)));
-    assert.ok(together(`${outDir}/site`, parts).equals(together(dist, whole.files[name]!.parts)), name);
+  assert.ok(split.length > 0, 'something is split');
+  for (const [name, { parts }] of split) {
+    const joined = Buffer.concat(
+      parts!.map(({ path }) => gunzipSync(readFileSync(`${outDir}/site/${path}`))),
+    );
+    assert.ok(joined.equals(readFileSync(`${dist}/${readIndex(dist).files[name]!.parts![0]!.path}`)), name);
   }
 });

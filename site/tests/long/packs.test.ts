@@ -17,16 +17,8 @@ test('a coding page loads only compressed packs, and works offline with them', a
     });
 
     const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
-    await page.evaluate(() => navigator.serviceWorker.ready);
-    await page.reload();
     await waitForCompiler(page);
-
-    // Wait until the service worker has cached the packs, sizes.json, manifest.json and two WebAssembly modules.
-    await page.waitForFunction(async (count) => {
-      for (const name of await caches.keys())
-        if (/big/.test(name) && (await (await caches.open(name)).keys()).length >= count) return true;
-      return false;
-    }, new Set(packs).size + 4);
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
 
     await site.context.setOffline(true);
     await page.reload();

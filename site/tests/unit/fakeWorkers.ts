@@ -6,7 +6,6 @@
 import { registerHooks } from 'node:module';
 
 const FAKE_DOWNLOADS = `
-  export class LoadError extends Error {}
   export const loadEditorAssets = async () => ({ manifest: { go: '', objects: {} } });
   export const loadCompilerAssets = async () => ({ tools: {}, packs: {} });
   export const loadDocs = async () => '';
