@@ -59,6 +59,13 @@ export async function readText(response: Response): Promise<string> {
   return text;
 }
 
+/** Compiles a WebAssembly module. Streaming compilation works only if the host sent the right content type. */
+export async function compileResponse(response: Response): Promise<WebAssembly.Module> {
+  return response.headers.get('content-type') === 'application/wasm'
+    ? WebAssembly.compileStreaming(response)
+    : WebAssembly.compile(await response.arrayBuffer());
+}
+
 /** Compiles a WebAssembly module of `size` bytes while it arrives. `onBytes` receives the size of each chunk. */
 export async function readModule(
   response: Response,
@@ -67,10 +74,7 @@ export async function readModule(
 ): Promise<WebAssembly.Module> {
   // Browsers cache the machine code only if they compile the original response, so count the bytes of a clone.
   const clone = response.clone();
-  const compiled =
-    response.headers.get('content-type') === 'application/wasm'
-      ? WebAssembly.compileStreaming(response)
-      : response.arrayBuffer().then((bytes) => WebAssembly.compile(bytes));
+  const compiled = compileResponse(response);
   // If the download breaks off, report that instead of the compiler's complaint.
   compiled.catch(() => undefined);
 

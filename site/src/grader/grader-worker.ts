@@ -11,13 +11,13 @@ interface GraderApi {
 
 /**
  * A request from the main thread. The response repeats its `id`.
- * - start: instantiates the grader. It must be the first request.
+ * - start: instantiates the grader. It has no response, and all other requests wait for it.
  * - open: loads a learner's program. `order` is the GradingOptions as JSON.
  * - hunt: runs a random scenario, and reports progress while it shrinks a failure.
  * - call: calls any other function of the grader.
  */
 export type WorkerRequest =
-  | { id: number; op: 'start'; module: WebAssembly.Module }
+  | { op: 'start'; module: WebAssembly.Module }
   | {
       id: number;
       op: 'open';
@@ -36,7 +36,8 @@ declare const Go: new () => {
 /** Runs the learner's program on the browser's WebAssembly engine, on behalf of the grader. */
 const hostEngine = engine();
 let api: GraderApi;
-let started: Promise<void>;
+let onModule: (module: WebAssembly.Module) => void;
+const started = new Promise<WebAssembly.Module>((resolve) => (onModule = resolve)).then(start);
 
 async function start(module: WebAssembly.Module): Promise<void> {
   const go = new Go();
@@ -58,8 +59,9 @@ async function start(module: WebAssembly.Module): Promise<void> {
 
 self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
   const request = e.data;
+  if (request.op === 'start') return onModule(request.module);
+
   try {
-    if (request.op === 'start') started = start(request.module);
     await started;
 
     let answer: unknown;

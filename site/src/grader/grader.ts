@@ -28,6 +28,18 @@ interface OpenedProgram {
   order: number[];
 }
 
+function startWorker(): Worker {
+  const worker = new Worker(new URL('./grader-worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'grader',
+  });
+  loadGrader().then(
+    (module) => worker.postMessage({ op: 'start', module }),
+    (error: unknown) => worker.dispatchEvent(new ErrorEvent('error', { error })),
+  );
+  return worker;
+}
+
 /** A GraderWorker owns one web worker that runs the grader. */
 export class GraderWorker {
   readonly client: WorkerClient;
@@ -37,17 +49,12 @@ export class GraderWorker {
   /**
    * Starts the web worker. `library` describes Go's standard library, and is needed to check code and plan builds.
    */
-  constructor(grader: WebAssembly.Module, library?: Pick<EditorAssets, 'manifest' | 'export'>) {
-    this.client = new WorkerClient(
-      'grader-worker.js',
-      () => new Worker(new URL('./grader-worker.ts', import.meta.url), { type: 'module', name: 'grader' }),
-    );
-    // If the grader can't start, the next call reports the error.
-    this.client.setUp('start', { op: 'start', module: grader }).catch(() => undefined);
+  constructor(library?: Pick<EditorAssets, 'manifest' | 'export'>) {
+    this.client = new WorkerClient('grader-worker.js', startWorker);
     if (library) this.provide('library', JSON.stringify(library.manifest), library.export);
   }
 
-  /** Gives the grader data that it keeps for later calls. */
+  /** Gives the grader data that it keeps for later calls. If the grader can't start, those calls report it. */
   provide(name: 'library' | 'docs', ...args: unknown[]): void {
     this.client.setUp(name, { op: 'call', name, args }).catch(() => undefined);
   }
@@ -106,18 +113,14 @@ function parseResponse<T>(text: unknown): T {
   return v as T;
 }
 
-let decoderWorker: Promise<GraderWorker> | undefined;
+let decoderWorker: GraderWorker | undefined;
 
 /**
  * Decodes the messages, persisted state and commands in a trace. The page that shows shared runs uses this function,
  * because no grader is running on that page. The first call downloads the grader and starts a web worker.
  */
 export async function decodePayloads(trace: Uint8Array, progress: ProgressCallback): Promise<Decoded> {
-  decoderWorker ??= loadGrader(progress)
-    .then((g) => new GraderWorker(g))
-    .catch((e: unknown) => {
-      decoderWorker = undefined; // let the next call retry the download
-      throw e;
-    });
-  return (await decoderWorker).callJson<Decoded>('decoded', trace);
+  await loadGrader(progress);
+  decoderWorker ??= new GraderWorker();
+  return decoderWorker.callJson<Decoded>('decoded', trace);
 }

@@ -4,7 +4,7 @@
 // The files are large, so they load in three phases. The editor's assets come first, because they are enough to write
 // code and see errors. The compiler and the linker follow. Rarely imported packages load on demand.
 
-import { LoadError, readBody, readModule, readText } from '../base/fetchFile.ts';
+import { compileResponse, LoadError, readBody, readModule, readText } from '../base/fetchFile.ts';
 import type { Manifest } from './api.ts';
 import { readStoredFile } from './storedFiles.ts';
 
@@ -25,7 +25,6 @@ export interface ToolchainIndex {
 
 /** The files that the editor needs to check code without compiling it. */
 export interface EditorAssets {
-  grader: WebAssembly.Module;
   manifest: Manifest;
   index: ToolchainIndex;
   /** The pack with the standard library's export data, which the type checker reads. */
@@ -65,16 +64,18 @@ class Download {
 
   async bytes(name: string): Promise<Uint8Array<ArrayBuffer>> {
     const whole = new Uint8Array(this.index.files[name]!.bytes);
-    let at = 0;
+    let start = 0;
     for (const { path, bytes } of this.partsOf(name)) {
-      const end = at + bytes;
-      await readStoredFile(urlOf(path), async (response) => {
+      const part = whole.subarray(start, start + bytes);
+      start += await readStoredFile(urlOf(path), async (response) => {
+        let received = 0;
         await readBody(response, (chunk) => {
-          whole.set(chunk, at);
-          at += chunk.length;
+          part.set(chunk, received);
+          received += chunk.length;
           this.count(name, chunk.length);
         });
-        if (at !== end) throw new LoadError(path);
+        if (received !== bytes) throw new LoadError(path);
+        return received;
       });
     }
     return whole;
@@ -89,7 +90,13 @@ class Download {
     if (parts.length > 1) return WebAssembly.compile(await this.bytes(name));
 
     const { path, bytes } = parts[0]!;
-    return readStoredFile(urlOf(path), (response) => readModule(response, bytes, (n) => this.count(name, n)));
+    return readStoredFile(urlOf(path), async (response, isStored) => {
+      if (!isStored) return readModule(response, bytes, (n) => this.count(name, n));
+
+      const module = await compileResponse(response);
+      this.count(name, bytes);
+      return module;
+    });
   }
 
   private partsOf(name: string): Part[] {
@@ -137,20 +144,36 @@ export async function fetchSizes(): Promise<{ grader: number; editor: number; to
   };
 }
 
-/** Downloads only the grader, without the Go toolchain. */
-export async function loadGrader(progress: ProgressCallback): Promise<WebAssembly.Module> {
-  return new Download(await loadIndex(), [GRADER_FILE], progress).module(GRADER_FILE);
+/** The module that all web workers of the grader share. Its machine code is too large to keep in a hidden page. */
+let grader: Promise<WebAssembly.Module> | undefined;
+globalThis.addEventListener?.('pagehide', () => {
+  grader = undefined;
+});
+
+function shareGrader(download: Download): Promise<WebAssembly.Module> {
+  grader = download.module(GRADER_FILE).catch((e: unknown) => {
+    grader = undefined; // let the next call retry the download
+    throw e;
+  });
+  return grader;
 }
 
+/** Returns the grader, and downloads it if necessary, without the Go toolchain. */
+export async function loadGrader(progress?: ProgressCallback): Promise<WebAssembly.Module> {
+  const index = await loadIndex();
+  return grader ?? shareGrader(new Download(index, [GRADER_FILE], progress));
+}
+
+/** Downloads the editor's assets together with the grader. */
 export async function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
   const index = await loadIndex();
   const download = new Download(index, EDITOR_FILES, progress);
-  const [grader, exportData, manifest] = await finishAll([
-    download.module(GRADER_FILE),
+  const [, exportData, manifest] = await finishAll([
+    shareGrader(download),
     download.bytes('go/export.pack'),
     download.text('go/manifest.json'),
   ]);
-  return { index, grader, export: exportData, manifest: JSON.parse(manifest) as Manifest };
+  return { index, export: exportData, manifest: JSON.parse(manifest) as Manifest };
 }
 
 /** Downloads the doc comments of Go's standard library, as JSON. */

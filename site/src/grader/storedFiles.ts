@@ -29,28 +29,36 @@ async function findInHttpCache(url: string): Promise<Response | undefined> {
   return response?.ok ? response : undefined;
 }
 
-/**
- * Passes the stored copy of a file to `read`, or else downloads and stores the file. `read` must throw if the file is
- * damaged. The copy is then deleted, so that the next attempt downloads it again.
- */
-export async function readStoredFile<T>(url: string, read: (response: Response) => Promise<T>): Promise<T> {
-  const cache = await openCache();
-  let response = await cache?.match(url).catch(ignore);
-  let writing: Promise<void> | undefined;
-  if (!response) {
-    response = await fetchOk(url);
-    // Ignore a full disk, because only later visits need the copy.
-    writing = cache?.put(url, response.clone()).catch(ignore);
-  } else if (url.endsWith('.wasm')) {
-    // Chromium keeps a module's optimized machine code only for the copy in the HTTP cache.
-    response = (await findInHttpCache(url)) ?? response;
-  }
+/** Reads a file, and throws if it is damaged. `isStored` is false if the response is still arriving from the host. */
+type Reader<T> = (response: Response, isStored: boolean) => Promise<T>;
 
+/** Resolves when the last queued read has ended. Safari needs several times a file's size in memory to read it. */
+let readQueue: Promise<unknown> = Promise.resolve();
+
+/** Returns undefined if there is no stored copy, or if it is damaged. */
+async function readCopy<T>(cache: Cache, url: string, read: Reader<T>): Promise<T | undefined> {
   try {
-    return await read(response);
-  } catch (e) {
-    await writing;
-    await cache?.delete(url).catch(ignore);
-    throw e;
+    const stored = await cache.match(url);
+    if (!stored) return undefined;
+
+    // Chromium keeps a module's optimized machine code only for the copy in the HTTP cache.
+    const faster = url.endsWith('.wasm') ? await findInHttpCache(url) : undefined;
+    return await read(faster ?? stored, true);
+  } catch {
+    return undefined;
   }
+}
+
+/** Passes the stored copy of a file to `read`. If that fails, it downloads the file for `read`, and stores it. */
+export async function readStoredFile<T>(url: string, read: Reader<T>): Promise<T> {
+  const cache = await openCache();
+  const reading = readQueue.then(() => cache && readCopy(cache, url, read));
+  readQueue = reading.then(ignore);
+  const copy = await reading;
+  if (copy !== undefined) return copy;
+
+  const response = await fetchOk(url);
+  // Ignore a full disk, because only later visits need the copy.
+  void cache?.put(url, response.clone()).catch(ignore);
+  return read(response, false);
 }

@@ -110,13 +110,14 @@ export class WorkerClient {
     worker.onmessage = (e: MessageEvent<Message>) => this.receive(e.data);
     worker.onerror = (e) => {
       e.preventDefault();
+      if (worker !== this.worker) return;
       // The event has a message only if the script arrived and threw an exception.
       if (e.message) {
         this.failAll(new WorkerError(e.message));
         return;
       }
       this.stopWorker();
-      this.failAll(new LoadError(this.script));
+      this.failAll(e.error ?? new LoadError(this.script));
     };
 
     for (const request of this.setup.values()) worker.postMessage({ id: NO_CALL, ...request });

@@ -62,12 +62,13 @@
     {#if grading.phase}
       <progress max={grading.total || 1} value={grading.done} aria-label={m.phaseCheck}></progress>
       <span>{grading.statusText}</span>
-    {:else if downloads.fetching?.what === 'editor'}
-      <span>{workbench.downloadStatus}</span>
-    {:else if options}
-      {@render options()}
     {:else}
-      <small class="leave">{m.keyLeave}</small>
+      {@render options?.()}
+      {#if downloads.fetching?.what === 'editor'}
+        <small>{workbench.downloadStatus}</small>
+      {:else if !options}
+        <small class="leave">{m.keyLeave}</small>
+      {/if}
     {/if}
   </div>
 {/if}

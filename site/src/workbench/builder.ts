@@ -142,6 +142,12 @@ export class Builder {
     this.compiler = undefined;
   }
 
+  /** Frees the compiler's memory. The next build loads it again, normally from the stored copy. */
+  unload(): void {
+    this.cancel();
+    this.compilerAssets = undefined;
+  }
+
   private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
     if (this.compiler) return this.compiler;
 

@@ -154,6 +154,9 @@ export class WorkerPool {
     this.assets = assets;
     this.editorWorker = this.createWorker();
     this.builder = new Builder(assets, this.editorWorker);
+    // The browser may keep the page for its Back button. Each WorkerClient then ends its web worker.
+    globalThis.addEventListener?.('pagehide', (e) => e.persisted && this.builder.unload());
+
     const isTouchDevice = globalThis.matchMedia?.('(pointer: coarse)').matches;
     const limit = isTouchDevice ? MAX_GRADERS_ON_TOUCH_DEVICES : MAX_GRADERS;
     this.maxGraders = Math.min(navigator.hardwareConcurrency || 2, limit);
@@ -233,7 +236,7 @@ export class WorkerPool {
 
   /** Starts a new grader worker. The caller must terminate it. */
   createWorker(): GraderWorker {
-    return new GraderWorker(this.assets.grader, this.assets);
+    return new GraderWorker(this.assets);
   }
 
   /**

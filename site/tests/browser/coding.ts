@@ -63,6 +63,12 @@ export const COMPILER = /\/toolchain\/\w+\/(compile|link|objects|kit)/;
 /** Leaves all requests whose URL matches unanswered, as on a very slow connection. */
 export async function stallRequests(site: Site, files: RegExp): Promise<void> {
   await site.context.route(files, () => undefined);
+  // The notice about the slow download would appear in the middle of a test, and could cover a button.
+  await site.context.addInitScript(() => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('#page-notice { visibility: hidden }');
+    document.adoptedStyleSheets.push(sheet);
+  });
 }
 
 /** Waits until the compiler is downloaded and warmed up. */

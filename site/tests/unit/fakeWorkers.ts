@@ -9,7 +9,7 @@ const FAKE_DOWNLOADS = `
   export const loadEditorAssets = async () => ({ manifest: { go: '', objects: {} } });
   export const loadCompilerAssets = async () => ({ tools: {}, packs: {} });
   export const loadDocs = async () => '';
-  export const loadGrader = undefined, loadPack = undefined;
+  export const loadGrader = async () => ({}), loadPack = undefined;
 `;
 
 registerHooks({
