@@ -253,9 +253,10 @@ test-wazero: ## run wazero's tests on our patched copy, and our sandbox tests on
 	sh .ci/wazero
 
 .PHONY: test-page-long
-test-page-long: edge ## run the website's slow tests: both languages, planted bugs, hostile requests, Firefox; takes SHARE
+test-page-long: edge ## run the website's slow tests: both languages, planted bugs, hostile requests, Firefox, WebKit; takes SHARE
 	sh .ci/chromium
 	sh .ci/firefox
+	sh .ci/webkit
 	cd site && SHARE=$(SHARE) npm run test:long
 
 .PHONY: cross

@@ -1,0 +1,137 @@
+// Tests the offline copy, and what visitors see when a new release is deployed.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Page } from 'playwright-core';
+import { publishedPath } from '../../scripts/large-files.ts';
+import { dist } from './browser.ts';
+import { openHost, readFrom } from './host.ts';
+import { PHONE } from './pages.ts';
+import { exercisePage } from './steps.ts';
+
+/** A phone downloads no compiler, which these tests don't need. */
+const PROFILE = { viewport: PHONE, hasTouch: true, isMobile: true, reducedMotion: 'reduce' } as const;
+
+/** The URLs that differ in the next release. */
+const RENAMED: [string, string][] = [
+  ['_astro/', '_astro/next/'],
+  ...['sizes.json', 'grader.wasm', 'cluster.wasm'].map((name, i): [string, string] => [
+    publishedPath(dist, name).split('/')[1]!,
+    `abcdefabcdefabc${i}`,
+  ]),
+];
+/** The next release also renames an import of the grader, so it doesn't work with this release's scripts. */
+const EDITS: [string, string][] = [
+  ...RENAMED,
+  ['raftlab_engine', 'raftlab_enginf'],
+  ['BUILD_HASH = "', 'BUILD_HASH = "next'],
+];
+
+function readNextRelease(path: string): Buffer | undefined {
+  if (RENAMED.some(([old, next]) => path.includes(old) && !path.includes(next))) return undefined;
+
+  const file = readFrom(dist)(RENAMED.reduce((p, [old, next]) => p.replace(next, old), path));
+  if (!file || !/\.(html|js|css|json)$|grader\.wasm/.test(path)) return file;
+  const text = EDITS.reduce((t, [old, next]) => t.replaceAll(old, next), file.toString('latin1'));
+  return Buffer.from(text, 'latin1');
+}
+
+async function assertGraderWorks(page: Page, name: string): Promise<void> {
+  await exercisePage(page).write(`${name}()`);
+  await page.locator('.write .list', { hasText: name }).waitFor();
+}
+
+const waitForOfflineCopy = (page: Page) =>
+  page.waitForFunction(() => navigator.serviceWorker.controller?.state === 'activated');
+
+const checkForUpdate = (page: Page) =>
+  page.evaluate(async () => void (await (await navigator.serviceWorker.ready).update()));
+
+const isStored = (page: Page, name: string) =>
+  page.evaluate(async (url) => Boolean(await caches.match(url)), `/${publishedPath(dist, name)}`);
+
+async function reloadAfter(page: Page, hasText: string): Promise<void> {
+  const button = page.locator('#page-notice', { hasText }).getByText('Reload');
+  await Promise.all([page.waitForEvent('load'), button.click()]);
+  assert.match(await page.content(), /_astro\/next\//);
+}
+
+test('a second visit works while the host does not respond', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const { page } = await site.open('steps/');
+  await waitForOfflineCopy(page);
+  host.faults = [[/./, 'silent']];
+  await page.reload();
+  await assertGraderWorks(page, 'nowhere');
+});
+
+test('a tab keeps its release until it reloads, and then the old files are deleted', {
+  timeout: 900_000,
+}, async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const { page } = await site.open('steps/');
+  await waitForOfflineCopy(page);
+  const { page: playground } = await site.open('playground/');
+
+  host.read = readNextRelease;
+  await page.reload();
+  await assertGraderWorks(page, 'before');
+  await checkForUpdate(page);
+  await reloadAfter(page, 'A new version');
+  await assertGraderWorks(page, 'after');
+  assert.equal(host.requests.filter((r) => r.path.endsWith('export.pack')).length, 1);
+
+  // A new cluster needs the script of a web worker, which the host no longer has.
+  const oldCluster = await playground.locator('.raftlab-player').elementHandle();
+  await playground.getByLabel('Scenario').selectOption('0');
+  await oldCluster!.waitForElementState('hidden');
+  assert.equal(await playground.locator('.raftlab-player').count(), 1);
+  assert.ok(await isStored(page, 'grader.wasm'));
+
+  await playground.close();
+  while (await isStored(page, 'grader.wasm')) {
+    await page.goto(`${site.url}quiz/`);
+    await sleep(200);
+  }
+  assert.deepEqual(
+    [await isStored(page, 'cluster.wasm'), await isStored(page, 'export.pack')],
+    [false, true],
+  );
+});
+
+test('a stored page whose toolchain is gone from the host reloads into the new release', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const { page } = await site.open('quiz/');
+  await waitForOfflineCopy(page);
+
+  host.read = readNextRelease;
+  host.faults = [[/sw\.js/, 'cut']];
+  await page.goto(`${site.url}steps/`);
+  await reloadAfter(page, 'may have been updated');
+  await assertGraderWorks(page, 'nowhere');
+});
+
+test('a tab of a release without hashed URLs keeps its files, and is reloaded if it lacks one', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  host.read = (path) => Buffer.from(path === '/sw.js' ? 'onactivate = () => clients.claim()' : 'old');
+  const { page } = await site.open('steps/#vote');
+  await page.evaluate(async () => {
+    await (await caches.open('raftlab-0123')).add('/wasm/wasm_exec.js');
+    await (await caches.open('raftlab-big-0123')).add('/toolchain/grader.wasm');
+    await navigator.serviceWorker.register('/sw.js');
+  });
+  await waitForOfflineCopy(page);
+  const oldWorker = await page.evaluateHandle(() => navigator.serviceWorker.controller);
+
+  host.read = readFrom(dist);
+  // The old service worker sends this request to the host, which must not respond with the new grader.
+  assert.equal(await page.evaluate(async () => (await fetch('/toolchain/grader.wasm?net')).status), 404);
+  await checkForUpdate(page);
+  await page.waitForFunction((old) => navigator.serviceWorker.controller !== old, oldWorker);
+  for (const url of ['/wasm/wasm_exec.js', '/toolchain/grader.wasm?net'])
+    assert.equal(await page.evaluate(async (u) => (await fetch(u)).text(), url), 'old');
+
+  await page.evaluate(() => void fetch('/toolchain/sizes.json'));
+  await page.locator('.cm-content').waitFor();
+  assert.match(page.url(), /#vote$/);
+});
