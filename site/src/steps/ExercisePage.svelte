@@ -8,16 +8,17 @@
   // rewrite in examState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
-  import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
   import { isProvidedFile } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import { PART_TITLES } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
+  import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
   import EarlierTests from './EarlierTests.svelte';
@@ -82,6 +83,11 @@
   function titleOf(entry: CourseItem): string {
     const label = entry.kind === 'exam' ? entry.label + t.colon : `${entry.exerciseNumber}. `;
     return (pageState.isDone(entry) ? '✓ ' : '') + label + entry.title;
+  }
+
+  function titleOfCheck(name: string): string {
+    const entry = items.find((s) => s.name === name);
+    return entry ? entry.label + t.colon + entry.title : name;
   }
 
   /**
@@ -158,14 +164,15 @@
     {showingFinale ? (drafts.sharedFiles ? t.theirRaft : isProven ? t.built : t.finale) : t.title} | raftlab
   </title>
 </svelte:head>
+<!-- A page that the Back button restores has missed the storage events. -->
 <svelte:window
   onhashchange={() => pageState.openFromUrl()}
   onbeforeunload={(e) => {
-    if (pageState.background.mayEarnPass) e.preventDefault();
+    if (drafts.hasUnsavedEdits) pageState.syncStorage();
+    if (drafts.hasUnsavedEdits || pageState.background.mayEarnPass) e.preventDefault();
   }}
-  onstorage={(e) => {
-    if (Drafts.ownsKey(e.key)) pageState.reloadDrafts();
-  }}
+  onstorage={() => pageState.syncStorage()}
+  onpageshow={() => pageState.syncStorage()}
 />
 
 <CodingLayout
@@ -353,11 +360,21 @@
       {:else}
         <label class="aside"><input type="checkbox" bind:checked={pageState.wholeFile}> {t.whole}</label>
       {/if}
+      {#if !drafts.sharedFiles}
+        <Versions
+          {lang}
+          current={drafts.snapshot}
+          titleOf={titleOfCheck}
+          prepare={(files) => (exam.isOpen ? files : pageState.withProvidedCode(files))}
+          onrestore={(files) => pageState.restoreVersion(files)}
+        />
+      {/if}
       <DraftMenu
         {lang}
         {drafts}
         onchoose={(draft) => pageState.chooseDraft(draft)}
         onsave={() => pageState.saveZip()}
+        onbackup={() => pageState.saveBackup()}
         onopen={(zip) => pageState.openZip(zip)}
         onfresh={startFresh}
       />
@@ -408,6 +425,9 @@
               {t.tryIt}
             {/if}
           </p>
+          {#if isExam && !drafts.sharedFiles}
+            <BackupOffer {lang} onsave={() => pageState.saveBackup()} />
+          {/if}
           {#if isExam}
             <ExamSummary {lang} result={lastCheck!.result!} />
           {/if}
