@@ -8,6 +8,7 @@
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
+  import { fetchGzippedText } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import Question from '../lesson/Question.svelte';
@@ -187,14 +188,14 @@
 
   onMount(() => {
     mounted = true;
-    fetch(runUrl)
-      .then((r) => new Response(r.body!.pipeThrough(new DecompressionStream('gzip'))).json())
+    fetchGzippedText(runUrl)
+      .then(JSON.parse)
       .then(
         (run) => {
           info = run;
           seekToStart();
         },
-        (e: unknown) => (loadError = String(e)),
+        (e: Error) => (loadError = e.message),
       );
     return lessonState.watchProgress();
   });
@@ -256,7 +257,9 @@
   {#snippet cluster()}
     {#if replayedRepair}
       {#key replayedRepair}
-        {#await import('./RepairedRun.svelte') then { default: RepairedRun }}
+        {#await import('./RepairedRun.svelte')}
+          <p class="loading" data-loading>{m.loading}</p>
+        {:then { default: RepairedRun }}
           <RepairedRun
             {lang}
             repair={replayedRepair}
@@ -287,7 +290,9 @@
   {/snippet}
   {#snippet write()}
     {#if editing}
-      {#await import('./RepairEditor.svelte') then { default: Repair }}
+      {#await import('./RepairEditor.svelte')}
+        <p class="loading" data-loading><progress aria-label={m.test}></progress></p>
+      {:then { default: Repair }}
         <Repair {lang} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
       {/await}
     {/if}

@@ -117,13 +117,18 @@
       pauseAt: (t) => player?.pauseAt(t),
     };
     ready = true;
-    void Promise.all([import('../playground/InteractivePlayer.svelte'), import('./spotlight.ts')]).then(
+    void Promise.all([
+      import('../playground/InteractivePlayer.svelte'),
+      import('./spotlight.ts'),
+      // lessonState imports this file too, and the player can't start without it.
+      import('../cluster/session.ts'),
+    ]).then(
       ([playerModule, spotlightModule]) => {
         Spotlight = spotlightModule.SentenceSpotlight;
         View = playerModule.default;
       },
       () => {
-        playerError = new LoadError('InteractivePlayer.js').message;
+        playerError = new LoadError('JavaScript').message;
       },
     );
   });

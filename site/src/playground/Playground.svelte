@@ -349,6 +349,10 @@
   .scenario {
     font-size: var(--s1);
     color: var(--quiet);
+    white-space: nowrap;
+  }
+  .scenario + button {
+    flex: none;
   }
   .row {
     display: flex;
@@ -395,6 +399,16 @@
   .short {
     overflow-wrap: anywhere;
   }
+  /* Leave room for the toolbar's status. */
+  @container (max-width: 84rem) {
+    .scenario span {
+      display: none;
+    }
+    .scenario select {
+      inline-size: 9rem;
+      text-overflow: ellipsis;
+    }
+  }
   @container (max-width: 36rem) {
     .instruction {
       align-content: center;
@@ -404,16 +418,10 @@
     .playground :global(.raftlab-player .dock.with-news > :is(.transport, .time)) {
       display: flex;
     }
-    .scenario span {
-      display: none;
-    }
     /* The scenario list shrinks to make room when the "Heal all links" button appears. */
     .playground label.scenario {
       flex: 0 1 8rem;
       min-inline-size: 0;
-    }
-    .scenario + button {
-      flex: none;
     }
     .scenario select {
       inline-size: 100%;
