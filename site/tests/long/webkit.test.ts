@@ -41,21 +41,29 @@ async function check(code: string, verdict: '.passed' | '.failed'): Promise<void
 }
 
 test('WebKit checks two steps with a lesson between them, and works after Back', async (t) => {
+  const reportMemory = (when: string) =>
+    t.diagnostic(`peak memory after ${when}: ${(browser.peakMemory() / 1e9).toFixed(2)} GB`);
+
   await browser.call('/url', { url: `${server.url}steps/` });
   await browser.waitFor('.cm-content');
   await check(STEP_1, '.passed');
   await browser.evaluate('window.isFirstPage = true');
-  t.diagnostic(`peak memory after step 1: ${(browser.peakMemory() / 1e9).toFixed(2)} GB`);
+  const runCount = await browser.evaluate(`document.querySelector('.live').dataset.shows`);
+  reportMemory('step 1');
 
   await navigate(`location.assign('/lessons/06-terms-and-elections/')`, '[data-cluster=on]');
   await navigate(`location.assign('/steps/')`, '.cm-content');
+  await browser.waitFor('.preview button'); // the compiler has loaded
+  reportMemory('opening step 2');
   await check('// later work', '.failed');
-  t.diagnostic(`peak memory after step 2: ${(browser.peakMemory() / 1e9).toFixed(2)} GB`);
+  reportMemory('a failed check of step 2');
 
   await navigate('history.back()', '[data-cluster=on]');
   await navigate('history.back()', '.cm-content');
   assert.ok(await browser.evaluate('window.isFirstPage'), 'the page came from the back/forward cache');
+  await browser.waitFor(`.live[data-busy=false]:not([data-shows="${runCount}"]) .program-stage`);
   await check('rf.currentTerm++', '.failed');
+  assert.match(await browser.evaluate('JSON.stringify(localStorage)'), /later work/);
 });
 
 test('the playground copies a link, and its labels cannot be selected', async () => {

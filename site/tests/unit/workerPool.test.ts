@@ -91,3 +91,19 @@ test('a rehearsal goes on to the earlier tests only if the own tests pass, and t
   await check('x', 'earlier|own');
   assert.equal(log.length, 4);
 });
+
+test('a touch device with many cores runs tests in only two workers', async (t) => {
+  t.mock.getter(navigator, 'hardwareConcurrency', () => 4);
+  t.after(() => Reflect.deleteProperty(globalThis, 'matchMedia'));
+  for (const [isTouch, graders] of [
+    [false, 4],
+    [true, 2],
+  ] as const) {
+    Object.assign(globalThis, { matchMedia: () => ({ matches: isTouch }) });
+    const { build, check } = await openPool();
+    await build('code');
+    const { mock } = t.mock.method(globalThis, 'Worker');
+    await check('code', Array.from({ length: 200 }, (_, i) => i).join('|'));
+    assert.equal(mock.callCount(), graders);
+  }
+});
