@@ -10,5 +10,5 @@
 // serves the website's static files without Go. The website can also be hosted without a Cloudflare Worker, and its
 // file share.json tells the browser whether there is one.
 //
-// The code must fit Cloudflare's free plan, so "make edge" checks that it stays below 2 MB when compressed.
+// Cloudflare limits the code's size, so "make edge" checks that it stays below 2 MB when compressed.
 package main
