@@ -1,6 +1,6 @@
 // Keeps the toolchain's files in the browser's Cache Storage. Their URLs contain a hash of their contents, so a stored
 // copy is never out of date, and using it needs no network. scripts/sw.js deletes the files of earlier releases.
-import { fetchOk } from '../base/fetchFile.ts';
+import { fetchOk, waitForNetwork } from '../base/fetchFile.ts';
 
 const CACHE_NAME = 'raftlab-toolchain';
 /** How long to wait for the HTTP cache, which blocks while another tab downloads the same file. */
@@ -54,11 +54,14 @@ export async function readStoredFile<T>(url: string, read: Reader<T>): Promise<T
   const cache = await openCache();
   const reading = readQueue.then(() => cache && readCopy(cache, url, read));
   readQueue = reading.then(ignore);
-  const copy = await reading;
+  const copy = await waitForNetwork(reading);
   if (copy !== undefined) return copy;
 
   const response = await fetchOk(url);
   // Ignore a full disk, because only later visits need the copy.
-  void cache?.put(url, response.clone()).catch(ignore);
-  return read(response, false);
+  const writing = cache?.put(url, response.clone()).catch(ignore);
+  const result = await read(response, false);
+  // A retry after another file's failure must find this copy.
+  readQueue = readQueue.then(() => writing);
+  return result;
 }

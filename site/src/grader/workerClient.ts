@@ -97,6 +97,8 @@ export class WorkerClient {
   /** Stops the web worker. All pending and future calls fail with a CancelledError. */
   terminate(): void {
     this.lifetime.abort();
+    // The setup may hold large modules, and the ended worker's handlers still refer to this client.
+    this.setup.clear();
     this.stopWorker();
     this.failAll(new CancelledError('ended'));
   }
