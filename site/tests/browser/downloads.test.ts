@@ -28,7 +28,7 @@ const PAGES: [path: string, ready: string, downloads: RegExp[]][] = [
     [/InteractivePlayer.*\.js$/, /session.*\.js$/, ...SIMULATOR],
   ],
   ['playground/', '.raftlab-player .node', [/Playground.*\.js$/, ...SIMULATOR]],
-  ['steps/', '.recorded-stage .node', [/workbench.*\.js$/, /\.run$/]],
+  ['steps/', '.recorded-stage .node', [/\/Player.*\.js$/, /\.run$/]],
   ['code/election/', '.cm-content', [/LabPage.*\.js$/]],
   [`clinic/${CASE}/`, '.raftlab-player .node', [/CasePage.*\.js$/, /\.run$/]],
   ['run/', 'label.open', [/SharedRunPage.*\.js$/]],
@@ -148,7 +148,7 @@ for (const [path, file] of [
 
 test('a page whose script stalls is not blank, and its notice can be closed', async (t) => {
   const { host, site } = await openHost(t, { ...PROFILE, viewport: PHONE });
-  host.faults = [[/workbench.*\.js$/, 'silent']];
+  host.faults = [[/\/Player.*\.js$/, 'silent']];
   const page = await site.context.newPage();
   await page.goto(`${site.url}zh/steps/`, { waitUntil: 'commit' });
   await page.getByText('正在加载').waitFor();
