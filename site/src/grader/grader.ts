@@ -4,7 +4,7 @@
 // - grader.ts (this file) is the main thread's client for the web worker in grader-worker.ts.
 // - workerClient.ts matches a web worker's responses to the requests.
 // - api.ts declares the types of the messages.
-// - load.ts downloads the grader and the Go toolchain.
+// - load.ts downloads the grader and the Go toolchain, and storedFiles.ts keeps them for later visits.
 //
 // WorkerPool (workbench/workerPool.ts) spreads a grading over several of these web workers.
 
@@ -16,7 +16,7 @@ import {
   type GradingOptions,
   type Run,
 } from './api.ts';
-import { type EditorAssets, type GraderModule, loadGrader, type ProgressCallback } from './load.ts';
+import { type EditorAssets, loadGrader, type ProgressCallback } from './load.ts';
 import { WorkerClient } from './workerClient.ts';
 
 /** The grader's response after it loads a learner's program. */
@@ -28,26 +28,35 @@ interface OpenedProgram {
   order: number[];
 }
 
+function startWorker(): Worker {
+  const worker = new Worker(new URL('./grader-worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'grader',
+  });
+  loadGrader().then(
+    (module) => worker.postMessage({ op: 'start', module }),
+    (error: unknown) => worker.dispatchEvent(new ErrorEvent('error', { error })),
+  );
+  return worker;
+}
+
 /** A GraderWorker owns one web worker that runs the grader. */
 export class GraderWorker {
   readonly client: WorkerClient;
   /** The options of the last call of `open`. */
   options: GradingOptions | undefined;
-  private readonly ready: Promise<unknown>;
 
   /**
    * Starts the web worker. `library` describes Go's standard library, and is needed to check code and plan builds.
    */
-  constructor(grader: GraderModule, library?: Pick<EditorAssets, 'manifest' | 'export'>) {
-    this.client = new WorkerClient(
-      new Worker(new URL('./grader-worker.ts', import.meta.url), { type: 'module', name: 'grader' }),
-    );
-    this.ready = this.client
-      .call({ op: 'start', module: grader.grader, loader: grader.loader })
-      .then(() => library && this.callRaw('library', JSON.stringify(library.manifest), library.export));
+  constructor(library?: Pick<EditorAssets, 'manifest' | 'export'>) {
+    this.client = new WorkerClient('grader-worker.js', startWorker);
+    if (library) this.provide('library', JSON.stringify(library.manifest), library.export);
+  }
 
-    // Avoid an unhandled rejection. The next call awaits `ready` and reports the error.
-    this.ready.catch(() => undefined);
+  /** Gives the grader data that it keeps for later calls. If the grader can't start, those calls report it. */
+  provide(name: 'library' | 'docs', ...args: unknown[]): void {
+    this.client.setUp(name, { op: 'call', name, args }).catch(() => undefined);
   }
 
   /** Calls a function of the grader, and returns its result without parsing it or checking for an error. */
@@ -57,13 +66,11 @@ export class GraderWorker {
 
   /** Calls a function of the grader that returns JSON, and parses the result. Throws a GraderError on failure. */
   async callJson<T>(name: string, ...args: unknown[]): Promise<T> {
-    await this.ready;
     return parseResponse<T>(await this.callRaw(name, ...args));
   }
 
   /** Calls a function of the grader that returns a JavaScript object. Throws a GraderError on failure. */
   async callObject<T>(name: string, ...args: unknown[]): Promise<T> {
-    await this.ready;
     const v = await this.callRaw(name, ...args);
     return typeof v === 'string' ? parseResponse<T>(v) : (v as T);
   }
@@ -78,9 +85,7 @@ export class GraderWorker {
     compiled?: { hash: string; module: WebAssembly.Module },
   ): Promise<OpenedProgram & { compiled: WebAssembly.Module }> {
     this.options = options;
-    await this.ready;
-
-    const response = await this.client.call<{ opened: string; compiled: WebAssembly.Module }>({
+    const response = await this.client.setUp<{ opened: string; compiled: WebAssembly.Module }>('open', {
       op: 'open',
       order: JSON.stringify(options),
       wasm,
@@ -108,18 +113,14 @@ function parseResponse<T>(text: unknown): T {
   return v as T;
 }
 
-let decoderWorker: Promise<GraderWorker> | undefined;
+let decoderWorker: GraderWorker | undefined;
 
 /**
  * Decodes the messages, persisted state and commands in a trace. The page that shows shared runs uses this function,
  * because no grader is running on that page. The first call downloads the grader and starts a web worker.
  */
 export async function decodePayloads(trace: Uint8Array, progress: ProgressCallback): Promise<Decoded> {
-  decoderWorker ??= loadGrader(progress)
-    .then((g) => new GraderWorker(g))
-    .catch((e: unknown) => {
-      decoderWorker = undefined; // let the next call retry the download
-      throw e;
-    });
-  return (await decoderWorker).callJson<Decoded>('decoded', trace);
+  await loadGrader(progress);
+  decoderWorker ??= new GraderWorker();
+  return decoderWorker.callJson<Decoded>('decoded', trace);
 }

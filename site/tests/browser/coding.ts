@@ -58,11 +58,17 @@ export async function openCoding(
 export const TOOLCHAIN = /\/toolchain\//;
 
 /** Matches only the compiler's downloads. If a test stalls them, the grader still loads and type-checks code. */
-export const COMPILER = /\/toolchain\/go\/(compile|link|objects|kit)/;
+export const COMPILER = /\/toolchain\/\w+\/(compile|link|objects|kit)/;
 
 /** Leaves all requests whose URL matches unanswered, as on a very slow connection. */
 export async function stallRequests(site: Site, files: RegExp): Promise<void> {
   await site.context.route(files, () => undefined);
+  // The notice about the slow download would appear in the middle of a test, and could cover a button.
+  await site.context.addInitScript(() => {
+    const sheet = new CSSStyleSheet();
+    sheet.replaceSync('#page-notice { visibility: hidden }');
+    document.adoptedStyleSheets.push(sheet);
+  });
 }
 
 /** Waits until the compiler is downloaded and warmed up. */

@@ -6,11 +6,10 @@
 import { registerHooks } from 'node:module';
 
 const FAKE_DOWNLOADS = `
-  export class LoadError extends Error {}
   export const loadEditorAssets = async () => ({ manifest: { go: '', objects: {} } });
   export const loadCompilerAssets = async () => ({ tools: {}, packs: {} });
   export const loadDocs = async () => '';
-  export const loadGrader = undefined, loadPack = undefined;
+  export const loadGrader = async () => ({}), loadPack = undefined;
 `;
 
 registerHooks({
