@@ -198,7 +198,6 @@ func testUnknownRelease(t *testing.T, s testProgram) {
 
 func TestOperationsOfAClientAreOrdered(t *testing.T) {
 	files := readFolders(fixtures+"correct", fixtures+"correct-kv")
-	replace(t, files["kv/client.go"], `.*ck\.mu\.(Unl|L)ock\(\)`, "")
 	lab, _ := labs.Named("kv")
 	s := compile(t, submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"kv", "raft"}, Files: lab}})
 
