@@ -49,6 +49,9 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 	case v.Failed == nil:
 		fmt.Fprintln(c.Stdout)
 		c.printParagraph(c.Tr("All tests pass. %v.", "所有测试都通过了。%v。", v.Headline))
+		if why := v.Result.RacesUnchecked; !why.IsZero() {
+			c.printParagraph(why.In(c.Lang))
+		}
 		c.printParagraph(c.Tr("The rule (Raft paper, %s): ", "规则（Raft 论文 %s）：", k.Section) +
 			plainText(k.Rule.In(c.Lang)))
 	default:
