@@ -46,6 +46,8 @@ export class Project {
    * another tab's changes.
    */
   private savedFiles: Files;
+  /** The backups of closed tabs that this tab opened with. See SavedFolder.recovered. */
+  private recovered: string[] = [];
   /** The channel on which tabs notify each other of a new revision. */
   private channel: BroadcastChannel | undefined;
   /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
@@ -86,6 +88,7 @@ export class Project {
   private async read(): Promise<void> {
     try {
       const saved = await load();
+      this.recovered = saved?.recovered ?? [];
       if (saved && this.version > 0) {
         // The learner edited the skeleton while the files were loading. Keep both the edits and the stored work.
         this.merge(saved);
@@ -193,7 +196,8 @@ export class Project {
   }
 
   private toFolder(): Required<SavedFolder> {
-    return { files: this.files, revision: this.revision, by: this.tabId, change: this.version };
+    const { files, revision, recovered } = this;
+    return { files, revision, recovered, by: this.tabId, change: this.version };
   }
 
   /** Merges the changes that another tab saved into this tab's files. */

@@ -23,6 +23,11 @@ export interface SavedFolder {
   by?: string;
   /** The edit counter (Project.version) of the tab that wrote the files, at the time of writing. */
   change?: number;
+  /**
+   * The stamps of the backups whose edits the files include. Storing the files removes those backups. Otherwise, on a
+   * full disk, an earlier page's backup would compete with the edits made after a reload.
+   */
+  recovered?: string[];
 }
 
 /** Thrown by `save` if another tab saved after this tab last read the folder. */
@@ -46,9 +51,10 @@ const isSavedFolder = (o: unknown): o is SavedFolder =>
  * Writes the unsaved files of a closing tab to localStorage, and reports whether that succeeded. IndexedDB may not
  * finish a write in time, but localStorage is synchronous. The next call to `load` recovers the backup.
  */
-export function writeUnloadBackup(backup: Required<SavedFolder>): boolean {
+export function writeUnloadBackup({ recovered, ...backup }: Required<SavedFolder>): boolean {
   try {
     localStorage.setItem(`${NAME}-${backup.by}`, JSON.stringify(backup));
+    removeBackups(recovered);
     return true;
   } catch {
     return false;
@@ -89,6 +95,14 @@ function readBackups(): [key: string, backup: SavedFolder][] {
   return found;
 }
 
+/** Identifies a backup. The key alone is not enough, because a tab that is still open may replace its backup. */
+const stampOf = ([key, backup]: [string, SavedFolder]): string => `${key} ${backup.change}`;
+
+function removeBackups(stamps: string[]): void {
+  if (stamps.length === 0) return;
+  for (const entry of readBackups()) if (stamps.includes(stampOf(entry))) localStorage.removeItem(entry[0]);
+}
+
 /**
  * Returns the files to save in order to recover a backup, or undefined if the backup's changes are already saved. If
  * another tab saved in the meantime, the backup is merged with that tab's files.
@@ -107,6 +121,7 @@ export async function load(): Promise<SavedFolder | undefined> {
   const saved = isSavedFolder(value) ? value : undefined;
 
   const backups = readBackups();
+  const recovered = backups.map(stampOf);
   let folder = saved;
   for (const [, backup] of backups) {
     const files = recoverFiles(backup, folder);
@@ -121,14 +136,11 @@ export async function load(): Promise<SavedFolder | undefined> {
     } catch (e) {
       // If another tab saved in the meantime, start over from its revision. If the disk is full, the learner still
       // gets the recovered files, and the backups stay for the next attempt.
-      return e instanceof ConflictError ? load() : folder;
+      return e instanceof ConflictError ? load() : { ...folder, recovered };
     }
   }
 
-  // A tab may have replaced its backup during the save.
-  for (const [key, now] of readBackups())
-    if (backups.some(([oldKey, old]) => oldKey === key && old.change === now.change))
-      localStorage.removeItem(key);
+  removeBackups(recovered);
   return folder;
 }
 
@@ -136,7 +148,8 @@ export async function load(): Promise<SavedFolder | undefined> {
  * Saves the files and returns the new revision. `revision` is the revision that the files are based on. Rejects with a
  * ConflictError if a different revision is stored.
  */
-export function save({ files, revision, by = newId(), change = 0 }: SavedFolder): Promise<number> {
+export async function save(folder: SavedFolder): Promise<number> {
+  const { files, revision, by = newId(), change = 0, recovered = [] } = folder;
   const write = async (tx: Transaction): Promise<number> => {
     const store = tx.objectStore(STORE);
     const value: unknown = await store.get(KEY);
@@ -150,5 +163,8 @@ export function save({ files, revision, by = newId(), change = 0 }: SavedFolder)
     await store.put({ ...old, files, revision: next, by, change } satisfies SavedFolder, KEY);
     return next;
   };
-  return withRoom(() => transact(NAME, [STORE], write));
+
+  const newRevision = await withRoom(() => transact(NAME, [STORE], write));
+  removeBackups(recovered);
+  return newRevision;
 }

@@ -104,3 +104,20 @@ test('an imported file goes into the package that it declares', () => {
   ])
     assert.equal(pathForImport(files, 'x.go', code!, 'kv'), path);
 });
+
+test('on a full disk, each reload opens the latest edit, without copies of earlier ones', async () => {
+  const browser = fakeBrowser();
+  let latest = 'skeleton';
+  for (const [i, quota] of [Infinity, 0, 0, 0, Infinity, Infinity].entries()) {
+    const project = new Project({ 'a.go': 'skeleton' }, 'a.go', () => {});
+    await project.open();
+    assert.deepEqual(project.files, { 'a.go': latest });
+
+    browser.quota = quota;
+    latest += ` edit ${i}`;
+    project.write('a.go', latest);
+    await project.flush();
+    project.close();
+  }
+  assert.equal(browser.texts.size, 0);
+});
