@@ -4,7 +4,7 @@ import { parseDraft, readActiveIndex, readDrafts, writeActiveIndex, writeDraft }
 import { isFiles, isObject, sameFiles } from './files.ts';
 import { CHANNEL, ConflictError, labSnapshot, load, save } from './labFolder.ts';
 import { readRepairs, repairSnapshot, writeRepair } from './repairs.ts';
-import { type Snapshot, saveVersion } from './versions.ts';
+import { type Snapshot, saveBeforeReplacing } from './versions.ts';
 
 export interface AllCode {
   /** The folder of all labs, or null if the learner hasn't begun any. */
@@ -24,11 +24,15 @@ const SETTINGS = ['raftlab-last', 'raftlab-raft', 'raftlab-variables'];
 
 export const noCode = (): AllCode => ({ labs: null, drafts: [], activeDraft: 0, repairs: {}, settings: {} });
 
+/** Reports whether all paths stay inside the folder. "Save as zip" would pass on a path such as "../x.go". */
+const isFolder = (o: unknown): boolean =>
+  isFiles(o) && !Object.keys(o).some((path) => /^[/\\]|(^|[/\\])\.\.[/\\]/.test(path));
+
 export const isAllCode = (o: unknown): o is AllCode =>
   isObject(o) &&
-  (o['labs'] === null || isFiles(o['labs'])) &&
+  (o['labs'] === null || isFolder(o['labs'])) &&
   Array.isArray(o['drafts']) &&
-  o['drafts'].every(isFiles) &&
+  o['drafts'].every(isFolder) &&
   Number.isSafeInteger(o['activeDraft']) &&
   isFiles(o['repairs']) &&
   isFiles(o['settings']);
@@ -68,7 +72,8 @@ export async function adoptCode(code: AllCode): Promise<boolean> {
   for (const [name, text] of Object.entries(code.repairs)) {
     const old = readRepairs()[name];
     if (old !== undefined && old !== text) {
-      await keep(repairSnapshot(name, old));
+      // A clinic page may save an edit while the version is written.
+      await keep(() => repairSnapshot(name, readRepairs()[name] ?? old));
       replaced = true;
     }
     writeRepair(name, text);
@@ -79,14 +84,15 @@ export async function adoptCode(code: AllCode): Promise<boolean> {
   return replaced;
 }
 
-async function keep(snapshot: Snapshot): Promise<void> {
-  if (!(await saveVersion(snapshot, 'import'))) throw new Error(`cannot save a version of ${snapshot.scope}`);
+async function keep(current: () => Snapshot): Promise<void> {
+  if (!(await saveBeforeReplacing(current, 'import')))
+    throw new Error(`cannot save a version of ${current().scope}`);
 }
 
 async function adoptLabs(files: Files): Promise<boolean> {
   const old = await load();
   if (old && sameFiles(old.files, files)) return false;
-  if (old) await keep(labSnapshot(old.files));
+  if (old) await keep(() => labSnapshot(old.files));
 
   try {
     const revision = await save({ files, revision: old?.revision ?? 0 });

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeBackup, encodeBackup } from '../../src/lesson/backup.ts';
 import { emptyProgress, ProgressStore } from '../../src/lesson/progress.ts';
-import { type AllCode, adoptCode, collectCode } from '../../src/storage/allCode.ts';
+import { type AllCode, adoptCode, collectCode, noCode } from '../../src/storage/allCode.ts';
 import { load, save } from '../../src/storage/labFolder.ts';
+import { REPAIR_FILE, writeRepair } from '../../src/storage/repairs.ts';
 import { listVersions, readVersion } from '../../src/storage/versions.ts';
 import { draftsOf, progressOf, RELEASED } from '../released/released.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
@@ -83,4 +84,22 @@ test('an unusable backup is refused with the right reason, even if it is large',
       const damaged = encodeBackup({ progress: emptyProgress(), code: { ...codeOf(''), [field]: value } });
       assert.throws(() => decodeBackup(damaged), { code: 'damaged' }, damaged);
     }
+});
+
+test('a backup with a path outside its folder is refused', () => {
+  for (const path of ['../x.go', 'raft/../../x.go', '/x.go', '..\\x.go'])
+    for (const part of [{ labs: { [path]: '' } }, { drafts: [{ [path]: '' }] }]) {
+      const text = encodeBackup({ progress: emptyProgress(), code: { ...codeOf(''), ...part } });
+      assert.throws(() => decodeBackup(text), { code: 'damaged' }, path);
+    }
+});
+
+test('a repair that another tab edits during an import stays as a version', async () => {
+  fakeBrowser();
+  writeRepair('x', 'mine');
+  const adopted = adoptCode({ ...noCode(), repairs: { x: 'theirs' } });
+  writeRepair('x', 'mine, edited');
+  await adopted;
+  const [version] = await listVersions('clinic/x');
+  assert.deepEqual(await readVersion(version!.id), { [REPAIR_FILE]: 'mine, edited' });
 });
