@@ -29,7 +29,7 @@
     clinicCase: Case;
     /** The proposed fix that the learner chose, if any. Each new value replaces the editor's text. */
     chosen: { fix: Fix } | null;
-    /** Called when a check ends. The argument is undefined if the case's own test failed. */
+    /** Called with undefined when a check starts, and with the result if the check's second stage finishes. */
     onchecked: (repair: CheckedRepair | undefined) => void;
   }
   let { lang, name, clinicCase, chosen, onchecked }: Props = $props();
@@ -81,11 +81,10 @@
     if (!downloads.workerPool || grading.phase) return;
 
     errorText = '';
-    const recordResult = keepRun(stored.snapshot, clinicCase.test);
+    onchecked(undefined);
     try {
-      const repair = await check.run(files(), lang);
-      recordResult(repair ? { verdict: repair.program } : grading, repair?.repaired ? [name] : []);
-      if (repair || grading.verdict?.result.status === 'failed') onchecked(repair);
+      const repair = await check.run(files(), lang, keepRun(stored.snapshot, clinicCase.test));
+      if (repair) onchecked(repair);
     } catch (e) {
       errorText = e instanceof CancelledError ? cm.cancelled : String(e);
     }

@@ -6,6 +6,7 @@
 import type { Lang } from '../base/lang.ts';
 import type { Failure, Files, Text } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
+import type { ResultRecorder } from '../workbench/keepVersion.ts';
 import type { Workbench } from '../workbench/workbench.svelte.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import type { Case, CheckedRepair } from './cases.ts';
@@ -47,13 +48,17 @@ export class RepairCheck {
    * Checks the files, and returns the run to play. Returns undefined if the check ends before the second stage has a
    * result. Throws a CancelledError if the learner presses "Cancel".
    */
-  async run(files: Files, lang: Lang): Promise<CheckedRepair | undefined> {
+  async run(files: Files, lang: Lang, recordResult: ResultRecorder): Promise<CheckedRepair | undefined> {
     this.reset();
     const { signal } = this.stop;
     const ownTest = { lang, lab: 'raft', run: `^${this.clinicCase.test}$` };
     if (!(await this.workbench.grade(ownTest, { files, reusesRuns: true })))
       throw new CancelledError('ended');
-    if (signal.aborted || this.workbench.grading.verdict?.result.status !== 'passed') return undefined;
+
+    const { grading } = this.workbench;
+    const ownTestPassed = grading.verdict?.result.status === 'passed';
+    recordResult(ownTestPassed ? 'unfinished' : grading);
+    if (signal.aborted || !ownTestPassed) return undefined;
 
     // As on a lab page, a separate worker searches for causes and races, so that the next check need not wait for it.
     const pool = this.workbench.downloads.workerPool!;
@@ -66,7 +71,11 @@ export class RepairCheck {
       });
       await judge.open(lab.options, lab.wasm);
       this.verdict = await judge.callJson<RepairVerdict>('repair', JSON.stringify(lab.outcomes), this.file);
-      return { program: lab, workerPool: pool, run: this.runToPlay(lab), repaired: !this.verdict.failed };
+
+      const repaired = !this.verdict.failed;
+      if (repaired) recordResult({ verdict: lab }, [this.clinicCase.test]);
+      else recordResult(lab.result.status === 'passed' ? 'notRepaired' : { verdict: lab });
+      return { program: lab, workerPool: pool, run: this.runToPlay(lab), repaired };
     } catch (e) {
       if (signal.aborted) return undefined;
       throw e;

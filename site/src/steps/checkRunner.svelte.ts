@@ -95,9 +95,9 @@ export class CheckRunner {
     this.page.background.stopOutdated();
     const hasTwoStages = this.hasTwoStages();
     await this.runTests(checked.files, hasTwoStages);
-    checked.recordResult(grading);
 
     const { verdict } = grading;
+    checked.recordResult(hasTwoStages && verdict?.result.status === 'passed' ? 'unfinished' : grading);
     if (!verdict) return;
 
     const concluded = hasTwoStages

@@ -19,6 +19,12 @@ export interface Snapshot {
  */
 export type Reason = 'run' | 'unsaved' | 'import' | 'reset' | 'restore' | 'remove' | 'edit' | 'otherTab';
 
+/**
+ * The reason why a check didn't pass although no test failed. Either its second stage has no result ('unfinished'), or
+ * the clinic found a broken rule or a data race ('notRepaired').
+ */
+export type Caveat = 'unfinished' | 'notRepaired';
+
 /** Describes a version. Its files are stored separately, so that listing the versions is cheap. */
 export interface Version extends Omit<Snapshot, 'files'> {
   id: string;
@@ -30,7 +36,7 @@ export interface Version extends Omit<Snapshot, 'files'> {
   /** The name of the part, test, exercise or exam that a run tested. */
   subject?: string;
   /** The number of a run's tests, or 'noBuild' after a compile error. It is absent if the run didn't finish. */
-  result?: { passed: number; total: number } | 'noBuild';
+  result?: { passed: number; total: number } | 'noBuild' | Caveat;
   /** The names of the parts, exercises and exams that the run passed completely. */
   passes?: string[];
 }
@@ -89,7 +95,10 @@ function findExcess(newestFirst: Version[]): Version[] {
   return excess;
 }
 
-/** Runs a write to any database. While the disk is full, it drops old versions and tries again. */
+/**
+ * Runs a write to any database. While the disk is full, it drops the versions of old runs and tries again. All other
+ * versions stay, because each may be the only copy of the learner's latest work, for example after two resets in a row.
+ */
 export async function withRoom<T>(write: () => Promise<T>): Promise<T> {
   for (;;) {
     try {
@@ -97,7 +106,7 @@ export async function withRoom<T>(write: () => Promise<T>): Promise<T> {
     } catch (e) {
       if (!(e instanceof DOMException && e.name === 'QuotaExceededError')) throw e;
       await transact(NAME, STORES, async (tx) => {
-        const droppable = findDroppable(await readAll(tx));
+        const droppable = findDroppable(await readAll(tx)).filter(({ reason }) => reason === 'run');
         if (droppable.length === 0) throw e;
         await remove(tx, droppable.slice(0, Math.ceil(droppable.length / 4)));
       });

@@ -23,6 +23,7 @@
     if (!result) return m.noResult;
     const { doesNotCompile, testsPass } = codeMessages(lang);
     if (result === 'noBuild') return `✗ ${doesNotCompile}`;
+    if (typeof result === 'string') return m[result];
     return `${result.passed === result.total ? '✓' : '✗'} ${testsPass(result.passed, result.total)}`;
   }
 </script>

@@ -2,28 +2,42 @@
 import type { Lang } from '../base/lang.ts';
 import type { Result } from '../grader/api.ts';
 import { newId } from '../storage/database.ts';
-import { type Reason, type Snapshot, saveBeforeReplacing, saveVersion } from '../storage/versions.ts';
+import {
+  type Caveat,
+  type Reason,
+  type Snapshot,
+  saveBeforeReplacing,
+  saveVersion,
+  type Version,
+} from '../storage/versions.ts';
 import type { GradingError } from './grading.svelte.ts';
 import { versionMessages } from './versionMessages.ts';
 
 /** Adds a grading's result to a run's version. `passes` names the parts or exercises that passed completely. */
 export type ResultRecorder = (
-  grading: { verdict?: { result: Result } | undefined; error?: GradingError | undefined },
+  grading: { verdict?: { result: Result } | undefined; error?: GradingError | undefined } | Caveat,
   passes?: string[],
 ) => void;
 
 /** Saves the code of a test run that is starting. A check with several stages may record a result after each. */
 export function keepRun(snapshot: Snapshot, subject: string): ResultRecorder {
   const run = { id: newId(), subject };
-  void saveVersion(snapshot, 'run', run);
+  let saved = saveVersion(snapshot, 'run', run);
+  // On a full disk, a write is retried. Each write waits for the previous one, so that a retry can't erase a pass.
+  const update = (details: Pick<Version, 'result' | 'passes'>): void => {
+    saved = saved.then(() => saveVersion(snapshot, 'run', { ...run, ...details }));
+  };
 
-  return ({ verdict, error }, passes = []) => {
+  return (grading, passes = []) => {
+    if (typeof grading === 'string') return update({ result: grading });
+
+    const { verdict, error } = grading;
     if (verdict) {
       const tests = verdict.result.parts.flatMap((part) => part.tests);
       const result = { passed: tests.filter((test) => test.status === 'passed').length, total: tests.length };
-      void saveVersion(snapshot, 'run', { ...run, result, passes });
+      update({ result, passes });
     } else if (error?.problems.length) {
-      void saveVersion(snapshot, 'run', { ...run, result: 'noBuild' });
+      update({ result: 'noBuild' });
     }
   };
 }

@@ -104,7 +104,14 @@ for (const { name, change, report } of wrongRepairs) {
     await rule.waitFor();
 
     await startCheck(change);
+    assert.equal(await page.getByText('With your fix').count(), 0);
     await page.waitForSelector('[data-verdict=failed]');
+
+    // Only the finished check of the correct repair counts as a pass.
+    await page.getByRole('button', { name: 'Versions' }).click();
+    const results = page.locator('dialog label span');
+    await results.first().waitFor();
+    assert.match((await results.allInnerTexts()).join('\n'), /^✗.*\n✓.*\n✗.*\nNot finished.*$/);
     await page.reload();
     await rule.waitFor();
     assert.deepEqual(errors, []);

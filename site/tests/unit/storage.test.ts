@@ -6,7 +6,6 @@
 //
 // - The page warned that it couldn't save, and the learner left or replaced the code anyway.
 // - The storage was cleared, and no tab with that mark was edited afterwards.
-// - The code was replaced, for example by a reset. After a further reset, a full disk cost the first one's version.
 //
 // SEEDS=1-1000 runs more seeds, and SEEDS=21 only one.
 import './svelte.ts';
@@ -110,9 +109,9 @@ function openClinic(): Tab {
 
 const marksIn = (code: unknown): string[] => JSON.stringify(code).match(/<\d+>/g) ?? [];
 
-async function readVersions() {
+async function readVersions(): Promise<unknown[]> {
   const versions = (await Promise.all(SCOPES.map(listVersions))).flat();
-  return Promise.all(versions.map(async (v) => ({ ...v, files: await readVersion(v.id) })));
+  return Promise.all(versions.map((v) => readVersion(v.id)));
 }
 
 class Learner {
@@ -125,8 +124,6 @@ class Learner {
   private readonly cached: Tab[] = [];
   private readonly open: () => Tab | Promise<Tab>;
   private state: number;
-  /** The versions that were stored after the last action. */
-  private versions: Awaited<ReturnType<typeof readVersions>> = [];
 
   constructor(seed: number, open: () => Tab | Promise<Tab>) {
     this.state = seed;
@@ -205,7 +202,6 @@ class Learner {
       if (this.pick([true, true, false])) return;
       this.browser.clear();
       this.owed.clear();
-      this.versions = [];
     },
   };
 
@@ -216,19 +212,8 @@ class Learner {
       const [name, index] = [this.pick(names), this.pick([0, 1])];
       this.log.push(`${this.log.length + 1} ${name} in tab ${index}`);
       await this.actions[name]!(this.tabs[index]!, index);
-      await this.forgiveDroppedVersions();
     }
     for (const tab of this.tabs) await this.leave(tab);
-  }
-
-  async forgiveDroppedVersions(): Promise<void> {
-    const now = (await readVersions()).filter((v) => v.files);
-    for (const old of this.versions) {
-      const isDropped = !now.some((v) => v.id === old.id);
-      const hasSuccessor = now.some((v) => v.reason === old.reason && v.time > old.time);
-      if (isDropped && hasSuccessor && old.reason !== 'run') this.forgive(marksIn(old));
-    }
-    this.versions = now;
   }
 }
 
@@ -247,7 +232,6 @@ for (const [name, open] of Object.entries({
       await learner.work(5 + (seed % 40));
 
       const found = marksIn([(await open()).memory(), await readVersions()]);
-      await learner.forgiveDroppedVersions();
       const lost = [...learner.owed].filter((mark) => !found.includes(mark));
       assert.deepEqual(lost, [], `seed ${seed} lost ${lost}:\n${learner.log.join('\n')}`);
       checked += learner.owed.size;

@@ -1,6 +1,7 @@
 // Tests which versions are kept when the limits are reached or the disk is full.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Result } from '../../src/grader/api.ts';
 import { labSnapshot, load, save } from '../../src/storage/labFolder.ts';
 import {
   listVersions,
@@ -10,6 +11,7 @@ import {
   saveBeforeReplacing,
   saveVersion,
 } from '../../src/storage/versions.ts';
+import { keepRun } from '../../src/workbench/keepVersion.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 
 const code = (size = 1) => labSnapshot({ 'raft.go': 'x'.repeat(size) });
@@ -54,6 +56,15 @@ test('on a full disk, the current code takes the room of old versions, but not o
   assert.deepEqual((await load())!.files, files);
 });
 
+test('a full disk keeps the work from before two restores, even if dropping versions frees no room', async () => {
+  const browser = fakeBrowser();
+  await work(4, 1);
+  for (const id of ['only copy', 'second restore']) await saveVersion(code(), 'restore', { id });
+  browser.quota = 0;
+  await assert.rejects(save({ files: code().files, revision: 0 }));
+  assert.deepEqual(await ids(), ['second restore', 'only copy', '3', ...PRECIOUS]);
+});
+
 test('a late result and a clock that is set back leave the order alone', async (t) => {
   fakeBrowser();
   await saveVersion(code(), 'run', { id: 'a' });
@@ -76,4 +87,18 @@ test('the version before a reset includes the edits made while it was written', 
   current = code(2);
   await saved;
   assert.deepEqual(await Promise.all((await ids()).map(readVersion)), [current.files]);
+});
+
+test('a write that is retried on a full disk doesn’t erase the run’s later pass', async (t) => {
+  fakeBrowser();
+  await work(4, 1);
+  t.mock.method(IDBObjectStore.prototype, 'put').mock.mockImplementationOnce(() => {
+    throw new DOMException('full', 'QuotaExceededError');
+  });
+  const result = { parts: [{ tests: [{ status: 'passed' }] }] } as Result;
+  keepRun(code(), 'snapshots')({ verdict: { result } }, ['snapshots']);
+
+  // Each read waits for the writes that were started before it.
+  for (let i = 0; i < 10; i++) await ids();
+  assert.deepEqual((await listVersions('labs'))[0]!.passes, ['snapshots']);
 });
