@@ -34,7 +34,7 @@ export GOROOT := $(shell $(GO) env GOROOT)
 
 SITE_TESTS = test-tour test-types test-site test-browser test-page-long
 GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test-batch test-verdicts test-renamed \
-	test-toolchains verdicts hostile golden seeds power rates renamed hunts mutants combinations
+	test-other-go test-toolchains verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The lint
 # targets are included so that they reuse the same compiled packages.
@@ -131,7 +131,7 @@ test-tour: site ## run only the website's quick tests, including its smoke test
 # The website's tests run last and alone, because their timeouts are in wall time. They also run after a failure.
 .PHONY: test-all
 test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once; SHARE=2/5 runs a fifth of the tests
-	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-grader test-cmd test-batch test-go-all; code=$$?; \
+	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-grader test-cmd test-batch test-go-all test-other-go; code=$$?; \
 		$(MAKE) --no-print-directory test-site && exit $$code
 
 # table.go and acceptance.go in internal/changed map changed files to targets.
@@ -209,6 +209,13 @@ test-batch: ## test batch grading, except for the hostile submissions
 .PHONY: test-go-all
 test-go-all: ## test all remaining Go packages
 	$(GO_TEST) -run '$(IN_SHARE)' -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
+
+# This check compiles everything again, so only the first share runs it.
+.PHONY: test-other-go
+test-other-go: ## build grade with the next Go release, and run its smoke test
+ifeq ($(SHARE_INDEX),1)
+	sh .ci/other-go --short
+endif
 
 .PHONY: test-packages
 test-packages: ## run the quick and the long tests of PACKAGES='./grader/sim ./labs/...'
