@@ -9,6 +9,7 @@
 TICK = 20 * ms # A held message is delayed by this much, again and again.
 STALL = 3 * s # By default, a fault ends after this time, even if its event has not finished.
 WATCH = 20 * s # Requests that an operation sends later than this are not counted.
+MAX_RETRIES = 30 # While a client's messages are queued, it loses its requests beyond this number.
 
 # Tasks are threads that a test can wait for without failing.
 
@@ -105,14 +106,34 @@ def lose(c, op, message):
         c.intercept(message.source, message.target, "drop")
     return until_ended(c, hold_next)
 
+def block(c, op, source, target):
+    """Queues the messages from `source` to `target`. Meanwhile, the client's requests beyond MAX_RETRIES are lost.
+
+    A clerk with a short timeout sends hundreds of retries. If they all arrived, especially at once, a correct leader
+    that saves and sends its log at each Start would exceed the limits of a run.
+    """
+    ended, limit = [], c.client_rpcs(op.client) + MAX_RETRIES
+
+    def drop_excess():
+        while not ended:
+            for request in next_requests(c, op):
+                if not ended and c.client_rpcs(op.client) > limit:
+                    c.intercept(request.source, request.target, "drop")
+
+    def end():
+        ended.append(True)
+        c.unblock(source, target)
+
+    c.block(source, target)
+    c.spawn(drop_excess)
+    return end
+
 def hold(c, op, message):
-    """Holds all requests of the client. Unlike `delay`, this also stalls a clerk that retries after a timeout."""
-    c.block(c.client(op.client), op.servers)
-    return lambda: c.unblock(c.client(op.client), op.servers)
+    """Holds the requests of the client. Unlike `delay`, this also stalls a clerk that retries after a timeout."""
+    return block(c, op, c.client(op.client), op.servers)
 
 def hold_replies(c, op, message):
-    c.block(op.servers, c.client(op.client))
-    return lambda: c.unblock(op.servers, c.client(op.client))
+    return block(c, op, op.servers, c.client(op.client))
 
 def lose_and_hold(c, op, message):
     if message:
