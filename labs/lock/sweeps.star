@@ -148,7 +148,7 @@ def own_lease(c, lock):
     start_waiting(c, VICTIM, lock, PAST_LEASE)()
     c.release(VICTIM, lock)
 
-def acquire_with_losses(c, lock):
+def lossy_acquire(c, lock):
     # The losses can outlast a holder's lease, so an Acquire that gives up need not violate mutual exclusion.
     acquire = lose_requests(c, "Acquire", VICTIM, lambda: c.acquire(VICTIM, lock, within = LOSS_LIMIT), range(c.servers))
     c.expect(not acquire.gave_up, "Client Progress",
@@ -167,4 +167,4 @@ def sweep_leases(c):
         c.round(play, c, new_lock(locks))
     sweep_turn(c, locks)
     sweep_waiter(c, locks)
-    c.round(acquire_with_losses, c, new_lock(locks))
+    c.round(lossy_acquire, c, new_lock(locks))
