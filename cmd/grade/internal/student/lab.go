@@ -96,12 +96,14 @@ clerk 的两个操作重叠，也算写错。`),
 }
 
 // labCheck runs a lab's tests on the reference Raft. It takes the lab from the first argument if that is a folder,
-// otherwise from --lab, and otherwise from the current folder. After --lab, a folder without lab.star is a solution.
+// otherwise from --lab, and otherwise from the current folder. If one of those two provides a lab, a folder without
+// lab.star is a solution.
 func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string) error {
+	if c.Lab == "" && hasLabFile(".") {
+		c.Lab = "."
+	}
 	if len(args) > 0 && isDir(args[0]) && (c.Lab == "" || hasLabFile(args[0])) {
 		c.Lab, args = args[0], args[1:]
-	} else if hasLabFile(".") && c.Lab == "" {
-		c.Lab = "."
 	}
 
 	// Check the lab's definition. If the lab can't be opened, gradeReference reports the error.
