@@ -2,7 +2,8 @@
 # The rounds need no assertions, because every result is checked for linearizability.
 
 load("losses.star", "LOSS_LIMIT", "drop_requests")
-load("sweep.star", "HOLD", "HOLD_REPLY", "LOSE_AND_HOLD", "LOSE_REPLY_AND_HOLD", "delay", "deliver_copies", "disturb", "event", "hold", "operation", "reply_to", "run_until", "start_task", "sweep", "wait_for")
+load("sweep.star", "HOLD", "HOLD_REPLY", "LOSE_AND_HOLD", "LOSE_REPLY_AND_HOLD", "delay", "deliver_copies", "disturb",
+    "event", "hold", "operation", "reply_to", "run_until", "start_task", "sweep", "wait_for")
 load("walk.star", "force_snapshot", "others")
 
 RIVAL, VICTIM, BYSTANDER = 0, 1, 2
@@ -54,7 +55,8 @@ def sweep_kinds(c, keys, kinds, faults, description, meanwhile):
     sweep(c, setups, faults, events, check = lambda: c.get(VICTIM, keys[-1]), most = 2, within = 60 * s)
 
 def late_reply(c, keys): # Catches a clerk that takes the reply to an earlier operation for the current one's.
-    c.describe_round(text("The first reply to an Append is delayed until the client's next operation.", "Append 的第一个回复被延迟到该客户端的下一个操作。"))
+    c.describe_round(text("The first reply to an Append is delayed until the client's next operation.",
+        "Append 的第一个回复被延迟到该客户端的下一个操作。"))
     op = prepare(c, keys, APPEND)
     task, request = run_until(c, op, 1)
     reply = request and reply_to(c, request)
@@ -100,7 +102,8 @@ def retry_at_heir(c, keys, kind):
         c.restart(leader) # Otherwise, it could answer from its memory.
         c.heal()
 
-    leads = text("a server that missed the operation gets a snapshot, and may become leader", "一台错过了这个操作的服务器收到快照，并可能成为领导者")
+    leads = text("a server that missed the operation gets a snapshot, and may become leader",
+        "一台错过了这个操作的服务器收到快照，并可能成为领导者")
     disturb(c, prepare(c, keys, kind), 1, LOSE_REPLY_AND_HOLD, event(leads, hand_over, within = 10 * s))
     c.heal()
     c.get(VICTIM, keys[-1])
@@ -117,7 +120,8 @@ def append_to_all(c, client, key):
     send_to_all(c, operation("Append", client, lambda: c.append(client, key, "<old>", within = LOSS_LIMIT), range(c.servers)))
 
 def late_copies(c, keys, kind, description, meanwhile):
-    c.describe_round(text("After %s has returned, %s. Then copies of the request arrive, before and after the client's next operations.",
+    c.describe_round(text(
+        "After %s has returned, %s. Then copies of the request arrive, before and after the client's next operations.",
         "%s 返回之后，%s。随后，这个请求的副本在该客户端后续操作的前后到达。", kind.name, description))
     send_to_all(c, prepare(c, keys, kind))
     key = keys[-1]
@@ -153,7 +157,8 @@ def replace_entry(c, op, description, commit, early = False):
     The old leader gets the request just before it rejoins, so that no timeout ends the handler's wait. With `early`, it
     gets the request before the election.
     """
-    c.describe_round(text("The request of %s reaches a leader that is cut off. At the same log index, the new leader commits %s.",
+    c.describe_round(text(
+        "The request of %s reaches a leader that is cut off. At the same log index, the new leader commits %s.",
         "%s 的请求到达了一个已断开的领导者。在同一个日志索引上，新的领导者提交了%s。", op.name, description))
     old = c.wait_leader()
     rest = others(range(c.servers), old)
@@ -198,7 +203,8 @@ def replace_by_rival(c, keys, kind, early = False, snapshot = False):
 def replace_by_copy(c, keys):
     op = prepare(c, keys, APPEND)
     append_to_all(c, VICTIM, keys[-1])
-    replace_entry(c, op, text("a copy of the client's previous request", "该客户端上一个请求的副本"), lambda leader: c.repeat(c.client(VICTIM), leader))
+    replace_entry(c, op, text("a copy of the client's previous request", "该客户端上一个请求的副本"),
+        lambda leader: c.repeat(c.client(VICTIM), leader))
     c.get(VICTIM, keys[-1])
 
 # The tests.
@@ -241,7 +247,8 @@ def odd_values(c):
 def sweep_snapshots(c):
     """A snapshot covers the log index of each operation, before its retry or a copy arrives."""
     keys = []
-    restarts = text("another client tries to change the key, and all servers restart from a snapshot", "另一个客户端试图修改这个键，所有服务器从快照重启")
+    restarts = text("another client tries to change the key, and all servers restart from a snapshot",
+        "另一个客户端试图修改这个键，所有服务器从快照重启")
 
     find_leader(c)
     c.round(odd_values, c)

@@ -5,7 +5,8 @@
 # Acquire just before the fault ends.
 
 load("kv/losses.star", "LOSS_LIMIT", "lose_requests")
-load("kv/sweep.star", "HOLD", "HOLD_REPLY", "LOSE_AND_HOLD", "LOSE_REPLY_AND_HOLD", "deliver_copies", "disturb", "event", "hold", "operation", "start_task", "sweep")
+load("kv/sweep.star", "HOLD", "HOLD_REPLY", "LOSE_AND_HOLD", "LOSE_REPLY_AND_HOLD", "deliver_copies", "disturb", "event",
+    "hold", "operation", "start_task", "sweep")
 
 VICTIM, RIVAL, THIRD = 0, 1, 2
 
@@ -80,9 +81,13 @@ def sweep_turn(c, locks):
     def check():
         turn(c, THIRD, locks[-1])
 
-    passes = event(text("another client tries to take the lock and release it", "另一个客户端试图获取并释放这把锁"), lambda: turn(c, RIVAL, locks[-1]), within = 200 * ms)
-    takes = keeps(c, locks, text("another client tries to take the lock", "另一个客户端试图获取这把锁"), lambda lock: acquire(c, RIVAL, lock), within = 200 * ms)
-    takes_late = keeps(c, locks, text("more than 2 s pass, and another client tries to take the lock", "过了 2 秒多，另一个客户端试图获取这把锁"), take_late)
+    passes = event(text("another client tries to take the lock and release it", "另一个客户端试图获取并释放这把锁"),
+        lambda: turn(c, RIVAL, locks[-1]), within = 200 * ms)
+    takes = keeps(c, locks, text("another client tries to take the lock", "另一个客户端试图获取这把锁"),
+        lambda lock: acquire(c, RIVAL, lock), within = 200 * ms)
+    takes_late = keeps(c, locks,
+        text("more than 2 s pass, and another client tries to take the lock", "过了 2 秒多，另一个客户端试图获取这把锁"),
+        take_late)
     sweep(c, [lambda: setup(False)], [LOSE_AND_HOLD], [takes], lambda: None, most = 8, within = 20 * s)
     sweep(c, [lambda: setup(True)], [HOLD, LOSE_REPLY_AND_HOLD], [passes], check, most = 8, within = 20 * s)
     sweep(c, [lambda: setup(True)], [HOLD, HOLD_REPLY], [takes_late], lambda: None, most = 8, within = 60 * s)
@@ -115,13 +120,15 @@ def sweep_waiter(c, locks):
 
     c.round(lambda: disturb(c, setup(waiting, THIRD, 0), 1, HOLD, new_lease(THIRD, next, after = PAST_LEASE)))
     c.round(lambda: disturb(c, setup(waiting, RIVAL, 0), 1, HOLD, new_lease(RIVAL, again, after = PAST_LEASE)))
-    sweep(c, [lambda: setup(takeover, RIVAL, PAST_LEASE)], [HOLD], [new_lease(RIVAL, again)], lambda: None, most = 6, within = 40 * s)
+    sweep(c, [lambda: setup(takeover, RIVAL, PAST_LEASE)], [HOLD], [new_lease(RIVAL, again)], lambda: None, most = 6,
+        within = 40 * s)
 
     # An Acquire must not give up or take the lock by force, however long it has waited in total.
     c.round(lambda: disturb(c, setup(waiting, THIRD, 0), 1, HOLD, new_lease(THIRD, next, after = 10 * s)))
 
 def late_copies(c, lock):
-    c.describe_round(text("While another client holds the lock, copies of the previous holder's requests arrive, and it calls Release again.",
+    c.describe_round(text(
+        "While another client holds the lock, copies of the previous holder's requests arrive, and it calls Release again.",
         "另一个客户端持有锁时，上一个持有者的请求的副本到达了，它还再次调用了 Release。"))
     turn(c, VICTIM, lock)
     acquire(c, RIVAL, lock)
@@ -130,7 +137,8 @@ def late_copies(c, lock):
     defend(c, lock)
 
 def late_release(c, lock):
-    c.describe_round(text("A client calls Release after its lease has ended, and after another client has taken and released the lock. Then it acquires again.",
+    c.describe_round(text(
+        "A client calls Release after its lease has ended, and after another client has taken and released the lock. Then it acquires again.",
         "一个客户端的租约到期，另一个客户端获取并释放了这把锁，之后前者才调用 Release，然后再次获取锁。"))
     acquire(c, RIVAL, lock)
     start_waiting(c, THIRD, lock, PAST_LEASE)()
@@ -142,7 +150,8 @@ def late_release(c, lock):
     defend(c, lock)
 
 def own_lease(c, lock):
-    c.describe_round(text("A client sleeps past the end of its lease, and then calls Acquire again.", "一个客户端睡过了自己的租约，然后再次调用 Acquire。"))
+    c.describe_round(text("A client sleeps past the end of its lease, and then calls Acquire again.",
+        "一个客户端睡过了自己的租约，然后再次调用 Acquire。"))
     acquire(c, VICTIM, lock)
     c.sleep(PAST_LEASE)
     start_waiting(c, VICTIM, lock, PAST_LEASE)()
@@ -152,7 +161,8 @@ def lossy_acquire(c, lock):
     # The losses can outlast a holder's lease, so an Acquire that gives up need not violate mutual exclusion.
     acquire = lose_requests(c, "Acquire", VICTIM, lambda: c.acquire(VICTIM, lock, within = LOSS_LIMIT), range(c.servers))
     c.expect(not acquire.gave_up, "Client Progress",
-        text("Acquire returns after attempt %d, although no server has answered", "还没有任何服务器回复，Acquire 就在第 %d 次尝试之后返回了", acquire.lost),
+        text("Acquire returns after attempt %d, although no server has answered",
+            "还没有任何服务器回复，Acquire 就在第 %d 次尝试之后返回了", acquire.lost),
         expected = text("an Acquire that keeps trying until it has the lock", "Acquire 不断重试，直到拿到锁"),
         found = text("Acquire returned", "Acquire 返回了"))
 
