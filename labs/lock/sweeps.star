@@ -88,9 +88,9 @@ def sweep_turn(c, locks):
     takes_late = keeps(c, locks,
         text("more than 2 s pass, and another client tries to take the lock", "过了 2 秒多，另一个客户端试图获取这把锁"),
         take_late)
-    sweep(c, [lambda: setup(False)], [LOSE_AND_HOLD], [takes], lambda: None, most = 8, within = 20 * s)
-    sweep(c, [lambda: setup(True)], [HOLD, LOSE_REPLY_AND_HOLD], [passes], check, most = 8, within = 20 * s)
-    sweep(c, [lambda: setup(True)], [HOLD, HOLD_REPLY], [takes_late], lambda: None, most = 8, within = 60 * s)
+    sweep(c, [lambda: setup(False)], [LOSE_AND_HOLD], [takes], lambda: None, within = 20 * s)
+    sweep(c, [lambda: setup(True)], [HOLD, LOSE_REPLY_AND_HOLD], [passes], check, within = 20 * s)
+    sweep(c, [lambda: setup(True)], [HOLD, HOLD_REPLY], [takes_late], lambda: None, within = 60 * s)
 
 def sweep_waiter(c, locks):
     """Sweeps an Acquire that has seen a holder. The holder's lease ends, but a new one begins before the takeover."""
@@ -120,8 +120,8 @@ def sweep_waiter(c, locks):
 
     c.round(lambda: disturb(c, setup(waiting, THIRD, 0), 1, HOLD, new_lease(THIRD, next, after = PAST_LEASE)))
     c.round(lambda: disturb(c, setup(waiting, RIVAL, 0), 1, HOLD, new_lease(RIVAL, again, after = PAST_LEASE)))
-    sweep(c, [lambda: setup(takeover, RIVAL, PAST_LEASE)], [HOLD], [new_lease(RIVAL, again)], lambda: None, most = 6,
-        within = 40 * s)
+    sweep(c, [lambda: setup(takeover, RIVAL, PAST_LEASE)], [HOLD], [new_lease(RIVAL, again)], lambda: None,
+        within = 60 * s)
 
     # An Acquire must not give up or take the lock by force, however long it has waited in total.
     c.round(lambda: disturb(c, setup(waiting, THIRD, 0), 1, HOLD, new_lease(THIRD, next, after = 10 * s)))
