@@ -43,7 +43,7 @@ func (d *describer) element(v reflect.Value, selectors []string) string {
 	return d.text(v)
 }
 
-// text formats v with limits of its own.
+// text formats v. The values that d has already visited don't count toward the limits.
 func (d *describer) text(v reflect.Value) string {
 	fresh := describer{start: d.start, lists: d.lists}
 	fresh.value(v, 0)

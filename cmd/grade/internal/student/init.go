@@ -94,7 +94,7 @@ func (c *Commands) init(dir string) error {
 	}
 	if !hasSkeleton(lab, skeleton) {
 		if l, ok := labWithSkeleton(c.Lab); ok {
-			return i18n.Errorf("the lab %s has no skeleton of its own. It is the first half of the lab %s: %s",
+			return i18n.Errorf("the lab %s has no separate skeleton. It is the first half of the lab %s: %s",
 				"实验 %s 没有单独的代码骨架，它是实验 %s 的前半部分：%s", lab.Name, l.name, l.initCommand("."))
 		}
 		return i18n.Errorf("the lab %s has no skeleton. Run grade in a folder that has its package %s, such as a checkout of the course",
