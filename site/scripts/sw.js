@@ -15,6 +15,7 @@ const OLD_TABS = 'old-tabs.json';
 
 /** Matches the files that may come from any release's cache, because no release reuses their URLs. */
 const VERSIONED = /\/(_astro|wasm|toolchain)\//;
+const SCRIPT_OR_STYLE = /\/_astro\/.*\.(js|css)$/;
 const HASHED_TOOLCHAIN = /\/toolchain\/([0-9a-f]{16})\//;
 /** Matches the downloads that a coding page needs, in the releases whose toolchain had no hashed URLs. */
 const UNHASHED_TOOLCHAIN = /\/toolchain\/(sizes\.json|go\/(export|objects|kit|more)\.)/;
@@ -64,18 +65,27 @@ async function reloadTab(id) {
   await tab.navigate(url);
 }
 
+async function store(path, response) {
+  const cache = await caches.open(SITE_CACHE);
+  await cache.put(path, response);
+}
+
 /** Serves a request from the cache if possible. Otherwise it fetches the file and caches it. */
 async function respond(e, path) {
-  const cache = await caches.open(SITE_CACHE);
-  const cached = await (VERSIONED.test(path) ? caches : cache).match(path, { ignoreVary: true });
+  const cacheName = VERSIONED.test(path) ? undefined : SITE_CACHE;
+  // If the browser's storage is damaged, the website must still work online.
+  const cached = await caches.match(path, { cacheName, ignoreVary: true }).catch(() => undefined);
   if (cached) return cached;
 
   const response = await fetch(e.request);
   if (response.status === 404 && UNHASHED_TOOLCHAIN.test(path) && e.clientId)
     e.waitUntil(reloadTab(e.clientId));
+  // If this release was installed during its upload, the cache may hold a page of the previous release, whose scripts
+  // are gone. Every reload would get that page again. Unregistering lets the next page install a fresh copy.
+  if (response.status === 404 && SCRIPT_OR_STYLE.test(path)) e.waitUntil(self.registration.unregister());
   // Ignore a failed write, for example on a full disk. The next visit then downloads the file again.
   if (response.ok && response.type === 'basic')
-    e.waitUntil(cache.put(path, response.clone()).catch(() => undefined));
+    e.waitUntil(store(path, response.clone()).catch(() => undefined));
   return response;
 }
 

@@ -111,6 +111,32 @@ test('a stored page whose toolchain is gone from the host reloads into the new r
   await assertGraderWorks(page, 'nowhere');
 });
 
+test('a reload replaces an old page that was stored during the upload of a release', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  host.read = (path) => (path === '/playground/index.html' ? readFrom(dist) : readNextRelease)(path);
+  const { page } = await site.open('quiz/');
+  await waitForOfflineCopy(page);
+
+  host.read = readNextRelease;
+  await page.goto(`${site.url}playground/`);
+  await reloadAfter(page, 'could not be downloaded');
+  await page.locator('.node').first().waitFor();
+  await waitForOfflineCopy(page);
+  await page.reload();
+  assert.match(await page.content(), /_astro\/next\//);
+});
+
+test('pages load from the host when the cache cannot be read', async (t) => {
+  const { site } = await openHost(t, PROFILE);
+  const { page } = await site.open('quiz/');
+  await waitForOfflineCopy(page);
+  await site.context.serviceWorkers()[0]!.evaluate(() => {
+    caches.open = caches.match = () => Promise.reject(new Error('damaged storage'));
+  });
+  await page.goto(`${site.url}playground/`);
+  await page.locator('.node').first().waitFor();
+});
+
 test('a tab of a release without hashed URLs keeps its files, and is reloaded if it lacks one', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   host.read = (path) => Buffer.from(path === '/sw.js' ? 'onactivate = () => clients.claim()' : 'old');
