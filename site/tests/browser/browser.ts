@@ -96,7 +96,9 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
       const errors: string[] = [];
       page.on('console', (m) => {
         // The coding pages look for modules in the HTTP cache, and Chromium logs each miss.
-        if (m.type() === 'error' && !m.text().includes('ERR_CACHE_MISS')) errors.push(m.text());
+        const isLookup =
+          m.text().includes('ERR_CACHE_MISS') && /\/toolchain\/.*\.wasm$/.test(m.location().url);
+        if (m.type() === 'error' && !isLookup) errors.push(m.text());
       });
       page.on('pageerror', (e) => errors.push(String(e)));
       await page.goto(url + path);

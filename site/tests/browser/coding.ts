@@ -66,7 +66,7 @@ export async function stallRequests(site: Site, files: RegExp): Promise<void> {
   // The notice about the slow download would appear in the middle of a test, and could cover a button.
   await site.context.addInitScript(() => {
     const sheet = new CSSStyleSheet();
-    sheet.replaceSync('#page-notice { visibility: hidden }');
+    sheet.replaceSync('#page-notice[data-notice=slow] { visibility: hidden }');
     document.adoptedStyleSheets.push(sheet);
   });
 }
