@@ -1,7 +1,7 @@
 // Defines Astro's content collections, which load the lab handouts and the lessons from labs/ at build time.
 import { defineCollection } from 'astro:content';
-import { docsLoader } from '@astrojs/starlight/loaders';
-import { docsSchema } from '@astrojs/starlight/schema';
+import { docsLoader, i18nLoader } from '@astrojs/starlight/loaders';
+import { docsSchema, i18nSchema } from '@astrojs/starlight/schema';
 import { z } from 'astro/zod';
 import { handoutLoader } from './code/handoutLoader.ts';
 import { lessonLoader } from './lesson/loader.ts';
@@ -9,6 +9,8 @@ import { lessonSchema } from './lesson/schema.ts';
 
 export const collections = {
   docs: defineCollection({ loader: docsLoader(), schema: docsSchema() }),
+  // The Chinese messages of the search, which Starlight lacks.
+  i18n: defineCollection({ loader: i18nLoader(), schema: i18nSchema() }),
   // The labs' handouts, section by section; entry ids are "raft-en", "kv-zh" and so on.
   handout: defineCollection({
     loader: handoutLoader(),

@@ -96,6 +96,7 @@ test('a search for nextIndex leads to the page that explains it', async () => {
     const { page } = await site.open(path);
     await page.click('[data-open-modal]');
     await page.fill('dialog input', 'nextIndex');
+    await page.locator('dialog', { hasText: path === 'code/' ? /\d results? for/ : /\d 条结果/ }).waitFor();
     await page.locator('dialog a[href*="#"]').first().click();
     await page.locator('.lesson-scene.open', { hasText: 'nextIndex' }).waitFor({ state: 'attached' });
     await page.close();
