@@ -33,12 +33,19 @@ const [pageLoading] = buildSync({
   write: false,
 }).outputFiles;
 
+// src/base/searchDownloads.ts needs Pagefind's option noWorker, which Starlight's configuration doesn't accept.
+const searchOnMainThread = {
+  name: 'raftlab-search-on-main-thread',
+  transform: (code, id) =>
+    id.endsWith('virtual:starlight/pagefind-config') ? `${code}; pagefindUserConfig.noWorker = true;` : null,
+};
+
 export default defineConfig({
   base,
   trailingSlash: 'always',
   devToolbar: { enabled: false },
   vite: {
-    plugins: [keepStyles()],
+    plugins: [keepStyles(), searchOnMainThread],
     // With these targets, the build adds the prefixes that Safari needs, as in -webkit-user-select.
     build: { cssTarget: ['safari16.4', 'chrome111', 'firefox121'] },
   },

@@ -34,7 +34,7 @@ const m = {
     unsupported: 'This browser is too old. Use Safari 16.4 or newer, or a recent Firefox, Chrome or Edge.',
     updated: 'A new version of this website is ready.',
     missing: 'The server no longer has a file that this page needs. The website may have been updated.',
-    failed: 'A part of this page could not be downloaded. Check your connection.',
+    failed: 'Part of this page could not be downloaded. Check your connection.',
     slow: 'Loading is taking longer than usual.',
     reload: 'Reload',
     close: 'Close',
@@ -70,7 +70,8 @@ const serviceWorker: ServiceWorkerContainer | undefined = navigator.serviceWorke
 
 const box = document.createElement('aside');
 box.id = 'page-notice';
-box.style.cssText = `position:fixed;z-index:100;inset:auto 8px 16px;width:fit-content;margin:auto;display:flex;
+// The gap at the bottom keeps the Run button visible on a phone.
+box.style.cssText = `position:fixed;z-index:100;inset:auto 8px 64px;width:fit-content;margin:auto;display:flex;
   align-items:center;padding:0 4px;border-radius:10px;color:var(--on-ink,#fff);background:var(--ink,#000);
   font-size:15px;line-height:1.4;box-shadow:0 2px 12px #0005;pointer-events:none`;
 const message = box.appendChild(document.createElement('span'));
@@ -102,8 +103,11 @@ function render(): void {
   if (message.textContent !== text) message.textContent = text;
   message.setAttribute('role', shown === 'progress' ? 'none' : 'alert');
   reloadButton.hidden = shown === 'progress' || shown === 'unsupported';
-  // While a style sheet is loading, the body may not exist yet.
-  if (!box.isConnected) (document.body ?? document.documentElement).append(box);
+  box.dataset['notice'] = shown;
+
+  // An open dialog disables everything outside it. While a style sheet is loading, the body may not exist yet.
+  const parent = document.querySelector('dialog[open]') ?? document.body ?? document.documentElement;
+  if (box.parentNode !== parent) parent.append(box);
 }
 
 function setNotice(notice: Notice, isActive = true): void {

@@ -165,10 +165,10 @@ export class WorkerPool {
   /** Downloads the grader and creates a pool. The compiler is downloaded separately, by `loadCompiler`. */
   static async open(progress: ProgressCallback): Promise<WorkerPool> {
     const workerPool = new WorkerPool(await loadEditorAssets(progress));
-    // The standard library's documentation is optional, so load it in the background and ignore a failure.
+    // The editor works without the standard library's documentation, so load it in the background.
     void loadDocs(workerPool.assets)
       .then((text) => workerPool.editorWorker.provide('docs', text))
-      .catch(() => undefined);
+      .catch(() => globalThis.pageLoading?.report('failed'));
     return workerPool;
   }
 

@@ -1,10 +1,11 @@
 // Breaks each kind of download on each kind of page. The page must say so, and a retry must work.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { findAxeViolations } from './accessibility.ts';
 import { diagnose } from './clinic.ts';
-import { COMPILER, TOOLCHAIN } from './coding.ts';
+import { COMPILER, openCoding, readFolder, root, runTests, TOOLCHAIN } from './coding.ts';
 import { type Fault, openHost } from './host.ts';
 import { PHONE } from './pages.ts';
 import { exercisePage, STEP_1 } from './steps.ts';
@@ -105,6 +106,90 @@ test('the grader starts after its script broke off', async (t) => {
   host.faults.shift();
   await error.getByText('Try again').click();
   await page.locator('.write .list', { hasText: 'nowhere' }).waitFor();
+});
+
+test('the search offers a reload when a download breaks off', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  for (const file of [/pagefind\.js/, /pagefind-entry/, /pf_meta/, /wasm\.en/, /pf_index/, /pf_fragment/]) {
+    await t.test(file.source, async (t) => {
+      host.faults = [[file, 'cut']];
+      const { page } = await site.open('code/');
+      t.after(() => page.close());
+      const search = async (): Promise<void> => {
+        await page.click('[data-open-modal]');
+        await page.fill('dialog input', 'nextIndex');
+      };
+      await search();
+      await notice(page, 'could not be downloaded').waitFor();
+
+      host.faults = [];
+      await reloadAfter(page, 'could not be downloaded');
+      await search();
+      await page.locator('dialog a[href*="#"]').first().waitFor();
+      assert.equal(await notice(page, 'could not').count(), 0);
+    });
+  }
+});
+
+test('the editor works without Go’s documentation, and a reload fetches it', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  host.faults = [
+    [/docs\.json/, 'cut'],
+    [COMPILER, 'silent'],
+  ];
+  const { page } = await site.open('steps/');
+  await exercisePage(page).write('nowhere()');
+  await page.locator('.write .list', { hasText: 'nowhere' }).waitFor();
+  await notice(page, 'could not be downloaded').waitFor();
+
+  host.faults.shift();
+  const docs = page.waitForResponse(/docs\.json/);
+  await reloadAfter(page, 'could not be downloaded');
+  await docs;
+  await page.locator('.write .list', { hasText: 'nowhere' }).waitFor();
+  await exercisePage(page).write('time.Slee');
+  await page.keyboard.press('Control+Space');
+  await page.locator('.cm-completionInfo', { hasText: 'pauses' }).waitFor();
+});
+
+test('the next run retries the pack with the rarely used packages', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  host.faults = [[/more\.pack/, 'cut']];
+  const { page } = await openCoding(site, 'code/election/', {
+    ...readFolder(`${root}grader/testdata/correct`),
+    'raft/ring.go': 'package raft\n\nimport "container/ring"\n\nvar _ = ring.New\n',
+  });
+  await page
+    .locator('.told', { hasText: 'more.pack could not be downloaded' })
+    .getByText('Try again')
+    .waitFor();
+  await page.locator('.runbar select.what').selectOption('election/initial');
+  assert.match(await runTests(page), /more\.pack could not be downloaded/);
+
+  host.faults = [];
+  assert.match(await runTests(page), /PASSED/);
+  assert.equal(await page.getByText('could not be downloaded').count(), 0);
+});
+
+test('/run/ retries the grader, which decodes the messages', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const files = ['grader.wasm', 'grader-worker'];
+  host.faults = files.map((file) => [new RegExp(file), 'cut']);
+  const { links } = JSON.parse(readFileSync(`${root}site/tests/released/b13967f.json`, 'utf8'));
+  const { page } = await site.open(links.run);
+  const decode = page.getByRole('button', { name: 'Show the contents of messages' });
+  for (const file of files) {
+    await decode.click();
+    await page.locator('.notice', { hasText: new RegExp(`${file}\\S* could not be downloaded`) }).waitFor();
+    host.faults.shift();
+  }
+
+  await decode.click();
+  await page
+    .getByText(/\{Term: \d+/)
+    .first()
+    .waitFor();
+  assert.equal(await page.getByText('could not be downloaded').count(), 0);
 });
 
 test('a copied link survives a failed download', async (t) => {
