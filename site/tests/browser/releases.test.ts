@@ -131,7 +131,8 @@ test('pages load from the host when the cache cannot be read', async (t) => {
   const { page } = await site.open('quiz/');
   await waitForOfflineCopy(page);
   await site.context.serviceWorkers()[0]!.evaluate(() => {
-    caches.open = caches.match = () => Promise.reject(new Error('damaged storage'));
+    const fail = () => Promise.reject(new Error('damaged storage'));
+    Object.assign(caches, { open: fail, match: fail });
   });
   await page.goto(`${site.url}playground/`);
   await page.locator('.node').first().waitFor();
