@@ -2,6 +2,8 @@ package clinic
 
 import (
 	"fmt"
+	"go/parser"
+	"go/token"
 	"io/fs"
 	"path"
 	"regexp"
@@ -74,7 +76,6 @@ func (c *Case) split() (*txtar.Archive, string, error) {
 }
 
 var (
-	packageClause   = regexp.MustCompile(`(?m)^\x{FEFF}?[ \t]*package raft\b`)
 	importLine      = regexp.MustCompile(`(?m)^(?:import |\t)("[\w./]+")$`)
 	commentOrString = regexp.MustCompile(`//.*|/\*(?s:.*?)\*/|"(?:\\.|[^"\\\n])*"`)
 )
@@ -94,5 +95,11 @@ func withImports(server *txtar.Archive, code string) string {
 			}
 		}
 	}
-	return packageClause.ReplaceAllString(code, "${0}"+imports)
+
+	file, err := parser.ParseFile(token.NewFileSet(), "", code, parser.PackageClauseOnly)
+	if err != nil {
+		return code // the build reports the error
+	}
+	end := file.Name.End() - file.FileStart
+	return code[:end] + imports + code[end:]
 }
