@@ -72,7 +72,7 @@ func (d *faultRun) majorityIsUp() bool {
 		return len(up) > len(ids)/2
 	}
 	for _, m := range possible {
-		if !majority(m.Voters) || m.Joint() && !majority(m.Outgoing) {
+		if !majority(m.Voters) || (m.Joint() && !majority(m.Outgoing)) {
 			return false
 		}
 	}
