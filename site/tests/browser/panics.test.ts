@@ -7,7 +7,7 @@ import { INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
 import { openSite } from './browser.ts';
 import { player, selectServer, setPace } from './playground.ts';
 
-// No known run panics, so this addition to Go's loader causes real panics by passing an argument of the wrong type.
+// No known run panics, so this addition to the web worker causes real panics with an argument of the wrong type.
 const PLANTED_PANICS = `
 {
   const run = Go.prototype.run;
@@ -29,7 +29,7 @@ const PLANTED_PANICS = `
 /** Opens a link to the default cluster with further actions, such as "600 crash S1" for a crash at 600 ms. */
 async function open(t: TestContext, ...actions: string[]): Promise<Page> {
   const site = await openSite({ serviceWorkers: 'block' });
-  await site.context.route('**/wasm_exec*.js*', async (route) => {
+  await site.context.route('**/worker-*.js', async (route) => {
     const body = (await (await route.fetch()).text()) + PLANTED_PANICS;
     await route.fulfill({ contentType: 'text/javascript', body });
   });
