@@ -63,10 +63,14 @@ func (s *watchSession) chooseSubject(hintLevel int, resumesExam bool) (*stepsWat
 
 // moveTo makes exercise n the folder's current exercise, and opens it.
 func (w *stepsWatch) moveTo(n int) error {
-	if err := w.openExercise(n); err != nil {
+	// Save the number before the screen shows the exercise. A learner who sees it may quit, or run grade elsewhere.
+	if err := steps.Grow(w.g.source.Dir, n, w.c.Lang); err != nil {
 		return err
 	}
-	return writeExerciseNumber(w.g.source.Dir, n)
+	if err := writeExerciseNumber(w.g.source.Dir, n); err != nil {
+		return err
+	}
+	return w.openExercise(n)
 }
 
 // openExercise opens exercise n, and adds its code to the folder.
