@@ -113,7 +113,8 @@ func TestLargeSnapshotIsSentOnce(t *testing.T) {
 			l := d.latestLeader()
 			copies, took, wrong := d.catchUp(l, (l+1)%3, c)
 			t.Logf("%.2f copies in %v", copies, time.Duration(took))
-			if wrong += d.wrong + d.v.violation; wrong != "" {
+			wrong += d.wrong + d.v.violation
+			if wrong != "" {
 				t.Error(wrong)
 			}
 			if limit := 2*c.perByte*sim.Time(c.size) + 2*rarely; c.loss == 0 && took > limit {

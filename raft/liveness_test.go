@@ -90,7 +90,8 @@ func (d *faultRun) works() string {
 	term := d.Status(l).Term
 	var last uint64
 	for range 3 {
-		if last = d.start(l); last == 0 {
+		last = d.start(l)
+		if last == 0 {
 			return fmt.Sprintf("leader %d rejected a command", l)
 		}
 		d.RunUntil(d.Now() + sim.Second)

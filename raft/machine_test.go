@@ -54,7 +54,7 @@ func (m *machine) wakeUp() sim.Time {
 	return max(t, m.pausedUntil)
 }
 
-// passInbox passes the received messages to the server as one batch, which the next event ends.
+// passInbox passes the received messages to the server as one batch. The next event ends that batch.
 func (m *machine) passInbox(now sim.Time, fx []sim.Effect) []sim.Effect {
 	for ; len(m.inbox) > 0 && m.inbox[0].at <= now; m.inbox = m.inbox[1:] {
 		ev := &m.inbox[0].event

@@ -25,7 +25,7 @@ export function decodeBackup(text: string): Backup {
   try {
     file = JSON.parse(text);
   } catch {
-    // decodeProgress tells a damaged file from a foreign one.
+    // decodeProgress reports whether the file is damaged, or is not from raftlab.
   }
   if (!isObject(file) || file['version'] !== VERSION)
     return { progress: decodeProgress(text), code: noCode() };
