@@ -403,6 +403,7 @@ export interface Result {
   status: 'passed' | 'failed' | 'skipped' | 'absent' | 'not graded';
   points: number;
   max: number;
+  pointNotes?: Text[];
   parts: PartResult[];
   further?: TestResult[];
   unread?: Text[];
