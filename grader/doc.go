@@ -62,7 +62,7 @@
 //
 // One mistake should fail one test. For example, some leaders repair a follower only after the next call of Start, and
 // only the test agreement/lossy_link takes points for that. For the same reason, a mistake that is unrelated to a
-// test's subject, and so shows up in many tests, can cost only a limited number of points (see [LatentMistake]).
+// test's subject, and so shows up in many tests, fails at most one test in each part (see [LatentMistake]).
 //
 // Students test unfinished programs for weeks, so each part declares the features that its tests use. For example, the
 // part "agreement" must not restart a server, because that needs persistence. The declaration is checked during the

@@ -179,6 +179,7 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 	}
 	if c != nil {
 		f.Cause = c
+		f.markIdleWaits()
 		f.Conclusion = cmp.Or(c.What, f.Conclusion)
 	}
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/floor"
+	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -157,33 +157,57 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		res.Parts = append(res.Parts, part)
 	}
 
-	inCourse := p.courseTests()
-	// With Spec.StopEarly, only the first `judged` tests get a verdict, and the rest are skipped.
-	judged := pl.testsToRun(outcomes)
-	charges := newCharges(p.lab)
-	for i, t := range pl.tests {
-		test := t.result(Skipped)
-		if i < judged {
-			var err error
-			test, err = pl.testResult(i, outcomes, charges)
-			if err != nil {
-				return nil, err
-			}
+	for i := range res.Parts {
+		if err := p.scorePart(pl, i, outcomes, &res.Parts[i]); err != nil {
+			return nil, err
 		}
-		if len(inCourse) > 0 {
-			test.InCourse = new(inCourse[t.Test])
-		}
-		test.SetsFloor = p.setsFloor(t.Test)
-		part := &res.Parts[t.part]
-		part.Tests = append(part.Tests, *test)
 	}
-
-	p.raiseToFloors(res)
 	res.sum()
 	return res, nil
 }
 
-// setsFloor reports whether t counts toward the floor of its part's points (see package floor). Unlike
+// scorePart adds the tests of pl.parts[index] to part, with the points that they earn under the default policy.
+func (p *Program) scorePart(pl *plan, index int, outcomes []*Outcome, part *PartResult) error {
+	// With Spec.StopEarly, only the first `judged` tests get a verdict, and the rest are skipped.
+	judged := pl.testsToRun(outcomes)
+	var planned []int // indexes in pl.tests
+	var tests []score.Test
+	for i, t := range pl.tests {
+		if t.part != index {
+			continue
+		}
+		facts := score.Test{Name: t.Part.Name + "/" + t.Name, Max: t.Points, InCourse: p.setsFloor(t.Test)}
+		if i < judged {
+			var err error
+			if facts.Outcome, facts.Mistake, err = pl.summarize(i, outcomes); err != nil {
+				return err
+			}
+		}
+		planned = append(planned, i)
+		tests = append(tests, facts)
+	}
+
+	isWhole := slices.ContainsFunc(p.lab.Parts, func(declared *script.Part) bool {
+		return declared.Name == part.Name && len(declared.Tests) == len(tests)
+	})
+	inCourse := p.courseTests()
+	for k, s := range score.Part(tests, score.Policy{NoFloor: !isWhole}) {
+		t := pl.tests[planned[k]]
+		res := t.result(Skipped)
+		if tests[k].Outcome != score.Skipped {
+			res = pl.testResult(planned[k], outcomes, s)
+		}
+		res.Mistake = tests[k].Mistake
+		res.SetsFloor = tests[k].InCourse
+		if len(inCourse) > 0 {
+			res.InCourse = new(inCourse[t.Test])
+		}
+		part.Tests = append(part.Tests, *res)
+	}
+	return nil
+}
+
+// setsFloor reports whether t counts toward the floor of its part's points (see package score). Unlike
 // TestResult.InCourse, this ignores the student's _test.go files, because deleting a test there must not earn points.
 func (p *Program) setsFloor(t *script.Test) bool {
 	if !t.OnlyHarm {
@@ -195,53 +219,39 @@ func (p *Program) setsFloor(t *script.Test) bool {
 	return t.CourseTest != ""
 }
 
-// raiseToFloors raises the points of each part of res to its floor. It skips parts of which only some tests ran.
-func (p *Program) raiseToFloors(res *Result) {
-	for _, part := range res.Parts {
-		isWhole := func(declared *script.Part) bool {
-			return declared.Name == part.Name && len(declared.Tests) == len(part.Tests)
-		}
-		isSkipped := func(t TestResult) bool { return t.Status == Skipped }
-		if !slices.ContainsFunc(p.lab.Parts, isWhole) || slices.ContainsFunc(part.Tests, isSkipped) {
-			continue
-		}
-
-		var tests []floor.Test
-		for _, t := range part.Tests {
-			tests = append(tests, floor.Test{Points: t.Points, Max: t.Max, InCourse: t.SetsFloor})
-		}
-		for i, raise := range floor.Raises(tests) {
-			part.Tests[i].FloorPoints = raise
-			part.Tests[i].Points += raise
-		}
-	}
-}
-
-// testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass.
-//
-// There is one exception. Some mistakes, such as an unsaved vote, do no damage in the test as written, but fail the
-// run when the grader adds a crash (see [LatentMistake]). Such a failure is waived if earlier tests already lost
-// enough points for the same mistake. The parameter `charges` tracks those losses.
-func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestResult, error) {
+// summarize returns the outcome of pl.tests[i] over all its runs, and the kind of mistake if the outcome is latent. It
+// returns an error if a run that the verdict needs is missing.
+func (pl *plan) summarize(i int, outcomes []*Outcome) (outcome score.Outcome, mistake string, err error) {
 	t := pl.tests[i]
-	// These are the test's outcomes, up to a failure that makes its remaining runs unnecessary.
-	decisive, _ := pl.decisiveOutcomes(i, outcomes)
-
-	// Check that every outcome that the verdict needs is present.
+	outcome = score.Passed
 	for k := range t.seeds {
 		seed := pl.runs[t.first+k].seed
 		out := outcomes[t.first+k]
-		if out == nil || out.Run.Seed != seed || (out.Run.Status != Passed && out.Run.Status != Failed) {
-			return nil, fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
+		switch {
+		case out == nil || out.Run.Seed != seed || (out.Run.Status != Passed && out.Run.Status != Failed):
+			return 0, "", fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
+		case out.Latent == nil && out.Run.Status == Failed:
+			outcome, mistake = score.Failed, ""
+		case out.Latent != nil && outcome == score.Passed:
+			outcome, mistake = score.Latent, out.Latent.Kind
 		}
 		if pl.spec.skipsRest(out) {
 			break
 		}
 	}
+	return outcome, mistake, nil
+}
 
+// testResult returns the result of pl.tests[i], which has the score s.
+func (pl *plan) testResult(i int, outcomes []*Outcome, s score.Score) *TestResult {
+	t := pl.tests[i]
 	res := t.result(Passed)
-	res.Points = t.Points
-	res.SameMistakeAs = charges.settle(t.Test, decisive)
+	res.Points = s.Points
+	res.FloorPoints = s.Floor
+	res.SameMistakeAs = s.SameMistakeAs
+
+	// These are the test's outcomes, up to a failure that makes its remaining runs unnecessary.
+	decisive, _ := pl.decisiveOutcomes(i, outcomes)
 	for k, out := range decisive {
 		// If the failure is waived, list the passing version of the run, for example the one without the added crash.
 		if out.Latent != nil && res.SameMistakeAs != "" {
@@ -252,7 +262,6 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))
 		if out.Run.Status == Failed {
 			res.Status = Failed
-			res.Points = 0
 			res.Failure = cmp.Or(res.Failure, out.Failure)
 		}
 		// This failure counts. With FailFast, or after a very slow failure, the result omits the remaining runs.
@@ -261,7 +270,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 			break
 		}
 	}
-	return res, nil
+	return res
 }
 
 // result returns a TestResult for t with the given status, no earned points and no runs.
@@ -272,7 +281,7 @@ func (t plannedTest) result(s Status) *TestResult {
 // newResult returns a Result that identifies the grader, the lab and the program, and contains no tests yet.
 func (p *Program) newResult() *Result {
 	res := &Result{
-		Format: ResultFormat, Grader: Version(), Lab: p.lab.Name, LabHash: p.lab.Hash,
+		Format: ResultFormat, Rules: score.Rules, Grader: Version(), Lab: p.lab.Name, LabHash: p.lab.Hash,
 		Program: p.kind, Module: p.ModuleHash(), Go: p.goRelease(), Raft: p.raft(), Timing: p.timing,
 	}
 	res.Timing.Total = p.timing.Build + p.timing.Compile
@@ -292,11 +301,12 @@ func (p *Program) newResult() *Result {
 // roundPoints removes floating-point error, so that the points of a part's tests add up exactly to the part's points.
 func roundPoints(points float64) float64 { return math.Round(points*1e9) / 1e9 }
 
-// sum derives the totals from the results of the tests: the status and points of each part, and the status, points and
-// hash of r. Points and Max must be zero beforehand, both in r and in its parts.
+// sum derives the totals from the results of the tests: the status and points of each part, and the status, points,
+// notes and hash of r. Points and Max must be zero beforehand, both in r and in its parts.
 func (r *Result) sum() {
 	h := sha256.New()
 	r.Status = Passed
+	var parts []score.ShownPart
 	for i := range r.Parts {
 		p := &r.Parts[i]
 		if p.Status == Absent {
@@ -304,7 +314,9 @@ func (r *Result) sum() {
 		}
 
 		p.Status = Passed
+		shown := score.ShownPart{Name: p.Name}
 		for _, t := range p.Tests {
+			shown.Scores = append(shown.Scores, score.Score{Points: t.Points, Floor: t.FloorPoints, SameMistakeAs: t.SameMistakeAs})
 			p.Points += t.Points
 			p.Max += t.Max
 			switch {
@@ -321,6 +333,8 @@ func (r *Result) sum() {
 
 		p.Points, p.Max = roundPoints(p.Points), roundPoints(p.Max)
 		r.Points, r.Max = roundPoints(r.Points+p.Points), roundPoints(r.Max+p.Max)
+		parts = append(parts, shown)
 	}
+	r.PointNotes = score.Explain(parts)
 	r.Hash = hex.EncodeToString(h.Sum(nil))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -246,11 +247,13 @@ func Replay(ctx context.Context, p *Program, r *Reproducer) (*TestResult, *Trace
 func testResult(t *script.Test, out *Outcome) *TestResult {
 	pl := &plan{spec: Spec{Seed: out.Run.Seed, Seeds: 1}}
 	pl.add(t, 0)
-	res, err := pl.testResult(0, []*Outcome{out}, new(charges))
+	outcomes := []*Outcome{out}
+	outcome, mistake, err := pl.summarize(0, outcomes)
 	if err != nil {
 		panic(err) // unreachable: the plan needs only this one outcome
 	}
-	return res
+	scores := score.Part([]score.Test{{Max: t.Points, Outcome: outcome, Mistake: mistake}}, score.Policy{})
+	return pl.testResult(0, outcomes, scores[0])
 }
 
 // WriteTo writes r as a zip archive. The same failure always gives the same bytes.

@@ -71,6 +71,9 @@ type Result struct {
 	// Grader is the version of raftlab that produced the result.
 	Grader string `json:"grader"`
 
+	// Rules is the version of the rules for points. It is absent in the results of releases that had no such version.
+	Rules int `json:"rules,omitempty"`
+
 	// Lab is the name of the lab, such as "raft".
 	Lab string `json:"lab"`
 
@@ -121,6 +124,10 @@ type Result struct {
 
 	// Max is the sum of the points available in Parts. Tests that were not selected don't count.
 	Max float64 `json:"max"`
+
+	// PointNotes explains the points wherever a latent mistake, a part's floor or the instructor's cap has changed them.
+	// It is absent otherwise.
+	PointNotes []i18n.Text `json:"pointNotes,omitempty"`
 
 	// Parts lists the selected parts, in the lab's order.
 	Parts []PartResult `json:"parts"`
@@ -266,12 +273,13 @@ type TestResult struct {
 	// is absent unless the test failed.
 	Failure *Failure `json:"failure,omitempty"`
 
-	// SameMistakeAs is set if this test's failure was waived, because an earlier test already lost points for the same
-	// bug (a [LatentMistake]). It names that test, as "part/test". This test then passes, and Runs lists versions of
-	// its runs in which the bug did no damage.
-	//
-	// If the instructor hides the earlier test or makes it cost no points, SameMistakeAs can be cleared or name
-	// another test (see batch/grade_latent.go).
+	// Mistake is set if runs failed, but only for latent mistakes. It is the [LatentMistake.Kind] of the first such run.
+	// Of the tests in a part that have the same Mistake, only one fails.
+	Mistake string `json:"mistake,omitempty"`
+
+	// SameMistakeAs is set if this test's failure was waived, because another test lost points for the same Mistake. It
+	// names that test, as "part/test". This test then passes, and Runs lists versions of its runs in which the bug did
+	// no damage. It is absent if the instructor hides the other test.
 	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
 
 	// Waived is the failure that doesn't count, because the test named in SameMistakeAs already lost points for the

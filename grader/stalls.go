@@ -52,6 +52,12 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 		waits := activity.Waits(parseSources(sources), dumps[*stuck.Leader])
 		f.Activity = append(f.Activity, Activity{Node: *stuck.Leader, Peer: -1, Since: stuck.Since, Waits: waits})
 	}
+	f.markIdleWaits()
+}
+
+// markIdleWaits must be called after each change to f's waits or cause.
+func (f *Failure) markIdleWaits() {
+	f.Activity = diagnosis.MarkIdleWaits(f.Activity, f.Servers, f.Cause)
 }
 
 // addPaths adds to f.Activity the code paths that the stuck nodes' goroutines took, according to the execution trace.
@@ -95,6 +101,7 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 		a.MorePaths = len(paths) - len(a.Paths)
 		room -= activity.Height(a.Paths)
 	}
+	f.markIdleWaits()
 }
 
 // addMissedResult sets the cause of f if the stuck server applied an entry whose Submit still waits. That says more

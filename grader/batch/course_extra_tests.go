@@ -28,20 +28,32 @@ func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
 	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
 }
 
-// labPoints returns the points that the lab gives a test. If the course file counts only MIT's tests, their points are
-// scaled up, so that each part of the lab keeps its total.
-func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
-	all, counted := 0.0, 0.0
-	for _, other := range t.Part.Tests {
-		all += other.Points
-		if !c.isAdvisory(lab, other) {
-			counted += other.Points
+// coursePoints returns the points of t if only MIT's tests count. The tests of one MIT part have equal shares of the
+// points of the lab's parts in which they are. For example, the eight tests of 3C share the 35 points of "persistence"
+// and "partition", even if the course grades only one of the two.
+func (c *Course) coursePoints(lab *grader.Lab, t *script.Test) float64 {
+	points, tests := 0.0, 0
+	for _, p := range lab.Parts {
+		isShared := func(alias string) bool {
+			return t.Part.HasName(alias) && t.Part.AliasInEdition(alias, c.Profile) && p.AliasInEdition(alias, c.Profile)
+		}
+		if p.Name != t.Part.Name && !slices.ContainsFunc(p.Aliases, isShared) {
+			continue
+		}
+
+		partPoints, counted := 0.0, 0
+		for _, other := range p.Tests {
+			partPoints += other.Points
+			if !c.isAdvisory(lab, other) && other.Points > 0 {
+				counted++
+			}
+		}
+		if counted > 0 {
+			points += partPoints
+			tests += counted
 		}
 	}
-	if counted == all || counted == 0 {
-		return t.Points
-	}
-	return t.Points * all / counted
+	return points / float64(tests)
 }
 
 // validateExtraTests checks a course file that counts only MIT's tests. It returns an error if no test of the lab
@@ -105,7 +117,8 @@ func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
 	tests := []grader.TestResult{}
 	for _, t := range g.extraTests {
 		if t.result != nil && !(hideTests && t.Hidden) {
-			res := *t.result
+			res := *withoutWaiver(t.result)
+			res.FloorPoints = 0
 			res.Points = 0
 			res.Max = 0
 			res.InCourse = new(false)

@@ -65,7 +65,9 @@ func Merge(s *Store, dirs []string) (int, error) {
 			spec = other.spec
 			first = dir
 		}
-		if a, b := spec.settings(), other.spec.settings(); a.Key("") != b.Key("") {
+		a, b := spec.settings(), other.spec.settings()
+		b.Rules = a.Rules // each result keeps its rules for points, and review.checkRules warns if they differ
+		if a.Key("") != b.Key("") {
 			return 0, i18n.Errorf(
 				"%s was graded differently from the other folders. Differences: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",

@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/policy"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
-	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -273,10 +272,7 @@ func formatChange(why i18n.Text, before, after float64) i18n.Text {
 	return i18n.Sprintf("%s: %s → %s", "%s：%s → %s", why, twoDecimals(before), twoDecimals(after))
 }
 
-// violatesSafety reports whether the test failed because a safety property was violated.
-func (t TestGrade) violatesSafety() bool {
-	return t.result != nil && t.result.Failure != nil && t.result.Failure.Kind == check.Safety
-}
+func (t TestGrade) violatesSafety() bool { return t.unsafe }
 
 // cappedPoints sums the points of the given lab parts. A part with a safety violation earns at most the percentage in
 // the course setting safety.part_cap. `steps` has a line of explanation for each part that was capped.

@@ -66,6 +66,8 @@ func TestTheFloorNeedsAWholePartOfALabWithOnlyHarm(t *testing.T) {
 func TestTheFloorFollowsTheCourseFile(t *testing.T) {
 	p := floorProgram(t, "only_harm = True")
 	res := mustGrade(t, p, grader.Spec{})
+	earlier := *res
+	earlier.Rules = 0
 	for _, c := range []struct {
 		name   string
 		course Course
@@ -74,7 +76,8 @@ func TestTheFloorFollowsTheCourseFile(t *testing.T) {
 	}{
 		{"no settings", Course{}, res, 6},
 		{"points for the part", Course{Points: map[string]float64{"p": 80}}, res, 60},
-		{"points for a test", Course{Points: map[string]float64{"p/a": 1}}, res, 2},
+		{"points for a test", Course{Points: map[string]float64{"p/a": 1}}, res, 6},
+		{"points for a test, under the earlier rules", Course{Points: map[string]float64{"p/a": 1}}, &earlier, 2},
 		{"dropped tests", Course{Tests: TestRules{Drop: []string{"p/a", "p/c", "p/d", "p/e"}}}, res, 3},
 		{"a hidden test", Course{Due: Time{time.Unix(1, 0)}, Feedback: FeedbackRules{Hidden: []string{"p/a"}}}, res, 1},
 		{"a result of an earlier release", Course{}, beforeTheFloor(res), 2},

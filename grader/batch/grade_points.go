@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
@@ -103,86 +104,10 @@ type TestGrade struct {
 	FullMarks bool `json:"fullMarks,omitempty"`
 
 	floorPoints float64 // the share of Points that comes from the part's floor
+	unsafe      bool    // the test found a safety violation
 
 	result *grader.TestResult // nil if the test did not run, or if FullMarks is set
 	record *Record            // the stored grading that contains this test's result
-}
-
-// score converts the test results in a record to the course's points. It applies no caps or penalties.
-func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
-	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
-	results := make(map[string]*grader.TestResult)
-	if r.Result != nil {
-		g.Hash = r.Result.Hash
-		for i := range r.Result.Parts {
-			for k := range r.Result.Parts[i].Tests {
-				t := &r.Result.Parts[i].Tests[k]
-				results[t.Part+"/"+t.Name] = t
-			}
-		}
-	}
-	c.chargeLatentMistakes(lab, results)
-
-	if c.Tests.Further == extraAdvice {
-		g.extraTests = []TestGrade{}
-	}
-	for _, p := range lab.Parts {
-		if len(r.Spec.Parts) > 0 && !slices.Contains(r.Spec.Parts, p.Name) {
-			continue
-		}
-		var grades []TestGrade
-		points := c.pointsOf(lab, p)
-		for i, t := range p.Tests {
-			if matchesTest(c.Tests.Drop, t) {
-				continue
-			}
-
-			tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
-				Hidden: matchesTest(c.Feedback.Hidden, t), record: r}
-			res := results[p.Name+"/"+t.Name]
-			if res != nil && matchesTest(c.Tests.EnforceAdvice, t) && !c.isAdvisory(lab, t) {
-				res = lab.EnforceAdvice(res)
-			}
-			if res != nil && c.Feedback.HideLines {
-				res = res.WithoutLines()
-			}
-
-			if c.isAdvisory(lab, t) {
-				tg.result = res
-				g.extraTests = append(g.extraTests, tg)
-				continue
-			}
-
-			if res != nil {
-				tg.Status = res.Status
-				tg.result = res
-				if res.Max > 0 {
-					tg.Points = points[i] * (res.Points - res.FloorPoints) / res.Max
-				} else if res.Status == grader.Passed {
-					tg.Points = points[i]
-				}
-				if matchesTest(c.Tests.FullMarks, t) && res.Status != grader.Passed {
-					tg.Points = points[i]
-					tg.Status = grader.Passed
-					tg.FullMarks = true
-					tg.result = nil
-				}
-			}
-
-			grades = append(grades, tg)
-		}
-
-		c.raiseToFloor(p, grades, results)
-		for _, tg := range grades {
-			g.Points += tg.Points
-			g.Max += tg.Max
-		}
-		g.Tests = append(g.Tests, grades...)
-	}
-
-	g.Points = round(g.Points)
-	g.Max = round(g.Max)
-	return g
 }
 
 // round rounds points to four decimals, which removes the floating-point error of adding fractions.
@@ -191,7 +116,9 @@ func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 // pointsOf returns the maximum points of each test in p. If the course file sets the points of the part, the part's
 // tests share them in proportion to unscaledPoints. The course file may also set the points of an alias that covers
 // several parts, such as "3C". The tests of all graded parts with that alias then share the points.
-func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
+//
+// The parameter `rules` is the class's Spec.Rules.
+func (c *Course) pointsOf(lab *grader.Lab, p *script.Part, rules int) []float64 {
 	key := c.pointsKey(p)
 	sum := 0.0
 	for _, other := range lab.Parts {
@@ -199,14 +126,14 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 		sharesPoints := c.gradesPart(other) && sameName
 		if other == p || sharesPoints {
 			for _, t := range other.Tests {
-				sum += c.unscaledPoints(lab, t)
+				sum += c.unscaledPoints(lab, t, rules)
 			}
 		}
 	}
 
 	points := make([]float64, len(p.Tests))
 	for i, t := range p.Tests {
-		points[i] = c.unscaledPoints(lab, t)
+		points[i] = c.unscaledPoints(lab, t, rules)
 		if key != "" && sum > 0 {
 			points[i] *= c.Points[key] / sum
 		}
@@ -231,8 +158,8 @@ func (c *Course) pointsKey(p *script.Part) string {
 //  1. A test that is dropped or only gives advice has no points.
 //  2. If the course file sets points for t, they count.
 //  3. If the course file sets points for older tests that t replaces, their sum counts.
-//  4. Otherwise the lab's points count.
-func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
+//  4. Otherwise the lab's points count. If extra tests only give advice, their points go to MIT's tests.
+func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test, rules int) float64 {
 	if matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
 		return 0
 	}
@@ -249,8 +176,13 @@ func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
 		sum += n
 		set = set || ok
 	}
-	if set {
+	switch {
+	case set:
 		return sum
+	case c.Tests.Further != extraAdvice || t.Points == 0:
+		return t.Points
+	case rules < score.Rules:
+		return c.legacyCoursePoints(lab, t)
 	}
-	return c.labPoints(lab, t)
+	return c.coursePoints(lab, t)
 }

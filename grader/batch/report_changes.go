@@ -284,8 +284,13 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		"测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
 	if g.record.Result != nil {
 		shown, _ := g.visibleResult(false)
+		notes := shown.PointNotes
+		shown.PointNotes = nil // each note gets a line of its own
 		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
 			lines = append(lines, i18n.Verbatim("  ").Add(tally))
+		}
+		for _, note := range notes {
+			lines = append(lines, i18n.Verbatim("  ").Add(note))
 		}
 		if g.extraTests != nil {
 			lines = append(lines, i18n.New("  Extra tests cost no points.", "  额外测试不计分。"))

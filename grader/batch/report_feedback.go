@@ -179,7 +179,7 @@ func (g *Grade) explainNoResult(v view) []byte {
 // Apply returns a copy of res that is scored with the points from the course file. The copy omits the tests that are
 // still hidden from students at the given time. The second result is the number of these tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
-	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
+	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
 	hideTests := c.hidesTestsAt(now)
 	shown, hidden := g.visibleResult(hideTests)
 
@@ -194,9 +194,12 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 		if points, caps := c.cappedPoints(tests, []string{p.Name}); caps != nil {
 			shown.Points = round(shown.Points - p.Points + points)
 			p.Points = points
+			shown.PointNotes = append(shown.PointNotes, caps...)
 		}
 	}
-	shown.Points, _ = c.cappedTotal(tests, shown.Points, g.Max)
+	total, caps := c.cappedTotal(tests, shown.Points, g.Max)
+	shown.Points = total
+	shown.PointNotes = append(shown.PointNotes, caps...)
 	return shown, hidden
 }
 
@@ -240,6 +243,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				inCourse = new(true) // the tests that MIT's lab lacks were moved to res.Further
 			}
 			if tg.FullMarks {
+				t = *withoutWaiver(&t)
 				t.Status = grader.Passed
 				t.Failure = nil
 				t.Races = nil
@@ -273,11 +277,15 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 		res.Max = round(res.Max + part.Max)
 	}
 
+	// Result.Only writes the notes anew, for the course's points and the visible tests.
+	res.PointNotes = res.Only(everyTest).PointNotes
 	if g.hideLines || res.Status != grader.Passed {
 		res.Vet = nil
 	}
 	return &res, hidden
 }
+
+func everyTest(*grader.TestResult) bool { return true }
 
 // writeReplayPage writes the HTML replay of the first failing run, and reports whether it wrote the page. There is no
 // page if the trace was not kept or the test is hidden. There is also none while seeds are hidden, because a trace

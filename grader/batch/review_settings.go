@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
@@ -32,6 +33,7 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 			"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
+	r.checkRules()
 
 	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
@@ -59,9 +61,10 @@ func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 		wanted = *f.spec
 	}
 
-	// Ignore the differences that an upgrade of the grader causes: its version, its default limits and its built-in
-	// labs.
+	// Ignore the differences that an upgrade of the grader causes: its version, rules for points, default limits and
+	// built-in labs.
 	wanted.Grader = f.spec.Grader
+	wanted.Rules = f.spec.Rules
 	wanted.Hash = lab.Hash
 	if f.course.Limits == (LimitRules{}) {
 		wanted.Limits = f.spec.Limits
@@ -88,7 +91,7 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		other.Points = maps.Clone(c.Points)
 		other.Points[name]++
 		check("points."+name, func(p *script.Part) bool {
-			return !slices.Equal(c.pointsOf(lab, p), other.pointsOf(lab, p))
+			return !slices.Equal(c.pointsOf(lab, p, score.Rules), other.pointsOf(lab, p, score.Rules))
 		})
 	}
 

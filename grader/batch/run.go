@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/score"
 )
 
 // Options configures Run.
@@ -222,7 +223,7 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 
 	s := Spec{
 		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
-		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder,
+		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
 	}
 	if c.Raft.IsReference() {
 		s.Raft = c.Raft

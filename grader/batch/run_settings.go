@@ -229,6 +229,7 @@ func (s *Spec) changes(now *Spec) []i18n.Text {
 		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},
 		{"the seeds", "种子", [2]any{a.Seed, a.Seeds}, [2]any{b.Seed, b.Seeds}},
 		{"the limits", "限额", a.Limits, b.Limits},
+		{"the rules for points", "计分规则", a.Rules, b.Rules},
 	} {
 		if c.was != c.now {
 			list = append(list, i18n.New(c.en, c.zh))

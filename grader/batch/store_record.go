@@ -62,6 +62,9 @@ type Spec struct {
 	Seed   uint64 `json:"seed"`  // the first seed of each test
 	Seeds  int    `json:"seeds"` // runs per test; 0 means each test's default
 	Limits Limits `json:"limits"`
+	// Rules is the version of the rules by which a course file sets points. Later submissions get the version of the
+	// class's first batch, so that a test is worth the same for everyone.
+	Rules int `json:"rules,omitempty"`
 }
 
 // DefaultLimits returns generous limits, which no legitimate submission is known to reach.

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/score"
 )
 
 // Verification is the comparison of a stored result with a new grading of the same submission.
@@ -105,7 +106,7 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 		return v, nil
 	}
 
-	// A mistake that shows up in several tests costs points only in the first of them, so the points depend on which
+	// A mistake that shows up in several tests costs points only in one of them, so the points depend on which
 	// tests run. The stored result has fewer tests than we just ran, perhaps because of --run. Try again with exactly
 	// its tests.
 	spec.Match = testPattern(was)
@@ -317,12 +318,33 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("status", was.Status, is.Status)
 }
 
+// withFloorsOf returns a copy of `is` that has a floor only in the parts in which `was` has one. A stored result lacks
+// the floor if an earlier release wrote it, or if it has only some of a part's tests. That is no sign of a forgery,
+// because the floor only adds points. Each floor is computed from the tests that `is` still has, because a course file
+// may have dropped the others.
+func withFloorsOf(was, is *grader.Result) *grader.Result {
+	res := is.Only(everyTest)
+	for _, p := range res.Parts {
+		var tests []score.Test
+		for _, t := range p.Tests {
+			tests = append(tests, factsOf(&t, t.Max))
+		}
+		isRaised := func(t grader.TestResult) bool { return t.Part == p.Name && t.FloorPoints > 0 }
+		for i, s := range score.Part(tests, score.Policy{NoFloor: !slices.ContainsFunc(testsOf(was), isRaised)}) {
+			p.Tests[i].Points = s.Points
+			p.Tests[i].FloorPoints = s.Floor
+		}
+	}
+	return res.Only(everyTest) // adds up the points again
+}
+
 // compareExtraTests handles a stored result that was graded with tests.further = "advice". With that setting,
 // raftlab's extra tests (those not in MIT's lab) have no points, and are listed in Result.Further. The function
 // compares these tests. It returns the new result with the same setting applied, so that the remaining points are
 // comparable.
 func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result {
 	course := &Course{Profile: was.Edition, Tests: TestRules{Further: extraAdvice}}
+	is.Rules = was.Rules
 	is, _ = course.Apply(v.lab, is, time.Time{})
 	for _, t := range was.Further {
 		var again *grader.TestResult

@@ -3,9 +3,6 @@ package report
 // This file writes advice: remarks that cost no points.
 
 import (
-	"slices"
-	"strings"
-
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report/internal/advice"
 )
@@ -13,45 +10,30 @@ import (
 // writeAdvice writes the advice for all passing tests. Then it lists the failures of the extra tests, which MIT's lab
 // lacks and which cost no points here.
 func (r *Report) writeAdvice(res *grader.Result) {
+	for i, item := range SelectedAdvice(res) {
+		if i == 0 {
+			r.writeSection(r.localize(advice.Heading()), "")
+		}
+		r.writeText("    ", item.Test+": "+r.localize(item.Text), r.style.plain)
+	}
+	r.writeExtraFailures(res)
+}
+
+// SelectedAdvice returns the advice that the report of res shows, for the website. It mentions each kind of mistake
+// once, and omits those that failed a test. The texts can contain a program's output.
+func SelectedAdvice(res *grader.Result) (items []advice.Item) {
 	tests := allTests(res)
 	findings := make([]advice.Findings, len(tests))
 	for i := range tests {
 		findings[i] = advice.Find(&tests[i])
 	}
 
-	first := true
-	for i, lines := range advice.Select(findings, r.opts.Lang) {
-		for _, line := range lines {
-			if first {
-				r.writeSection(r.localize(advice.Heading()), "")
-				first = false
-			}
-			r.writeText("    ", fullName(&tests[i])+": "+sanitize(line), r.style.plain)
+	for i, texts := range advice.SelectTexts(findings) {
+		for _, text := range texts {
+			items = append(items, advice.Item{Test: fullName(&tests[i]), Text: text})
 		}
 	}
-
-	r.writeExtraFailures(res)
-}
-
-// writeSameMistakes writes how many tests kept their points because another test already lost points for the same
-// mistake.
-func (r *Report) writeSameMistakes(res *grader.Result) {
-	count := 0
-	var penalized []string
-	for _, t := range allTests(res) {
-		if t.SameMistakeAs == "" {
-			continue
-		}
-		count++
-		if !slices.Contains(penalized, t.SameMistakeAs) {
-			penalized = append(penalized, t.SameMistakeAs)
-		}
-	}
-
-	if count > 0 {
-		text := advice.SameMistakes(count, strings.Join(penalized, r.msg.comma))
-		r.writeText("  ", r.localize(text), r.style.plain)
-	}
+	return items
 }
 
 // allTests returns the tests of all parts, followed by the extra tests that carry no points.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, in English and Chinese texts alike.
@@ -35,7 +36,7 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 
 	f.Activity = slices.Clone(f.Activity)
 	for i, a := range f.Activity {
-		f.Activity[i].Waits = relevantWaits(failure, a)
+		f.Activity[i].Waits = diagnosis.RelevantWaits(a, f.Servers, f.Cause)
 	}
 	return f
 }

@@ -13,11 +13,20 @@ import (
 )
 
 // Tally returns two counts of passed tests as text: one for the tests that the MIT course also has, and one for
-// raftlab's extra tests. The counts are omitted if the code is not a checkout of MIT's repository. A sentence follows
-// if the floor has raised the points of a part. Tally returns "" if tests were skipped.
+// raftlab's extra tests. The counts are omitted if the code is not a checkout of MIT's repository. Each of
+// res.PointNotes follows on a line of its own. The counts are also omitted if tests were skipped.
 //
 // Students read the first count as a prediction of "go test". If that can't build, Tally says so instead.
 func Tally(res *grader.Result, lang string) string {
+	lines := []string{countCourseTests(res, lang)}
+	for _, note := range res.PointNotes {
+		lines = append(lines, sanitize(note.In(lang)))
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
+// countCourseTests returns the counts for Tally, or "".
+func countCourseTests(res *grader.Result, lang string) string {
 	if countTests(res.Parts...).skipped > 0 {
 		return ""
 	}
@@ -54,32 +63,13 @@ func Tally(res *grader.Result, lang string) string {
 	if extra.all > 0 {
 		fmt.Fprintf(&b, m.extraTests, extra.passed, extra.all)
 	}
-	return strings.TrimSpace(b.String() + " " + m.describeFloors(res))
-}
-
-// describeFloors returns a sentence that names the parts whose points were raised to their floor, or "".
-func (m *messages) describeFloors(res *grader.Result) string {
-	var raised []string
-	for _, p := range res.Parts {
-		added := 0.0
-		for _, t := range p.Tests {
-			added += t.FloorPoints
-		}
-		if added > 0 {
-			raised = append(raised, fmt.Sprintf(m.floorPart, formatNumber(added), sanitize(p.Name)))
-		}
-	}
-
-	if len(raised) == 0 {
-		return ""
-	}
-	return fmt.Sprintf(m.floor, strings.Join(raised, m.comma))
+	return strings.TrimSpace(b.String())
 }
 
 // writeTally writes the text that Tally returns, unless it is empty.
 func (r *Report) writeTally(res *grader.Result) {
-	if s := Tally(res, r.opts.Lang); s != "" {
-		r.writeText("  ", s, r.style.plain)
+	for line := range strings.Lines(Tally(res, r.opts.Lang)) {
+		r.writeText("  ", strings.TrimSpace(line), r.style.plain)
 	}
 }
 

@@ -95,8 +95,6 @@ type messages struct {
 	extraHead    string
 	extraLine    string // args: list of test names, message
 	nextSentence string // args: a sentence to append to another
-	floor        string // args: a list of floorPart
-	floorPart    string // args: added points, part
 	postponed    string // args: number of skipped tests, part
 	undecided    string // args: number of runs, description of the first run
 	testAndSeed  string // args: test, seed
@@ -222,8 +220,6 @@ var english = messages{
 		"Wait with time.Sleep, a channel or a sync.Cond.",
 	undecided:     "The clients' results were not checked in %d runs: too many operations. The first one: %s",
 	testAndSeed:   "%s, seed %d",
-	floor:         "A part earns at least three quarters of what MIT's tests alone would earn, which adds %s.",
-	floorPart:     "%s points to %s",
 	postponed:     "%d tests were skipped, because they need code from part 2C or 3C. To run them: grade %s",
 	builtWith:     "Built with %s, module %s",
 	seedAndHashes: "Seed %d, tests %s, all runs %s",
@@ -340,8 +336,6 @@ var chinese = messages{
 	postponed:     "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
 	builtWith:     "由 %s 构建，模块 %s",
 	seedAndHashes: "种子 %d，测试 %s，全部运行 %s",
-	floor:         "每个部分至少得到只按 MIT 的测试计分时的四分之三，因此%s。",
-	floorPart:     "%[2]s 加了 %[1]s 分",
 
 	budgets: "限额", budgetName: "度量", used: "实际", limit: "上限", noBudgets: "没有测试度量限额",
 

@@ -82,7 +82,6 @@ func (r *Report) writeRemarks(res *grader.Result) {
 		r.printf("\n")
 		r.writeText("  ", r.localize(mistake), r.style.engine)
 	}
-	r.writeSameMistakes(res)
 	r.writePostponedTests(res)
 	r.writeUndecided(res)
 	r.writeBusyLoops(res)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/shards"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
@@ -156,6 +157,7 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 		n := min(max(p.Hints, 0), len(f.Hints))
 		shown.Hints = f.Hints[:n]
 		info.MoreHints = len(f.Hints) - n
+		shown.Activity = diagnosis.MarkIdleWaits(f.Activity, f.Servers, f.Cause) // earlier releases stored no marks
 		info.Failure = &shown
 	}
 

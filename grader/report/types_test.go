@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
+	"github.com/raftlab/raftlab/grader/report/internal/advice"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 )
@@ -51,6 +52,7 @@ func TestPageTypes(t *testing.T) {
 			reflect.TypeFor[livecluster.Scenario](): "LiveScenario",
 			reflect.TypeFor[livecluster.Action]():   "LiveAction",
 			reflect.TypeFor[livecluster.Update]():   "LiveUpdate",
+			reflect.TypeFor[advice.Item]():          "AdviceItem",
 			reflect.TypeFor[labList]():              "Lab",
 			reflect.TypeFor[grader.Variables]():     "VariablesInfo",
 			reflect.TypeFor[[]any]():                "Plain[]",
@@ -67,7 +69,7 @@ func TestPageTypes(t *testing.T) {
 	w.WriteString(typesHead)
 	for _, root := range []reflect.Type{
 		reflect.TypeFor[Decoded](), reflect.TypeFor[runInfo](), reflect.TypeFor[grader.Result](), reflect.TypeFor[grader.Run](), reflect.TypeFor[grader.Outcome](),
-		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](),
+		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](), reflect.TypeFor[advice.Item](),
 		reflect.TypeFor[submission.Problem](), reflect.TypeFor[vet.Finding](), reflect.TypeFor[editor.Item](),
 		reflect.TypeFor[editor.Hover](), reflect.TypeFor[editor.Place](), reflect.TypeFor[editor.Fix](),
 		reflect.TypeFor[livecluster.Scenario](), reflect.TypeFor[livecluster.Update](), reflect.TypeFor[livecluster.Meaning](),

@@ -53,7 +53,7 @@ var acceptanceTable = []acceptanceRow{
 		"advice deductions pauses tolerated work",
 	},
 	{"grader/latent.go grader/coursetester.go grader/batch/grade_latent.go", "coursetester latent"},
-	{"grader/check grader/internal/protocol/tester grader/internal/floor grader/legacy.go", "coursetester"},
+	{"grader/check grader/internal/protocol/tester grader/internal/score grader/legacy.go", "coursetester"},
 	{"grader/race grader/races.go grader/internal/analysis/racedetector", "race"},
 
 	// Explaining a failure.

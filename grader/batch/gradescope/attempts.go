@@ -61,6 +61,7 @@ type outcome struct {
 	// Edition is the year of MIT's course that the submitted code was written for. If a lab's tests differ by year,
 	// Edition decides which tests count. Old versions of the grader (up to commit d35a2f3d) didn't write this field.
 	Edition string `json:"edition,omitempty"`
+	Rules   int    `json:"rules,omitempty"` // see grader.Result.Rules
 }
 
 // outcomeOf reduces a stored result to an outcome, and modifies r.Result in doing so. The course's first seed may be
@@ -73,6 +74,7 @@ func outcomeOf(r *batch.Record) *outcome {
 	if r.Result != nil {
 		o.Parts = r.Result.Parts
 		o.Edition = r.Result.Edition
+		o.Rules = r.Result.Rules
 		o.shorten(-r.Spec.Seed)
 	}
 	return o
@@ -117,6 +119,14 @@ func (o *outcome) lacksTest(t batch.TestGrade) bool {
 	return !slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
 		return p.Name == t.Part && (p.Status == grader.Absent ||
 			slices.ContainsFunc(p.Tests, func(r grader.TestResult) bool { return r.Name == t.Name }))
+	})
+}
+
+// hasLegacyWaiver reports whether an earlier release limited the cost of a latent mistake. Its results don't name the
+// mistake, so the current rule can't be applied to them.
+func (o *outcome) hasLegacyWaiver() bool {
+	return slices.ContainsFunc(o.Parts, func(p grader.PartResult) bool {
+		return slices.ContainsFunc(p.Tests, func(t grader.TestResult) bool { return t.Waived != nil && t.Mistake == "" })
 	})
 }
 
@@ -216,6 +226,7 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 		o.shorten(spec.Seed)
 		if o.Verdict == batch.Graded {
 			r.Result = &grader.Result{Lab: spec.Lab, Edition: o.Edition, Seed: spec.Seed, Seeds: spec.Seeds, Parts: o.Parts}
+			r.Result.Rules = o.Rules
 		}
 		if err := store.Put(r.Key, &batch.Reply{Record: r.JSON()}); err != nil {
 			return err
@@ -264,6 +275,8 @@ func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (
 		case o.Verdict == batch.Graded && o.Tests != testSetID(currentRecord.Spec) &&
 			slices.ContainsFunc(tests, o.lacksTest):
 			why = i18n.New("it has no points for tests that were added since", "之后新增的测试没有给它计分")
+		case o.hasLegacyWaiver():
+			why = i18n.New("it was graded under earlier rules for points", "它是按较早的计分规则评分的")
 		default:
 			continue
 		}

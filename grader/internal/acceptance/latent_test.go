@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,8 +23,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: writeCase(t, name)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Parts: []string{"compaction"}, FailFast: true})
-			if lost := res.Max - res.Points; lost < 1 || lost > 5 {
-				t.Errorf("it costs %g points, want 1 to 5", lost)
+			if lost, one := res.Max-res.Points, res.Parts[0].Tests[0].Max; math.Abs(lost-one) > 1e-6 {
+				t.Errorf("it costs %g points, want the %g of one test", lost, one)
 			}
 
 			// Several of the lab's tests expose the mistake, but only one loses points. The results of the others must

@@ -2,7 +2,6 @@ package export
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/report/internal/advice"
 )
@@ -40,25 +39,4 @@ func (s *Sheet) writeAdvice(p *limitedPage, m *messages) {
 	}
 	p.putList(advice.Heading().In(s.Lang), items)
 	p.putList(m.extraHead, s.Further)
-}
-
-// describeSameMistakes returns a sentence about the visible tests that kept their points because another test
-// already lost points for the same mistake. It returns "" if there are none.
-func (s *Sheet) describeSameMistakes(m *messages) string {
-	count := 0
-	var penalized []string
-	for _, t := range s.Tests {
-		if t.sameMistakeAs == "" || t.hasCustomAdvice() || (t.Hidden && s.Secret) {
-			continue
-		}
-		count++
-		if !slices.Contains(penalized, t.sameMistakeAs) {
-			penalized = append(penalized, t.sameMistakeAs)
-		}
-	}
-
-	if count == 0 {
-		return ""
-	}
-	return advice.SameMistakes(count, strings.Join(penalized, m.comma)).In(s.Lang)
 }

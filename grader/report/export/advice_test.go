@@ -83,16 +83,6 @@ func TestFormatsFollowEditedAdvice(t *testing.T) {
 	}
 }
 
-func TestMarkdownSummarizesSameMistakes(t *testing.T) {
-	s := sheetWithMistakes("en")
-	s.Tests[0].sameMistakeAs = "p/crash"
-	s.Tests[1].sameMistakeAs = "p/crash"
-	out, _ := markdownAndGradescope(t, s)
-	if strings.Count(out, "same mistake") != 1 || !strings.Contains(out, "2 of the tests kept their points") {
-		t.Errorf("want one sentence for both tests:\n%s", out)
-	}
-}
-
 func TestMarkdownExplainsHiddenTests(t *testing.T) {
 	for _, c := range []struct {
 		lang   string

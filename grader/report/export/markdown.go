@@ -62,9 +62,6 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 		}
 	}
 
-	if same := s.describeSameMistakes(m); same != "" {
-		p.put("\n" + escapeMarkdown(same) + "\n")
-	}
 	if races := s.formatRaces(); races != "" {
 		p.put("\n" + codeBlock(strings.Trim(races, "\n")))
 	}
@@ -129,8 +126,8 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	if n := s.countHidden(); n > 0 && s.Secret {
 		p.put("\n" + fmt.Sprintf(m.hiddenInScore, m.describeHidden(n)) + "\n")
 	}
-	if s.Tally != "" {
-		p.put("\n" + escapeMarkdown(s.Tally) + "\n")
+	for line := range strings.Lines(s.Tally) {
+		p.put("\n" + escapeMarkdown(strings.TrimSpace(line)) + "\n")
 	}
 }
 

@@ -93,6 +93,7 @@ export interface Wait {
   at: SourceLine;
   state: Text;
   kind?: 'nil-channel' | 'cond';
+  idle?: boolean;
 }
 
 export interface Activity {
@@ -352,6 +353,7 @@ export interface TestResult {
   skippedRuns?: number;
   inCourse?: boolean;
   failure?: Failure;
+  mistake?: string;
   sameMistakeAs?: string;
   waived?: Failure;
   races?: Race[];
@@ -388,6 +390,7 @@ export interface Timing {
 export interface Result {
   format: number;
   grader: string;
+  rules?: number;
   lab: string;
   labHash: string;
   program: string;
@@ -481,6 +484,11 @@ export interface Lab {
   title: Text;
   labHash: string;
   parts: LabPart[];
+}
+
+export interface AdviceItem {
+  test: string;
+  text: Text;
 }
 
 export interface Finding {

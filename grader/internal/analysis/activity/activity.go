@@ -76,6 +76,8 @@ type Wait struct {
 	State i18n.Text `json:"state"`
 	// Kind identifies the states that code must recognize, whatever the wording of State. It is "" for all others.
 	Kind WaitKind `json:"kind,omitempty"`
+	// Idle is true if the goroutines only sleep or wait for work, so that a short report omits them.
+	Idle bool `json:"idle,omitempty"`
 }
 
 // A WaitKind identifies what a goroutine is blocked on. Results store these values, so they must not change.

@@ -25,11 +25,10 @@ func SameMistake(penalized string) i18n.Text {
 		"这个测试暴露的错误与 %s 相同，那个测试已经为此扣分。", penalized)
 }
 
-// SameMistakes is like SameMistake, but summarizes n such tests. penalized lists the tests that lost points.
-func SameMistakes(n int, penalized string) i18n.Text {
-	return i18n.Sprintf(
-		"A mistake costs points only once, so %[2]d of the tests kept their points despite the same mistake as %[1]s. Each fails if you run it alone.",
-		"同一个错误只扣一次分。另有 %[2]d 个测试暴露了与 %[1]s 相同的错误，它们不再扣分；单独运行时，它们仍会失败。", penalized, n)
+// An Item is one piece of advice in a report.
+type Item struct {
+	Test string    `json:"test"` // "part/test"
+	Text i18n.Text `json:"text"`
 }
 
 // Findings holds what the runs of one test contribute to the advice.
@@ -108,9 +107,20 @@ func (f Findings) Lines(lang string) []string {
 	return Select([]Findings{{remarks: f.remarks}}, lang)[0]
 }
 
-// Select returns the advice for each test of a report. It mentions each kind of mistake only once, and prefers a run
-// in which the source lines of the mistake are known. A mistake that also appears in a failing run gets no advice.
+// Select is like SelectTexts, for one language.
 func Select(tests []Findings, lang string) [][]string {
+	lines := make([][]string, len(tests))
+	for i, texts := range SelectTexts(tests) {
+		for _, text := range texts {
+			lines[i] = append(lines[i], text.In(lang))
+		}
+	}
+	return lines
+}
+
+// SelectTexts returns the advice for each test of a report. It mentions each kind of mistake once, and prefers a run
+// in which the source lines of the mistake are known. A mistake that also appears in a failing run gets no advice.
+func SelectTexts(tests []Findings) [][]i18n.Text {
 	reported := map[string]bool{}
 	located := map[string]bool{}
 	for _, t := range tests {
@@ -122,14 +132,14 @@ func Select(tests []Findings, lang string) [][]string {
 		}
 	}
 
-	lines := make([][]string, len(tests))
+	lines := make([][]i18n.Text, len(tests))
 	for i, t := range tests {
 		for _, r := range t.remarks {
 			if r.mistake != "" && (reported[r.mistake] || (located[r.mistake] && !r.located)) {
 				continue
 			}
 			reported[r.mistake] = true
-			lines[i] = append(lines[i], r.text.In(lang))
+			lines[i] = append(lines[i], r.text)
 		}
 	}
 	return lines

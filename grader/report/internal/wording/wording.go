@@ -3,6 +3,7 @@ package wording
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 
@@ -36,7 +37,7 @@ func Time(t sim.Time) string {
 
 // Number formats a number with at most two decimals.
 func Number(f float64) string {
-	s := strconv.FormatFloat(f, 'f', 2, 64)
+	s := strconv.FormatFloat(math.Round(f*100)/100, 'f', 2, 64) // 30.625 is 30.63, as in grade books and on the website
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 

@@ -1,0 +1,200 @@
+package batch
+
+// This file passes a stored result and the course file's settings to package score, and converts the scores to grades.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/score"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// score converts the test results in a record to the course's points. It applies no caps or penalties.
+func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
+	results := make(map[string]*grader.TestResult)
+	if r.Result != nil {
+		g.Hash = r.Result.Hash
+		for _, p := range r.Result.Parts {
+			for k, t := range p.Tests {
+				results[t.Part+"/"+t.Name] = &p.Tests[k]
+			}
+		}
+		if r.Result.Rules < score.Rules {
+			c.moveLegacyFailures(lab, results)
+		}
+	}
+
+	if c.Tests.Further == extraAdvice {
+		g.extraTests = []TestGrade{}
+	}
+	for _, p := range lab.Parts {
+		if len(r.Spec.Parts) == 0 || slices.Contains(r.Spec.Parts, p.Name) {
+			c.scorePart(g, p, results)
+		}
+	}
+	g.withholdDetails()
+
+	g.Points = round(g.Points)
+	g.Max = round(g.Max)
+	return g
+}
+
+// scorePart adds the tests of p and their points to g. The map `results` is keyed by "part/test".
+func (c *Course) scorePart(g *Grade, p *script.Part, results map[string]*grader.TestResult) {
+	rules := g.record.Spec.Rules
+	points := c.pointsOf(g.lab, p, rules)
+	policy := score.Policy{NoFloor: rules < score.Rules && slices.ContainsFunc(p.Tests, c.setsPointsOf)}
+
+	var grades []TestGrade
+	var tests []score.Test
+	for i, t := range p.Tests {
+		if matchesTest(c.Tests.Drop, t) {
+			continue
+		}
+		name := p.Name + "/" + t.Name
+		tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
+			Hidden: matchesTest(c.Feedback.Hidden, t), record: g.record, result: results[name]}
+		if c.isAdvisory(g.lab, t) {
+			g.extraTests = append(g.extraTests, tg)
+			continue
+		}
+
+		facts := factsOf(tg.result, tg.Max)
+		if matchesTest(c.Tests.FullMarks, t) {
+			policy.FullMarks = append(policy.FullMarks, name)
+		}
+		if matchesTest(c.Tests.EnforceAdvice, t) && tg.result != nil {
+			policy.EnforceAdvice = append(policy.EnforceAdvice, name)
+			facts.Advice = g.lab.EnforceAdvice(asPassed(tg.result)).Status == grader.Failed
+		}
+		grades = append(grades, tg)
+		tests = append(tests, facts)
+	}
+
+	for i, s := range score.Part(tests, policy) {
+		grades[i].setScore(g.lab, s)
+		g.Points += grades[i].Points
+		g.Max += grades[i].Max
+	}
+	g.Tests = append(g.Tests, grades...)
+}
+
+// factsOf returns the facts in a stored result, except for advice. res is nil if the test didn't run.
+func factsOf(res *grader.TestResult, maxPoints float64) score.Test {
+	if res == nil {
+		return score.Test{Max: maxPoints}
+	}
+
+	t := score.Test{Name: res.Part + "/" + res.Name, Max: maxPoints, Mistake: res.Mistake, InCourse: res.SetsFloor}
+	switch {
+	case res.Mistake != "":
+		t.Outcome = score.Latent
+	case res.Status == grader.Passed:
+		t.Outcome = score.Passed
+	case res.Status != grader.Skipped:
+		t.Outcome = score.Failed
+	}
+	return t
+}
+
+// setScore sets the points and status of t. It replaces t.result with a copy if the stored result has another verdict.
+func (t *TestGrade) setScore(lab *grader.Lab, s score.Score) {
+	t.Points = s.Points
+	t.floorPoints = s.Floor
+	t.FullMarks = s.FullMarks
+	if s.FullMarks {
+		t.Status = grader.Passed
+		t.result = nil
+	}
+	res := t.result
+	if res == nil {
+		return
+	}
+
+	// A cap must not depend on which of the tests with a latent mistake fails for it.
+	failure := res.Failure
+	if res.Mistake != "" {
+		failure = cmp.Or(failure, res.Waived)
+	}
+	t.unsafe = failure != nil && failure.Kind == check.Safety
+
+	switch {
+	case s.ForAdvice:
+		t.result = lab.EnforceAdvice(res)
+	case res.Mistake == "":
+	case s.Passed:
+		t.result = asPassed(res)
+		t.result.SameMistakeAs = s.SameMistakeAs
+	default:
+		t.result = asFailed(res)
+	}
+	t.Status = t.result.Status
+}
+
+// asPassed returns a copy of t in which the failure is waived.
+func asPassed(t *grader.TestResult) *grader.TestResult {
+	passed := *t
+	passed.Status = grader.Passed
+	passed.Runs = slices.DeleteFunc(slices.Clone(t.Runs), func(r grader.RunResult) bool { return r.Status == grader.Failed })
+	if t.Failure != nil {
+		passed.Waived = t.WithoutLines().Failure
+		passed.Failure = nil
+	}
+	return &passed
+}
+
+// asFailed returns a copy of t in which the waived failure counts.
+func asFailed(t *grader.TestResult) *grader.TestResult {
+	failed := *t
+	failed.Status = grader.Failed
+	failed.Failure = cmp.Or(t.Failure, t.Waived)
+	failed.Waived = nil
+	failed.SameMistakeAs = ""
+	return &failed
+}
+
+// withholdDetails removes the source lines from g's results if the course hides them, and the names of hidden tests.
+func (g *Grade) withholdDetails() {
+	hidden := make(map[string]bool)
+	for _, t := range slices.Concat(g.Tests, g.extraTests) {
+		if t.Hidden {
+			hidden[t.Part+"/"+t.Name] = true
+		}
+	}
+
+	for _, tests := range [][]TestGrade{g.Tests, g.extraTests} {
+		for i := range tests {
+			t := &tests[i]
+			if t.result != nil && g.hideLines {
+				t.result = t.result.WithoutLines()
+			}
+			if t.result != nil && hidden[t.result.SameMistakeAs] {
+				t.result = withoutWaiver(t.result)
+			}
+		}
+	}
+}
+
+// withoutWaiver returns a copy of t that doesn't mention a latent mistake.
+func withoutWaiver(t *grader.TestResult) *grader.TestResult {
+	plain := *t
+	plain.Mistake = ""
+	plain.SameMistakeAs = ""
+	plain.Waived = nil
+	return &plain
+}
+
+// visibleTest returns the grade of a test as the student may see it. While a test of the same part is hidden, it omits
+// the points from the floor, which would reveal whether the hidden test passed.
+func (g *Grade) visibleTest(t TestGrade, hideTests bool) TestGrade {
+	hidesSibling := func(other TestGrade) bool { return other.Hidden && other.Part == t.Part }
+	if hideTests && !t.Hidden && slices.ContainsFunc(g.Tests, hidesSibling) {
+		t.Points -= t.floorPoints
+		t.floorPoints = 0
+	}
+	return t
+}

@@ -1,0 +1,40 @@
+package report_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+)
+
+// The website shows the waits that aren't marked as idle.
+func TestIdleWaitsAreMarked(t *testing.T) {
+	wait := func(function, text string, kind activity.WaitKind) activity.Wait {
+		return activity.Wait{Count: 1, Function: function, At: activity.SourceLine{Text: text}, Kind: kind}
+	}
+	for _, c := range []struct {
+		node  int
+		other activity.Wait
+		want  string
+	}{
+		{0, wait("applier", "rf.cond.Wait()", activity.OnCond), ""},
+		{0, wait("clock", "rf.alarm <- true", activity.OnNilChannel), "clock"},
+		{0, wait("reader", "for m := range ch {", ""), ""},
+		{0, wait("unmade", "for m := range ch {", activity.OnNilChannel), "unmade"},
+		{0, wait("Submit", "time.Sleep(poll)", ""), "Submit"},
+		{0, wait("locker", "rf.mu.Lock()", ""), "ticker locker"},
+		{3, wait("retry", "time.Sleep(poll)", ""), "ticker retry"},
+	} {
+		nodes := []activity.Activity{{Node: c.node, Waits: []activity.Wait{wait("ticker", "time.Sleep(wait)", ""), c.other}}}
+		var shown []string
+		for _, w := range diagnosis.MarkIdleWaits(nodes, 3, nil)[0].Waits {
+			if !w.Idle {
+				shown = append(shown, w.Function)
+			}
+		}
+		if got := strings.Join(shown, " "); got != c.want {
+			t.Errorf("%s: got %q, want %q", c.other.Function, got, c.want)
+		}
+	}
+}
