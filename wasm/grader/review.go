@@ -7,6 +7,7 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
 )
@@ -15,6 +16,12 @@ import (
 // lab and the Raft implementation, as in "kv reference". So gradings of a service on the learner's Raft are never
 // compared with gradings on the reference Raft.
 type trackers map[string]*progress.Tracker
+
+// An advisedResult is a result with the advice that the terminal's report would show.
+type advisedResult struct {
+	*grader.Result
+	Advice any `json:"advice"`
+}
 
 // review implements the JavaScript function review(outcomes, lang). It returns the verdict with the causes of all
 // failures, and a summary of the changes since earlier reviews. The website shows both in addition to the plain
@@ -35,7 +42,7 @@ func (a *app) review(args []js.Value) (any, error) {
 		a.progress[key] = new(progress.Tracker)
 	}
 	return toJSON(struct {
-		Result *grader.Result    `json:"result"`
+		Result advisedResult     `json:"result"`
 		Change *progress.Summary `json:"change"`
-	}{res, a.progress[key].Add(res).Summary(optionalString(args, 1))}), nil
+	}{advisedResult{res, report.SelectedAdvice(res)}, a.progress[key].Add(res).Summary(optionalString(args, 1))}), nil
 }

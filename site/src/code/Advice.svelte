@@ -1,19 +1,21 @@
 <script lang="ts">
   // Lists the advice in a lab's verdict: remarks from passed tests that cost no points, such as sending too many RPCs.
   import type { Lang } from '../base/lang.ts';
-  import type { Result } from '../grader/api.ts';
+  import type { AdviceItem, Result } from '../grader/api.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import SourceLink from '../workbench/SourceLink.svelte';
-  import { collectAdvice } from './advice.ts';
 
   interface Props {
     lang: Lang;
-    result: Result;
+    /** Only a reviewed result has advice. Go selects and words it, as for the terminal. */
+    result: Result & { advice?: AdviceItem[] | null };
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
   }
   let { lang, result, ongo }: Props = $props();
-  const advice = $derived(collectAdvice(result, lang));
+  const advice = $derived(result.advice ?? []);
+  /** Splitting a text at this pattern puts its source positions at the odd indexes. */
+  const POSITION = /([^\s(（]+\.go:\d+)/;
 </script>
 
 {#if advice.length}
@@ -22,10 +24,9 @@
     {#each advice as a (a)}
       <p>
         <code>{a.test}</code>
-        {a.text}
-        {#if a.line}
-          <SourceLink position="{a.line.file}:{a.line.line}" {ongo} />
-        {/if}
+        {#each a.text[lang].split(POSITION) as piece, i (i)}
+          {#if i % 2}<SourceLink position={piece} {ongo} />{:else}{piece}{/if}
+        {/each}
       </p>
     {/each}
   </div>

@@ -10,7 +10,6 @@
   import { reportMessages } from './reportMessages.ts';
   import TimelineEventText from './TimelineEventText.svelte';
   import ViolatingOperations from './ViolatingOperations.svelte';
-  import { relevantWaits } from './waits.ts';
 
   interface Props {
     lang: Lang;
@@ -69,7 +68,7 @@
    */
   const activity = $derived(
     (searching ? [] : (f.activity ?? []))
-      .map((a) => ({ ...a, waits: relevantWaits(f, a) }))
+      .map((a) => ({ ...a, waits: (a.waits ?? []).filter((w) => !w.idle) }))
       .filter((a) => a.paths || a.waits.length > 0),
   );
   /** The section of the Raft paper. The paper doesn't help with a panic or a deadlock, or with a single server. */
