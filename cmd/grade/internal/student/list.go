@@ -15,22 +15,31 @@ import (
 
 // ListCommand returns grade list, which prints the selected tests and their points without running them.
 func (c *Commands) ListCommand() *cobra.Command {
-	return &cobra.Command{
+	var course string
+	cmd := &cobra.Command{
 		Use:               "list [PART...] [DIR]",
 		Short:             c.Tr("List the tests and their points", "列出测试和分值"),
 		ValidArgsFunction: c.completeParts,
 		RunE: func(_ *cobra.Command, args []string) error {
 			g := &grading{}
-			if err := c.readArgs(g, args); err != nil {
+			if err := c.readSelection(g, course, args); err != nil {
 				return err
 			}
-			if err := g.dropUnselected(); err != nil {
+			edition := cmp.Or(recognizeEdition(g.lab, g.source.Dir, g.edition), &submission.Edition{Name: g.edition})
+			if err := g.dropUnselected(edition); err != nil {
 				return cli.NoVerdict(err)
 			}
 
-			if c.JSON {
+			switch {
+			case c.JSON && g.course != nil:
+				list, err := labJSONWithMITNames(g.lab, edition.Name)
+				c.Stdout.Write(list)
+				return err
+			case c.JSON:
 				c.Stdout.Write(report.LabJSON(g.lab))
 				return nil
+			case g.course != nil:
+				showMITNames(g.lab, edition.Name)
 			}
 			c.Report(c.Stdout, report.Options{}).Lab(g.lab)
 			// Warn if the list mixes the tests of several years of the MIT course. Only in that case does ForEdition
@@ -43,12 +52,15 @@ func (c *Commands) ListCommand() *cobra.Command {
 			return nil
 		},
 	}
+	cmd.Flags().StringVar(&course, "course", "", c.Tr("preview the points of the course file `FILE`, with MIT's names for the tests",
+		"预览课程文件 `FILE` 的分值，并显示 MIT 的测试名"))
+	return cmd
 }
 
-// dropUnselected removes from g.lab all tests that the command line doesn't select.
-func (g *grading) dropUnselected() error {
+// dropUnselected removes from g.lab all tests that the command line doesn't select. With a course file, the other
+// tests get the course's points.
+func (g *grading) dropUnselected(edition *submission.Edition) error {
 	spec := g.spec
-	edition := cmp.Or(recognizeEdition(g.lab, g.source.Dir, g.edition), &submission.Edition{})
 	g.lab = g.lab.ForEdition(edition.Name)
 	if !isCourseYear(edition) {
 		// The course year is unknown, so an alias such as 4A selects every part that has this alias in any year.
@@ -60,6 +72,9 @@ func (g *grading) dropUnselected() error {
 		}
 	}
 	selected, err := selectedTests(g.lab, edition, spec)
+	if err == nil && g.course != nil {
+		err = g.useCoursePoints(edition.Name)
+	}
 	if err != nil {
 		return err
 	}
