@@ -85,9 +85,10 @@
 // Computing the grades:
 //
 //	grade_book.go             collects the grades of the class
-//	grade_points.go           converts one attempt's test results to the course's points
+//	grade_points.go           decides how many points each test is worth
+//	grade_tests.go            converts one attempt's test results to the course's points
 //	grade_course_years.go     leaves out the parts that a course year lacks
-//	grade_latent.go           charges only once for a mistake that shows up in many tests
+//	grade_legacy.go           keeps the grades of classes with earlier rules for points
 //	grade_corrections.go      applies the instructor's corrections to single attempts
 //	grade_extensions.go       applies extensions to deadlines
 //	grade_team_deadlines.go   decides whose extensions apply when teams change between parts

@@ -115,6 +115,11 @@ func (t *TestGrade) setScore(lab *grader.Lab, s score.Score) {
 		return
 	}
 
+	// The grader gives no partial credit, but an Executor or a caller of Course.Apply may.
+	if res.Status == grader.Passed && s.Passed && res.Points < res.Max {
+		t.Points = t.Max * res.Points / res.Max
+	}
+
 	// A cap must not depend on which of the tests with a latent mistake fails for it.
 	failure := res.Failure
 	if res.Mistake != "" {

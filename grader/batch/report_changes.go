@@ -285,7 +285,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	if g.record.Result != nil {
 		shown, _ := g.visibleResult(false)
 		notes := shown.PointNotes
-		shown.PointNotes = nil // each note gets a line of its own
+		shown.PointNotes = nil // each note gets a separate line
 		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
 			lines = append(lines, i18n.Verbatim("  ").Add(tally))
 		}

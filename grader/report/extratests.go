@@ -14,7 +14,7 @@ import (
 
 // Tally returns two counts of passed tests as text: one for the tests that the MIT course also has, and one for
 // raftlab's extra tests. The counts are omitted if the code is not a checkout of MIT's repository. Each of
-// res.PointNotes follows on a line of its own. The counts are also omitted if tests were skipped.
+// res.PointNotes follows on a separate line. The counts are also omitted if tests were skipped.
 //
 // Students read the first count as a prediction of "go test". If that can't build, Tally says so instead.
 func Tally(res *grader.Result, lang string) string {
