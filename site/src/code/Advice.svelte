@@ -25,7 +25,11 @@
       <p>
         <code>{a.test}</code>
         {#each a.text[lang].split(POSITION) as piece, i (i)}
-          {#if i % 2}<SourceLink position={piece} {ongo} />{:else}{piece}{/if}
+          {#if i % 2}
+            <SourceLink position={piece} {ongo} />
+          {:else}
+            {piece}
+          {/if}
         {/each}
       </p>
     {/each}
