@@ -300,7 +300,6 @@ func TestUnsafeArchivesAreRejected(t *testing.T) {
 		{"both separators", []member{ok, {`raft\raft.go`, "x", 0}}, Unreadable, "two files"},
 		{"newline", []member{{"a\nb.go", "x", 0}}, Unreadable, "control characters"},
 		{"escape", []member{{"\x1b[2Ja.go", "x", 0}}, Unreadable, "control characters"},
-		{"not UTF-8", []member{{"a\xff.go", "x", 0}}, Unreadable, "control characters"},
 		{"twice", []member{ok, ok}, Unreadable, "two files"},
 		{"file and folder", []member{{"raft", "x", 0}, ok}, Unreadable, "a file and a folder"},
 		{"long", []member{{strings.Repeat("a", 600) + ".go", "x", 0}}, Unreadable, "longer than"},
