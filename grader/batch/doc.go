@@ -98,6 +98,7 @@
 //	review.go                 collects the notes and remembers confirmations
 //	review_assumptions.go     lists the assumptions that grades rest on
 //	review_canvas.go          compares Canvas's file names with the deadlines and teams
+//	review_imports.go         lists refused imports
 //	review_lowered.go         lists lowered grades
 //	review_settings.go        lists settings that have no effect
 //	review_tables.go          lists tables that have no effect
