@@ -56,6 +56,12 @@ const (
 // the submission is at fault. Any other error is a failure of the machine.
 func ReadSubmission(name string) (*Files, error) { return intake.ReadSubmission(name) }
 
+// ExtractSubmission reads an archive as [ReadSubmission] does, and writes its code, including vendored modules, to the
+// folder dir. Other files are left empty, unless their base names are in `keep`. It never replaces a file.
+func ExtractSubmission(archive, dir string, keep ...string) error {
+	return intake.Extract(archive, dir, keep...)
+}
+
 // ReadCommit reads a commit of an untrusted Git repository. sub is the folder to read, or "" for the whole commit.
 func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	return intake.ReadCommit(ctx, repo, commit, sub)

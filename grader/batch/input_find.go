@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/archive"
 )
 
 // Class describes the files that the instructor passed to one command: the students, the locations of their
@@ -80,7 +81,7 @@ func FindStudents(args []string) (*Class, error) {
 			err = c.addFolder(arg)
 		case slices.Contains(tableSuffixes, strings.ToLower(filepath.Ext(arg))):
 			err = c.addTable(arg)
-		case intake.ArchiveKind(arg) != "":
+		case archive.ByName(arg) != "":
 			err = c.addArchive(arg, downloads)
 		default:
 			return nil, i18n.Errorf(
@@ -151,7 +152,7 @@ func (c *Class) addFolder(dir string) error {
 // class.
 func areDownloads(args []string) bool {
 	return !slices.ContainsFunc(args, func(name string) bool {
-		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
+		if archive.ByName(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
 			return false
 		}
 		z, err := intake.OpenZip(name)
@@ -219,7 +220,7 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 	}
 	c.Notes = append(c.Notes, d.Notes...)
 
-	zipped := intake.ArchiveKind(from) != ""
+	zipped := archive.ByName(from) != ""
 	for _, s := range d.Submissions {
 		c.Systems[s.System]++
 	}

@@ -2,6 +2,7 @@ package intake
 
 import (
 	"archive/zip"
+	"bufio"
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
@@ -14,10 +15,10 @@ import (
 	"strings"
 	"testing/fstest"
 	"time"
-	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/archive"
 )
 
 // Files is an immutable submission in memory. It has the names of all files, but stores contents only for .go files
@@ -81,6 +82,10 @@ type importer struct {
 	tarBudget     int64  // bytes that tar archives may still unpack to
 	depth         int    // the nesting depth of the archive being unpacked; 0 for the submission itself
 	prefix        string // the folder that is prepended to the names being added, or ""
+
+	// Extract keeps more than a batch does.
+	keepsVendor bool
+	keptNames   []string // the base names of further files whose contents are kept
 }
 
 func newImporter() *importer {
@@ -101,23 +106,26 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 			"文件和文件夹超过 %d 个的上限", MaxEntries))
 	}
 
-	clean = strings.TrimSuffix(strings.TrimPrefix(withSlashes(name), "./"), "/")
+	clean = strings.TrimSuffix(strings.TrimPrefix(archive.DecodeName(name), "./"), "/")
 	full := clean
 	if t.prefix != "" {
 		full = t.prefix + "/" + clean
 	}
 
+	hasControl := strings.ContainsFunc(clean, func(r rune) bool { return r < ' ' || r == 0x7f })
 	switch {
 	case clean == "" || clean == ".":
+		return "", false, nil
+	case hasControl && !IsSource(clean): // such as "Icon\r", in which macOS stores a folder's icon
 		return "", false, nil
 	case len(full) > maxName || strings.Count(full, "/") >= maxDepth:
 		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf(
 			"the name %s is longer than %d bytes or deeper than %d folders",
 			"名字 %s 长于 %d 字节，或深于 %d 层文件夹", quoteName(clean), maxName, maxDepth))
-	case !utf8.ValidString(clean) || strings.ContainsFunc(clean, func(r rune) bool { return r < ' ' || r == 0x7f }):
+	case hasControl:
 		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf(
-			"the name %s contains control characters or is not valid UTF-8",
-			"名字 %s 含有控制字符，或不是有效的 UTF-8", quoteName(clean)))
+			"the name %s contains control characters",
+			"名字 %s 含有控制字符", quoteName(clean)))
 	case hasDrive(clean):
 		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf("the name %s has a drive letter", "名字 %s 含有盘符", quoteName(clean)))
 	case !fs.ValidPath(clean):
@@ -131,15 +139,12 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 	}
 	for dir := range strings.SplitSeq(clean, "/") {
 		switch {
-		case dir[0] == '.', dir == "__MACOSX", dir == "node_modules", dir == "vendor":
+		case dir[0] == '.', dir == "__MACOSX", dir == "node_modules", dir == "vendor" && !t.keepsVendor:
 			return clean, false, nil
 		}
 	}
 	return full, true, nil
 }
-
-// withSlashes replaces backslashes with slashes. Windows PowerShell writes paths such as raft\raft.go into archives.
-func withSlashes(name string) string { return strings.ReplaceAll(name, `\`, "/") }
 
 func hasDrive(name string) bool { return len(name) > 1 && name[1] == ':' }
 
@@ -154,10 +159,20 @@ func quoteName(name string) string {
 // IsSource reports whether a build may read the contents of a file.
 func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(name) == "go.mod" }
 
+// keeps reports whether the contents of the named file become part of the submission.
+func (t *importer) keeps(name string) bool {
+	return IsSource(name) || slices.Contains(t.keptNames, path.Base(name))
+}
+
+// namesOtherFormat reports whether a file's extension claims an archive format that can't be unpacked.
+func namesOtherFormat(name string) bool {
+	return slices.Contains([]string{".rar", ".7z", ".xz", ".txz", ".bz2", ".zst"}, strings.ToLower(path.Ext(name)))
+}
+
 // needsContents reports whether the named file is source code, or an archive that may have to be unpacked.
 func (t *importer) needsContents(name string) bool {
-	mayUnpack := ArchiveKind(name) != "" && t.depth < maxArchives
-	return IsSource(name) || mayUnpack
+	mayBeArchive := archive.ByName(name) != "" || namesOtherFormat(name) || strings.EqualFold(path.Ext(name), ".gz")
+	return t.keeps(name) || (mayBeArchive && t.depth < maxArchives)
 }
 
 // add adds a file. It rejects a duplicate name, because archive tools disagree on which of the two files counts.
@@ -184,11 +199,19 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 	switch {
 	case !t.needsContents(name):
 		return t.add(name, entry{})
-	case !IsSource(name):
+	case !t.keeps(name):
+		// A file such as lab.gz or lab.rar counts only if its contents have a format that can be unpacked.
+		contents := bufio.NewReaderSize(r, archive.HeadSize)
+		if archive.ByName(name) == "" {
+			if head, _ := contents.Peek(archive.HeadSize); !archive.CanUnpack(archive.Detect(head)) {
+				return t.add(name, entry{})
+			}
+		}
+
 		// The file is an archive inside the submission. If it is too large, just note its size. That becomes an error
 		// only if unpackInner has to open it.
 		limit := MaxArchive - t.innerBytes
-		b, err := io.ReadAll(io.LimitReader(r, limit+1))
+		b, err := io.ReadAll(io.LimitReader(contents, limit+1))
 		if err != nil {
 			return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), err))
 		}
@@ -238,14 +261,14 @@ func (t *importer) unpackInner() error {
 			if len(inner) == 1 {
 				t.prefix = strings.TrimPrefix(path.Dir(name), ".")
 			}
-			if err := t.unpack(ArchiveKind(name), inner[name]); err != nil {
+			if err := t.unpack(archive.ByName(name), inner[name]); err != nil {
 				return err
 			}
 		}
 	}
 
 	for _, name := range t.files.names() {
-		if slices.Contains([]string{".rar", ".7z", ".xz", ".txz", ".bz2", ".zst"}, strings.ToLower(path.Ext(name))) {
+		if namesOtherFormat(name) {
 			return errUnreadable(adviceResubmit, i18n.Sprintf(
 				"%s can't be opened: grade reads zip, tar and tar.gz",
 				"无法打开 %s：grade 只能读取 zip、tar 和 tar.gz", quoteName(name)))

@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"archive/zip"
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"errors"
 	"io"
@@ -15,21 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/archive"
 )
-
-// ArchiveKind returns "zip", "tar" or "tar.gz" for the name of an archive, and otherwise "".
-func ArchiveKind(name string) string {
-	name = strings.ToLower(name)
-	switch {
-	case strings.HasSuffix(name, ".zip"):
-		return "zip"
-	case strings.HasSuffix(name, ".tar.gz"), strings.HasSuffix(name, ".tgz"):
-		return "tar.gz"
-	case strings.HasSuffix(name, ".tar"):
-		return "tar"
-	}
-	return ""
-}
 
 // ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links inside the
 // submission, writes nothing, and enforces the size limits. A *verdict.Rejection means that the submission is at
@@ -42,15 +30,17 @@ func ReadSubmission(name string) (*Files, error) {
 	if info.IsDir() {
 		return readFolder(name)
 	}
+	return newImporter().readArchive(name)
+}
 
-	kind := ArchiveKind(name)
+// readArchive reads a submission that consists of one archive.
+func (t *importer) readArchive(name string) (*Files, error) {
+	info, err := os.Stat(name)
 	switch {
+	case err != nil:
+		return nil, err
 	case !info.Mode().IsRegular():
 		return nil, errUnreadable(adviceResubmit, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
-	case kind == "":
-		return nil, errUnreadable(adviceResubmit, i18n.New(
-			"it is neither a folder nor a zip, tar or tar.gz",
-			"它既不是文件夹，也不是 zip、tar 或 tar.gz"))
 	case info.Size() > MaxArchive:
 		return nil, errArchiveTooBig(info.Size())
 	}
@@ -64,7 +54,10 @@ func ReadSubmission(name string) (*Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	return Unpack(kind, b)
+	if err := t.unpack(archive.ByName(name), b); err != nil {
+		return nil, err
+	}
+	return t.finish()
 }
 
 // Unpack reads an archive of the kind "zip", "tar" or "tar.gz". Its errors are of type *verdict.Rejection.
@@ -76,7 +69,8 @@ func Unpack(kind string, b []byte) (*Files, error) {
 	return t.finish()
 }
 
-// unpack adds the files in an archive.
+// unpack adds the files in an archive. The contents decide its format. The claimed `kind` matters only if they are
+// inconclusive, as in a damaged archive.
 func (t *importer) unpack(kind string, b []byte) (err error) {
 	// Untrusted bytes may make an archive library panic. That must not stop the grading of the other submissions.
 	defer func() {
@@ -85,19 +79,34 @@ func (t *importer) unpack(kind string, b []byte) (err error) {
 		}
 	}()
 
-	if kind == "zip" {
+	switch format := cmp.Or(archive.Detect(b), kind); format {
+	case archive.Zip:
 		return t.addZip(b)
-	}
-	var r io.Reader = bytes.NewReader(b)
-	if kind == "tar.gz" {
-		z, err := gzip.NewReader(r)
+	case archive.Tar:
+		return t.addTar(bytes.NewReader(b))
+	case archive.TarGz:
+		z, err := gzip.NewReader(bytes.NewReader(b))
 		if err != nil {
 			return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
 		}
-		r = z
+		return t.addTar(z)
+	case "":
+		return errUnreadable(adviceResubmit, i18n.New(
+			"it is neither a folder nor a zip, tar or tar.gz",
+			"它既不是文件夹，也不是 zip、tar 或 tar.gz"))
+	default:
+		return errUnreadable(adviceResubmit, i18n.Sprintf(
+			"its format is %s, but grade reads zip, tar and tar.gz",
+			"它的格式是 %s，但 grade 只能读取 zip、tar 和 tar.gz", format))
 	}
-	return t.addTar(r)
 }
+
+// A folderFS is like the result of os.Root.FS, but also opens names that aren't UTF-8. A folder has such names after
+// a zip from Windows was unpacked into it.
+type folderFS struct{ *os.Root }
+
+func (f folderFS) Open(name string) (fs.File, error)    { return f.Root.Open(name) }
+func (f folderFS) ReadLink(name string) (string, error) { return f.Readlink(name) }
 
 func readFolder(name string) (*Files, error) {
 	root, err := os.OpenRoot(name)
@@ -107,7 +116,7 @@ func readFolder(name string) (*Files, error) {
 	defer root.Close()
 
 	t := newImporter()
-	if err := t.addFolder(root.FS(), "."); err != nil {
+	if err := t.addFolder(folderFS{root}, "."); err != nil {
 		return nil, err
 	}
 	return t.finish()
@@ -227,11 +236,11 @@ func openDownload(name string) (fs.FS, io.Closer, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return root.FS(), root, nil
+	return folderFS{root}, root, nil
 }
 
-// OpenZip opens a zip file, and converts the backslashes in its names to slashes. Otherwise package zip would treat a
-// folder whose name ends with a backslash as a file, and hide its contents.
+// OpenZip opens a zip file, and decodes its names. Otherwise package zip would hide the contents of a folder whose
+// name ends with a backslash or isn't UTF-8.
 func OpenZip(name string) (*zip.ReadCloser, error) {
 	z, err := zip.OpenReader(name)
 	if err != nil {
@@ -239,7 +248,7 @@ func OpenZip(name string) (*zip.ReadCloser, error) {
 	}
 
 	for _, f := range z.File {
-		f.Name = withSlashes(f.Name)
+		f.Name = archive.DecodeName(f.Name)
 	}
 	return z, nil
 }
@@ -252,6 +261,9 @@ func Cause(err error) error {
 	}
 	return err
 }
+
+// encryptedFlag marks an encrypted file in a zip.
+const encryptedFlag = 1
 
 // addZip adds the files in a zip archive.
 func (t *importer) addZip(b []byte) error {
@@ -283,6 +295,8 @@ func (t *importer) addZip(b []byte) error {
 			err = t.add(name, entry{mode: fs.ModeNamedPipe}) // this mode stands for any special file
 		case mode.IsRegular() && !t.needsContents(name):
 			err = t.add(name, entry{}) // keep only the name
+		case f.Flags&encryptedFlag != 0:
+			return errUnreadable(adviceResubmit, i18n.New("it is protected by a password", "它有密码保护"))
 		default:
 			var r io.ReadCloser
 			r, err = f.Open()
@@ -343,6 +357,8 @@ func (t *importer) addTar(r io.Reader) error {
 				"it is not a tar archive, or it is incomplete: %v",
 				"它不是 tar 归档，或不完整：%v", err))
 		case h.Typeflag == tar.TypeXGlobalHeader: // metadata written by git archive, not a file
+			continue
+		case h.Typeflag == tar.TypeLink && h.Linkname == h.Name: // a repeated file, as in "tar cf x.tar src src/raft"
 			continue
 		}
 

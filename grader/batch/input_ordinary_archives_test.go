@@ -1,0 +1,85 @@
+package batch
+
+import (
+	"bytes"
+	"compress/gzip"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+)
+
+func TestContentsDecideTheFormat(t *testing.T) {
+	members := []member{{"\x9abung3/raft.go", "package raft", 0}, {"\xb1\xa8\xb8\xe6.docx", "x", 0}, {"Icon\r", "", 0}}
+	z, err := gzip.NewReader(bytes.NewReader(tarred(t, members...)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	plain, _ := io.ReadAll(z)
+
+	for format, data := range map[string][]byte{"zip": zipped(t, members...), "tar.gz": tarred(t, members...), "tar": plain} {
+		for _, name := range []string{"a.zip", "a.tar", "a.tar.gz", "a.TGZ", "a.gz", "a.rar"} {
+			dir := t.TempDir()
+			writeFile(t, filepath.Join(dir, name), data)
+			writeFile(t, filepath.Join(dir, "log.gz"), []byte("no archive"))
+			for _, path := range []string{filepath.Join(dir, name), dir} {
+				f, err := ReadSubmission(path)
+				if err != nil || intake.Contents(f, "Übung3/raft.go") == nil || !slices.Contains(intake.Names(f), "报告.docx") {
+					t.Errorf("%s as %s: %v, %v", format, name, f, err)
+				}
+			}
+		}
+	}
+
+	if _, err := Unpack("zip", []byte("Rar!\x1a\x07\x00")); err == nil || !strings.Contains(err.Error(), "format is rar") {
+		t.Errorf("a renamed rar: %v", err)
+	}
+}
+
+func TestCodePagesInDownloadsAndFolders(t *testing.T) {
+	code := string(submissionZip(t, "++++"))
+	download := filepath.Join(t.TempDir(), "class.zip")
+	writeFile(t, download, zipped(t, member{"\xd5\xc5\xc8\xfd.zip", code, 0}, member{"M\x81ller.zip", code, 0}))
+	if b, err := runCommand(t.TempDir(), download); err != nil || b.finalPoints()["张三"]+b.finalPoints()["Müller"] != 200 {
+		t.Errorf("%+v, %v", b, err)
+	}
+
+	dir := t.TempDir()
+	if err := os.Mkdir(filepath.Join(dir, "\x9abung3"), 0o777); err != nil {
+		t.Skip("names must be UTF-8 here: ", err)
+	}
+	writeFile(t, filepath.Join(dir, "\x9abung3", "raft.go"), []byte("package raft"))
+	if f, err := ReadSubmission(dir); err != nil || intake.Contents(f, "Übung3/raft.go") == nil {
+		t.Errorf("%v, %v", f, err)
+	}
+}
+
+func TestExtractSubmission(t *testing.T) {
+	kept := []member{{"raft.go", "a", 0}, {"vendor/x/x.go", "b", 0}, {"vendor/modules.txt", "c", 0}, {"step.txt", "3", 0}}
+	archive := filepath.Join(t.TempDir(), "lab.zip")
+	writeFile(t, archive, zipped(t, append(kept, member{"link.go", archive, fs.ModeSymlink})...))
+
+	dir := t.TempDir()
+	if err := ExtractSubmission(archive, dir, "step.txt"); err != nil {
+		t.Fatal(err)
+	}
+	for _, m := range kept {
+		if got := readFile(t, filepath.Join(dir, m.name)); got != m.body {
+			t.Errorf("%s contains %q", m.name, got)
+		}
+	}
+	if _, err := os.Stat(filepath.Join(dir, "link.go")); err == nil {
+		t.Error("a link leads out of the folder")
+	}
+
+	mine := filepath.Join(t.TempDir(), "raft.go")
+	writeFile(t, mine, []byte("mine"))
+	if err := ExtractSubmission(archive, filepath.Dir(mine)); err == nil || readFile(t, mine) != "mine" {
+		t.Errorf("an existing file: %v", err)
+	}
+}
