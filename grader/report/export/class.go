@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
 )
 
 // Class holds the contents of the class report.
@@ -49,12 +48,16 @@ type Row struct {
 	Ungraded            bool    // the grader failed, so there are no points
 }
 
-// Mistake lists the students whose code violates a property for the same reason.
+// Mistake lists the students whose code breaks the same rule or, if the rule is unknown, violates the same property.
 type Mistake struct {
-	Property, Message string
-	Explain           []string // up to two hints that the instructor can pass on to the class
-	Students          []Row
-	Player            string // a link to an HTML replay that shows the mistake, or ""
+	Property string   // the property that the first student's code violates
+	Message  string   // the title, such as "Log entries are removed without a conflict"
+	Explain  []string // up to two hints that the instructor can pass on to the class
+	Students []Row
+	Player   string // a link to an HTML replay that shows the mistake, or ""
+
+	id      string
+	example string // the mistake in the first student's run
 }
 
 // Similar is a group of students whose programs have too much in common to be independent.
@@ -93,8 +96,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 	}
 
 	var points []float64
-	testIndex := make(map[string]int)    // maps a test's ID to its index in c.Tests
-	mistakeIndex := make(map[string]int) // maps a mistake's key to its index in c.Mistakes
+	testIndex := make(map[string]int) // maps a test's ID to its index in c.Tests
 	for _, s := range sheets {
 		r := Row{
 			Student:   s.Student,
@@ -137,7 +139,7 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			continue
 		}
 		c.Graded++
-		keys := make(map[string]string) // maps each Test.Cause of this student to its key in mistakeIndex
+		c.addMistakes(s, r)
 		for i := range s.Tests {
 			t := &s.Tests[i]
 			k, ok := testIndex[t.ID()]
@@ -149,34 +151,6 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			c.Tests[k].Of++
 			if t.Status == grader.Passed {
 				c.Tests[k].N++
-			}
-
-			if t.Cause == "" || t.Kind == check.Engine {
-				continue
-			}
-			key, seen := keys[t.Cause]
-			if !seen {
-				// If the cause is unknown, t.Cause is only the name of the property. That is too coarse to identify a
-				// mistake, so the key also includes the first test that failed this way.
-				key = t.Cause
-				if strings.HasPrefix(t.Property, t.Cause) {
-					key += " " + t.ID()
-				}
-				keys[t.Cause] = key
-			}
-
-			k, ok = mistakeIndex[key]
-			if !ok {
-				k = len(c.Mistakes)
-				mistakeIndex[key] = k
-				c.Mistakes = append(c.Mistakes, Mistake{Property: cmp.Or(t.localProperty, t.Property),
-					Message: t.Message, Explain: t.Hints[:min(2, len(t.Hints))]})
-			}
-			if m := &c.Mistakes[k]; !seen {
-				m.Students = append(m.Students, r)
-			}
-			if m := &c.Mistakes[k]; m.Player == "" && s.Player == t.ID() {
-				m.Player = s.Page
 			}
 		}
 	}
@@ -225,33 +199,24 @@ func (s *Sheet) firstProblem() string {
 }
 
 // Lecture returns up to three mistakes that are worth explaining to the whole class. A mistake qualifies if it has
-// hints, and if at least 10% of the class (but no fewer than two students) made it. Mistakes with the same property
-// and hints are merged.
+// hints, and if at least 10% of the class (but no fewer than two students) made it.
 func (c *Class) Lecture() []Mistake {
 	var out []Mistake
 	for _, m := range c.Mistakes {
-		if len(m.Students) < max(2, int(math.Ceil(float64(c.Graded)/10))) || len(m.Explain) == 0 {
-			continue
-		}
-
-		sameTopic := func(x Mistake) bool { return x.Property == m.Property && slices.Equal(x.Explain, m.Explain) }
-		i := slices.IndexFunc(out, sameTopic)
-		if i < 0 {
+		if len(m.Students) >= max(2, int(math.Ceil(float64(c.Graded)/10))) && len(m.Explain) > 0 {
 			out = append(out, m)
-			continue
 		}
-		isListed := func(r Row) bool { return slices.Contains(out[i].Students, r) }
-		others := slices.DeleteFunc(slices.Clone(m.Students), isListed)
-		out[i].Students = slices.Concat(out[i].Students, others)
 	}
 	return out[:min(3, len(out))]
 }
+
+func (m Mistake) shortExample() string { return truncate(safeLine(m.example), 200) }
 
 //go:embed class.html
 var classPage string
 
 var classTemplate = template.Must(template.New("class").Funcs(template.FuncMap{"number": formatPoints,
-	"line": safeLine}).Parse(classPage))
+	"line": safeLine, "example": Mistake.shortExample}).Parse(classPage))
 
 // WriteClass writes the class report as one HTML file that works offline.
 func WriteClass(w io.Writer, c *Class) error {
@@ -279,7 +244,7 @@ func (c *Class) overview() string {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Mistakes)
 		b.WriteString(tableRow(t.Mistake, t.Students) + tableRow(":--", ":--"))
 		for _, m := range c.Mistakes[:min(10, len(c.Mistakes))] {
-			mistake := escapeMarkdown(truncate(safeLine(m.Message), 150) + " (" + m.Property + ")")
+			mistake := "**" + escapeMarkdown(truncate(safeLine(m.Message), 150)) + "** " + escapeMarkdown(m.shortExample())
 			b.WriteString(tableRow(mistake,
 				fmt.Sprintf("%d: %s", len(m.Students), escapeMarkdown(listStudents(m.Students)))))
 		}

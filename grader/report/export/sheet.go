@@ -136,6 +136,7 @@ type Test struct {
 
 	// localProperty is Property in the sheet's language. Property stays English, because programs read it.
 	localProperty string
+	topic         topic // groups the failures of a class
 
 	// TestOf sets the next three fields. They let a report mention a mistake once for all its tests.
 	findings       advice.Findings
@@ -255,6 +256,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	x.localProperty = property.In(o.Lang)
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
+	x.topic = topicOf(f, o.Lang)
 	for _, h := range f.Hints {
 		x.Hints = append(x.Hints, h.In(o.Lang))
 	}

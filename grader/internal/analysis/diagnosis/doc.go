@@ -85,6 +85,7 @@
 //     with a server ID.
 //  2. Add the rule to a list in rule.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
 //     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
+//     Give it a title for the class report in summaries.go.
 //  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
 //     a case can use. Run this package's tests.
 //  4. Add the rule's message, with a check against the simulator's trace, to a list such as electionSentences in

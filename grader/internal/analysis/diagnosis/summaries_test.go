@@ -1,0 +1,15 @@
+package diagnosis
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestEveryMistakeHasASummary(t *testing.T) {
+	onlyShowLines := []*rule{stopped, lockTaken, answerSource, clientWaits}
+	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed, unwritten}) {
+		if id, _, _ := Summarize(&Cause{Rule: r.name}); (id == "") != slices.Contains(onlyShowLines, r) {
+			t.Errorf("the rule %s has the summary %q", r.name, id)
+		}
+	}
+}
