@@ -7,6 +7,9 @@ spec:
     parts:
       description: The parts of the lab to grade, separated by spaces. The default is all.
       default: ''
+    lab:
+      description: A built-in lab, such as kvraft, or the folder of your own lab. By default, the course file or the graded folder decides.
+      default: ''
     course:
       description: A course file in the repository, for the same tests and points as in the final grading. The default is grade.toml in the graded folder or in the root, if it exists.
       default: ''
@@ -27,6 +30,9 @@ spec:
     grader:
       description: The version of grade to install if the image does not contain it.
       default: latest
+    repository:
+      description: The Git URL of raftlab or of your copy, in which the input grader is a tag, branch or commit. Without it, grade comes from Go's module proxy.
+      default: ''
 ---
 grade:
   stage: "$[[ inputs.stage ]]"
@@ -37,13 +43,16 @@ grade:
     GOTOOLCHAIN: local
     GRADE_DIRECTORY: "$[[ inputs.directory ]]"
     GRADE_PARTS: "$[[ inputs.parts ]]"
+    GRADE_LAB: "$[[ inputs.lab ]]"
     GRADE_COURSE: "$[[ inputs.course ]]"
     GRADE_SEEDS: "$[[ inputs.seeds ]]"
     GRADE_LANG: "$[[ inputs.lang ]]"
     GRADE_VERSION: "$[[ inputs.grader ]]"
+    GRADE_REPOSITORY: "$[[ inputs.repository ]]"
   cache:
     key: "grade-$GRADE_VERSION"
     paths: [.cache/grade]
+    when: always # most pushes fail a test
   script:
     # A template repository for students may have no code yet. Ignore .cache, which contains downloaded Go modules.
     - |
@@ -55,7 +64,15 @@ grade:
     - |
       if ! command -v grade >/dev/null; then
         export GOCACHE="$PWD/.cache/grade/build" GOMODCACHE="$PWD/.cache/grade/modules" GOFLAGS=-modcacherw
-        GOBIN=/usr/local/bin go install "github.com/raftlab/raftlab/cmd/grade@$GRADE_VERSION"
+        tools=$(mktemp -d)
+        export GOBIN="$tools/bin" PATH="$tools/bin:$PATH"
+        if [ -n "$GRADE_REPOSITORY" ]; then
+          git clone -q "$GRADE_REPOSITORY" "$tools/raftlab"
+          if [ "$GRADE_VERSION" != latest ]; then git -C "$tools/raftlab" checkout -q "$GRADE_VERSION"; fi
+          make -C "$tools/raftlab" install
+        else
+          go install "github.com/raftlab/raftlab/cmd/grade@$GRADE_VERSION"
+        fi
       fi
     - set -- --lang "$GRADE_LANG" --color never --format junit=junit.xml --format markdown=feedback.md
     # Look for a course file on each run, because it may be added after this job is set up.
@@ -64,6 +81,7 @@ grade:
         if [ -z "$GRADE_COURSE" ] && [ -f "$file" ]; then GRADE_COURSE=$file; fi
       done
     - if [ -n "$GRADE_COURSE" ]; then set -- "$@" --course "$GRADE_COURSE"; fi
+    - if [ -n "$GRADE_LAB" ]; then set -- "$@" --lab "$GRADE_LAB"; fi
     - if [ "$GRADE_SEEDS" != 0 ]; then set -- "$@" --seeds "$GRADE_SEEDS"; fi
     # GRADE_PARTS is unquoted, so that each part becomes a separate argument.
     - grade $GRADE_PARTS "$@" -- "$(realpath "$GRADE_DIRECTORY")"

@@ -202,7 +202,8 @@ func TestActionIsComplete(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkShellSyntax(t, "grade.sh", string(script))
-	env := lookup(steps[len(steps)-1], "env").(map[string]any)
+	grading := slices.IndexFunc(steps, func(step any) bool { return lookup(step, "id") == "grade" })
+	env := lookup(steps[grading], "env").(map[string]any)
 	for _, m := range regexp.MustCompile(`\$\{?([A-Z_]+)`).FindAllStringSubmatch(string(script), -1) {
 		if v := m[1]; env[v] == nil && !slices.Contains([]string{"RUNNER_TEMP", "GITHUB_OUTPUT"}, v) {
 			t.Errorf("grade.sh reads %s, which nothing sets", v)
@@ -225,7 +226,7 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 		"github": readYAML(t, ".github/actions/grade/action.yml")[0]["inputs"],
 		"gitlab": lookup(readYAML(t, ".ci/gitlab.yml")[0], "spec", "inputs"),
 	} {
-		if code := run([]string{"init", "--ci", service, dir}, io.Discard, t.Output()); code != cli.ExitPassed {
+		if code := run([]string{"init", "--ci", service, "--lab", "kvraft", dir}, io.Discard, t.Output()); code != cli.ExitPassed {
 			t.Fatalf("exit code %d", code)
 		}
 		b, err := os.ReadFile(filepath.Join(dir, ciPaths[service]))
@@ -245,8 +246,8 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 		} else {
 			settings = lookup(doc["include"].([]any)[0], "inputs")
 		}
-		if lookup(settings, "course") != "grade.toml" {
-			t.Errorf("%s: no course file:\n%s", service, b)
+		if lookup(settings, "course") != "grade.toml" || lookup(settings, "lab") != "kvraft" {
+			t.Errorf("%s: no course file or no lab:\n%s", service, b)
 		}
 		for name := range settings.(map[string]any) {
 			if lookup(inputs, name) == nil {
@@ -425,39 +426,21 @@ func TestClassroom50ScriptInGuide(t *testing.T) {
 	script, _, _ = strings.Cut(script, "```")
 
 	tmp := t.TempDir()
-	for _, dir := range []string{"autograder", "bin", "student/raft"} {
+	for _, dir := range []string{"autograder", "student/raft"} {
 		if err := os.MkdirAll(filepath.Join(tmp, dir), 0o777); err != nil {
 			t.Fatal(err)
 		}
 	}
+	script = strings.Replace(script, "https://github.com/raftlab/raftlab", fakeFork(t, linkCommand(t, tmp)), 1)
 	write(t, filepath.Join(tmp, "autograder", "autograder.py"), script)
-	command := linkCommand(t, tmp)
-
-	// Put a fake go command into PATH. Instead of installing grade, it creates a link to this test binary.
-	write(t, filepath.Join(tmp, "bin", "go"), `#!/bin/sh
-case "$1 $2" in
-"install github.com/raftlab/raftlab/cmd/grade@"*) ln -s "`+command+`" "$GOBIN/grade" ;;
-*) PATH=${PATH#*:} exec go "$@" ;;
-esac
-`)
-	if err := os.Chmod(filepath.Join(tmp, "bin", "go"), 0o755); err != nil {
-		t.Fatal(err)
-	}
 
 	student := filepath.Join(tmp, "student")
 	write(t, filepath.Join(student, "raft", "raft.go"), "package raft\n\nfunc Make( {\n")
-	for _, args := range [][]string{{"init", "-q"}, {"add", "."}, {"-c", "user.name=a", "-c", "user.email=a@example.org", "commit", "-qm", "Submit"}} {
-		git := exec.Command("git", args...)
-		git.Dir = student
-		if out, err := git.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, out)
-		}
-	}
+	commitAll(t, student)
 
 	run := exec.Command(python, filepath.Join(tmp, "autograder", "autograder.py"))
 	run.Dir = student
-	run.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+":"+os.Getenv("PATH"), "CLASSROOM=c",
-		"ASSIGNMENT=a", "USERNAME=ada",
+	run.Env = append(os.Environ(), "GIT_ALLOW_PROTOCOL=file", "CLASSROOM=c", "ASSIGNMENT=a", "USERNAME=ada",
 		"SUBMISSION_TAG=submit/1", "COMMIT_URL=https://example.org/c", "RELEASE_URL=https://example.org/r")
 	out, err := run.CombinedOutput()
 	if err != nil {

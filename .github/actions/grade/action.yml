@@ -12,7 +12,7 @@ inputs:
     description: The parts of the lab to grade, separated by spaces, such as election 3B. The default is all.
     default: ''
   lab:
-    description: The folder of your own lab. The default is the built-in Raft lab.
+    description: A built-in lab, such as kvraft, or the folder of your own lab. By default, the course file or the graded folder decides.
     default: ''
   course:
     description: A course file in the repository, for the same tests and points as in the final grading. The default is grade.toml in the graded folder or in the root, if it exists.
@@ -58,13 +58,15 @@ runs:
         echo "key=$(go env GOVERSION)-$source" >>"$GITHUB_OUTPUT"
         echo "build=$(go env GOCACHE)" >>"$GITHUB_OUTPUT"
         echo "modules=$(go env GOMODCACHE)" >>"$GITHUB_OUTPUT"
-    - uses: actions/cache@v5
+    - uses: actions/cache/restore@v5
+      id: restore
       with:
         key: grade-${{ runner.os }}-${{ runner.arch }}-${{ steps.cache.outputs.key }}
         path: |
           ${{ steps.cache.outputs.build }}
           ${{ steps.cache.outputs.modules }}
     - name: Build the grader
+      id: build
       shell: bash
       env:
         GOTOOLCHAIN: local
@@ -91,3 +93,11 @@ runs:
         JUNIT: ${{ inputs.junit }}
         FAIL_ON_ERROR: ${{ inputs.fail-on-error }}
       run: bash "$ACTION/grade.sh"
+    # actions/cache alone would save only after a successful job, and most pushes fail a test.
+    - uses: actions/cache/save@v5
+      if: always() && steps.build.outcome == 'success' && steps.restore.outputs.cache-hit != 'true'
+      with:
+        key: ${{ steps.restore.outputs.cache-primary-key }}
+        path: |
+          ${{ steps.cache.outputs.build }}
+          ${{ steps.cache.outputs.modules }}

@@ -8,7 +8,8 @@ on:
 permissions:
   contents: read
 env:
-  GRADE: github.com/raftlab/raftlab/cmd/grade@latest # use a fixed version, because all jobs need the same
+  GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
+  GRADE_VERSION: main # use a tag or a commit, because all jobs need the same
   GOTOOLCHAIN: local
 jobs:
   share:
@@ -25,7 +26,12 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false
-      - run: go install "$GRADE"
+      - name: install
+        run: |
+          source=$(mktemp -d)
+          git clone -q "$GRADE_REPOSITORY" "$source"
+          git -C "$source" checkout -q "$GRADE_VERSION"
+          make -C "$source" install
       - name: grade
         env:
           COURSE_SEED: ${{ secrets.COURSE_SEED }}
@@ -49,7 +55,12 @@ jobs:
           go-version: "1.26"
           check-latest: true
           cache: false
-      - run: go install "$GRADE"
+      - name: install
+        run: |
+          source=$(mktemp -d)
+          git clone -q "$GRADE_REPOSITORY" "$source"
+          git -C "$source" checkout -q "$GRADE_VERSION"
+          make -C "$source" install
       - uses: actions/download-artifact@v8
         with:
           pattern: shard-*

@@ -2,13 +2,17 @@
 # or copy this file in the .gitlab-ci.yml of the private project with your grade.toml
 # and submissions/.
 variables:
-  GRADE: github.com/raftlab/raftlab/cmd/grade@latest # use a fixed version, because all jobs need the same
+  GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
+  GRADE_VERSION: main # use a tag or a commit, because all jobs need the same
   GOTOOLCHAIN: local
 
 .grade:
   image: golang:1.26
   before_script:
-    - go install "$GRADE"
+    - source=$(mktemp -d)
+    - git clone -q "$GRADE_REPOSITORY" "$source"
+    - git -C "$source" checkout -q "$GRADE_VERSION"
+    - make -C "$source" install
 
 share:
   extends: .grade

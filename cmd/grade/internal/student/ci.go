@@ -40,12 +40,16 @@ func (c *Commands) initCI(dir, service string) error {
 	}
 
 	root, inRepository := repositoryOf(dir)
-	settings := struct{ Version, Lang, Directory, Course string }{Version: "main", Lang: c.Lang}
+	settings := struct{ Version, Lang, Lab, Directory, Course string }{Version: "main", Lang: c.Lang}
 	if v := grader.Version(); releasePattern.MatchString(v) {
 		settings.Version = v
 	}
 	if root != dir {
 		settings.Directory = relativeYAMLPath(root, dir)
+	}
+	settings.Lab, err = c.labForCI(root)
+	if err != nil {
+		return err
 	}
 	courseFile := ""
 	for _, folder := range []string{dir, root} {
@@ -83,7 +87,7 @@ func (c *Commands) initCI(dir, service string) error {
 			name = rel
 		}
 	}
-	c.warnAboutCICourse(dir, courseFile)
+	c.warnAboutCICourse(dir, courseFile, settings.Lab)
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			File    string `json:"file"`
@@ -112,9 +116,32 @@ docs/instructors/ci.md。
 	return nil
 }
 
+// labForCI returns the value of --lab for a job that runs in the repository's root, quoted for YAML if necessary. It
+// returns "" if the flag isn't set, or if the job couldn't read the lab.
+func (c *Commands) labForCI(root string) (string, error) {
+	if c.Lab == "" || isBuiltinLab(c.Lab) {
+		return c.Lab, nil
+	}
+	if _, err := c.OpenLab(c.Lab); err != nil {
+		return "", err
+	}
+	dir, err := filepath.Abs(c.Lab)
+	if err != nil {
+		return "", err
+	}
+
+	rel, err := filepath.Rel(root, dir)
+	if err != nil || !filepath.IsLocal(rel) {
+		c.Note("The job can't use --lab %s, which is outside of the repository.\n",
+			"CI 任务无法使用 --lab %s，因为它不在仓库里。\n", cli.Quote(c.Lab))
+		return "", nil
+	}
+	return strconv.Quote("./" + filepath.ToSlash(rel)), nil // without ./, a folder kv would mean the built-in lab
+}
+
 // warnAboutCICourse warns if the CI job for dir would run the wrong lab, or if its course file has private entries.
-// file is "" if there is no course file.
-func (c *Commands) warnAboutCICourse(dir, file string) {
+// file is "" if there is no course file, and lab is "" if the job names no lab.
+func (c *Commands) warnAboutCICourse(dir, file, lab string) {
 	course := &batch.Course{}
 	if file != "" {
 		var err error
@@ -129,7 +156,7 @@ func (c *Commands) warnAboutCICourse(dir, file string) {
 			"grade.toml 里有 [students] 条目。学生可以阅读这个文件，请删除这些条目。\n")
 	}
 	hasOwnLab := !isBuiltinLab(c.Lab) || isLabDir(filepath.Join(dir, bundledLabDir))
-	if hasOwnLab && course.Lab == "" {
+	if hasOwnLab && lab == "" && course.Lab == "" {
 		c.Note("The job runs a built-in lab. To run yours, commit it as %s, next to a grade.toml with lab = %[1]q.\n",
 			"CI 任务运行的是内置实验。要运行你的实验，请把它提交为 %s，并在旁边的 grade.toml 里写上 lab = %[1]q。\n", bundledLabDir)
 	}

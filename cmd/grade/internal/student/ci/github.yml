@@ -15,6 +15,9 @@ jobs:
       - uses: raftlab/raftlab/.github/actions/grade@{{.Version}}
         with:
           lang: {{.Lang}}
+{{- if .Lab}}
+          lab: {{.Lab}}
+{{- end}}
 {{- if .Directory}}
           directory: {{.Directory}}
 {{- end}}

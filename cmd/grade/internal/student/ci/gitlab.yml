@@ -1,9 +1,14 @@
 # Grades every push. Written by: grade init --ci gitlab
 include:
+  # If you use your own copy of raftlab, change both URLs.
   - remote: https://raw.githubusercontent.com/raftlab/raftlab/{{.Version}}/.ci/gitlab.yml
     inputs:
+      repository: https://github.com/raftlab/raftlab
       grader: {{.Version}}
       lang: {{.Lang}}
+{{- if .Lab}}
+      lab: {{.Lab}}
+{{- end}}
 {{- if .Directory}}
       directory: {{.Directory}}
 {{- end}}
