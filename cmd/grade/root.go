@@ -34,11 +34,13 @@ func (c *commands) root() *cobra.Command {
   grade election                   run one part of the tests
   grade 3A 3B ~/6.5840             grade two parts of a checkout of the MIT labs
   grade kvraft                     grade another lab of that checkout
+  grade election raft.zip          grade an archive instead of a folder
   grade agreement/rejoin -v        run one test and show all details`,
 			`  grade                            为当前文件夹评分
   grade election                   只运行一个部分的测试
   grade 3A 3B ~/6.5840             为 MIT 实验代码的两个部分评分
   grade kvraft                     为这份代码中的另一个实验评分
+  grade election raft.zip          为压缩包里的代码评分
   grade agreement/rejoin -v        运行一项测试，显示全部细节`),
 		SilenceErrors: true, SilenceUsage: true,
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"archive/zip"
 	"compress/gzip"
 	"encoding/base64"
 	"errors"
@@ -45,6 +46,7 @@ func TestScripts(t *testing.T) {
 //	exits CODE COMMAND...   runs a command and checks its exit code; CODE can be a list such as 0,1
 //	server DIR [NAME...]    copies the named fixtures to DIR in order; the default is the correct server
 //	edit FILE OLD NEW       replaces the first OLD in a file, and fails if there is none
+//	zip DIR FILE            packs the files in a folder, as the website does
 //	released RELEASE        extracts the sample files of an earlier release
 //	trace PAGE FILE         extracts the trace from an HTML replay
 func runScripts(t *testing.T, scripts []string) {
@@ -75,7 +77,7 @@ func runScripts(t *testing.T, scripts []string) {
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace,
+			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace, "zip": zipFolder,
 			"released": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))
 			},
@@ -134,6 +136,13 @@ func fixture(ts *testscript.TestScript, name string) fs.FS {
 		return files
 	}
 	return os.DirFS(path)
+}
+
+func zipFolder(ts *testscript.TestScript, _ bool, args []string) {
+	f, err := os.Create(ts.MkAbs(args[1]))
+	ts.Check(err)
+	z := zip.NewWriter(f)
+	ts.Check(errors.Join(z.AddFS(os.DirFS(ts.MkAbs(args[0]))), z.Close(), f.Close()))
 }
 
 func editFile(ts *testscript.TestScript, _ bool, args []string) {

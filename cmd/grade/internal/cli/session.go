@@ -10,6 +10,8 @@ package cli
 import (
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -27,6 +29,7 @@ type Session struct {
 	CommandNames []string       // the visible subcommands, used to suggest corrections for typos
 	printedNotes []string       // the texts that NoteOnce has printed
 	Code         *Code          // the student's folder, from which reports quote code; may be nil
+	tempDirs     []string
 }
 
 // NewSession returns the session for the command line args. The language comes from --lang, or else from the system's
@@ -52,9 +55,22 @@ func (c *Session) readCommonFlags(args []string) {
 	f.Parse(args) // cobra reports the error
 }
 
+// TempDir creates an empty folder that Close removes.
+func (c *Session) TempDir() (string, error) {
+	dir, err := os.MkdirTemp("", "raftlab-code-")
+	if err != nil {
+		return "", err
+	}
+	c.tempDirs = append(c.tempDirs, dir)
+	return filepath.Abs(dir)
+}
+
 func (c *Session) Close() {
 	if c.Code != nil {
 		c.Code.Close()
+	}
+	for _, dir := range c.tempDirs {
+		os.RemoveAll(dir)
 	}
 }
 

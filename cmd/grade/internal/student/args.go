@@ -54,9 +54,9 @@ func exactPattern(p *script.Part, typed, test string) string {
 	return "^" + regexp.QuoteMeta(part+"/"+test) + "$"
 }
 
-// isPattern reports whether a word looks like PART/TEST, and is not a folder.
+// isPattern reports whether a word looks like PART/TEST, and is not a folder or an archive.
 func isPattern(word string) bool {
-	return strings.Contains(word, "/") && !isDir(word)
+	return strings.Contains(word, "/") && !isDir(word) && !namesArchive(word)
 }
 
 // takeTests converts the names of tests and parts in args to a regular expression for --run. It returns the expression

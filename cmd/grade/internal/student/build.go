@@ -33,7 +33,7 @@ the same bytes.`,
 			if err := grader.Warm(cmd.Context(), build.Options{}); err != nil {
 				return cli.NoVerdict(err)
 			}
-			src := submission.Source{Dir: dir, Edition: edition, Lab: lab.Submission()}
+			src := submission.Source{Dir: dir, Edition: edition, Lab: lab.Submission(), Confine: c.archive.isWhole(dir)}
 			m, err := build.Build(cmd.Context(), src, build.Options{})
 			if err != nil {
 				return cli.NoVerdict(err)
@@ -57,7 +57,7 @@ the same bytes.`,
 				}{out, len(m.Wasm), m.Hash, m.Go, goTestProblems})
 			}
 			c.Print("%s: %d bytes, SHA-256 %s, %s\n", "%s：%d 字节，SHA-256 %s，%s\n", out, len(m.Wasm), m.Hash, m.Go)
-			c.printGoTestProblems(c.Stderr, dir, goTestProblems)
+			c.printGoTestProblems(c.Stderr, c.archive.userPath(dir), goTestProblems)
 			return nil
 		},
 	}

@@ -30,8 +30,9 @@ const (
 // A checkout describes a student's folder, and the built-in labs whose code is in that folder or in its parents. The
 // folder comes either from "grade init" or from MIT's repository, which contains all labs from the start.
 type checkout struct {
-	dir         string // the folder from the command line, or "."
-	editionFlag string // the value of --edition
+	dir         string           // the folder from the command line, or "."
+	editionFlag string           // the value of --edition
+	archive     *unpackedArchive // the archive that dir is a copy of, or nil
 	// parents lists the folders from the parent of dir up to the module root. It is empty unless dir is a Go package.
 	parents []string
 
@@ -49,8 +50,8 @@ type checkoutLab struct {
 }
 
 // openCheckout inspects the folder dir. editionFlag is the value of --edition.
-func openCheckout(dir, editionFlag string) (*checkout, error) {
-	co := &checkout{dir: dir, editionFlag: editionFlag}
+func openCheckout(dir, editionFlag string, archive *unpackedArchive) (*checkout, error) {
+	co := &checkout{dir: dir, editionFlag: editionFlag, archive: archive}
 	for _, name := range labs.Names {
 		lab, err := grader.OpenLab(name)
 		if err != nil {
@@ -96,6 +97,9 @@ func (co *checkout) findParents() []string {
 			return nil
 		}
 		dir = filepath.Join(dir, "..")
+		if co.archive != nil && !co.archive.contains(dir) {
+			return nil
+		}
 		above = append(above, dir)
 	}
 

@@ -52,7 +52,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		}
 	}
 
-	co, err := openCheckout(cmp.Or(cmp.Or(dirs...), "."), edition)
+	co, err := openCheckout(cmp.Or(cmp.Or(dirs...), "."), edition, c.archive)
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
@@ -85,7 +85,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	if dir, _ := chosen.find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
 		dirs = []string{folderArg(chosen.Lab, dir)}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
-			chosen.Name, cli.Quote(dir))
+			chosen.Name, cli.Quote(c.archive.userPath(dir)))
 	}
 	choice.ignoredLab = co.findBundledLab()
 	if choice.ignoredLab != "" {
@@ -108,6 +108,10 @@ func (c *Commands) announce(choice *labChoice) {
 
 // folderAndLab returns the folder and the lab for a command that selects no tests, such as grade vet.
 func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab *grader.Lab, err error) {
+	args, err = c.unpackArgs(args)
+	if err != nil {
+		return "", nil, err
+	}
 	choice, err := c.chooseLab(args, "", edition)
 	if err != nil {
 		return "", nil, err

@@ -54,7 +54,7 @@ func TestFolderDeterminesTheLab(t *testing.T) {
 		"../../../../grader/testdata/correct":         {"raft", ""},
 	} {
 		var said bytes.Buffer
-		c := &Commands{&cli.Session{Lang: "en", Stderr: &said}}
+		c := &Commands{Session: &cli.Session{Lang: "en", Stderr: &said}}
 		choice, err := c.chooseLab([]string{dir}, "", "")
 		if err != nil {
 			t.Fatal(err)
@@ -87,7 +87,7 @@ func TestRunFlagDeterminesTheLab(t *testing.T) {
 		{"6.824-2022", ".", "TestBasic3A", "kvraft"},
 		{"6.824-2022", ".", "TestBackup3B", "raft"},
 	} {
-		c := &Commands{&cli.Session{Lang: "en"}}
+		c := &Commands{Session: &cli.Session{Lang: "en"}}
 		choice, err := c.chooseLab([]string{filepath.Join(src, x.dir)}, x.run, x.edition)
 		if err != nil {
 			t.Errorf("%+v: %v", x, err)

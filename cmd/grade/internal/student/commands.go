@@ -21,4 +21,7 @@ package student
 import "github.com/raftlab/raftlab/cmd/grade/internal/cli"
 
 // Commands builds and runs the commands for students and lab authors.
-type Commands struct{ *cli.Session }
+type Commands struct {
+	*cli.Session
+	archive *unpackedArchive // nil unless the command line names an archive instead of a folder
+}

@@ -66,6 +66,9 @@ func findDelve() (string, error) {
 
 // debugInEditor repeats the target run under Delve, and waits for an editor to attach.
 func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorFlags) error {
+	if err := requireFolder("grade debug --editor", t.args); err != nil {
+		return err
+	}
 	if err := checkNativeAllowed("debug --editor", e.trust); err != nil {
 		return err
 	}

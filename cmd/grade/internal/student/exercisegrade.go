@@ -71,7 +71,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 		}
 		r.writeText(c.Stdout, c.Tr("Your Raft is complete. %s has the last exam, and then saves your code for your year of "+
 			"MIT's course.", "你的 Raft 完成了。%s 里有最后一场测验，之后可以按 MIT 课程的年份保存你的代码。",
-			g.withFolder("grade watch")))
+			c.continueCommand(g)))
 		r.writeStartAgain(c.Stdout)
 		return true, nil
 	}
@@ -101,7 +101,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	ahead := steps.ExamsUpTo(len(steps.All()))[len(steps.ExamsUpTo(solved)):]
 	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
 	c.Print("Continue with %s. To see all of the lab's tests, add --verbose to this command.\n",
-		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.withFolder("grade watch"))
+		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", c.continueCommand(g))
 	return true, exitStatus(failed)
 }
 
@@ -116,7 +116,7 @@ func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) 
 		return false, nil
 	}
 	c.Print("This folder doesn't have the code for step %d yet. Run %s to add it and see the task.\n",
-		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, g.withFolder("grade watch"))
+		"这个文件夹还没有第 %d 步的代码。运行 %s 可以添加代码并查看任务。\n", n, c.continueCommand(g))
 	return true, exitStatus(failed)
 }
 
@@ -150,9 +150,13 @@ func (g *grading) firstFailedPart(
 	return nil, nil
 }
 
-// withFolder adds the folder from the command line to a command.
-func (g *grading) withFolder(command string) string {
-	if g.dir == "" {
+// continueCommand returns the command with which the learner continues the exercises.
+func (c *Commands) continueCommand(g *grading) string {
+	const command = "grade watch"
+	switch {
+	case g.archive != nil:
+		return command + c.Tr(" (in the unpacked folder)", "（在解压后的文件夹里）")
+	case g.dir == "":
 		return command
 	}
 	return command + " " + cli.Quote(g.dir)

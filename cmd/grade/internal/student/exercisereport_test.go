@@ -12,7 +12,7 @@ import (
 // If a test of the whole Raft lab (an exam) fails without a known cause, the report must list the exercises that can
 // violate the failed property. It must omit exercises that the learner hasn't reached.
 func TestFailedExamNamesTheStepsOfItsProperty(t *testing.T) {
-	r := exerciseReport{c: &Commands{&cli.Session{}}, files: steps.Folder(24, "en"), exercise: steps.All()[23], hintLevel: 1}
+	r := exerciseReport{c: &Commands{Session: &cli.Session{}}, files: steps.Folder(24, "en"), exercise: steps.All()[23], hintLevel: 1}
 	failure := &grader.Failure{Property: "Apply Order"}
 	r.blameExam(&grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{{Part: "agreement", Failure: failure}}}}})
 

@@ -106,7 +106,7 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 	}
 
 	for _, out := range list {
-		b, err := encodeOutput(out, s, g.dir)
+		b, err := encodeOutput(out, s, g.archive.userPath(g.dir))
 		switch {
 		case errors.Is(err, export.ErrUngraded):
 			c.Note("grade: %s was not written, because a submission that was not graded has no score\n",

@@ -38,10 +38,11 @@ type grading struct {
 
 	// The remaining fields are derived from the positional arguments and the course file.
 	lab       *grader.Lab
-	choice    *labChoice // how the lab was chosen; nil for a saved failure or the reference Raft
-	labName   string     // the value of --lab in suggested commands; "" if they don't need the flag
-	dir       string     // the folder in the arguments, or ""
-	courseDir string     // the subfolder that the course file selects, or ""
+	choice    *labChoice       // how the lab was chosen; nil for a saved failure or the reference Raft
+	labName   string           // the value of --lab in suggested commands; "" if they don't need the flag
+	dir       string           // the folder in the arguments, or ""
+	courseDir string           // the subfolder that the course file selects, or ""
+	archive   *unpackedArchive // the archive that dir is a copy of, or nil
 	source    submission.Source
 	spec      grader.Spec
 }
@@ -49,6 +50,12 @@ type grading struct {
 // readArgs completes g from the positional arguments, which name parts, tests and the student's folder. If g.lab is
 // nil, it also chooses the lab.
 func (c *Commands) readArgs(g *grading, args []string) (err error) {
+	args, err = c.unpackArgs(args)
+	if err != nil {
+		return err
+	}
+	g.archive = c.archive
+
 	g.labName = c.Lab
 	switch {
 	case g.lab != nil:
@@ -82,7 +89,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	}
 	if g.reference && g.dir != "" {
 		return i18n.Errorf("lab check runs the reference Raft, so it takes no submission: found %s",
-			"lab check 运行的是参考 Raft，不需要提交的代码，却给了 %s", g.dir)
+			"lab check 运行的是参考 Raft，不需要提交的代码，却给了 %s", g.archive.userPath(g.dir))
 	}
 
 	g.spec.Match, err = compileRunPattern(g.lab, cmp.Or(tests, g.run))
@@ -92,6 +99,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 
 	g.source = submission.Source{
 		Dir:         cmp.Or(g.dir, "."),
+		Confine:     g.archive.isWhole(g.dir),
 		Edition:     g.edition,
 		OnReference: grader.Raft(g.raft).IsReference(),
 	}
@@ -193,7 +201,7 @@ func (g *grading) withFlags(command string) string {
 	}
 	command += grader.Raft(g.raft).Flag()
 	if dir := cmp.Or(g.courseDir, g.dir); dir != "" {
-		command += " " + cli.Quote(folderArg(g.lab, dir))
+		command += " " + cli.Quote(folderArg(g.lab, g.archive.userPath(dir)))
 	}
 	return command
 }

@@ -93,6 +93,9 @@ func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
 	if len(co.parents) > 0 {
 		root = co.parents[len(co.parents)-1]
 	}
+	if co.archive != nil {
+		root = co.archive.file
+	}
 	next := pathIndex(current.name)
 	if g.lab.Name == current.name {
 		next++

@@ -16,7 +16,7 @@ import (
 func initAllLabs(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, l := range labPath {
-		c := &Commands{&cli.Session{Lang: "en", Lab: l.name, Stdout: io.Discard}}
+		c := &Commands{Session: &cli.Session{Lang: "en", Lab: l.name, Stdout: io.Discard}}
 		if err := c.init(l.folder); err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +71,7 @@ func TestAFullScoreNamesTheNextLab(t *testing.T) {
 		{"", "election mylab", ""},
 		{"", "election/initial mylab", ""},
 	} {
-		c := &Commands{&cli.Session{Lang: "en", Lab: test.lab, Stderr: io.Discard}}
+		c := &Commands{Session: &cli.Session{Lang: "en", Lab: test.lab, Stderr: io.Discard}}
 		g := &grading{}
 		if err := c.readArgs(g, strings.Fields(test.args)); err != nil {
 			t.Fatal(err)

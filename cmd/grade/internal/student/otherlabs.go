@@ -77,7 +77,7 @@ func (co *checkout) command(l *checkoutLab) string {
 		command += " --edition " + co.editionFlag
 	}
 	if co.dir != "." {
-		command += " " + cli.Quote(folderArg(l.Lab, co.dir))
+		command += " " + cli.Quote(folderArg(l.Lab, co.archive.userPath(co.dir)))
 	}
 	return command
 }
@@ -137,6 +137,7 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 			continue
 		}
 
+		below = co.archive.userPath(below)
 		if !strings.ContainsRune(below, filepath.Separator) {
 			below = "." + string(filepath.Separator) + below // without ./, it could be taken for a part's name
 		}

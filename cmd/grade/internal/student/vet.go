@@ -80,6 +80,7 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 		return err
 	}
 	src := submission.Source{Dir: dir, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()}
+	src.Confine = c.archive.isWhole(dir)
 	tree, found, err := explain.Vet(ctx, &src, build.Options{})
 	if err != nil {
 		return cli.NoVerdict(err)
@@ -104,6 +105,7 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 		c.Print("Nothing found. Run grade to test the code.\n",
 			"没有发现问题。请用 grade 测试代码。\n")
 	default:
+		dir = c.archive.userPath(dir)
 		c.printGoTestProblems(c.Stdout, dir, goTestProblems)
 		c.printFindings(tree, dir, found)
 	}

@@ -131,9 +131,12 @@ func (c *Commands) view(cmd *cobra.Command, f *viewFlags, args []string) error {
 	return c.showPage(p, f.html)
 }
 
-// isSavedRun reports whether an argument has the extension of a saved run and is not a folder. The file need not
-// exist.
+// isSavedRun reports whether an argument has the extension of a saved run and is neither a folder nor an archive of
+// code. The file need not exist.
 func isSavedRun(word string) bool {
+	if format, _ := detectFormat(word); format != "" && !isSavedFailure(word) {
+		return false
+	}
 	return !isDir(word) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
 }
 

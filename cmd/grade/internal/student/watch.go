@@ -83,6 +83,9 @@ The exams and the finale of "Raft in steps" add these keys:
 }
 
 func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *gradeFlags, hintLevel int, until bool) error {
+	if err := requireFolder("grade watch", args); err != nil {
+		return err
+	}
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
