@@ -73,7 +73,7 @@ func (c *Commands) unpackArgs(args []string) ([]string, error) {
 	if inside != "" {
 		dir = filepath.Join(a.root, inside)
 	}
-	if !isDir(dir) {
+	if !a.contains(dir) || !isDir(dir) {
 		return nil, i18n.Errorf("%s has no folder %s", "%s 里没有文件夹 %s", file, inside)
 	}
 	return slices.Concat(args[:i], []string{dir}, args[i+1:]), nil
