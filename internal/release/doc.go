@@ -1,3 +1,3 @@
-// Package release contains only tests. They install the grade command in each way that the documentation and the labs'
-// skeletons recommend, using only the files that Git tracks.
+// Package release contains only tests. They install the grade command in each way that the documentation and the CI
+// templates use, using only the files that Git tracks.
 package release

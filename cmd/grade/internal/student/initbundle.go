@@ -11,6 +11,7 @@ import (
 	"io/fs"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"text/template"
@@ -99,6 +100,9 @@ func skeletonFS(files map[string][]byte) (fs.FS, error) {
 	return txtar.FS(&archive)
 }
 
+// installAdvice matches a message in the skeletons' tests, which differs in a lab that was copied from an older release.
+var installAdvice = regexp.MustCompile(`"grade is not installed: .*"`)
+
 // isFromBuiltinSkeleton reports whether the skeleton of a built-in lab has a file with this name and content.
 func isFromBuiltinSkeleton(name string, data []byte) bool {
 	return slices.ContainsFunc(labs.Names, func(labName string) bool {
@@ -108,7 +112,7 @@ func isFromBuiltinSkeleton(name string, data []byte) bool {
 			return false // some labs have no skeleton
 		}
 		builtin, err := fs.ReadFile(skeleton, name)
-		return err == nil && bytes.Equal(builtin, data)
+		return err == nil && bytes.Equal(installAdvice.ReplaceAll(builtin, nil), installAdvice.ReplaceAll(data, nil))
 	})
 }
 
