@@ -63,7 +63,7 @@ func TestDownloads(t *testing.T) {
 Bob: lab/go.mod lab/raft/raft.go
 Cy: lab/go.mod lab/raft/raft.go
 Dora: lab/go.mod lab/raft/raft.go
-Emil: unreadable: "lab.rar" can't be opened: grade reads zip, tar and tar.gz
+Emil: unreadable: "lab.rar" can't be opened: grade reads zip, tar, tar.gz and tar.bz2
 Fay: onlinetext.html`
 	if got := describeSubmissions(t, filepath.Join(dir, "moodle")); got != want {
 		t.Errorf("%s\nexpected\n%s", got, want)
@@ -82,7 +82,7 @@ Fay: onlinetext.html`
 	}
 	const book = "\ufeffStudent,ID,SIS User ID,SIS Login ID,Section,Raft (77)\n    Points Possible,,,,,100\n\"Lovelace, Ada\",1,,ada,A,\n\"Missing, Mo\",99,,mo,A,\n"
 	write("gradebook.csv", []byte(book))
-	const wantCanvas = `hans: unreadable: "lab.7z" can't be opened: grade reads zip, tar and tar.gz
+	const wantCanvas = `hans: unreadable: "lab.7z" can't be opened: grade reads zip, tar, tar.gz and tar.bz2
 ida: a.zip/lab/go.mod a.zip/lab/raft/raft.go b.zip/lab/go.mod b.zip/lab/raft/raft.go
 lovelaceada: lab/go.mod lab/raft/raft.go
 missingmo: nothing to grade: nothing was submitted

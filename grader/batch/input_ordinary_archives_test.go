@@ -41,6 +41,27 @@ func TestContentsDecideTheFormat(t *testing.T) {
 	}
 }
 
+func TestBzip2(t *testing.T) {
+	const file = "testdata/lab.tar.bz2" // contains raft.go
+	if got := describeSubmissions(t, file); got != "lab: raft.go" {
+		t.Error(got)
+	}
+
+	data := readFile(t, file)
+	for want, uploads := range map[string][]member{
+		"raft.go":              {{"lab.zip", data, 0}},
+		"a/raft.go report.pdf": {{"a/lab.tbz2", data, 0}, {"report.zip", string(zipped(t, member{"report.pdf", "", 0})), 0}},
+		"lab/go.mod lab/raft/raft.go old.tar.bz2": {{"old.tar.bz2", data, 0}, {"lab.zip", string(submissionZip(t, ada)), 0}},
+	} {
+		if f, err := Unpack("zip", zipped(t, uploads...)); err != nil || strings.Join(intake.Names(f), " ") != want {
+			t.Errorf("got %v, %v, want %s", f, err, want)
+		}
+	}
+	if _, err := Unpack("tar.bz2", []byte(data[:len(data)/2])); err == nil {
+		t.Error("half an archive was accepted")
+	}
+}
+
 func TestCodePagesInDownloadsAndFolders(t *testing.T) {
 	code := string(submissionZip(t, "++++"))
 	download := filepath.Join(t.TempDir(), "class.zip")

@@ -271,6 +271,8 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	switch {
 	case s.Removed:
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
+	case b.folder.needsRepacking(g):
+		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, repackRemedy)), nil
 	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:
 		return append(lines, i18n.Sprintf(
 			"There is no grade, because it is unclear which code to grade: %v",

@@ -186,12 +186,20 @@ func (r *review) checkMissingCode() {
 		})
 }
 
+var repackRemedy = i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it. With a deadline, also pass a table with its submission time",
+	"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出。如果有截止时间，请同时给出写有其提交时间的表格")
+
+// needsRepacking reports whether a student has no grade because grade can't unpack the format of their archive.
+func (f *folder) needsRepacking(g *Grade) bool {
+	return g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized && !f.store.hasSubmission(g.record.Submission)
+}
+
 // checkUnreadable lists the submissions in which no code could be found.
 func (r *review) checkUnreadable() {
 	f := r.folder
 	var unrecognized []i18n.Text
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded && g.record.Unrecognized && !r.mayBeWholeClass(g) {
+		if g.Verdict == Ungraded && g.record.Unrecognized && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 		}
 	}
@@ -204,6 +212,16 @@ func (r *review) checkUnreadable() {
 				`如果全班的实验都在同名文件夹里，请在课程文件里写明，例如 folder = "lab3"，并加上 --regrade。`+
 				`如果你的课程用的不是 MIT 的接口，请参见 docs/instructors/other-courses.md`, i18n.Join(unrecognized, comma)))
 	}
+
+	r.noteStudents(
+		i18n.New("Not graded, because an archive such as rar or 7z can't be opened", "无法打开 rar、7z 等格式的压缩包，所以没有评分"),
+		repackRemedy.Add(i18n.New(". Or set the student's points in the course file", "。也可以在课程文件里设置该学生的 points")),
+		func(g *Grade) string {
+			if f.needsRepacking(g) {
+				return g.attempt.FileName()
+			}
+			return ""
+		})
 
 	cannotOpen := func(record *Record) bool { return record.Verdict == Unreadable || record.Verdict == TooBig }
 	oneOfSeveral := func(g *Grade, a *roster.Attempt) bool {
@@ -222,8 +240,7 @@ func (r *review) checkUnreadable() {
 	r.noteAssumption("unreadable-submission",
 		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code",
 			"提交无法读取、太大或没有 Go 代码，所以没有得分"),
-		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it. With a deadline, also pass a table with its submission time",
-			"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出。如果有截止时间，请同时给出写有其提交时间的表格"),
+		repackRemedy,
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			if f.setsPoints(g) || r.mayBeWholeClass(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
 				return false

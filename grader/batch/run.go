@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -318,6 +319,11 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			}
 			if rejection != nil {
 				record := newRecord(spec, g.submission).reject(rejection)
+				// A rar file may hold a perfect lab, so it waits for the instructor. But a stored verdict stays.
+				if verdict.IsUnsupported(rejection) && kept == nil {
+					record.Verdict = Ungraded
+					record.Unrecognized = true
+				}
 				if err := o.Store.Put(g.key, &Reply{Record: record.JSON()}); err != nil {
 					return nil, err
 				}

@@ -34,7 +34,7 @@ type Record struct {
 	More       int                  `json:"more,omitempty"`   // the number of problems omitted from Problems
 	Result     *grader.Result       `json:"result,omitempty"` // nil unless the verdict is Graded
 	// Unrecognized reports that the verdict is Ungraded because the grader could not tell which of the submitted code
-	// to grade. Retrying with the same grader and Spec won't help.
+	// to grade, or can't unpack the archive's format. Retrying with the same grader and Spec won't help.
 	Unrecognized bool `json:"unrecognized,omitempty"`
 	// MachineDependent reports that the grading ended early in a way that can depend on the machine, for example at a
 	// limit on time or memory. Without evidence against the code, the verdict is then Ungraded.

@@ -6,14 +6,16 @@ import (
 	"bytes"
 	"compress/gzip"
 	"io"
+	"slices"
 	"strings"
 )
 
 // The formats that grade can unpack.
 const (
-	Zip   = "zip"
-	Tar   = "tar"
-	TarGz = "tar.gz"
+	Zip    = "zip"
+	Tar    = "tar"
+	TarGz  = "tar.gz"
+	TarBz2 = "tar.bz2"
 )
 
 // HeadSize is the number of bytes that Detect needs from the start of a file.
@@ -22,10 +24,10 @@ const HeadSize = 64 << 10
 // signatures lists the first bytes of formats. Those that grade can't unpack are here so that errors can name them.
 var signatures = []struct{ format, prefix string }{
 	{Zip, "PK\x03\x04"},
+	{TarBz2, "BZh"}, // looking for the tar would take a whole block, which can exceed HeadSize
 	{"rar", "Rar!\x1a\x07"},
 	{"7z", "7z\xbc\xaf\x27\x1c"},
 	{"xz", "\xfd7zXZ\x00"},
-	{"bzip2", "BZh"},
 	{"zstd", "\x28\xb5\x2f\xfd"},
 }
 
@@ -54,9 +56,9 @@ func isTar(r io.Reader) bool {
 }
 
 // CanUnpack reports whether grade can unpack archives of the given format.
-func CanUnpack(format string) bool { return format == Zip || format == Tar || format == TarGz }
+func CanUnpack(format string) bool { return slices.Contains([]string{Zip, Tar, TarGz, TarBz2}, format) }
 
-// ByName returns Zip, Tar or TarGz if a file's extension claims one of these formats, and otherwise "".
+// ByName returns the format that a file's extension claims, or "" if grade can't unpack it.
 func ByName(name string) string {
 	name = strings.ToLower(name)
 	switch {
@@ -64,6 +66,8 @@ func ByName(name string) string {
 		return Zip
 	case strings.HasSuffix(name, ".tar.gz"), strings.HasSuffix(name, ".tgz"):
 		return TarGz
+	case strings.HasSuffix(name, ".tar.bz2"), strings.HasSuffix(name, ".tbz2"):
+		return TarBz2
 	case strings.HasSuffix(name, ".tar"):
 		return Tar
 	}

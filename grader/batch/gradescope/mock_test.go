@@ -53,6 +53,7 @@ const (
 	noBuild       = "doesn't build"
 	refused       = "is refused"
 	unknownLayout = "has an unknown layout"
+	rarFile       = "is a rar file"
 	graderError   = "makes the grader fail"
 	crashes       = "crashes the autograder"
 	timesOut      = "times out"
@@ -135,7 +136,11 @@ func (g *mock) run(s *submission) {
 	must(t, err)
 	store, err := batch.OpenStore(t.TempDir())
 	must(t, err)
-	_, err = batch.Run(t.Context(), batch.Options{Class: &batch.Class{Students: meta.students(t.TempDir())},
+	upload := t.TempDir()
+	if s.code == rarFile {
+		must(t, os.WriteFile(filepath.Join(upload, "lab.rar"), []byte("Rar!"), 0o666))
+	}
+	_, err = batch.Run(t.Context(), batch.Options{Class: &batch.Class{Students: meta.students(upload)},
 		Course: course, Lab: g.lab, Store: store, Executor: executor{g.lab, s.code}})
 	must(t, err)
 
@@ -165,6 +170,9 @@ type executor struct {
 }
 
 func (e executor) Grade(_ context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error) error {
+	if len(keys) == 0 {
+		return nil
+	}
 	j, err := job(keys[0])
 	if err != nil {
 		return err

@@ -223,6 +223,21 @@ func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 	return course, nil
 }
 
+// rejectIfUnopened gives an archive such as a rar file the verdict Unreadable. A batch waits for the instructor to
+// repack it. Here the student can submit again at once, but sees that advice only if there is a result.
+func rejectIfUnopened(store *batch.Store, record *batch.Record) error {
+	if !record.Unrecognized {
+		return nil
+	}
+	if _, err := store.Submission(record.Submission); err == nil {
+		return nil
+	}
+
+	record.Verdict = batch.Unreadable
+	record.Unrecognized = false
+	return store.Put(record.Key, &batch.Reply{Record: record.JSON()})
+}
+
 // buildResults returns the contents of results.json for the graded submission in store. If the course counts the best
 // attempt, or has deadlines for single parts, the score also depends on the earlier submissions.
 func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
@@ -232,6 +247,10 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	}
 
 	record := store.Record(manifest.Entries[0].Key)
+	if err := rejectIfUnopened(store, record); err != nil {
+		return nil, err
+	}
+
 	comparesAttempts := course.Attempts == "best" || len(course.Deadlines) > 0
 	earlier := meta.history()
 	failsCheck := o.Check && record.Verdict != batch.Graded // the self-test's code builds on any working machine

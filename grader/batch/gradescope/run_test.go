@@ -66,6 +66,17 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 	}
 }
 
+func TestStudentIsToldToRepackARarFile(t *testing.T) {
+	lab, err := batch.OpenLab("")
+	must(t, err)
+	for _, course := range []string{"", "attempts = 'best'"} {
+		s := newMock(t, lab, course).submit(october(1), rarFile)
+		if s.failed || !strings.Contains(string(s.results), "as a plain zip") {
+			t.Errorf("%q: %s", course, s.results)
+		}
+	}
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -222,7 +222,9 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 					size = info.Size()
 				}
 			}
-			t.oversizeBytes = max(t.oversizeBytes, t.innerBytes+size)
+			if hasUsualExtension(name) {
+				t.oversizeBytes = max(t.oversizeBytes, t.innerBytes+size)
+			}
 		} else if len(b) > 0 {
 			// Don't try to unpack an empty archive. Empty archives occur in stored submissions, because Files.Zip
 			// writes only the name of an archive that wasn't opened.
@@ -252,8 +254,7 @@ func (t *importer) unpackInner() error {
 			return errArchiveTooBig(t.oversizeBytes)
 		}
 
-		inner := t.innerArchives
-		t.innerArchives = make(map[string][]byte)
+		inner := t.takeInnerArchives()
 		for _, name := range slices.Sorted(maps.Keys(inner)) {
 			delete(t.files.entries, name)
 			// A single archive is unpacked in place. Several archives each get a folder with the archive's name.
@@ -269,12 +270,31 @@ func (t *importer) unpackInner() error {
 
 	for _, name := range t.files.names() {
 		if namesOtherFormat(name) {
-			return errUnreadable(adviceResubmit, i18n.Sprintf(
-				"%s can't be opened: grade reads zip, tar and tar.gz",
-				"无法打开 %s：grade 只能读取 zip、tar 和 tar.gz", quoteName(name)))
+			return verdict.Unsupported(i18n.Sprintf(
+				"%s can't be opened: grade reads zip, tar, tar.gz and tar.bz2",
+				"无法打开 %s：grade 只能读取 zip、tar、tar.gz 和 tar.bz2", quoteName(name)), adviceResubmit)
 		}
 	}
 	return nil
+}
+
+// takeInnerArchives removes the archives to unpack next from t.innerArchives, and returns them. Those with a usual
+// extension go first. So logs.tar.bz2 next to lab.zip stays closed, and the submission keeps the hash that it has in
+// stored classes.
+func (t *importer) takeInnerArchives() map[string][]byte {
+	next := maps.Clone(t.innerArchives)
+	maps.DeleteFunc(next, func(name string, _ []byte) bool { return !hasUsualExtension(name) })
+	if len(next) == 0 {
+		maps.Copy(next, t.innerArchives)
+	}
+	for name := range next {
+		delete(t.innerArchives, name)
+	}
+	return next
+}
+
+func hasUsualExtension(name string) bool {
+	return slices.Contains([]string{archive.Zip, archive.Tar, archive.TarGz}, archive.ByName(name))
 }
 
 // finish opens archives in the submission, checks that no name is both a file and a folder, and

@@ -5,6 +5,7 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
+	"compress/bzip2"
 	"compress/gzip"
 	"errors"
 	"io"
@@ -90,14 +91,16 @@ func (t *importer) unpack(kind string, b []byte) (err error) {
 			return errUnreadable(adviceResubmit, i18n.Sprintf("it is not a tar.gz: %v", "它不是 tar.gz：%v", err))
 		}
 		return t.addTar(z)
+	case archive.TarBz2:
+		return t.addTar(bzip2.NewReader(bytes.NewReader(b)))
 	case "":
 		return errUnreadable(adviceResubmit, i18n.New(
 			"it is neither a folder nor a zip, tar or tar.gz",
 			"它既不是文件夹，也不是 zip、tar 或 tar.gz"))
 	default:
-		return errUnreadable(adviceResubmit, i18n.Sprintf(
-			"its format is %s, but grade reads zip, tar and tar.gz",
-			"它的格式是 %s，但 grade 只能读取 zip、tar 和 tar.gz", format))
+		return verdict.Unsupported(i18n.Sprintf(
+			"its format is %s, but grade reads zip, tar, tar.gz and tar.bz2",
+			"它的格式是 %s，但 grade 只能读取 zip、tar、tar.gz 和 tar.bz2", format), adviceResubmit)
 	}
 }
 

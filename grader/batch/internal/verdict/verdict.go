@@ -39,6 +39,16 @@ type Rejection struct {
 	Verdict Verdict
 	Reason  i18n.Text
 	Advice  i18n.Text
+
+	unsupported bool
 }
+
+// Unsupported returns the rejection of an archive that may be intact, but has a format that grade can't unpack.
+func Unsupported(reason, advice i18n.Text) *Rejection {
+	return &Rejection{Verdict: Unreadable, Reason: reason, Advice: advice, unsupported: true}
+}
+
+// IsUnsupported reports whether r comes from Unsupported.
+func IsUnsupported(r *Rejection) bool { return r.unsupported }
 
 func (e *Rejection) Error() string { return e.Reason.En }
