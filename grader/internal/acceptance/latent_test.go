@@ -15,16 +15,20 @@ import (
 
 // A latent mistake breaks a rule of Raft, but the crashes and network faults in a test's script don't expose it. For
 // example, a server saves a snapshot in two writes, which matters only if the grader injects an extra crash between
-// them. The grader can expose the mistake in many tests, but must deduct points only once.
+// them. The grader can expose the mistake in many tests, but must fail only one for each broken rule.
 func TestALatentMistakeCostsOnce(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"snapshot-saves-twice", "snapshot-rolls-back"} {
+	for name, failing := range map[string]float64{
+		"snapshot-rolls-back": 1,
+		// This bug breaks two rules, entry-dropped and log-gap. It also does real damage in crash_points.
+		"snapshot-saves-twice": 3,
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: writeCase(t, name)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Parts: []string{"compaction"}, FailFast: true})
-			if lost, one := res.Max-res.Points, res.Parts[0].Tests[0].Max; math.Abs(lost-one) > 1e-6 {
-				t.Errorf("it costs %g points, want the %g of one test", lost, one)
+			if lost, want := res.Max-res.Points, failing*res.Parts[0].Tests[0].Max; math.Abs(lost-want) > 1e-6 {
+				t.Errorf("it costs %g points, want %g", lost, want)
 			}
 
 			// Several of the lab's tests expose the mistake, but only one loses points. The results of the others must
