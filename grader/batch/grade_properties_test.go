@@ -4,6 +4,7 @@ package batch
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -97,6 +98,9 @@ func randomCourse(rng *rand.Rand, tests []string) Course {
 	if rng.IntN(4) == 0 {
 		c.Safety.PartCap = new(50.0)
 	}
+	if rng.IntN(4) == 0 {
+		c.Safety.TotalCap = new(40.0)
+	}
 	return c
 }
 
@@ -182,9 +186,36 @@ func TestANeutralSettingChangesNothing(t *testing.T) {
 
 func TestAPartEarnsTheSameAlone(t *testing.T) {
 	forRandomCases(t, func(c pointsCase) {
+		c.course.Safety.TotalCap = nil // this cap is meant to span the parts
 		for _, p := range c.scored().Parts {
 			c.course.Parts = []string{p.Name}
 			c.wantEqual(p.Name+" alone", c.scored().Points, p.Points)
+		}
+	})
+}
+
+// The other properties would also hold if a latent mistake failed all its tests, or none.
+func TestALatentMistakeFailsExactlyOneTestOfAPart(t *testing.T) {
+	forRandomCases(t, func(c pointsCase) {
+		c.course.Tests.EnforceAdvice = nil // enforced advice fails every test that has it
+		for _, p := range c.scored().Parts {
+			failed := make(map[string][]string) // by mistake
+			for _, test := range p.Tests {
+				if test.Status == grader.Failed {
+					failed[test.Mistake] = append(failed[test.Mistake], p.Name+"/"+test.Name)
+				}
+			}
+
+			for _, test := range p.Tests {
+				name := p.Name + "/" + test.Name
+				latent := c.outcomes[name].Latent
+				if latent == nil || slices.Contains(c.course.Tests.FullMarks, name) || slices.Contains(c.course.Tests.FullMarks, p.Name) {
+					continue
+				}
+				if want := cmp.Or(test.SameMistakeAs, name); !slices.Equal(failed[latent.Kind], []string{want}) {
+					c.Errorf("the mistake of %s fails %q, want only %s", name, failed[latent.Kind], want)
+				}
+			}
 		}
 	})
 }
@@ -220,7 +251,7 @@ func TestTheExplanationAddsUp(t *testing.T) {
 		for _, m := range capped.FindAllStringSubmatch(notes, -1) {
 			sum -= number(m[1]) - number(m[2])
 		}
-		if math.Abs(sum-res.Points) > 0.021 { // the notes on each part have two decimals
+		if math.Abs(sum-res.Points) > 0.031 { // the notes on each part and on the total have two decimals
 			c.Errorf("the passed tests and %q add up to %g points, want %g", notes, sum, res.Points)
 		}
 		if says := strings.Contains(notes, " of the tests kept"); (says || spared > 0) &&
