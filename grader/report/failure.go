@@ -13,9 +13,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/propertyname"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // The maximum number of lines of a stack trace or of program output, unless the report is verbose.

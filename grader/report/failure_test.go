@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 func TestTheProblemComesFirstAndThePropertyLast(t *testing.T) {

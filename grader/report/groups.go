@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/report/internal/wording"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its

@@ -10,8 +10,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // wideRunes holds the ranges of runes that take two columns in a terminal.

@@ -18,9 +18,9 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
-	"github.com/raftlab/raftlab/grader/report/internal/advice"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
+	"github.com/raftlab/raftlab/internal/advice"
 )
 
 const typesHead = `// What Go sends to the page, as JSON. Don't edit this file: go test ./grader/report -update writes it from

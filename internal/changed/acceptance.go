@@ -59,7 +59,7 @@ var acceptanceTable = []acceptanceRow{
 	// Explaining a failure.
 	{
 		explainers + ` grader/cause.go grader/report grader/services.go grader/tracejobs.go grader/tracer.go
-		grader/internal/analysis/shards grader/internal/source/callgraph`,
+		grader/internal/analysis/shards grader/internal/source/callgraph internal/advice internal/wording`,
 		`advice backward_slice causes evidence explanations false_sentences keyhistory next order origins pauses
 		sentences stalls state statements unfinished unwritten`,
 	},

@@ -58,7 +58,7 @@ var table = []tableRow{
 	{"labs grader/submission", engineTests + "; test-grader"},
 
 	// The command and the grader.
-	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
+	{"cmd grader/report internal/advice internal/progress internal/wording", "test-tour; test-cmd; " + ownTests},
 	{"grader/latent.go grader/batch/grade_latent.go", "test-batch; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},

@@ -7,7 +7,7 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/advice"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
 )
@@ -20,7 +20,7 @@ type trackers map[string]*progress.Tracker
 // An advisedResult is a result with the advice that the terminal's report would show.
 type advisedResult struct {
 	*grader.Result
-	Advice any `json:"advice"`
+	Advice []advice.Item `json:"advice"`
 }
 
 // review implements the JavaScript function review(outcomes, lang). It returns the verdict with the causes of all
@@ -37,12 +37,17 @@ func (a *app) review(args []js.Value) (any, error) {
 		return nil, err
 	}
 
-	key := res.Lab + " " + string(res.Raft)
-	if a.progress[key] == nil {
-		a.progress[key] = new(progress.Tracker)
+	// A scenario isn't one of the lab's tests, so it says nothing about the learner's progress in them.
+	var change *progress.Summary
+	if a.opened.Scenario == "" {
+		key := res.Lab + " " + string(res.Raft)
+		if a.progress[key] == nil {
+			a.progress[key] = new(progress.Tracker)
+		}
+		change = a.progress[key].Add(res).Summary(optionalString(args, 1))
 	}
 	return toJSON(struct {
 		Result advisedResult     `json:"result"`
 		Change *progress.Summary `json:"change"`
-	}{advisedResult{res, report.SelectedAdvice(res)}, a.progress[key].Add(res).Summary(optionalString(args, 1))}), nil
+	}{advisedResult{res, advice.Items(res)}, change}), nil
 }

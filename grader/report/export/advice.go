@@ -3,7 +3,7 @@ package export
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/report/internal/advice"
+	"github.com/raftlab/raftlab/internal/advice"
 )
 
 // hasCustomAdvice reports whether the package's caller wrote or changed t.Advice. Such advice is shown as it is, because

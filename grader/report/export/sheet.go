@@ -13,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/grader/report/internal/advice"
-	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/advice"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // Format is the name of an export format.

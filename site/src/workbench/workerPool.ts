@@ -520,8 +520,6 @@ export class WorkerPool {
     outcomes: string,
   ): Promise<Review | undefined> {
     const work = async (): Promise<Review | undefined> => {
-      if (options.scenario) return undefined;
-
       this.reviewWorker ??= this.createWorker();
       const worker = this.reviewWorker;
       await worker.open(options, wasm, { hash, module });

@@ -1,5 +1,5 @@
 // Package advice finds the remarks that cost no points, and selects the ones that a report shows. The terminal's
-// report and the export formats share it.
+// report, the export formats and the website share it.
 //
 // A passing test gets advice if the program exceeded an efficiency limit, did something that Raft forbids without
 // causing damage, or violated a property that doesn't fail the run. The texts can contain a program's output, so the
@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report/internal/wording"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // Heading returns the title of a report's section with advice.
@@ -29,6 +29,26 @@ func SameMistake(penalized string) i18n.Text {
 type Item struct {
 	Test string    `json:"test"` // "part/test"
 	Text i18n.Text `json:"text"`
+}
+
+// Items returns the advice that the report of res shows, including that of the extra tests without points.
+func Items(res *grader.Result) (items []Item) {
+	var tests []grader.TestResult
+	for _, p := range res.Parts {
+		tests = append(tests, p.Tests...)
+	}
+	tests = append(tests, res.Further...)
+
+	findings := make([]Findings, len(tests))
+	for i := range tests {
+		findings[i] = Find(&tests[i])
+	}
+	for i, texts := range selectTexts(findings) {
+		for _, text := range texts {
+			items = append(items, Item{Test: tests[i].Part + "/" + tests[i].Name, Text: text})
+		}
+	}
+	return items
 }
 
 // Findings holds what the runs of one test contribute to the advice.
@@ -107,10 +127,10 @@ func (f Findings) Lines(lang string) []string {
 	return Select([]Findings{{remarks: f.remarks}}, lang)[0]
 }
 
-// Select is like SelectTexts, for one language.
+// Select is like selectTexts, for one language.
 func Select(tests []Findings, lang string) [][]string {
 	lines := make([][]string, len(tests))
-	for i, texts := range SelectTexts(tests) {
+	for i, texts := range selectTexts(tests) {
 		for _, text := range texts {
 			lines[i] = append(lines[i], text.In(lang))
 		}
@@ -118,9 +138,9 @@ func Select(tests []Findings, lang string) [][]string {
 	return lines
 }
 
-// SelectTexts returns the advice for each test of a report. It mentions each kind of mistake once, and prefers a run
+// selectTexts returns the advice for each test of a report. It mentions each kind of mistake once, and prefers a run
 // in which the source lines of the mistake are known. A mistake that also appears in a failing run gets no advice.
-func SelectTexts(tests []Findings) [][]i18n.Text {
+func selectTexts(tests []Findings) [][]i18n.Text {
 	reported := map[string]bool{}
 	located := map[string]bool{}
 	for _, t := range tests {
