@@ -1,4 +1,4 @@
-// Defines Astro's content collections, which load the lab handouts and the lessons from labs/ at build time.
+// Defines Astro's content collections, which load the handouts, the guides and the lessons at build time.
 import { defineCollection } from 'astro:content';
 import { docsLoader, i18nLoader } from '@astrojs/starlight/loaders';
 import { docsSchema, i18nSchema } from '@astrojs/starlight/schema';
@@ -6,6 +6,9 @@ import { z } from 'astro/zod';
 import { handoutLoader } from './code/handoutLoader.ts';
 import { lessonLoader } from './lesson/loader.ts';
 import { lessonSchema } from './lesson/schema.ts';
+import { manualLoader } from './manual/loader.ts';
+
+const section = z.object({ title: z.string(), html: z.string() });
 
 export const collections = {
   docs: defineCollection({ loader: docsLoader(), schema: docsSchema() }),
@@ -15,9 +18,22 @@ export const collections = {
   handout: defineCollection({
     loader: handoutLoader(),
     schema: z.object({
-      intro: z.string(),
-      sections: z.array(z.object({ part: z.string(), title: z.string(), html: z.string() })),
+      parts: z.array(section),
+      background: z.array(section),
+      reference: z.array(section),
       skeleton: z.record(z.string(), z.string()),
+    }),
+  }),
+  // The handouts and the students' guides as whole pages, with IDs such as "zh/debugging".
+  manual: defineCollection({
+    loader: manualLoader(),
+    schema: z.object({
+      name: z.string(),
+      lang: z.enum(['en', 'zh']),
+      textLang: z.enum(['en', 'zh']),
+      title: z.string(),
+      html: z.string(),
+      headings: z.array(z.object({ depth: z.number(), slug: z.string(), text: z.string() })),
     }),
   }),
   // The lessons from labs/lessons, one entry per language, with IDs such as "03-majority/en".

@@ -1,5 +1,4 @@
-// Links to the project's repository. The manual is not part of the website, so pages link to the manual's files in the
-// repository.
+// Links to the project's repository, for the documents that the website doesn't publish.
 
 /** The module path in go.mod. */
 const MODULE = 'github.com/raftlab/raftlab';

@@ -1,74 +1,79 @@
 // An Astro content loader that reads each lab's handout and skeleton (starter code) from labs/ when the site is built.
-import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';
-import { LAB_PARTS } from '../workbench/labs.ts';
+import { readRepositoryFile, resolveLinks } from '../manual/documents.ts';
+import { filterFiles } from '../storage/files.ts';
+import { handoutOf, LAB_PARTS, nestKvlock, partOfPage } from '../workbench/labs.ts';
 import { parseTxtar } from '../workbench/txtar.ts';
 
-const labsDir = new URL('../../../labs/', import.meta.url);
-
 /** A section of a handout, which starts with a "## " heading. */
-export interface Section {
-  /** The name of the lab part that the section describes, or '' if the section applies to all parts. */
-  part: string;
+interface Section {
   title: string;
   html: string;
 }
 
-/** The content of a lab's pages in one language. */
-export interface Handout {
-  /** The HTML of the text before the first section. */
-  intro: string;
-  sections: Section[];
-  /** The lab's skeleton files, without the files of the labs that it builds on. */
-  skeleton: Files;
-}
+/** Matches the start of a part's heading, such as "Part 2: " or "第二部分：". */
+const PART_PREFIX = /^.*(part \d+: |第.部分：)/i;
 
 /** Returns the loader. It creates one entry per lab and language, with IDs such as "raft-en" and "kv-zh". */
 export function handoutLoader(): Loader {
   return {
     name: 'raftlab-handout',
-    async load({ store, parseData, renderMarkdown }) {
+    async load({ store, parseData, renderMarkdown, config }) {
       store.clear();
-      for (const [lab, parts] of Object.entries(LAB_PARTS)) {
-        const files = parseTxtar(await readFile(new URL(`${lab}/skeleton.txtar`, labsDir), 'utf8'));
-        for (const lang of ['en', 'zh']) {
-          const [intro, ...rest] = (
-            await readFile(new URL(`${lab}/handout/${lang}.md`, labsDir), 'utf8')
-          ).split(/^## /m);
-          const render = async (text: string): Promise<string> =>
-            rewriteHandoutLinks((await renderMarkdown(text)).html);
+      for (const lab of Object.keys(LAB_PARTS)) {
+        for (const lang of ['en', 'zh'] as const) {
+          const file = `labs/${handoutOf(lab)}/handout/${lang}.md`;
+          const markdown = resolveLinks(readRepositoryFile(file), { file, lang, base: config.base });
 
+          // Only the manual shows the introduction and the quick start, which is for the terminal.
           const sections: Section[] = [];
-          let partCount = 0;
-          for (const text of rest) {
-            const heading = text.slice(0, text.indexOf('\n'));
-            const isPart = /^(Part \d|第.部分)/.test(heading);
-            sections.push({
-              part: isPart ? (parts[partCount++] ?? '') : '',
-              title: isPart ? heading.replace(/^(Part \d+: |第.部分：)/, '') : heading,
-              html: await render(text.slice(heading.length + 1)),
-            });
+          for (const text of markdown.split(/^## /m).slice(2)) {
+            const title = text.slice(0, text.indexOf('\n'));
+            const { html } = await renderMarkdown(text.slice(title.length + 1));
+            // Links open a new tab, so that the editor keeps its results and its undo history.
+            sections.push({ title, html: html.replaceAll('<a href=', '<a target="_blank" href=') });
           }
-          if (partCount !== parts.length)
-            throw new Error(`labs/${lab}/handout/${lang}.md: want ${parts.length} parts, found ${partCount}`);
 
-          const data: Handout = {
-            intro: await render(intro!.replace(/^# .*\n/, '')),
-            sections,
-            skeleton: files,
-          };
           const id = `${lab}-${lang}`;
-          store.set({ id, data: await parseData({ id, data: { ...data } }) });
+          const data = { ...groupSections(sections, lab, file), skeleton: readSkeleton(lab) };
+          store.set({ id, data: await parseData({ id, data }) });
         }
       }
     },
   };
 }
 
-/** Rewrites each link to another lab's Markdown handout so that it leads to that lab's first page on the website. */
-function rewriteHandoutLinks(html: string): string {
-  return html.replace(/href="\.\.\/\.\.\/(\w+)\/handout\/\w+\.md(#[^"]*)?"/g, (all, lab: string) =>
-    LAB_PARTS[lab] ? `href="../${LAB_PARTS[lab][0]!}/"` : all,
-  );
+/**
+ * Divides a handout's sections into the lab's parts, the background that a page shows before its part, and the
+ * reference that it shows afterwards.
+ */
+function groupSections(sections: Section[], lab: string, file: string): Record<string, Section[]> {
+  const isPart = (s: Section): boolean => PART_PREFIX.test(s.title);
+  const parts = LAB_PARTS[lab]!.map(partOfPage).map((name) => {
+    const section = sections.find((s) => isPart(s) && s.title.includes(name));
+    if (!section) throw new Error(`${file}: found no heading such as "## Part 1: ${name}"`);
+    return section;
+  });
+
+  // A service's parts can't be understood without the sections directly before them. Raft's parts rely on the paper.
+  const before = sections.slice(0, sections.indexOf(parts[0]!));
+  const background = lab === 'raft' ? [] : before.slice(before.findLastIndex(isPart) + 1);
+  return {
+    parts: parts.map((s) => ({ ...s, title: s.title.replace(PART_PREFIX, '') })),
+    background,
+    reference: sections.filter((s) => !isPart(s) && !background.includes(s)),
+  };
+}
+
+/** Returns Raft's skeleton, or the files that a service and the services below it add to Raft's skeleton. */
+export function readSkeleton(lab: string): Files {
+  const archive = readRepositoryFile(`labs/${handoutOf(lab)}/skeleton.txtar`);
+  const files = parseTxtar(archive);
+  const labBelow = /^On top of: (\w+)$/m.exec(archive)?.[1];
+  if (!labBelow) return files;
+
+  // The learner's folder already has a README.
+  const added = nestKvlock(filterFiles(files, (path) => !path.startsWith('README')));
+  return labBelow === 'raft' ? added : { ...readSkeleton(labBelow), ...added };
 }

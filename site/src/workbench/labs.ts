@@ -13,16 +13,30 @@ export const LAB_TITLES: Record<string, Text> = {
 };
 
 /**
- * The parts of each lab, in the order of its handout. Only labs with pages on the website are listed. Part names are
- * unique across labs.
+ * The pages of each lab, one for each part, in the recommended order. A page's name appears in its URL and in the
+ * learner's progress, so it is permanent and unique across labs. It is the name of the part, or "LAB-PART" in a lab
+ * whose part names another lab uses too.
  */
 export const LAB_PARTS: Record<string, readonly string[]> = {
   raft: ['election', 'agreement', 'persistence', 'partition', 'compaction'],
   kv: ['service', 'faults', 'snapshots'],
   lock: ['lock', 'leases'],
+  kvsrv: ['kvsrv-basic', 'kvsrv-faults'],
+  kvlock: ['mutex', 'loss'],
+  shardkv: ['shards', 'recovery', 'fencing', 'challenges'],
 };
 
-/** The heading of each part's page, by part name. */
+/** Returns the grader's name for the part on a page: "faults" for both "faults" and "kvsrv-faults". */
+export const partOfPage = (page: string): string => page.replace(/^\w+-/, '');
+
+/** Returns the name of the page for a lab's part, or undefined if the part has no page. */
+export const pageOfPart = (lab: string, part: string): string | undefined =>
+  LAB_PARTS[lab]?.find((page) => partOfPage(page) === part);
+
+/** Returns the lab whose handout and skeleton cover a lab. The lab kvlock includes its server, kvsrv. */
+export const handoutOf = (lab: string): string => (lab === 'kvsrv' ? 'kvlock' : lab);
+
+/** The heading of each part's page, by page name. */
 export const PART_TITLES: Record<string, Text> = {
   election: { en: 'Elect a leader', zh: '选出领导者' },
   agreement: { en: 'Replicate the log', zh: '复制日志' },
@@ -34,6 +48,14 @@ export const PART_TITLES: Record<string, Text> = {
   snapshots: { en: 'Snapshot the store', zh: '为存储生成快照' },
   lock: { en: 'Let one client in at a time', zh: '一次只让一个客户端持有' },
   leases: { en: 'Replace a silent holder', zh: '接替失联的持有者' },
+  'kvsrv-basic': { en: 'Give each key a version', zh: '给每个键一个版本' },
+  'kvsrv-faults': { en: 'Retry lost requests', zh: '重试丢失的请求' },
+  mutex: { en: 'Keep a lock in a key', zh: '用一个键实现锁' },
+  loss: { en: 'Find out who holds the lock', zh: '弄清锁在谁手里' },
+  shards: { en: 'Move shards between groups', zh: '在组之间移动分片' },
+  recovery: { en: 'Finish an interrupted move', zh: '完成被中断的移动' },
+  fencing: { en: 'Keep an old controller out', zh: '挡住旧的控制器' },
+  challenges: { en: 'Serve during a move', zh: '移动期间继续服务' },
 };
 
 /** The file that the editor opens first, by lab name. */
@@ -41,7 +63,39 @@ export const MAIN_FILES: Record<string, string> = {
   raft: 'raft/raft.go',
   kv: 'kv/server.go',
   lock: 'lock/lock.go',
+  kvsrv: 'kvsrv/server.go',
+  kvlock: 'kvsrv/lock/lock.go',
+  shardkv: 'shardctrler/shardctrler.go',
 };
+
+/** Returns the name of a file's folder. A trailing "1", as in MIT's kvraft1, is ignored. */
+const folderName = (path: string): string => /([^/]+?)1?\/[^/]+$/.exec(path)?.[1] ?? '';
+
+/** Reports whether Go code imports kvtest, which the package lock does in the lab kvlock but not in the lab lock. */
+export const importsKvtest = (code: string): boolean => /\/kvtest1?"/.test(code);
+
+/**
+ * Reports whether a file is part of the lock of the lab kvlock. The lab lock has a package lock too, and on the website
+ * all labs share one folder. So kvlock's is in kvsrv/lock, as in MIT's course. In a folder from `grade init`, it is in
+ * lock.
+ */
+export function isKvlockFile(files: Files, path: string): boolean {
+  if (folderName(path) !== 'lock') return false;
+
+  const folder = path.replace(/[^/]+$/, '');
+  if (/kvsrv1?\/lock\/$/.test(folder)) return true;
+  return Object.entries(files).some(([name, code]) => name.startsWith(folder) && importsKvtest(code));
+}
+
+/** Returns the files with kvlock's lock moved from lock to kvsrv/lock, unless that folder exists already. */
+export function nestKvlock(files: Files): Files {
+  if (Object.keys(files).some((path) => path.startsWith('kvsrv/lock/'))) return files;
+
+  const moves = (path: string): boolean => path.startsWith('lock/') && isKvlockFile(files, path);
+  return Object.fromEntries(
+    Object.entries(files).map(([path, text]) => [moves(path) ? `kvsrv/${path}` : path, text]),
+  );
+}
 
 /** The Go packages that students write, by lab name. The lab's main package comes first in each list. */
 export type Packages = Record<string, string[]>;
@@ -62,10 +116,14 @@ export function readPackages(readLabFile: (lab: string) => string): Packages {
  * contents later.
  */
 export function availableLabs(files: Files, packages: Packages): string[] {
-  // Find the folder name of each Go file other than a test. A trailing "1", as in MIT's kvraft1, is ignored.
-  const folders = Object.keys(files).map((n) => /([^/]+?)1?\/[^/]+(?<!_test)\.go$/.exec(n)?.[1]);
-  const missing = Object.values(packages)
-    .map(([mainPackage]) => mainPackage)
-    .filter((mainPackage) => mainPackage !== 'raft' && !folders.includes(mainPackage));
-  return Object.keys(packages).filter((lab) => !packages[lab]!.some((p) => missing.includes(p)));
+  // Each lab's main package is in a folder with the lab's name, except for kvlock's.
+  const present = Object.keys(files)
+    .filter((path) => /(?<!_test)\.go$/.test(path))
+    .map((path) => (isKvlockFile(files, path) ? 'kvlock' : folderName(path)));
+  const isPresent = (lab: string): boolean => lab === 'raft' || present.includes(lab);
+
+  return Object.keys(packages).filter((lab) => {
+    const labsBelow = packages[lab]!.slice(1).filter((name) => name in packages);
+    return isPresent(lab) && labsBelow.every(isPresent);
+  });
 }

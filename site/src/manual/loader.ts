@@ -1,0 +1,40 @@
+// An Astro content loader that renders the handouts and the students' guides when the site is built.
+import type { Loader } from 'astro/loaders';
+import { DOCUMENTS, hasRepositoryFile, readRepositoryFile, resolveLinks } from './documents.ts';
+
+/** Matches a guide's link to its translation. The website has that link in its header. */
+const TRANSLATION_LINK = /^\[(中文|English)\]\(.+\)$/m;
+
+/** Returns the loader. A document without a translation gets a Chinese entry with the English text. */
+export function manualLoader(): Loader {
+  return {
+    name: 'raftlab-manual',
+    async load({ store, parseData, renderMarkdown, config }) {
+      store.clear();
+      for (const { name, files } of DOCUMENTS) {
+        for (const lang of ['en', 'zh'] as const) {
+          const textLang = hasRepositoryFile(files[lang]) ? lang : 'en';
+          const file = files[textLang];
+          const [, title, body] = /^# (.+)\n([\s\S]*)/.exec(readRepositoryFile(file)) ?? [];
+          if (!title || !body)
+            throw new Error(`${file}: the first line must be a title, such as "# Find a bug"`);
+
+          const { html, metadata } = await renderMarkdown(
+            resolveLinks(body.replace(TRANSLATION_LINK, ''), { file, lang, base: config.base }),
+          );
+          const data = {
+            name,
+            lang,
+            textLang,
+            title: title.replaceAll('`', ''),
+            // A wide table scrolls sideways, so the keyboard must be able to reach it.
+            html: html.replaceAll('<table>', '<table tabindex="0">'),
+            headings: metadata?.headings ?? [],
+          };
+          const id = `${lang}/${name}`;
+          store.set({ id, data: await parseData({ id, data }) });
+        }
+      }
+    },
+  };
+}
