@@ -37,6 +37,10 @@ async function saveStory(page: Page, name: string): Promise<void> {
 
   for (const [i, sentence] of sentences.entries()) {
     const choice = page.locator(`${STORY} li`).nth(i).locator('.choice').first();
+    // "Next" would first scroll to a sentence that is out of view.
+    await page
+      .locator('.lesson-scene.open .sentence[aria-current]')
+      .evaluate((e) => e.scrollIntoView({ block: 'nearest' }));
     if (i > 0) await ((await choice.count()) > 0 ? choice : page.locator('.scenes .next')).click();
     await page.waitForSelector(`${STORY}[data-heard="${i + 1}"]`);
     await save(page, `${name}-${i + 1}`, sentence.trim());

@@ -96,6 +96,9 @@
     reminder = null;
   });
 
+  /** The distance in pixels that scrolling leaves above unread text. */
+  const SCROLL_OVERLAP = 16;
+
   /** Focuses a block and scrolls it into view. */
   async function reveal(block: HTMLElement): Promise<void> {
     await tick();
@@ -105,8 +108,28 @@
   }
 
   /**
-   * Handles "Next": points out an unanswered block, or else advances the story, or else turns the page. Returns false
-   * at the end of the lesson.
+   * Scrolls to the first text that extends below the visible part of the page. Text after the block `limit` doesn't
+   * count. Returns false if there is no such text.
+   */
+  function showUnreadText(limit: Element | undefined): boolean {
+    const pane = document.querySelector('.lesson > .text')!;
+    const view = pane.getBoundingClientRect();
+    const end = limit?.getBoundingClientRect().top ?? Infinity;
+    const unread = [...pane.querySelectorAll('.lesson-scene.open :is(.words > *, .sentence[aria-current])')]
+      .map((block) => block.getBoundingClientRect())
+      .find(({ height, top, bottom }) => height > 0 && bottom > view.bottom + 1 && top < end);
+    if (!unread) return false;
+
+    // Bring the start of the text to the top. If it is there already, the text is taller than the pane.
+    const toStart = unread.top - view.top - SCROLL_OVERLAP;
+    const before = pane.scrollTop;
+    pane.scrollBy(0, toStart > SCROLL_OVERLAP ? toStart : view.height - 2 * SCROLL_OVERLAP);
+    return pane.scrollTop > before;
+  }
+
+  /**
+   * Handles "Next": shows unread text, or else points out an unanswered block, or else advances the story, or else
+   * turns the page. Returns false at the end of the lesson.
    */
   function next(): boolean {
     const skipped = reminder;
@@ -132,6 +155,8 @@
         (block.matches('.task') || !remindedBlocks.has(block)) &&
         block !== skipped,
     );
+    if (!lessonState.story?.isReplaying && showUnreadText(unanswered)) return true;
+
     if (unanswered && !lessonState.story?.isReplaying) {
       remindedBlocks.add(unanswered);
       reminder = unanswered;
@@ -358,8 +383,8 @@
       order: -1;
     }
   }
-  /* On a phone, they would be too small to tap. */
-  @media (max-width: 600px) {
+  /* On a phone or in a low window, they would be too small to tap. */
+  @media (max-width: 600px), (max-width: 1000px) and (aspect-ratio > 3 / 2) {
     .crowded {
       display: none;
     }

@@ -65,9 +65,31 @@
     submitted = null;
     submittedNothing = false;
     lastPicked = i;
+  }
 
-    // A question with a single answer has no "Check" button.
-    if (!isMultiSelect) check();
+  /** Whether an arrow key is held down. The browser then "clicks" the radio button that gets the focus. */
+  let isArrowDown = false;
+  /** Whether the learner has moved between the choices with the arrow keys, and so needs the "Check" button. */
+  let usedArrows = $state(false);
+
+  function onClick(e: MouseEvent & { currentTarget: HTMLInputElement }, i: number): void {
+    pick(i, e.currentTarget.checked);
+    if (isMultiSelect) return;
+
+    // The Presenter's clicks also follow an arrow key, but they come from a script.
+    if (isArrowDown && e.isTrusted) usedArrows = true;
+    else check();
+  }
+
+  function onKeyDown(e: KeyboardEvent, i: number): void {
+    isArrowDown = e.key.startsWith('Arrow');
+    if (isMultiSelect || (e.key !== ' ' && e.key !== 'Enter')) return;
+
+    e.preventDefault();
+    // A right answer may move the focus to the next question, which a held key must not answer.
+    if (e.repeat) return;
+    pick(i, true);
+    check();
   }
 
   function check(): void {
@@ -115,22 +137,26 @@
               name={question.id}
               disabled={!ready}
               checked={picked[i] ?? false}
-              onchange={(e) => pick(i, e.currentTarget.checked)}
+              onclick={(e) => onClick(e, i)}
+              onkeydown={(e) => onKeyDown(e, i)}
+              onkeyup={() => (isArrowDown = false)}
             >
             <span>{@html renderInlineMarkdown(c.text[lang])}</span>
           </label>
-          {#if submitted?.[i]}
-            <p class="why">
-              <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
-              {@html renderInlineMarkdown(c.why[lang])}
-            </p>
-          {/if}
+          <div aria-live="polite">
+            {#if submitted?.[i]}
+              <p class="why">
+                <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
+                {@html renderInlineMarkdown(c.why[lang])}
+              </p>
+            {/if}
+          </div>
         </div>
       {/each}
     </fieldset>
     <div class="row">
-      {#if isMultiSelect}
-        <button disabled={!ready}>{m.check}</button>
+      {#if isMultiSelect || usedArrows}
+        <button class="btn" disabled={!ready}>{m.check}</button>
       {/if}
       <strong class="verdict" role="status">{submittedNothing ? m.chooseFirst : verdictText}</strong>
     </div>

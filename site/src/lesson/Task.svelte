@@ -69,6 +69,13 @@
   );
   const explanation = $derived(mistake ? explainMistake(mistake, subgoals[completed]!, lang) : '');
 
+  /** What a screen reader says as the task advances. The focus moves to the cluster, past the visible instructions. */
+  const announcement = $derived.by(() => {
+    if (!active || !unlocked || lessonState.narrating) return '';
+    const item = task.challenge ? '' : (subgoals[completed]?.say?.[lang] ?? '');
+    return completed === 0 ? `${task.text[lang]} ${item}` : item;
+  });
+
   let box: HTMLElement;
   // Scroll to the message about a mistake, or else to the current checklist item. A phone shows only a few lines of
   // the text, so either could be out of view.
@@ -78,6 +85,8 @@
   });
 
   function skip(): void {
+    // The pressed button is about to disappear, so move the focus to the task.
+    box.focus({ preventScroll: true });
     lessonState.skippedTasks = new Set(lessonState.skippedTasks).add(task.id);
   }
 
@@ -92,6 +101,7 @@
 <section
   bind:this={box}
   class="task not-content"
+  tabindex="-1"
   class:done
   class:mine={active}
   class:challenge={task.challenge}
@@ -115,6 +125,7 @@
       onchoose={choose}
     />
   {/if}
+  <p class="sr" aria-live="polite" aria-atomic="true">{@html renderRichText(announcement)}</p>
   {#if unlocked}
     <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}

@@ -4,7 +4,7 @@
   //
   // The questions are in labs/lessons/quiz/questions.json. They differ from the questions in the lessons, so that the
   // quiz doesn't just measure who remembers an answer.
-  import { onMount } from 'svelte';
+  import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { type QuizScore, today } from '../lesson/progress.ts';
@@ -42,20 +42,37 @@
     return stopWatching;
   });
 
+  /** The heading of the form, or the score. */
+  let start = $state<HTMLElement>();
+
+  /** Shows the form or the results. The pressed button disappears, so the focus moves to the new content. */
+  async function show(view: 'form' | 'results'): Promise<void> {
+    answering = view === 'form';
+    await tick();
+    scrollTo(0, 0);
+    start?.focus();
+  }
+
   function finish(e: Event): void {
     e.preventDefault();
+    // The first score can't be replaced, and Enter on any choice submits the form.
+    const open = questions.filter((q) => picked[q.id] === undefined);
+    if (open.length > 0 && !confirm(m.unanswered(open.length, questions.length))) {
+      document.getElementsByName(open[0]!.id)[0]!.focus();
+      return;
+    }
+
     const right = questions.filter((q) => q.choices[picked[q.id] ?? -1]?.correct).map((q) => q.id);
     lessonState.mergeProgress({
       quiz: { [phase]: { day: today(), right, of: questions.length } satisfies QuizScore },
     });
 
-    answering = false;
-    scrollTo(0, 0);
+    void show('results');
   }
 
   function retake(): void {
     picked = {};
-    answering = true;
+    void show('form');
   }
 </script>
 
@@ -63,7 +80,7 @@
   <StorageWarning {lang} />
   {#if answering}
     <form onsubmit={finish}>
-      <h2>{m[phase]}</h2>
+      <h2 tabindex="-1" bind:this={start}>{m[phase]}</h2>
       <ol>
         {#each questions as q, n (q.id)}
           <li>
@@ -86,7 +103,7 @@
       <button class="btn main">{m.finish}</button>
     </form>
   {:else if quiz.before}
-    <p role="status">
+    <p role="status" tabindex="-1" bind:this={start}>
       <strong>
         {quiz.after
           ? m.gained(quiz.before.right.length, quiz.after.right.length, quiz.after.of)

@@ -10,6 +10,8 @@ const en = {
   after: 'After the lessons',
   unsure: 'I don’t know',
   finish: 'Finish',
+  unanswered: (open: number, of: number) =>
+    `You have not answered ${open} of the ${of} questions. Unanswered questions count as wrong. Save this result anyway?`,
   first: (right: number, of: number) =>
     `You know ${right} of ${of} answers already. The lessons explain the others. Come back after the last lesson.`,
   begin: 'Begin the first lesson',
@@ -35,6 +37,7 @@ const zh: QuizMessages = {
   after: '学习之后',
   unsure: '不知道',
   finish: '完成',
+  unanswered: (open, of) => `${of} 个问题中还有 ${open} 个没有回答，它们会算作答错。仍然保存这次结果吗？`,
   first: (right, of) =>
     `${of} 个问题中，你已经知道 ${right} 个的答案。其余的会在课程里讲到。学完最后一课，请再回来。`,
   begin: '开始第一课',

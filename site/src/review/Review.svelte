@@ -5,7 +5,7 @@
   // deck.ts turns every question into a flash card when the site is built. The prop `cards` holds these cards, keyed
   // by the IDs in the learner's progress. schedule.ts decides which cards are due, and dueCount.ts counts the due
   // cards for the site's header.
-  import { onMount } from 'svelte';
+  import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { today } from '../lesson/progress.ts';
   import Question from '../lesson/Question.svelte';
@@ -43,6 +43,16 @@
     return stopWatching;
   });
 
+  /** The heading of the question, or the result of the round. */
+  let start = $state<HTMLElement>();
+
+  /** Runs the action of a button that then disappears, and moves the focus to the new content. */
+  async function advance(action: () => void): Promise<void> {
+    action();
+    await tick();
+    start?.focus();
+  }
+
   function recordAnswer(correct: boolean): void {
     // The learner may try again after a wrong answer, but only the first answer counts.
     if (results.length > position) return;
@@ -61,22 +71,24 @@
   {:else if id}
     {@const card = cards[id]!}
     <p>{m.left(queue.length - position)}</p>
-    <h2>{card.title}</h2>
+    <h2 tabindex="-1" bind:this={start}>{card.title}</h2>
     {#key id}
       <Question lesson={id.split('/')[0]!} question={card.question} {lang} isReview onanswer={recordAnswer} />
     {/key}
     {#if results.length > position}
       <p class="row">
-        <button type="button" class="btn main" onclick={() => position++}>{m.next}</button>
+        <button type="button" class="btn main" onclick={() => advance(() => position++)}>{m.next}</button>
         <a href={card.href}>{m.source}</a>
       </p>
     {/if}
   {:else}
-    <p role="status">
+    <p role="status" tabindex="-1" bind:this={start}>
       {queue.length > 0 ? m.finished(results.filter(Boolean).length, queue.length) : m.none}
     </p>
     {#if stillDue.length > 0}
-      <button type="button" class="btn main" onclick={startRound}>{m.more(stillDue.length)}</button>
+      <button type="button" class="btn main" onclick={() => advance(startRound)}>
+        {m.more(stillDue.length)}
+      </button>
     {:else if lessonState.done.size === 0}
       <p>{m.begin}</p>
     {/if}

@@ -42,7 +42,14 @@ test('a learner takes the quiz twice, and the file with the progress has both re
 
   const { page, errors } = await site.open('quiz/');
   await page.waitForSelector('[data-quiz=before]');
+
+  // An incomplete form is stored only after a confirmation.
+  page.once('dialog', (dialog) => dialog.dismiss());
   await page.getByRole('button', { name: 'Finish' }).click();
+  await page.waitForSelector('[data-quiz=before] li:first-child input:focus');
+  page.once('dialog', (dialog) => dialog.accept());
+  await page.getByRole('button', { name: 'Finish' }).click();
+  await page.waitForSelector('[data-quiz=done] [role=status]:focus');
   await page.getByRole('button', { name: 'Answer the questions again' }).click();
   for (const q of quiz)
     await page.getByLabel(q.choices.find((c) => c.correct)!.text.en, { exact: true }).check();
