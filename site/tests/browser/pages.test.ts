@@ -1,9 +1,9 @@
 // Checks one page of each kind for accessibility, console errors and overflow on a phone, and tests page size, links
 // and search. tests/long/pages.test.ts checks more pages, each in both themes and widths.
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { REPOSITORY, repositoryFileUrl } from '../../src/base/project.ts';
+import { REPOSITORY } from '../../src/base/project.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite, pageWeight, type Site } from './browser.ts';
 import { MAX_PAGE_BYTES, PHONE, waitForHydration } from './pages.ts';
@@ -26,6 +26,8 @@ for (const [path, theme, device] of [
   ['lessons/short/', 'light', 'phone'],
   ['zh/lessons/short/', 'dark', 'desktop'],
   ['zh/clinic/', 'dark', 'phone'],
+  ['manual/debugging/', 'light', 'desktop'],
+  ['zh/manual/shardkv/', 'dark', 'phone'],
   ['quiz/', 'dark', 'phone'],
   ['clinic/03-two-of-five/', 'light', 'desktop'],
 ] as const) {
@@ -69,7 +71,7 @@ test('the link to the other language keeps the place', async () => {
   await page.close();
 });
 
-test('the links to the repository name its files, and the preview image exists', async () => {
+test('the footer links to the repository, and the preview image exists', async () => {
   const root = new URL('../../../', import.meta.url);
   const module = /^module (.+)/.exec(readFileSync(new URL('go.mod', root), 'utf8'))![1];
   assert.equal(REPOSITORY, `https://${module}`);
@@ -77,12 +79,6 @@ test('the links to the repository name its files, and the preview image exists',
   for (const path of ['', 'zh/lessons/', 'clinic/']) {
     const { page } = await site.open(path);
     await page.waitForSelector(`footer a[href="${REPOSITORY}"]`);
-    const links = await page.locator(`a[href^="${repositoryFileUrl('')}"]`).all();
-    assert.ok(links.length >= 3);
-    for (const link of links) {
-      const file = (await link.getAttribute('href'))!.slice(repositoryFileUrl('').length);
-      assert.ok(existsSync(new URL(file, root)), file);
-    }
 
     const image = new URL((await page.getAttribute('meta[property="og:image"]', 'content'))!, site.url);
     const response = await fetch(new URL(image.pathname, site.url));
@@ -97,8 +93,19 @@ test('a search for nextIndex leads to the page that explains it', async () => {
     await page.click('[data-open-modal]');
     await page.fill('dialog input', 'nextIndex');
     await page.locator('dialog', { hasText: path === 'code/' ? /\d results? for/ : /\d 条结果/ }).waitFor();
-    await page.locator('dialog a[href*="#"]').first().click();
+    await page.locator('dialog a[href*="lessons/"][href*="#"]').first().click();
     await page.locator('.lesson-scene.open', { hasText: 'nextIndex' }).waitFor({ state: 'attached' });
+    await page.close();
+  }
+});
+
+test('a search for shardkv leads to its handout, and the handout to the lab', async () => {
+  for (const lang of ['', 'zh/']) {
+    const { page } = await site.open(`${lang}manual/`);
+    await page.click('[data-open-modal]');
+    await page.fill('dialog input', 'shardkv');
+    await page.locator(`dialog a[href="/${lang}manual/shardkv/"]`).first().click();
+    await page.waitForSelector(`.manual a[href="/${lang}code/shards/"]`);
     await page.close();
   }
 });

@@ -1,0 +1,83 @@
+// Tests the pages of the labs kvsrv, kvlock and shardkv, with their skeletons and with correct solutions.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readSkeleton } from '../../src/code/handoutLoader.ts';
+import { decodeProgress } from '../../src/lesson/progress.ts';
+import { openSite } from '../browser/browser.ts';
+import {
+  openCoding,
+  readFolder,
+  readTxtar,
+  root,
+  runTests,
+  waitForCompiler,
+  waitForSave,
+} from '../browser/coding.ts';
+
+test('the skeletons build and run in a folder that already has the other lock', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  t.after(() => site.close());
+  const { page, errors } = await openCoding(site, 'code/', {
+    ...readSkeleton('raft'),
+    ...readSkeleton('lock'),
+  });
+
+  for (const [name, failingTest] of [
+    ['kvsrv-faults', /faults\/retries/],
+    ['mutex', /mutex\/many/],
+    ['shards', /shards\/one_group/],
+  ] as const) {
+    await page.goto(`${site.url}code/${name}/`);
+    await waitForCompiler(page);
+    const outcome = await runTests(page);
+    assert.match(outcome, /^FAILED/);
+    assert.match(outcome, failingTest);
+    await waitForSave(page);
+  }
+  assert.deepEqual(errors, []);
+});
+
+/** Returns the correct solutions of MIT's service labs, with the folders and imports of the website's skeletons. */
+function readSolutions(): Record<string, string> {
+  const ownPath = (path: string): string =>
+    path
+      .replace(/^src\//, '')
+      .replace(/^\w+1\/(?=rsm|rpc|shard)/, '')
+      .replace(/1\b/, '');
+  const ownCode = (code: string): string =>
+    code
+      .replace(/"6\.5840\/(.+)"/g, (_, path: string) => `"raftlab.example/lab/${ownPath(path)}"`)
+      .replaceAll('[]tester.IService', '[]any')
+      .replace('StartKVServer(ends', 'StartKVServer(tc *tester.TesterClnt, ends');
+
+  return Object.fromEntries(
+    ['kvsrv/2025', 'kvsrv/lock', 'kvraft/2025', 'shardkv/2025']
+      .flatMap((name) => Object.entries(readTxtar(`${root}grader/testdata/${name}.txtar`)))
+      .map(([path, code]) => [ownPath(path), ownCode(code)] as const)
+      .filter(([path]) => /^(kvsrv|rsm|shardctrler|shardgrp|shardkv)\//.test(path)),
+  );
+}
+
+test('a correct solution finishes the part of its page, and no part of another lab', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  t.after(() => site.close());
+  const { page, errors } = await openCoding(site, 'code/', {
+    ...readFolder(`${root}grader/testdata/correct`),
+    ...readSkeleton('lock'),
+    ...readSkeleton('shardkv'),
+    ...readSolutions(),
+  });
+
+  const names = ['challenges', 'kvsrv-faults', 'mutex'];
+  for (const name of names) {
+    await page.goto(`${site.url}code/${name}/`);
+    await waitForCompiler(page);
+    assert.match(await runTests(page), /^PASSED/);
+  }
+  const { done } = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress')))!);
+  assert.deepEqual(
+    [...done].filter((id) => id.startsWith('code/')).sort(),
+    names.map((name) => `code/${name}`),
+  );
+  assert.deepEqual(errors, []);
+});

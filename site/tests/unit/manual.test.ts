@@ -1,0 +1,26 @@
+// Tests how the links in the repository's Markdown files become links on the website.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { repositoryFileUrl } from '../../src/base/project.ts';
+import { resolveLink, resolveLinks } from '../../src/manual/documents.ts';
+
+const origin = { file: 'docs/students/vet.md', lang: 'en', base: '/course/' } as const;
+
+test('a link leads to the published page, or else to the repository', () => {
+  for (const [lang, link, want] of [
+    ['en', '#top', '/course/manual/vet/#top'],
+    ['zh', '#top', '/course/zh/manual/vet/#top'],
+    ['en', 'points.zh.md', '/course/zh/manual/points/'],
+    ['zh', 'points.md', '/course/zh/manual/points/'],
+    ['zh', '../../labs/raft/handout/en.md#limits', '/course/manual/raft/#limits'],
+    ['zh', 'pictures/a.png', '/course/manual/pictures/a.png'],
+    ['en', '../README.md#the-labs', repositoryFileUrl('docs/README.md#the-labs')],
+    ['en', 'https://go.dev/dl/', 'https://go.dev/dl/'],
+  ] as const)
+    assert.equal(resolveLink(link, { ...origin, lang }), want);
+});
+
+test('code that looks like a link stays as it is', () => {
+  const code = '`f[i](x)`\n\n    g[i](y)\n\n```go\nh[i](z)\n```\n';
+  assert.equal(resolveLinks(`${code}[\`race\`](race.md)`, origin), `${code}[\`race\`](/course/manual/race/)`);
+});
