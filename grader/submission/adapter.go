@@ -446,24 +446,9 @@ func (l Lab) Fit(dir string) int {
 		}
 
 		fit = 2
-		imported := make(map[string]bool)
-		for _, imp := range importsOf(d) {
-			imported[strings.TrimSuffix(path.Base(imp), "1")] = true
+		if l.importsAPI(d) {
+			fit = BestFit
 		}
-		all, _ := l.adapters()
-		for _, a := range all {
-			for _, p := range a.packages {
-				for _, fn := range p.functions {
-					for _, m := range packageInSignature.FindAllStringSubmatch(fn.signature, -1) {
-						if p.name == l.Packages[0] && !imported[m[1]] {
-							return true
-						}
-					}
-				}
-			}
-		}
-
-		fit = BestFit
 		return true
 	})
 	return fit

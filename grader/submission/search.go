@@ -94,7 +94,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	case len(found) == 0:
 		return "", noPackageError(f, name, lab)
 	case len(found) == 1 || found[0] == base:
-		return found[0], nil
+		return lab.skipNamesake(f, found[0]), nil
 	}
 
 	e := &Error{Kind: Usage, Unrecognized: true}

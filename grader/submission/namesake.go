@@ -1,0 +1,48 @@
+package submission
+
+// This file handles a folder with several labs, two of which have a package of the same name.
+
+import (
+	"path"
+	"strings"
+)
+
+// skipNamesake returns the folder to grade, given the folder dir in which the search found the lab's first package.
+// That is dir itself, unless its package belongs to another lab, and this lab's version is inside one of this lab's
+// other packages. For example, the website keeps the lock of one lab in lock, and that of another in kvsrv/lock.
+func (l Lab) skipNamesake(f *folder, dir string) string {
+	if l.HasRaft() {
+		return dir
+	}
+
+	name := l.Packages[0]
+	for _, outer := range l.Packages[1:] {
+		nested := path.Join(path.Dir(dir), outer, name)
+		if hasPackage(f.list(nested), name) && !l.importsAPI(f.list(dir)) {
+			return nested
+		}
+	}
+	return dir
+}
+
+// importsAPI reports whether d imports all packages that appear in the required signatures of the lab's first package.
+func (l Lab) importsAPI(d *dir) bool {
+	imported := make(map[string]bool)
+	for _, imp := range importsOf(d) {
+		imported[strings.TrimSuffix(path.Base(imp), "1")] = true
+	}
+
+	all, _ := l.adapters()
+	for _, a := range all {
+		for _, p := range a.packages {
+			for _, fn := range p.functions {
+				for _, m := range packageInSignature.FindAllStringSubmatch(fn.signature, -1) {
+					if p.name == l.Packages[0] && !imported[m[1]] {
+						return false
+					}
+				}
+			}
+		}
+	}
+	return true
+}
