@@ -1,6 +1,7 @@
 package livecluster
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -76,7 +77,7 @@ func (c *Cluster) Interpret(answers map[string]string) []Meaning {
 	return c.layout.meanings
 }
 
-// NewScenario returns an empty scenario for the lab. The scenario's network is slow enough for several messages to be
+// NewScenario returns the initial scenario for the lab. Its network is slow enough for several messages to be
 // in flight at the same time.
 func (c *Cluster) NewScenario(servers int, seed uint64) Scenario {
 	sc := hunt.Scenario{
@@ -86,15 +87,27 @@ func (c *Cluster) NewScenario(servers int, seed uint64) Scenario {
 
 	// If the lab's tests have clients, the scenario gets two clients. If these tests use a single server or replica
 	// groups, the scenario takes its number of servers from them and ignores the parameter `servers`.
-	if t := c.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }); t != nil {
+	t := cmp.Or(
+		c.findTest(func(t *script.Test) bool { return t.Clients > 0 && hasTwoReplicaGroups(t) }),
+		c.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }),
+	)
+	actions := []Action{}
+	if t != nil {
 		sc.Clients = 2
 		sc.GroupSize = t.Config.GroupSize
 		if t.Servers == 1 || sc.GroupSize > 0 {
 			sc.Servers = t.Servers
 		}
+		// A sharded service can't answer a client until a configuration assigns the shards to its groups.
+		if hasTwoReplicaGroups(t) {
+			actions = append(actions, Action{Line: `c.ask(0, "Join", 100, 101, wait = False)`})
+		}
 	}
-	return Scenario{Setup: setupOf(sc), Actions: []Action{}}
+	return Scenario{Setup: setupOf(sc), Actions: actions}
 }
+
+// hasTwoReplicaGroups reports whether a test's servers form the controller's group, and the groups 100 and 101.
+func hasTwoReplicaGroups(t *script.Test) bool { return t.Servers == 3*t.Config.GroupSize }
 
 func (c *Cluster) findTest(match func(*script.Test) bool) *script.Test {
 	for _, p := range c.host.Lab.Parts {
