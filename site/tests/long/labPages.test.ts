@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
+import type { Lab } from '../../src/grader/api.ts';
 import { decodeProgress } from '../../src/lesson/progress.ts';
+import { partOfPage } from '../../src/workbench/labs.ts';
 import { openSite } from '../browser/browser.ts';
 import {
   openCoding,
@@ -13,6 +15,7 @@ import {
   waitForCompiler,
   waitForSave,
 } from '../browser/coding.ts';
+import { loadGraderApi } from '../unit/graders.ts';
 
 test('the skeletons build and run in a folder that already has the other lock', async (t) => {
   const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
@@ -22,16 +25,17 @@ test('the skeletons build and run in a folder that already has the other lock', 
     ...readSkeleton('lock'),
   });
 
-  for (const [name, failingTest] of [
-    ['kvsrv-faults', /faults\/retries/],
-    ['mutex', /mutex\/many/],
-    ['shards', /shards\/one_group/],
+  const grader = await loadGraderApi();
+  for (const [lab, name] of [
+    ['kvsrv', 'kvsrv-faults'],
+    ['kvlock', 'mutex'],
+    ['shardkv', 'shards'],
   ] as const) {
     await page.goto(`${site.url}code/${name}/`);
     await waitForCompiler(page);
-    const outcome = await runTests(page);
-    assert.match(outcome, /^FAILED/);
-    assert.match(outcome, failingTest);
+    // A part counts as finished only if the run has all tests that the grader lists for it.
+    const { tests } = (JSON.parse(grader.lab(lab)) as Lab).parts.find((p) => p.name === partOfPage(name))!;
+    assert.match(await runTests(page), new RegExp(`^FAILED.* of ${tests.length} tests pass`, 's'));
     await waitForSave(page);
   }
   assert.deepEqual(errors, []);
