@@ -104,6 +104,8 @@ test('on a phone, the last sentence and the prediction are in view, and “Next�
   assert.match(await page.innerText('.reminder'), /still open/);
   await page.getByRole('link', { name: 'Skip →' }).click();
   await page.getByText('It can!').waitFor();
+  // "Next" turns the page only when the rest of the text has been in view.
+  await page.locator('.lesson > .text').evaluate((pane) => pane.scrollTo(0, pane.scrollHeight));
   await page.click('.scenes .next');
   await page.waitForURL('**/#scene-6');
 });
