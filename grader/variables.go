@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/internal/source/scan"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -26,6 +27,9 @@ type Variables struct {
 	// in chronological order.
 	Memory []VariableChange `json:"memory"`
 	Disk   []VariableChange `json:"disk"`
+
+	// Logs lists the changes of the Raft logs. Only [Recording.VariablesWithLogs] sets it.
+	Logs []roles.LogChange `json:"logs,omitempty"`
 }
 
 // A VariableChange is a new value of a variable. Its elements are, in order:

@@ -210,7 +210,7 @@ func recordCase(t *testing.T, c clinic.Case, program *grader.Program, test *grad
 	if err != nil {
 		t.Fatal(err)
 	}
-	variables, err := rec.Variables()
+	variables, err := rec.VariablesWithLogs(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}

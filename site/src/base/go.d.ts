@@ -198,11 +198,27 @@ export interface Failure {
   stuckSince?: number;
 }
 
+export interface ShownEntry {
+  term: number;
+  command: string;
+}
+
+export interface LogChange {
+  record: number;
+  server: number;
+  unknown?: boolean;
+  base: number;
+  from: number;
+  entries?: ShownEntry[];
+  commit: number;
+}
+
 export interface VariablesInfo {
   fields: string[];
   values: string[];
   memory: [number, number, number, number][];
   disk: [number, number, number, number][];
+  logs?: LogChange[];
 }
 
 export interface Question {

@@ -68,19 +68,19 @@ func (c *Commands) recordReplayPage(
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
-	return c.newReplayPage(program.Lab(), t, rec, show)
+	return c.newReplayPage(ctx, program.Lab(), t, rec, show)
 }
 
 // newReplayPage returns the HTML replay for the recording rec. The recorded run must be the first failing run of the
 // test t. If the test passed, it must be the test's first run.
 func (c *Commands) newReplayPage(
-	lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options,
+	ctx context.Context, lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options,
 ) (*report.ReplayPage, error) {
 	b, err := rec.Outcome.Trace.Encode()
 	if err != nil {
 		return nil, errNoPage(err)
 	}
-	variables, err := rec.Variables()
+	variables, err := rec.VariablesWithLogs(ctx)
 	if err != nil {
 		return nil, err
 	}

@@ -175,7 +175,7 @@ func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs
 		return cli.NoVerdict(err)
 	}
 	f.show.Replay = g.fileReplayCommand(file, dirs)
-	p, err := c.newReplayPage(lab, rec.Test, rec, f.show)
+	p, err := c.newReplayPage(cmd.Context(), lab, rec.Test, rec, f.show)
 	if err != nil {
 		return err
 	}

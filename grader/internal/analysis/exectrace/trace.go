@@ -155,6 +155,9 @@ func (t *Trace) Record(at int) *sim.Record {
 	return &t.records[t.Marks[at].index].Record
 }
 
+// RecordNumber returns the number, within the whole run, of the simulator event at t.Marks[at].
+func (t *Trace) RecordNumber(at int) int { return t.records[t.Marks[at].index].number }
+
 // ViolatedAfter reports whether a property was violated immediately after the simulator event at t.Marks[at].
 func (t *Trace) ViolatedAfter(at int) bool {
 	last := t.records[len(t.records)-1]
