@@ -11,9 +11,11 @@
   import { nodeName } from '../player/describe.ts';
   import { playerMessages } from '../player/messages.ts';
   import Player from '../player/Player.svelte';
+  import { getStage } from '../player/stage.ts';
   import type { PanelTab, PickedItem } from '../player/view.ts';
   import ActionMenu from './ActionMenu.svelte';
   import ClusterMenu from './ClusterMenu.svelte';
+  import { divideFurther } from './divide.ts';
   import { MenuFocus } from './focus.ts';
   import { actionText, playgroundMessages } from './messages.ts';
   import PanicNotice from './PanicNotice.svelte';
@@ -256,9 +258,14 @@
     refused = false;
   }
 
-  function partition(groups: [number[], number[]]): void {
-    const text = groups.map((g) => g.map(name).join(',')).filter((g) => g !== '');
-    if (text.length === 2) void act(`partition ${text.join('/')}`);
+  /** A lesson's tasks move one border from place to place, so there a new partition replaces the old one. */
+  const replacesPartition = getStage() !== undefined;
+
+  function partition(halves: [number[], number[]]): void {
+    if (halves.some((half) => half.length === 0)) return;
+    const isCut = (from: number, to: number): boolean => clusterState.cut[from * model.nodes + to] === 1;
+    const groups = replacesPartition ? halves : divideFurther(halves, model.servers, isCut);
+    void act(`partition ${groups.map((g) => g.map(name).join(',')).join('/')}`);
   }
 
   /** Handles Tab and Escape for the action menu, Ctrl+Z for undo, and Ctrl+Y or Ctrl+Shift+Z for redo. */
