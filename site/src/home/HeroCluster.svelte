@@ -11,6 +11,9 @@
   import { type InFlightMessage, timerLeft } from '../player/model.ts';
   import { decodeRaftMessage } from '../player/raftMessage.ts';
   import ServerIcon from '../player/ServerIcon.svelte';
+  import StageLog from '../player/StageLog.svelte';
+  import { SMALL_RADIUS } from '../player/stageLayout.ts';
+  import { layOutLog } from '../player/stageLog.ts';
   import type { Frame } from './heroAnimation.ts';
   import { heroMessages } from './messages.ts';
 
@@ -26,6 +29,7 @@
   const SIZE = 460;
   const RING_RADIUS = 172;
   const SERVER_RADIUS = 33;
+  const LOG_WIDTH = 116;
   /** Links and messages end at this distance from a server's center. */
   const LINK_MARGIN = 48;
 
@@ -86,9 +90,15 @@
           timer={timerLeft(node, frame.t)}
           tallies={[]}
           simple
-          note=""
-          follow={null}
         />
+        <g opacity={node.up ? 1 : 0.45}>
+          <StageLog
+            m={playerText}
+            row={layOutLog(playerText, node, 0, LOG_WIDTH, true)}
+            commit={node.commit}
+            radius={SMALL_RADIUS}
+          />
+        </g>
       </g>
     {/each}
     {#each frame.flights as { flight, part } (flight.id)}

@@ -393,7 +393,7 @@ export class ClusterController {
 
     const engine = new ProgramEngine(this.worker, failure);
     await engine.startTest(test.index, from, end);
-    engine.model.failureMessage = failure?.message[this.lang] ?? '';
+    engine.model.failedAt = failure?.time;
 
     // Simulate a failed test up to its failure. Simulate a test with several Raft groups to its end, because the
     // placement of the shards is known only from a complete run. Other tests are simulated during playback.

@@ -1,6 +1,6 @@
 <script lang="ts">
   // The player's picture of the cluster at one point in time: the nodes, the messages in flight and the cut links. It
-  // also handles clicks and drags on them. layout.ts computes the geometry, or stageLayout.ts in a lesson.
+  // also handles clicks and drags on them. stageLayout.ts and layout.ts compute the geometry.
   import { type Snippet, untrack } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
   import {
@@ -13,21 +13,28 @@
   } from './describe.ts';
   import type { Point } from './geometry.ts';
   import { groupName, groupNumber } from './groups.ts';
-  import { COMPACT_HEIGHT, COMPACT_WIDTH, computeLayout, messagePath, positionPopover } from './layout.ts';
+  import { COMPACT_WIDTH, messagePath, positionPopover } from './layout.ts';
   import MessageArrow from './MessageArrow.svelte';
   import MessageIcon from './MessageIcon.svelte';
   import type { PlayerMessages } from './messages.ts';
-  import { type ClusterState, type InFlightMessage, type Model, type NodeState, timerLeft } from './model.ts';
+  import {
+    type ClusterState,
+    type InFlightMessage,
+    type Model,
+    type NodeState,
+    shownCommit,
+    timerLeft,
+  } from './model.ts';
   import NetworkView from './NetworkView.svelte';
   import ServerGroup from './ServerGroup.svelte';
   import ServerIcon from './ServerIcon.svelte';
   import StageLabels from './StageLabels.svelte';
   import StageLog from './StageLog.svelte';
   import StagePointers from './StagePointers.svelte';
-  import { getStage } from './stage.ts';
+  import { getStage, type Spotlight } from './stage.ts';
   import { placeLabels } from './stageLabels.ts';
   import { computeStageLayout } from './stageLayout.ts';
-  import { layOutLog } from './stageLog.ts';
+  import { describeLog, layOutLog } from './stageLog.ts';
   import { talliesOf } from './tallies.ts';
   import { Kind, Role } from './trace.ts';
 
@@ -49,6 +56,8 @@
     selectedMessage: number;
     /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** The entries and labels that show a failure, or null. */
+    failure: Spotlight | null;
     /** Called to toggle the selection of a server or client. */
     onserver: (node: number) => void;
     /** Called to toggle the selection of a message. */
@@ -73,6 +82,7 @@
     selected,
     selectedMessage,
     follow,
+    failure,
     onserver,
     onmessage,
     ondrag,
@@ -92,13 +102,14 @@
   const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
 
   const stage = getStage();
-  const spotlight = $derived(stage?.spotlight(cluster) ?? null);
+  const narration = $derived(stage?.spotlight(cluster) ?? null);
+  const spotlight = $derived(narration ?? failure);
   const nextIndexes = $derived(stage?.nextIndexes(cluster) ?? []);
   /** The height to keep free for the toolbar, in px. A phone has larger buttons, and hides them during a story. */
   const toolbarHeight = $derived.by(() => {
     if (inset === 0) return 0;
-    if (width < COMPACT_WIDTH) return spotlight ? 0 : inset + 24;
-    return height < COMPACT_HEIGHT || stage ? inset + 12 : inset;
+    if (width < COMPACT_WIDTH) return narration ? 0 : inset + 24;
+    return inset + 12;
   });
 
   // Each ClusterState has a new `cut` array, even if no link changed. The layout depends on this string instead of the
@@ -107,36 +118,36 @@
   const layout = $derived.by(() => {
     void cutsKey;
     const cuts = untrack(() => cluster.cut);
-    return stage
-      ? computeStageLayout(
-          servers,
-          model.clients,
-          cuts,
-          { width, height, inset: toolbarHeight },
-          stage.hasLogs,
-        )
-      : computeLayout(servers, model.clients, cuts, width, height, toolbarHeight, model.groupSize);
+    const view = { width, height, inset: toolbarHeight };
+    return computeStageLayout(
+      servers,
+      model.clients,
+      cuts,
+      view,
+      stage?.hasLogs ?? model.hasLogs,
+      model.groupSize,
+    );
   });
 
-  /** On a stage, the pairs of running servers whose link works in both directions. */
+  /** The pairs of running servers whose link works in both directions. */
   const links = $derived.by(() => {
-    const running = stage?.hasLogs ? [...Array(servers).keys()].filter((i) => cluster.nodes[i]!.up) : [];
+    if (stage?.hasLogs === false || model.groupSize > 0) return [];
+    const running = [...Array(servers).keys()].filter((i) => cluster.nodes[i]!.up);
     const works = (from: number, to: number): boolean => !cluster.cut[from * model.nodes + to];
     return running.flatMap((i) =>
       running.filter((j) => i < j && works(i, j) && works(j, i)).map((j): [number, number] => [i, j]),
     );
   });
 
-  /** On a stage, the properties of each server's StageLog. */
+  /** The properties of each server's StageLog. */
   const stageLogs = $derived(
-    cluster.nodes.slice(0, stage ? servers : 0).map((n, i) => {
+    cluster.nodes.slice(0, servers).map((n, i) => {
       const lit = spotlight?.slots.filter((s) => s.node === i).map((s) => s.index) ?? [];
       if (follow && n.log[follow.index - n.base - 1]?.term === follow.term) lit.push(follow.index);
       const nextIndex = nextIndexes.find((s) => s.node === i)?.index;
       return {
         row: layOutLog(m, n, Math.max(nextIndex ?? 0, ...lit), layout.logWidth, layout.radius < 25, lit),
-        // Raft doesn't persist the commit index, so a crashed server has none.
-        commit: n.up ? n.commit : 0,
+        commit: shownCommit(n),
         radius: layout.radius,
         above: layout.logsAbove[i]!,
         lit,
@@ -146,9 +157,11 @@
     }),
   );
 
-  /** On a stage, everything that is drawn at each node. */
+  const isExplaining = $derived(Boolean(narration || failure?.events.length));
+  const hasLabels = $derived(isExplaining || cards.some((c) => c.length > 0));
+  /** Everything that is drawn at each node. */
   const contents = $derived(
-    (stage ? cards : []).map((card, i) => ({
+    cards.map((card, i) => ({
       // A card's bar moves in every frame, but takes no extra room.
       card: card.map(({ label, value }) => ({ label, value })),
       dots: talliesOf(model, cluster, i).reduce((sum, tally) => sum + tally.of, 0),
@@ -159,7 +172,7 @@
   // Placing the labels is slow, and its inputs are new objects in every frame. So it depends on this string instead.
   const placementKey = $derived(JSON.stringify([contents, spotlight]));
   const placement = $derived.by(() => {
-    if (!stage) return null;
+    if (!hasLabels) return null;
     void placementKey;
     const [nodes, labelled] = untrack(() => [contents, spotlight] as const);
     return placeLabels(layout, servers, nodes, labelled);
@@ -197,7 +210,7 @@
   // The recently lost messages, which are drawn as crosses. They are read from the records, because a message that is
   // dropped as it is sent never appears in flight.
   const lostMessages = $derived.by(() => {
-    if (spotlight) return [];
+    if (narration) return [];
     const list: { p: Point; from: Point; at: number }[] = [];
     for (let at = cluster.at - 1; at >= model.first && list.length < 30; at--) {
       const r = model.record(at)!;
@@ -222,10 +235,9 @@
     const parts = [`${name}: ${role}`];
     if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));
     if (n.observed || n.term > 0) parts.push(`${m.term} ${n.term}`);
-    if (n.up && n.full) {
-      if (n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
-      parts.push(m.entries(n.base + n.log.length, n.commit));
-    }
+    if (n.up && n.full && n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
+    if (n.full || n.logRead) parts.push(describeLog(m, n));
+    for (const event of failure?.events ?? []) if (event.node === i) parts.push(event.lines.join(' '));
     const nextIndex = stageLogs[i]?.nextIndex;
     if (nextIndex !== undefined) parts.push(`nextIndex ${nextIndex}`);
     return parts.join(', ');
@@ -395,9 +407,6 @@
 
         {#each cluster.nodes as n, i (i)}
           {@const p = layout.positions[i]!}
-          {#snippet stageLog()}
-            <StageLog {m} {...stageLogs[i]!} />
-          {/snippet}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <g
             class="node"
@@ -425,11 +434,8 @@
                   radius={layout.radius}
                   timer={timerLeft(n, t)}
                   tallies={talliesOf(model, cluster, i)}
-                  capacity={layout.logCells}
-                  note={noteText(m, model, n)}
-                  {follow}
-                  log={stage && stageLog}
                 />
+                <StageLog {m} {...stageLogs[i]!} />
               </DeferredRender>
             {:else}
               <rect class="body" x="-23" y="-17" width="46" height="34" rx="8" />
@@ -458,7 +464,7 @@
             <g
               class="message"
               class:selected={selectedMessage === f.id}
-              class:aside={spotlight !== null && !labelled}
+              class:aside={isExplaining && !labelled}
               transform="translate({p.at.x} {p.at.y})"
               data-message={f.id}
               role="button"

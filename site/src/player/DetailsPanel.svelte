@@ -81,7 +81,7 @@
   const hasShards = $derived((model.run?.shards.length ?? 0) > 0);
   const tabs = $derived([
     ['logs', panel?.label ?? m.logs],
-    ...(model.hasInferredState ? [['entries', m.logs] as const] : []),
+    ...(panel && model.hasLogs ? [['entries', m.logs] as const] : []),
     ['spacetime', m.spaceTime],
     ['events', m.events],
     ...(model.clients > 0 ? [['clients', m.history] as const] : []),

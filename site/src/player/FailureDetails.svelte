@@ -111,7 +111,8 @@
   {#if f.cause?.stack}
     <details open>
       <summary>{texts.holder}</summary>
-      <pre>{f.cause.stack}</pre>
+      <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+      <pre tabindex="0">{f.cause.stack}</pre>
     </details>
   {/if}
   {#each hints.slice(0, revealedHints) as h, i (i)}
@@ -196,19 +197,23 @@
     {#if f.cause?.prints}
       <details>
         <summary>{texts.printedBy(nodeName(f.cause.server))}</summary>
-        <pre>{f.cause.prints.join('\n')}</pre>
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+        <pre tabindex="0">{f.cause.prints.join('\n')}</pre>
       </details>
     {/if}
     {#if f.stack}
       <details open={f.property === 'No Panic' && !f.cause?.lines}>
         <summary>{texts.stack}</summary>
-        <pre>{f.stack}</pre>
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+        <pre tabindex="0">{f.stack}</pre>
       </details>
     {/if}
     {#if f.prints?.length}
       <details>
         <summary>{texts.prints}</summary>
+        <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
         <pre
+          tabindex="0"
         >{f.prints.map((p) => `${formatSeconds(p.time)} s  ${nodeName(p.server)}  ${p.text}`).join('\n')}</pre>
       </details>
     {/if}
@@ -293,6 +298,10 @@
     margin: 0;
     white-space: pre-wrap;
     overflow-wrap: anywhere;
+  }
+  summary {
+    min-block-size: 24px;
+    cursor: pointer;
   }
   pre {
     overflow: auto;

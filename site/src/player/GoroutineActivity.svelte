@@ -60,6 +60,7 @@
     overflow-wrap: anywhere;
   }
   summary {
+    min-block-size: 24px;
     font-weight: 600;
     cursor: pointer;
   }

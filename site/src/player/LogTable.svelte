@@ -5,7 +5,7 @@
   import { termColour, termTextColour } from './format.ts';
   import { findSides } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
-  import type { ClusterState, Model } from './model.ts';
+  import { type ClusterState, type Model, shownCommit } from './model.ts';
   import { Role } from './trace.ts';
 
   interface Props {
@@ -95,7 +95,7 @@
                   {#if e?.term === 0}
                     <span class="gone" title={m.unread}>?</span>
                   {:else if e}
-                    {@const committed = n.up && index <= n.commit}
+                    {@const committed = index <= shownCommit(n)}
                     {@const applied = n.up && index <= n.applied}
                     {@const followed = follow?.index === index && follow.term === e.term}
                     <button
@@ -113,7 +113,7 @@
                       title={m.entry(index, e.term, formatEntry(e.data))}
                       onclick={() => onfollow(followed ? null : { index, term: e.term })}
                     >
-                      <b>{e.term}</b> <span>{formatEntry(e.data) || '∅'}</span>
+                      <b>{formatEntry(e.data) || '∅'}</b> <span>{m.termShort(e.term)}</span>
                     </button>
                   {:else if index <= n.base}
                     <span class="gone" title={m.compacted(n.base)}>≡</span>
@@ -205,8 +205,10 @@
     overflow: hidden;
   }
   td button span {
-    display: block;
     font-size: 0.7rem;
+  }
+  td button > * {
+    display: block;
     white-space: nowrap;
     overflow: hidden;
     text-overflow: ellipsis;

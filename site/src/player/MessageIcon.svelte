@@ -8,7 +8,6 @@
   import type { PlayerMessages } from './messages.ts';
   import type { InFlightMessage } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
-  import { getStage } from './stage.ts';
   import { textWidth } from './stageLayout.ts';
   import { toyMessageText } from './toyMessage.ts';
   import { MsgKind } from './trace.ts';
@@ -25,17 +24,14 @@
     trail: { x: number; y: number };
     /** The distances to the left and right edges of the view, in px. A label is shifted to stay between them. */
     edgeDistances: [number, number];
-    /** Whether a lesson's stage shows a label for the message. The icon then contains no text. */
+    /** Whether the stage shows a label for the message. The icon then contains no text. */
     labelled?: boolean;
   }
   let { m, flight: f, client, summary, trail, edgeDistances, labelled = false }: Props = $props();
 
-  const onStage = getStage() !== undefined;
   const body = $derived(summary ? null : decodeRaftMessage(f.method, f.body));
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
   const term = $derived(body?.term ?? summary?.term ?? 0);
-  /** The text in the icon of an entry. Logs show the command on a lesson's stage, so a term there would mislead. */
-  const entryText = $derived(onStage ? '' : (body ?? summary)?.entryTerms?.at(-1) || '');
   const snapshot = $derived(!reply && f.method.endsWith('InstallSnapshot'));
 
   const label = $derived.by(() => {
@@ -80,7 +76,7 @@
     <text {x} y="4.5">{label || '✓'}</text>
   {:else if shape === 'entry'}
     <rect class="open" x="-8.5" y="-10" width="17" height="20" rx="3" />
-    <text y="4.5">{summary?.letter || entryText}</text>
+    <text y="4.5">{summary?.letter}</text>
   {:else if shape === 'vote'}
     <circle class="full" r="7" />
   {:else if shape === 'written'}

@@ -21,6 +21,7 @@
   import DeferredRender from './DeferredRender.svelte';
   import DetailsPanel from './DetailsPanel.svelte';
   import { describeRecord, messageText, nodeName } from './describe.ts';
+  import { failureSpotlight, findLogEvidence } from './failureSpotlight.ts';
   import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import PlaybackBar from './PlaybackBar.svelte';
@@ -192,6 +193,21 @@
     model.hasInferredState ? undefined : revealedEvents.find((k) => k.kind === 'broken'),
   );
 
+  /**
+   * The violation whose entries light up. A test has at most one, and shows it throughout once the page has named the
+   * failure. A cluster that runs on shows a violation until the next key event.
+   */
+  const litViolation = $derived.by(() => {
+    if (model.failureMessage || model.failedAt !== undefined)
+      return keyEvents.find((k) => k.kind === 'broken');
+    const latest = keyEvents[pastEventCount - 1];
+    return keyEvents.findLast((k) => k.kind === 'broken' && k.at < at && k.t === latest?.t);
+  });
+  const evidence = $derived(litViolation && findLogEvidence(m, model, litViolation.at));
+  const failure = $derived(
+    evidence ? failureSpotlight(evidence, model, cluster, cluster.t >= litViolation!.t) : null,
+  );
+
   /** The space that the cluster view reserves at its top for one row of tools, in px. */
   const INSET = 30;
   /** The maximum height of one row of tools, in px. */
@@ -244,9 +260,9 @@
    * Moves the player to a failure. Normally the caption then explains the failure. If the page replaced the caption
    * with customCaption, this function toggles a box with the explanation below the banner instead.
    */
-  function showFailure(failure: Mark): void {
+  function showFailure(mark: Mark): void {
     const wasOpen = reasonOpenAt === at;
-    goToRecord(failure.at);
+    goToRecord(mark.at);
     reasonOpenAt = wasOpen ? -1 : at;
   }
 
@@ -503,6 +519,7 @@
         {selected}
         {selectedMessage}
         {follow}
+        {failure}
         {actions}
         {inset}
         onserver={(i) => selectServer(selected === i ? -1 : i)}

@@ -104,7 +104,9 @@
         {#if printed.length === 0}
           <p>{texts.noOutput}</p>
         {:else}
+          <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <pre
+            tabindex="0"
           >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
 </span>{/each}</pre>
         {/if}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Draws the cards and labels of a lesson's stage, at the places that stageLabels.ts has chosen.
+  // Draws the cards and labels of the stage, at the places that stageLabels.ts has chosen.
   import type { CardLine } from './model.ts';
   import NodeCard from './NodeCard.svelte';
   import { LABEL, lineSize, type Placement } from './stageLabels.ts';

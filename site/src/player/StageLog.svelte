@@ -1,10 +1,10 @@
 <script lang="ts">
-  // Draws a server's log and its line of text on a lesson's stage. An entry shows its command and its term, and has
+  // Draws a server's log and its line of text on the stage. An entry shows its command and its term, and has
   // the term's colour. It is filled once the server knows that it is committed.
   import { termColourIndex } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
   import { logOffsets, stageSizes } from './stageLayout.ts';
-  import { CELL_FONT_SIZE, type LogRow } from './stageLog.ts';
+  import { CELL_FONT_SIZE, isLit, type LogRow } from './stageLog.ts';
 
   interface Props {
     /** The player's texts in the user's language. */
@@ -13,15 +13,15 @@
     commit: number;
     radius: number;
     /** Whether the log is above the server instead of below it. */
-    above: boolean;
+    above?: boolean;
     /** The indexes to highlight. */
-    lit: number[];
+    lit?: number[];
     /** The leader's nextIndex for this server, if the lesson shows it. */
-    nextIndex: number | undefined;
+    nextIndex?: number | undefined;
     /** The server's line of text, such as "x = 3". May be empty. */
-    note: string;
+    note?: string;
   }
-  let { m, row, commit, radius, above, lit, nextIndex, note }: Props = $props();
+  let { m, row, commit, radius, above = false, lit = [], nextIndex, note = '' }: Props = $props();
 
   const sizes = $derived(stageSizes(radius));
   const small = $derived(sizes.indexHeight === 0);
@@ -39,14 +39,14 @@
   style:font-size="{CELL_FONT_SIZE[small ? 'small' : 'large']}px"
   aria-hidden="true"
 >
-  {#each row.cells.filter((c) => c.kind !== 'earlier' && lit.includes(c.index)) as c (c.index)}
+  {#each row.cells.filter((c) => isLit(c, lit)) as c (c.index)}
     {@const glow = small ? 4 : 5.5}
     <rect
       class="light"
       x={c.x - glow}
-      y={-glow}
+      y={-glow - 1.5}
       width={c.width + 2 * glow}
-      height={height + 2 * glow}
+      height={height + 2 * glow + 3 + sizes.indexHeight}
       rx="9"
     />
   {/each}
@@ -57,19 +57,21 @@
       data-term={c.term || undefined}
       transform="translate({c.x + c.width / 2} 0)"
     >
-      <rect class="box" x={-c.width / 2} width={c.width} {height} rx="5" />
+      {#if c.kind !== 'gap'}
+        <rect class="box" x={-c.width / 2} width={c.width} {height} rx="5" />
+      {/if}
       <text y={height * (c.kind === 'earlier' ? 0.65 : 0.5)}>{c.text}</text>
-      {#if c.kind === 'entry' || c.kind === 'snapshot'}
+      {#if c.term > 0 || c.kind === 'snapshot'}
         <text class="detail" y={height * 0.88}>
           {c.kind === 'entry' ? m.termShort(c.term) : `1–${c.index}`}
         </text>
       {/if}
       {#if !small && (c.kind === 'entry' || c.kind === 'missing')}
-        <text class="index" y={height + 15}>{c.index}</text>
+        <text class="index" class:lit={isLit(c, lit)} y={height + 15}>{c.index}</text>
       {:else if (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
         <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
         <g class="badge" transform="translate({-c.width / 2} {above ? height : 0})">
-          <circle r="5.5" />
+          <circle r={3.5 + 2 * String(c.index).length} />
           <text y="3">{c.index}</text>
         </g>
       {/if}
@@ -144,6 +146,10 @@
     fill: var(--quiet);
     font-size: 10.5px;
     font-weight: 500;
+  }
+  .tail text.index.lit {
+    fill: var(--on-now);
+    font-weight: 750;
   }
   /* The outline keeps the text readable where a client's arrow passes behind it. */
   .say {

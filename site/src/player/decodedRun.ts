@@ -4,7 +4,7 @@
 // - A struct lists its fields in `f`.
 // - A map lists its key/value pairs in `m`.
 // - A list has its length in `n`, and its last elements in `e`.
-import type { ClientOperation, Decoded, Plain, ShardStep } from '../base/go.d.ts';
+import type { ClientOperation, Decoded, LogChange, Plain, RunInfo, ShardStep } from '../base/go.d.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
@@ -83,7 +83,7 @@ export interface MessageSummary {
   /** The Success or VoteGranted field of a reply, or undefined if the message has neither. */
   accepted: boolean | undefined;
   entryTerms: number[] | undefined;
-  /** The last entry's command, if it is a single letter. The icon then shows the letter instead of the term. */
+  /** The last entry's command, if it is a single letter. The icon then shows the letter. */
   letter: string | undefined;
 }
 
@@ -113,8 +113,14 @@ export class DecodedRun {
   shards: readonly ShardStep[] = [];
   /** The record number of each element of `shards`. */
   private shardRecords: number[] = [];
+  /** The changes of the servers' logs, keyed by record number. Empty unless the grader identified the log. */
+  readonly logChanges = new Map<number, LogChange[]>();
+  readonly violatedProperty: string | undefined;
 
-  constructor(decoded: Decoded, records: readonly TraceRecord[]) {
+  constructor(decoded: Decoded & Pick<RunInfo, 'variables' | 'failure'>, records: readonly TraceRecord[]) {
+    this.violatedProperty = decoded.failure?.property;
+    for (const change of decoded.variables?.logs ?? [])
+      this.logChanges.set(change.record, [...(this.logChanges.get(change.record) ?? []), change]);
     this.setShards(decoded.shards ?? []);
     for (const [at, r] of records.entries())
       this.addRecord(

@@ -1,5 +1,5 @@
-// This file computes the geometry of the cluster view (ClusterView.svelte): the positions of the nodes, the borders
-// between network partitions, and the paths of messages. All lengths are in px.
+// This file computes the geometry of the cluster view (ClusterView.svelte): the borders between network partitions,
+// the paths of messages and the position of a menu. stageLayout.ts places the nodes, and defines the unit of length.
 //
 // The nodes are drawn on a rounded rectangle, the bounds. Servers keep their positions when links are cut. Instead,
 // the rectangle is divided into regions: a node's region is the area closer to it than to any other node (its Voronoi
@@ -9,12 +9,11 @@
 // cut in that direction.
 
 import type { Box, Point } from './geometry.ts';
-import { layOutGroupServers, layOutGroups } from './groupLayout.ts';
 
 export interface Layout {
   width: number;
   height: number;
-  /** The magnification. It is 1 except on a lesson's stage (stageLayout.ts). */
+  /** The magnification. One unit of length is this many px. */
   zoom: number;
   /** The radius of a server's icon. */
   radius: number;
@@ -24,9 +23,7 @@ export interface Layout {
   groupAreas: Box[];
   /** The centres of the nodes, indexed by node ID. */
   positions: Point[];
-  /** The number of log entries that fit below a server. */
-  logCells: number;
-  /** On a lesson's stage: the width of a log, and for each server whether its log is above it. */
+  /** The width of a log, and for each server whether its log is above it. */
   logWidth: number;
   logsAbove: boolean[];
   /** The number of characters that fit below a client. */
@@ -54,47 +51,10 @@ export const LOST_AT = 0.5;
 
 /** A cluster view narrower than this uses smaller icons and margins. */
 export const COMPACT_WIDTH = 480;
-/** A cluster view shorter than this uses smaller icons and margins. */
-export const COMPACT_HEIGHT = 380;
-/** The space above a server for the leader's crown, by icon size. An icon with a radius below 25 is small. */
-const SPACE_ABOVE = { large: 26, small: 8 };
 /** The space below a server for its log and one line of text, by icon size. */
 const SPACE_BELOW = { large: 56, small: 42 };
-const CLIENT_ROW_HEIGHT = 62;
-const CLIENT_SPACING = 84;
-/** The minimum distance between clients in a run with several groups, where space is scarce. */
-const GROUPED_CLIENT_SPACING = 56;
-/** The estimated width of a character. Most characters are slightly narrower. */
-const CHARACTER_WIDTH = 7.5;
-const MARGIN = 26;
 /** The distance by which partition borders extend beyond the bounds. */
 const BORDER_OVERHANG = 40;
-
-/** The maximum number of log entries that are drawn below a server. */
-export const MAX_LOG_CELLS = 6;
-/** The distance between a server's edge and the ring of its election timer. */
-const TIMER_OFFSET = 7;
-
-/** Returns the size of a log entry below a server, and the distance (`step`) from one entry to the next. */
-export const logCellSize = (radius: number): { w: number; h: number; step: number } =>
-  radius < 25 ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 };
-
-/** Returns the vertical distance that keeps a server clear of the log and the text of the server above it. */
-const rowHeight = (radius: number): number =>
-  2 * radius + TIMER_OFFSET + SPACE_BELOW[radius < 25 ? 'small' : 'large'];
-
-/** Returns how many entries each log can show without touching another server or its log. */
-function cellsThatFit(servers: Point[], radius: number): number {
-  const widths = servers.flatMap((a, i) =>
-    servers.slice(0, i).map((b) => {
-      if (Math.abs(a.y - b.y) >= rowHeight(radius) - 1) return Infinity;
-      const distance = Math.abs(a.x - b.x);
-      return Math.min(distance - 2, 2 * (distance - radius - TIMER_OFFSET));
-    }),
-  );
-  const cells = Math.floor(Math.min(...widths) / logCellSize(radius).step);
-  return Math.max(2, Math.min(MAX_LOG_CELLS, cells));
-}
 
 /** Returns the sets of servers that are connected, directly or indirectly, by links that work both ways. */
 export function findPartitions(servers: number, cut: (from: number, to: number) => boolean): number[][] {
@@ -124,65 +84,6 @@ function findConnectedComponents(n: number, joined: (i: number, j: number) => bo
     all.push(group.sort((a, b) => a - b));
   }
   return all;
-}
-
-/** Computes the layout of a cluster view of the given size. */
-export function computeLayout(
-  servers: number,
-  clients: number,
-  cuts: Uint8Array,
-  width: number,
-  height: number,
-  /** The height that is reserved at the top for the toolbar and the failure banner. */
-  inset: number,
-  /** The number of servers in each Raft group, or 0 if all servers form one group. */
-  groupSize = 0,
-): Layout {
-  const compact = width < COMPACT_WIDTH || height < COMPACT_HEIGHT;
-  const radius = compact || servers > 7 ? 21 : servers > 5 ? 27 : 33;
-  const pad = compact ? 8 : MARGIN;
-  const bounds = {
-    x: pad,
-    y: pad + inset,
-    width: Math.max(1, width - 2 * pad),
-    height: Math.max(1, height - inset - 2 * pad - 6),
-  };
-
-  const grouped = groupSize > 0;
-  const rows = layOutClientRows(bounds, clients, grouped ? GROUPED_CLIENT_SPACING : CLIENT_SPACING);
-  const positions = placeNodes(bounds, radius, grouped ? 0 : servers, clients, rows);
-  const groupAreas = grouped
-    ? layOutGroups({ ...bounds, height: bounds.height - rows.height }, servers / groupSize)
-    : [];
-  if (grouped)
-    positions.unshift(...groupAreas.flatMap((area) => layOutGroupServers(area, radius, groupSize)));
-
-  const clientTextLength = grouped
-    ? Math.min(22, Math.floor(rows.spacing / CHARACTER_WIDTH))
-    : clients > 6
-      ? 10
-      : 22;
-  // A server's region includes the log below its icon, unless the view is too low for that.
-  const regionShift = bounds.height > 450 ? 18 : 0;
-  const partitions = grouped
-    ? layOutPartitions(servers, positions, cuts, bounds, regionShift, true)
-    : connectNodes(servers, positions, cuts, bounds, radius, regionShift);
-  const logCells = cellsThatFit(positions.slice(0, servers), radius);
-  return {
-    width,
-    height,
-    zoom: 1,
-    radius,
-    bounds,
-    groupAreas,
-    positions,
-    logCells,
-    logWidth: logCells * logCellSize(radius).step,
-    logsAbove: [],
-    clientTextLength,
-    ...partitions,
-    pathCache: new Map(),
-  };
 }
 
 type Network = Pick<Layout, 'partitionBorders' | 'crossBorderLinks' | 'cutLinks' | 'oneWayLinks'>;
@@ -255,7 +156,7 @@ function moveClientsToReachableServers(
  * Computes the borders, bridges and crossed-out links that show the state of the network. `regionShift` moves the
  * centre of each server's region down.
  */
-function layOutPartitions(
+export function layOutPartitions(
   servers: number,
   positions: Point[],
   cuts: Uint8Array,
@@ -408,77 +309,6 @@ function findBorder(sites: Point[], i: number, j: number, bounds: Box): [Point, 
   return (to - from) * Math.hypot(along.x, along.y) > 2 ? [pointAt(from), pointAt(to)] : null;
 }
 
-/** The arrangement of the clients in rows below the servers. */
-interface ClientRows {
-  perRow: number;
-  /** The horizontal distance between clients. */
-  spacing: number;
-  /** The vertical distance between rows. */
-  step: number;
-  /** The total height of all rows. */
-  height: number;
-}
-
-function layOutClientRows({ width, height }: Box, clients: number, gap: number): ClientRows {
-  const perRow = Math.max(1, Math.floor((width - 20) / gap));
-  const spacing = Math.min(170, (width - 20) / Math.max(1, Math.min(perRow, clients)));
-  const step = height < 240 ? 48 : CLIENT_ROW_HEIGHT;
-  return { perRow, spacing, step, height: Math.ceil(clients / perRow) * step };
-}
-
-/** Returns the positions of n servers on a ring, followed by the positions of the clients below them. */
-function placeNodes(
-  { x, y, width, height }: Box,
-  radius: number,
-  n: number,
-  clients: number,
-  { perRow, step, height: clientsHeight }: ClientRows,
-): Point[] {
-  const cx = x + width / 2;
-  const size = radius < 25 ? 'small' : 'large';
-  const top = y + radius + SPACE_ABOVE[size];
-  const bottom = Math.max(top, y + height - clientsHeight - radius - SPACE_BELOW[size]);
-  const cy = (top + bottom) / 2;
-  const rx = Math.min(width / 2 - Math.max(radius + 24, 62), 290);
-  const ry = n === 1 ? 0 : Math.min((bottom - top) / 2, 210);
-
-  // Rotate a ring with an even number of servers so that no server is at the very bottom. The clients' messages would
-  // have to pass through that server.
-  const rotation = n % 2 === 0 ? Math.PI / n : 0;
-  const positions = Array.from({ length: n }, (_, i) => {
-    const angle = -Math.PI / 2 - rotation + (2 * Math.PI * i) / n;
-    return { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle) };
-  });
-
-  // In a view of low height, the ring can be so flat that servers or their logs overlap. The servers are then spread
-  // evenly from left to right, in two rows.
-  const touch = (a: Point, b: Point): boolean =>
-    Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER_OFFSET);
-  const serversTouch = n > 1 && positions.some((p, i) => touch(p, positions[(i + 1) % n]!));
-  // Ignore overlapping logs if there are more than five servers, because two rows would be just as crowded.
-  const logsTouch = n <= 5 && cellsThatFit(positions, radius) < MAX_LOG_CELLS;
-  // In a flat triangle, the link between the two lower servers would cross the text below the upper one.
-  const flat = n === 3 && positions[1]!.y - positions[0]!.y < rowHeight(radius);
-  if (serversTouch || logsTouch || flat) {
-    const lowestOfUpperRow = logsTouch ? Math.max(top, bottom - rowHeight(radius)) : top;
-    const leftToRight = positions.toSorted((a, b) => a.x - b.x);
-    for (const [i, p] of leftToRight.entries()) {
-      p.x = cx + rx * ((2 * i) / (n - 1) - 1);
-      p.y = p.y <= cy ? Math.min(p.y, lowestOfUpperRow) : bottom;
-    }
-  }
-
-  for (let i = 0; i < clients; i++) {
-    const row = Math.floor(i / perRow);
-    const inRow = Math.min(perRow, clients - row * perRow);
-    positions.push({
-      x: cx + ((i % perRow) - (inRow - 1) / 2) * Math.min(170, (width - 20) / inRow),
-      y: y + height - clientsHeight + row * step + (step < CLIENT_ROW_HEIGHT ? 8 : 14),
-    });
-  }
-  return positions;
-}
-
 /**
  * Returns the centre for a popover of the given size near `anchor`. It tries all positions on a 6 px grid. The first
  * priority is to keep the anchor visible. Beyond that, the popover should be close to the anchor, and cover as little
@@ -559,8 +389,8 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
     };
 
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
-  // On a stage, a link inside a partition also bends around the corners of the border, if a slight bend is enough.
-  if (l.logsAbove.length > 0 && l.partitionBorders.length > 0) {
+  // A link inside a partition also bends around the corners of the border, if a slight bend is enough.
+  if (l.partitionBorders.length > 0) {
     const isFree = (path: MessagePath): boolean =>
       clearance(path, others) > l.radius + 8 && !touchesBorder(path, l.partitionBorders);
     const path = BENDS.slice(0, 5).map(bentPath).find(isFree);

@@ -94,6 +94,17 @@ const en = {
   ballot: 'vote request',
   refusal: 'refusal',
   entries: (n: number, commit: number) => `${n} entries, ${commit} committed`,
+  lastEntries: 'ending with',
+  /** The labels of the dots below a candidate and below a leader. */
+  tally: { votes: 'votes', copies: 'copies' },
+  /** The labels on the stage at a failure. A list has one element for each line. */
+  evidence: {
+    applied: (command: string, index: number) => [`index ${index}:`, `applied ${command}`],
+    accepted: (command: string, index: number) => [`index ${index}:`, `accepted ${command}`],
+    outOfOrder: (index: number, next: number) => [`index ${next} was next,`, `applied index ${index}`],
+    noSnapshot: 'no snapshot on its disk',
+    neverApplied: (index: number) => `nobody applied index ${index}`,
+  },
   logs: 'Logs',
   unread: 'Only the first and last entries of a long log are read',
   spaceTime: 'Space-time',
@@ -404,6 +415,15 @@ const zh: PlayerMessages = {
   ballot: '请求投票',
   refusal: '拒绝',
   entries: (n, commit) => `${n} 个条目，${commit} 个已提交`,
+  lastEntries: '末尾是',
+  tally: { votes: '选票', copies: '副本' },
+  evidence: {
+    applied: (command, index) => [`索引 ${index}：`, `应用了 ${command}`],
+    accepted: (command, index) => [`索引 ${index}：`, `接受了 ${command}`],
+    outOfOrder: (index, next) => [`本该轮到索引 ${next}，`, `应用了索引 ${index}`],
+    noSnapshot: '磁盘上没有快照',
+    neverApplied: (index) => `没有服务器应用索引 ${index}`,
+  },
   logs: '日志',
   unread: '日志较长时，只读取开头和末尾的条目',
   spaceTime: '时空图',

@@ -8,6 +8,7 @@
 //
 // Times are in virtual nanoseconds. Records are numbered from 0. So are nodes: first the servers, then the clients.
 
+import type { LogChange } from '../base/go.d.ts';
 import type { ClientOperation, DecodedRun } from './decodedRun.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
@@ -40,6 +41,8 @@ export type NodeState = Readonly<{
   /** The last index that the snapshot covers, or 0 if there is no snapshot. */
   base: number;
   baseTerm: number;
+  /** Whether the grader read the log from the memory of a student's server, so that an empty log is really empty. */
+  logRead: boolean;
   /** The name of the node's latest Note record, such as 'primary'. noteData is that record's payload. */
   note: string;
   noteData: Uint8Array;
@@ -179,6 +182,7 @@ export function newNode(): NodeState {
     log: [],
     base: 0,
     baseTerm: 0,
+    logRead: false,
     note: '',
     noteData: NO_BYTES,
     printed: NO_BYTES,
@@ -367,6 +371,26 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
   }
 }
 
+const encoder = new TextEncoder();
+
+/** Updates the log of a student's server. Such a server doesn't report its log in the trace. */
+function applyLogChange(
+  s: ClusterState,
+  { server, unknown, base, from, entries = [], commit }: LogChange,
+): void {
+  const n = s.nodes[server];
+  if (!n) return;
+  const kept = from > base + 1 ? n.log.slice(base - n.base, from - n.base - 1) : [];
+  const added = entries.map(({ term, command }) => ({ term, data: encoder.encode(command) }));
+  updateNode(s, server, { log: kept.concat(added), base, commit, logRead: !unknown });
+}
+
+/**
+ * Returns the index up to which a server treats its log as committed. Raft doesn't persist the commit index, so a
+ * crashed server has none. If we can't read a student's commitIndex, the applied entries still tell.
+ */
+export const shownCommit = (n: NodeState): number => (n.up ? n.commit || (n.logRead ? n.applied : 0) : 0);
+
 const utf8 = new TextDecoder();
 
 /**
@@ -461,6 +485,7 @@ export class Model {
   /** The scheduled arrival times of the messages that are in flight after the last record, keyed by ID. */
   private expectedArrivals = new Map<number, number>();
   private highestCommit = 0;
+  private reportsLogs = false;
   /**
    * The membership changes applied so far. The method `members` looks here for a change whose log entry was replaced
    * by a snapshot.
@@ -509,6 +534,17 @@ export class Model {
     return this.servers + this.clients;
   }
 
+  /** Whether the servers' logs are known, or may become known as the run continues. */
+  get hasLogs(): boolean {
+    return !this.graded || this.hasInferredState || this.reportsLogs || Boolean(this.run?.logChanges.size);
+  }
+
+  private advance(state: ClusterState, r: TraceRecord): void {
+    const changes = this.run?.logChanges.get(state.at);
+    applyRecord(state, r);
+    if (changes) for (const change of changes) applyLogChange(state, change);
+  }
+
   /** The total number of records, including discarded ones. */
   get count(): number {
     return this.first + this.records.length;
@@ -528,7 +564,8 @@ export class Model {
 
       const wasLeader = this.head.nodes[r.node]?.role === Role.Leader;
       this.records.push(r);
-      applyRecord(this.head, r);
+      this.advance(this.head, r);
+      if (r.kind === Kind.LogWrite) this.reportsLogs = true;
       if (wasLeader && this.head.nodes[r.node]!.role !== Role.Leader) {
         const election = this.marks.findLast((k) => k.kind === 'elected' && k.node === r.node);
         if (election) this.leadershipEnds.set(election.at, this.count - 1);
@@ -633,7 +670,7 @@ export class Model {
       const frame = this.findKeyframe(want);
       if (this.cursor.at > want || frame.at > this.cursor.at) this.cursor = copyState(frame);
     }
-    while (this.cursor.at < want) applyRecord(this.cursor, this.record(this.cursor.at)!);
+    while (this.cursor.at < want) this.advance(this.cursor, this.record(this.cursor.at)!);
     return copyState(this.cursor);
   }
 

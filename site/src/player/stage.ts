@@ -1,6 +1,6 @@
-// A stage is the cluster view of a lesson. It is drawn larger than in the playground, its log entries show their
-// commands, and it can point out what a narrated sentence is about. The lesson provides a Stage as a Svelte context,
-// so the components between the lesson and the cluster view don't need to know about it.
+// The stage is the picture of the cluster (ClusterView.svelte). It can point out what a narrated sentence or a failure
+// is about. A lesson directs it by providing a Stage as a Svelte context, so the components between the lesson and the
+// cluster view don't need to know about it.
 import { getContext, setContext } from 'svelte';
 import type { ClusterState } from './model.ts';
 
@@ -22,7 +22,7 @@ export interface LogSlot {
   index: number;
 }
 
-/** The parts of the picture that a sentence is about. */
+/** The parts of the picture that a sentence or a failure is about. */
 export interface Spotlight {
   messages: LabelledMessage[];
   slots: LogSlot[];

@@ -1,4 +1,4 @@
-// This file places the cards and labels on a lesson's stage, so that they cover no node, no log and no other label.
+// This file places the cards and labels on the stage, so that they cover no node, no log and no other label.
 // StageLabels.svelte draws them.
 import type { Box, Point } from './geometry.ts';
 import { type Layout, LOST_AT, messagePath } from './layout.ts';
@@ -35,6 +35,7 @@ export interface Placement {
   scale: number;
 }
 
+const TALLY_LABEL_WIDTH = 36;
 export const CARD = { rowHeight: 36, padding: 7 };
 export const LABEL = { fontSize: 15, detailSize: 12.5, lineHeight: 17, padding: 5 };
 /** The area by which a label may graze another box. The boxes include a margin. */
@@ -206,7 +207,7 @@ function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeConten
   const logHeight = sizes.cellHeight + sizes.indexHeight;
   return [
     boxAround({ x, y }, 2 * layout.radius + 16, 2 * layout.radius + 16),
-    boxAround({ x, y: y + layout.radius + 14 }, 12 * dots, 14),
+    boxAround({ x, y: y + layout.radius + 14 }, dots > 0 ? 12 * dots + TALLY_LABEL_WIDTH : 0, 14),
     boxAround({ x, y: y + offsets.log + logHeight / 2 }, log.width * log.scale, logHeight + 4),
     boxAround({ x, y: y + offsets.note - 5 }, textWidth(note, sizes.noteHeight - 2), sizes.noteHeight),
   ];

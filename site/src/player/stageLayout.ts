@@ -1,12 +1,13 @@
-// This file computes the geometry of a lesson's cluster view (see stage.ts). The picture is magnified to fill the
+// This file computes the geometry of the stage (ClusterView.svelte). The picture is magnified to fill the
 // view, so lengths are in SVG units, and one unit is Layout.zoom px.
 //
 // The servers stand in an upper and a lower row. The upper row has its logs above it and the lower row below it, which
-// keeps the middle free for messages and their labels.
+// keeps the middle free for messages and their labels. Several Raft groups stand in separate areas (groupLayout.ts).
 import type { Box, Point } from './geometry.ts';
-import { connectNodes, type Layout } from './layout.ts';
+import { groupsSize, layOutGroupServers, layOutGroups, serverSpacing } from './groupLayout.ts';
+import { connectNodes, type Layout, layOutPartitions } from './layout.ts';
 
-/** The sizes on a stage. SMALL is for phones. */
+/** The sizes on a stage. SMALL is for phones, small panes and large clusters. */
 const LARGE = {
   radius: 33,
   margin: 14,
@@ -38,11 +39,17 @@ const SMALL: typeof LARGE = {
   maxZoom: 1.3,
 };
 export type StageSizes = typeof LARGE;
+export const SMALL_RADIUS = SMALL.radius;
 
 export const stageSizes = (radius: number): StageSizes => (radius < LARGE.radius ? SMALL : LARGE);
 
 /** The space between the bounds and the outermost text. */
 const PADDING = 6;
+/** In a low view, the two rows of servers move this close together before the picture shrinks. */
+const TIGHT_SPAN = 56;
+const MIN_COLUMN_WIDTH = 76;
+const MIN_CLIENT_SPACING = 56;
+const MIN_ZOOM = 0.4;
 
 /** Returns the top of a server's log and the baseline of its line of text, relative to the server's centre. */
 export function logOffsets(
@@ -55,86 +62,154 @@ export function logOffsets(
   return { log, note: above ? log - 7 : log + height + sizes.noteHeight - (isEmpty ? 11 : 3) };
 }
 
-/** Computes the layout of a stage of the given size in px. `inset` is the height of the toolbar in px. */
+/** The size of the stage in px. `inset` is the height of the toolbar. */
+interface View {
+  width: number;
+  height: number;
+  inset: number;
+}
+
+/** Computes the layout of a stage. `groupSize` is the number of servers in each Raft group, or 0 for a single group. */
 export function computeStageLayout(
   servers: number,
   clients: number,
   cuts: Uint8Array,
-  view: { width: number; height: number; inset: number },
+  view: View,
   hasLogs: boolean,
+  groupSize = 0,
 ): Layout {
+  if (groupSize > 0) return layOutGroupedStage(servers, clients, cuts, view, hasLogs, groupSize);
+
   const sizes = view.width < 520 || view.height < 430 || servers > 7 ? SMALL : LARGE;
   const { radius, margin } = sizes;
   const logHeight = hasLogs ? sizes.cellHeight + sizes.indexHeight : 0;
   const above = PADDING + radius + sizes.gapAbove + logHeight + sizes.noteHeight;
   const below = PADDING + radius + sizes.gapBelow + logHeight + sizes.noteHeight;
-  const clientHeight = clients > 0 ? sizes.clientHeight : 0;
 
-  const minHeight = 2 * margin + above + sizes.minSpan + below + clientHeight;
-  const fit = Math.min(view.width / sizes.minWidth, (view.height - view.inset) / minHeight);
-  const zoom = Math.max(0.5, Math.min(sizes.maxZoom, fit));
+  const minWidth = Math.max(sizes.minWidth, Math.ceil(servers / 2) * MIN_COLUMN_WIDTH);
+  const zoomFor = (span: number): number =>
+    fitZoom(view, sizes, { x: minWidth, y: 2 * margin + above + span + below }, clients);
+  // With four servers, or more than five, a server stands right above another, and needs the full distance.
+  // In a flat triangle, a border around the top server would reach down between the clients.
+  const canTighten = servers <= 2 || servers === 5 || (servers === 3 && clients === 0);
+  const tightZoom = sizes === SMALL && canTighten ? Math.min(1, zoomFor(TIGHT_SPAN)) : 0;
+  const zoom = Math.max(zoomFor(sizes.minSpan), tightZoom);
+  const { frame, serverArea, clientPositions } = layOutFrame(view, sizes, zoom, clients);
+
+  const { positions, upper, logWidth } = placeServers(servers, radius, {
+    x: serverArea.x + PADDING,
+    y: serverArea.y + above,
+    width: serverArea.width - 2 * PADDING,
+    height: serverArea.height - above - below,
+  });
+  positions.push(...clientPositions);
+
+  // The top server's region ends in a tip, which would otherwise reach into the messages of the four others.
+  const regionShift = sizes === LARGE && servers >= 5 ? -22 : 0;
+  const network = connectNodes(servers, positions, cuts, frame.bounds, radius, regionShift);
+  return { ...frame, ...network, groupAreas: [], positions, logWidth, logsAbove: upper };
+}
+
+function layOutGroupedStage(
+  servers: number,
+  clients: number,
+  cuts: Uint8Array,
+  view: View,
+  hasLogs: boolean,
+  groupSize: number,
+): Layout {
+  const { radius, margin, gapBelow, cellHeight } = SMALL;
+  const groups = servers / groupSize;
+  const logHeight = hasLogs ? gapBelow + cellHeight : 0;
+  const zoomFor = (rows: number): number => {
+    const { x, y } = groupsSize(groups, rows, groupSize, 2 * radius + logHeight);
+    return fitZoom(view, SMALL, { x: x + 2 * margin, y: y + 2 * margin }, clients);
+  };
+  const rows = groups > 1 && zoomFor(2) > zoomFor(1) ? 2 : 1;
+  const { frame, serverArea, clientPositions } = layOutFrame(view, SMALL, zoomFor(rows), clients);
+
+  const groupAreas = layOutGroups(serverArea, groups, rows);
+  const positions = groupAreas
+    .flatMap((area) => layOutGroupServers({ ...area, height: area.height - logHeight }, radius, groupSize))
+    .concat(clientPositions);
+  return {
+    ...frame,
+    ...layOutPartitions(servers, positions, cuts, frame.bounds, 0, true),
+    groupAreas,
+    positions,
+    logWidth: serverSpacing(groupAreas.at(-1)!.width, groupSize) - 6,
+    logsAbove: Array(servers).fill(false),
+  };
+}
+
+/** Returns the number of rows that the clients need on a stage of the given width. */
+function clientRows(clients: number, width: number, { margin }: StageSizes): number {
+  return Math.ceil(clients / Math.max(1, Math.floor((width - 2 * (margin + PADDING)) / MIN_CLIENT_SPACING)));
+}
+
+/** Returns the largest zoom at which a view has room for servers that need `size`, and for the clients below them. */
+function fitZoom(view: View, sizes: StageSizes, size: Point, clients: number): number {
+  const zooms = (clients > 0 ? [1, 2, 3, 4] : [0]).map((rows) => {
+    const clientsWidth =
+      Math.ceil(clients / (rows || 1)) * MIN_CLIENT_SPACING + 2 * (sizes.margin + PADDING) + 1;
+    const height = size.y + rows * sizes.clientHeight;
+    return Math.min(view.width / Math.max(size.x, clientsWidth), (view.height - view.inset) / height);
+  });
+  return Math.min(sizes.maxZoom, Math.max(MIN_ZOOM, ...zooms));
+}
+
+/** Lays out the bounds and the rows of clients at their bottom. `serverArea` is the rest of the bounds. */
+function layOutFrame(view: View, sizes: StageSizes, zoom: number, clients: number) {
+  const { radius, margin, clientHeight } = sizes;
   const [width, height, inset] = [view.width / zoom, view.height / zoom, view.inset / zoom];
   const bounds = {
     x: margin,
     y: margin + inset,
-    width: width - 2 * margin,
-    height: height - inset - 2 * margin - 4,
+    width: Math.max(1, width - 2 * margin),
+    height: Math.max(1, height - inset - 2 * margin - 4),
   };
 
-  const area = {
-    x: bounds.x + PADDING,
-    y: bounds.y + above,
-    width: bounds.width - 2 * PADDING,
-    height: bounds.height - above - below - clientHeight,
-  };
-  const { positions, upper, logWidth } = placeServers(servers, area);
-  const spacing = Math.min(radius * 6.6, area.width / Math.max(1, clients));
-  for (let i = 0; i < clients; i++)
-    positions.push({
-      x: width / 2 + (i - (clients - 1) / 2) * spacing,
-      y: bounds.y + bounds.height - clientHeight + 15,
-    });
+  const rows = clientRows(clients, width, sizes);
+  const perRow = clients > 0 ? Math.ceil(clients / rows) : 1;
+  const serverArea = { ...bounds, height: bounds.height - rows * clientHeight };
+  const spacing = Math.min(radius * 6.6, (bounds.width - 2 * PADDING) / perRow);
+  const clientPositions = Array.from({ length: clients }, (_, i) => ({
+    x: width / 2 + ((i % perRow) - (perRow - 1) / 2) * spacing,
+    y: serverArea.y + serverArea.height + Math.floor(i / perRow) * clientHeight + 15,
+  }));
 
-  // The top server's region ends in a tip, which would otherwise reach into the messages of the four others.
-  const regionShift = sizes === LARGE && servers >= 5 ? -22 : 0;
-  return {
-    width,
-    height,
-    zoom,
-    radius,
-    bounds,
-    groupAreas: [],
-    positions,
-    logCells: 0,
-    logWidth,
-    logsAbove: upper,
-    clientTextLength: Math.min(26, Math.floor(spacing / 6.3)),
-    ...connectNodes(servers, positions, cuts, bounds, radius, regionShift),
-    pathCache: new Map(),
-  };
+  const clientTextLength = Math.min(26, Math.floor(spacing / 6.3));
+  const frame = { width, height, zoom, radius, bounds, clientTextLength, pathCache: new Map() };
+  return { frame, serverArea, clientPositions };
 }
 
-/** Places n servers in two rows, in the same clockwise order as on the playground's ring. */
-function placeServers(n: number, area: Box): { positions: Point[]; upper: boolean[]; logWidth: number } {
+/** Places n servers in two rows, in clockwise order. */
+function placeServers(
+  n: number,
+  radius: number,
+  area: Box,
+): { positions: Point[]; upper: boolean[]; logWidth: number } {
   const rotation = n % 2 === 0 ? Math.PI / n : 0;
   const ring = Array.from({ length: n }, (_, i) => -Math.PI / 2 - rotation + (2 * Math.PI * i) / n);
   const upper = ring.map((angle) => Math.sin(angle) < 1e-9);
   const rowOf = (i: number): number[] => ring.filter((_, j) => upper[j] === upper[i]);
   const columns = Math.max(...ring.map((_, i) => rowOf(i).length));
   const columnWidth = area.width / columns;
+  // From six servers on, both rows bend, and their ends must stay apart.
+  const maxBend = Math.min(0.32, n > 5 ? Math.max(0, 0.5 - (radius + 13) / area.height) : 1);
 
   const positions = ring.map((angle, i) => {
     const row = rowOf(i);
     const column = row.filter((other) => Math.cos(other) < Math.cos(angle)).length - (row.length - 1) / 2;
     // The ends of a long row bend towards the middle, so that no link passes through a third server.
-    const bend = row.length > 2 ? 0.32 * (column / ((row.length - 1) / 2)) ** 2 : 0;
+    const bend = row.length > 2 ? maxBend * (column / ((row.length - 1) / 2)) ** 2 : 0;
     const spacing = row.length < columns ? 1.2 * columnWidth : columnWidth;
     return {
       x: area.x + area.width / 2 + column * spacing,
       y: area.y + area.height * (n <= 2 ? 0.3 : upper[i] ? bend : 1 - bend),
     };
   });
-  return { positions, upper, logWidth: columnWidth - 8 };
+  return { positions, upper, logWidth: columnWidth - (columnWidth > 240 ? 36 : 8) };
 }
 
 /** Estimates a text's width, counting Chinese characters as wide. Measuring it would force a layout in every frame. */

@@ -1,12 +1,12 @@
-// This file arranges the cells of a server's log on a lesson's stage. StageLog.svelte draws them.
+// This file arranges the cells of a server's log on the stage. StageLog.svelte draws them.
 import { formatEntry, translateOperation } from './describe.ts';
 import type { PlayerMessages } from './messages.ts';
-import type { NodeState } from './model.ts';
+import { type NodeState, shownCommit } from './model.ts';
 import { textWidth } from './stageLayout.ts';
 
 export interface LogCell {
-  /** 'missing' is a position without an entry, and 'earlier' stands for the cells that don't fit. */
-  kind: 'entry' | 'snapshot' | 'missing' | 'earlier';
+  /** 'missing' is a position without an entry, and 'gap' is several. 'earlier' stands for entries that don't fit. */
+  kind: 'entry' | 'snapshot' | 'missing' | 'gap' | 'earlier';
   /** The cell's log index. For a cell that stands for several entries, it is the index of the last one. */
   index: number;
   term: number;
@@ -30,12 +30,37 @@ const MIN_SCALE = 0.8;
 const MAX_COMMAND_LENGTH = 12;
 /** More cells than this fit on no stage. */
 const MAX_CELLS = 24;
+/** The most empty cells that continue a row. */
+const MAX_MISSING = 3;
+/** The most entries that a description for screen readers lists. */
+const MAX_DESCRIBED = 6;
 
-/** Returns an entry's command as a cell shows it. The empty entry of a new leader is "∅". */
-export function commandText(m: PlayerMessages, data: Uint8Array): string {
+/** Returns a command as a cell shows it. The empty entry of a new leader is "∅". */
+export const shortenCommand = (text: string, length = MAX_COMMAND_LENGTH): string =>
+  text.length > length ? `${text.slice(0, length - 1)}…` : text || '∅';
+
+export function commandText(m: PlayerMessages, data: Uint8Array, length = MAX_COMMAND_LENGTH): string {
   // The times of a lease, as in "lock 410-2410", are on the server's card.
-  const text = translateOperation(m, formatEntry(data, 80).replace(/^lock \d+-\d+$/, 'lock')) || '∅';
-  return text.length > MAX_COMMAND_LENGTH ? `${text.slice(0, MAX_COMMAND_LENGTH - 1)}…` : text;
+  return shortenCommand(
+    translateOperation(m, formatEntry(data, 80).replace(/^lock \d+-\d+$/, 'lock')),
+    length,
+  );
+}
+
+/** Describes a log for screen readers, as in "2 entries, 1 committed: a (term 1), b (term 2)". */
+export function describeLog(m: PlayerMessages, n: NodeState): string {
+  const count = m.entries(n.base + n.log.length, shownCommit(n));
+  const summary = n.base > 0 ? `${count}, ${m.compacted(n.base)}` : count;
+  if (n.log.length === 0) return summary;
+
+  const entries = n.log.slice(-MAX_DESCRIBED).map((e) => `${commandText(m, e.data)} (${m.term} ${e.term})`);
+  return `${summary}${n.log.length > MAX_DESCRIBED ? `, ${m.lastEntries}` : ':'} ${entries.join(', ')}`;
+}
+
+/** Reports whether a cell shows one of the indexes in `lit`. */
+export function isLit({ kind, index }: LogCell, lit: number[]): boolean {
+  if (kind === 'snapshot') return lit.some((i) => i <= index);
+  return (kind === 'entry' || kind === 'missing') && lit.includes(index);
 }
 
 /**
@@ -57,27 +82,39 @@ export function layOutLog(
   const widthOf = (cells: LogCell[]): number => cells.reduce((sum, c) => sum + c.width + GAP, -GAP);
 
   const last = base + log.length;
-  const entries = log
-    .slice(-MAX_CELLS)
-    .map((e, i, shown) => cell('entry', last - shown.length + i + 1, commandText(m, e.data), e.term));
-  const missing = Array.from({ length: Math.min(3, through - last) }, (_, i) =>
-    cell('missing', last + i + 1, ''),
-  );
+  const kept = lit.length > 0 ? [Math.min(...lit), Math.max(...lit)] : [];
+  // A narrow row cuts its commands, so that one entry still fits next to a cell such as "+12".
+  const commandLength = Math.max(4, Math.min(MAX_COMMAND_LENGTH, Math.floor(maxWidth / 9)));
+  const newest = Array.from({ length: MAX_CELLS }, (_, i) => last - i);
+  const entries = [...new Set([...kept, ...newest])]
+    .filter((index) => index > base && index <= last)
+    .sort((a, b) => a - b)
+    .map((index) => {
+      // Term 0 marks an entry that couldn't be read.
+      const { data, term } = log[index - base - 1]!;
+      return cell('entry', index, term || data.length ? commandText(m, data, commandLength) : '?', term);
+    });
+  const missing =
+    through - last > MAX_MISSING
+      ? [cell('gap', through - 1, '…'), cell('missing', through, '')]
+      : Array.from({ length: through - last }, (_, i) => cell('missing', last + i + 1, ''));
   const all = [...(base > 0 ? [cell('snapshot', base, m.snapshot)] : []), ...entries, ...missing];
 
-  /** Returns the row in which one cell stands for each run of the `hidden` cells. */
+  /** Returns the row in which one cell stands for each run of cells that are `hidden`, or too old to be in `all`. */
   const fold = (hidden: LogCell[]): LogCell[] => {
     const row: LogCell[] = [];
-    for (const [i, c] of all.entries()) {
-      if (!hidden.includes(c)) row.push(c);
-      else if (!hidden.includes(all[i + 1]!))
-        row.push(cell('earlier', c.index, `+${c.index - (row.at(-1)?.index ?? 0)}`));
+    const foldUpTo = (index: number): void => {
+      const count = index - (row.at(-1)?.index ?? 0);
+      if (count > 0) row.push(cell('earlier', index, `+${count}`));
+    };
+    for (const c of all.filter((c) => !hidden.includes(c))) {
+      if (c.kind !== 'snapshot') foldUpTo(Math.min(c.index - 1, last));
+      row.push(c);
     }
     return row;
   };
-  const kept = [Math.min(...lit), Math.max(...lit)];
-  const foldable = all.slice(0, -1).filter((c) => !kept.includes(c.index));
-  let cells = all;
+  const foldable = all.slice(0, -1).filter((c) => c.index <= last && !isLit(c, kept));
+  let cells = fold([]);
   for (let count = 1; count <= foldable.length && widthOf(cells) * MIN_SCALE > maxWidth; count++)
     cells = fold(foldable.slice(0, count));
 

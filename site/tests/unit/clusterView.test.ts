@@ -12,9 +12,10 @@ import { render } from 'svelte/server';
 import { parseScript, runActions } from '../../src/cluster/session.ts';
 import { parseTimedAction, scenarioOf, scriptOf } from '../../src/lesson/scenarios.ts';
 import { DecodedRun, type Plain, type RunInfo } from '../../src/player/decodedRun.ts';
-import { noteText } from '../../src/player/describe.ts';
+import { noteText, serverCaption } from '../../src/player/describe.ts';
 import { playerMessages } from '../../src/player/messages.ts';
-import { Model, type NodeState, newNode } from '../../src/player/model.ts';
+import { Model, type NodeState, shownCommit } from '../../src/player/model.ts';
+import { layOutLog } from '../../src/player/stageLog.ts';
 import { decodeTrace, Kind, MsgKind, type TraceRecord } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
 import { REPLAY } from '../tools.ts';
@@ -26,6 +27,7 @@ const engine = await Engine.load();
 const { default: ServerIcon } = (await import('../../src/player/ServerIcon.svelte')) as {
   default: Component;
 };
+const { default: StageLog } = (await import('../../src/player/StageLog.svelte')) as { default: Component };
 
 /** A server's real state, as printed by `replay -states`. It mirrors the Go type toys.State. */
 interface State {
@@ -51,8 +53,18 @@ interface Shown {
 
 function renderServer(node: NodeState): Shown {
   const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
-  const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [], note, follow: null };
-  const html = render(ServerIcon, { props }).body.replace(/<!--.*?-->/g, '');
+  const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [] };
+  const log = {
+    m,
+    row: layOutLog(m, node, 0, Infinity, false),
+    commit: shownCommit(node),
+    radius: 33,
+    note: serverCaption(m, node, note),
+  };
+  const html = (render(ServerIcon, { props }).body + render(StageLog, { props: log }).body).replace(
+    /<!--.*?-->/g,
+    '',
+  );
   const text = (name: string): string =>
     new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
   return {
@@ -79,7 +91,7 @@ function acceptableViews(s: State | null, log: Shown['log']): Shown[] {
   const values = Object.entries(s.store ?? {}).map(([key, value]) => `${key} = ${value}`.trim());
   if (values.length === 0) values.push(m.notes[word]?.(data.join(' '), 'S0') ?? '');
   const entries = s.log?.map((term, i): [number, boolean] => [term, s.first + i <= s.commit]) ?? [];
-  return values.map((says) => ({ up: true, leads: s.leads, term: s.term, log: entries.slice(-6), says }));
+  return values.map((says) => ({ up: true, leads: s.leads, term: s.term, log: entries.slice(-24), says }));
 }
 
 for (const { name, lesson, task } of TASKS) {
@@ -127,24 +139,6 @@ for (const { name, lesson, task } of TASKS) {
     }
   });
 }
-
-test('a snapshot is drawn before the entries if the row has room for it', () => {
-  /**
-   * Draws a log with a snapshot up to index `base` and one entry per letter. Returns each cell's text and x offset.
-   */
-  function row(base: number, commands: string): string {
-    const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
-    const node = { ...newNode(), up: true, base, log };
-    const props = { m, node, name: '', radius: 33, timer: 0, tallies: [], note: '', follow: null };
-    const cells = render(ServerIcon, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
-    return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
-  }
-
-  assert.equal(row(0, 'a'), 'a 0');
-  assert.equal(row(3, ''), 'snapshot 0');
-  assert.equal(row(3, 'de'), 'snapshot -19, d 19, e 38');
-  assert.equal(row(3, 'defg'), row(0, 'defg'));
-});
 
 test('an InstallSnapshot request is labeled "snapshot", and its reply is not', async () => {
   const { default: MessageIcon } = (await import('../../src/player/MessageIcon.svelte')) as {

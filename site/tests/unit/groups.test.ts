@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import type { ShardStep } from '../../src/base/go.d.ts';
 import { DecodedRun } from '../../src/player/decodedRun.ts';
 import { describeShardMoves, groupText, shardsOf } from '../../src/player/groups.ts';
-import { computeLayout } from '../../src/player/layout.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
+import { computeStageLayout } from '../../src/player/stageLayout.ts';
 import { Kind, type TraceRecord } from '../../src/player/trace.ts';
 
 const en = playerMessages('en');
@@ -118,7 +118,14 @@ test('servers of groups stand inside their areas, below the shards, and touch no
       for (const clients of [1, 4, 6, 10]) {
         const servers = groups * 3;
         const nodes = servers + clients;
-        const l = computeLayout(servers, clients, new Uint8Array(nodes * nodes), width, height, inset, 3);
+        const l = computeStageLayout(
+          servers,
+          clients,
+          new Uint8Array(nodes * nodes),
+          { width, height, inset },
+          true,
+          3,
+        );
         const where = `${width}x${height}, ${groups} groups, ${clients} clients`;
         assert.equal(l.groupAreas.length, groups);
         for (const [i, p] of l.positions.entries()) {
@@ -140,5 +147,8 @@ test('servers of groups stand inside their areas, below the shards, and touch no
 });
 
 test('a run without groups has no areas', () => {
-  assert.deepEqual(computeLayout(5, 1, new Uint8Array(36), 836, 528, 30).groupAreas, []);
+  assert.deepEqual(
+    computeStageLayout(5, 1, new Uint8Array(36), { width: 836, height: 528, inset: 30 }, true).groupAreas,
+    [],
+  );
 });

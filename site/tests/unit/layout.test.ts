@@ -4,7 +4,23 @@
 // numbered before clients. In the matrix, cuts[from * nodes + to] is 1 if that link is cut.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { computeLayout, logCellSize, messagePath, positionPopover } from '../../src/player/layout.ts';
+import { messagePath, positionPopover } from '../../src/player/layout.ts';
+import {
+  boxAround,
+  computeStageLayout,
+  logOffsets,
+  overlap,
+  stageSizes,
+} from '../../src/player/stageLayout.ts';
+
+const computeLayout = (
+  servers: number,
+  clients: number,
+  cuts: Uint8Array,
+  width: number,
+  height: number,
+  inset: number,
+) => computeStageLayout(servers, clients, cuts, { width, height, inset }, true);
 
 /**
  * Sizes of the cluster view in px: the width, the height, and the space reserved for the toolbar. The rows are for the
@@ -67,7 +83,8 @@ test('the button next to a server covers no server and no value', () => {
       const far = Math.hypot(at.x - l.positions[selected]!.x, at.y - l.positions[selected]!.y);
       assert.ok(far < (width < 480 ? 220 : 120), `${name}: ${far} px away`);
       for (const [i, p] of l.positions.entries()) {
-        const [left, top, bottom] = i < 5 ? [l.radius, l.radius, l.radius + 30] : [40, 12, 26];
+        const [above, below] = l.logsAbove[i] ? [30, 0] : [0, 30];
+        const [left, top, bottom] = i < 5 ? [l.radius, l.radius + above, l.radius + below] : [40, 12, 26];
         const apart = Math.abs(at.x - p.x) >= w / 2 + left;
         const covers = !apart && at.y + h / 2 > p.y - top && at.y - h / 2 < p.y + bottom;
         assert.ok(!covers, `${name}: covers node ${i + 1}`);
@@ -146,26 +163,32 @@ test('a cut between a client and any one server is drawn', () => {
   }
 });
 
-test('on a phone, no log of five servers touches another server or log', () => {
-  for (const width of [320, 360, 390])
-    for (let height = 220; height <= 480; height += 10) {
-      const l = computeLayout(5, 0, new Uint8Array(25), width, height, 54);
-      const { h, step } = logCellSize(l.radius);
-      const body = { half: l.radius + 7, top: -l.radius - 7, bottom: l.radius + 7 };
-      // Allow 14 px more at the bottom, because the log moves down when a row of dots shows votes or acknowledgments.
-      const log = { half: (l.logCells * step) / 2, top: l.radius + 10, bottom: l.radius + 24 + h };
+test('in a box of any size, no server or log touches another one or leaves the view', () => {
+  for (const width of [320, 360, 390, 450, 700, 1400])
+    for (let height = 220; height <= 900; height += 10)
+      for (let servers = 1; servers <= 9; servers++) {
+        const l = computeLayout(servers, 0, new Uint8Array(servers ** 2), width, height, 54);
+        const sizes = stageSizes(l.radius);
+        const boxes = l.positions.flatMap((p, i) => {
+          const y = p.y + logOffsets(sizes, l.logsAbove[i]!, false).log + sizes.cellHeight / 2;
+          return [
+            boxAround(p, 2 * l.radius, 2 * l.radius),
+            boxAround({ x: p.x, y }, l.logWidth, sizes.cellHeight),
+          ];
+        });
 
-      for (const a of l.positions)
-        for (const b of l.positions.filter((p) => p !== a))
-          for (const other of [body, log]) {
-            const apart =
-              Math.abs(a.x - b.x) >= log.half + other.half ||
-              a.y + log.bottom <= b.y + other.top ||
-              a.y + log.top >= b.y + other.bottom;
-            assert.ok(apart, `${width}x${height}`);
-          }
-      if (width === 390) assert.ok(l.logCells >= 4, `${height}: ${l.logCells} entries`);
-    }
+        for (const a of boxes) {
+          const isInside = overlap(a, l.bounds) > a.width * a.height - 1;
+          assert.ok(
+            isInside && boxes.every((b) => a === b || overlap(a, b) === 0),
+            `${width}x${height}, ${servers} servers`,
+          );
+        }
+      }
+});
+
+test('a window at 200 % zoom draws five servers at full size', () => {
+  assert.equal(computeLayout(5, 0, new Uint8Array(25), 420, 240, 0).zoom, 1);
 });
 
 test('one client’s cut link doesn’t look as if it cut off the other client', () => {

@@ -1,0 +1,126 @@
+// Tests what the stage shows of the logs: the entries that light up at a failure, long logs, and their descriptions.
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { DecodedRun, type RunInfo } from '../../src/player/decodedRun.ts';
+import { formatEntry } from '../../src/player/describe.ts';
+import { failureSpotlight, findLogEvidence } from '../../src/player/failureSpotlight.ts';
+import { playerMessages } from '../../src/player/messages.ts';
+import { Model, type NodeState, newNode } from '../../src/player/model.ts';
+import { describeLog, isLit, layOutLog } from '../../src/player/stageLog.ts';
+import { decodeTrace, Kind } from '../../src/player/trace.ts';
+import { Variables } from '../../src/player/variables.ts';
+import { divideFurther } from '../../src/playground/divide.ts';
+
+const m = playerMessages('en');
+const RUNS = new URL('../../../labs/clinic/runs/', import.meta.url);
+
+function openCase(file: string, withLogs = true) {
+  const json = gunzipSync(readFileSync(new URL(file, RUNS))).toString();
+  const info = JSON.parse(json) as RunInfo & { trace: string };
+  if (!withLogs) delete info.variables!.logs;
+  const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
+  const model = Model.fromTrace(header, records, new DecodedRun(info, records), true);
+
+  const { at } = model.marks.find((k) => k.kind === 'broken')!;
+  const evidence = findLogEvidence(m, model, at);
+  const state = model.stateAfter(at + 1);
+  return { info, model, state, spotlight: evidence && failureSpotlight(evidence, model, state, true) };
+}
+
+/** For each case about logs: the commands that light up ("-" if the entry is missing), and then the labels. */
+const FAILURES: Record<string, string> = {
+  '05': '- 102 -; S1 index 2: applied 102',
+  '06': '102 103 104 105; S2 index 2 was next, applied index 5',
+  '07': '102 102 -; S1 index 2: accepted 102; nobody applied index 2',
+  '10': '1004 1002 1002; S0 index 2: accepted 1004; S1 index 2: applied 1002',
+  '11': '1018 - -; S0 index 17: applied 1018',
+  '12': '103 102 103; S1 index 2: applied 102; S2 index 2: applied 103',
+  '13': '103 102 103; S1 index 2: applied 102; S2 index 2: applied 103',
+  '14': '102 102 103; S1 index 2: applied 102; S2 index 2: applied 103',
+  '15': '1002 - -; S0 index 2: applied 1002',
+  '16': '1003 - 1002; S0 index 2: accepted 1003; S2 index 2: applied 1002',
+  '18': 'snapshot 1002; S0 index 1 was next, applied index 2; S0 no snapshot on its disk',
+  '19': '- - 1016 - 1016; S2 index 4: applied 1016',
+  '20': '1002 1003 1002 1003 1003; S3 index 2: applied 1003; S2 index 2: applied 1002',
+};
+
+for (const file of readdirSync(RUNS)) {
+  test(`${file}: the failure's entries light up`, () => {
+    const { state, spotlight } = openCase(file);
+    const commands = spotlight?.slots.map(({ node, index }) => {
+      const { log, base } = state.nodes[node]!;
+      const entry = log[index - base - 1];
+      return entry ? formatEntry(entry.data) : index <= base ? 'snapshot' : '-';
+    });
+    const labels = spotlight?.events.map((e) =>
+      [...(e.node < 0 ? [] : [`S${e.node}`]), ...e.lines].join(' '),
+    );
+    const shown = commands && [commands.join(' '), ...labels!].join('; ');
+    assert.equal(shown, FAILURES[file.slice(0, 2)]);
+  });
+
+  test(`${file}: each drawn log ends like the server's variable`, () => {
+    const { info, model } = openCase(file);
+    const variables = new Variables(info.variables!);
+    for (const [at, r] of model.records.entries()) {
+      if (r.kind !== Kind.Receive) continue;
+      const { log, logRead } = model.stateAfter(at).nodes[r.node]!;
+      assert.equal(logRead, model.hasLogs, `record ${at}`);
+      const drawn = log.slice(-2).map((e) => `{${e.term} ${formatEntry(e.data)}}`);
+      const { value } = variables.cell(r.node, variables.fields.indexOf('log'), at);
+      assert.ok(value.includes(`${drawn.join(' ')}]`), `record ${at}: ${drawn} and ${value}`);
+    }
+  });
+}
+
+test('a log that the grader could not identify is not drawn as empty', () => {
+  const { model, spotlight } = openCase('20-figure-eight.run', false);
+  assert.deepEqual([model.hasLogs, spotlight!.slots, spotlight!.events.length], [false, [], 2]);
+});
+
+function serverWith(base: number, commands: string): NodeState {
+  const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
+  return { ...newNode(), up: true, base, log };
+}
+
+test('a row accounts for every entry, and shows the index that is lit', () => {
+  for (const base of [0, 5])
+    for (const length of [0, 1, 7, 200])
+      for (const width of [60, 120, 2000])
+        for (const lit of [1, 6, 9, 100, 300]) {
+          const { cells } = layOutLog(m, serverWith(base, 'x'.repeat(length)), lit, width, true, [lit]);
+          const counts = cells.map(
+            (c) => ({ entry: 1, snapshot: base, earlier: Number(c.text), gap: 0, missing: 0 })[c.kind],
+          );
+          const found = [counts.reduce((a, b) => a + b), cells.filter((c) => isLit(c, [lit])).length];
+          assert.deepEqual(found, [base + length, 1], String([base, length, width, lit]));
+        }
+});
+
+test('a snapshot is drawn before the entries if the row has room for it', () => {
+  const row = (base: number, commands: string): string =>
+    String(layOutLog(m, serverWith(base, commands), 0, 110, true).cells.map((c) => c.text));
+  assert.equal(row(3, ''), 'snapshot');
+  assert.equal(row(3, 'de'), 'snapshot,d,e');
+  assert.equal(row(3, 'defg'), '+3,d,e,f,g');
+});
+
+test('a description lists a short log, also of a crashed server', () => {
+  const crashed = { ...serverWith(0, 'ac'), up: false, commit: 1 };
+  assert.equal(describeLog(m, crashed), '2 entries, 0 committed: a (term 1), c (term 1)');
+  assert.match(describeLog(m, serverWith(3, 'defghijk')), /^11 entries, .* up to 3, ending with f /);
+});
+
+test('dividing nine servers twice leaves three parts, and the client with the servers that it reached', () => {
+  const parts = divideFurther(
+    [
+      [3, 4, 5],
+      [0, 1, 2, 6, 7, 8, 9],
+    ],
+    9,
+    (from, to) => from < 3 !== to < 3,
+  );
+  assert.equal(parts.join('/'), '3,4,5/0,1,2/6,7,8,9');
+});
