@@ -180,7 +180,10 @@
       ? Math.max(pastEventCount, nextEventIndex(keyEvents, model.countAt(furthestTime)))
       : keyEvents.length,
   );
+  /** A second change of the network at the same time replaces this event, and leaves the count as it is. */
+  const lastRevealedEvent = $derived(keyEvents[revealedEventCount - 1]);
   const revealedEvents = $derived.by(() => {
+    void lastRevealedEvent;
     void rewriteCount;
     // Don't track keyEvents, because it also changes when the simulation appends events that aren't shown yet.
     return untrack(() => keyEvents).slice(0, revealedEventCount);

@@ -28,6 +28,12 @@
   const height = $derived(sizes.cellHeight);
   const y = $derived(logOffsets(sizes, above, row.cells.length === 0));
   const next = $derived(row.cells.find((c) => c.index === nextIndex));
+
+  /** The index of a small cell takes the place of the line of text. If that is in use, it moves to a corner. */
+  function badgePosition(cellWidth: number): string {
+    if (note || nextIndex !== undefined) return `${-cellWidth / 2} ${above ? height : 0}`;
+    return `0 ${above ? -7 : height + 7}`;
+  }
 </script>
 
 <!-- A press between the server and its log counts as a press on the server. -->
@@ -70,7 +76,7 @@
         <text class="index" class:lit={isLit(c, lit)} y={height + 15}>{c.index}</text>
       {:else if (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
         <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
-        <g class="badge" transform="translate({-c.width / 2} {above ? height : 0})">
+        <g class="badge" transform="translate({badgePosition(c.width)})">
           <circle r={3.5 + 2 * String(c.index).length} />
           <text y="3">{c.index}</text>
         </g>

@@ -25,6 +25,11 @@ const OVERDUE_NS = 1e9;
 
 /** Returns the evidence for the violation in record number `at`, or null if it isn't about a known log index. */
 export function findLogEvidence(m: PlayerMessages, model: Model, at: number): LogEvidence | null {
+  const evidence = findIndexes(m, model, at);
+  return evidence && !indexesArePositions(model, at) ? { ...evidence, indexes: [] } : evidence;
+}
+
+function findIndexes(m: PlayerMessages, model: Model, at: number): LogEvidence | null {
   const violation = model.record(at);
   if (!violation || violation.node >= model.servers) return null;
   const { node, peer, t } = violation;
@@ -65,6 +70,18 @@ export function findLogEvidence(m: PlayerMessages, model: Model, at: number): Lo
   if (other) events.push(applied(other));
   else if (start) events.push({ node: -1, lines: [m.evidence.neverApplied(index)] });
   return { indexes: [index], events };
+}
+
+/**
+ * Reports whether the indexes that a student's server announces are positions in its log. They aren't if the program
+ * hides entries from the service, such as a new leader's empty entry.
+ */
+function indexesArePositions(model: Model, at: number): boolean {
+  const start = model.run?.proposals.findLast((p) => p.answer && p.record < at);
+  if (!start?.answer) return true;
+  const { log, base } = model.stateAfter(model.countAt(start.answer.t)).nodes[start.node]!;
+  const entry = log[start.answer.index - base - 1];
+  return !entry || shortenCommand(formatEntry(entry.data)) === shortenCommand(unquote(start.command));
 }
 
 /** Returns the accepted call of Start that the violation in record number `at` is about, if any. */

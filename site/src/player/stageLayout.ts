@@ -92,8 +92,9 @@ export function computeStageLayout(
   // With four servers, or more than five, a server stands right above another, and needs the full distance.
   // In a flat triangle, a border around the top server would reach down between the clients.
   const canTighten = servers <= 2 || servers === 5 || (servers === 3 && clients === 0);
-  const tightZoom = sizes === SMALL && canTighten ? Math.min(1, zoomFor(TIGHT_SPAN)) : 0;
-  const zoom = Math.max(zoomFor(sizes.minSpan), tightZoom);
+  const tightSpan = sizes === SMALL && canTighten ? TIGHT_SPAN : sizes.minSpan;
+  const roomySpan = servers > 5 ? LARGE.minSpan : sizes.minSpan;
+  const zoom = Math.max(zoomFor(roomySpan), Math.min(1, zoomFor(tightSpan)));
   const { frame, serverArea, clientPositions } = layOutFrame(view, sizes, zoom, clients);
 
   const { positions, upper, logWidth } = placeServers(servers, radius, {

@@ -311,6 +311,19 @@ test('the keyboard alone selects and drops a message, partitions the network, an
   await waitForStatus('cut S2 → S1');
 });
 
+test('dividing the network again keeps the first border', async () => {
+  await page.locator('.tools .menu > summary').click();
+  await page.getByText('Network', { exact: true }).click();
+  for (const [name, sides] of [
+    ['S1', 'S1 | S2 S3 S4 S5'],
+    ['S2', 'S1 | S2 | S3 S4 S5'],
+  ] as const) {
+    await page.getByRole('checkbox', { name }).check();
+    await page.getByRole('button', { name: 'Divide' }).click();
+    await page.locator('.caption', { hasText: sides }).waitFor();
+  }
+});
+
 test('a crash falls between the two effects that were chosen', async () => {
   const lead = await runToLeader();
   // Each pair is a crash point, and the kind of event that must come directly before the crash.

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
+import type { LogChange } from '../../src/base/go.d.ts';
 import { DecodedRun, type RunInfo } from '../../src/player/decodedRun.ts';
 import { formatEntry } from '../../src/player/describe.ts';
 import { failureSpotlight, findLogEvidence } from '../../src/player/failureSpotlight.ts';
@@ -16,10 +17,10 @@ import { divideFurther } from '../../src/playground/divide.ts';
 const m = playerMessages('en');
 const RUNS = new URL('../../../labs/clinic/runs/', import.meta.url);
 
-function openCase(file: string, withLogs = true) {
+function openCase(file: string, editLogs = (logs: LogChange[]) => logs) {
   const json = gunzipSync(readFileSync(new URL(file, RUNS))).toString();
   const info = JSON.parse(json) as RunInfo & { trace: string };
-  if (!withLogs) delete info.variables!.logs;
+  info.variables!.logs = editLogs(info.variables!.logs ?? []);
   const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
   const model = Model.fromTrace(header, records, new DecodedRun(info, records), true);
 
@@ -76,8 +77,19 @@ for (const file of readdirSync(RUNS)) {
 }
 
 test('a log that the grader could not identify is not drawn as empty', () => {
-  const { model, spotlight } = openCase('20-figure-eight.run', false);
+  const { model, spotlight } = openCase('20-figure-eight.run', () => []);
   assert.deepEqual([model.hasLogs, spotlight!.slots, spotlight!.events.length], [false, [], 2]);
+});
+
+test('nothing lights up if a hidden empty entry shifts the commands in the log', () => {
+  const { spotlight } = openCase('05-too-sure.run', (logs) =>
+    logs.map((c) =>
+      c.from > 1
+        ? { ...c, from: c.from + 1 }
+        : { ...c, entries: [{ term: 1, command: '' }, ...(c.entries ?? [])] },
+    ),
+  );
+  assert.deepEqual([spotlight!.slots, spotlight!.events.length], [[], 1]);
 });
 
 function serverWith(base: number, commands: string): NodeState {
