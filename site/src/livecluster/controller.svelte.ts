@@ -458,8 +458,9 @@ export class ClusterController {
   }
 }
 
-const isSameLab = (a: CompiledProgram, b: CompiledProgram): boolean =>
-  (a.options.lab ?? 'raft') === (b.options.lab ?? 'raft');
+/** The lab "raft-steps" counts as "raft", whose tests its exams run. */
+const labOf = ({ options }: CompiledProgram): string => (options.lab ?? 'raft').replace(/-steps$/, '');
+const isSameLab = (a: CompiledProgram, b: CompiledProgram): boolean => labOf(a) === labOf(b);
 
 function loadVariableAssignments(): Record<string, string> {
   try {
