@@ -95,6 +95,7 @@
                   {#if e?.term === 0}
                     <span class="gone" title={m.unread}>?</span>
                   {:else if e}
+                    {@const command = formatEntry(e.data) || '∅'}
                     {@const committed = index <= shownCommit(n)}
                     {@const applied = n.up && index <= n.applied}
                     {@const followed = follow?.index === index && follow.term === e.term}
@@ -105,7 +106,7 @@
                       style:--term={termColour(e.term)}
                       style:--on-term={termTextColour(e.term)}
                       aria-pressed={followed}
-                      aria-label="{m.entry(index, e.term, formatEntry(e.data))}, {applied
+                      aria-label="{m.entry(index, e.term, `${command} ${m.termShort(e.term)}`)}, {applied
                         ? m.entryApplied
                         : committed
                           ? m.entryCommitted
@@ -113,7 +114,7 @@
                       title={m.entry(index, e.term, formatEntry(e.data))}
                       onclick={() => onfollow(followed ? null : { index, term: e.term })}
                     >
-                      <b>{formatEntry(e.data) || '∅'}</b> <span>{m.termShort(e.term)}</span>
+                      <b>{command}</b> <span>{m.termShort(e.term)}</span>
                     </button>
                   {:else if index <= n.base}
                     <span class="gone" title={m.compacted(n.base)}>≡</span>
