@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"go/format"
 	"go/scanner"
+	"io/fs"
 	"maps"
 	"regexp"
 	"syscall/js"
@@ -48,6 +49,7 @@ type app struct {
 	spec     grader.Spec     // the selected tests and seeds
 	runs     []grader.Run    // one run per selected test and seed; JavaScript refers to them by index
 	progress trackers
+	analyzed *grader.Result // the result of a.analyze for this program, or nil
 
 	// liveHandler executes requests to the live cluster, and closeLive releases the cluster. Both are nil unless the
 	// module was opened as a live cluster.
@@ -80,6 +82,11 @@ func main() {
 		"decoded": jsFunc(decodeTrace),
 		"stage":   jsFunc(a.callLiveCluster),
 		"replay":  jsFunc(a.replay),
+
+		"contents": jsFunc(a.listCheckout),
+		"analyze":  jsFunc(a.analyze),
+		"warn":     jsFunc(a.addWarnings),
+		"report":   jsFunc(a.writeReport),
 	})
 	select {}
 }
@@ -101,18 +108,23 @@ func jsFunc(f func(args []js.Value) (any, error)) js.Func {
 	})
 }
 
+// An errorResponse is the result of a JavaScript function that failed.
+type errorResponse struct {
+	Error    string               `json:"error"`
+	Cause    report.Cause         `json:"cause"`
+	Kind     submission.Kind      `json:"kind,omitempty"`
+	Problems []submission.Problem `json:"problems,omitempty"`
+	More     int                  `json:"more,omitempty"` // the number of problems omitted from Problems
+}
+
 // errorJSON encodes err as a JSON string. If the learner's code was rejected, the JSON includes the list of problems.
 func errorJSON(err error) any {
 	var be *submission.Error
-	out := struct {
-		Error    string               `json:"error"`
-		Cause    report.Cause         `json:"cause"`
-		Kind     submission.Kind      `json:"kind,omitempty"`
-		Problems []submission.Problem `json:"problems,omitempty"`
-	}{Error: err.Error(), Cause: report.CauseOf(err)}
+	out := errorResponse{Error: err.Error(), Cause: report.CauseOf(err)}
 	if errors.As(err, &be) {
 		out.Kind = be.Kind
 		out.Problems = be.Problems
+		out.More = be.More
 	}
 	return toJSON(out)
 }
@@ -208,11 +220,7 @@ func (a *app) prepare(files, lab, raft string) error {
 	if err := json.Unmarshal([]byte(files), &a.files); err != nil {
 		return fmt.Errorf("the files: %w", err)
 	}
-	var archive txtar.Archive
-	for name, data := range a.files {
-		archive.Files = append(archive.Files, txtar.File{Name: name, Data: []byte(data)})
-	}
-	fsys, err := txtar.FS(&archive)
+	fsys, err := toFS(a.files)
 	if err != nil {
 		return err
 	}
@@ -220,6 +228,15 @@ func (a *app) prepare(files, lab, raft string) error {
 	a.tree, err = submission.Prepare(submission.Source{Files: fsys, Dir: ".", GoVersion: a.lib.Go,
 		Lab: l.Submission(), OnReference: grader.Raft(raft).IsReference()})
 	return err
+}
+
+// toFS returns a file system with the given contents by path.
+func toFS(files map[string]string) (fs.FS, error) {
+	var archive txtar.Archive
+	for name, data := range files {
+		archive.Files = append(archive.Files, txtar.File{Name: name, Data: []byte(data)})
+	}
+	return txtar.FS(&archive)
 }
 
 // check implements the JavaScript function check(files, lab, raft). It validates and type-checks a folder without
@@ -383,7 +400,7 @@ func (a *app) closeProgram() {
 	}
 	if a.program != nil {
 		a.program.Close()
-		a.program = nil
+		a.program, a.analyzed = nil, nil
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // This file builds the messages that tell students which labs their checkout contains, and how to grade each lab. A
@@ -44,14 +45,7 @@ func (co *checkout) errWithLabs(why i18n.Text) error {
 // line break and shows the command that grades the lab, the title, and MIT's names for the parts.
 func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 	present := slices.DeleteFunc(slices.Clone(co.labs), func(l *checkoutLab) bool { return l == except || !co.has(l) })
-	// Sort the labs in the order of the MIT course. Labs without numbered parts, such as 3A, come first. In a tie, the
-	// lab with fewer packages comes first. That puts the key/value server before the lock service, which builds on it.
-	slices.SortStableFunc(present, func(a, b *checkoutLab) int {
-		if order := slices.Compare(a.courseParts(co.year()), b.courseParts(co.year())); order != 0 {
-			return order
-		}
-		return len(a.Packages) - len(b.Packages)
-	})
+	slices.SortStableFunc(present, func(a, b *checkoutLab) int { return courselabs.Compare(a.Lab, b.Lab, co.year()) })
 
 	width := 0
 	for _, l := range present {
@@ -85,19 +79,7 @@ func (co *checkout) command(l *checkoutLab) string {
 // courseParts returns MIT's names for the lab's parts in a course year, such as 4A and 4B. It returns nil if year is
 // nil.
 func (l *checkoutLab) courseParts(year *submission.Edition) []string {
-	if year == nil {
-		return nil
-	}
-
-	var names []string
-	for _, p := range l.Parts {
-		if !slices.ContainsFunc(p.Requires, func(name string) bool { return slices.Contains(year.Lacks, name) }) {
-			names = append(names, aliasesIn(p, year)...)
-		}
-	}
-	names = slices.DeleteFunc(names, func(name string) bool { return !hasLabNumber(name) })
-	slices.Sort(names)
-	return slices.Compact(names)
+	return courselabs.PartNames(l.Lab, year)
 }
 
 func labNames(labs []*checkoutLab) string {
