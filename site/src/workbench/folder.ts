@@ -24,10 +24,14 @@ export class FolderError extends Error {
   }
 }
 
+/** Reports whether a file or folder with this name never holds the learner's work, such as ".git". */
+export const isIgnoredName = (name: string): boolean =>
+  name === 'node_modules' || name === '__MACOSX' || name.startsWith('.');
+
 /** Reports whether to import a file from a zip. Only Go source, go.mod and text documents are imported. */
 function shouldImport(path: string): boolean {
   const parts = path.split('/');
-  if (parts.some((p) => p === 'node_modules' || p === '__MACOSX' || p.startsWith('.'))) return false;
+  if (parts.some(isIgnoredName)) return false;
   return /\.(go|md|txt)$/.test(path) || parts.at(-1) === 'go.mod';
 }
 
@@ -43,7 +47,7 @@ export function isValidPath(path: string): boolean {
  * Strips a top-level folder that contains all files: "lab/raft/raft.go" becomes "raft/raft.go". A folder that directly
  * contains raft.go is kept, because it is the Raft package itself.
  */
-function stripTopFolder(files: Files): Files {
+export function stripTopFolder(files: Files): Files {
   const names = Object.keys(files);
   const top = names[0]?.split('/')[0] ?? '';
   if (names.some((n) => !n.startsWith(`${top}/`)) || names.some((n) => n === `${top}/raft.go`)) return files;
@@ -62,29 +66,35 @@ export function validateFolder(files: Files): Files {
 
 /** Unpacks and validates a zip. Throws a FolderError if it can't be imported. */
 export function fromZip(bytes: Uint8Array): Files {
-  const files: Files = {};
   let total = 0;
+  const files = unzipText(bytes, (path, size) => {
+    if (!shouldImport(path)) return false;
+    total += size;
+    if (total > MAX_SIZE) throw new FolderError('too-large');
+    return true;
+  });
+  return validateFolder(files);
+}
+
+/**
+ * Unpacks the files of a zip that `accept` selects. That callback gets each file's declared size before the file is
+ * decompressed, and may throw a FolderError.
+ */
+export function unzipText(bytes: Uint8Array, accept: (path: string, size: number) => boolean): Files {
+  const files: Files = {};
   let unpacked: Record<string, Uint8Array>;
   try {
-    // The filter checks the declared size of each file before that file is decompressed.
-    unpacked = unzipSync(bytes, {
-      filter: (f) => {
-        if (f.name.endsWith('/') || !shouldImport(f.name)) return false;
-        total += f.originalSize;
-        if (total > MAX_SIZE) throw new FolderError('too-large');
-        return true;
-      },
-    });
+    unpacked = unzipSync(bytes, { filter: (f) => !f.name.endsWith('/') && accept(f.name, f.originalSize) });
   } catch (e) {
     if (e instanceof FolderError) throw e;
     throw new FolderError('not-a-zip');
   }
 
   for (const [name, data] of Object.entries(unpacked)) files[name] = strFromU8(data);
-  return validateFolder(files);
+  return files;
 }
 
-/** Packs the files into a zip. The unpacked folder can be passed to the `grade` command. */
+/** Packs the files into a zip, which the `grade` command accepts. */
 export function toZip(files: Files): Uint8Array<ArrayBuffer> {
   const entries: Zippable = {};
   // Sorted names and a fixed modification time make the archive reproducible.

@@ -56,6 +56,7 @@ test('a new visitor sees one start link and the short path, but no progress and 
   assert.deepEqual(await page.locator('.hero a').allInnerTexts(), [
     'Crash your first leader →',
     'Raft in 30 minutes →',
+    'Test your 6.5840 code →',
   ]);
   assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });

@@ -1,0 +1,194 @@
+// Tests "Test your 6.5840 code" with folders and archives on the disk.
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
+import { after, type TestContext, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { MAX_FOLDERS, MAX_SOURCE_MIB } from '../../src/checkout/read.ts';
+import type { Files } from '../../src/grader/api.ts';
+import { toZip } from '../../src/workbench/folder.ts';
+import { GRADE } from '../tools.ts';
+import { Cli } from '../unit/graders.ts';
+import { findAxeViolations, findOverflow } from './accessibility.ts';
+import { openSite, pageWeight } from './browser.ts';
+import { drop, readReport, runPart, waitForDropArea } from './checkout.ts';
+import { readFolder, readTxtar, root, stallRequests, TOOLCHAIN, withPlantedBug } from './coding.ts';
+import { openHost } from './host.ts';
+import { MAX_PAGE_BYTES, PHONE } from './pages.ts';
+
+const PROFILE = { serviceWorkers: 'block', reducedMotion: 'reduce' } as const;
+const CORRECT = readFolder(`${root}grader/testdata/correct`);
+const cli = new Cli();
+after(() => cli.close());
+
+/** Returns a checkout of 2025 with the given Raft and a correct kvraft. */
+function checkoutWith(raft: Files): Files {
+  const files = {
+    ...readTxtar(`${root}grader/testdata/years/2025.txtar`),
+    ...readTxtar(`${root}grader/testdata/kvraft/2025.txtar`),
+  };
+  for (const [name, text] of Object.entries(raft)) {
+    if (!name.endsWith('.go')) continue;
+    files[`src/raft1/${basename(name)}`] = text
+      .replace('"raftlab.example/lab/tester"', 'tester "6.5840/tester1"')
+      .replaceAll('"raftlab.example/lab/', '"6.5840/');
+  }
+  return files;
+}
+
+/** Writes a folder, and adds files that each exceed the limit on code. */
+function folderWithLargeFiles(files: Files, large = ['.git/old.go', 'src/main/book.txt']): string {
+  const dir = cli.folder({ ...files, ...Object.fromEntries(large.map((name) => [name, ''])) });
+  for (const name of large) truncateSync(`${dir}/${name}`, (MAX_SOURCE_MIB + 1) << 20);
+  return dir;
+}
+
+async function openPage(t: TestContext, path: string) {
+  const site = await openSite(PROFILE);
+  t.after(() => site.close());
+  return { site, ...(await site.open(path)) };
+}
+
+const waitForAlert = (page: Page, hasText: string) => page.getByRole('alert').filter({ hasText }).waitFor();
+
+/** Asserts that the grade command prints the same report, apart from the duration. */
+function assertSameReport(shown: string, dir: string, ...args: string[]): void {
+  const env = { ...process.env, COLUMNS: '120', LC_ALL: 'en_US.UTF-8' };
+  const { stdout } = spawnSync(GRADE, ['--all', ...args], { cwd: dir, env, encoding: 'utf8' });
+  const withoutDuration = (report: string) => report.replace(/ {2}[\d.]+ ?s$/gm, '').trim();
+  assert.equal(withoutDuration(shown), withoutDuration(stdout));
+}
+
+test('a folder dropped on the home page gets the terminal’s report, and each run reads it again', async (t) => {
+  const { site, page, errors } = await openPage(t, '');
+  const uploads: string[] = [];
+  site.context.on('request', (r) => {
+    if (r.method() !== 'GET' || !r.url().startsWith(site.url)) uploads.push(r.url());
+  });
+  const dir = folderWithLargeFiles(checkoutWith(withPlantedBug(CORRECT, 'own-vote-counted-twice').files));
+
+  await drop(page, dir);
+  assert.equal(await page.innerText('.year'), '6.5840-2025');
+  assert.deepEqual(await page.locator('legend').allInnerTexts(), ['raft', 'kvraft']);
+  const failed = await runPart(page, '3A');
+  assert.match(failed, /src\/raft1\/election\.go:\d+/);
+  assertSameReport(failed, dir, '3A');
+  assert.deepEqual(await findAxeViolations(page), []);
+
+  await page.getByLabel('All failures in full').check();
+  assert.match(await readReport(page), /election\/initial/);
+  await page.getByLabel('All failures in full').uncheck();
+
+  appendFileSync(`${dir}/src/raft1/raft.go`, '\nvar mistake int = "<b>text</b>"\n');
+  assert.match(await runPart(page, '3A'), /src\/raft1\/raft\.go:\d+.*var mistake int = "<b>text<\/b>"/s);
+
+  for (const [name, text] of Object.entries(checkoutWith(CORRECT))) writeFileSync(`${dir}/${name}`, text);
+  await page.getByRole('button', { name: 'Run 3A' }).click();
+  await page.getByText('Running the tests').waitFor();
+  await page.getByRole('button', { name: 'Cancel' }).click();
+  await page.getByText('Cancelled.').waitFor();
+
+  await page.getByRole('radio', { name: '4A' }).check();
+  await page.getByLabel('Use the reference Raft').check();
+  assertSameReport(await runPart(page, '4A'), dir, '4A', '--raft', 'reference');
+
+  rmSync(dir, { recursive: true });
+  assert.match(await runPart(page, '3A'), /could not be read/);
+
+  assert.deepEqual(await page.evaluate(() => indexedDB.databases()), []);
+  assert.deepEqual(uploads, []);
+  assert.deepEqual(errors, []);
+});
+
+test('archives and a browser without folder handles give a copy of the checkout', async (t) => {
+  const { page, errors } = await openPage(t, 'zh/checkout/');
+  await page.setViewportSize(PHONE);
+  await page.evaluate(() => {
+    delete window.showDirectoryPicker;
+    delete DataTransferItem.prototype.getAsFileSystemHandle;
+  });
+  const files = checkoutWith(CORRECT);
+  const dir = folderWithLargeFiles(files);
+  execFileSync('tar', ['-czf', `${dir}.tar.gz`, '-C', dirname(dir), basename(dir)]);
+  writeFileSync(`${dir}.zip`, toZip(files));
+
+  const choose = (name: string) => async (_: Page, path: string) => {
+    const [chooser] = await Promise.all([
+      page.waitForEvent('filechooser'),
+      page.getByRole('button', { name }).click(),
+    ]);
+    await chooser.setFiles(path);
+  };
+  for (const [open, path] of [
+    [drop, dir],
+    [drop, `${dir}.tar.gz`],
+    [choose('选择文件夹'), cli.folder(files)],
+    [choose('选择压缩包'), `${dir}.zip`],
+  ] as const) {
+    await open(page, path);
+    await page.getByText(basename(path), { exact: true }).waitFor();
+    assert.equal(await page.innerText('.year'), '6.5840-2025');
+    await page.getByText('文件的副本').waitFor();
+  }
+  assert.equal(await findOverflow(page), '');
+
+  await drop(page, cli.folder({ 'hello/main.go': 'package main' }));
+  await waitForAlert(page, '没有找到可以测试的实验');
+  assert.deepEqual(errors, []);
+});
+
+test('unusable input is rejected without the grader', async (t) => {
+  const { site, page } = await openPage(t, 'checkout/');
+  await stallRequests(site, TOOLCHAIN);
+  const notes = cli.folder({ 'notes.txt': 'no code' });
+  const manyFolders = Object.fromEntries(Array.from({ length: MAX_FOLDERS }, (_, i) => [`${i}/a.txt`, '']));
+
+  for (const [message, ...paths] of [
+    ['no Go files', notes],
+    ['not a .zip', `${notes}/notes.txt`],
+    ['too large', folderWithLargeFiles({}, ['big.go'])],
+    ['too many files', cli.folder(manyFolders)],
+    ['Drop one folder', notes, `${notes}/notes.txt`],
+  ] as const) {
+    await drop(page, ...paths);
+    await waitForAlert(page, message);
+  }
+});
+
+test('the folder picker asks only for reading', async (t) => {
+  const { page } = await openPage(t, 'checkout/');
+  await waitForDropArea(page);
+  await page.evaluate(() => {
+    window.showDirectoryPicker = async ({ mode }) =>
+      (await navigator.storage.getDirectory()).getDirectoryHandle(`mode ${mode}`, { create: true });
+  });
+  await page.getByRole('button', { name: 'Choose a folder' }).click();
+  await waitForAlert(page, 'no Go files');
+  assert.equal(await page.innerText('.checkout .name'), 'mode read');
+});
+
+test('broken downloads can be retried', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const dir = cli.folder(checkoutWith(CORRECT));
+  host.faults = [[/CheckoutTests.*\.js$/, 'cut']];
+  const { page } = await site.open('checkout/');
+  await drop(page, dir);
+  await page.locator('#page-notice', { hasText: 'could not be downloaded' }).waitFor();
+
+  host.faults = [[/grader\.wasm/, 'cut']];
+  await page.reload();
+  await drop(page, dir);
+  await waitForAlert(page, 'grader.wasm could not be downloaded');
+  host.faults = [];
+  await page.getByRole('button', { name: 'Try again' }).click();
+  assert.equal(await page.innerText('.year'), '6.5840-2025');
+});
+
+test('the pages with the drop area fit the size budget', async (t) => {
+  for (const path of ['', 'checkout/']) {
+    const { bytes } = await pageWeight(path);
+    t.diagnostic(`/${path}: ${bytes} bytes`);
+    assert.ok(bytes < MAX_PAGE_BYTES);
+  }
+});

@@ -1,0 +1,67 @@
+// Tests how the page for MIT's checkouts reads folders and archives.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { gzipSync } from 'node:zlib';
+import { packTar } from 'modern-tar';
+import { MAX_SOURCE_FILES, readCheckout } from '../../src/checkout/read.ts';
+import type { Files } from '../../src/grader/api.ts';
+import { toZip } from '../../src/workbench/folder.ts';
+
+const CODE = {
+  'go.work': 'use ./src',
+  'src/go.mod': 'module 6.5840',
+  'src/raft/raft.go': 'package raft // 领导者',
+  'src/vendor/modules.txt': '',
+  [`src/${'long/'.repeat(60)}path.go`]: 'package long',
+};
+const CLUTTER = { '.git/a.go': 'x', 'src/book.txt': 'x', 'src/raft/._raft.go': 'x', '__MACOSX/a.go': 'x' };
+
+const toTar = (files: Files) =>
+  packTar(
+    Object.entries(files).map(([name, body]) => ({ header: { name, size: Buffer.byteLength(body) }, body })),
+  );
+const FORMATS = { zip: toZip, tar: toTar, 'tar.gz': async (files: Files) => gzipSync(await toTar(files)) };
+
+const read = (bytes: Uint8Array) =>
+  readCheckout({ kind: 'archive', name: 'a', file: new File([new Uint8Array(bytes)], 'a') });
+
+for (const [format, pack] of Object.entries(FORMATS)) {
+  test(`a ${format} yields only the code, without the enclosing folder`, async () => {
+    for (const top of ['', './', 'labs/', './labs/', 'labs\\']) {
+      const entries = Object.entries({ ...CLUTTER, ...CODE }).map(([name, text]) => [top + name, text]);
+      assert.deepEqual(await read(await pack(Object.fromEntries(entries))), CODE, top);
+    }
+  });
+
+  test(`a truncated ${format} never yields a part of the code`, async () => {
+    const whole = await pack({ ...CLUTTER, ...CODE });
+    for (let length = 64; length < whole.length; length += 64) {
+      await read(whole.subarray(0, length)).then(
+        (files) => assert.deepEqual(files, CODE, `${length} bytes`),
+        (e) => assert.equal(e.code, 'not-a-zip', `${length} bytes`),
+      );
+    }
+  });
+
+  test(`a ${format} with a path that leaves it is rejected`, async () => {
+    await assert.rejects(read(await pack({ '../a.go': '' })), { code: 'bad-name' });
+  });
+}
+
+test('a folder with too many Go files is rejected', async () => {
+  const file = Object.assign(new File([], 'a.go'), { webkitRelativePath: 'labs/a.go' });
+  const files = new Array<File>(MAX_SOURCE_FILES + 1).fill(file);
+  await assert.rejects(readCheckout({ kind: 'list', name: 'labs', files }), { code: 'too-many' });
+});
+
+test('.git is not listed, and data files are not opened', async () => {
+  const children = {
+    '.git': { kind: 'directory', entries: () => assert.fail('listed .git') },
+    'run.log': { kind: 'file', getFile: () => assert.fail('opened the log') },
+    'raft.go': { kind: 'file', getFile: async () => new File(['package raft'], 'raft.go') },
+  };
+  const folder = { entries: () => Object.entries(children) } as unknown as FileSystemDirectoryHandle;
+  assert.deepEqual(await readCheckout({ kind: 'handle', name: 'labs', folder }), {
+    'raft.go': 'package raft',
+  });
+});
