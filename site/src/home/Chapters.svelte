@@ -58,6 +58,11 @@
             {/if}
           </a>
         {/each}
+        {#if i === chapters.length - 1}
+          <a href={extraItems.find((item) => item.name === 'service')!.href}
+            ><span class="label">{m.lab}</span></a
+          >
+        {/if}
       </div>
     </li>
   {/each}
