@@ -15,17 +15,13 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 	"github.com/raftlab/raftlab/labs"
 )
 
-const (
-	// maxPackageDepth is the greatest depth of a package below the module root in MIT's repository. The deepest
-	// package is shardkv1/shardgrp/shardrpc.
-	maxPackageDepth = 3
-	// anyGo is a Go version that satisfies every go.mod. It is used when detecting labs, where the installed Go
-	// version doesn't matter. The build checks the real version later.
-	anyGo = "go1.99"
-)
+// maxPackageDepth is the greatest depth of a package below the module root in MIT's repository. The deepest package is
+// shardkv1/shardgrp/shardrpc.
+const maxPackageDepth = 3
 
 // A checkout describes a student's folder, and the built-in labs whose code is in that folder or in its parents. The
 // folder comes either from "grade init" or from MIT's repository, which contains all labs from the start.
@@ -172,8 +168,7 @@ func declaresPackage(dir, name string) bool {
 
 // recognizeEdition returns the course year of a lab's code in dir, or nil if one of the lab's packages is missing.
 func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
-	src := submission.Source{Dir: dir, Edition: editionFlag, Lab: lab.Submission(), GoVersion: anyGo}
-	e, err := submission.Recognize(src)
+	e, err := courselabs.Recognize(lab, submission.Source{Dir: dir, Edition: editionFlag})
 	if err != nil {
 		return nil
 	}
@@ -181,7 +176,7 @@ func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edit
 }
 
 // isCourseYear reports whether e is a year of the MIT course, as opposed to nil or raftlab's own layout.
-func isCourseYear(e *submission.Edition) bool { return e != nil && e.Number != "" }
+func isCourseYear(e *submission.Edition) bool { return courselabs.IsCourseYear(e) }
 
 func (l *checkoutLab) edition() *submission.Edition {
 	_, e := l.find()

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // A labChoice is the result of chooseLab.
@@ -346,16 +347,8 @@ func raftNames(t *script.Test, year *submission.Edition) []string {
 
 // aliasesIn returns the aliases that a part has in one year of the MIT course, such as A and 2A in 2021.
 func aliasesIn(p *script.Part, year *submission.Edition) []string {
-	return slices.DeleteFunc(slices.Clone(p.Aliases), func(alias string) bool {
-		if p.Editions != nil {
-			return !p.AliasInEdition(alias, year.Name)
-		}
-		return hasLabNumber(alias) && !strings.HasPrefix(alias, year.Number)
-	})
+	return courselabs.Aliases(p, year)
 }
-
-// hasLabNumber reports whether an alias starts with a lab's number, as 3A does.
-func hasLabNumber(alias string) bool { return strings.IndexAny(alias, "123456789") == 0 }
 
 // selectedTests returns the tests that spec selects in a course year. It compiles nothing.
 func selectedTests(lab *grader.Lab, edition *submission.Edition, spec grader.Spec) ([]*script.Test, error) {
