@@ -1,3 +1,6 @@
+<!-- The styles load with the script, because they are not part of the page's CSS. -->
+<svelte:options css="injected" />
+
 <script lang="ts">
   // Shows a checkout's year and parts, runs the selected part, and shows the progress and the report.
   import { tick, untrack } from 'svelte';
@@ -58,7 +61,9 @@
     {#each contents.labs as lab (lab.name)}
       <fieldset>
         <legend>{lab.name}</legend>
-        <p class="note">{lab.title[lang]}</p>
+        {#if lab.title.en.toLowerCase() !== lab.name}
+          <p class="note">{lab.title[lang]}</p>
+        {/if}
         {#each lab.parts as part (part.name)}
           {@render option(lab.name, part.name, part.titles.map((title) => title[lang]).join(' + '))}
         {/each}
@@ -80,13 +85,11 @@
   {/if}
 
   <div class="row">
-    <p role="status" class:sr-only={report && !session.busy}>{session.status}</p>
+    <p role="status" class:sr-only={report && !session.busy}>{session.status}{session.busy ? '…' : ''}</p>
     {#if session.busy}
       {#if progress}
         <progress aria-label={session.status} value={progress.done} max={progress.total}></progress>
         <span class="note">{progress.text}</span>
-      {:else}
-        <progress aria-label={session.status}></progress>
       {/if}
       {#if contents && !report}
         <button type="button" class="btn" onclick={() => session.cancel()}>

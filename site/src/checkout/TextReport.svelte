@@ -1,3 +1,6 @@
+<!-- The styles load with the script, because they are not part of the page's CSS. -->
+<svelte:options css="injected" />
+
 <script lang="ts">
   // Shows the grade command's report as a terminal of the page's width would.
   import Anser from 'anser';
@@ -16,6 +19,8 @@
   const m = $derived(checkoutMessages(lang));
 
   const ALL_HINTS = 1000;
+  /** The width of the command's report in a file. Longer lines are hard to read. */
+  const MAX_COLUMNS = 100;
   const RULER_COLUMNS = 40;
   /** The columns that the report's padding takes. */
   const PADDING_COLUMNS = 3;
@@ -28,7 +33,8 @@
   let isWriting = $state(false);
   let boxWidth = $state(0);
   let rulerWidth = $state(1);
-  const width = $derived(Math.floor((boxWidth / rulerWidth) * RULER_COLUMNS) - PADDING_COLUMNS);
+  const fittingColumns = $derived(Math.floor((boxWidth / rulerWidth) * RULER_COLUMNS) - PADDING_COLUMNS);
+  const width = $derived(Math.min(fittingColumns, MAX_COLUMNS));
 
   $effect(() => {
     if (!write) {

@@ -1,6 +1,6 @@
 // Reads the Go code of a checkout. Files are selected by name, so .git, logs and data are never opened or unpacked.
 // The limits only protect the page. The grader applies its own to the packages that it compiles.
-import { createTarDecoder } from 'modern-tar';
+import { unpackTar } from 'modern-tar';
 import type { Files } from '../grader/api.ts';
 import { FolderError, isIgnoredName, stripTopFolder, unzipText } from '../workbench/folder.ts';
 import type { Source } from './source.ts';
@@ -158,18 +158,15 @@ async function unpack(file: File, accept: Accept): Promise<Files> {
 }
 
 async function untarText(tar: ReadableStream<Uint8Array>, accept: Accept): Promise<Files> {
-  const files: Files = {};
-  const entries = tar.pipeThrough(createTarDecoder({ strict: true })).getReader();
   try {
-    for (let next = await entries.read(); !next.done; next = await entries.read()) {
-      const { header, body } = next.value;
-      if (header.type === 'file' && accept(header.name, header.size))
-        files[header.name] = await new Response(body).text();
-      else await body.cancel();
-    }
+    const entries = await unpackTar(tar, {
+      strict: true,
+      filter: ({ type, name, size }) => type === 'file' && accept(name, size),
+    });
+    return Object.fromEntries(
+      entries.map(({ header, data }) => [header.name, new TextDecoder().decode(data)]),
+    );
   } catch (e) {
-    entries.cancel().catch(() => undefined);
     throw e instanceof FolderError ? e : new FolderError('not-a-zip');
   }
-  return files;
 }

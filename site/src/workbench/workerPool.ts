@@ -81,6 +81,8 @@ export interface Verdict extends CompiledProgram {
   result: Result;
   runs: Run[];
   outcomes: Outcome[];
+  /** The JSON of each outcome, for passing it back to the grader. */
+  rawOutcomes: string[];
   /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
   /** Finds the causes of all failures, and compares them with the causes in earlier gradings. Never rejects. */
@@ -482,6 +484,7 @@ export class WorkerPool {
       result,
       runs: program.runs,
       outcomes,
+      rawOutcomes,
       review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
       races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
       withCause,

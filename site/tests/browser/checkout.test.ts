@@ -54,7 +54,7 @@ const waitForAlert = (page: Page, hasText: string) => page.getByRole('alert').fi
 
 /** Asserts that the grade command prints the same report, apart from the duration. */
 function assertSameReport(shown: string, dir: string, ...args: string[]): void {
-  const env = { ...process.env, COLUMNS: '120', LC_ALL: 'en_US.UTF-8' };
+  const env = { ...process.env, LC_ALL: 'en_US.UTF-8' };
   const { stdout } = spawnSync(GRADE, ['--all', ...args], { cwd: dir, env, encoding: 'utf8' });
   const withoutDuration = (report: string) => report.replace(/ {2}[\d.]+ ?s$/gm, '').trim();
   assert.equal(withoutDuration(shown), withoutDuration(stdout));
