@@ -77,7 +77,7 @@ test('a folder dropped on the home page gets the terminal’s report, and each r
   assert.deepEqual(await findAxeViolations(page), []);
 
   await page.getByLabel('All failures in full').check();
-  assert.match(await readReport(page), /election\/initial/);
+  assert.match(await readReport(page), /^ {2}FAIL +election\//m);
   await page.getByLabel('All failures in full').uncheck();
 
   appendFileSync(`${dir}/src/raft1/raft.go`, '\nvar mistake int = "<b>text</b>"\n');
