@@ -117,7 +117,7 @@ test('the chapters count what is finished, and no lab is called done', async () 
     ...['Lesson 10', 'Steps 10–20 4 of 11', 'Exam'],
     ...['Steps 21–24', 'Exam'],
     ...['Lessons 11–12', 'Steps 25–26', 'Exam'],
-    'Lessons 13–14',
+    ...['Lessons 13–14', 'Lab'],
   ]);
   assert.equal(await page.innerText('.chapters [aria-current] h3'), 'Replicating the log');
   assert.equal(await page.locator('main a[href*="code/election"]').count(), 0);
@@ -135,7 +135,7 @@ test('progress from earlier releases is shown, and Continue follows it', async (
     (await chapterRows(page)).filter((row) => !row.startsWith('Lesson')),
     [
       ...['Steps 1–9 9 of 9', 'Exam 1 of 1', 'Steps 10–20 11 of 11', 'Exam 1 of 1'],
-      ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1'],
+      ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1', 'Lab'],
     ],
   );
 });
