@@ -9,7 +9,7 @@ const MAX_FILES = 200;
 
 /** Reports whether a file comes with the lab and is not meant to be edited, such as labrpc, tests or documents. */
 export const isProvidedFile = (name: string): boolean =>
-  /(^|\/)(labrpc|labgob|raftapi|kvapi|kvtest1?|tester1?|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
+  /(^|\/)(labrpc|labgob|raftapi|kvapi|kvtest\d*|tester\d*|vendor)\/|(_test\.go|\.md|go\.(mod|sum)|\.gitignore)$/.test(
     name,
   );
 
