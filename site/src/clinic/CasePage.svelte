@@ -24,6 +24,7 @@
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
+  import { Panes } from '../workbench/panes.svelte.ts';
   import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, findCauseSteps, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 
@@ -44,6 +45,7 @@
   let { lang, name, clinicCase, runUrl, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
+  const panes = new Panes('clinic');
   /** Progress is stored in the browser, so it is read only after the component has mounted. */
   let mounted = $state(false);
   /** Reports whether one of the case's tasks is solved. The suffix selects a question, or is '' for the repair. */
@@ -203,6 +205,7 @@
 
 <CodingLayout
   {lang}
+  {panes}
   class="repair"
   data={info ? { case: 'on' } : {}}
   navItems={cases.map((s) =>
@@ -293,7 +296,7 @@
       {#await import('./RepairEditor.svelte')}
         <p class="loading" data-loading><progress aria-label={m.test}></progress></p>
       {:then { default: Repair }}
-        <Repair {lang} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
+        <Repair {lang} {panes} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
       {/await}
     {/if}
   {/snippet}
@@ -392,7 +395,7 @@
     display: none;
   }
   /* On a phone, the run stays in view while the learner answers the questions. */
-  @media (max-width: 45rem) {
+  @media (max-width: 36rem) {
     :global(.repair[data-without="write"] > .cluster) {
       --cluster-on-phone: 46dvh;
       position: sticky;

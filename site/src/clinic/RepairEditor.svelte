@@ -5,15 +5,16 @@
   import names from '../../../labs/clinic/server/names.txt?raw';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
-  import type { Files } from '../grader/api.ts';
+  import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
-  import { simplifyMessage } from '../player/simplifyMessage.ts';
+  import { bareFailure } from '../workbench/bareFailure.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
+  import FailureView from '../workbench/FailureView.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import type { Panes } from '../workbench/panes.svelte.ts';
   import RepairVersions from '../workbench/RepairVersions.svelte';
-  import SourceLink from '../workbench/SourceLink.svelte';
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
@@ -24,6 +25,7 @@
 
   interface Props {
     lang: Lang;
+    panes: Panes;
     /** The case's name. */
     name: string;
     clinicCase: Case;
@@ -32,7 +34,7 @@
     /** Called with undefined when a check starts, and with the result if the check's second stage finishes. */
     onchecked: (repair: CheckedRepair | undefined) => void;
   }
-  let { lang, name, clinicCase, chosen, onchecked }: Props = $props();
+  let { lang, panes, name, clinicCase, chosen, onchecked }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const cm = $derived(codeMessages(lang));
@@ -96,6 +98,17 @@
     if (!isOwn || (await keepOrAsk(() => stored.snapshot, reason, lang))) workbench.editor.replace(text);
   }
 
+  /** Keeps only the cause and the first hint of a failure, and gives the cause's lines the editor's file name. */
+  function inEditor(failure: Failure): Failure {
+    const { cause, hints } = failure;
+    const lines = (cause?.lines ?? []).map((line) => ({ ...line, file: clinicCase.file }));
+    return {
+      ...bareFailure(failure),
+      ...(cause && { cause: { ...cause, lines, others: [] } }),
+      ...(hints?.[0] && { conclusion: hints[0] }),
+    };
+  }
+
   function scrollIntoView(card: Element): void {
     card.scrollIntoView({ block: 'nearest' });
   }
@@ -105,6 +118,7 @@
     // If no fix is chosen, the learner opened the editor with the button "Show the code". That button has now
     // disappeared, so move the focus to the editor.
     if (!chosen) workbench.editor.goToLine(1);
+    workbench.restoreCursor();
     return () => check.reset();
   });
 
@@ -125,7 +139,7 @@
   });
 </script>
 
-<EditorPane bind:this={editorPane} {workbench} label={repaired ? '' : m.test}>
+<EditorPane bind:this={editorPane} {workbench} {panes} label={repaired ? '' : m.test}>
   {#snippet bar()}
     <span>{workbench.downloadStatus || clinicCase.file}</span>
     <button type="button" class="btn aside" onclick={() => replaceCode(buggyCode, 'reset')}>
@@ -148,19 +162,15 @@
       </div>
     {:else if check.verdict?.failed}
       {@const { part, name: test, failure } = check.verdict.failed}
-      {@const explanation = failure.cause?.what ?? failure.hints?.[0]}
       <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
         <h2>{check.verdict.headline[lang]}</h2>
-        <p><code>{part}/{test}</code> {simplifyMessage(failure.message[lang])}</p>
-        {#if explanation}
-          <p>{simplifyMessage(explanation[lang])}</p>
-        {/if}
-        {#each failure.cause?.lines ?? [] as { line, role }, i (i)}
-          <p>
-            <SourceLink position="{clinicCase.file}:{line}" ongo={() => workbench.editor.goToLine(line)} />
-            {role[lang]}
-          </p>
-        {/each}
+        <p><code>{part}/{test}</code></p>
+        <FailureView
+          {lang}
+          failure={inEditor(failure)}
+          ongo={(_, line) => workbench.editor.goToLine(line)}
+          oncause={(_, line) => workbench.markCause(file, line)}
+        />
       </div>
     {:else if check.verdict}
       <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
@@ -170,7 +180,7 @@
     {:else if grading.verdict && ownFailure && verdictIsCurrent && !grading.phase}
       <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
         <h2>{m.stillFails}</h2>
-        <p>{simplifyMessage(ownFailure.message[lang])}</p>
+        <FailureView {lang} failure={bareFailure(ownFailure)} />
         {@render fixExplanation()}
       </div>
     {/if}

@@ -1,15 +1,15 @@
 <script lang="ts">
   // The collapsible list of the editor's keyboard shortcuts, in the menu of a lab page.
-  import type { CodeMessages } from '../workbench/messages.ts';
+  import { type CodeMessages, MODIFIER_KEY } from '../workbench/messages.ts';
 
   let { m }: { m: CodeMessages } = $props();
 
   const keys = $derived({
-    'Ctrl+Enter': m.keyRun,
-    'Ctrl+S': m.keyFormat,
-    'Ctrl+F': m.keyFind,
-    'Ctrl+Z': m.keyUndo,
-    'Ctrl+/': m.keyComment,
+    [`${MODIFIER_KEY}+Enter`]: m.keyRun,
+    [`${MODIFIER_KEY}+S`]: m.keyFormat,
+    [`${MODIFIER_KEY}+F`]: m.keyFind,
+    [`${MODIFIER_KEY}+Z`]: m.keyUndo,
+    [`${MODIFIER_KEY}+/`]: m.keyComment,
     'Ctrl+Space': m.keyComplete,
     F12: m.keyDefine,
     F2: m.keyRename,

@@ -23,15 +23,16 @@
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
+  import FileTabs from '../workbench/FileTabs.svelte';
   import {
     FolderError,
     fromZip,
     isProvidedFile,
-    isValidPath,
     MAX_SIZE,
     toZip,
     validateFolder,
   } from '../workbench/folder.ts';
+  import Icon from '../workbench/Icon.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import {
@@ -44,13 +45,15 @@
   } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import { applyEdits, toUtf8Offset } from '../workbench/offsets.ts';
+  import { Panes } from '../workbench/panes.svelte.ts';
   import Versions from '../workbench/Versions.svelte';
   import { versionMessages } from '../workbench/versionMessages.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
   import LabVerdict from './LabVerdict.svelte';
-  import { pathForImport, resetLab } from './labFiles.ts';
+  import { findClash, isFileName, newFileText, pathBeside, pathForImport, resetLab } from './labFiles.ts';
+  import NameInput, { type NameRequest } from './NameInput.svelte';
   import { Project } from './project.svelte.ts';
 
   /** The localStorage key for the choice between running a service on the learner's Raft or on the reference Raft. */
@@ -89,7 +92,7 @@
     run: () => void run(),
     showError: showError,
     goTo,
-    rename: (at) => void rename(at),
+    rename: askForRename,
     applyEdits: editFiles,
     onReady: async (pool) => {
       lab = await pool.lab(labName);
@@ -110,13 +113,15 @@
       })),
     ),
   );
+  const panes = new Panes('labs');
   let layout: CodingLayout;
   let task: HTMLElement;
   let result: HTMLElement;
   let picker: HTMLInputElement;
   let liveCluster: LiveCluster;
   /** Whether the learner hid the cluster pane. A hidden cluster is not updated after edits or tests. */
-  let clusterHidden = $state(false);
+  const clusterHidden = $derived(panes.isCollapsed('cluster'));
+  let nameRequest = $state.raw<NameRequest>();
   /** Whether the editor shows a diff against the skeleton. */
   let comparing = $state(false);
   /** Whether files are being dragged over the page. */
@@ -148,11 +153,13 @@
   /** The number of seeds per test, or 0 for the lab's default. */
   let seeds = $state(0);
 
-  // Record a passed part in the learner's progress, so that the home page shows a check mark for it.
+  // Record the passed parts in the learner's progress, so that the home page shows their check marks.
   $effect(() => {
-    if (!grading.passedPart(part, lab)) return;
-    const progress = new ProgressStore(() => localStorage);
-    progress.add(idsForPassedPart(`code/${part}`, progress.all.done));
+    for (const name of LAB_PARTS[labName] ?? []) {
+      if (!grading.passedPart(name, lab)) continue;
+      const progress = new ProgressStore(() => localStorage);
+      progress.add(idsForPassedPart(`code/${name}`, progress.all.done));
+    }
   });
 
   // Reload the list of parts and tests when the graded lab changes. For example, if the learner removes a service's
@@ -187,8 +194,7 @@
     const { graded } = grading;
     if (graded?.version !== project.version || 'wasm' in graded.subject) return;
 
-    const main = { file, from: line, to: line };
-    workbench.highlight({ spans: [main], notes: [], main, isError: true }, false);
+    workbench.markCause(file, line);
   }
 
   /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */
@@ -224,11 +230,18 @@
   }
 
   /** Asks for a new name for the identifier at a UTF-16 offset, and renames it in all files. */
-  async function rename(at: number): Promise<void> {
+  function askForRename(at: number): void {
     const word = workbench.editor.wordAt(at);
-    const name = word && workerPool ? prompt(m.newName(word), word)?.trim() : undefined;
-    if (!name || name === word) return;
+    if (!word || !workerPool) return;
 
+    const { version, activeFile } = project;
+    const isCurrent = (): boolean => version === project.version && activeFile === project.activeFile;
+    const accept = async (name: string) => (name !== word && isCurrent() ? rename(at, name) : undefined);
+    nameRequest = { label: m.newName(word), value: word, accept };
+  }
+
+  /** Renames an identifier, or returns the reason why it can't. */
+  async function rename(at: number, name: string): Promise<string | undefined> {
     const { version, files, activeFile } = project;
     const { edits, problem } = await workerPool!.query(
       'rename',
@@ -238,10 +251,11 @@
       name,
     );
     // If the files changed during the query, the offsets in the edits are no longer valid.
-    if (version !== project.version) return;
+    if (version !== project.version) return undefined;
+    if (!edits) return problem[lang];
 
-    if (edits) editFiles(edits);
-    else showError(problem[lang]);
+    editFiles(edits);
+    return undefined;
   }
 
   function toggleCompare(): void {
@@ -435,25 +449,71 @@
     await saveBackup(lang, isUntouched ? {} : { labs: project.files });
   }
 
-  function newFile(): void {
-    const name = prompt(m.newFileName, pageLab === 'raft' ? 'raft/log.go' : `${pageLab}/more.go`)?.trim();
-    if (name === undefined) return;
-    if (!isValidPath(name) || !/\.(go|md|txt)$/.test(name)) {
-      showError(m.badName(name));
-      return;
-    }
-    if (name in project.files) {
-      showError(m.fileThere(name));
-      return;
-    }
-
-    project.write(name, name.endsWith('.go') ? `package ${name.split('/').at(-2) ?? 'raft'}\n` : '');
-    showFile(name);
-    checker.schedule();
+  /** Returns the reason why a file can't have this path. The file `replaced` is about to be removed. */
+  function refusePath(path: string, replaced = ''): string | undefined {
+    if (!isFileName(path)) return m.badName(path);
+    const clash = findClash(
+      project.fileNames().filter((name) => name !== replaced),
+      path,
+    );
+    return clash && m.fileThere(clash);
   }
 
-  function removeFile(name: string): void {
-    void changeFolder('remove', (files) => filterFiles(files, (n) => n !== name), m.removed(name));
+  /** Adds a file and opens it, or returns the reason why it can't. */
+  function addFile(path: string, text: string): string | undefined {
+    if (path in project.files) return m.fileThere(path);
+
+    project.write(path, text);
+    goTo(path, text.split('\n').length);
+    checker.schedule();
+    return undefined;
+  }
+
+  function newFile(): void {
+    const sibling = isProvidedFile(project.activeFile) ? project.defaultFile() : project.activeFile;
+    const accept = async (name: string) => {
+      const path = pathBeside(sibling, name);
+      return refusePath(path) ?? addFile(path, newFileText(project.files, path));
+    };
+    nameRequest = { label: m.newFileName, value: pathBeside(sibling, ''), accept };
+  }
+
+  function renameFile(old: string): void {
+    const accept = async (name: string) => {
+      const path = pathBeside(old, name);
+      // Another tab may have taken the name, or removed the file.
+      await project.refresh();
+      if (path === old || !(old in project.files)) return undefined;
+      const refusal = refusePath(path, old);
+      if (refusal) return refusal;
+
+      // A rename deletes no text, so it need not wait for the version.
+      void saveVersion(project.snapshot, 'edit');
+      const { cursor } = workbench;
+      project.replace({ ...filterFiles(project.files, (n) => n !== old), [path]: project.files[old]! });
+      refreshEditor();
+      workbench.restoreCursor({ ...cursor, file: path });
+      return undefined;
+    };
+    nameRequest = { label: m.newName(old), value: old, accept };
+  }
+
+  async function removeFile(path: string): Promise<void> {
+    if (project.fileNames().length === 1) return;
+
+    let text = '';
+    const remove = (files: Files): Files => {
+      text = files[path] ?? '';
+      return filterFiles(files, (name) => name !== path);
+    };
+    if (!(await changeFolder('remove', remove, m.removed(path)))) return;
+
+    const undo = (): void => {
+      const refusal = addFile(path, text);
+      notice = refusal ? { text: refusal, bad: true } : undefined;
+    };
+    notice = { text: m.removed(path), action: [m.undo, undo] };
+    if (document.activeElement === document.body) workbench.editor.view.focus();
   }
 
   /**
@@ -496,14 +556,25 @@
     }
   }
 
+  /** Opens the folded section that a link within the handout leads to. Not every browser does that itself. */
+  function unfoldLinkTarget({ target }: Event): void {
+    const link = (target as Element).closest<HTMLAnchorElement>('a[href^="#"]');
+    const section =
+      link && document.getElementById(decodeURIComponent(link.hash.slice(1)))?.closest('details');
+    if (section) section.open = true;
+  }
+
   onMount(() => {
     // The handout is part of the static HTML, so that it is readable without JavaScript. Move it into the text pane.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
+    task.addEventListener('click', unfoldLinkTarget);
 
     showFile(project.activeFile);
     void project.open().then(() => {
       if (project.version === 0) showTodo();
+      // A learner who has already typed keeps the cursor.
+      workbench.restoreCursor(project.version === 0 ? undefined : workbench.cursor);
 
       // Select this page's lab now that the stored files are loaded. If the lab's files are missing, add its skeleton.
       // Do that only if raft/raft.go exists, because the skeleton may not fit a folder with a different layout.
@@ -550,8 +621,8 @@
   {navItems}
   itemLabel={m.part}
   currentItem={part}
-  hiddenPane={clusterHidden ? 'cluster' : undefined}
-  class="coding"
+  {panes}
+  class="coding whole-files"
   data={{
     ready: workerPool ? 'yes' : 'no',
     tools: downloads.compilerReady && !downloads.warming ? 'yes' : 'no',
@@ -572,7 +643,7 @@
     <div bind:this={task}></div>
   {/snippet}
   {#snippet write()}
-    <EditorPane {workbench} label={m.run} {bar} {options}>
+    <EditorPane {workbench} {panes} label={m.run} {bar} {options}>
       {#if dropping}
         <p class="told">{m.dropHere}</p>
       {/if}
@@ -583,11 +654,14 @@
         </p>
       {/if}
       {#if notice}
-        <p class="told" class:bad={notice.bad} role="status">
+        <p class="told notice" class:bad={notice.bad} role="status">
           {notice.text}
           {#if notice.action}
             <button class="link" onclick={notice.action[1]}>{notice.action[0]}</button>
           {/if}
+          <button class="icon aside" aria-label={m.dismiss} onclick={() => (notice = undefined)}>
+            <Icon name="close" />
+          </button>
         </p>
       {/if}
       {#if project.cannotSave}
@@ -627,39 +701,27 @@
   {/snippet}
 </CodingLayout>
 
-{#snippet fileOptions(provided: boolean)}
-  {#each project.fileNames().filter((name) => isProvidedFile(name) === provided) as name (name)}
-    <option value={name}>{name}</option>
-  {/each}
-{/snippet}
-
 {#snippet bar()}
-  <select
-    class="file"
-    aria-label={m.file}
-    value={project.activeFile}
-    onchange={(e) => showFile(e.currentTarget.value)}
-  >
-    {@render fileOptions(false)}
-    <optgroup label={m.otherFiles}>{@render fileOptions(true)}</optgroup>
-  </select>
-  {#if labs.length > 1}
-    <select class="lab" aria-label={m.lab} value={labName} onchange={(e) => setLab(e.currentTarget.value)}>
-      {#each labs as name (name)}
-        <option value={name}>{LAB_TITLES[name]![lang]}</option>
-      {/each}
-    </select>
-  {/if}
-  {#if underlyingRaft}
-    <select
-      class="raft"
-      aria-label={m.raftTitle}
-      value={raft}
-      onchange={(e) => setRaft(e.currentTarget.value)}
-    >
-      <option value="submitted">{m.onOwn}</option>
-      <option value="reference">{m.onCore}</option>
-    </select>
+  <FileTabs
+    {workbench}
+    files={project.fileNames().filter((name) => !isProvidedFile(name))}
+    others={project.fileNames().filter(isProvidedFile)}
+    onopen={showFile}
+    onrename={renameFile}
+    onremove={removeFile}
+  />
+  <button class="icon" title={m.newFile} aria-label={m.newFile} onclick={newFile}><Icon name="add" /></button>
+  {#if nameRequest}
+    {#key nameRequest}
+      <NameInput
+        {m}
+        request={nameRequest}
+        onclose={() => {
+          nameRequest = undefined;
+          workbench.editor.view.focus();
+        }}
+      />
+    {/key}
   {/if}
   <span class="aside problems" role="status">
     {#if checker.lastValidSource || checker.problems.length > 0}
@@ -677,7 +739,7 @@
       {m.format}
     </button>
     <button aria-pressed={comparing} onclick={toggleCompare}>{m.compare}</button>
-    <button onclick={newFile}>{m.newFile}</button>
+    <button onclick={() => renameFile(project.activeFile)}>{m.renameFile(project.activeFile)}</button>
     {#if project.fileNames().length > 1}
       <button onclick={() => removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
     {/if}
@@ -690,9 +752,16 @@
     </button>
     <BackupMenuItems {lang} onsave={backUp} />
     <button onclick={startOver}>{m.reset}</button>
-    <button onclick={() => (clusterHidden = !clusterHidden)}>
-      {clusterHidden ? m.showCluster : m.hideCluster}
-    </button>
+    {#if labs.length > 1}
+      <label>
+        {m.lab}
+        <select class="lab" value={labName} onchange={(e) => setLab(e.currentTarget.value)}>
+          {#each labs as name (name)}
+            <option value={name}>{LAB_TITLES[name]![lang]}</option>
+          {/each}
+        </select>
+      </label>
+    {/if}
     <label>{m.seed} <input type="number" min="1" max="9007199254740991" bind:value={seed}></label>
     <label title="0: {m.seedsAuto}"
       >{m.seeds} <input type="number" min="0" max="1000" bind:value={seeds}></label
@@ -730,37 +799,48 @@
       </optgroup>
     {/each}
   </select>
+  {#if underlyingRaft}
+    <select
+      class="raft"
+      aria-label={m.raftTitle}
+      value={raft}
+      onchange={(e) => setRaft(e.currentTarget.value)}
+    >
+      <option value="submitted">{m.onOwn}</option>
+      <option value="reference">{m.onCore}</option>
+    </select>
+  {/if}
   <button class="btn" onclick={hunt} disabled={!workerPool} title={m.huntTitle}>{m.hunt}</button>
 {/snippet}
 
 <style>
   /* Lab pages show whole files, so the editor pane is widened to fit 80 columns. */
   @media (width > 68rem) {
-    :global(.desk.coding:not([data-without])) {
-      grid-template-columns: minmax(0, 21fr) minmax(0, min(48%, 50rem)) minmax(0, 32fr);
+    :global(.desk.coding) {
+      --default-left: 21%;
+      --default-right: 31%;
     }
   }
-  /* A service's toolbar has three drop-downs, which need two rows on a narrow screen. */
-  @media (width <= 45rem) {
-    :global(.desk.coding .bar:has(.lab)) {
-      flex-wrap: wrap;
-    }
-    .file:has(+ .lab),
-    .lab {
-      flex: 1 1 45%;
-    }
-    .raft {
-      flex: 1 1 15%;
-    }
+  /* The number of errors is for screen readers. Everyone else sees it on the tabs. */
+  .problems {
+    flex: none;
+    inline-size: 1px;
+    overflow: hidden;
+    clip-path: inset(50%);
   }
-  .what {
-    align-self: stretch;
-    max-inline-size: 14rem;
+  .notice {
+    display: flex;
+    gap: 0.5rem;
+    align-items: center;
+  }
+  .notice .link {
+    flex: none;
+  }
+  .what,
+  .raft {
+    max-inline-size: 12rem;
   }
   [type="number"] {
     inline-size: 5.5rem;
-  }
-  .grading :global(.failure h2) {
-    font-size: var(--s3);
   }
 </style>

@@ -122,9 +122,6 @@
 {:else if huntResult}
   <p>{m.huntNothing(huntResult.scenarios)}</p>
 {/if}
-{#if verdict && graded && 'files' in graded.subject && graded.version !== version}
-  <p class="told">{m.stale}</p>
-{/if}
 <div role="status">
   {#if verdict}
     {@const { result } = verdict}
@@ -137,15 +134,17 @@
       expanded && result.max > 0 && m.points(formatPoints(result.points), formatPoints(result.max)),
       warningCount > 0 && m.warnings(warningCount),
       result.raft === 'reference' && m.onCore,
+      graded && 'files' in graded.subject && graded.version !== version && m.stale,
     ].filter(Boolean)}
     <div
       class="card verdict"
       class:passed={result.status === 'passed'}
-      class:better
+      class:wrong={result.status !== 'passed' && !better}
       data-status={result.status}
     >
       <div class="head">
         <h2>{changed ? m.gain(testChanges.fixed, testChanges.broke) : count}</h2>
+        <span class="notes">{notes.join(' · ')}</span>
         <button
           type="button"
           class="link full"
@@ -155,9 +154,6 @@
           <span aria-hidden="true">{expanded ? '▾' : '▸'}</span> {m.fullReport}
         </button>
       </div>
-      {#if notes.length > 0}
-        <p>{notes.join(' · ')}</p>
-      {/if}
       {#if passedPart && nextPart}
         <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
       {/if}
@@ -206,12 +202,14 @@
 {/if}
 
 <style>
-  .verdict.better:not(.passed) {
-    background: var(--now-soft);
+  .notes {
+    flex: 1 1 auto;
+    color: var(--quiet);
   }
   .head {
     display: flex;
-    gap: 1rem;
+    flex-wrap: wrap;
+    gap: 0 0.7rem;
     align-items: baseline;
     justify-content: space-between;
   }

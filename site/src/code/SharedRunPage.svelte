@@ -8,6 +8,7 @@
   import { fetchRun, shortId, TRACE_TYPE } from '../cluster/short.ts';
   import { decodePayloads } from '../grader/grader.ts';
   import { fetchSizes } from '../grader/load.ts';
+  import { CancelledError } from '../grader/workerClient.ts';
   import type { Decoded } from '../player/decodedRun.ts';
   import { decodeTrace, traceIsIntact } from '../player/trace.ts';
   import RunPlayer from './RunPlayer.svelte';
@@ -70,9 +71,10 @@
       });
     } catch (e) {
       if (e instanceof LoadError) {
-        // Offer the button again.
+        // Offer the button again, next to the error. For the player, the decoding is just cancelled.
         decodeRequested = false;
         notice = e.message;
+        throw new CancelledError('ended');
       }
       throw e;
     } finally {

@@ -1,6 +1,7 @@
-// Decides which files of the learner's folder belong to which lab.
+// Decides which files of the learner's folder belong to which lab, and where new files go.
 import type { Files } from '../grader/api.ts';
 import { filterFiles } from '../storage/files.ts';
+import { isValidPath } from '../workbench/folder.ts';
 import { availableLabs, type Packages } from '../workbench/labs.ts';
 
 /** Returns the name in a Go file's package clause, without the suffix "_test". */
@@ -38,4 +39,27 @@ export function resetLab(files: Files, lab: string, skeleton: Files, packages: P
 
   const isOnlyLab = availableLabs(files, packages).every((name) => name === lab);
   return isOnlyLab ? { ...others, ...skeleton } : { ...skeleton, ...others };
+}
+
+const dirOf = (path: string): string => path.replace(/[^/]+$/, '');
+
+/** Completes a name that the learner typed. A name without a folder goes next to the file `sibling`. */
+export const pathBeside = (sibling: string, name: string): string =>
+  name.includes('/') ? name : dirOf(sibling) + name;
+
+/** Reports whether a file with this path would survive a round trip through a zip. */
+export const isFileName = (path: string): boolean =>
+  isValidPath(path) && /\.(go|md|txt)$/.test(path) && !/(^|\/)\./.test(path);
+
+/** Returns the file that can't exist together with `path`, also on a disk that ignores case. */
+export function findClash(paths: string[], path: string): string | undefined {
+  const contains = (a: string, b: string): boolean => `${b}/`.toLowerCase().startsWith(`${a}/`.toLowerCase());
+  return paths.find((other) => contains(other, path) || contains(path, other));
+}
+
+/** Returns the text of a new file. A Go file gets its neighbors' package, which may differ from the folder's name. */
+export function newFileText(files: Files, path: string): string {
+  if (!path.endsWith('.go')) return '';
+  const neighbor = Object.keys(files).find((other) => other.endsWith('.go') && dirOf(other) === dirOf(path));
+  return `package ${(neighbor && packageOf(files[neighbor]!)) ?? path.split('/').at(-2) ?? 'raft'}\n\n`;
 }

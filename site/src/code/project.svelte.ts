@@ -111,11 +111,13 @@ export class Project {
   }
 
   /**
-   * Returns the paths in display order: the main file, raft.go, the learner's other files, and finally the lab's
-   * support files, such as labrpc.
+   * Returns the paths in display order: the main file, the rest of its package, raft.go, the learner's other files,
+   * and finally the lab's support files, such as labrpc.
    */
   fileNames(): string[] {
-    const priority = (n: string): number => (n.endsWith(this.mainFile) ? 2 : n.endsWith('raft.go') ? 1 : 0);
+    const mainFolder = this.mainFile.replace(/[^/]+$/, '');
+    const priority = (n: string): number =>
+      [n.endsWith('raft.go'), n.startsWith(mainFolder), n.endsWith(this.mainFile)].lastIndexOf(true);
     const group = (n: string): number => Number(isProvidedFile(n));
     return Object.keys(this.files).sort(
       (a, b) => group(a) - group(b) || priority(b) - priority(a) || (a < b ? -1 : 1),

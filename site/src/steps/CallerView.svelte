@@ -49,6 +49,10 @@
     background: var(--sunk);
     border-block-start: 1px solid var(--line);
   }
+  /* Next to a result whose height the learner chose, the caller keeps a part of the editor's room. */
+  :global(.result.sized) + .caller {
+    order: -2;
+  }
   h3 {
     margin: 0;
     padding: 0.4rem 0.75rem;
@@ -88,7 +92,7 @@
     font-weight: 650;
   }
   /* On a phone, the whole page scrolls. */
-  @media (max-width: 45rem) {
+  @media (max-width: 36rem) {
     .caller {
       flex: none;
       max-block-size: 20rem;

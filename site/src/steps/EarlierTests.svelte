@@ -34,7 +34,7 @@
       {#if blamed.kind === 'unwritten'}
         <p>{t.unwritten(blamed.exercise!.number)}{t.stop}</p>
       {:else}
-        <FailureMessage {lang} {blamed} />
+        <FailureMessage {lang} {blamed} files={late.files} />
       {/if}
       <p class="links">
         {#if blamed.exercise && blamed.exercise !== exercise}

@@ -13,10 +13,12 @@
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
+  import FileTabs from '../workbench/FileTabs.svelte';
   import { isProvidedFile } from '../workbench/folder.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import { PART_TITLES } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import { Panes } from '../workbench/panes.svelte.ts';
   import Races from '../workbench/Races.svelte';
   import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
@@ -39,6 +41,7 @@
   const m = $derived(codeMessages(lang));
   const t = $derived(exerciseMessages(lang));
 
+  const panes = new Panes('steps');
   let layout: CodingLayout;
   let result: HTMLElement;
 
@@ -63,6 +66,12 @@
   const { lastCheck, checkIsCurrent, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
     $derived(pageState);
   const { number } = $derived(exercise);
+  const showsWholeFiles = $derived(exam.isOpen || pageState.wholeFile);
+  const fileNames = $derived(
+    Object.keys(drafts.files).filter(
+      (f) => f === workbench.activeFile || (!isProvidedFile(f) && (exam.isOpen || f !== STUBS_FILE)),
+    ),
+  );
   const isProven = $derived(pageState.unprovenExams.length === 0);
 
   /**
@@ -96,13 +105,21 @@
    */
   async function moveFocus(from: string, to: string): Promise<void> {
     await tick();
-    if (document.activeElement?.matches(from))
-      document.querySelector<HTMLElement>(`.desk ${to}`)?.focus({ preventScroll: true });
+    if (!document.activeElement?.matches(from)) return;
+
+    // On a phone, scrolling would move the cluster out of view. A keyboard user must see the focus in any case.
+    const target = document.querySelector<HTMLElement>(`.desk ${to}`);
+    target?.focus({ preventScroll: true });
+    if (panes.columns > 1 || target?.matches(':focus-visible')) target?.scrollIntoView({ block: 'nearest' });
   }
 
   onMount(() => {
     pageState.migrateLabProgress();
-    void pageState.openFromUrl();
+    // An exam's copy opens in an effect, so wait for that.
+    void pageState
+      .openFromUrl()
+      .then(tick)
+      .then(() => workbench.restoreCursor());
   });
 
   // Each item opens on the exercises' code. An exam then switches to its copy.
@@ -178,7 +195,8 @@
 <CodingLayout
   bind:this={layout}
   {lang}
-  class={['stepper', { finale: showingFinale }]}
+  {panes}
+  class={['stepper', { finale: showingFinale, 'whole-files': showsWholeFiles }]}
   data={{ ended: grading.endedCount }}
   navItems={showingFinale && drafts.sharedFiles ? [] : navItems}
   itemLabel={t.step}
@@ -331,7 +349,7 @@
 {/snippet}
 
 {#snippet code()}
-  <EditorPane {workbench} label={passed ? '' : t.check}>
+  <EditorPane {workbench} {panes} label={passed ? '' : t.check}>
     {#snippet origin({ file = '', line = 0 })}
       {@const target = findExerciseAt(exerciseSet.steps, drafts.files, file, line)}
       {#if target && !exam.isOpen && (isExam || target !== exercise)}
@@ -339,17 +357,12 @@
       {/if}
     {/snippet}
     {#snippet bar()}
-      <select
-        aria-label={m.file}
-        value={workbench.activeFile}
-        onchange={(e) => workbench.showFile(e.currentTarget.value)}
-      >
-        {#each Object.keys(drafts.files).filter(
-          (f) => f === workbench.activeFile || (!isProvidedFile(f) && (exam.isOpen || f !== STUBS_FILE)),
-        ) as file (file)}
-          <option value={file}>{file.replace('raft/', '')}</option>
-        {/each}
-      </select>
+      <FileTabs
+        {workbench}
+        files={showsWholeFiles ? fileNames : []}
+        others={showsWholeFiles ? [] : fileNames}
+        onopen={(file) => workbench.showFile(file)}
+      />
       {#if !isExam && (focusedExercise !== exercise || workbench.activeFile !== exercise.file)}
         <button type="button" class="link" onclick={() => pageState.showGap(exercise, true)}>
           {t.back(number)}
@@ -398,6 +411,8 @@
         <ExerciseVerdict
           {lang}
           {blamed}
+          files={lastCheck.files}
+          onsource={(file, line) => pageState.showLine(file, line)}
           exercises={exerciseSet.steps}
           currentNumber={isExam ? 0 : number}
           searching={lastCheck.searching ?? false}
@@ -414,6 +429,7 @@
           {failed}
           stale={failed.files !== drafts.files}
           ongo={(file, line) => pageState.showLine(file, line)}
+          oncause={(file, line) => failed.files === drafts.files && workbench.markCause(file, line)}
           onwatch={() => pageState.showFailedRun(failed)}
         />
       {:else if passed}
@@ -448,8 +464,18 @@
     display: none;
   }
   /* The editor usually shows only one function, so there is room for a larger font. */
-  :global(.stepper) {
+  :global(.stepper:not(.whole-files)) {
+    --code-leading: 1.5;
     --code-size: clamp(0.78rem, 1vw, 1.05rem);
+  }
+  :global(.stepper:not(.whole-files) .runbar .btn) {
+    --control: 38px;
+    font-size: var(--s2);
+  }
+  @media (width > 68rem) {
+    :global(.stepper.whole-files) {
+      --default-right: 31%;
+    }
   }
   .origin {
     display: block;

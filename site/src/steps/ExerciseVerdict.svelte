@@ -2,8 +2,8 @@
   // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
   // describes the failure, and links to the lines involved.
   import type { Lang } from '../base/lang.ts';
+  import type { Files } from '../grader/api.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
-  import { simplifyMessage } from '../player/simplifyMessage.ts';
   import type { Blame } from './blame.ts';
   import { checkMessages } from './checkMessages.ts';
   import type { Exercise } from './exercises.ts';
@@ -14,6 +14,8 @@
     lang: Lang;
     /** The failure, and the exercise that it is attributed to. */
     blamed: Blame;
+    /** The files that were checked. */
+    files: Files;
     exercises: Exercise[];
     /** The number of the open exercise, or 0 in an exam. */
     currentNumber: number;
@@ -27,14 +29,28 @@
     stale: boolean;
     /** Opens an exercise's code in the editor, optionally at a given line. */
     ongo: (exercise: Exercise, line?: number) => void;
+    /** Opens a line outside the blamed exercise. */
+    onsource: (file: string, line: number) => void;
     /** Shows the failed run in the cluster pane. Undefined if there is no run to show. */
     onwatch: (() => void) | undefined;
   }
-  let { lang, blamed, exercises, currentNumber, suspects, focused, searching, stale, ongo, onwatch }: Props =
-    $props();
+  let {
+    lang,
+    blamed,
+    files,
+    exercises,
+    currentNumber,
+    suspects,
+    focused,
+    searching,
+    stale,
+    ongo,
+    onsource,
+    onwatch,
+  }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
-  const { exercise, kind, failure, lines } = $derived(blamed);
+  const { exercise, kind } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
   /**
    * A second exercise whose code is in the same function as the blamed exercise's code, if any. The tests can't tell
@@ -55,9 +71,13 @@
   });
   /** Whether the failure comes from a unit test of a single function, rather than from a running cluster. */
   const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
-  /** The failure's hints. They assume a complete Raft, so they are offered only in exams. */
-  const hints = $derived(currentNumber === 0 && !fromUnitTest && !unwritten ? (failure.hints ?? []) : []);
-  let shownHintCount = $state(0);
+  /** The failure's hints assume a complete Raft, so they are offered only in exams. */
+  const offersHints = $derived(currentNumber === 0 && !fromUnitTest);
+
+  function goToLine(file: string, line: number): void {
+    if (exercise && blamed.lines.length > 0) ongo(exercise, line);
+    else onsource(file, line);
+  }
 </script>
 
 <div
@@ -70,16 +90,7 @@
   {#if unwritten}
     <p>{t.writeIt(exercise!.number)}</p>
   {:else}
-    <FailureMessage {lang} {blamed} />
-  {/if}
-  {#if lines.length > 0 && !stale}
-    <p class="line">
-      {#each lines as { line, role } (line)}
-        <button type="button" class="link" onclick={() => ongo(exercise!, line)}>{t.line(line)}</button>{role
-          ? t.role(role[lang])
-          : ''}{t.stop}
-      {/each}
-    </p>
+    <FailureMessage {lang} {blamed} {files} {offersHints} ongo={stale ? undefined : goToLine} />
   {/if}
   {#if suspects.length > 0}
     <p class="rule">{t.suspects(suspects.length)}</p>
@@ -102,13 +113,7 @@
   {:else if !exercise && !searching && !blamed.provisional}
     <p class="rule">{currentNumber === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
-  {#each hints.slice(0, shownHintCount) as hint, i (i)}
-    <p class="hint" {@attach (p) => p.scrollIntoView({ block: 'nearest' })}>{simplifyMessage(hint[lang])}</p>
-  {/each}
   <p class="links">
-    {#if shownHintCount < hints.length}
-      <button type="button" class="link" onclick={() => shownHintCount++}>{t.nextHint}</button>
-    {/if}
     {#each blamedExercises.filter((s) => s.number !== currentNumber && !suspects.includes(s)) as s (s.name)}
       <a href="#{s.name}">{t.openStep(s.number, s.title)}</a>
     {/each}
@@ -119,16 +124,10 @@
 </div>
 
 <style>
-  .hint {
-    padding-inline-start: 0.6rem;
-    border-inline-start: 3px solid var(--now);
-    scroll-margin: 3rem;
-  }
   [aria-pressed="true"] {
     box-shadow: 0 0 0 2px var(--ink);
   }
   .rule,
-  .line,
   .links {
     font-size: var(--s1);
   }

@@ -1,27 +1,54 @@
 <script lang="ts">
-  // Describes the failure of a check: as a drawing if a log has the wrong entries, and otherwise in words.
+  // Describes the failure of a check with only the lines of the blamed exercise. Wrong log entries are drawn.
   import type { Lang } from '../base/lang.ts';
+  import type { Failure, Files } from '../grader/api.ts';
   import { simplifyMessage } from '../player/simplifyMessage.ts';
+  import { bareFailure } from '../workbench/bareFailure.ts';
+  import FailureView from '../workbench/FailureView.svelte';
   import type { Blame } from './blame.ts';
   import LogRows from './LogRows.svelte';
   import { exerciseMessages } from './messages.ts';
 
-  let { lang, blamed }: { lang: Lang; blamed: Blame } = $props();
+  interface Props {
+    lang: Lang;
+    blamed: Blame;
+    /** The files that were checked. */
+    files: Files;
+    offersHints?: boolean;
+    /** Opens a line in the editor. */
+    ongo?: ((file: string, line: number) => void) | undefined;
+  }
+  let { lang, blamed, files, offersHints = false, ongo }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
-  const { failure, kind, lines, shared } = $derived(blamed);
+  const { failure, kind, lines, shared, exercise } = $derived(blamed);
   const message = $derived(simplifyMessage((failure.logs?.event ?? failure.message)[lang]));
-  /**
-   * The description of the failure's cause. It is shown only if the grader identified a faulty line. Without a line,
-   * the description may be about code that is correct.
-   */
-  const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
+
+  const shown = $derived.by((): Failure => {
+    const intro = kind === 'wrong' || shared ? t.tried : '';
+    const described = {
+      ...bareFailure(failure),
+      message: { ...failure.message, [lang]: intro + (shared ? t.checkBoth(message, ...shared) : message) },
+      hints: offersHints ? (failure.hints ?? []) : [],
+    };
+    // Without a faulty line, the cause may be about code that is correct.
+    if (!exercise || lines.length === 0) return described;
+
+    const { file } = exercise;
+    const { time, server } = failure;
+    const source = files[file]?.split('\n') ?? [];
+    const blank = { en: '', zh: '' };
+    const quoted = lines.map(({ line, role }) => {
+      const text = source[line - 1]?.trim() ?? '';
+      return { file, line, text, role: role ?? blank, time, server };
+    });
+    // The cause has no title, because "First wrong step" would be mistaken for an exercise.
+    const what = failure.cause?.what ?? blank;
+    return { ...described, cause: { rule: '', title: blank, what, time, server, lines: quoted } };
+  });
 </script>
 
-<p>
-  {kind === 'wrong' || shared ? t.tried : ''}{shared ? t.checkBoth(message, ...shared) : message}
-  {cause ? simplifyMessage(cause[lang]) : ''}
-</p>
+<FailureView {lang} failure={shown} {ongo} />
 {#if failure.logs}
   <LogRows {lang} logs={failure.logs} />
 {/if}

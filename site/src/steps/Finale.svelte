@@ -199,7 +199,7 @@
     padding-block: 0.3rem;
   }
   /* On a phone, the cluster is placed between the heading and the rest of the text. */
-  @media (max-width: 45rem) {
+  @media (max-width: 36rem) {
     :global(.workspace .desk.finale[data-pane]) {
       grid-template-areas: "stops" "panes" "cluster";
       grid-template-rows: none;

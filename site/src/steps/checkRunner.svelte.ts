@@ -229,6 +229,7 @@ export class CheckRunner {
     }
     if (!run) return;
 
+    if (this.page.isExam) this.page.loadFailedRun(run);
     const explained = (await verdict.withCause(run.index)) ?? run.failure;
     const withCause = await this.blame({ ...check, explained });
     if (this.page.lastCheck !== preliminary) return;

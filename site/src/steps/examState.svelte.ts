@@ -191,6 +191,7 @@ export class ExamState {
     this.layout.showResult();
     if (!preliminary.searching) return;
 
+    this.page.loadFailedRun(run);
     const failure = (await withCause()) ?? run.failure;
     if (this.failed === preliminary) this.failed = { ...preliminary, failure, searching: false };
   }

@@ -321,16 +321,21 @@ export class ExercisePageState {
   });
 
   /** Shows a failed run of the last check in the cluster pane. */
-  showFailedRun({ index, test }: FailedRun): void {
+  showFailedRun(run: FailedRun): void {
+    this.background.learnerWatches = true;
+    this.loadFailedRun(run);
+    this.layout.showPane('cluster');
+  }
+
+  /** Loads a failed run into the cluster pane, without bringing that pane into view. */
+  loadFailedRun({ index, test }: FailedRun): void {
     // A check's second stage replaces the grading's verdict, and numbers the runs differently.
     const verdict = this.lastCheck?.verdict ?? this.workbench.grading.verdict!;
-    this.background.learnerWatches = true;
     void this.workbench.controller?.showTest(verdict, {
       name: test,
       index,
       outcome: verdict.outcomes[index]!,
     });
-    this.layout.showPane('cluster');
   }
 
   // The editor

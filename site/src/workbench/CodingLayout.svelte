@@ -1,9 +1,11 @@
 <script lang="ts">
-  // The layout of the exercise page, the lab pages and the bug clinic. It has three panes side by side: the task's
+  // The layout of the exercise page, the lab pages and the bug clinic. It has three resizable panes: the task's
   // text, the editor and the cluster. A navigation bar leads to the other exercises, lab parts or cases.
-  import { type Snippet, tick } from 'svelte';
+  import { onMount, type Snippet, tick } from 'svelte';
   import type { ClassValue } from 'svelte/elements';
   import type { Lang } from '../base/lang.ts';
+  import type { Panes } from './panes.svelte.ts';
+  import Splitter from './Splitter.svelte';
   import './codingLayout.css';
 
   interface Props {
@@ -14,6 +16,7 @@
      */
     data: Record<string, string | number>;
     lang: Lang;
+    panes: Panes;
     /** The entries of the navigation bar, in order. An empty list hides the bar. */
     navItems: { name: string; href: string; title: string }[];
     /** The accessible label of the navigation drop-down, such as "Step" or "Part". */
@@ -23,7 +26,7 @@
     /** Called when the learner picks an entry in the drop-down. By default, the browser follows the entry's link. */
     onopen?: (name: string) => void;
     /** The pane to hide, if any. The pane stays mounted, so it keeps its state. */
-    hiddenPane?: 'write' | 'cluster' | undefined;
+    hiddenPane?: 'write' | undefined;
     /** The content of the text pane. */
     text: Snippet;
     /** The content of the editor pane. */
@@ -33,6 +36,7 @@
   }
   let {
     lang,
+    panes,
     navItems,
     itemLabel,
     currentItem,
@@ -50,12 +54,14 @@
   const TEXTS = {
     en: {
       panes: 'Task and cluster',
+      resize: { left: 'Width of the left pane', right: 'Width of the right pane' },
       pane: { text: 'Task', cluster: 'Cluster' },
       previous: 'Previous',
       following: 'Next',
     },
     zh: {
       panes: '任务与集群',
+      resize: { left: '左侧窗格的宽度', right: '右侧窗格的宽度' },
       pane: { text: '任务', cluster: '集群' },
       previous: '上一个',
       following: '下一个',
@@ -68,7 +74,11 @@
   /** The selected tab. On a narrow screen, the text and the cluster are two tabs that share one area. */
   let pane = $state<'text' | 'cluster'>('text');
   let layout: HTMLElement;
-  let textPane: HTMLElement;
+  let textPane = $state<HTMLElement>();
+  let clusterPane = $state<HTMLElement>();
+  const leftPane = $derived(panes.columns === 3 && !hiddenPane ? 'text' : 'side');
+
+  onMount(() => panes.load());
 
   $effect(() => {
     Object.assign(layout.dataset, data);
@@ -78,14 +88,17 @@
   export function showPane(wanted: typeof pane): void {
     pane = wanted;
     layout.scrollTo(0, 0);
-    if (wanted !== 'text') return;
+    if (wanted === 'cluster') {
+      panes.expand(leftPane === 'side' ? 'side' : 'cluster');
+      return;
+    }
 
-    textPane.scrollTo(0, 0);
+    textPane!.scrollTo(0, 0);
 
     // If a button such as "Next" has the keyboard focus, that button is about to be removed. Move the focus to the new
     // text.
     if (document.activeElement?.matches('.now, .next'))
-      void tick().then(() => textPane.focus({ preventScroll: true }));
+      void tick().then(() => textPane!.focus({ preventScroll: true }));
   }
 
   function openItem(index: number): void {
@@ -94,7 +107,18 @@
   }
 </script>
 
-<div class={['desk', className]} data-pane={pane} data-without={hiddenPane} bind:this={layout}>
+<svelte:window onresize={() => panes.countColumns()} />
+
+<div
+  class={['desk', className]}
+  class:no-left={!hiddenPane && panes.isCollapsed(leftPane)}
+  class:no-right={!hiddenPane && panes.isCollapsed('cluster')}
+  style:--left={panes.sizeOf(leftPane)}
+  style:--right={panes.sizeOf('cluster')}
+  data-pane={pane}
+  data-without={hiddenPane}
+  bind:this={layout}
+>
   {#if navItems.length > 0}
     <nav class="stops" aria-label="{m.previous} / {m.following}">
       <a class="btn" href={previousItem?.href} aria-label={previousItem && m.previous}>←</a>
@@ -120,6 +144,17 @@
   </div>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <section class="text" tabindex="0" aria-label={m.pane.text} bind:this={textPane}>{@render text()}</section>
+  <Splitter
+    {panes}
+    name={leftPane}
+    label={m.resize.left}
+    side="left"
+    pane={pane === 'cluster' && panes.columns === 2 && !hiddenPane ? clusterPane : textPane}
+    collapsible={!hiddenPane}
+  />
   <div class="write">{@render write()}</div>
-  <div class="cluster">{@render cluster()}</div>
+  {#if leftPane === 'text'}
+    <Splitter {panes} name="cluster" label={m.resize.right} side="right" pane={clusterPane} />
+  {/if}
+  <div class="cluster" bind:this={clusterPane}>{@render cluster()}</div>
 </div>

@@ -1,17 +1,21 @@
 <script lang="ts">
-  // The middle pane of CodingLayout. From top to bottom, it shows a toolbar, the editor, the list of compile errors,
-  // the button that runs the tests, and the test result.
-  import { onMount, type Snippet } from 'svelte';
+  // The middle pane of CodingLayout. From top to bottom, it shows the files' tabs, the editor, the toolbar that
+  // runs the tests, and one pane for errors, notices and results.
+  import { onMount, type Snippet, untrack } from 'svelte';
   import type { Problem } from '../grader/api.ts';
-  import { codeMessages } from './messages.ts';
+  import Icon from './Icon.svelte';
+  import { codeMessages, MODIFIER_KEY } from './messages.ts';
   import Problems from './Problems.svelte';
+  import type { PaneName, Panes } from './panes.svelte.ts';
+  import Splitter from './Splitter.svelte';
   import type { Workbench } from './workbench.svelte.ts';
 
   interface Props {
     workbench: Workbench;
+    panes: Panes;
     /** The label of the run button. '' hides the button, for when there is nothing left to test. */
     label: string;
-    /** The content of the toolbar above the editor. */
+    /** The content of the row of tabs above the editor. */
     bar: Snippet;
     /** Controls to show next to the run button while no tests are running. */
     options?: Snippet;
@@ -20,7 +24,7 @@
     /** The test result and the page's notices. */
     children: Snippet;
   }
-  let { workbench, label, bar, options, origin, children }: Props = $props();
+  let { workbench, panes, label, bar, options, origin, children }: Props = $props();
 
   const { host, downloads, grading, checker, missingFeatures } = $derived(workbench);
   const m = $derived(codeMessages(host.lang));
@@ -32,19 +36,71 @@
   export function focusButton(): void {
     button?.focus();
   }
+
+  let result = $state<HTMLElement>();
+  const hasErrors = $derived(checker.problems.length > 0);
+  /** Without a toolbar, the result can't be collapsed, because it contains the only way to go on. */
+  const resultIsCollapsed = $derived(label !== '' && panes.isCollapsed('result'));
+  // A beginner's first screen has no buttons for a pane that is still empty.
+  const isResultUsed = $derived(grading.endedCount > 0 || hasErrors || checker.findings.length > 0);
+  const isResultAdjusted = $derived(
+    resultIsCollapsed || panes.isCollapsed('editor') || panes.sizeOf('result'),
+  );
+  const isRunning = $derived(grading.phase !== '');
+
+  $effect(() => {
+    if (isRunning) untrack(() => panes.expand('result'));
+  });
+  $effect(() => {
+    if (hasErrors || isRunning) result?.scrollTo(0, 0);
+  });
+
+  function goTo(file: string, line: number): void {
+    if (host.goTo) host.goTo(file, line, true);
+    else workbench.editor.goToLine(line);
+  }
+
+  /** Makes the shortcut for running work outside the editor too. On a link, the same keys open a new tab. */
+  function onkeydown(e: KeyboardEvent): void {
+    if (e.key !== 'Enter' || !(e.ctrlKey || e.metaKey) || e.defaultPrevented) return;
+    if (!button?.offsetParent || (e.target as Element).closest('a, dialog, form')) return;
+    e.preventDefault();
+    host.run();
+  }
 </script>
 
-<div class="bar">{@render bar()}</div>
-<div class="editor" bind:this={editorContainer}></div>
-<Problems
-  lang={host.lang}
-  problems={checker.problems}
-  findings={checker.findings}
-  fixes={host.applyEdits ? checker.fixes : []}
-  {origin}
-  onfix={(fix) => host.applyEdits?.(fix.edits)}
-  ongo={(file, line) => (host.goTo ? host.goTo(file, line, true) : workbench.editor.goToLine(line))}
-/>
+<svelte:window {onkeydown} onpagehide={() => workbench.saveCursor()} />
+
+{#snippet toggle(name: PaneName, icon: 'left' | 'right' | 'up' | 'down' | 'maximize')}
+  {@const collapsed = panes.isCollapsed(name)}
+  {@const title = (collapsed ? m.showPane : m.hidePane)(m.paneNames[name])}
+  <button
+    type="button"
+    class="icon"
+    {title}
+    aria-label={title}
+    data-collapsed={collapsed}
+    onclick={() => panes.toggle(name)}
+  >
+    <Icon name={icon} />
+  </button>
+{/snippet}
+
+<div class="bar">
+  {#if panes.columns > 1}
+    {@render toggle(panes.columns === 3 ? 'text' : 'side', 'left')}
+  {/if}
+  {@render bar()}
+  {#if panes.columns === 3}
+    {@render toggle('cluster', 'right')}
+  {/if}
+</div>
+<div
+  class="editor"
+  class:collapsed={label !== '' && panes.isCollapsed('editor')}
+  onfocusin={() => panes.expand('editor')}
+  bind:this={editorContainer}
+></div>
 {#if label}
   <div class="runbar">
     <!-- One element serves as both "Run" and "Cancel", so that it keeps the keyboard focus. -->
@@ -53,11 +109,14 @@
       type="button"
       class="btn"
       class:main={!grading.phase}
-      title={grading.phase ? undefined : m.runTitle}
+      aria-keyshortcuts={grading.phase ? undefined : 'Control+Enter Meta+Enter'}
       disabled={!downloads.workerPool}
       onclick={() => (grading.phase ? downloads.workerPool!.cancel() : host.run())}
     >
       {grading.phase ? m.cancel : label}
+      {#if !grading.phase}
+        <kbd aria-hidden="true">{MODIFIER_KEY}+Enter</kbd>
+      {/if}
     </button>
     {#if grading.phase}
       <progress max={grading.total || 1} value={grading.done} aria-label={m.phaseCheck}></progress>
@@ -70,9 +129,32 @@
         <small class="leave">{m.keyLeave}</small>
       {/if}
     {/if}
+    <span class="aside"></span>
+    {#if panes.columns > 1 && (isResultUsed || isResultAdjusted)}
+      {@render toggle('editor', 'maximize')}
+      {@render toggle('result', resultIsCollapsed ? 'up' : 'down')}
+    {/if}
   </div>
 {/if}
-<div class="result">
+<!-- The style sheet draws the splitter above the toolbar. It follows here, so that Tab leads from the code to "Run". -->
+<Splitter
+  {panes}
+  name="result"
+  label={m.resultHeight}
+  side="below"
+  pane={result}
+  collapsible={label !== ''}
+/>
+<!-- svelte-ignore a11y_no_noninteractive_tabindex -->
+<section
+  class="result"
+  class:collapsed={resultIsCollapsed}
+  class:sized={!resultIsCollapsed && panes.sizeOf('result')}
+  style:--result={panes.sizeOf('result')}
+  tabindex={isResultUsed ? 0 : -1}
+  aria-label={m.result}
+  bind:this={result}
+>
   {#if missingFeatures.length > 0}
     <p class="told bad" role="alert">{m.missing(missingFeatures.join(', '))}</p>
   {:else if downloads.error}
@@ -83,13 +165,26 @@
   {/if}
   {#if grading.error &&
     (grading.error.problems.length === 0 || grading.graded?.version === host.source().version)}
-    {@const { title, text, problems } = grading.error}
+    {@const { title, text } = grading.error}
     <div class="told bad refused" role="alert">
       <b>{title}</b>
-      {#each [text, ...problems.filter((p) => !p.line).map((p) => p.reason[host.lang])] as line, i (i)}
-        <p>{line}</p>
+      <p>{text}</p>
+      {#each grading.error.problems.filter(
+        (p) => !p.line && !checker.problems.some((q) => q.reason.en === p.reason.en),
+      ) as p (p)}
+        <p>{p.reason[host.lang]}</p>
       {/each}
     </div>
   {/if}
-  {@render children()}
-</div>
+  <Problems
+    lang={host.lang}
+    problems={checker.problems}
+    findings={checker.findings}
+    fixes={host.applyEdits ? checker.fixes : []}
+    {origin}
+    onfix={(fix) => host.applyEdits?.(fix.edits)}
+    ongo={goTo}
+  >
+    {@render children()}
+  </Problems>
+</section>

@@ -19,8 +19,10 @@
     onfix: (fix: Fix) => void;
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
+    /** The test result. It is less urgent than an error and more urgent than a warning, so it goes between them. */
+    children: Snippet;
   }
-  let { lang, problems, findings, fixes, origin, onfix, ongo }: Props = $props();
+  let { lang, problems, findings, fixes, origin, onfix, ongo, children }: Props = $props();
 </script>
 
 {#if problems.length}
@@ -43,6 +45,7 @@
     {/each}
   </ul>
 {/if}
+{@render children()}
 {#if findings.length}
   <ul class="list findings">
     {#each findings as f, i (i)}
@@ -56,20 +59,21 @@
 
 <style>
   .list {
-    max-block-size: 9rem;
-    overflow: auto;
-    flex: none;
-    margin: 0;
-    padding: 0.4rem 1rem 0.4rem 2rem;
-    border-block-start: 1px solid var(--line);
+    margin: 0.3rem 0;
+    padding: 0 0 0 0.6rem;
+    border-inline-start: 3px solid var(--broken);
+    list-style: none;
     font-size: var(--s1);
   }
+  .findings {
+    border-color: var(--now);
+  }
   li {
-    margin: 0 0 0.2rem;
     white-space: pre-line;
     overflow-wrap: anywhere;
   }
   .link {
+    min-block-size: 24px;
     padding: 0;
     color: var(--ink);
     background: none;

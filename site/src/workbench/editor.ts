@@ -1,7 +1,12 @@
 // The code editor of the coding pages: CodeMirror, configured for Go. There is one view, but each file has a separate
 // editor state with its undo history, so that undo never affects another file.
 
-import { closeBrackets, closeBracketsKeymap, completionKeymap } from '@codemirror/autocomplete';
+import {
+  acceptCompletion,
+  closeBrackets,
+  closeBracketsKeymap,
+  completionKeymap,
+} from '@codemirror/autocomplete';
 import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
 import { go } from '@codemirror/lang-go';
 import {
@@ -14,7 +19,7 @@ import {
 import { type Diagnostic, lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
 import { diff, unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, type Extension } from '@codemirror/state';
+import { Compartment, EditorState, type Extension, type StateEffect } from '@codemirror/state';
 import {
   drawSelection,
   EditorView,
@@ -61,17 +66,20 @@ const baseTheme = EditorView.theme({
     backgroundColor: 'var(--sl-color-bg)',
     color: 'var(--sl-color-text)',
   },
-  '.cm-scroller': { fontFamily: 'var(--__sl-font-mono, ui-monospace, monospace)', lineHeight: '1.5' },
+  '.cm-scroller': {
+    fontFamily: 'var(--__sl-font-mono, ui-monospace, monospace)',
+    lineHeight: 'var(--code-leading, 1.4)',
+  },
   // When a long line wraps, its continuation is indented.
   '.cm-content .cm-line': { paddingLeft: 'calc(6px + 6ch)', textIndent: '-6ch' },
   '.cm-note': { textIndent: 0 },
   '.cm-gutters': {
     backgroundColor: 'var(--sl-color-bg-nav)',
-    color: 'var(--sl-color-gray-2)',
+    color: 'var(--quiet)',
     border: 'none',
   },
   '.cm-activeLine, .cm-activeLineGutter': {
-    backgroundColor: 'color-mix(in srgb, var(--sl-color-accent) 10%, transparent)',
+    backgroundColor: 'color-mix(in srgb, var(--sl-color-accent) 6%, transparent)',
   },
   // The focus ring is drawn as an overlay, because the gutter and tinted lines would cover two sides of an outline.
   '&.cm-focused': { outline: 'none' },
@@ -80,7 +88,7 @@ const baseTheme = EditorView.theme({
     position: 'absolute',
     inset: 0,
     zIndex: 201,
-    border: '2px solid var(--sl-color-accent)',
+    border: '1px solid var(--edge)',
     pointerEvents: 'none',
   },
   '.cm-cursor': { borderLeftColor: 'var(--sl-color-text)' },
@@ -191,8 +199,8 @@ export class Editor {
   readonly view: EditorView;
   /** The path of the open file, or '' if there is none. */
   private path = '';
-  /** The saved editor states of previously opened files, by path. */
-  private readonly states = new Map<string, EditorState>();
+  /** The saved editor states and scroll positions of previously opened files, by path. */
+  private readonly states = new Map<string, { state: EditorState; scroll: StateEffect<unknown> }>();
   private readonly hooks: EditorHooks;
   private readonly themeCompartment = new Compartment();
   private readonly diffCompartment = new Compartment();
@@ -240,6 +248,8 @@ export class Editor {
       EditorState.tabSize.of(2),
       keepCursorVisible,
       scrollEditorOnly,
+      // On a phone, the toolbar sticks to the bottom of the screen, where it would cover the cursor.
+      EditorView.scrollMargins.of((view) => ({ bottom: Math.min(52, view.dom.clientHeight / 2) })),
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
@@ -270,6 +280,7 @@ export class Editor {
         ...historyKeymap,
         ...completionKeymap,
         ...lintKeymap,
+        { key: 'Tab', run: acceptCompletion },
         indentWithTab,
       ]),
       // After Escape, Tab moves the focus out of the editor instead of indenting. That lasts for a minute, or until
@@ -299,13 +310,17 @@ export class Editor {
   /** Opens a file. Its undo history is restored, unless the text changed while another file was open. */
   show(path: string, text: string): void {
     if (path === this.path) this.replace(text);
-    if (this.path) this.states.set(this.path, this.view.state);
+    if (this.path) this.states.set(this.path, { state: this.view.state, scroll: this.view.scrollSnapshot() });
 
     this.path = path;
-    let state = this.states.get(path);
-    if (!state || state.doc.toString() !== text)
-      state = EditorState.create({ doc: text, extensions: this.extensions(path) });
-    this.view.setState(state);
+    const saved = this.states.get(path);
+    if (saved?.state.doc.toString() === text) {
+      this.view.setState(saved.state);
+      this.view.dispatch({ effects: saved.scroll });
+    } else {
+      this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(path) }));
+      this.view.scrollDOM.scrollTop = 0;
+    }
 
     this.updateColors();
     this.setExtension(this.pageExtension);
@@ -404,11 +419,16 @@ export class Editor {
   goToLine(line: number, focus = true, side: 'start' | 'end' = 'start'): void {
     const { doc } = this.view.state;
     const target = doc.line(Math.min(Math.max(line, 1), doc.lines));
-    this.view.dispatch({
-      selection: { anchor: side === 'end' ? target.to : target.from },
-      effects: EditorView.scrollIntoView(target.from, { y: 'center' }),
-    });
+    this.select(side === 'end' ? target.to : target.from);
     if (focus) this.view.focus();
+  }
+
+  /** Selects the text between two offsets, and scrolls it to the center. */
+  select(anchor: number, head = anchor): void {
+    this.view.dispatch({
+      selection: { anchor, head },
+      effects: EditorView.scrollIntoView(head, { y: 'center' }),
+    });
   }
 
   close(): void {

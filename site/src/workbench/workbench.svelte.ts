@@ -12,17 +12,19 @@
 // - ClusterController (../livecluster) runs the learner's program as a live cluster that the learner can act on.
 //
 // The pages also share their components. CodingLayout arranges the task's text, the editor and the cluster. EditorPane
-// shows the editor with its run button and the result, and LiveCluster shows the cluster.
+// shows the editor with its run button and the result, FailureView shows a failure, and LiveCluster the cluster.
 
 import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';
-import { type Edit, type Files, GraderError } from '../grader/api.ts';
+import { type Edit, type Files, type Fix, GraderError } from '../grader/api.ts';
 import { missingBrowserFeatures } from '../grader/load.ts';
 import { ClusterController } from '../livecluster/controller.svelte.ts';
 import type { CodeHighlight } from '../livecluster/model.ts';
+import { type Cursor, readCursor, writeCursor } from '../storage/cursor.ts';
 import { Checker, type SourceSnapshot } from './checker.svelte.ts';
 import { Downloads } from './downloads.svelte.ts';
 import { Editor } from './editor.ts';
+import { fixImports } from './fixImports.ts';
 import { Grading } from './grading.svelte.ts';
 import { type CodeMessages, codeMessages } from './messages.ts';
 import { toUtf8Offset } from './offsets.ts';
@@ -77,6 +79,8 @@ export class Workbench {
   /** The last input and output of gofmt for each file. */
   private readonly lastFormatted = new Map<string, { text: string; formatted: string }>();
   private rehearsal: AbortController | undefined;
+  /** False while the page is loading. Until then, the editor's cursor must not replace the stored one. */
+  private remembersCursor = false;
 
   constructor(host: WorkbenchHost) {
     this.host = host;
@@ -158,14 +162,47 @@ export class Workbench {
     );
   }
 
+  get cursor(): Cursor {
+    const { doc, selection } = this.editor.view.state;
+    return {
+      file: this.activeFile,
+      length: doc.length,
+      anchor: selection.main.anchor,
+      head: selection.main.head,
+    };
+  }
+
+  saveCursor(): void {
+    if (this.remembersCursor) writeCursor(this.cursor);
+  }
+
+  /** Opens a file with its selection, by default as they were before the reload. Call it once the files are loaded. */
+  restoreCursor(cursor = readCursor()): void {
+    this.remembersCursor = true;
+    if (!cursor) return;
+
+    if (cursor.file !== this.activeFile) this.host.goTo?.(cursor.file, 1, false);
+    if (cursor.file === this.activeFile && cursor.length === this.editor.text.length)
+      this.editor.select(cursor.anchor, cursor.head);
+  }
+
+  /** Opens and highlights the line that caused a failure. */
+  markCause(file: string, line: number): void {
+    const main = { file, from: line, to: line };
+    this.highlight({ spans: [main], notes: [], main, isError: true }, false);
+  }
+
   /**
    * Highlights lines until the next edit, and scrolls to them. If `focus` is true, the editor also takes the keyboard
    * focus. Passing undefined clears the highlight.
    */
   highlight(highlight: CodeHighlight | undefined, focus: boolean): void {
     this.lastHighlight = { highlight, version: this.host.source().version };
-    if (highlight) this.host.goTo?.(highlight.main.file, highlight.main.from, focus);
-    else this.editor.setHighlight(undefined);
+    this.editor.setHighlight(highlight);
+    if (!highlight) return;
+
+    if (this.host.goTo) this.host.goTo(highlight.main.file, highlight.main.from, focus);
+    else this.editor.goToLine(highlight.main.from, focus);
   }
 
   /** Whether the most recent highlight marks the cause of a failure. */
@@ -210,7 +247,7 @@ export class Workbench {
     return completed;
   }
 
-  /** Runs gofmt on the open file. If the file has a syntax error, jumps to the error and reports it. */
+  /** Runs gofmt on the open file, and fixes its imports. After a syntax error, it jumps to the error instead. */
   async format(): Promise<void> {
     const { editor, activeFile, host } = this;
     const { workerPool } = this.downloads;
@@ -218,8 +255,14 @@ export class Workbench {
 
     const { text } = editor;
     try {
-      const formatted = await workerPool.format(text);
-      if (editor.text === text) editor.replace(formatted);
+      const findFixes = async (code: string): Promise<Fix[]> => {
+        const fixes = await workerPool.fixes({ ...host.source().files, [activeFile]: code });
+        return fixes.filter((fix) => fix.file === activeFile);
+      };
+      let formatted = await workerPool.format(text);
+      // The clinic has no quick fixes, because it adds the imports itself.
+      if (host.applyEdits) formatted = await workerPool.format(await fixImports(formatted, findFixes));
+      if (editor.text === text && this.activeFile === activeFile) editor.replace(formatted);
     } catch (e) {
       const syntaxError = e instanceof GraderError ? e.response.problems?.[0] : undefined;
       if (!syntaxError) return host.showError(String(e));
