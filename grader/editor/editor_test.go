@@ -237,6 +237,7 @@ func TestFixes(t *testing.T) {
 	// no fix may be offered.
 	for _, c := range []struct{ name, src, want string }{
 		{"unused import", "import \"sync\"\n\nfunc f() {}\n", "\nfunc f() {}\n"},
+		{"unused import with a name", "import s \"sync\"\n\nfunc f() {}\n", "\nfunc f() {}\n"},
 		{"unused import among others", "import (\n\t\"sync\"\n\t\"time\"\n)\n\nvar _ time.Duration\n", "import (\n\t\"time\"\n)\n\nvar _ time.Duration\n"},
 		{"missing import", "func f() { rand.Intn(1) }\n", "import \"math/rand\"\n\nfunc f() { rand.Intn(1) }\n"},
 		{"missing import of the folder", "import \"time\"\n\nvar _ time.Duration\nvar _ tester.Persister\n",

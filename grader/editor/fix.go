@@ -32,7 +32,7 @@ func (w *Workspace) Fixes(texts Files) []Fix {
 			}
 
 			switch {
-			case strings.HasSuffix(e.Msg, "imported and not used"):
+			case strings.HasSuffix(e.Msg, "imported and not used"), strings.Contains(e.Msg, `" imported as `):
 				if edit, ok := x.removeImport(e.Pos); ok {
 					add(i18n.New("Remove the import", "删除这个导入"), edit)
 				}

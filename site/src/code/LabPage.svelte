@@ -40,8 +40,10 @@
     LAB_PARTS,
     LAB_TITLES,
     MAIN_FILES,
+    nestKvlock,
     PART_TITLES,
     type Packages,
+    partOfPage,
   } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import { applyEdits, toUtf8Offset } from '../workbench/offsets.ts';
@@ -88,7 +90,11 @@
   const workbench = new Workbench({
     lang,
     source: () => ({ files: project.files, version: project.version, lab: labName, raft: underlyingRaft }),
-    write: (file, text) => project.write(file, text),
+    write: (file, text) => {
+      project.write(file, text);
+      // A notice that needs no reaction gives its room back to the code.
+      if (!notice?.action && !notice?.bad) notice = undefined;
+    },
     run: () => void run(),
     showError: showError,
     goTo,
@@ -156,7 +162,7 @@
   // Record the passed parts in the learner's progress, so that the home page shows their check marks.
   $effect(() => {
     for (const name of LAB_PARTS[labName] ?? []) {
-      if (!grading.passedPart(name, lab)) continue;
+      if (!grading.passedPart(partOfPage(name), lab)) continue;
       const progress = new ProgressStore(() => localStorage);
       progress.add(idsForPassedPart(`code/${name}`, progress.all.done));
     }
@@ -306,7 +312,7 @@
     if (underlyingRaft === 'reference') selection.raft = underlyingRaft;
 
     if (testScope === 'found') selection.scenario = huntScenario;
-    else if (testScope === 'part') selection.parts = [part];
+    else if (testScope === 'part') selection.parts = [partOfPage(part)];
     else if (testScope !== 'all') selection.run = `^${testScope}$`;
     return selection;
   }
@@ -406,7 +412,10 @@
 
   /** Adds the missing skeleton files of this page's lab. Existing files are kept. */
   function beginLab(): void {
-    showFolder({ ...labSkeleton, ...project.files }, m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab));
+    showFolder(
+      { ...labSkeleton, ...nestKvlock(project.files) },
+      m.begun(LAB_TITLES[pageLab]![lang] ?? pageLab),
+    );
     showTodo();
     void setLab(pageLab);
   }
@@ -556,19 +565,10 @@
     }
   }
 
-  /** Opens the folded section that a link within the handout leads to. Not every browser does that itself. */
-  function unfoldLinkTarget({ target }: Event): void {
-    const link = (target as Element).closest<HTMLAnchorElement>('a[href^="#"]');
-    const section =
-      link && document.getElementById(decodeURIComponent(link.hash.slice(1)))?.closest('details');
-    if (section) section.open = true;
-  }
-
   onMount(() => {
     // The handout is part of the static HTML, so that it is readable without JavaScript. Move it into the text pane.
     const text = document.querySelector('.code-text');
     if (text) task.append(text);
-    task.addEventListener('click', unfoldLinkTarget);
 
     showFile(project.activeFile);
     void project.open().then(() => {
@@ -817,7 +817,7 @@
   /* Lab pages show whole files, so the editor pane is widened to fit 80 columns. */
   @media (width > 68rem) {
     :global(.desk.coding) {
-      --default-left: 21%;
+      --default-left: 20%;
       --default-right: 31%;
     }
   }

@@ -7,11 +7,12 @@
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
-  import { LAB_PARTS } from '../workbench/labs.ts';
+  import { LAB_PARTS, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
   import Advice from './Advice.svelte';
   import CauseChanges from './CauseChanges.svelte';
+  import PointNotes from './PointNotes.svelte';
   import { encodeSubmission } from './submission.ts';
   import TestList from './TestList.svelte';
   import { countTestChanges } from './testChanges.ts';
@@ -93,7 +94,7 @@
     (graded?.version === version ? findings.filter((f) => !isShownInRace(f)).length : 0) +
       (races?.races.length ?? 0),
   );
-  const passedPart = $derived(verdict && grading.passedPart(part, lab));
+  const passedPart = $derived(verdict && grading.passedPart(partOfPage(part), lab));
   /** The name of the next part, which may belong to the next lab. */
   const nextPart = $derived.by(() => {
     const all = Object.values(LAB_PARTS).flat();
@@ -105,8 +106,8 @@
       'grade',
       pageLab === 'raft' ? '' : `--lab ${pageLab}`,
       verdict?.result.raft === 'reference' ? '--raft reference' : '',
-      part,
-      `${pageLab}/`,
+      partOfPage(part),
+      `${pageLab}.zip`,
     ]
       .filter(Boolean)
       .join(' '),
@@ -154,6 +155,9 @@
           <span aria-hidden="true">{expanded ? '▾' : '▸'}</span> {m.fullReport}
         </button>
       </div>
+      {#if expanded}
+        <PointNotes {lang} {result} />
+      {/if}
       {#if passedPart && nextPart}
         <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
       {/if}

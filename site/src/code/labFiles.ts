@@ -2,7 +2,7 @@
 import type { Files } from '../grader/api.ts';
 import { filterFiles } from '../storage/files.ts';
 import { isValidPath } from '../workbench/folder.ts';
-import { availableLabs, type Packages } from '../workbench/labs.ts';
+import { availableLabs, importsKvtest, isKvlockFile, nestKvlock, type Packages } from '../workbench/labs.ts';
 
 /** Returns the name in a Go file's package clause, without the suffix "_test". */
 const packageOf = (code: string): string | undefined =>
@@ -24,18 +24,30 @@ function folderOf(files: Files, name: string): string {
 }
 
 /** Returns the path for an imported Go file. A file without a package clause goes into the package `fallback`. */
-export const pathForImport = (files: Files, name: string, code: string, fallback: string): string =>
-  folderOf(files, packageOf(code) ?? fallback) + name;
+export function pathForImport(files: Files, name: string, code: string, fallback: string): string {
+  const pkg = packageOf(code) ?? fallback;
+  if (pkg !== 'lock' && pkg !== 'kvlock') return folderOf(files, pkg) + name;
+
+  // Two labs have a package lock. The file's imports decide between them, or else the open lab does.
+  const isKvlock = importsKvtest(code) || (fallback === 'kvlock' && !code.includes('/kvapi"'));
+  const sameLab = filterFiles(files, (path) => isKvlockFile(files, path) === isKvlock);
+  return isKvlock && Object.keys(sameLab).length === 0
+    ? `kvsrv/lock/${name}`
+    : folderOf(sameLab, 'lock') + name;
+}
 
 /**
- * Returns the folder with one lab's package reset to the skeleton. Other files of the skeleton are added if they are
+ * Returns the folder with one lab's packages reset to the skeleton. Other files of the skeleton are added if they are
  * missing. Existing ones, such as go.mod, are reset only if the folder has no other lab that could depend on them.
  */
 export function resetLab(files: Files, lab: string, skeleton: Files, packages: Packages): Files {
   const folder = folderOf(files, lab);
-  const isOwn = (path: string): boolean =>
-    path.startsWith(`${lab}/`) || (folder ? path.startsWith(folder) : /^[^/]+\.go$/.test(path));
-  const others = filterFiles(files, (path) => !isOwn(path));
+  const isOwn = (path: string): boolean => {
+    if (isKvlockFile(files, path)) return lab === 'kvlock';
+    if (lab === 'shardkv' && /^(shardctrler|shardgrp|shardcfg|rsm)\//.test(path)) return true;
+    return path.startsWith(`${lab}/`) || (folder ? path.startsWith(folder) : /^[^/]+\.go$/.test(path));
+  };
+  const others = nestKvlock(filterFiles(files, (path) => !isOwn(path)));
 
   const isOnlyLab = availableLabs(files, packages).every((name) => name === lab);
   return isOnlyLab ? { ...others, ...skeleton } : { ...skeleton, ...others };

@@ -474,6 +474,7 @@
   }
   @media (width > 68rem) {
     :global(.stepper.whole-files) {
+      --default-left: 20%;
       --default-right: 31%;
     }
   }

@@ -28,7 +28,12 @@
   const lengthOf = (e: HTMLElement): number => (isRow ? e.offsetHeight : e.offsetWidth);
   const toPercent = (pixels: number): number => (100 * pixels) / (lengthOf(pane!.parentElement!) || 1);
   const positionOf = (e: PointerEvent): number => direction * toPercent(isRow ? e.clientY : e.clientX);
-  const measure = (): number => toPercent(lengthOf(pane!));
+
+  /** Returns the pane's size. Below a short function, that includes the free room down to the parent's edge. */
+  function measure(): number {
+    const { top, width } = pane!.getBoundingClientRect();
+    return toPercent(isRow ? pane!.parentElement!.getBoundingClientRect().bottom - top : width);
+  }
 
   $effect(() => {
     const observer = new ResizeObserver(() => (size = Math.round(measure())));

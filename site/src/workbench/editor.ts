@@ -62,7 +62,7 @@ const darkSyntax = HighlightStyle.define(
 const baseTheme = EditorView.theme({
   '&': {
     height: '100%',
-    fontSize: 'var(--code-size, 0.78rem)',
+    fontSize: 'var(--code-size, clamp(0.78rem, 0.73vw, 0.95rem))',
     backgroundColor: 'var(--sl-color-bg)',
     color: 'var(--sl-color-text)',
   },
@@ -78,6 +78,8 @@ const baseTheme = EditorView.theme({
     color: 'var(--quiet)',
     border: 'none',
   },
+  '.cm-gutter.cm-gutter-lint': { width: '1em' },
+  '.cm-gutter .cm-lint-marker': { width: '0.7em', height: '0.7em', marginTop: '0.15em' },
   '.cm-activeLine, .cm-activeLineGutter': {
     backgroundColor: 'color-mix(in srgb, var(--sl-color-accent) 6%, transparent)',
   },
@@ -114,7 +116,8 @@ const keepCursorVisible = ViewPlugin.define((view) => {
   const observer = new ResizeObserver(() => {
     const { top, bottom } = view.lineBlockAt(view.state.selection.main.head);
     const covered =
-      bottom > scroller.scrollTop + scroller.clientHeight && top < scroller.scrollTop + oldHeight;
+      bottom + view.defaultLineHeight > scroller.scrollTop + scroller.clientHeight &&
+      top < scroller.scrollTop + oldHeight;
     if (covered)
       scroller.scrollTop = Math.min(top, scroller.scrollTop + Math.max(0, oldHeight - scroller.clientHeight));
     oldHeight = scroller.clientHeight;

@@ -150,7 +150,7 @@ const en = {
 
   replay: 'On the command line',
   seedNo: (n: number) => `seed ${n}`,
-  cli: 'To repeat this in a terminal, save the zip, unpack it, and run:',
+  cli: 'To repeat this in a terminal, choose “Save as zip”, and run:',
   nextPart: 'Continue to the next part',
   submission: 'Save the submission',
   submissionTitle: 'Files, seeds, verdict and hashes; grade batch verify confirms it',
@@ -315,7 +315,7 @@ const zh: CodeMessages = {
 
   replay: '在命令行上',
   seedNo: (n) => `种子 ${n}`,
-  cli: '要在终端里重现，请存为 zip，解开，然后运行：',
+  cli: '要在终端里重现，请选择“存为 zip”，然后运行：',
   nextPart: '继续下一部分',
   submission: '保存提交文件',
   submissionTitle: '含文件、种子、结论和散列值；grade batch verify 可以核实',

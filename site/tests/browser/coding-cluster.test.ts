@@ -15,6 +15,7 @@ import {
   replaceCode,
   root,
   runTests,
+  selectLab,
   stepTo,
   waitForNewRun,
 } from './coding.ts';
@@ -215,7 +216,7 @@ test('the learner can send operations from the clients of a service', async () =
     ['kv', 'append', /→ OK/],
     ['lock', 'acquire', /→ .*\d/],
   ] as const) {
-    await waitForNewRun(page, () => page.locator('select.lab').selectOption(lab));
+    await waitForNewRun(page, () => selectLab(page, lab));
     await stepTo(page, /leader/);
     await page.locator('.node.client').first().click();
     await button(operation).click();

@@ -21,6 +21,7 @@ import {
   readFolder,
   root,
   runTests,
+  selectLab,
   waitForSave,
   withPlantedBug,
 } from './coding.ts';
@@ -245,7 +246,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   // Import only the service, without a Raft. The correct server's go.mod lets the website use its precompiled copy of
   // the kit (the Go packages that the lab provides).
   await importFiles(page, { ...service.files, 'go.mod': correct['go.mod']! });
-  await page.locator('select.lab').selectOption('kv');
+  await selectLab(page, 'kv');
   await page.locator('select.raft').selectOption('reference');
   await selectTest('service/concurrent');
   assert.match(await runTests(page), /FAILED[\s\S]*on the reference Raft/);
@@ -355,10 +356,11 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
   await button('Remove the import').click();
   await page.locator('.cm-line', { hasText: 'import' }).waitFor({ state: 'detached' });
 
-  page.once('dialog', (d) => void d.accept('disk'));
   await line.click();
   await page.keyboard.press('End');
   await page.keyboard.press('F2');
+  await page.getByLabel('New name for persister').fill('disk');
+  await page.keyboard.press('Enter');
   await page.locator('.told', { hasText: 'files were changed' }).waitFor();
   await page.locator('.cm-line', { hasText: 'rf.disk' }).waitFor();
 

@@ -111,6 +111,12 @@ export async function openFile(page: Page, name: string): Promise<void> {
   await page.locator('select.file').selectOption(name);
 }
 
+/** Selects the lab to grade, in the menu above the editor. */
+export async function selectLab(page: Page, lab: string): Promise<void> {
+  await page.locator('.files > summary').click();
+  await page.locator('select.lab').selectOption(lab);
+}
+
 /** Presses a button in the menu above the editor. */
 export async function clickMenuItem(page: Page, name: string): Promise<void> {
   await page.locator('.files > summary').click();

@@ -181,6 +181,7 @@ test('/run/ retries the grader, which decodes the messages', async (t) => {
   for (const file of files) {
     await decode.click();
     await page.locator('.notice', { hasText: new RegExp(`${file}\\S* could not be downloaded`) }).waitFor();
+    assert.equal(await page.getByText('could not be downloaded').count(), 1);
     host.faults.shift();
   }
 

@@ -43,12 +43,17 @@ test('a rewrite fails until it is right, survives a reload, and leaves the steps
   await editorShows('EXAM: Write this function');
   const before = await steps.files();
   await steps.check();
-  assert.equal(await page.locator('.failed h2').innerText(), 'Not written yet: RequestVote');
+  assert.equal(await page.locator('.failed > h2').innerText(), 'Not written yet: RequestVote');
   assert.deepEqual(await findAxeViolations(page), []);
 
   await type(ANSWER);
   await steps.check();
-  assert.match(await page.locator('.failed h2').innerText(), /^The test election\/\w+ fails/);
+  assert.match(await page.locator('.failed > h2').innerText(), /^The test election\/\w+ fails/);
+  // As in a lab, the cause quotes its line, the editor marks it, and the cluster shows the failed run.
+  const quoted = await page.locator('.failed .cause .line code').first().innerText();
+  assert.notEqual(quoted, '');
+  await page.locator('.cm-wrong', { hasText: quoted }).waitFor();
+  await page.locator('.live [data-test^="election/"]').waitFor();
 
   await page.reload();
   await type('\nreply.VoteGranted = true');

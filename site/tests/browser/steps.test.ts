@@ -99,7 +99,7 @@ describe('a learner on a laptop', () => {
   let errors: string[];
   let steps: ReturnType<typeof exercisePage>;
   const ownSolution = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
-  const verdict = () => page.locator('.failed h2').innerText();
+  const verdict = () => page.locator('.failed > h2').innerText();
 
   beforeEach(async () => {
     site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });

@@ -5,14 +5,16 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
+import { decodeProgress } from '../../src/lesson/progress.ts';
+import { LAB_PARTS } from '../../src/workbench/labs.ts';
 import { captureDownload, openSite, type Site } from '../browser/browser.ts';
 import {
   assertSameExplanation,
-  clickMenuItem,
   importFiles,
   readFolder,
   root,
   runTests,
+  selectLab,
   waitForCompiler,
   withPlantedBug,
 } from '../browser/coding.ts';
@@ -69,7 +71,7 @@ before(async () => {
   ({ page } = await site.open('code/election/'));
   page.setDefaultTimeout(300_000); // long enough for all tests of a lab
   await waitForCompiler(page);
-  await clickMenuItem(page, 'Hide the cluster');
+  await page.getByRole('button', { name: 'Hide the cluster' }).click();
 });
 after(async () => {
   await site?.close();
@@ -84,7 +86,7 @@ async function gradeInBrowser(
   seed = '1',
 ): Promise<Result> {
   await importFiles(page, files);
-  if ((await page.locator('select.lab').count()) > 0) await page.locator('select.lab').selectOption(lab);
+  if ((await page.locator('select.lab').count()) > 0) await selectLab(page, lab);
   await page.locator('.runbar select.what').selectOption(what);
   await page.locator('.files > summary').click();
   await page.getByLabel('First seed').fill(seed);
@@ -104,6 +106,10 @@ test('the correct server, the whole suite', async () => {
   const websiteResult = await gradeInBrowser(correct, 'all');
   assert.equal(websiteResult.points, websiteResult.max);
   assert.deepEqual(comparableResult(websiteResult), comparableResult(cli.json(cli.folder(correct))));
+
+  const progress = await page.evaluate(() => localStorage.getItem('raftlab-progress')!);
+  const { done } = decodeProgress(progress);
+  for (const part of LAB_PARTS['raft']!) assert.ok(done.has(`code/${part}`), `${part} is finished`);
 });
 
 const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');

@@ -1,0 +1,115 @@
+// Tests the editor's habits: managing files, completing, formatting, and keeping the cursor across a reload.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { openSite } from './browser.ts';
+import {
+  COMPILER,
+  clickMenuItem,
+  openCoding,
+  openFile,
+  readFolder,
+  root,
+  stallRequests,
+  waitForSave,
+} from './coding.ts';
+import { downloadFiles, editorShows, openProfile, press, typeLine } from './learner.ts';
+import { exercisePage } from './steps.ts';
+
+const correct = readFolder(`${root}grader/testdata/correct`);
+const tab = (page: Page, name: string) => page.getByRole('tab', { name, exact: true });
+
+async function enterName(page: Page, name: string): Promise<void> {
+  await page.locator('form input:focus').fill(name);
+  await page.keyboard.press('Enter');
+}
+
+test('adding, renaming and removing a file loses no code', async (t) => {
+  const { page, errors } = await openCoding(await openProfile(t), 'code/election/', correct);
+  await waitForSave(page);
+  await press(page, 'New file');
+  await enterName(page, 'log.go');
+  await page.locator('.cm-content:focus').waitFor();
+  await page.keyboard.insertText('// mine');
+
+  await tab(page, 'log.go').dblclick();
+  for (const [name, refusal] of [
+    ['raft.go', 'already exists'],
+    ['../x.go', 'not a valid file name'],
+    ['RAFT.go', 'already exists'],
+    ['.hidden.go', 'not a valid file name'],
+    ['raft/raft.go/x.go', 'already exists'],
+  ] as const) {
+    await enterName(page, name);
+    await page.locator('form').getByText(refusal).waitFor();
+  }
+  await enterName(page, 'entries.go');
+  await tab(page, 'entries.go').press('Delete');
+  await press(page, 'Undo');
+  const expected = { ...correct, 'raft/entries.go': 'package raft\n\n// mine' };
+  assert.deepEqual(await downloadFiles(page), expected);
+
+  await clickMenuItem(page, 'Remove raft/entries.go');
+  await tab(page, 'entries.go').waitFor({ state: 'detached' });
+  await page.reload();
+  await waitForSave(page);
+  await press(page, 'Versions');
+  await press(page, 'Restore this version');
+  await tab(page, 'entries.go').waitFor();
+  assert.deepEqual(await downloadFiles(page), expected);
+  assert.deepEqual(errors, []);
+});
+
+test('a reload keeps the file and the cursor, in a lab and in an exam', async (t) => {
+  const site = await openProfile(t);
+  const { page } = await openCoding(site, 'code/election/', correct);
+  const assertKept = async (): Promise<void> => {
+    await page.locator('.cm-content').press('ControlOrMeta+End');
+    await page.keyboard.insertText('// ac');
+    await page.keyboard.press('ArrowLeft');
+    await page.reload();
+    await editorShows(page, '// ac');
+    await page.locator('.cm-content').press('b');
+    await editorShows(page, '// abc');
+  };
+
+  await tab(page, 'snapshot.go').click();
+  await tab(page, 'snapshot.go').press('ArrowLeft');
+  await page.getByRole('tab', { name: 'replication.go', selected: true }).waitFor();
+  await assertKept();
+
+  await page.goto(`${site.url}steps/#exam-election`);
+  await exercisePage(page).fromWorkingCode();
+  await tab(page, 'raft.go').click();
+  await assertKept();
+});
+
+test('Tab accepts a completion, and Format fixes the imports', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block' });
+  t.after(() => site.close());
+  await stallRequests(site, COMPILER);
+  const body = 'func (rf *Raft) x() {\n\tunused := 1\n\tfmt.Println("é", rand.Int())\n}\n';
+  const source = `package raft\n\nimport (\n"sync"\n"time"\n)\n\n${body}`;
+  const { page } = await openCoding(site, 'code/election/', { ...correct, 'raft/x.go': source });
+  await page.locator('.coding[data-ready=yes]').waitFor();
+  await openFile(page, 'raft/x.go');
+  await page.locator('.cm-content').press('ControlOrMeta+s');
+  await editorShows(page, '"math/rand"');
+  assert.equal(
+    (await downloadFiles(page))['raft/x.go'],
+    `package raft\n\nimport (\n\t"fmt"\n\t"math/rand"\n)\n\n${body}`,
+  );
+
+  await page.locator('.cm-line', { hasText: 'unused' }).click();
+  await page.keyboard.type('\nrf.persiste');
+  await page.locator('.cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled) li').first().waitFor();
+  // CodeMirror ignores keys in the first 75 ms of a list, which the typist can't have seen yet.
+  await page.clock.setSystemTime(Date.now() + 1000);
+  await page.keyboard.press('Tab');
+  await editorShows(page, 'rf.persister');
+
+  // Without a list, Tab still indents.
+  await typeLine(page, '');
+  await page.keyboard.press('Tab');
+  assert.match((await downloadFiles(page))['raft/x.go']!, /^\n\tpackage/);
+});
