@@ -397,7 +397,7 @@
   /* On a phone, the run stays in view while the learner answers the questions. */
   @media (max-width: 36rem) {
     :global(.repair[data-without="write"] > .cluster) {
-      --cluster-on-phone: 46dvh;
+      --cluster-on-phone: min(28rem, 58dvh);
       position: sticky;
       inset-block-start: 0;
       z-index: 1;

@@ -6,6 +6,7 @@
   //
   // - project.svelte.ts holds the learner's files. All labs share one folder, because the service labs build on the
   //   learner's Raft. labFiles.ts tells the labs' files apart, and ../storage saves them.
+  // - LabTabs adds, renames and removes files.
   // - LabVerdict shows the test results, using TestList and TestFailure.
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
   // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
@@ -16,18 +17,18 @@
   import { idsForPassedPart } from '../lesson/curriculum.ts';
   import { ProgressStore } from '../lesson/progress.ts';
   import { saveBackup } from '../lesson/saveBackup.ts';
-  import { filterFiles, sameFiles } from '../storage/files.ts';
+  import { sameFiles } from '../storage/files.ts';
   import { type Reason, saveVersion } from '../storage/versions.ts';
   import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
-  import FileTabs from '../workbench/FileTabs.svelte';
+  import LabTabs, { type Notice } from './LabTabs.svelte';
   import {
     FolderError,
     fromZip,
-    isProvidedFile,
+    
     MAX_SIZE,
     toZip,
     validateFolder,
@@ -54,7 +55,7 @@
   import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
   import LabVerdict from './LabVerdict.svelte';
-  import { findClash, isFileName, newFileText, pathBeside, pathForImport, resetLab } from './labFiles.ts';
+  import { pathForImport, resetLab } from './labFiles.ts';
   import NameInput, { type NameRequest } from './NameInput.svelte';
   import { Project } from './project.svelte.ts';
 
@@ -123,6 +124,7 @@
   let layout: CodingLayout;
   let task: HTMLElement;
   let result: HTMLElement;
+  let tabs: LabTabs;
   let picker: HTMLInputElement;
   let liveCluster: LiveCluster;
   /** Whether the learner hid the cluster pane. A hidden cluster is not updated after edits or tests. */
@@ -132,8 +134,7 @@
   let comparing = $state(false);
   /** Whether files are being dragged over the page. */
   let dropping = $state(false);
-  /** The message below the editor. `action` adds a button, and `bad` styles the message as an error. */
-  let notice = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
+  let notice = $state.raw<Notice>();
 
   /** The parts and tests of the lab that is being graded. Undefined until the grader is loaded. */
   let lab = $state.raw<Lab>();
@@ -458,73 +459,6 @@
     await saveBackup(lang, isUntouched ? {} : { labs: project.files });
   }
 
-  /** Returns the reason why a file can't have this path. The file `replaced` is about to be removed. */
-  function refusePath(path: string, replaced = ''): string | undefined {
-    if (!isFileName(path)) return m.badName(path);
-    const clash = findClash(
-      project.fileNames().filter((name) => name !== replaced),
-      path,
-    );
-    return clash && m.fileThere(clash);
-  }
-
-  /** Adds a file and opens it, or returns the reason why it can't. */
-  function addFile(path: string, text: string): string | undefined {
-    if (path in project.files) return m.fileThere(path);
-
-    project.write(path, text);
-    goTo(path, text.split('\n').length);
-    checker.schedule();
-    return undefined;
-  }
-
-  function newFile(): void {
-    const sibling = isProvidedFile(project.activeFile) ? project.defaultFile() : project.activeFile;
-    const accept = async (name: string) => {
-      const path = pathBeside(sibling, name);
-      return refusePath(path) ?? addFile(path, newFileText(project.files, path));
-    };
-    nameRequest = { label: m.newFileName, value: pathBeside(sibling, ''), accept };
-  }
-
-  function renameFile(old: string): void {
-    const accept = async (name: string) => {
-      const path = pathBeside(old, name);
-      // Another tab may have taken the name, or removed the file.
-      await project.refresh();
-      if (path === old || !(old in project.files)) return undefined;
-      const refusal = refusePath(path, old);
-      if (refusal) return refusal;
-
-      // A rename deletes no text, so it need not wait for the version.
-      void saveVersion(project.snapshot, 'edit');
-      const { cursor } = workbench;
-      project.replace({ ...filterFiles(project.files, (n) => n !== old), [path]: project.files[old]! });
-      refreshEditor();
-      workbench.restoreCursor({ ...cursor, file: path });
-      return undefined;
-    };
-    nameRequest = { label: m.newName(old), value: old, accept };
-  }
-
-  async function removeFile(path: string): Promise<void> {
-    if (project.fileNames().length === 1) return;
-
-    let text = '';
-    const remove = (files: Files): Files => {
-      text = files[path] ?? '';
-      return filterFiles(files, (name) => name !== path);
-    };
-    if (!(await changeFolder('remove', remove, m.removed(path)))) return;
-
-    const undo = (): void => {
-      const refusal = addFile(path, text);
-      notice = refusal ? { text: refusal, bad: true } : undefined;
-    };
-    notice = { text: m.removed(path), action: [m.undo, undo] };
-    if (document.activeElement === document.body) workbench.editor.view.focus();
-  }
-
   /**
    * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the whole folder,
    * and Go files are added to the packages that they declare.
@@ -702,15 +636,7 @@
 </CodingLayout>
 
 {#snippet bar()}
-  <FileTabs
-    {workbench}
-    files={project.fileNames().filter((name) => !isProvidedFile(name))}
-    others={project.fileNames().filter(isProvidedFile)}
-    onopen={showFile}
-    onrename={renameFile}
-    onremove={removeFile}
-  />
-  <button class="icon" title={m.newFile} aria-label={m.newFile} onclick={newFile}><Icon name="add" /></button>
+  <LabTabs bind:this={tabs} {project} {workbench} {changeFolder} onopen={showFile} onask={(request) => (nameRequest = request)} onnotice={(shown) => (notice = shown)} />
   {#if nameRequest}
     {#key nameRequest}
       <NameInput
@@ -739,9 +665,9 @@
       {m.format}
     </button>
     <button aria-pressed={comparing} onclick={toggleCompare}>{m.compare}</button>
-    <button onclick={() => renameFile(project.activeFile)}>{m.renameFile(project.activeFile)}</button>
+    <button onclick={() => tabs.renameFile(project.activeFile)}>{m.renameFile(project.activeFile)}</button>
     {#if project.fileNames().length > 1}
-      <button onclick={() => removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
+      <button onclick={() => tabs.removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
     {/if}
     <button title={m.importTitle} onclick={() => picker.click()}>{m.importZip}</button>
     <button
