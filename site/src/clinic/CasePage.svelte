@@ -14,7 +14,7 @@
   import Question from '../lesson/Question.svelte';
   import StorageWarning from '../lesson/StorageWarning.svelte';
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
-  import { lessonState } from '../lesson/state.svelte.ts';
+  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
   import { Model } from '../player/model.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
@@ -49,7 +49,7 @@
   /** Progress is stored in the browser, so it is read only after the component has mounted. */
   let mounted = $state(false);
   /** Reports whether one of the case's tasks is solved. The suffix selects a question, or is '' for the repair. */
-  const isDone = (suffix: string): boolean => mounted && lessonState.isDone('clinic', name + suffix);
+  const isDone = (suffix: string): boolean => mounted && storedProgress.isDone('clinic', name + suffix);
   const propertyAnswered = $derived(isDone('-property'));
   const causeAnswered = $derived(isDone('-moment'));
   const repaired = $derived(isDone(''));
@@ -180,7 +180,7 @@
     revisitingBug = !checked;
     if (!checked?.repaired) return;
 
-    lessonState.markDone('clinic', name);
+    storedProgress.markDone('clinic', name);
 
     await tick();
     ruleSection?.scrollIntoView({ block: 'nearest' });
@@ -199,7 +199,7 @@
         },
         (e: Error) => (loadError = e.message),
       );
-    return lessonState.watchProgress();
+    return storedProgress.watchProgress();
   });
 </script>
 
@@ -209,7 +209,7 @@
   class="repair"
   data={info ? { case: 'on' } : {}}
   navItems={cases.map((s) =>
-    mounted && lessonState.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
+    mounted && storedProgress.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
   )}
   itemLabel={m.all}
   currentItem={name}

@@ -24,15 +24,7 @@
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
-  import LabTabs, { type Notice } from './LabTabs.svelte';
-  import {
-    FolderError,
-    fromZip,
-    
-    MAX_SIZE,
-    toZip,
-    validateFolder,
-  } from '../workbench/folder.ts';
+  import { FolderError, fromZip, MAX_SIZE, toZip, validateFolder } from '../workbench/folder.ts';
   import Icon from '../workbench/Icon.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
@@ -54,6 +46,7 @@
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
+  import LabTabs, { type Notice } from './LabTabs.svelte';
   import LabVerdict from './LabVerdict.svelte';
   import { pathForImport, resetLab } from './labFiles.ts';
   import NameInput, { type NameRequest } from './NameInput.svelte';
@@ -636,7 +629,15 @@
 </CodingLayout>
 
 {#snippet bar()}
-  <LabTabs bind:this={tabs} {project} {workbench} {changeFolder} onopen={showFile} onask={(request) => (nameRequest = request)} onnotice={(shown) => (notice = shown)} />
+  <LabTabs
+    bind:this={tabs}
+    {project}
+    {workbench}
+    {changeFolder}
+    onopen={showFile}
+    onask={(request) => (nameRequest = request)}
+    onnotice={(shown) => (notice = shown)}
+  />
   {#if nameRequest}
     {#key nameRequest}
       <NameInput

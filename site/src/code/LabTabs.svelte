@@ -104,5 +104,12 @@
   }
 </script>
 
-<FileTabs {workbench} files={project.fileNames().filter((name) => !isProvidedFile(name))} others={project.fileNames().filter(isProvidedFile)} {onopen} onrename={renameFile} onremove={removeFile} />
+<FileTabs
+  {workbench}
+  files={project.fileNames().filter((name) => !isProvidedFile(name))}
+  others={project.fileNames().filter(isProvidedFile)}
+  {onopen}
+  onrename={renameFile}
+  onremove={removeFile}
+/>
 <button class="icon" title={m.newFile} aria-label={m.newFile} onclick={newFile}><Icon name="add" /></button>

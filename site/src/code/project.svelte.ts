@@ -117,7 +117,12 @@ export class Project {
   fileNames(): string[] {
     const mainFolder = this.mainFile.replace(/[^/]+$/, '');
     const priority = (n: string): number =>
-      [n.endsWith('raft.go'), n.startsWith(mainFolder), n.endsWith(this.mainFile), n === this.mainFile].lastIndexOf(true);
+      [
+        n.endsWith('raft.go'),
+        n.startsWith(mainFolder),
+        n.endsWith(this.mainFile),
+        n === this.mainFile,
+      ].lastIndexOf(true);
     const group = (n: string): number => Number(isProvidedFile(n));
     return Object.keys(this.files).sort(
       (a, b) => group(a) - group(b) || priority(b) - priority(a) || (a < b ? -1 : 1),

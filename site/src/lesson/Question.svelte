@@ -7,7 +7,7 @@
   import { lessonMessages } from './messages.ts';
   import type { Question } from './scenarios.ts';
   import { shuffledIndexes } from './shuffle.ts';
-  import { lessonState } from './state.svelte.ts';
+  import { storedProgress } from './storedProgress.svelte.ts';
 
   interface Props {
     /** The prefix of the ID under which a solved question is stored, "PREFIX/QUESTION". Usually the lesson's name. */
@@ -39,7 +39,7 @@
   onMount(() => {
     ready = true;
   });
-  const done = $derived(ready && !isReview && lessonState.isDone(lesson, question.id));
+  const done = $derived(ready && !isReview && storedProgress.isDone(lesson, question.id));
 
   /** Whether each choice is selected, by its index in question.choices. */
   let picked = $state<boolean[]>([]);
@@ -98,7 +98,7 @@
 
     submitted = question.choices.map((_, i) => picked[i] ?? false);
     const right = verdict === 'right';
-    if (right && !isReview) lessonState.markDone(lesson, question.id);
+    if (right && !isReview) storedProgress.markDone(lesson, question.id);
     onanswer?.(right, lastPicked);
   }
 </script>

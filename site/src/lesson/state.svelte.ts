@@ -14,13 +14,12 @@
 // displays the run, and its playhead can be at any time that was already simulated.
 //
 // The components are separate Astro islands without a common parent, so they share the singleton `lessonState`. The
-// quiz, the review, the clinic and the home page use the singleton only for the learner's progress. Modify the
+// quiz, the review and the home page use the singleton only for the learner's progress. Modify the
 // singleton only in the browser, because all pages share one instance while the site is built.
 //
 // Times are virtual and in ns, except that the actions in lesson.json use ms.
 
 import { tick, untrack } from 'svelte';
-import { requestPersistentStorage } from '../base/persist.ts';
 import { ActionError, NoWasmError } from '../cluster/api.ts';
 import type { ActionTarget, LiveSession, runActions } from '../cluster/session.ts';
 import { countCompletedActions, targetNodeOf } from '../playground/suggestedAction.ts';
@@ -28,7 +27,6 @@ import { type Solution, scoreLearnerSolution } from './challengeScore.ts';
 import { GoalChecker, type Mistake } from './goals.ts';
 import { initialPageScenario, initialTaskScenario } from './initialScenario.ts';
 import type { LessonPage } from './pages.ts';
-import { type CompletedIds, emptyProgress, type ProgressData, ProgressStore } from './progress.ts';
 import {
   type Lesson,
   parseTimedAction,
@@ -40,6 +38,7 @@ import {
 } from './scenarios.ts';
 import type { Scenario } from './schema.ts';
 import { hasControl, settingOf } from './settingScales.ts';
+import { storedProgress } from './storedProgress.svelte.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
 /** A solution must reach its goal within this time after its last action. */
@@ -136,12 +135,7 @@ class LessonState {
   clusterError = $state('');
   /** The error that stopped "Show me", or ''. */
   solutionError = $state('');
-  /** A reactive copy of the stored progress. It is empty until watchProgress is called or progress is added. */
-  progressData = $state.raw<ProgressData>(emptyProgress());
-  /** The reason why progress is not being saved, or ''. */
-  storageError = $state<ProgressStore['storageError']>('');
 
-  private store: ProgressStore | null = null;
   private goal: GoalChecker | null = null;
   /** The number of records that were passed to the goal checker. */
   private checkedRecords = 0;
@@ -715,65 +709,13 @@ class LessonState {
 
   // ---- Stored progress ----
 
-  private getStore(): ProgressStore {
-    this.store ??= new ProgressStore(() => localStorage);
-    return this.store;
-  }
-
-  /** Copies the store's state to the reactive fields. */
-  private publishProgress(): void {
-    const store = this.getStore();
-    this.progressData = store.all;
-    this.storageError = store.storageError;
-  }
-
-  get done(): CompletedIds {
-    return this.progressData.done;
-  }
-
-  /** Reports whether the learner completed a task or question of a lesson. */
-  isDone(lesson: string, id: string): boolean {
-    return this.done.has(`${lesson}/${id}`);
-  }
-
-  /**
-   * Loads the stored progress, and follows changes from other tabs. Call it from onMount, because it needs a browser.
-   * Returns a function that stops watching.
-   */
-  watchProgress(): () => void {
-    this.publishProgress();
-
-    const load = (): void => {
-      this.getStore().load();
-      this.publishProgress();
-    };
-    const onstorage = (e: StorageEvent): void => {
-      if (ProgressStore.ownsKey(e.key)) load();
-    };
-
-    addEventListener('storage', onstorage);
-    // A page that the browser restores from its back/forward cache has missed the storage events.
-    addEventListener('pageshow', load);
-    return () => {
-      removeEventListener('storage', onstorage);
-      removeEventListener('pageshow', load);
-    };
-  }
-
-  /** Saves a task or question as completed today. */
-  markDone(lesson: string, id: string): void {
-    this.getStore().add(new Set([`${lesson}/${id}`]));
-    this.publishProgress();
-    requestPersistentStorage();
-  }
-
-  /** Merges `update` into the stored progress. Returns the number of newly completed IDs. */
-  mergeProgress(update: Partial<ProgressData>): number {
-    const n = this.getStore().merge({ ...emptyProgress(), ...update });
-    this.publishProgress();
-    requestPersistentStorage();
-    return n;
-  }
+  readonly progressData = $derived(storedProgress.progressData);
+  readonly storageError = $derived(storedProgress.storageError);
+  readonly done = $derived(storedProgress.done);
+  readonly isDone = storedProgress.isDone.bind(storedProgress);
+  readonly watchProgress = storedProgress.watchProgress.bind(storedProgress);
+  readonly markDone = storedProgress.markDone.bind(storedProgress);
+  readonly mergeProgress = storedProgress.mergeProgress.bind(storedProgress);
 }
 
 export const lessonState = new LessonState();

@@ -1,6 +1,6 @@
 <script lang="ts">
   // The draggable edge of a pane, with the keys of ARIA's window splitter. A double click restores the default size.
-  // A library of panes would not fit into the size budget of the clinic's pages.
+  // A library of panes would add 11 kB to the clinic's pages, and can't size a pane by its content.
   import type { PaneName, Panes } from './panes.svelte.ts';
 
   interface Props {

@@ -52,7 +52,13 @@ test('a laptop shows 28 lines of code, and 20 together with a failure’s cause'
   await page.locator('.text').press('ControlOrMeta+Enter');
   await page.locator('.failure[aria-busy=false] .cause').waitFor();
   await page.locator('.live [data-test]').waitFor();
-  for (const part of ['.failure > h2', '.cause > p', '.cause .line', '.cm-wrong'])
+  for (const part of [
+    '.failure > h2',
+    '.cause > p',
+    '.cause .line',
+    '.failure > .actions button',
+    '.cm-wrong',
+  ])
     assert.ok(await isUncovered(page.locator(part).first()), part);
   await assertLines(20, 'with a failure');
   const sentence = await page.locator('.failure > h2').innerText();
@@ -142,7 +148,6 @@ test('with zoom, a step keeps the cursor, the verdict and the focus in view', as
   }
 
   for (const key of ['Escape', 'Tab']) await page.keyboard.press(key);
-  await page.locator('.runbar .main').focus();
   assert.equal(await page.locator(':focus').evaluate((e) => getComputedStyle(e).outlineOffset), '2px');
   await page.keyboard.press('Enter');
   assert.ok(await isUncovered(page.locator('.passed h2')));

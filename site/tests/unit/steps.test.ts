@@ -96,6 +96,8 @@ test('a verdict names both exercises that share a function', () => {
       stale: false,
       ongo() {},
       onwatch: undefined,
+      onsource() {},
+      files: {},
     };
     const { body } = render(ExerciseVerdict, { props });
     return [/<h2[^>]*>([^<]*)/, /href="#(\w+)/].map((part) => part.exec(body)?.[1]);
@@ -120,6 +122,8 @@ test('a verdict describes its test case, also if two exercises share the functio
       stale: false,
       ongo() {},
       onwatch: undefined,
+      onsource() {},
+      files: {},
     };
     const { body } = render(ExerciseVerdict, {
       props: { lang: 'en', blamed, exercises: steps, currentNumber: open, ...rest },
