@@ -206,7 +206,7 @@
 <CodingLayout
   {lang}
   {panes}
-  class="repair"
+  class="repair whole-files"
   data={info ? { case: 'on' } : {}}
   navItems={cases.map((s) =>
     mounted && storedProgress.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
