@@ -49,11 +49,6 @@ test('a rewrite fails until it is right, survives a reload, and leaves the steps
   await type(ANSWER);
   await steps.check();
   assert.match(await page.locator('.failed > h2').innerText(), /^The test election\/\w+ fails/);
-  // As in a lab, the cause quotes its line, the editor marks it, and the cluster shows the failed run.
-  const quoted = await page.locator('.failed .cause .line code').first().innerText();
-  assert.notEqual(quoted, '');
-  await page.locator('.cm-wrong', { hasText: quoted }).waitFor();
-  await page.locator('.live [data-test^="election/"]').waitFor();
 
   await page.reload();
   await type('\nreply.VoteGranted = true');
@@ -79,6 +74,15 @@ test('a rewrite fails until it is right, survives a reload, and leaves the steps
     after['exams/election/election.go']!,
     /rf\.seeTerm\(args\.Term\)[^}]*\}[^}]*VoteGranted = true/,
   );
+});
+
+test('a failed rewrite quotes its line, marks it in the editor, and shows its run', async () => {
+  await steps.fromWorkingCode();
+  await type('reply.Term = rf.log[99].Term');
+  await steps.check();
+  assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+\s+reply\.Term = rf\.log/);
+  await page.locator('.cm-wrong', { hasText: 'rf.log[99]' }).waitFor();
+  await page.locator('.live[data-busy=false] [data-test^="election/"]').waitFor();
 });
 
 test('a rewrite can be skipped or begun again, and comes back from a zip', async () => {
