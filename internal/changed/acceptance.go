@@ -52,7 +52,7 @@ var acceptanceTable = []acceptanceRow{
 		"grader/advice.go grader/panics.go grader/script/advice.go grader/script/pauses.go",
 		"advice deductions pauses tolerated work",
 	},
-	{"grader/latent.go grader/coursetester.go grader/batch/grade_latent.go", "coursetester latent"},
+	{"grader/latent.go grader/coursetester.go grader/internal/score grader/batch/grade_points.go", "coursetester latent"},
 	{"grader/check grader/internal/protocol/tester grader/internal/score grader/legacy.go", "coursetester"},
 	{"grader/race grader/races.go grader/internal/analysis/racedetector", "race"},
 

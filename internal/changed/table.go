@@ -35,7 +35,8 @@ const (
 var table = []tableRow{
 	// Documents.
 	{"docs/instructors/*/* .github", "test-cmd"},
-	{"docs *.md labs/*/handout site/README.md grader/testdata/*.md LICENSE", "test-docs"},
+	{"docs/students labs/*/handout", "test-docs; test-browser FILES=links"},
+	{"docs *.md site/README.md grader/testdata/*.md LICENSE", "test-docs"},
 
 	// Tests and fixtures. The rest of grader/testdata, such as the correct solutions, is used by all kinds of tests,
 	// so a change there runs everything.
@@ -59,7 +60,7 @@ var table = []tableRow{
 
 	// The command and the grader.
 	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
-	{"grader/latent.go grader/batch/grade_latent.go", "test-batch; " + ownTests},
+	{"grader/latent.go grader/internal/score grader/batch/grade_points.go", "test-batch; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
 	{"grader/race grader/races.go grader/internal/analysis/racedetector", "test-cmd RUN=Scripts; " + ownTests},
