@@ -74,6 +74,7 @@ var acceptanceTable = []acceptanceRow{
 
 	// The labs, the exercises, the documents and the planted bugs.
 	{"labs/*/*.star", "handouts"},
+	{"grader/variables.go grader/internal/analysis/roles", "replaylogs"},
 	{"labs/raft/*.star", "coverage"},
 	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame internal/repair", "clinic hunt"},
 	{"docs/students/mit-*.md labs/*/handout", "differences handouts"},
