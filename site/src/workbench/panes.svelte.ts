@@ -1,8 +1,8 @@
 // The sizes of a coding page's panes. The browser remembers them separately for the labs, the steps and the clinic.
 
 /**
- * With three columns, 'text' and 'cluster' are beside the editor. With two, the left column is 'side'. The 'editor'
- * has no size of its own, because it takes the room that the others leave.
+ * With three columns, 'text' and 'cluster' are next to the editor. With two, the left column is 'side'. The 'editor'
+ * has no stored size, because it takes the room that the others leave.
  */
 export type PaneName = 'text' | 'cluster' | 'side' | 'result' | 'editor';
 
