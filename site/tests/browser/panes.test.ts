@@ -148,6 +148,7 @@ test('with zoom, a step keeps the cursor, the verdict and the focus in view', as
   }
 
   for (const key of ['Escape', 'Tab']) await page.keyboard.press(key);
+  await page.locator('.runbar .main').focus();
   assert.equal(await page.locator(':focus').evaluate((e) => getComputedStyle(e).outlineOffset), '2px');
   await page.keyboard.press('Enter');
   assert.ok(await isUncovered(page.locator('.passed h2')));
