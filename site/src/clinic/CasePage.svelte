@@ -14,7 +14,7 @@
   import Question from '../lesson/Question.svelte';
   import StorageWarning from '../lesson/StorageWarning.svelte';
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
-  import { lessonState } from '../lesson/state.svelte.ts';
+  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
   import { Model } from '../player/model.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
@@ -24,6 +24,7 @@
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
+  import { Panes } from '../workbench/panes.svelte.ts';
   import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, findCauseSteps, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 
@@ -44,10 +45,11 @@
   let { lang, name, clinicCase, runUrl, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
+  const panes = new Panes('clinic');
   /** Progress is stored in the browser, so it is read only after the component has mounted. */
   let mounted = $state(false);
   /** Reports whether one of the case's tasks is solved. The suffix selects a question, or is '' for the repair. */
-  const isDone = (suffix: string): boolean => mounted && lessonState.isDone('clinic', name + suffix);
+  const isDone = (suffix: string): boolean => mounted && storedProgress.isDone('clinic', name + suffix);
   const propertyAnswered = $derived(isDone('-property'));
   const causeAnswered = $derived(isDone('-moment'));
   const repaired = $derived(isDone(''));
@@ -178,7 +180,7 @@
     revisitingBug = !checked;
     if (!checked?.repaired) return;
 
-    lessonState.markDone('clinic', name);
+    storedProgress.markDone('clinic', name);
 
     await tick();
     ruleSection?.scrollIntoView({ block: 'nearest' });
@@ -197,16 +199,17 @@
         },
         (e: Error) => (loadError = e.message),
       );
-    return lessonState.watchProgress();
+    return storedProgress.watchProgress();
   });
 </script>
 
 <CodingLayout
   {lang}
-  class="repair"
+  {panes}
+  class="repair whole-files"
   data={info ? { case: 'on' } : {}}
   navItems={cases.map((s) =>
-    mounted && lessonState.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
+    mounted && storedProgress.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
   )}
   itemLabel={m.all}
   currentItem={name}
@@ -293,7 +296,7 @@
       {#await import('./RepairEditor.svelte')}
         <p class="loading" data-loading><progress aria-label={m.test}></progress></p>
       {:then { default: Repair }}
-        <Repair {lang} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
+        <Repair {lang} {panes} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
       {/await}
     {/if}
   {/snippet}
@@ -392,9 +395,9 @@
     display: none;
   }
   /* On a phone, the run stays in view while the learner answers the questions. */
-  @media (max-width: 45rem) {
+  @media (max-width: 36rem) {
     :global(.repair[data-without="write"] > .cluster) {
-      --cluster-on-phone: 46dvh;
+      --cluster-on-phone: min(28rem, 58dvh);
       position: sticky;
       inset-block-start: 0;
       z-index: 1;

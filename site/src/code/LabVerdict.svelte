@@ -7,11 +7,12 @@
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
-  import { LAB_PARTS } from '../workbench/labs.ts';
+  import { LAB_PARTS, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
   import Advice from './Advice.svelte';
   import CauseChanges from './CauseChanges.svelte';
+  import PointNotes from './PointNotes.svelte';
   import { encodeSubmission } from './submission.ts';
   import TestList from './TestList.svelte';
   import { countTestChanges } from './testChanges.ts';
@@ -93,7 +94,7 @@
     (graded?.version === version ? findings.filter((f) => !isShownInRace(f)).length : 0) +
       (races?.races.length ?? 0),
   );
-  const passedPart = $derived(verdict && grading.passedPart(part, lab));
+  const passedPart = $derived(verdict && grading.passedPart(partOfPage(part), lab));
   /** The name of the next part, which may belong to the next lab. */
   const nextPart = $derived.by(() => {
     const all = Object.values(LAB_PARTS).flat();
@@ -105,8 +106,8 @@
       'grade',
       pageLab === 'raft' ? '' : `--lab ${pageLab}`,
       verdict?.result.raft === 'reference' ? '--raft reference' : '',
-      part,
-      `${pageLab}/`,
+      partOfPage(part),
+      `${pageLab}.zip`,
     ]
       .filter(Boolean)
       .join(' '),
@@ -122,9 +123,6 @@
 {:else if huntResult}
   <p>{m.huntNothing(huntResult.scenarios)}</p>
 {/if}
-{#if verdict && graded && 'files' in graded.subject && graded.version !== version}
-  <p class="told">{m.stale}</p>
-{/if}
 <div role="status">
   {#if verdict}
     {@const { result } = verdict}
@@ -137,15 +135,17 @@
       expanded && result.max > 0 && m.points(formatPoints(result.points), formatPoints(result.max)),
       warningCount > 0 && m.warnings(warningCount),
       result.raft === 'reference' && m.onCore,
+      graded && 'files' in graded.subject && graded.version !== version && m.stale,
     ].filter(Boolean)}
     <div
       class="card verdict"
       class:passed={result.status === 'passed'}
-      class:better
+      class:wrong={result.status !== 'passed' && !better}
       data-status={result.status}
     >
       <div class="head">
         <h2>{changed ? m.gain(testChanges.fixed, testChanges.broke) : count}</h2>
+        <span class="notes">{notes.join(' · ')}</span>
         <button
           type="button"
           class="link full"
@@ -155,8 +155,8 @@
           <span aria-hidden="true">{expanded ? '▾' : '▸'}</span> {m.fullReport}
         </button>
       </div>
-      {#if notes.length > 0}
-        <p>{notes.join(' · ')}</p>
+      {#if expanded}
+        <PointNotes {lang} {result} />
       {/if}
       {#if passedPart && nextPart}
         <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
@@ -206,12 +206,14 @@
 {/if}
 
 <style>
-  .verdict.better:not(.passed) {
-    background: var(--now-soft);
+  .notes {
+    flex: 1 1 auto;
+    color: var(--quiet);
   }
   .head {
     display: flex;
-    gap: 1rem;
+    flex-wrap: wrap;
+    gap: 0 0.7rem;
     align-items: baseline;
     justify-content: space-between;
   }
