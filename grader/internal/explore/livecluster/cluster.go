@@ -98,9 +98,13 @@ func (c *Cluster) NewScenario(servers int, seed uint64) Scenario {
 		if t.Servers == 1 || sc.GroupSize > 0 {
 			sc.Servers = t.Servers
 		}
-		// A sharded service can't answer a client until a configuration assigns the shards to its groups.
+		// A sharded service can't answer a client until a configuration assigns the shards to its groups. Since
+		// 2025, the first group starts with all shards, so the second one must get its share in a later change.
 		if hasTwoReplicaGroups(t) {
-			actions = append(actions, Action{Line: `c.ask(0, "Join", 100, 101, wait = False)`})
+			actions = append(actions,
+				Action{Line: `c.ask(0, "Join", 100, wait = False)`},
+				Action{At: sim.Second, Line: `c.ask(0, "Join", 101, wait = False)`},
+			)
 		}
 	}
 	return Scenario{Setup: setupOf(sc), Actions: actions}

@@ -1,6 +1,7 @@
 package livecluster_test
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -16,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// A sharded service starts with two replica groups and a configuration, so a client's request reaches a group.
+// A sharded service starts with two replica groups and a configuration, and both groups serve their keys.
 func TestShardedServiceStartsConfigured(t *testing.T) {
 	tier.Long(t)
 	// The reference Raft replaces package raft, but the package must exist.
@@ -34,16 +35,33 @@ func TestShardedServiceStartsConfigured(t *testing.T) {
 	defer s.Close()
 
 	scenario := s.NewScenario(5, 1)
-	scenario.Actions = append(scenario.Actions, livecluster.Action{At: sim.Second, Line: `c.get(1, "k", wait = False)`})
-	u := play(s, scenario, 0, 3*sim.Second)
+	keys := []string{"a", "b", "c", "d", "k", "x"}
+	at := 3 * sim.Second
+	for _, key := range keys {
+		line := fmt.Sprintf("c.get(1, %q, wait = False)", key)
+		scenario.Actions = append(scenario.Actions, livecluster.Action{At: at, Line: line})
+		at += sim.Second / 2
+	}
+	u := play(s, scenario, 0, at)
 	if u.Servers != 9 || u.GroupSize != 3 {
 		t.Fatalf("got %d servers in groups of %d, want 9 in groups of 3", u.Servers, u.GroupSize)
 	}
 
-	isReplyFromGroup := func(r sim.Record) bool {
-		return r.Kind == sim.RecReceive && r.Node == u.Servers+1 && r.Peer >= u.GroupSize
+	client := u.Servers + 1
+	returned := 0
+	var groups []int
+	for _, r := range u.Trace.Records {
+		if r.Kind == sim.RecReturn && r.Peer == client {
+			returned++
+		}
+		if r.Kind == sim.RecReceive && r.Node == client {
+			groups = append(groups, r.Peer/u.GroupSize)
+		}
 	}
-	if !slices.ContainsFunc(u.Trace.Records, isReplyFromGroup) {
-		t.Error("no replica group answered client 1")
+	if returned != len(keys) {
+		t.Errorf("%d of %d calls of Get returned", returned, len(keys))
+	}
+	if !slices.Contains(groups, 1) || !slices.Contains(groups, 2) {
+		t.Errorf("got replies from the groups %v, want both 1 and 2", groups)
 	}
 }
