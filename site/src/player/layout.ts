@@ -354,6 +354,7 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
  * straight paths would overlap for the two directions of a link.
  */
 const BENDS = [8, 40, -40, 72, -72, 104, -104, 136, -136, 168, -168];
+const SLIGHT_BEND = 72;
 
 /** Returns the path of a message from the sender's edge to the receiver's edge, curving around other servers. */
 export function messagePath(l: Layout, from: number, to: number, servers: number): MessagePath {
@@ -389,17 +390,25 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
     };
 
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
+  // The logs are on the outside of the two rows, so a path within a row swerves towards the other row.
+  const inOneRow = l.groupAreas.length === 0 && from < servers && l.logsAbove[from] === l.logsAbove[to];
+  const inwards = l.logsAbove[from] ? dx : -dx;
+  const bends = BENDS.filter((by, i) => i === 0 || !inOneRow || by * inwards > 0);
+
   // A link inside a partition also bends around the corners of the border, if a slight bend is enough.
   if (l.partitionBorders.length > 0) {
     const isFree = (path: MessagePath): boolean =>
       clearance(path, others) > l.radius + 8 && !touchesBorder(path, l.partitionBorders);
-    const path = BENDS.slice(0, 5).map(bentPath).find(isFree);
+    const path = bends
+      .filter((by) => Math.abs(by) <= SLIGHT_BEND)
+      .map(bentPath)
+      .find(isFree);
     if (path) return path;
   }
 
   let best = bentPath(BENDS[0]!);
   let bestClearance = -1;
-  for (const by of BENDS) {
+  for (const by of bends) {
     const path = bentPath(by);
     const pathClearance = clearance(path, others);
     if (pathClearance > l.radius + 8) return path;

@@ -210,7 +210,10 @@ function placeServers(
       y: area.y + area.height * (n <= 2 ? 0.3 : upper[i] ? bend : 1 - bend),
     };
   });
-  return { positions, upper, logWidth: columnWidth - (columnWidth > 240 ? 36 : 8) };
+
+  // Two logs at the same height need a clear gap, or they read as one. In a row of three, the heights differ.
+  const gap = columnWidth > 240 ? 36 : columns === 2 ? 22 : 8;
+  return { positions, upper, logWidth: columnWidth - gap };
 }
 
 /** Estimates a text's width, counting Chinese characters as wide. Measuring it would force a layout in every frame. */
