@@ -37,7 +37,14 @@
         {:else if item === 'candidate' || item === 'preCandidate'}
           <path class={item === 'candidate' ? 'full' : 'open'} d="M0 -11L11 0L0 11L-11 0Z" />
         {:else if item === 'committed' || item === 'uncommitted'}
-          <rect class={item === 'committed' ? 'full' : 'open'} x="-8" y="-10" width="16" height="20" rx="3" />
+          <rect
+            class={item === 'committed' ? 'full' : 'open'}
+            x="-10"
+            y="-10"
+            width="20"
+            height="20"
+            rx="4"
+          />
         {:else if item === 'vote'}
           <circle class="full" r="6" />
         {:else if item === 'heartbeat'}
@@ -104,6 +111,9 @@
     fill: var(--plate);
     stroke: var(--t);
     stroke-width: 2.5;
+  }
+  rect.open {
+    fill: color-mix(in srgb, var(--t) 20%, var(--plate));
   }
   .shard {
     fill: var(--plate);

@@ -66,7 +66,14 @@
       {#if c.kind !== 'gap'}
         <rect class="box" x={-c.width / 2} width={c.width} {height} rx="5" />
       {/if}
-      <text y={height * (c.kind === 'earlier' ? 0.65 : 0.5)}>{c.text}</text>
+      <!-- A cell's width is an estimate. In a wide font, a long command would run into the next cell. -->
+      <text
+        y={height * (c.kind === 'earlier' ? 0.65 : 0.5)}
+        textLength={c.text.length > 8 ? c.width - (small ? 6 : 10) : undefined}
+        lengthAdjust="spacingAndGlyphs"
+      >
+        {c.text}
+      </text>
       {#if c.term > 0 || c.kind === 'snapshot'}
         <text class="detail" y={height * 0.88}>
           {c.kind === 'entry' ? m.termShort(c.term) : `1–${c.index}`}

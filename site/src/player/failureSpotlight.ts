@@ -11,7 +11,7 @@ import { Kind, type TraceRecord } from './trace.ts';
 /** The log indexes that a violation is about, and what the servers did there. */
 export interface LogEvidence {
   indexes: number[];
-  /** The only server whose log matters. Without it, the logs of the violator's whole group are compared. */
+  /** The only server whose log matters. Without it, all logs are compared. */
   only?: number;
   events: Spotlight['events'];
 }
@@ -55,14 +55,11 @@ function findIndexes(m: PlayerMessages, model: Model, at: number): LogEvidence |
     const decoded = model.run?.formatPayload(model.first + past.lastIndexOf(r));
     // A test's commands are encoded, and stay unreadable until the run is decoded.
     const command = model.graded ? decoded || '?' : formatEntry(r.data);
-    return { node: r.node, lines: m.evidence.applied(shortenCommand(unquote(command)), index) };
+    return { node: r.node, lines: m.evidence.applied(shownCommand(command), index) };
   };
   const events: Spotlight['events'] = [];
   if (start)
-    events.push({
-      node: start.node,
-      lines: m.evidence.accepted(shortenCommand(unquote(start.command)), index),
-    });
+    events.push({ node: start.node, lines: m.evidence.accepted(shownCommand(start.command), index) });
   else if (ownApply?.index === index) events.push(applied(ownApply));
 
   const earlier = applies.filter((r) => r.index === index && r !== ownApply);
@@ -81,7 +78,7 @@ function indexesArePositions(model: Model, at: number): boolean {
   if (!start?.answer) return true;
   const { log, base } = model.stateAfter(model.countAt(start.answer.t)).nodes[start.node]!;
   const entry = log[start.answer.index - base - 1];
-  return !entry || shortenCommand(formatEntry(entry.data)) === shortenCommand(unquote(start.command));
+  return !entry || shortenCommand(formatEntry(entry.data)) === shownCommand(start.command);
 }
 
 /** Returns the accepted call of Start that the violation in record number `at` is about, if any. */
@@ -98,7 +95,7 @@ function findStart(model: Model, property: string, at: number): Proposal | undef
   return attempts.find((p) => t - p.t >= OVERDUE_NS);
 }
 
-const unquote = (command: string): string => command.replace(/^"|"$/g, '');
+const shownCommand = (decoded: string): string => shortenCommand(decoded.replace(/^"|"$/g, ''));
 
 /** Returns the index that a server applied out of order, and those that it skipped. Its log begins after `base`. */
 function findWrongOrder(
@@ -108,16 +105,23 @@ function findWrongOrder(
   base: number,
 ): LogEvidence | null {
   const kinds: number[] = [Kind.Boot, Kind.Apply, Kind.ApplySnapshot];
-  const [before, last] = past.filter((r) => r.node === node && kinds.includes(r.kind)).slice(-2);
-  if (!before || last?.kind !== Kind.Apply || last.t !== t) return null;
+  const earlier = past.filter((r) => r.node === node && kinds.includes(r.kind));
+  const last = earlier.pop();
+  if (earlier.length === 0 || last?.kind !== Kind.Apply || last.t !== t) return null;
 
-  const previous = before.kind === Kind.Boot ? 0 : before.index;
+  let previous = 0;
+  for (const r of earlier) {
+    if (r.kind === Kind.Boot) previous = 0;
+    // Some tests tolerate a repeated entry. It doesn't change which index is next.
+    else if (r.kind === Kind.ApplySnapshot || r.index > previous) previous = r.index;
+  }
+
   const length = Math.min(MAX_SKIPPED, last.index - previous - 1);
   const events = [{ node, lines: m.evidence.outOfOrder(last.index, previous + 1) }];
   const saved = past.findLast((r) => r.node === node && r.kind === Kind.Save);
   if (base > previous && saved?.more.length === 0) events.push({ node, lines: [m.evidence.noSnapshot] });
   return {
-    indexes: [...Array.from({ length }, (_, i) => previous + 1 + i), last.index],
+    indexes: [...Array.from({ length }, (_, i) => previous + 1 + i), last.index].filter((index) => index > 0),
     only: node,
     events,
   };

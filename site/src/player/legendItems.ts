@@ -1,5 +1,5 @@
 // This file selects the symbols that the legend (Legend.svelte) explains.
-import type { ClusterState, InFlightMessage, Model } from './model.ts';
+import { type ClusterState, type InFlightMessage, type Model, shownCommit } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Role } from './trace.ts';
 
@@ -36,10 +36,10 @@ export function visibleLegendItems(model: Model, state: ClusterState): LegendIte
   const shown: Record<LegendItem, boolean> = {
     follower: hasRole(Role.Follower),
     leader: hasRole(Role.Leader),
-    committed: servers.some((s) => s.up && s.commit > s.base),
+    committed: servers.some((s) => shownCommit(s) > s.base),
     heartbeat: hasRole(Role.Leader),
     down: servers.some((s) => !s.up),
-    uncommitted: servers.some((s) => s.log.length > (s.up ? Math.max(0, s.commit - s.base) : 0)),
+    uncommitted: servers.some((s) => s.log.length > Math.max(0, shownCommit(s) - s.base)),
     candidate: hasRole(Role.Candidate),
     preCandidate: hasRole(Role.PreCandidate),
     ballot: election,

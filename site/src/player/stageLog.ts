@@ -41,10 +41,10 @@ export const shortenCommand = (text: string, length = MAX_COMMAND_LENGTH): strin
 
 export function commandText(m: PlayerMessages, data: Uint8Array, length = MAX_COMMAND_LENGTH): string {
   // The times of a lease, as in "lock 410-2410", are on the server's card.
-  return shortenCommand(
-    translateOperation(m, formatEntry(data, 80).replace(/^lock \d+-\d+$/, 'lock')),
-    length,
-  );
+  const text = formatEntry(data, 160).replace(/^lock \d+-\d+$/, 'lock');
+  // A service's command is a struct that often begins with long IDs. Its strings, such as the key, say more.
+  const strings = text.startsWith('{') ? [...text.matchAll(/"((?:[^"\\]|\\.)*)"/g)].map((s) => s[1]) : [];
+  return shortenCommand(strings.filter(Boolean).join(' ') || translateOperation(m, text), length);
 }
 
 /** Describes a log for screen readers, as in "2 entries, 1 committed: a (term 1), b (term 2)". */

@@ -7,9 +7,10 @@ import type { LogChange } from '../../src/base/go.d.ts';
 import { DecodedRun, type RunInfo } from '../../src/player/decodedRun.ts';
 import { formatEntry } from '../../src/player/describe.ts';
 import { failureSpotlight, findLogEvidence } from '../../src/player/failureSpotlight.ts';
+import { visibleLegendItems } from '../../src/player/legendItems.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model, type NodeState, newNode } from '../../src/player/model.ts';
-import { describeLog, isLit, layOutLog } from '../../src/player/stageLog.ts';
+import { commandText, describeLog, isLit, layOutLog } from '../../src/player/stageLog.ts';
 import { decodeTrace, Kind } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
 import { divideFurther } from '../../src/playground/divide.ts';
@@ -92,6 +93,27 @@ test('nothing lights up if a hidden empty entry shifts the commands in the log',
   assert.deepEqual([spotlight!.slots, spotlight!.events.length], [[], 1]);
 });
 
+test('a wrong order counts from the highest applied index, and index 0 is no entry', () => {
+  const { records } = openCase('06-skipped.run').model;
+  const violation = records.find((r) => r.kind === Kind.Violation)!;
+  for (const [applied, lit, label] of [
+    [[1, 2, 3, 2, 5], [4, 5], 'index 4 was next, applied index 5'],
+    [[1, 2, 2], [2], 'index 3 was next, applied index 2'],
+    [[0], [], 'index 1 was next, applied index 0'],
+  ] as const) {
+    const model = new Model(3, 0, undefined, true);
+    const applies = applied.map((index) => ({ ...violation, kind: Kind.Apply, index }));
+    model.append([{ ...violation, kind: Kind.Boot }, ...applies, violation]);
+    const { indexes, events } = findLogEvidence(m, model, model.count - 1)!;
+    assert.deepEqual([indexes, events[0]!.lines.join(' ')], [lit, label]);
+  }
+});
+
+test('if commitIndex is unknown, the legend explains the applied entries as committed', () => {
+  const { model, state } = openCase('05-too-sure.run', (logs) => logs.map((c) => ({ ...c, commit: 0 })));
+  assert.ok(visibleLegendItems(model, state).includes('committed'));
+});
+
 function serverWith(base: number, commands: string): NodeState {
   const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
   return { ...newNode(), up: true, base, log };
@@ -117,6 +139,13 @@ test('a snapshot is drawn before the entries if the row has room for it', () => 
   assert.equal(row(3, ''), 'snapshot');
   assert.equal(row(3, 'de'), 'snapshot,d,e');
   assert.equal(row(3, 'defg'), '+3,d,e,f,g');
+});
+
+test('an entry shows the strings of a struct instead of its IDs', () => {
+  const shown = (command: string): string => commandText(m, new TextEncoder().encode(command));
+  assert.equal(shown('{2 1704067200253480327 {"Put" "x" "" "1"}}'), 'Put x 1');
+  assert.equal(shown('{2 17}'), '{2 17}');
+  assert.equal(shown('say "a"'), 'say "a"');
 });
 
 test('a description lists a short log, also of a crashed server', () => {
