@@ -354,7 +354,8 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
  * straight paths would overlap for the two directions of a link.
  */
 const BENDS = [8, 40, -40, 72, -72, 104, -104, 136, -136, 168, -168];
-const SLIGHT_BEND = 72;
+/** The offsets for a path within one row of servers. The smallest fits between the rows of a low stage. */
+const INWARD_BENDS = [40, 72, 18];
 
 /** Returns the path of a message from the sender's edge to the receiver's edge, curving around other servers. */
 export function messagePath(l: Layout, from: number, to: number, servers: number): MessagePath {
@@ -392,17 +393,14 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
   // The logs are on the outside of the two rows, so a path within a row swerves towards the other row.
   const inOneRow = l.groupAreas.length === 0 && from < servers && l.logsAbove[from] === l.logsAbove[to];
-  const inwards = l.logsAbove[from] ? dx : -dx;
-  const bends = BENDS.filter((by, i) => i === 0 || !inOneRow || by * inwards > 0);
+  const inwards = Math.sign(l.logsAbove[from] ? dx : -dx);
+  const bends = inOneRow ? [BENDS[0]!, ...INWARD_BENDS.map((by) => by * inwards)] : BENDS;
 
   // A link inside a partition also bends around the corners of the border, if a slight bend is enough.
   if (l.partitionBorders.length > 0) {
     const isFree = (path: MessagePath): boolean =>
       clearance(path, others) > l.radius + 8 && !touchesBorder(path, l.partitionBorders);
-    const path = bends
-      .filter((by) => Math.abs(by) <= SLIGHT_BEND)
-      .map(bentPath)
-      .find(isFree);
+    const path = bends.slice(0, 5).map(bentPath).find(isFree);
     if (path) return path;
   }
 

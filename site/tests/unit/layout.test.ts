@@ -187,11 +187,11 @@ test('in a box of any size, no server or log touches another one or leaves the v
       }
 });
 
-test('on a phone, the messages between the ends of the upper row stay below the log in its middle', () => {
+test('on a phone, the messages between the ends of the upper row stay between the rows', () => {
   for (let height = 220; height <= 500; height += 10) {
     const l = computeLayout(5, 0, new Uint8Array(25), 390, height, 54);
     for (const path of [messagePath(l, 1, 4, 5), messagePath(l, 4, 1, 5)])
-      assert.ok(path(0.5).y > l.positions[0]!.y, `height ${height}`);
+      assert.ok(path(0.5).y > l.positions[0]!.y && path(0.5).y < l.positions[2]!.y, `height ${height}`);
   }
 });
 
