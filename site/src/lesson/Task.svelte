@@ -95,6 +95,8 @@
     lessonState.recordPrediction(task, choice);
     await tick();
     box.scrollIntoView({ block: 'nearest' });
+    // In a low window, the task is taller than the text's pane.
+    box.querySelector('.next')?.scrollIntoView({ block: 'nearest' });
   }
 </script>
 

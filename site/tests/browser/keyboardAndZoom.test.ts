@@ -84,6 +84,30 @@ test('at 200 % zoom, the text, the cluster and “Next” are in view together',
   await page.close();
 });
 
+test('200 % zoom enlarges the labels, and a prediction brings the first instruction into view', async () => {
+  const page = await openWithProgress('lessons/short/#scene-10', []);
+  await page.waitForSelector('[data-cluster=on] .node');
+  await playStory(page);
+  await page.locator('.task.mine .choice').first().press('Enter');
+  const item = await boundsOf(page.locator('.task.mine .next'));
+  const pane = await boundsOf(page.locator('.lesson > .text'));
+  assert.ok(item.top >= pane.top && item.bottom <= pane.bottom);
+
+  const labelHeights = () =>
+    Promise.all(
+      ['.token .name', '.token .term', '.entry text'].map(
+        async (label) => (await boundsOf(page.locator(`.lesson-stage ${label}`).first())).height,
+      ),
+    );
+  const zoomed = await labelHeights();
+  await page.setViewportSize({ width: 2 * ZOOMED.width, height: 2 * ZOOMED.height });
+  // Only the large stage numbers its entries.
+  await page.waitForSelector('.lesson-stage .entry .index');
+  for (const [i, height] of (await labelHeights()).entries())
+    assert.ok(2 * zoomed[i]! > height, `${zoomed[i]} pixels at 200 %, and ${height} at 100 %`);
+  await page.close();
+});
+
 test('“Next” shows all text after a solved task before it turns the page', async () => {
   const page = await openWithProgress('lessons/short/#scene-5', ['06-terms-and-elections/king-maker']);
   await page.waitForSelector('[data-cluster=on] .node');
