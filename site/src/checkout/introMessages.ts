@@ -6,6 +6,7 @@ const en = {
   title: 'Test your 6.5840 code',
   description:
     'Open your checkout of MIT 6.5840 or 6.824, and pick a part. You get repeatable tests, and a report that explains a failure.',
+  guide: 'What works, and how our tests differ from MIT’s',
   drop: 'Drop your folder, .zip or .tar.gz here',
   chooseFolder: 'Choose a folder',
   chooseArchive: 'Choose an archive',
@@ -19,6 +20,7 @@ const zh: typeof en = {
   question: '在做 MIT 的实验？',
   title: '测试你的 6.5840 代码',
   description: '打开你的 MIT 6.5840 或 6.824 代码，选择一个部分。测试可以重现，报告会解释失败的原因。',
+  guide: '支持的范围，以及与 MIT 测试的区别（英文）',
   drop: '把文件夹、.zip 或 .tar.gz 拖到这里',
   chooseFolder: '选择文件夹',
   chooseArchive: '选择压缩包',
