@@ -19,6 +19,7 @@
   const { contents, choice, progress, error, report } = $derived(session);
   const failures = $derived(Object.entries(session.failures));
   let results: HTMLElement;
+  let runButton = $state<HTMLElement>();
   let hasRun = $state(false);
 
   $effect(() => {
@@ -31,6 +32,12 @@
     hasRun = true;
     await tick();
     results.scrollIntoView();
+  }
+
+  function cancel(): void {
+    // The pressed button is about to disappear.
+    runButton?.focus();
+    session.cancel();
   }
 </script>
 
@@ -76,7 +83,9 @@
 <div class="results" class:tall={hasRun} data-busy={session.busy} bind:this={results}>
   {#if contents}
     <div class="row">
-      <button type="button" class="btn main" onclick={run}>{m.run(choice.part || choice.lab)}</button>
+      <button type="button" class="btn main" onclick={run} bind:this={runButton}>
+        {m.run(choice.part || choice.lab)}
+      </button>
       {#if session.lab?.onRaft}
         <label><input type="checkbox" bind:checked={session.onReference}> {m.onReference}</label>
       {/if}
@@ -92,7 +101,7 @@
         <span class="note">{progress.text}</span>
       {/if}
       {#if contents && !report}
-        <button type="button" class="btn" onclick={() => session.cancel()}>
+        <button type="button" class="btn" onclick={cancel}>
           {codeMessages(lang).cancel}
         </button>
       {/if}

@@ -109,9 +109,7 @@ export class CheckoutSession {
 
     this.task.abort();
     if (this.grading) this.pool.cancel();
-    this.reporter?.client.terminate();
-    this.reporter = undefined;
-    this.report = undefined;
+    this.stopReporter();
     this.busy = false;
     this.setStatus(this.m.cancelled);
   }
@@ -133,6 +131,7 @@ export class CheckoutSession {
       await work((promise) => Promise.race([aborted, promise]));
     } catch (e) {
       if (signal.aborted) return;
+      this.stopReporter();
       this.showError(e);
     }
     this.busy = false;
@@ -149,6 +148,13 @@ export class CheckoutSession {
 
   private startReporter(): GraderWorker {
     return (this.reporter ??= this.pool.createWorker());
+  }
+
+  /** Discards the reporter with its result. After a crash, such as running out of memory, it would fail every call. */
+  private stopReporter(): void {
+    this.reporter?.client.terminate();
+    this.reporter = undefined;
+    this.report = undefined;
   }
 
   /** Reads the folder again. If files were added or removed, it may now contain other labs. */
@@ -224,9 +230,12 @@ export class CheckoutSession {
         ? await step(this.pool.build(this.files, result.lab, 'reference', this.lang).catch(() => undefined))
         : undefined;
 
-    const reporter = this.startReporter();
-    await step(reporter.open(options, wasm));
-    await step(reporter.callJson('analyze', `[${rawOutcomes.join()}]`, milliseconds, onReference?.wasm));
+    const analyze = async (): Promise<void> => {
+      const reporter = this.startReporter();
+      await step(reporter.open(options, wasm));
+      await step(reporter.callJson('analyze', `[${rawOutcomes.join()}]`, milliseconds, onReference?.wasm));
+    };
+    await analyze();
     if (failed) {
       this.showReport();
       // Let the page request the text before the search occupies the worker.
@@ -235,9 +244,12 @@ export class CheckoutSession {
 
     this.setStatus(this.m.findingRaces);
     try {
-      await step(reporter.callJson('warn'));
+      await step(this.startReporter().callJson('warn'));
     } catch (e) {
       if (e instanceof CancelledError) throw e;
+      // The search may have crashed the worker that holds the result.
+      this.stopReporter();
+      await analyze();
       this.error = { text: this.m.racesOff };
     }
     this.showReport();

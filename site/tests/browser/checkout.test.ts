@@ -88,6 +88,7 @@ test('a folder dropped on the home page gets the terminal’s report, and each r
   await page.getByText('Running the tests').waitFor();
   await page.getByRole('button', { name: 'Cancel' }).click();
   await page.getByText('Cancelled.').waitFor();
+  assert.equal(await page.innerText(':focus'), 'Run 3A');
 
   await page.getByRole('radio', { name: '4A' }).check();
   await page.getByLabel('Use the reference Raft').check();
@@ -99,6 +100,40 @@ test('a folder dropped on the home page gets the terminal’s report, and each r
   assert.deepEqual(await page.evaluate(() => indexedDB.databases()), []);
   assert.deepEqual(uploads, []);
   assert.deepEqual(errors, []);
+});
+
+test('a service that fails because of its Raft is compared with the reference Raft', async (t) => {
+  const { page } = await openPage(t, 'checkout/');
+  const files = checkoutWith(CORRECT);
+  const raft = 'src/raft1/raft.go';
+  files[raft] = files[raft]!.replace(/^func \(rf \*Raft\) Start.*/m, '$&\nreturn 0, 0, false');
+  const dir = cli.folder(files);
+
+  await drop(page, dir);
+  const report = await runPart(page, '4B');
+  assert.match(report, /check\s+your\s+Raft\s+first/);
+  assertSameReport(report, dir, '4B');
+});
+
+test('a worker that crashes is replaced, and the search for data races cannot lose the report', async (t) => {
+  const { page } = await openPage(t, 'checkout/');
+  // Each of these calls crashes its worker once. As after running out of memory, that worker fails all later calls.
+  await page.evaluate(() => {
+    const fatalCalls = new Set(['contents', 'warn']);
+    const crashed = new Set<Worker>();
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (request) {
+      if (fatalCalls.delete(request.name)) crashed.add(this);
+      postMessage.call(this, crashed.has(this) ? { id: request.id, op: 'call', name: 'crash' } : request);
+    };
+  });
+  const dir = cli.folder(checkoutWith(withPlantedBug(CORRECT, 'unlocked-twice').files));
+
+  await drop(page, dir);
+  await waitForAlert(page, 'The grader failed');
+  await drop(page, dir);
+  assert.match(await runPart(page, '3A'), /The check for data races is off/);
+  assert.match(await page.innerText('.results pre'), /of 20 points/);
 });
 
 test('archives and a browser without folder handles give a copy of the checkout', async (t) => {
