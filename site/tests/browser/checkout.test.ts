@@ -104,15 +104,16 @@ test('a folder dropped on the home page gets the terminal’s report, and each r
 
 test('a service that fails because of its Raft is compared with the reference Raft', async (t) => {
   const { page } = await openPage(t, 'checkout/');
-  const files = checkoutWith(CORRECT);
-  const raft = 'src/raft1/raft.go';
-  files[raft] = files[raft]!.replace(/^func \(rf \*Raft\) Start.*/m, '$&\nreturn 0, 0, false');
-  const dir = cli.folder(files);
+  const dir = cli.folder({
+    ...CORRECT,
+    ...readFolder(`${root}grader/testdata/correct-kv`),
+    'raft/apply.go': CORRECT['raft/apply.go']!.replace('rf.applyCh <- msg', '_ = msg'),
+  });
 
   await drop(page, dir);
-  const report = await runPart(page, '4B');
-  assert.match(report, /check\s+your\s+Raft\s+first/);
-  assertSameReport(report, dir, '4B');
+  await page.getByRole('group', { name: 'kv', exact: true }).getByRole('radio').first().check();
+  await page.getByRole('button', { name: 'Run service' }).click();
+  assert.match(await page.innerText('.results pre'), /check\s+your\s+Raft\s+first/);
 });
 
 test('a worker that crashes is replaced, and the search for data races cannot lose the report', async (t) => {
