@@ -125,7 +125,7 @@ test('a worker that crashes is replaced, and the search for data races cannot lo
     const { postMessage } = Worker.prototype;
     Worker.prototype.postMessage = function (request) {
       if (fatalCalls.delete(request.name)) crashed.add(this);
-      postMessage.call(this, crashed.has(this) ? { id: request.id, op: 'call', name: 'crash' } : request);
+      postMessage.call(this, crashed.has(this) ? { ...request, name: 'crash' } : request);
     };
   });
   const dir = cli.folder(checkoutWith(withPlantedBug(CORRECT, 'unlocked-twice').files));
