@@ -40,6 +40,16 @@ const searchOnMainThread = {
     id.endsWith('virtual:starlight/pagefind-config') ? `${code}; pagefindUserConfig.noWorker = true;` : null,
 };
 
+// The bundler makes one file for each combination of components that share a module. Many small files need more
+// requests and compress worse, so these groups keep modules together that pages nearly always load together.
+const groups = [
+  {
+    name: 'base',
+    test: /svelte\/src\/internal\/(client|disclose-version)|src\/base\/(clipboard|download|i18n|persist)\.ts/,
+  },
+  { name: 'stage', test: /src\/player\/(StageLog\.svelte|(layout|stage|stageLog|trace)\.ts)$/ },
+];
+
 export default defineConfig({
   base,
   trailingSlash: 'always',
@@ -48,6 +58,7 @@ export default defineConfig({
     plugins: [keepStyles(), searchOnMainThread],
     // With these targets, the build adds the prefixes that Safari needs, as in -webkit-user-select.
     build: { cssTarget: ['safari16.4', 'chrome111', 'firefox121'] },
+    environments: { client: { build: { rolldownOptions: { output: { codeSplitting: { groups } } } } } },
   },
   integrations: [
     starlight({
