@@ -57,6 +57,11 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		for _, edition := range submission.Editions() {
 			i := slices.Index(editions, edition)
 			if newyear.Inherits(edition) {
+				// TestEveryMITTestHasACounterpart checks a later year by name, if its tests are listed.
+				isListed := func(l mitList) bool { return l.lab == name && l.edition == edition }
+				if slices.ContainsFunc(readMITLists(t), isListed) {
+					continue
+				}
 				i = slices.Index(editions, newyear.Newest)
 			}
 			if got := courseTestsOf(lab, submission.Edition{Name: edition}); len(got) != want[i] {

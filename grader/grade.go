@@ -147,6 +147,7 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	res := p.newResult()
 	res.Seed = pl.spec.Seed
 	res.Seeds = pl.spec.Seeds
+	res.UnmatchedTests = p.unmatchedTests(pl)
 	// Unless the lab gives no hints, tell the student which RPCs and fields the grader could not interpret.
 	if p.lab.Lab.Hints != 0 {
 		res.Unread = p.messageSchema().Limitations()

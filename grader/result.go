@@ -104,6 +104,10 @@ type Result struct {
 	// SkippedFiles lists the files of the submission that were not compiled. It is absent if there are none.
 	SkippedFiles []SkippedFile `json:"skippedFiles,omitempty"`
 
+	// UnmatchedTests names the tests in the course's test files that have no counterpart in the lab. It omits tests
+	// that the Spec would not select. They cost no points.
+	UnmatchedTests []string `json:"unmatchedTests,omitempty"`
+
 	// GoTestProblems lists the errors that keep "go test" from building the tests in a checkout of MIT's course. They
 	// cost no points. [Grade] doesn't look for them: the grade command and batches call
 	// [submission.GoTestProblems].

@@ -155,6 +155,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 			kind = submission.Refused
 		case g.Verdict == SlowBuild:
 			kind = submission.TooSlow
+		case g.record.Unsupported:
+			kind = submission.Unsupported
 		case g.Verdict == Nothing, g.record.Unrecognized:
 			kind = submission.Usage
 			problems = slices.Clone(problems)

@@ -46,6 +46,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkPeople()
 	r.checkMissingCode()
 	r.checkUnreadable()
+	r.checkUnsupported()
 	r.checkImports()
 	r.checkMachine()
 	r.checkAttempts()

@@ -199,7 +199,7 @@ func (r *review) checkUnreadable() {
 	f := r.folder
 	var unrecognized []i18n.Text
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded && g.record.Unrecognized && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
+		if g.Verdict == Ungraded && g.record.Unrecognized && !g.isUnsupported() && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 		}
 	}

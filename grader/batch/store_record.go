@@ -36,6 +36,8 @@ type Record struct {
 	// Unrecognized reports that the verdict is Ungraded because the grader could not tell which of the submitted code
 	// to grade, or can't unpack the archive's format. Retrying with the same grader and Spec won't help.
 	Unrecognized bool `json:"unrecognized,omitempty"`
+	// Unsupported is set in addition to Unrecognized if the code is written for an unknown course year or a newer Go.
+	Unsupported bool `json:"unsupported,omitempty"`
 	// MachineDependent reports that the grading ended early in a way that can depend on the machine, for example at a
 	// limit on time or memory. Without evidence against the code, the verdict is then Ungraded.
 	MachineDependent bool `json:"machineDependent,omitempty"`
@@ -130,6 +132,7 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 		if r.Verdict == "" || be.Unrecognized {
 			r.Verdict = Ungraded
 			r.Unrecognized = be.Unrecognized
+			r.Unsupported = be.Kind == submission.Unsupported
 		}
 		// A compile error has a Cause only if the compiler was stopped or gave up, without finding a mistake.
 		gaveUp := r.Verdict == SlowBuild || (r.Verdict == NoBuild && be.Cause != nil)

@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/gorelease"
 )
 
 // installAdvice tells the user to install Go. It names a release that works for every command of grade, although some
@@ -28,10 +29,52 @@ var installAdvice = i18n.New(
 
 var errOld = errors.New("the Go release is too old")
 
-// findGo returns the first installed Go that can build modules for the grader. It skips releases that are too old, so
-// students whose class prescribes an old Go can keep it in PATH. If no installation is usable, findGo returns the
-// error of the first installation that it tried.
+// findGo returns the Go that builds modules. If GOTOOLCHAIN names a release that is new enough, no other release will
+// do, because the same seeds would give other runs.
 func findGo(ctx context.Context, o *Options) (*toolchain, error) {
+	tc, err := firstUsableGo(ctx, o)
+	named := namedRelease()
+	if err != nil || o.GoCmd != "" || submission.GoMinor(named) < minGo || tc.isRelease(named) {
+		return tc, err
+	}
+
+	// The go command may know another place, such as a module cache that was set with "go env -w".
+	c := exec.CommandContext(ctx, tc.cmd, "env", "GOROOT")
+	c.Dir = os.TempDir()
+	c.Env = append(os.Environ(), "GOTOOLCHAIN="+named, "GOPROXY=off", "GOROOT=")
+	out, _ := c.Output()
+	if root := strings.TrimSpace(string(out)); filepath.IsAbs(root) {
+		other, err := newToolchain(ctx, filepath.Join(root, "bin", exe("go")), o)
+		if err == nil && other.isRelease(named) {
+			return other, nil
+		}
+	}
+	return nil, fail(submission.Toolchain, nil, i18n.Sprintf(
+		"GOTOOLCHAIN asks for %s, which has not been downloaded",
+		"GOTOOLCHAIN 要求使用 %s，但它还没有下载", named), i18n.Sprintf(
+		"Unset GOTOOLCHAIN to use %s, or download the release:\n%s",
+		"请取消 GOTOOLCHAIN 以使用 %s，或下载该版本：\n%s", tc.version, gorelease.Select(named)))
+}
+
+// namedRelease returns the release that GOTOOLCHAIN names, or "" for a value such as "local".
+func namedRelease() string {
+	named, _, _ := strings.Cut(os.Getenv("GOTOOLCHAIN"), "+")
+	if !version.IsValid(named) || version.Lang(named) == named {
+		return ""
+	}
+	return named
+}
+
+// isRelease reports whether tc is the given release. It ignores suffixes, as in "go1.26.1 X:nodwarf5".
+func (tc *toolchain) isRelease(release string) bool {
+	own, _, _ := strings.Cut(tc.version, " ")
+	return version.Compare(own, release) == 0
+}
+
+// firstUsableGo returns the first installed Go that can build modules for the grader. It skips releases that are too
+// old, so students whose class prescribes an old Go can keep it in PATH. If no installation is usable, it returns the
+// error of the first installation that it tried.
+func firstUsableGo(ctx context.Context, o *Options) (*toolchain, error) {
 	commands := []string{o.GoCmd}
 	tried := o.GoCmd
 	if o.GoCmd == "" {
@@ -70,7 +113,7 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 // PATH, GOROOT, the usual installation folders, and the downloaded releases from newest to oldest.
 func goCommands() []string {
 	downloaded := downloadedRoots()
-	named, _, _ := strings.Cut(os.Getenv("GOTOOLCHAIN"), "+")
+	named := namedRelease()
 	dirs := append([]string{filepath.Join(downloaded[named], "bin")}, filepath.SplitList(os.Getenv("PATH"))...)
 	for _, root := range append([]string{os.Getenv("GOROOT")}, usualRoots()...) {
 		dirs = append(dirs, filepath.Join(root, "bin"))
@@ -109,10 +152,11 @@ func downloadedRoots() map[string]string {
 		}
 	}
 
-	home, _ := os.UserHomeDir()
-	add(filepath.Join(home, "sdk"), "", "")
 	gopath, _, _ := strings.Cut(gobuild.Default.GOPATH, string(os.PathListSeparator))
 	modules := cmp.Or(os.Getenv("GOMODCACHE"), filepath.Join(gopath, "pkg", "mod"))
 	add(filepath.Join(modules, "golang.org"), "toolchain@v0.0.1-", "."+runtime.GOOS+"-"+runtime.GOARCH)
+	// A copy in ~/sdk takes precedence, because native builds can't patch files in the module cache.
+	home, _ := os.UserHomeDir()
+	add(filepath.Join(home, "sdk"), "", "")
 	return roots
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/gorelease"
 )
 
 // Native is a student's server, compiled to an executable for this machine instead of WebAssembly.
@@ -159,7 +160,5 @@ func (tc *toolchain) announcePatchedBuild(kind string, o *Options) (done func())
 func (tc *toolchain) patchError(file string) error {
 	return fail(submission.Toolchain, nil, i18n.Sprintf(
 		"%s of %s has an unexpected form, so the servers can't run natively",
-		"%[2]s 的 %[1]s 形式与预期不符，服务器无法以本机程序运行", file, tc.version), i18n.New(
-		"Use another Go release, and please report this.",
-		"请换一个 Go 版本，并报告此事。"))
+		"%[2]s 的 %[1]s 形式与预期不符，服务器无法以本机程序运行", file, tc.version), gorelease.UseTestedNatively())
 }

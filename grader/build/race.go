@@ -71,8 +71,7 @@ func Race(ctx context.Context, src submission.Source, o Options) (*Native, error
 	}
 
 	o.progress(StageCheck)
-	src.GoVersion = tc.version
-	t, err := submission.Prepare(src)
+	t, err := tc.prepare(ctx, src)
 	if err != nil {
 		return nil, err
 	}

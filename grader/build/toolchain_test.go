@@ -227,6 +227,12 @@ func TestWhichGoIsUsed(t *testing.T) {
 			t.Errorf("%+v: found %q, %v", c, got, err)
 		}
 	}
+
+	t.Setenv("GOTOOLCHAIN", "go1.33.1")
+	_, err := Release(t.Context(), Options{})
+	if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, "=go1.33.1; go version") {
+		t.Errorf("with a release that isn't downloaded: %s: %s", kind, text)
+	}
 }
 
 func TestOldOrBrokenGo(t *testing.T) {

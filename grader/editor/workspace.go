@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // Files maps the slash-separated paths in a student's folder to the files' contents. Positions in the files are byte
@@ -270,8 +272,8 @@ func (f *folder) findImportDir(imp, dir string) string {
 		candidates = []string{path.Join(dir, imp)}
 	}
 
-	// Fall back on Workspace.Stubs. Drop trailing digits, so that MIT's directory tester1 matches the stub tester.
-	candidates = append(candidates, "/"+strings.TrimRight(path.Base(imp), "0123456789"))
+	// Fall back on Workspace.Stubs. MIT's directory tester1 matches the stub tester, and so does any other number.
+	candidates = append(candidates, "/"+strings.TrimRight(courseyear.Package(path.Base(imp)), "0123456789"))
 	for _, d := range candidates {
 		if len(f.dirs[d]) > 0 {
 			return d

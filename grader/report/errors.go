@@ -77,6 +77,8 @@ func (r *Report) writeBuildError(e *submission.Error) {
 		submission.Toolchain: r.msg.buildToolchain,
 		submission.Detector:  r.msg.buildDetector,
 		submission.Internal:  r.msg.buildInternal,
+
+		submission.Unsupported: r.localize(i18n.New("Not graded", "未评分")),
 	}[e.Kind]
 	r.writeHeadline(head)
 

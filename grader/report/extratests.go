@@ -22,6 +22,7 @@ func Tally(res *grader.Result, lang string) string {
 	for _, note := range res.PointNotes {
 		lines = append(lines, sanitize(note.In(lang)))
 	}
+	lines = append(lines, describeUnmatched(res, lang)...)
 	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 

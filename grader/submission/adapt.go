@@ -23,7 +23,7 @@ type adaptedCode struct {
 // change is unsupported, or if a function that the lab requires is missing.
 func adapt(c *checker) (*adaptedCode, error) {
 	a := &adaptedCode{checker: c}
-	if c.layout.year.classic && c.layout.usesStudentRaft() {
+	if c.layout.year.Classic && c.layout.usesStudentRaft() {
 		a.raftPersister = c.findRaftPersister()
 		a.applyFields = c.mapApplyFields()
 	}
@@ -34,7 +34,7 @@ func adapt(c *checker) (*adaptedCode, error) {
 	}
 
 	// If the generated code calls CondInstallSnapshot, record the expected signature for error messages.
-	if c.layout.year.classic && c.layout.usesStudentRaft() && c.usesCondInstall(c.layout.year) {
+	if c.layout.year.Classic && c.layout.usesStudentRaft() && c.usesCondInstall(c.layout.year) {
 		p := &c.layout.packages[0]
 		p.functions = append(p.functions, function{"CondInstallSnapshot", "Raft",
 			"func (rf *Raft) CondInstallSnapshot(lastIncludedTerm int, lastIncludedIndex int, snapshot []byte) bool"})

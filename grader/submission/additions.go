@@ -203,7 +203,7 @@ func (c *checker) selectedNames(importPath string) map[string]bool {
 
 			local := ""
 			for _, spec := range f.ast.Imports {
-				kit := framework[path.Base(strings.Trim(spec.Path.Value, "`\""))]
+				kit := kitName(strings.Trim(spec.Path.Value, "`\""))
 				if kit != "" && c.kitPaths[kit] == importPath {
 					local = importName(spec)
 				}

@@ -16,13 +16,20 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
-// framework lists the lab's support packages, which the grader replaces with its own versions. It maps the last
-// element of an import path to the name of the replacement in labs/kit.
-var framework = map[string]string{
-	"labrpc": "labrpc", "labgob": "labgob", "raftapi": "raftapi", "kvapi": "kvapi",
-	"tester": "tester", "tester1": "tester",
+// kitName returns the name of the package in labs/kit that replaces an imported package, such as "tester" for
+// "6.5840/tester1". It returns "" unless the package is one of the lab's support packages.
+func kitName(importPath string) string {
+	folder := path.Base(importPath)
+	switch {
+	case slices.Contains([]string{"labrpc", "labgob", "raftapi", "kvapi"}, folder):
+		return folder
+	case courseyear.IsFolderOf(folder, "tester"):
+		return "tester"
+	}
+	return ""
 }
 
 const (
@@ -62,6 +69,7 @@ type checker struct {
 	compileErrors problems // syntax errors, missing packages, import cycles and similar mistakes
 	refusals      problems // forbidden code and exceeded limits
 	machineErrors problems // allowed modules that are not installed on this machine
+	tooNew        problems // modules that need a newer Go
 
 	pkgs     []*pkg            // the loaded packages, starting with layout.main
 	kitPaths map[string]string // import paths of kit packages by name, such as "tester": "6.5840/tester1"
@@ -96,6 +104,7 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		compileErrors:  problems{max: f.limits.Problems},
 		refusals:       problems{max: f.limits.Problems},
 		machineErrors:  problems{max: f.limits.Problems},
+		tooNew:         problems{max: f.limits.Problems},
 		omittedNames:   make(map[string]i18n.Text),
 		locations:      make(map[string]location),
 		kitPaths:       make(map[string]string),
@@ -146,9 +155,11 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 }
 
 // err returns the collected problems as an error, or nil if there are none. An error has only one kind, so err uses
-// the first of these lists that is not empty: c.refusals, c.machineErrors and c.compileErrors.
+// the first of these lists that is not empty: c.refusals, c.machineErrors, c.tooNew and c.compileErrors.
 func (c *checker) err() error {
-	for _, err := range []error{c.refusals.err(Refused), c.machineErrors.err(Toolchain), c.compileErrors.err(Compile)} {
+	for _, err := range []error{
+		c.refusals.err(Refused), c.machineErrors.err(Toolchain), c.tooNew.err(Unsupported), c.compileErrors.err(Compile),
+	} {
 		if err != nil {
 			return err
 		}

@@ -9,7 +9,8 @@ import (
 	"path"
 	"regexp"
 	"slices"
-	"strings"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 var (
@@ -43,8 +44,7 @@ func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) boo
 func (l *layout) packageImports(f *folder, from, to string) bool {
 	dir := l.findPackage(f, from)
 	return dir != "" && slices.ContainsFunc(importsOf(f.list(dir)), func(imp string) bool {
-		// MIT's folder for a package such as kvraft may be named kvraft1.
-		return strings.TrimSuffix(path.Base(imp), "1") == to
+		return courseyear.Package(path.Base(imp)) == to
 	})
 }
 

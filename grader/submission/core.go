@@ -108,7 +108,7 @@ func (t *Tree) addReferenceRaft() error {
 		fmt.Sprintf("raftapi %q", c.kitPath("raftapi")), fmt.Sprintf("tester %q", c.kitPath("tester")),
 	}
 	more := ""
-	if c.layout.year.classic {
+	if c.layout.year.Classic {
 		more = coreClassic
 		imports = append(imports, fmt.Sprintf("raftlabguest %q", c.kitPath("guest")))
 	}

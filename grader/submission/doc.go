@@ -25,7 +25,7 @@
 // Prepare has five phases. This table lists the files of each phase, without the suffix .go:
 //
 //	read       folder, given
-//	recognize  layout, search, years, gomod, workspace, adapter, conditions
+//	recognize  layout, search, years, unknownyear, testnames, gomod, workspace, adapter, conditions
 //	check      check, rules, imports, syntax, braces, harness, raftapi, modules, port
 //	adapt      adapt, signatures, persister, tester, additions
 //	lay out    tree, kit, kvtest, core, loops, counters
@@ -108,13 +108,8 @@
 //
 // The folder grader/testdata/years contains a fixture for each year.
 //
-// # Adding a course year
-//
-//  1. Add a row to courseYears in years.go, and detect the year in recognizeYear.
-//  2. Add a checkout to this package's testdata, and run "make golden".
-//  3. The new year inherits the parts and tests of the previous year. If they differ, follow the instructions in
-//     grader/internal/newyear.
-//  4. List the names of MIT's tests in grader/testdata/mit-tests.txt.
+// The table of years is in internal/courseyear. A checkout from a year that is not in the table gets an error of the
+// kind [Unsupported] if its tester or its Raft API has changed.
 //
 // # Other modules
 //

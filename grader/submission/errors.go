@@ -21,6 +21,9 @@ const (
 	Compile Kind = "compile"
 	// TooSlow means that compiling exceeded the time limit.
 	TooSlow Kind = "too slow"
+	// Unsupported means that the code is written for a course year or a Go release that this installation doesn't
+	// support. The code may be correct.
+	Unsupported Kind = "unsupported"
 	// Toolchain means that Go is missing on this machine, too old, or broken.
 	Toolchain Kind = "toolchain"
 	// Detector means that Go works, but its race detector can't be used with this Go release or on this machine.
@@ -72,8 +75,8 @@ type Error struct {
 	Problems []Problem `json:"problems"`
 	// More is the number of problems that were omitted because of Limits.Problems.
 	More int `json:"more,omitempty"`
-	// Unrecognized is set if the folder contains Go code, but the grader can't find the lab's packages in it. The work
-	// may still be correct, so it is left ungraded instead of getting 0 points.
+	// Unrecognized is set if the folder contains Go code, but the grader can't find the lab's packages in it, or if
+	// Kind is Unsupported. The work may still be correct, so it is left ungraded instead of getting 0 points.
 	Unrecognized bool `json:"unrecognized,omitempty"`
 	// Edition is the detected year of MIT's course, with the Go module's name. It is nil if the error occurred before
 	// they were known.
@@ -113,6 +116,11 @@ func unrecognizedError(reason, advice i18n.Text) *Error {
 	return e
 }
 
+// unsupportedError returns an Error of the kind Unsupported.
+func unsupportedError(p Problem) *Error {
+	return &Error{Kind: Unsupported, Problems: []Problem{p}, Unrecognized: true}
+}
+
 // problems collects up to max distinct problems, and counts the rest.
 type problems struct {
 	max  int
@@ -141,5 +149,5 @@ func (ps *problems) err(k Kind) error {
 	slices.SortStableFunc(ps.list, func(a, b Problem) int {
 		return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line, a.Col-b.Col)
 	})
-	return &Error{Kind: k, Problems: ps.list, More: ps.more}
+	return &Error{Kind: k, Problems: ps.list, More: ps.more, Unrecognized: k == Unsupported}
 }

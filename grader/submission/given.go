@@ -85,7 +85,7 @@ func (l *layout) addGiven(f *folder) error {
 			}
 		case pkg == ".":
 			return fmt.Errorf("%s: move it to the folder of its package, such as given/raft", s.givenPath)
-		case framework[path.Base(pkg)] != "":
+		case kitName(pkg) != "":
 			return fmt.Errorf("%s: the grader replaces package %s itself, so remove the file", s.givenPath, pkg)
 		case pkg == l.main.name:
 			f.addGivenFile(l.main.dir, s)

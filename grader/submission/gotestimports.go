@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 func importPathOf(spec *ast.ImportSpec) string { return unquote(spec.Path.Value) }
@@ -48,7 +49,7 @@ func (b *testBuild) load(from string, spec *ast.ImportSpec) *gotypes.Package {
 				"Correct the path, or add the package's module to go.mod with go get.",
 				"请改正路径，或者用 go get 把这个包所在的模块加入 go.mod。"))
 		}
-	case framework[imp] != "" || b.folder.list(path.Join(l.root, imp)) != nil:
+	case (imp == path.Base(imp) && kitName(imp) != "") || b.folder.list(path.Join(l.root, imp)) != nil:
 		// The checkout is a GOPATH, where a package is imported by its path below the folder src.
 		return b.loadFolder(path.Join(l.root, imp), spec)
 	}
@@ -119,12 +120,12 @@ func (b *testBuild) mayBeVendored(imp string) bool {
 // checkCoursePath handles an import that Go can't resolve. If it means one of the course's support packages, which the
 // grader accepts under any path, checkCoursePath records the right path and returns true.
 func (b *testBuild) checkCoursePath(spec *ast.ImportSpec) bool {
-	name := framework[path.Base(importPathOf(spec))]
+	name := kitName(importPathOf(spec))
 	if name == "" {
 		return false
 	}
 
-	for _, folder := range []string{name + "1", name} { // since 2025, some of MIT's folder names end with a 1
+	for _, folder := range courseyear.Folders(name) {
 		if b.folder.list(path.Join(b.layout.root, folder)) != nil {
 			b.reportMissing(spec, i18n.Sprintf(
 				"Import %q instead.",

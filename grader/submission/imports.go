@@ -12,6 +12,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/gorelease"
 )
 
 // checkImport checks one import, and changes its path in the compiled copy if necessary.
@@ -26,7 +28,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	std, reason, advice := Allowed(imp)
 	if local := c.resolveGopathImport(p, imp, std); local != "" {
 		imp = local
-		if framework[path.Base(imp)] == "" {
+		if kitName(imp) == "" {
 			replace(imp)
 		}
 	}
@@ -44,14 +46,14 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	// Remember the import paths of MIT's packages kvtest and rpc. addKVTest needs both to generate a replacement for
 	// kvtest.
 	switch last := path.Base(imp); {
-	case own && (last == "kvtest" || last == "kvtest1"):
+	case own && courseyear.IsFolderOf(last, "kvtest"):
 		c.kvtest = imp
 		return
 	case own && last == "rpc":
 		c.rpc = imp
 	}
 
-	switch kit := framework[path.Base(imp)]; {
+	switch kit := kitName(imp); {
 	case kit != "":
 		// Files may import the same support package under different paths, such as tester and tester1. The first
 		// import determines the path, and all later imports are redirected to it.
@@ -81,7 +83,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		replace(c.kitPath("sync"))
 	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
-	case imp == "encoding/gob" && c.layout.year.plainGob && p.module == nil:
+	case imp == "encoding/gob" && c.layout.year.PlainGob && p.module == nil:
 		replace(c.kitPath("gob"))
 	case std:
 	case own:
@@ -119,7 +121,7 @@ func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
 	}
 
 	switch {
-	case framework[path.Base(imp)] != "" && (imp[0] == '.' || !strings.Contains(imp, "/")):
+	case kitName(imp) != "" && (imp[0] == '.' || !strings.Contains(imp, "/")):
 		return c.layout.edition.Module + "/" + path.Base(imp)
 	case strings.HasPrefix(dir, ".."):
 		return ""
@@ -200,11 +202,11 @@ func (c *checker) checkDependencyImport(p *pkg, f *file, spec *ast.ImportSpec, i
 
 	at, err := c.modules.find(imp, p.module == nil)
 	if err == nil && needsNewerGo(at.module.GoLine, c.folder.goVersion) {
-		err = fail(Compile, nil, i18n.Sprintf(
+		err = fail(Unsupported, nil, i18n.Sprintf(
 			"%s requires Go %s, but %s is installed",
-			"%s 要求 Go %s，但安装的是 %s", at.module, at.module.GoLine, c.folder.goVersion), i18n.New(
-			"Use an older version of the module, or install a newer Go from https://go.dev/dl/",
-			"请使用该模块的旧版本，或从 https://go.dev/dl/ 安装更新的 Go"))
+			"%s 要求 Go %s，但安装的是 %s", at.module, at.module.GoLine, c.folder.goVersion), i18n.Sprintf(
+			"Use an older version of the module, or select that release for the grade command:\n%s",
+			"请使用该模块的旧版本，或为 grade 命令选用该版本：\n%s", gorelease.Select("go"+at.module.GoLine)))
 		at = location{}
 	}
 	c.locations[imp] = at
@@ -229,6 +231,8 @@ func (c *checker) checkDependencyImport(p *pkg, f *file, spec *ast.ImportSpec, i
 		c.refusals.add(problem)
 	case Compile:
 		c.compileErrors.add(problem)
+	case Unsupported:
+		c.tooNew.add(problem)
 	default:
 		c.machineErrors.add(problem)
 	}

@@ -4,6 +4,7 @@ package submission
 // lab's support packages, such as labrpc, and the runtime that connects a server to the simulator.
 
 import (
+	"bytes"
 	_ "embed" // for the generated file
 	"fmt"
 	"go/ast"
@@ -47,6 +48,10 @@ func (t *Tree) addKit() error {
 		if err != nil {
 			return err
 		}
+		if folder := path.Base(t.code.kitPath("tester")); name == "guest" && folder != "tester" {
+			// Package guest recognizes the tester's functions in a stack by the name of their folder.
+			src = bytes.ReplaceAll(src, []byte(`"tester1."`), []byte(strconv.Quote(folder+".")))
+		}
 		if name == "raftapi" {
 			src, err = t.code.adaptRaftAPI(p, src)
 			if err != nil {
@@ -80,7 +85,7 @@ func (t *Tree) addKit() error {
 	t.addKVTest()
 
 	l := t.code.layout
-	if l.year.plainGob {
+	if l.year.PlainGob {
 		// Code from this course year registers its types with encoding/gob, but the kit encodes RPCs with labgob. So
 		// checkImport redirected the imports of encoding/gob to a wrapper around labgob. Add that wrapper.
 		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
@@ -88,7 +93,7 @@ func (t *Tree) addKit() error {
 	switch {
 	case l.onReference:
 		return t.addReferenceRaft()
-	case l.year.classic && l.usesStudentRaft():
+	case l.year.Classic && l.usesStudentRaft():
 		t.Files[t.gluePath()] = t.code.classicGlue(l.year)
 	}
 	return nil
@@ -139,7 +144,7 @@ func (c *checker) kitPath(name string) string {
 	if p := c.kitPaths[name]; p != "" {
 		return p
 	}
-	if framework[name] != "" {
+	if kitName(name) != "" {
 		return c.layout.edition.Module + "/" + name
 	}
 	return c.layout.edition.Module + "/" + KitFolder + "/" + name
@@ -170,7 +175,7 @@ func (c *checker) adaptRaftAPI(name string, src []byte) ([]byte, error) {
 
 	offset := func(p token.Pos) int { return fset.PositionFor(p, false).Offset }
 	var edits []edit
-	if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil && c.layout.year.noKill {
+	if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil && c.layout.year.NoKill {
 		for _, m := range it.Methods.List {
 			if len(m.Names) == 1 && m.Names[0].Name == "Kill" {
 				edits = append(edits, edit{from: offset(m.Pos()), to: offset(m.End())})

@@ -3,7 +3,10 @@ package submission
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // addKVTest generates a replacement for kvtest, MIT's test package for key/value services, if the student imports that
@@ -53,7 +56,11 @@ func (c *checker) studentImport(name string) string {
 		}
 	}
 	if name == "rpc" {
-		return cmp.Or(c.rpc, c.layout.edition.Module+"/kvsrv1/rpc")
+		folder := courseyear.Folders("kvsrv")[0]
+		if year := courseyear.Year(c.layout.year); year.Tester != "" {
+			folder = year.Folder("kvsrv")
+		}
+		return cmp.Or(c.rpc, path.Join(c.layout.edition.Module, folder, "rpc"))
 	}
 	return ""
 }

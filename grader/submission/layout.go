@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/gorelease"
 )
 
 // Edition describes the course year and the module that were detected in a student's folder.
@@ -30,6 +32,9 @@ type Edition struct {
 	Lacks []string `json:"lacks,omitempty"`
 	// Tests names the tests in the _test.go files in Dir. It is empty if Source.Edition is set.
 	Tests []string `json:"-"`
+	// TestsByFile has a list of test names for each _test.go file in the lab's packages. Only [Prepare] sets it, and only
+	// for a year of MIT's course.
+	TestsByFile [][]string `json:"-"`
 	// OnReference is set if the grader's reference Raft replaces the student's package raft.
 	OnReference bool `json:"onReference,omitempty"`
 	// Why explains to the user how the package, the module and the year were detected.
@@ -44,6 +49,7 @@ type layout struct {
 	lab          Lab
 	edition      Edition           // the summary that is returned to callers
 	year         courseYear        // the course year named by edition.Name
+	evidence     *evidence         // the clues from which the year was detected
 	onReference  bool              // copy of Source.OnReference
 	confined     bool              // copy of Source.Confine
 	anyYear      bool              // the lab is the same in every year, so the year is not detected
@@ -162,7 +168,7 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	l.goLine = languageVersion(f.goVersion)
 	l.edition.Module = "lab"
 	for _, p := range imports {
-		if framework[path.Base(p)] != "" && path.Dir(p) != "." && validImport(path.Dir(p)) {
+		if kitName(p) != "" && path.Dir(p) != "." && validImport(path.Dir(p)) {
 			l.edition.Module = path.Dir(p)
 			break
 		}
@@ -210,7 +216,7 @@ func (l *layout) findModuleAbove(f *folder, imports []string) (bool, error) {
 // student's folder for the GOPATH src folder, which contains labrpc, and reopens f there.
 func (l *layout) findSrcAbove(f *folder, imports []string) {
 	bare := slices.ContainsFunc(imports, func(p string) bool {
-		return framework[path.Base(p)] != "" && (p[0] == '.' || !strings.Contains(p, "/"))
+		return kitName(p) != "" && (p[0] == '.' || !strings.Contains(p, "/"))
 	})
 	base := filepath.Join(f.dir, filepath.FromSlash(f.base))
 	if !bare || l.main.dir != f.base {
@@ -255,13 +261,13 @@ func (l *layout) useModule(f *folder, root string) error {
 		l.goLine = "1.16" // the go command assumes this version if there is no go line
 	}
 	if needsNewerGo(l.goLine, f.goVersion) {
-		return &Error{Kind: Compile, Problems: []Problem{{
+		return unsupportedError(Problem{
 			File: f.displayPath(p), Line: m.line,
 			Reason: i18n.Sprintf("requires Go %s, but %s is installed", "要求 Go %s，但安装的是 %s", m.goLine, f.goVersion),
 			Advice: i18n.Sprintf(
-				"Install Go %s from https://go.dev/dl/, or change the line to: go 1.%d",
-				"请从 https://go.dev/dl/ 安装 Go %s，或把这一行改为：go 1.%d", m.goLine, GoMinor(f.goVersion)),
-		}}}
+				"Change the line to \"go 1.%d\", or select that release for the grade command:\n%s",
+				"请把这一行改为 \"go 1.%d\"，或为 grade 命令选用该版本：\n%s", GoMinor(f.goVersion), gorelease.Select("go"+m.goLine)),
+		})
 	}
 
 	l.edition.Module = m.module
@@ -301,9 +307,9 @@ func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
 		return nil
 	}
 
-	// Search the ancestors on disk, and reopen f at the first ancestor that has a subfolder raft or raft1.
+	// Search the ancestors on disk, and reopen f at the first ancestor that has a folder for package raft.
 	for at, up := filepath.Dir(f.dir), 0; up < 3; at, up = filepath.Dir(at), up+1 {
-		for _, p := range usualDirs(raftPackage)[:2] {
+		for _, p := range courseyear.Folders(raftPackage) {
 			if fi, err := os.Lstat(filepath.Join(at, p)); err != nil || !fi.IsDir() {
 				continue
 			}

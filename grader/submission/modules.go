@@ -24,6 +24,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/gorelease"
 )
 
 // moduleResolver finds the packages of other modules.
@@ -408,7 +409,7 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 		c.otherFileCount++
 		c.totalSize += int64(len(s.src))
 		if s.readError == "" {
-			f.ast = parse(f.fset, f.displayPath, s.src, &c.refusals)
+			c.parseDependency(f, at.module)
 			if f.ast != nil {
 				c.port(f, at)
 			}
@@ -526,4 +527,20 @@ func (t *Tree) addModules() {
 
 func sortedModules[V any](m map[*Module]V) []*Module {
 	return slices.SortedFunc(maps.Keys(m), func(a, b *Module) int { return strings.Compare(a.Path, b.Path) })
+}
+
+// parseDependency sets f.ast for a file of the module m, or records why the file can't be parsed.
+func (c *checker) parseDependency(f *file, m *Module) {
+	if GoMinor("go"+m.GoLine) <= GoMinor(runtime.Version()) {
+		f.ast = parse(f.fset, f.displayPath, f.src, &c.refusals)
+		return
+	}
+
+	// The module is written for a later Go than the grader's parser, so a syntax error is probably a new feature.
+	found := problems{max: 1}
+	f.ast = parse(f.fset, f.displayPath, f.src, &found)
+	for _, p := range found.list {
+		p.Reason, p.Advice = gorelease.Outdated(c.folder.goVersion)
+		c.tooNew.add(p)
+	}
 }

@@ -369,17 +369,17 @@ func (c *adaptedCode) classicGlue(year courseYear) []byte {
 	text := classicText
 	persister := c.raftPersister
 	server := serverText
-	if year.noSnapshots {
+	if year.NoSnapshots {
 		// Cut off the method Snapshot, which is the last declaration in the template.
 		server, _, _ = strings.Cut(server, "// Snapshot")
 	}
 	text += server
-	if year.noDisk {
+	if year.NoDisk {
 		text = strings.Replace(text, "RaftlabOpen(env), ", "", 1)
 	}
 	if persister == nil {
 		text += persisterText
-		if year.plainGob {
+		if year.PlainGob {
 			text += "func (ps *Persister) SaveSnapshot(b []byte) { ps.mu.Lock(); ps.snapshot = b; ps.mu.Unlock(); raftlabSaved(ps) }\n"
 		}
 		persister = &persisterInfo{state: "raftstate", snapshot: "snapshot", hasConstructor: true}
@@ -394,10 +394,10 @@ func (c *adaptedCode) classicGlue(year courseYear) []byte {
 		service = append(service, "env.CondInstall = func(rf raftlabguest.Raft, term, index int, b []byte) bool {",
 			"return rf.(*raftlabServer).rf.CondInstallSnapshot(term, index, b)", "}")
 	}
-	if year.noSnapshots {
+	if year.NoSnapshots {
 		service = append(service, "env.AlwaysReads = true")
 	}
-	if year.redelivers {
+	if year.Redelivers {
 		service = append(service, "env.Redelivers = true")
 	}
 
@@ -487,5 +487,5 @@ func (c *checker) usesCondInstall(year courseYear) bool {
 			return true
 		}
 	}
-	return len(c.harnessFiles) == 0 && (year.name == "6.824-2021" || year.name == "6.824-2022")
+	return len(c.harnessFiles) == 0 && (year.Name == "6.824-2021" || year.Name == "6.824-2022")
 }

@@ -14,7 +14,7 @@ import (
 // usesStudentAPI reports whether to compile the student's package raftapi instead of the grader's version (the "kit").
 // The student's version is used if it declares every name in the grader's, and also adds a name or changes a type.
 func (c *checker) usesStudentAPI(importPath string) bool {
-	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.classic
+	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.Classic
 	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
 		return false
 	}
@@ -28,7 +28,7 @@ func (c *checker) usesStudentAPI(importPath string) bool {
 	for _, s := range d.sources {
 		addNames(studentNames, parseQuietly(s))
 	}
-	if c.layout.year.noKill {
+	if c.layout.year.NoKill {
 		delete(kitNames, "Raft.Kill")
 	}
 

@@ -15,12 +15,17 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
-// usualDirs returns the relative paths at which a package is expected. Since 2025, MIT's course appends a 1 to folder
-// names, as in src/raft1. Callers rely on the first two paths being the ones without src.
+// usualDirs returns the relative paths at which a package is expected, such as raft, raft1, src/raft1 and src/raft.
 func usualDirs(name string) []string {
-	return []string{name, name + "1", "src/" + name + "1", "src/" + name}
+	dirs := courseyear.Folders(name)
+	slices.Reverse(dirs)
+	for _, folder := range courseyear.Folders(name) {
+		dirs = append(dirs, "src/"+folder)
+	}
+	return dirs
 }
 
 // Limits on the search for a package or a go.mod.
@@ -71,7 +76,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 
 	nextToService := func(p string) bool {
 		return slices.ContainsFunc(lab.servicePackages(), func(own string) bool {
-			return slices.ContainsFunc(usualDirs(own)[:2], func(dir string) bool {
+			return slices.ContainsFunc(courseyear.Folders(own), func(dir string) bool {
 				return hasPackage(f.list(path.Join(path.Dir(p), dir)), own)
 			})
 		})

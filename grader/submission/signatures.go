@@ -21,11 +21,11 @@ import (
 
 // makeSignature returns the signature of raft.Make in this course year.
 func (g courseYear) makeSignature() string {
-	if g.noDisk {
+	if g.NoDisk {
 		return "func Make(peers []*labrpc.ClientEnd, me int, applyCh chan ApplyMsg) *Raft"
 	}
 	// In the "classic" years of MIT's course, package raft declares Persister and ApplyMsg itself.
-	if g.classic {
+	if g.Classic {
 		return "func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft"
 	}
 	return "func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, " +
@@ -75,12 +75,12 @@ func (g courseYear) describeRaft(p *labPackage) error {
 func (g courseYear) calls(method string) bool {
 	switch method {
 	case "Snapshot":
-		return !g.noSnapshots
+		return !g.NoSnapshots
 	case "PersistBytes":
-		return !g.classic
+		return !g.Classic
 	case "Kill":
 		// The grader can stop a server without Kill, so it is required only in years whose raftapi.Raft includes it.
-		return !g.classic && !g.noKill
+		return !g.Classic && !g.NoKill
 	}
 	return true
 }
@@ -105,7 +105,7 @@ func (c *adaptedCode) checkRequiredFuncs() error {
 			}
 
 			owner, f := p.findType(want.receiver)
-			if owner == nil && c.layout.year.classic && labPkg.name == raftPackage {
+			if owner == nil && c.layout.year.Classic && labPkg.name == raftPackage {
 				at := Problem{File: p.files[0].displayPath}
 				if mk, f := p.findFunc("", "Make"); mk != nil {
 					at = f.problem(mk.Pos(), i18n.Text{}, i18n.Text{})

@@ -125,6 +125,13 @@ func Prepare(src Source) (*Tree, error) {
 
 // prepare checks and adapts the code in a recognized folder, and builds the Tree.
 func (l *layout) prepare(f *folder, src *Source) (*Tree, error) {
+	if err := l.checkYearIsKnown(f, src.Edition != ""); err != nil {
+		return nil, err
+	}
+	if l.year.Number != "" {
+		l.edition.TestsByFile = l.listTests(f)
+	}
+
 	c, err := check(f, l, src)
 	if err != nil {
 		return nil, err

@@ -279,7 +279,7 @@ func importName(spec *ast.ImportSpec) string {
 	}
 	imp, _ := strconv.Unquote(spec.Path.Value)
 	// The grader replaces MIT's support packages, whose names may differ from their folders: tester1 is tester.
-	if kit := framework[path.Base(imp)]; kit != "" {
+	if kit := kitName(imp); kit != "" {
 		return kit
 	}
 	return path.Base(imp)
@@ -424,7 +424,7 @@ func (f *file) packageOf(name string) string {
 	for _, spec := range f.ast.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
 		last := path.Base(imp)
-		kit := framework[last]
+		kit := kitName(last)
 		if kit == "" {
 			kit = last
 		}

@@ -41,7 +41,7 @@ type testerPersister struct {
 // be used. If the student changed MIT's Persister in a way that the grader can't run, a note is added to Edition.Why.
 func (c *checker) findTesterPersister() *testerPersister {
 	imp := c.kitPaths["tester"]
-	if c.layout.year.classic || c.layout.onReference || !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
+	if c.layout.year.Classic || c.layout.onReference || !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
 		return nil
 	}
 	dir := c.packageDir(imp)

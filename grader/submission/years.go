@@ -17,68 +17,40 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
-// A courseYear describes the properties of one year's labs that matter for grading.
-type courseYear struct {
-	name    string
-	number  string // the Raft lab's number, such as "2" for the parts 2A to 2D; "" for raftlab's own lab
-	classic bool   // package raft declares ApplyMsg and Persister itself, as it did through 2024
-	// noSnapshots is set if the Raft lab has no snapshots. In these years, snapshots were part of the key/value lab,
-	// and each student designed a different API for them. MIT's tester then never calls Raft from the goroutine that
-	// reads applyCh.
-	noSnapshots bool
-	// redelivers is set if Raft may send a command on applyCh again, although a snapshot already covers it.
-	redelivers bool
-	noKill     bool // MIT's tester runs each server as a process, and never calls Kill
-	needsKill  bool // MIT's tests can be disturbed by a server that keeps running after Kill
-	noDisk     bool // Make takes no Persister
-	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
-}
-
-// courseYears lists the supported years, newest first. "raftlab" is this project's own version of the lab, and
-// "no-disk" is a variant without a Persister. The package comment explains how to add a year.
-var courseYears = []courseYear{
-	{name: "raftlab"},
-	{name: "6.5840-2026", number: "3", noKill: true},
-	{name: "6.5840-2025", number: "3", needsKill: true},
-	{name: "6.5840-2024", number: "3", classic: true},
-	{name: "6.5840-2023", number: "2", classic: true},
-	{name: "6.824-2022", number: "2", classic: true},
-	{name: "6.824-2021", number: "2", classic: true, redelivers: true},
-	{name: "6.824-2020", number: "2", classic: true, noSnapshots: true},
-	{name: "6.824-2016", number: "2", classic: true, noSnapshots: true, plainGob: true},
-	{name: "no-disk", number: "2", classic: true, noSnapshots: true, noDisk: true},
-}
+// A courseYear is a row of the table of course years.
+type courseYear courseyear.Year
 
 // Editions returns the names of the supported course years, which are the valid values of Source.Edition.
 func Editions() []string {
 	var names []string
-	for _, year := range courseYears {
-		names = append(names, year.name)
+	for _, year := range courseyear.All() {
+		names = append(names, year.Name)
 	}
 	return names
 }
 
 // oneProcess reports whether MIT's tests of this year run the servers in the same process as the clients.
-func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
+func (e courseYear) oneProcess() bool { return e.Number != "" && !e.NoKill }
 
 // year returns the calendar year that selects adapter/YEAR.go.txt, the lab's file that calls the student's code. All
 // years without snapshots count as 2020, and raftlab's own lab counts as newer than every year.
 func (e courseYear) year() int {
-	if e.noSnapshots {
+	if e.NoSnapshots {
 		return 2020
 	}
-	if year, err := strconv.Atoi(e.name[len(e.name)-4:]); err == nil {
+	if year, err := strconv.Atoi(e.Name[len(e.Name)-4:]); err == nil {
 		return year
 	}
 	return math.MaxInt
 }
 
 func findCourseYear(name string) (courseYear, bool) {
-	for _, year := range courseYears {
-		if year.name == name {
-			return year, true
+	for _, year := range courseyear.All() {
+		if year.Name == name {
+			return courseYear(year), true
 		}
 	}
 	return courseYear{}, false
@@ -94,6 +66,8 @@ type evidence struct {
 	indexOnly         bool     // ApplyMsg has the field Index, and no CommandValid
 	hasSave           bool     // Persister has a method Save
 	methods           []string // names of the methods of type Raft
+	embeds            bool     // type Raft embeds a type that may give it more methods
+	makeParams        int      // the number of Make's parameters; 0 if Make is missing or variadic
 	usesTesterClnt    bool     // a function takes a *tester.TesterClnt, which was introduced in 2026
 	tests             []string // names of the tests in the package's _test.go files
 	testFiles         []string // testFiles[i] is the name of the file that declares tests[i]
@@ -125,6 +99,7 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 			continue
 		}
 		e.indexOnly = e.indexOnly || isIndexOnly(findTypeExpr[*ast.StructType](file, "ApplyMsg"))
+		e.embeds = e.embeds || hasEmbeddedField(findTypeExpr[*ast.StructType](file, "Raft"))
 		for _, decl := range file.Decls {
 			switch decl := decl.(type) {
 			case *ast.FuncDecl:
@@ -141,7 +116,11 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 					e.takesOwnApplyMsg = params.NumFields() > 0 &&
 						gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
 					e.noDisk = e.takesOwnApplyMsg && params.NumFields() == 3
+					e.makeParams = params.NumFields()
 					for _, p := range decl.Type.Params.List {
+						if _, ok := p.Type.(*ast.Ellipsis); ok {
+							e.makeParams = 0
+						}
 						if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
 							e.takesOwnPersister = true
 						}
@@ -181,6 +160,10 @@ func isIndexOnly(msg *ast.StructType) bool {
 	return msg != nil && has("Index") && !has("CommandValid")
 }
 
+func hasEmbeddedField(t *ast.StructType) bool {
+	return t != nil && slices.ContainsFunc(t.Fields.List, func(f *ast.Field) bool { return len(f.Names) == 0 })
+}
+
 // findImport returns the first import path whose last element is name, or "".
 func (e *evidence) findImport(name string) string {
 	for _, imp := range e.imports {
@@ -217,7 +200,7 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", edition.Module, edition.GoMod)
 	}
 
-	name := courseYears[0].name
+	name := courseyear.Own
 	why := i18n.Text{}
 	e := &evidence{}
 	if !l.anyYear {
@@ -248,16 +231,17 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	}
 
 	l.year, _ = findCourseYear(name)
+	l.evidence = e
 	edition.Name = name
-	edition.Number = l.year.number
-	if l.year.noSnapshots {
+	edition.Number = l.year.Number
+	if l.year.NoSnapshots {
 		edition.Lacks = []string{"Snapshot"}
 		// MIT's Raft lab was lab 2 in these years, but other courses that use it may number it differently.
 		if e.findTest("Test", "3") != "" {
 			edition.Number = "3"
 		}
 	}
-	if l.year.noDisk {
+	if l.year.NoDisk {
 		edition.Lacks = append(edition.Lacks, persisterType)
 	}
 	edition.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
@@ -274,22 +258,23 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	// Through 2024, package raft declares Persister and ApplyMsg ("classic"). A student may have moved the Persister
 	// to another package. So code also counts as classic if Make uses package raft's own ApplyMsg, and the code
 	// imports none of the packages that were introduced in 2025.
-	importsNewer := e.findImport("tester1") != "" || e.findImport("tester") != "" || e.findImport("raftapi") != ""
+	tester := l.findTester(f, e)
+	importsNewer := kitName(tester) != "" || e.findImport("tester") != "" || e.findImport("raftapi") != ""
 	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && !importsNewer
 	// A type Persister in the package suggests an older year, unless the code imports raftapi, which exists only since
 	// 2025.
 	ownPersister := e.declaresPersister && e.findImport("raftapi") == ""
 	if classic := e.takesOwnPersister || movedPersister || ownPersister; !classic {
-		tester := e.findImport("tester1")
 		api := e.findImport("raftapi")
+		whyNoKill, noKill := l.lacksKill(f, e, api)
 		switch {
-		case l.main.name != raftPackage && e.findImport("labrpc") != "" && !importsNewer && e.findImport("kvapi") == "":
-			return "6.5840-2024", i18n.Sprintf("; it imports %s, but not tester1", "；它导入 %s，但没有导入 tester1", e.findImport("labrpc"))
+		// raftlab's own lab also calls its folder "tester", but it has another module, and requires Kill.
+		case noKill && (tester != "" || e.findImport("tester") == "6.5840/tester"):
+			return e.closestYear(tester, noKill), whyNoKill
 		case tester != "":
-			if why, lacks := l.lacksKill(f, e, api); lacks {
-				return "6.5840-2026", why
-			}
-			return "6.5840-2025", i18n.Sprintf("; it imports %s", "；它导入 %s", tester)
+			return e.closestYear(tester, noKill), i18n.Sprintf("; it imports %s", "；它导入 %s", tester)
+		case l.main.name != raftPackage && e.findImport("labrpc") != "" && !importsNewer && e.findImport("kvapi") == "":
+			return "6.5840-2024", i18n.Sprintf("; it imports %s, but no tester", "；它导入 %s，但没有导入 tester", e.findImport("labrpc"))
 		case api != "":
 			return "raftlab", i18n.Sprintf("; it imports %s", "；它导入 %s", api)
 		}
@@ -310,13 +295,9 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	}
 	if e.findTest("Test", "2") != "" {
 		// Each of these years added a snapshot test, so the newest test that is present identifies the year.
-		for _, y := range []struct{ name, test string }{
-			{"6.5840-2023", "TestSnapshotInit"},
-			{"6.824-2022", "TestSnapshotAllCrash"},
-			{"6.824-2021", "TestSnapshotBasic"},
-		} {
-			if t := e.findTest(y.test, "2"); t != "" {
-				return y.name, testReason(t)
+		for _, y := range courseyear.All() {
+			if t := e.findTest(y.NewTest, "2"); y.Classic && y.NewTest != "" && t != "" {
+				return y.Name, testReason(t)
 			}
 		}
 		return "6.824-2020", i18n.Sprintf("; %s has no snapshot tests", "；%s 里没有快照的测试", e.fileOf(e.findTest("Test", "2")))
@@ -336,6 +317,22 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 			"；它声明了 Persister，而且 Raft 有方法 CondInstallSnapshot")
 	}
 	return "6.824-2022", i18n.New("; it declares Persister", "；它声明了 Persister")
+}
+
+// closestYear returns the name of the year since 2025 that fits best. tester is the import path of MIT's tester.
+func (e *evidence) closestYear(tester string, noKill bool) string {
+	years := courseyear.WithTester()
+	// Apply the criteria in order, skipping any that would leave no year.
+	for _, differs := range []func(courseyear.Year) bool{
+		func(y courseyear.Year) bool { return y.Tester != path.Base(tester) },
+		func(y courseyear.Year) bool { return y.NoKill != noKill },
+		func(y courseyear.Year) bool { return y.NewTest != "" && e.findTest(y.NewTest, y.Number) == "" },
+	} {
+		if rest := slices.DeleteFunc(slices.Clone(years), differs); len(rest) > 0 {
+			years = rest
+		}
+	}
+	return years[0].Name
 }
 
 // lacksKill tells the APIs of 2025 and 2026 apart. It returns true for 2026, which dropped the method Kill. It looks

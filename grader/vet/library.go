@@ -113,10 +113,9 @@ func (l *Library) parse(fset *token.FileSet, importPath string) ([]*ast.File, er
 		if err != nil {
 			return nil, err
 		}
-		f, err := parser.ParseFile(fset, name, b, parser.SkipObjectResolution)
-		if err != nil {
-			return nil, err
-		}
+		// The library may be newer than this parser, as with the generic methods of Go 1.27. The declarations that the
+		// parser understands are still usable. Without AllErrors, it would give up after ten errors.
+		f, _ := parser.ParseFile(fset, name, b, parser.SkipObjectResolution|parser.AllErrors)
 		files = append(files, f)
 	}
 	return files, nil

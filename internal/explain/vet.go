@@ -2,8 +2,10 @@ package explain
 
 import (
 	"context"
+	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync"
 	"testing"
@@ -13,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
+	"github.com/raftlab/raftlab/internal/gorelease"
 )
 
 // This file runs the static checks of package vet, and adds a finding that matches a failure to the failure's
@@ -99,7 +102,21 @@ func Vet(ctx context.Context, src *submission.Source, o build.Options) (*submiss
 	if err != nil {
 		return nil, nil, err
 	}
-	return vetWithGo(src, root, version)
+
+	tree, found, err := vetWithGo(src, root, version)
+	var e *submission.Error
+	isNewer := submission.GoMinor(version) > submission.GoMinor(runtime.Version())
+	if !isNewer || !errors.As(err, &e) || e.Kind != submission.Compile {
+		return tree, found, err
+	}
+
+	// Our type checker is older than the installed Go, so only the compiler can tell whether the code is wrong.
+	if _, err := build.Build(ctx, *src, o); err != nil {
+		return nil, nil, err
+	}
+	p := e.Problems[0]
+	p.Reason, p.Advice = gorelease.Outdated(version)
+	return nil, nil, &submission.Error{Kind: submission.Unsupported, Unrecognized: true, Problems: []submission.Problem{p}}
 }
 
 func vetWithGo(src *submission.Source, root, version string) (*submission.Tree, []vet.Finding, error) {

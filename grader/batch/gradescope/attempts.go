@@ -251,6 +251,10 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 // the results of hidden tests.
 func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (all []i18n.Text) {
 	switch {
+	case currentRecord.Unsupported:
+		all = append(all, i18n.Sprintf(
+			"This submission was not graded: %v. Please tell your instructor.",
+			"这次提交没有评分：%v。请告知老师。", currentRecord.Reason))
 	case currentRecord.Unrecognized:
 		all = append(all, i18n.New(
 			"This submission was not graded, because the autograder can't find your lab's code in it. Submit only the folder with that code.",

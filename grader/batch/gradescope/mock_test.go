@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	code "github.com/raftlab/raftlab/grader/submission"
 )
 
 // A mock imitates Gradescope for one student's assignment. It follows these files in docs/ of
@@ -53,6 +54,7 @@ const (
 	noBuild       = "doesn't build"
 	refused       = "is refused"
 	unknownLayout = "has an unknown layout"
+	newerGo       = "asks for a newer Go"
 	rarFile       = "is a rar file"
 	graderError   = "makes the grader fail"
 	crashes       = "crashes the autograder"
@@ -184,6 +186,9 @@ func (e executor) Grade(_ context.Context, keys []string, job func(string) (*bat
 		r.Verdict = batch.NoBuild
 	case refused:
 		r.Verdict = batch.Refused
+	case newerGo:
+		r.Verdict, r.Unrecognized, r.Unsupported = batch.Ungraded, true, true
+		r.Problems = []code.Problem{{File: "src/go.mod", Reason: r.Reason}}
 	case unknownLayout, graderError:
 		r.Verdict = batch.Ungraded
 		r.Unrecognized = e.code == unknownLayout

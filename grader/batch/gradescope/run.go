@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -223,18 +224,24 @@ func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 	return course, nil
 }
 
-// rejectIfUnopened gives an archive such as a rar file the verdict Unreadable. A batch waits for the instructor to
-// repack it. Here the student can submit again at once, but sees that advice only if there is a result.
-func rejectIfUnopened(store *batch.Store, record *batch.Record) error {
+// rejectIfRepairable gives a verdict to an archive such as a rar file, and to a go.mod that asks for a newer Go. A batch
+// leaves both to the instructor. Here the student can submit again at once, but sees that advice only if there is a
+// result.
+func rejectIfRepairable(store *batch.Store, record *batch.Record) error {
 	if !record.Unrecognized {
 		return nil
 	}
-	if _, err := store.Submission(record.Submission); err == nil {
+
+	switch _, err := store.Submission(record.Submission); {
+	case err != nil:
+		record.Verdict = batch.Unreadable
+	case record.Unsupported && path.Base(record.Problems[0].File) == "go.mod":
+		record.Verdict = batch.NoBuild
+	default:
 		return nil
 	}
-
-	record.Verdict = batch.Unreadable
 	record.Unrecognized = false
+	record.Unsupported = false
 	return store.Put(record.Key, &batch.Reply{Record: record.JSON()})
 }
 
@@ -247,7 +254,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	}
 
 	record := store.Record(manifest.Entries[0].Key)
-	if err := rejectIfUnopened(store, record); err != nil {
+	if err := rejectIfRepairable(store, record); err != nil {
 		return nil, err
 	}
 

@@ -77,6 +77,15 @@ func TestStudentIsToldToRepackARarFile(t *testing.T) {
 	}
 }
 
+func TestStudentIsToldToChangeTheGoLine(t *testing.T) {
+	lab, err := batch.OpenLab("")
+	must(t, err)
+	s := newMock(t, lab, "").submit(october(1), newerGo)
+	if s.failed || !strings.Contains(string(s.results), newerGo) {
+		t.Errorf("%s", s.results)
+	}
+}
+
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -622,3 +622,59 @@ func TestGoTestProblems(t *testing.T) {
 		})
 	}
 }
+
+// replaceEverywhere returns a copy of files in which pairs of old and new text are replaced, also in the paths.
+func replaceEverywhere(t *testing.T, files fs.FS, pairs ...string) fs.FS {
+	replace := strings.NewReplacer(pairs...).Replace
+	changed := fstest.MapFS{}
+	err := fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		data, err := fs.ReadFile(files, name)
+		changed[replace(name)] = &fstest.MapFile{Data: []byte(replace(string(data)))}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return changed
+}
+
+// A change to the course's own files leaves a checkout ungraded. A mistake in the student's files doesn't.
+func TestUnknownCourseYear(t *testing.T) {
+	const accepted, unknown = submission.Kind(""), submission.Unsupported
+	for _, c := range []struct {
+		lab, base        string
+		replace          []string
+		detected, chosen submission.Kind // without and with --edition
+	}{
+		{"raft", "y2026", []string{"tester1", "tester99"}, unknown, accepted},
+		{"kvraft", "kvraft2026", []string{"tester1", "tester99", "kvtest1", "kvtest99"}, unknown, accepted},
+		{"kvsrv", "services2025", []string{"tester1", "tester99"}, unknown, accepted},
+		{"kvlock", "services2025", []string{"tester1", "tester99"}, unknown, accepted},
+		{"raft", "y2026", []string{"tester1", "rig"}, unknown, unknown},
+		{"kvsrv", "services2025", []string{"tester1", "rig"}, unknown, unknown},
+		{"raft", "y2026", []string{"tester1", "tester"}, accepted, accepted},
+		{"raft", "y2026", []string{"raft1", "raft99"}, accepted, accepted},
+		{"raft", "y2026", []string{"PersistBytes", "StateSize"}, unknown, submission.Compile},
+		{"raft", "y2026", []string{"Raft) PersistBytes", "Raft) StateSize"}, submission.Compile, submission.Compile},
+		// Prepare leaves the check of Make's parameters to the compiler.
+		{"raft", "y2026", []string{"func Make(", "func Make(gid int, ", " Make(", " Make(0, "}, unknown, accepted},
+		{"raft", "y2026", []string{"func Make(", "func Make(gid int, "}, accepted, accepted},
+	} {
+		files := replaceEverywhere(t, checkout(c.base)(t), c.replace...)
+		year := "6.5840-" + c.base[len(c.base)-4:]
+		for edition, want := range map[string]submission.Kind{"": c.detected, year: c.chosen} {
+			_, err := submission.Prepare(submission.Source{
+				Files: files, Lab: labNamed(t, c.lab).Submission(), Edition: edition,
+			})
+			e := &submission.Error{}
+			errors.As(err, &e)
+			namesOption := strings.Contains(e.Error(), "--edition 6.5840-")
+			if e.Kind != want || (want == unknown && !(e.Unrecognized && namesOption)) {
+				t.Errorf("%s with %q and edition %q: expected %q, found %q: %v", c.lab, c.replace, edition, want, e.Kind, err)
+			}
+		}
+	}
+}

@@ -400,6 +400,7 @@ export interface Result {
   editionReason?: Text;
   raft?: string;
   skippedFiles?: SkippedFile[];
+  unmatchedTests?: string[];
   goTestProblems?: Problem[];
   seed: number;
   seeds: number;

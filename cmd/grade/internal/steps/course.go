@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // A Course describes how the Raft lab of one year of MIT's course differs from the exercises' program.
@@ -75,12 +77,17 @@ func (ps *Persister) SaveStateAndSnapshot(state, snapshot []byte) {
 // Courses returns the years of the course, newest first.
 func Courses() []Course {
 	const module = `"raftlab.example/lab/`
-	modern := func(name string) Course {
-		return Course{Name: name, Folder: "src/raft1", Header: newerGo, Replacements: [][2]string{
-			{module + `tester"`, `tester "6.5840/tester1"`},
-			{module, `"6.5840/`},
-		}}
+	var modern []Course
+	for _, year := range courseyear.WithTester() {
+		modern = append(modern, Course{
+			Name: year.Name, Folder: "src/" + year.Folder("raft"), Header: newerGo,
+			Replacements: [][2]string{
+				{module + `tester"`, `tester "6.5840/` + year.Tester + `"`},
+				{module, `"6.5840/`},
+			},
+		})
 	}
+
 	classic := func(name, importPrefix, added string, more ...[2]string) Course {
 		return Course{
 			Name: name, Folder: "src/raft", Header: newerGo, Added: added,
@@ -95,9 +102,7 @@ func Courses() []Course {
 	}
 
 	save := [2]string{"persister.Save(", "persister.SaveStateAndSnapshot("}
-	return []Course{
-		modern("6.5840-2026"),
-		modern("6.5840-2025"),
+	return append(modern,
 		classic("6.5840-2024", "6.5840/", applyMsg),
 		classic("6.5840-2023", "6.5840/", applyMsg),
 		classic("6.824-2022", "6.824/", applyMsg+condInstallSnapshot, save),
@@ -109,7 +114,7 @@ func Courses() []Course {
 			[2]string{"CommandValid: true, ", ""},
 			[2]string{"CommandIndex", "Index"},
 			[2]string{"SnapshotValid", "UseSnapshot"}),
-	}
+	)
 }
 
 // Convert returns the learner's package raft as files of a checkout of the course. It omits the learner's tests.

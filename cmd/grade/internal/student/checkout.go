@@ -104,9 +104,7 @@ func (co *checkout) findParents() []string {
 	}
 
 	for _, l := range co.labs {
-		first := filepath.Join(dir, l.Packages[0])
-		// Since 2025, MIT's folder names end with a 1, as in raft1.
-		if isDir(first) || isDir(first+"1") {
+		if hasFolderFor(dir, l.Packages[0]) {
 			return above
 		}
 	}

@@ -177,7 +177,7 @@ func (co *checkout) labNamed(word string) *checkoutLab {
 		return nil
 	}
 
-	name := strings.TrimSuffix(strings.ToLower(word), "1") // since 2025, MIT's folder names end with a 1
+	name := packageNamed(word)
 	var missing *checkoutLab
 	for _, l := range co.labs {
 		if (l.Name == name || l.Packages[0] == name) && co.has(l) {

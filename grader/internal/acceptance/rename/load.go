@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // A program is the parsed and type-checked package of a Raft server.
@@ -80,7 +82,7 @@ var errOtherModule = errors.New("the package belongs to another module")
 
 // kit maps the names of the lab's framework packages to their folders in labs/kit. The key is only the last element of
 // the import path, because the prefix, such as "6.5840/", differs between versions of the lab.
-var kit = map[string]string{"labgob": "labgob", "labrpc": "labrpc", "raftapi": "raftapi", "tester": "tester", "tester1": "tester"}
+var kit = map[string]string{"labgob": "labgob", "labrpc": "labrpc", "raftapi": "raftapi", "tester": "tester"}
 
 // A sharedImporter loads the standard library and the lab's packages, once for all programs.
 type sharedImporter struct {
@@ -92,7 +94,7 @@ var imports = sharedImporter{compiled: importer.ForCompiler(token.NewFileSet(), 
 
 func (s *sharedImporter) Import(name string) (*types.Package, error) {
 	host, _, _ := strings.Cut(name, "/")
-	if folder, ok := kit[path.Base(name)]; ok {
+	if folder, ok := kit[courseyear.Package(path.Base(name))]; ok {
 		name = "github.com/raftlab/raftlab/labs/kit/" + folder
 	} else if strings.Contains(host, ".") {
 		return nil, errOtherModule

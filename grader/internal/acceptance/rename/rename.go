@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"testing/fstest"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // Server returns a copy of a submission with new names for Raft's RPCs and messages. The Raft package must be in a
@@ -70,7 +72,7 @@ func isRaftSource(name string) bool {
 		return false
 	}
 	folder := path.Base(path.Dir(name))
-	return folder == "raft" || folder == "raft1"
+	return courseyear.Package(folder) == "raft"
 }
 
 // rewrite returns the program's files with the new names.

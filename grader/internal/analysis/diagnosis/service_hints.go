@@ -11,10 +11,12 @@ package diagnosis
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // FitHints stores more specific hints in x.Advice if the default hints for the violated property don't suit this run.
@@ -113,7 +115,7 @@ func (r *FailedRun) panicAfterRepeatedPut() *operation {
 }
 
 // raftFrame matches a function of package raft in a stack.
-var raftFrame = regexp.MustCompile(`\braft1?\.`)
+var raftFrame = regexp.MustCompile(`\b(` + strings.Join(courseyear.Folders("raft"), "|") + `)\.`)
 
 // stoppedInRaft reports whether the stack trace of a panic or a deadlock involves the student's Raft.
 func (r *FailedRun) stoppedInRaft() bool {

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // memory reads values and type descriptors without running any code in the server. The contents are untrusted. Invalid
@@ -121,7 +122,12 @@ func (m memory) findCells(at uint64) (server uint64, cells []*cell) {
 }
 
 // libraryPackage matches the import paths of packages whose structs hold none of the student's state.
-var libraryPackage = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|logrus|os|context|time)$`)
+var libraryPackage = regexp.MustCompile(`(^|/)(sync|labrpc|rand|log|slog|zap|logrus|os|context|time)$`)
+
+// isLibrary reports whether an import path matches libraryPackage, or belongs to the course's tester.
+func isLibrary(pkg string) bool {
+	return libraryPackage.MatchString(pkg) || courseyear.IsFolderOf(pkg[strings.LastIndexByte(pkg, '/')+1:], "tester")
+}
 
 // walk adds all variables inside a value to f.cells. t is the address of the value's type descriptor, and c holds the
 // value's name and location.
@@ -177,7 +183,7 @@ func (f *cellFinder) walk(t uint64, c cell, depth int) {
 
 func (f *cellFinder) walkFields(t uint64, c cell, depth int) {
 	pkg := f.name(f.word(t + typeElem))
-	if libraryPackage.MatchString(pkg) {
+	if isLibrary(pkg) {
 		return
 	}
 

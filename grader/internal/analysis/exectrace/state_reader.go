@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. There are more in memory.go.
@@ -33,7 +35,7 @@ const (
 	maxParts = 64
 )
 
-var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
+var raftPackage = regexp.MustCompile(`(^|/)(` + strings.Join(courseyear.Folders("raft"), "|") + `|coreraft|guest)$`)
 
 // A goType is a parsed type descriptor.
 type goType struct {
@@ -88,7 +90,7 @@ func (r *stateReader) typeAt(t uint64) *goType {
 
 func (r *stateReader) fieldsOf(t uint64) (fields []goField) {
 	pkg := r.name(r.word(t + typeElem))
-	if libraryPackage.MatchString(pkg) || raftPackage.MatchString(pkg) {
+	if isLibrary(pkg) || raftPackage.MatchString(pkg) {
 		return nil
 	}
 
