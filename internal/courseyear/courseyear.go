@@ -51,7 +51,7 @@ var years = []Year{
 // a Persister.
 func All() []Year { return slices.Clone(years) }
 
-// WithTester returns the years in which MIT's tester is a package of its own, newest first.
+// WithTester returns the years in which MIT's tester is a separate package, newest first.
 func WithTester() []Year {
 	return slices.DeleteFunc(All(), func(y Year) bool { return y.Tester == "" })
 }

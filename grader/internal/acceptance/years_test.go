@@ -660,7 +660,10 @@ func TestUnknownCourseYear(t *testing.T) {
 		{"raft", "y2026", []string{"PersistBytes", "StateSize"}, unknown, submission.Compile},
 		{"raft", "y2026", []string{"Raft) PersistBytes", "Raft) StateSize"}, submission.Compile, submission.Compile},
 		// Prepare leaves the check of Make's parameters to the compiler.
-		{"raft", "y2026", []string{"func Make(", "func Make(gid int, ", " Make(", " Make(0, "}, unknown, accepted},
+		{"raft", "y2026", []string{
+			"func Make(", "func Make(gid int, ",
+			"type rfsrv struct", "var _ = Make(0, nil, 0, nil, nil)\n\ntype rfsrv struct",
+		}, unknown, accepted},
 		{"raft", "y2026", []string{"func Make(", "func Make(gid int, "}, accepted, accepted},
 	} {
 		files := replaceEverywhere(t, checkout(c.base)(t), c.replace...)
