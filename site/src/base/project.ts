@@ -1,11 +1,10 @@
-// Links to the project's repository. The manual is not part of the website, so pages link to the manual's files in the
-// repository.
+// Links to the project's repository, for the documents that the website doesn't publish.
 
 /** The module path in go.mod. */
 const MODULE = 'github.com/raftlab/raftlab';
 
 export const REPOSITORY = `https://${MODULE}`;
-export const INSTALL_COMMAND = `go install ${MODULE}/cmd/grade@latest`;
+export const INSTALL_COMMAND = `git clone ${REPOSITORY} raftlab\nmake -C raftlab install`;
 
 /** Returns the address of a file in the repository, such as "docs/README.md". */
 export const repositoryFileUrl = (path: string): string => `${REPOSITORY}/blob/HEAD/${path}`;
