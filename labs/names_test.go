@@ -17,6 +17,7 @@ import (
 // otherMeanings lists the files that use a lab's name, such as "raft", for something other than the lab. Each value
 // says what the string means in that file.
 var otherMeanings = map[string]string{
+	"cmd/grade/internal/steps/course.go":                      "package raft",
 	"cmd/grade/internal/student/flags.go":                     "the flag --raft",
 	"cmd/grade/internal/student/lab.go":                       "names of earlier releases",
 	"grader/batch/course.go":                                  "the key raft of the course file",
@@ -28,6 +29,8 @@ var otherMeanings = map[string]string{
 	"grader/internal/analysis/diagnosis/failed_run.go":        "the packages that students write",
 	"grader/internal/analysis/diagnosis/unwritten.go":         "package raft",
 	"grader/internal/analysis/diagnosis/unwritten_service.go": "package kvsrv",
+	"grader/internal/analysis/diagnosis/service_hints.go":     "package raft",
+	"grader/internal/analysis/exectrace/state_reader.go":      "package raft",
 	"grader/internal/source/globals/globals.go":               "package raft",
 	"grader/internal/protocol/history/history.go":             "models",
 	"grader/internal/acceptance/rename/load.go":               "package raft",
@@ -40,6 +43,7 @@ var otherMeanings = map[string]string{
 	"grader/submission/adapter.go":                            "package raft",
 	"grader/submission/core.go":                               "package raft",
 	"grader/submission/kit.go":                                "package raft",
+	"grader/submission/kvtest.go":                             "package kvsrv",
 	"grader/submission/search.go":                             "package kvraft, which was raftkv until 2018",
 	"grader/vet/lock/lock.go":                                 "a check",
 	"grader/vet/vet.go":                                       "package raft",

@@ -4,7 +4,8 @@ package submission
 
 import (
 	"path"
-	"strings"
+
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // skipNamesake returns the folder to grade, given the folder dir in which the search found the lab's first package.
@@ -29,7 +30,7 @@ func (l Lab) skipNamesake(f *folder, dir string) string {
 func (l Lab) importsAPI(d *dir) bool {
 	imported := make(map[string]bool)
 	for _, imp := range importsOf(d) {
-		imported[strings.TrimSuffix(path.Base(imp), "1")] = true
+		imported[courseyear.Package(path.Base(imp))] = true
 	}
 
 	all, _ := l.adapters()

@@ -138,6 +138,23 @@ test('archives and a browser without folder handles give a copy of the checkout'
   assert.deepEqual(errors, []);
 });
 
+test('a new test of the course is named, and an unknown year is not graded', async (t) => {
+  const { page, errors } = await openPage(t, 'checkout/');
+  const tests = ['InitialElection', 'ReElection', 'Invented'].map((n) => `func Test${n}3A(*testing.T) {}\n`);
+  const files = {
+    ...checkoutWith(CORRECT),
+    'src/raft1/raft_test.go': `package raft\nimport "testing"\n${tests.join('')}`,
+  };
+  await drop(page, cli.folder(files));
+  assert.match(await runPart(page, '3A'), /TestInvented3A has no counterpart here/);
+
+  const renamed = Object.entries(files).map((file) => file.map((s) => s.replaceAll('tester1', 'tester99')));
+  await page.reload();
+  await drop(page, cli.folder(Object.fromEntries(renamed)));
+  assert.match(await runPart(page, '3A'), /Not graded.*tester99.*--edition 6\.5840-2025/s);
+  assert.deepEqual(errors, []);
+});
+
 test('unusable input is rejected without the grader', async (t) => {
   const { site, page } = await openPage(t, 'checkout/');
   await stallRequests(site, TOOLCHAIN);
