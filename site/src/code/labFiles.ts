@@ -19,7 +19,7 @@ function folderOf(files: Files, name: string): string {
     )
     .map((path) => path.replace(/[^/]+$/, ''))
     // A stray file, such as kv/raft.go, doesn't make its folder the package's.
-    .filter((folder) => folder === '' || folder.split('/').at(-2)!.replace(/1$/, '') === name);
+    .filter((folder) => folder === '' || folder.split('/').at(-2)!.replace(/\d+$/, '') === name);
   return folders.includes(`${name}/`) ? `${name}/` : (folders[0] ?? `${name}/`);
 }
 

@@ -68,11 +68,11 @@ export const MAIN_FILES: Record<string, string> = {
   shardkv: 'shardctrler/shardctrler.go',
 };
 
-/** Returns the name of a file's folder. A trailing "1", as in MIT's kvraft1, is ignored. */
-const folderName = (path: string): string => /([^/]+?)1?\/[^/]+$/.exec(path)?.[1] ?? '';
+/** Returns the name of a file's folder. A trailing number, as in MIT's kvraft1, is ignored. */
+const folderName = (path: string): string => /([^/]+?)\d*\/[^/]+$/.exec(path)?.[1] ?? '';
 
 /** Reports whether Go code imports kvtest, which the package lock does in the lab kvlock but not in the lab lock. */
-export const importsKvtest = (code: string): boolean => /\/kvtest1?"/.test(code);
+export const importsKvtest = (code: string): boolean => /\/kvtest\d*"/.test(code);
 
 /**
  * Reports whether a file is part of the lock of the lab kvlock. The lab lock has a package lock too, and on the website
@@ -83,7 +83,7 @@ export function isKvlockFile(files: Files, path: string): boolean {
   if (folderName(path) !== 'lock') return false;
 
   const folder = path.replace(/[^/]+$/, '');
-  if (/kvsrv1?\/lock\/$/.test(folder)) return true;
+  if (/kvsrv\d*\/lock\/$/.test(folder)) return true;
   return Object.entries(files).some(([name, code]) => name.startsWith(folder) && importsKvtest(code));
 }
 
