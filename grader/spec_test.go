@@ -77,8 +77,8 @@ func TestMatchTakesCourseNames(t *testing.T) {
 // Selecting the parts one by one runs every test exactly once, both by raftlab's names and by MIT's names, such as
 // "3A".
 func TestCourseNamesRunEveryTestOnce(t *testing.T) {
-	want, _ := plannedTests(t, submission.Edition{}, Spec{})
 	for _, edition := range []submission.Edition{{}, {Name: "6.5840-2024", Number: "3"}} {
+		want, _ := plannedTests(t, edition, Spec{})
 		for _, parts := range []string{"3A 3B 3C 3D", "2A 2B 2C 2D", "election agreement persistence partition compaction"} {
 			var got []string
 			for part := range strings.FieldsSeq(parts) {
