@@ -162,7 +162,7 @@ func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, p := range lab.Parts {
+	for _, p := range lab.ForEdition(edition.Name).Parts {
 		part := PartResult{Name: p.Name}
 		for _, test := range p.Tests {
 			part.Tests = append(part.Tests, TestResult{Part: p.Name, Name: test.Name})
