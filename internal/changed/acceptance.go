@@ -53,14 +53,14 @@ var acceptanceTable = []acceptanceRow{
 		"grader/advice.go grader/panics.go grader/script/advice.go grader/script/pauses.go",
 		"advice deductions pauses tolerated work",
 	},
-	{"grader/latent.go grader/coursetester.go grader/internal/score grader/batch/grade_points.go", "coursetester latent"},
+	{"grader/latent.go grader/coursetester.go grader/internal/score grader/batch/grade_points.go grader/batch/grade_tests.go", "coursetester latent"},
 	{"grader/check grader/internal/protocol/tester grader/internal/score grader/legacy.go", "coursetester"},
 	{"grader/race grader/races.go grader/internal/analysis/racedetector", "race"},
 
 	// Explaining a failure.
 	{
 		explainers + ` grader/cause.go grader/report grader/services.go grader/tracejobs.go grader/tracer.go
-		grader/internal/analysis/shards grader/internal/source/callgraph`,
+		grader/internal/analysis/shards grader/internal/source/callgraph internal/advice internal/wording`,
 		`advice backward_slice causes evidence explanations false_sentences keyhistory next order origins pauses
 		sentences stalls state statements unfinished unwritten`,
 	},
