@@ -6,6 +6,7 @@ package gorelease
 
 import (
 	"go/version"
+	"regexp"
 	"runtime"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -14,9 +15,15 @@ import (
 // Tested is a release with which every command of grade works.
 const Tested = "go1.26.8"
 
+var releaseName = regexp.MustCompile(`^[a-z0-9.]*`)
+
 // Select returns the shell command that downloads a release, such as "go1.27.3", and makes grade use it. For a language
 // version such as "go1.27", the command selects the first release.
+//
+// The release may come from a submission, and an instructor may run the command. So Select drops any text after the
+// version.
 func Select(release string) string {
+	release = releaseName.FindString(release)
 	if version.Lang(release) == release {
 		release += ".0"
 	}
