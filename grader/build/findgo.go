@@ -30,12 +30,15 @@ var installAdvice = i18n.New(
 var errOld = errors.New("the Go release is too old")
 
 // findGo returns the Go that builds modules. If GOTOOLCHAIN names a release that is new enough, no other release will
-// do, because the same seeds would give other runs.
+// do, because the same seeds would give other runs. But a value such as go1.25.0+auto also allows newer releases.
 func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	tc, err := firstUsableGo(ctx, o)
 	named := namedRelease()
-	if err != nil || o.GoCmd != "" || submission.GoMinor(named) < minGo || tc.isRelease(named) {
+	if err != nil || o.GoCmd != "" || submission.GoMinor(named) < minGo || tc.compareTo(named) == 0 {
 		return tc, err
+	}
+	if strings.Contains(os.Getenv("GOTOOLCHAIN"), "+") && tc.compareTo(named) > 0 {
+		return tc, nil
 	}
 
 	// The go command may know another place, such as a module cache that was set with "go env -w".
@@ -45,7 +48,7 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	out, _ := c.Output()
 	if root := strings.TrimSpace(string(out)); filepath.IsAbs(root) {
 		other, err := newToolchain(ctx, filepath.Join(root, "bin", exe("go")), o)
-		if err == nil && other.isRelease(named) {
+		if err == nil && other.compareTo(named) == 0 {
 			return other, nil
 		}
 	}
@@ -65,10 +68,10 @@ func namedRelease() string {
 	return named
 }
 
-// isRelease reports whether tc is the given release. It ignores suffixes, as in "go1.26.1 X:nodwarf5".
-func (tc *toolchain) isRelease(release string) bool {
+// compareTo compares the release of tc with another. It ignores suffixes, as in "go1.26.1 X:nodwarf5".
+func (tc *toolchain) compareTo(release string) int {
 	own, _, _ := strings.Cut(tc.version, " ")
-	return version.Compare(own, release) == 0
+	return version.Compare(own, release)
 }
 
 // firstUsableGo returns the first installed Go that can build modules for the grader. It skips releases that are too

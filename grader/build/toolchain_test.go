@@ -219,6 +219,9 @@ func TestWhichGoIsUsed(t *testing.T) {
 		{old, "local", "go1.31.1"},
 		{"", "", "go1.31.1"},
 		{usable, "go1.32.1+auto", "go1.32.1"},
+		{usable, "go1.25.0+auto", "go1.30.1"},
+		{usable, "go1.25.0+path", "go1.30.1"},
+		{usable, "path", "go1.30.1"},
 		{usable, "go1.22.1", "go1.30.1"},
 	} {
 		t.Setenv("PATH", c.path)
