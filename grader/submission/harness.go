@@ -143,7 +143,7 @@ func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 		if imp == "testing" {
 			return i18n.New("it imports testing", "它导入了 testing")
 		}
-		if kitName(imp) == "tester" {
+		if kitName(imp) == "tester" && !c.layout.isNumberedHelper(c.folder, imp) {
 			tester = "tester"
 			testerPath = imp
 			if spec.Name != nil {

@@ -43,10 +43,12 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"请使用完整的导入路径：%s", module+"/"+path.Base(imp))
 	}
 
+	isHelper := c.layout.isNumberedHelper(c.folder, imp)
+
 	// Remember the import paths of MIT's packages kvtest and rpc. addKVTest needs both to generate a replacement for
 	// kvtest.
 	switch last := path.Base(imp); {
-	case own && courseyear.IsFolderOf(last, "kvtest"):
+	case own && !isHelper && courseyear.IsFolderOf(last, "kvtest"):
 		c.kvtest = imp
 		return
 	case own && last == "rpc":
@@ -54,7 +56,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	}
 
 	switch kit := kitName(imp); {
-	case kit != "":
+	case kit != "" && !isHelper:
 		// Files may import the same support package under different paths, such as tester and tester1. The first
 		// import determines the path, and all later imports are redirected to it.
 		want := c.kitPaths[kit]

@@ -29,11 +29,24 @@ func (l *layout) findTester(f *folder, e *evidence) string {
 	}
 
 	for _, imp := range e.imports {
-		if kitName(imp) == "tester" || looksLikeTester(l.importedDir(f, imp)) {
+		if (kitName(imp) == "tester" && !l.isNumberedHelper(f, imp)) || looksLikeTester(l.importedDir(f, imp)) {
 			return imp
 		}
 	}
 	return ""
+}
+
+// isNumberedHelper reports whether imp is a student's package with a name such as tester2. MIT numbers only its
+// folders, and not the packages in them.
+func (l *layout) isNumberedHelper(f *folder, imp string) bool {
+	name := path.Base(imp)
+	for _, pkg := range []string{"tester", "kvtest"} {
+		if courseyear.IsFolderOf(name, pkg) && !slices.Contains(courseyear.Folders(pkg), name) {
+			d := l.importedDir(f, imp)
+			return hasPackage(d, name) && !looksLikeTester(d)
+		}
+	}
+	return false
 }
 
 // importedDir returns the folder of a package in the student's module, or nil.
@@ -65,15 +78,15 @@ func (l *layout) checkYearIsKnown(f *folder, chosen bool) error {
 	}
 
 	advice := i18n.Sprintf(
-		"Update raftlab. Or try the most similar year, by running grade with the option\n--edition %s",
-		"请更新 raftlab。也可以试试最接近的年份，运行 grade 时加上选项\n--edition %s", l.year.Name)
+		"Otherwise, update raftlab. Or try the most similar year, by running grade with the option\n--edition %s",
+		"否则请更新 raftlab。也可以试试最接近的年份，运行 grade 时加上选项\n--edition %s", l.year.Name)
 	tester := l.findTester(f, l.evidence)
 	sign := i18n.Sprintf("its tester is %s", "它的测试框架是 %s", tester)
 	switch {
 	case tester != "" && kitName(tester) == "":
 		advice = i18n.Sprintf(
-			"Update raftlab. Or, in a copy of the checkout, change that import to %q, and run grade with the option\n--edition %s",
-			"请更新 raftlab。也可以在代码的副本里把这个导入改为 %q，运行 grade 时加上选项\n--edition %s",
+			"Otherwise, update raftlab. Or, in a copy of the checkout, change that import to %q, and run grade with the option\n--edition %s",
+			"否则请更新 raftlab。也可以在代码的副本里把这个导入改为 %q，运行 grade 时加上选项\n--edition %s",
 			l.edition.Module+"/"+l.year.Tester, l.year.Name)
 	case chosen:
 		return nil
@@ -84,6 +97,9 @@ func (l *layout) checkYearIsKnown(f *folder, chosen bool) error {
 	if sign.IsZero() {
 		return nil
 	}
+	advice = i18n.Sprintf(
+		"If this change isn't your course's, undo it.\n%v",
+		"如果这不是课程本身的改动，请撤销它。\n%v", advice)
 	return unsupportedError(Problem{Advice: advice, Reason: i18n.Sprintf(
 		"this checkout seems to be from a course year that raftlab doesn't know: %v",
 		"这份代码似乎来自 raftlab 不认识的课程年份：%v", sign)})
@@ -103,7 +119,10 @@ func (l *layout) findAPIChange(f *folder, e *evidence) i18n.Text {
 		}
 	}
 	var kept, dropped []string
-	for _, fn := range l.packages[0].functions[1:] { // the first one is Make
+	for _, fn := range l.packages[0].functions {
+		if fn.receiver != "Raft" {
+			continue
+		}
 		if _, ok := api["Raft."+fn.name]; ok {
 			kept = append(kept, fn.name)
 		} else if !slices.Contains(e.methods, fn.name) {
@@ -114,16 +133,23 @@ func (l *layout) findAPIChange(f *folder, e *evidence) i18n.Text {
 		return i18n.Sprintf("its raftapi.Raft has no method %s", "它的 raftapi.Raft 没有方法 %s", dropped[0])
 	}
 
+	// In a service's lab, only the student's code calls Make, so any parameters will do.
+	if len(l.packages) > 1 {
+		return i18n.Text{}
+	}
 	const usualParams = 4
-	if n := e.makeParams; n > 0 && n != usualParams && callsMake(f.list(l.main.dir), n) {
+	if n := e.makeParams; n > 0 && n != usualParams && courseCallsMake(f.list(l.main.dir), n) {
 		return i18n.Sprintf("its tests call Make with %d arguments", "它的测试用 %d 个参数调用 Make", n)
 	}
 	return i18n.Text{}
 }
 
-// callsMake reports whether a file in d calls Make with the given number of arguments.
-func callsMake(d *dir, arguments int) bool {
+// courseCallsMake reports whether one of the course's files in d calls Make with the given number of arguments.
+func courseCallsMake(d *dir, arguments int) bool {
 	for _, s := range d.sources {
+		if s.name != "server.go" && s.name != "test.go" {
+			continue
+		}
 		file := parseQuietly(s)
 		if file == nil {
 			continue

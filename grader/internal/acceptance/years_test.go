@@ -665,6 +665,14 @@ func TestUnknownCourseYear(t *testing.T) {
 			"type rfsrv struct", "var _ = Make(0, nil, 0, nil, nil)\n\ntype rfsrv struct",
 		}, unknown, accepted},
 		{"raft", "y2026", []string{"func Make(", "func Make(gid int, "}, accepted, accepted},
+		{"raft", "y2026", []string{
+			"func Make(", "var _ = Make(0, nil, 0, nil, nil)\n\nfunc Make(gid int, ",
+		}, accepted, accepted},
+		{"kvraft", "kvraft2026", []string{
+			"func Make(", "func Make(gid int, ",
+			"raft.Make(", "raft.Make(0, ",
+			"type rfsrv struct", "var _ = Make(0, nil, 0, nil, nil)\n\ntype rfsrv struct",
+		}, accepted, accepted},
 	} {
 		files := replaceEverywhere(t, checkout(c.base)(t), c.replace...)
 		year := "6.5840-" + c.base[len(c.base)-4:]
@@ -678,6 +686,21 @@ func TestUnknownCourseYear(t *testing.T) {
 			if e.Kind != want || (want == unknown && !(e.Unrecognized && namesOption)) {
 				t.Errorf("%s with %q and edition %q: expected %q, found %q: %v", c.lab, c.replace, edition, want, e.Kind, err)
 			}
+		}
+	}
+}
+
+func TestAHelperMayBeNamedLikeAFutureTester(t *testing.T) {
+	for _, name := range []string{"tester99", "kvtest99"} {
+		files := replaceEverywhere(t, checkout("y2026")(t)).(fstest.MapFS)
+		files["src/"+name+"/helper.go"] = &fstest.MapFile{Data: []byte("package " + name + "\n\nconst N = 1\n")}
+		files["src/raft1/user.go"] = &fstest.MapFile{
+			Data: []byte("package raft\n\nimport helper \"6.5840/" + name + "\"\n\nvar _ = helper.N\n"),
+		}
+
+		tree, err := submission.Prepare(submission.Source{Files: files, Lab: labNamed(t, "raft").Submission()})
+		if err != nil || tree.Files[name+"/helper.go"] == nil {
+			t.Errorf("package %s is not compiled: %v", name, err)
 		}
 	}
 }
