@@ -233,8 +233,8 @@ func (r *review) checkUnreadable() {
 		return record.Unrecognized || (cannotOpen(record) && g.partsOf(a) != nil)
 	}
 	r.noteAssumption("unreadable-attempt",
-		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade",
-			"多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
+		i18n.New("One of several attempts can't be opened, is for an unknown course year or a newer Go, or leaves unclear which of its code to grade",
+			"多次提交中有一次无法打开、来自未知的课程年份、需要更新的 Go，或无法确定该评其中哪些代码"),
 		chooseAttemptRemedy, attemptsWhere(oneOfSeveral))
 
 	r.noteAssumption("unreadable-submission",

@@ -33,9 +33,9 @@ func (r *review) checkUnsupported() {
 		advice := i18n.New(oneLine(record.Advice.In("en")), oneLine(record.Advice.In("zh")))
 		r.addUnresolved(i18n.Sprintf(
 			"Not graded: %s (%v). %v. Then add --regrade. In a batch, the course year is the course file's setting edition. "+
-				"If the student changed the course's files, ask for another submission, or set their points in the course file",
+				"If the student changed the course's files, ask for another submission, or set their attempt or points in the course file",
 			"没有评分：%s（%v）。%v。然后加上 --regrade。批量评分时，课程年份由课程文件的 edition 设置。"+
-				"如果是学生改动了课程的文件，请让其重新提交，或在课程文件里设置其 points",
+				"如果是学生改动了课程的文件，请让其重新提交，或在课程文件里设置其 attempt 或 points",
 			i18n.Join(students[record.Reason], comma), record.Reason, advice))
 	}
 }
