@@ -219,6 +219,9 @@ func TestWhichGoIsUsed(t *testing.T) {
 		{old, "local", "go1.31.1"},
 		{"", "", "go1.31.1"},
 		{usable, "go1.32.1+auto", "go1.32.1"},
+		{usable, "go1.25.0+auto", "go1.30.1"},
+		{usable, "go1.25.0+path", "go1.30.1"},
+		{usable, "path", "go1.30.1"},
 		{usable, "go1.22.1", "go1.30.1"},
 	} {
 		t.Setenv("PATH", c.path)
@@ -226,6 +229,12 @@ func TestWhichGoIsUsed(t *testing.T) {
 		if got, err := Release(t.Context(), Options{}); got != c.want {
 			t.Errorf("%+v: found %q, %v", c, got, err)
 		}
+	}
+
+	t.Setenv("GOTOOLCHAIN", "go1.33.1")
+	_, err := Release(t.Context(), Options{})
+	if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, "=go1.33.1; go version") {
+		t.Errorf("with a release that isn't downloaded: %s: %s", kind, text)
 	}
 }
 
