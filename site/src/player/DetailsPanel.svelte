@@ -2,7 +2,6 @@
   // The player's side panel. Its tabs show the logs, the space-time diagram, the events, the clients' operations and
   // the shards. The legend is below them.
   import type { Snippet } from 'svelte';
-  import ClientHistory from './ClientHistory.svelte';
   import EventList from './EventList.svelte';
   import { VIOLATION_MARKER } from './format.ts';
   import Legend from './Legend.svelte';
@@ -10,7 +9,6 @@
   import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
   import ShardTable from './ShardTable.svelte';
-  import SpaceTime from './SpaceTime.svelte';
   import { getStage } from './stage.ts';
   import type { PanelTab } from './view.ts';
 
@@ -192,20 +190,25 @@
         }}
       />
     {:else if view === 'spacetime'}
-      <SpaceTime
-        {m}
-        {model}
-        t={time}
-        {version}
-        {selected}
-        {follow}
-        {followTerm}
-        {onlyViolating}
-        bind:zoom={() => zoom, (value) => (chosenZoom = value)}
-        {onseek}
-      />
+      <!-- The two diagrams load on demand, because they are large and most visits never open them. -->
+      {#await import('./SpaceTime.svelte') then { default: SpaceTime }}
+        <SpaceTime
+          {m}
+          {model}
+          t={time}
+          {version}
+          {selected}
+          {follow}
+          {followTerm}
+          {onlyViolating}
+          bind:zoom={() => zoom, (value) => (chosenZoom = value)}
+          {onseek}
+        />
+      {/await}
     {:else if view === 'clients'}
-      <ClientHistory {m} {model} t={time} {at} {version} {selected} {onlyViolating} {ongo} />
+      {#await import('./ClientHistory.svelte') then { default: ClientHistory }}
+        <ClientHistory {m} {model} t={time} {at} {version} {selected} {onlyViolating} {ongo} />
+      {/await}
     {:else if view === 'shards'}
       <ShardTable {m} shardState={model.run?.shardsBefore(at)} served={model.groupSize > 0} />
     {:else}
