@@ -5,14 +5,14 @@ package grader
 // Each run first ends at its first violation, because that moment explains the bug best. If the course's tester lacks
 // the check that ended the run, the run is repeated, and continues past all violations that this tester would miss.
 //
-//   - If the repetition fails too, the test fails. The report shows the first run.
+//   - If the repetition fails too, the test fails. The report shows the first run, and names the later failure.
 //   - If it passes, a test with `like` passes with a remark. An extra test fails, but only as a [LatentMistake], whose
 //     cost is capped.
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"math"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -39,11 +39,33 @@ func (p *Program) unseenChecks(t *script.Test) []tester.Check {
 		suite = tester.RaftSnapshots
 	}
 
-	// A saved failure doesn't store its course year. The newest tester is the strictest, so the failure repeats.
-	if p.edition.Name == "" {
-		return suite.Lacks(math.MaxInt)
+	edition := p.testerEdition()
+	if edition == "" {
+		return suite.Lacks(tester.StrictestYear)
 	}
-	return suite.Lacks(newyear.YearOfTests(p.edition.Name))
+	return suite.Lacks(newyear.YearOfTests(edition))
+}
+
+// testerEdition returns the course year whose tester applies to the program. It returns "" for raftlab's own starter
+// code, and for a failure that was saved without its year.
+func (p *Program) testerEdition() string {
+	if edition := cmp.Or(p.edition.Name, p.savedEdition); isCourseYear(edition) {
+		return edition
+	}
+	return ""
+}
+
+// imitatesTester reports whether the lab's tests treat the program like the tester of its course year.
+func (p *Program) imitatesTester() bool { return p.lab.CourseTester && p.testerEdition() != "" }
+
+// withHabits returns t with the habits of the course's tester, such as its layout of snapshots.
+func (p *Program) withHabits(t *script.Test) *script.Test {
+	if !p.imitatesTester() {
+		return t
+	}
+	imitation := *t
+	imitation.Config.Habits = tester.HabitsIn(newyear.YearOfTests(p.testerEdition()), t.CourseTest != "")
+	return &imitation
 }
 
 // mirrorsCourse reports whether any test of the lab has `like`.
@@ -62,6 +84,9 @@ func (p *Program) advisoryChecks(t *script.Test) (checks []tester.Check) {
 	// A rollback doesn't cause later failures, so a test with `like` gains nothing by stopping there.
 	if t.CourseTest != "" && !p.forbidsRollback {
 		checks = append(checks, tester.Rollback)
+	}
+	if t.CourseTest != "" && p.imitatesTester() {
+		checks = append(checks, tester.SuccessiveLeaders)
 	}
 	return checks
 }
@@ -93,7 +118,7 @@ func (p *Program) judgeAsCourse(
 	case passes:
 		failed.Latent = &LatentMistake{Kind: string(failed.failedCheck), Passed: continued.Run}
 	case mirrors:
-		failed.Failure.Evidence = append(failed.Failure.Evidence, consequenceNote(continued.Failure))
+		failed.Failure.addKeyEvidence(consequenceNote(continued.Failure))
 	}
 	return failed, nil
 }
@@ -109,6 +134,6 @@ func lostProperty(out *script.Outcome) bool {
 // tester cannot see. f is the failure that follows when the run continues.
 func consequenceNote(f *Failure) i18n.Text {
 	return i18n.Sprintf(
-		"the course's tester cannot see this violation, but it can see the failure that follows: %v",
+		"The course's tester cannot see this violation, but it can see the failure that follows: %v",
 		"课程的测试程序看不到这次违规，但能看到随后出现的失败：%v", f.Message)
 }

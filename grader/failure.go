@@ -101,6 +101,9 @@ func (p *Program) newFailure(
 	}
 
 	p.fillFailure(f, x, c)
+	if !out.DecodeError.IsZero() {
+		f.addKeyEvidence(out.DecodeError)
+	}
 	if t.Config.Component != "" || (p.lab.Service.Model != "" && f.Kind == check.Fault) {
 		f.Section = "" // the Raft paper doesn't cover this failure of a service
 	}
@@ -108,6 +111,12 @@ func (p *Program) newFailure(
 		f.Servers = t.Servers
 	}
 	return f, x.Missing
+}
+
+// addKeyEvidence adds an observation that even the shortest report must show.
+func (f *Failure) addKeyEvidence(text i18n.Text) {
+	f.Evidence = append(f.Evidence, text)
+	f.KeyEvidence = append(f.KeyEvidence, text)
 }
 
 // examineSource compares a failed run with the student's source code. It looks first for code that is not written yet.

@@ -167,7 +167,7 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 
 	c := &Counterexample{Scenario: -1}
 	var small *hunt.Scenario
-	for _, scenario := range log.Scenarios(t, r.Seed, out.Violation) {
+	for _, scenario := range log.Scenarios(p.withHabits(t), r.Seed, out.Violation) {
 		got, tried, err := p.newShrinker(ctx, property, o).Shrink(ctx, scenario)
 		if errors.Is(err, hunt.ErrOtherViolation) {
 			continue

@@ -48,6 +48,9 @@ type Reproducer struct {
 	Module   string    `json:"module,omitempty"` // SHA-256 of server.wasm
 	Go       string    `json:"go,omitempty"`
 
+	// Edition is the course year whose tester the run imitated, such as "6.5840-2024", or "".
+	Edition string `json:"edition,omitempty"`
+
 	// Sources maps the file names in stack traces to the paths of the student's files.
 	Sources map[string]string `json:"sources,omitempty"`
 
@@ -97,7 +100,7 @@ func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 	f := t.Failure
 	r := &Reproducer{
 		Format: ReproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.raft(), Seed: t.Runs[i].Seed,
-		Property: f.Property, Time: f.Time, Message: f.Message, Hash: t.Runs[i].Hash,
+		Property: f.Property, Time: f.Time, Message: f.Message, Hash: t.Runs[i].Hash, Edition: p.testerEdition(),
 		files: make(map[string][]byte),
 	}
 	if m := p.module; m != nil {
@@ -188,9 +191,10 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 			return nil, err
 		}
 
-		// The saved failure doesn't say whether the code is based on MIT's repository. But the grader reports the
+		// Older saved failures don't say whether the code is based on MIT's repository. But the grader reports the
 		// property NoSharedVariable only for such code, so infer it from that.
 		p.inCourse = r.Property == string(check.NoSharedVariable)
+		p.savedEdition = r.Edition
 		return r.withLegacyBehavior(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)

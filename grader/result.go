@@ -525,6 +525,10 @@ type Failure struct {
 	// state. It is absent if there are none.
 	Evidence []i18n.Text `json:"evidence,omitempty"`
 
+	// KeyEvidence repeats the items of Evidence that belong right below Message, such as an error from labgob's Decode,
+	// or the failure that MIT's tester would report. It is absent if there are none.
+	KeyEvidence []i18n.Text `json:"keyEvidence,omitempty"`
+
 	// EvidenceWithLines repeats the items of Evidence that reveal a source line, so that [TestResult.WithoutLines] can
 	// remove them. It is absent if there are none. Older versions of the grader didn't write it.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`

@@ -315,7 +315,7 @@ func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	if messageSchema := p.messageSchema(); messageSchema != nil {
 		c.Watch = append(slices.Clip(c.Watch), messageSchema)
 	}
-	return p.lab.Run(t, c)
+	return p.lab.Run(p.withHabits(t), c)
 }
 
 // leaderTerm returns the term in a request that only a leader sends, such as AppendEntries. It returns false for other

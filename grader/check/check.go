@@ -112,6 +112,7 @@ type pendingStart struct {
 // A server is the externally visible state of one server.
 type server struct {
 	restarted   bool
+	crashed     bool
 	failedCalls int // RPCs that failed since callStart
 
 	term             uint64
@@ -405,6 +406,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		c.checkFlags(r)
 		c.checkSnapshot(r, s)
 	case sim.RecCrash:
+		s.crashed = true
 		c.abandonPendingStarts(r.Node)
 	case sim.RecFault:
 		c.abandonPendingStarts(r.Node)

@@ -123,7 +123,14 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 // leader.
 func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
 	if other, ok := c.leaders[term]; ok && other != r.Node {
-		v := c.violateCheck(tester.TwoLeaders, r, ElectionSafety, other, i18n.Sprintf(
+		check := tester.TwoLeaders
+		first := &c.servers[other]
+		if c.tolerates(tester.SuccessiveLeaders) && (first.crashed || !first.leader || first.term != term) {
+			check = tester.SuccessiveLeaders
+			c.leaders[term] = r.Node
+		}
+
+		v := c.violateCheck(check, r, ElectionSafety, other, i18n.Sprintf(
 			"term %d has two leaders: server %d and server %d",
 			"任期 %d 有两个领导者：服务器 %d 和服务器 %d", term, other, r.Node))
 		v.Expected = i18n.New("at most one leader per term", "每个任期最多一个领导者")

@@ -78,3 +78,18 @@ func TestTheMessageTellsARepeatedIndexFromAGap(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlySimultaneousLeadersAreAlwaysAViolation(t *testing.T) {
+	for _, crashes := range []bool{false, true} {
+		c := New(3, Settings{Tolerate: []tester.Check{tester.SuccessiveLeaders}, Harmless: func(*Violation) {}}, nil)
+		leads := &sim.Status{Term: 1, Role: sim.Leader}
+		c.Watch(&sim.Record{Kind: sim.RecObserve, Node: 0, Status: leads})
+		if crashes {
+			c.Watch(&sim.Record{Kind: sim.RecCrash, Node: 0})
+		}
+		c.Watch(&sim.Record{Kind: sim.RecObserve, Node: 1, Status: leads})
+		if v := c.Violation(); (v == nil) != crashes {
+			t.Errorf("if the first leader crashes: %t, got the violation %v", crashes, v)
+		}
+	}
+}

@@ -19,6 +19,9 @@ import (
 // Students read the first count as a prediction of "go test". If that can't build, Tally says so instead.
 func Tally(res *grader.Result, lang string) string {
 	lines := []string{countCourseTests(res, lang)}
+	if warning := goTestWarning(res); lines[0] != "" && !warning.IsZero() {
+		lines = append(lines, sanitize(warning.In(lang)))
+	}
 	for _, note := range res.PointNotes {
 		lines = append(lines, sanitize(note.In(lang)))
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/propertyname"
@@ -69,10 +70,12 @@ func (r *Report) Failure(t *grader.TestResult) {
 }
 
 func (r *Report) writeEvidence(f *grader.Failure) {
-	if len(f.Evidence) > 0 {
+	inHeading := func(e i18n.Text) bool { return slices.Contains(f.KeyEvidence, e) }
+	evidence := slices.DeleteFunc(slices.Clone(f.Evidence), inHeading)
+	if len(evidence) > 0 {
 		r.writeSection(r.msg.evidence, "")
 	}
-	for _, e := range f.Evidence {
+	for _, e := range evidence {
 		r.writeText("    ", r.localize(e), r.style.plain)
 	}
 }
@@ -90,6 +93,9 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	r.printf("\n%s%s%s%s%s\n", r.style.dim(strings.Repeat(r.glyph.rule, 2)), r.style.bold(head),
 		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
 	r.writeText("  ", r.localize(f.Message), style)
+	for _, e := range f.KeyEvidence {
+		r.writeText("  ", r.localize(e), r.style.plain)
+	}
 
 	switch {
 	case f.Kind == check.Engine:

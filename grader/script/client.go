@@ -286,11 +286,14 @@ func (r *runner) mGet(a call) (starlark.Value, error) {
 
 func (r *runner) mPut(a call) (starlark.Value, error) {
 	o := &history.Operation{Op: "put"}
+	judged := true
 	within := duration(0)
 	if err := a.unpack("client", &o.Client, "key", &o.Key, "value", &o.Value, "version?", &o.Version,
-		"within?", &within); err != nil {
+		"within?", &within, "judge?", &judged); err != nil {
 		return nil, err
 	}
+
+	o.Unjudged = !judged
 	err := r.clerkCall(o, within, o.Key, o.Value)
 	return starlark.String(o.Err), err
 }

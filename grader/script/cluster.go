@@ -156,7 +156,7 @@ var methods = map[string]method{
 }
 
 func (c *clusterValue) AttrNames() []string {
-	names := []string{"servers", "clients", "now", "majority", "versions", "year"}
+	names := []string{"servers", "clients", "now", "majority", "versions", "year", "course"}
 	for n := range methods {
 		names = append(names, n)
 	}
@@ -181,6 +181,8 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	case "year":
 		year, err := r.clerkYear()
 		return starlark.MakeInt(year), err
+	case "course":
+		return starlark.Bool(r.has(wire.CourseWorkloads)), nil
 	case "now":
 		return starlark.MakeInt64(int64(r.cluster.Now())), nil
 	}

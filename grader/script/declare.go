@@ -103,7 +103,7 @@ func (ld *loader) declareLab(
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
 		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first,
 		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile,
-		"only_harm?", &l.OnlyHarm, "races?", &races); err != nil {
+		"only_harm?", &l.OnlyHarm, "course_tester?", &l.CourseTester, "races?", &races); err != nil {
 		return nil, err
 	}
 	extends = cmp.Or(extends, service)

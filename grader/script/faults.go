@@ -145,6 +145,7 @@ func (r *runner) mCrash(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
 		r.cluster.Crash(n)
+		r.shutdown.racesWithStart = r.shutdown.racesWithStart || len(r.threads) > 1
 	}
 	return starlark.None, err
 }
@@ -399,7 +400,7 @@ func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	r.noteFeatureUse(featureSnapshots)
 	index := int64(r.checker.Applied(n)) - int64(back)
 	if back >= 0 && index > 0 && (late || index > int64(r.checker.SnapshotIndex(n))) {
-		r.cluster.Request(n, string(request.Snapshot), uint64(index), r.checker.Digest(uint64(index)).Append(nil), nil)
+		r.cluster.Request(n, string(request.Snapshot), uint64(index), r.snapshotAt(uint64(index)), nil)
 	}
 	return starlark.None, nil
 }

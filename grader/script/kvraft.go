@@ -87,7 +87,7 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 	if o.Op == "put" {
 		allowed = []string{"OK", "ErrVersion", "ErrNoKey", "ErrMaybe"}
 	}
-	if !slices.Contains(allowed, o.Err) {
+	if !o.Unjudged && !slices.Contains(allowed, o.Err) {
 		return r.violate(&check.Violation{
 			Property: check.Linearizability, Server: -1, Peer: -1,
 			Message: i18n.Sprintf(

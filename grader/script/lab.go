@@ -46,6 +46,8 @@ type Lab struct {
 	// missing feature that the handout demands, and behavior that the MIT test of the same name rejects. Other
 	// violations are advice and cost no points.
 	OnlyHarm bool
+	// CourseTester makes the tests treat a checkout of MIT's course like the tester of its year.
+	CourseTester bool
 	// StrikeFile is the Starlark file that declares the lab's targeted faults, or "" if the lab has none. A targeted
 	// fault is injected right after a server does something that Raft forbids, such as a restart after an unsaved
 	// vote.

@@ -166,6 +166,9 @@ func (r *runner) appliedBy(index uint64) []int {
 // commitTimeout is the default time limit of c.commit.
 const commitTimeout = 10 * sim.Second
 
+// attemptTimeout is how long c.commit waits for a command that a leader has accepted.
+const attemptTimeout = 2 * sim.Second
+
 // formatCommitCall returns a call of c.commit as Starlark code.
 func formatCommitCall(command starlark.Value, servers int, within sim.Time, retry bool) string {
 	more := ""
@@ -184,8 +187,9 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	var v starlark.Value
 	var servers starlark.Value
 	within := unset
-	retry := true
-	if err := a.unpack("command?", &v, "servers?", &servers, "within?", &within, "retry?", &retry); err != nil {
+	retry, once := true, false
+	if err := a.unpack("command?", &v, "servers?", &servers, "within?", &within, "retry?", &retry,
+		"once?", &once); err != nil {
 		return nil, err
 	}
 
@@ -207,17 +211,25 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 		}
 	}
 
+	c := &commitCall{cmd: cmd, servers: want, retry: retry}
+	if once && r.has(wire.CourseWorkloads) {
+		if err := r.awaitSettledLeader(c); err != nil {
+			return nil, err
+		}
+		c.retry = false
+		within = duration(attemptTimeout)
+	}
+
 	limit := r.chooseDeadline(within, commitTimeout)
 	// enforceDeadline may call commitBefore several times, and each call submits the command again. If the test passed
 	// retry = False, allow only one call.
-	if !retry {
+	if !c.retry {
 		limit.soft = limit.hard
 		limit.noRetry = true
 	}
-	r.recordInner(formatCommitCall(r.decodeCommand(cmd), want, limit.hard, retry))
+	r.recordInner(formatCommitCall(r.decodeCommand(cmd), want, limit.hard, c.retry))
 	r.noteTimeLimit(forCommit, duration(limit.hard))
 
-	c := &commitCall{cmd: cmd, servers: want, retry: retry}
 	err = r.enforceDeadline(limit,
 		func(until sim.Time) (bool, error) { return r.commitBefore(c, until) },
 		func(after sim.Time) *check.Violation { return r.commitViolation(c, after) })
@@ -277,7 +289,7 @@ func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 		until := end
 		// This leader may be deposed before it commits the command, so stop waiting early and retry.
 		if c.retry {
-			until = min(r.cluster.Now()+2*sim.Second, end)
+			until = min(r.cluster.Now()+attemptTimeout, end)
 		}
 		return r.wait(until, func() bool {
 			b, ok := r.checker.Value(got.index)
@@ -329,6 +341,11 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 	v.Expected = i18n.Sprintf(
 		"%d servers apply %s at index %d, or at the index of a later Start",
 		"%d 台服务器在索引 %[3]d 处（或之后某次 Start 返回的索引处）应用 %[2]s", c.servers, command, c.accepted.index)
+	if !c.retry {
+		v.Expected = i18n.Sprintf(
+			"%d servers apply %s at index %d, because this test calls Start only once",
+			"%d 台服务器在索引 %[3]d 处应用 %[2]s，因为这个测试只调用一次 Start", c.servers, command, c.accepted.index)
+	}
 	v.Found = i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(reach))
 
 	// If a majority has applied the command, the servers agree, but some have not caught up.

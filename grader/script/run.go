@@ -45,6 +45,8 @@ type RunConfig struct {
 	Strike *Strike
 	// NoHolds disables the long pauses of goroutines, even if the test asks for them.
 	NoHolds bool
+	// NoKill omits the calls of Kill at the end of the test, for a caller that makes them itself.
+	NoKill bool
 	// OnlyRound, if not 0, skips all calls of c.round except the one with this number. The first call has number 1.
 	OnlyRound int
 	// AllowRollback lets a server apply a snapshot that is older than the state of its service. It takes effect only
@@ -163,6 +165,8 @@ type Outcome struct {
 	Undecided []string
 	// Busy holds the stack trace of each busy loop that was detected in a server or client.
 	Busy []string
+	// DecodeError describes the last error that a node has reported from labgob's Decode, or is empty.
+	DecodeError i18n.Text
 	// Dumps maps server IDs to goroutine dumps. It is set after a liveness violation.
 	Dumps map[int]string
 }
@@ -209,6 +213,7 @@ type runner struct {
 	timeLimit      sim.Time // virtual time by which the test must end
 	requests       sentRequests
 	rounds         roundState
+	shutdown       shutdownState
 
 	rng     *sim.RNG // for the test's random choices and the order of its threads
 	threads []*thread
@@ -325,6 +330,7 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 		requests:       sentRequests{},
 		acceptedStarts: map[startResult]bool{},
 		rounds:         roundState{only: options.OnlyRound},
+		shutdown:       shutdownState{disabled: options.NoKill},
 	}
 	r.pauses = pauseState{disabled: options.NoHolds, ownPanic: options.OwnPanic}
 
@@ -371,9 +377,10 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 	// The observer detects actions that Raft forbids. It needs to see the calls of Start, so it is off in labs with a
 	// service. A service calls Start inside the server, where the simulator can't see the call.
 	if l.Service.Model == "" && t.Groups() == 1 {
-		r.cluster.AddWatcher(r.observer)
+		r.cluster.AddWatcher(untilShutdown{r.observer, &r.shutdown})
 	}
-	r.cluster.AddWatcher(r.checker)
+	r.cluster.AddWatcher(untilShutdown{r.checker, &r.shutdown})
+	r.cluster.AddWatcher(decodeWatcher{r})
 	if config.SnapshotEvery > 0 || config.MaxRaftState > 0 {
 		r.noteFeatureUse(featureSnapshots)
 	}
@@ -648,6 +655,10 @@ func (r *runner) finish() {
 	if v := r.checker.BrokenRule(); v != nil && outcome.Err == nil {
 		outcome.Earlier = true
 		r.checker.Report(v)
+	}
+
+	if r.needsShutdown() {
+		r.shutDown()
 	}
 
 	outcome.Violation = r.checker.Violation()

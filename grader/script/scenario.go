@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -56,14 +57,14 @@ func (ld *loader) declareScenario(
 	t := &Test{Servers: 3, Seeds: 1, TimeLimit: 600 * sim.Second, Link: sim.Reliable, Scenario: &Scenario{}}
 	var seed starlark.Int
 	net := linkValue{t.Link}
-	breaks, service := "", ""
+	breaks, service, habits := "", "", ""
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "seed", &seed, "servers?", &t.Servers,
 		"net?", &net,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "breaks?", &breaks,
 		"lab?", &ld.lab.Service.Lab, "model?", &ld.lab.Service.Model,
 		"course_network?", &ld.lab.Service.CourseNetwork,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
-		"group_size?", &t.Config.GroupSize, "only_harm?", &t.OnlyHarm,
+		"group_size?", &t.Config.GroupSize, "only_harm?", &t.OnlyHarm, "habits?", &habits,
 		"service?", &service); err != nil {
 		return nil, err
 	}
@@ -78,6 +79,12 @@ func (ld *loader) declareScenario(
 		}
 	}
 	if err := ld.lab.Service.validate(); err != nil {
+		return nil, err
+	}
+
+	var err error
+	t.Config.Habits, err = tester.ParseHabits(strings.Fields(habits))
+	if err != nil {
 		return nil, err
 	}
 

@@ -1,6 +1,7 @@
 package script
 
 import (
+	"bytes"
 	"fmt"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/history"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // shortLogWrites is the maximum number of small writes that c.short_log makes while it waits for the logs to shrink.
@@ -33,21 +35,16 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	size := limit
-	if r.lab.Service.Model != "" {
-		// This lab tests a service on top of Raft, which takes a snapshot when Raft's state reaches maxraftstate
-		// bytes. As in MIT's tests, `limit` is usually 8 * maxraftstate, so a write of limit/8 bytes triggers a
-		// snapshot.
-		size = limit / 8
-	}
-	for written := 0; written < limit; written += size {
-		if err := r.growLog(size); err != nil {
-			return nil, err
-		}
+	if err := r.fillLog(limit); err != nil {
+		return nil, err
 	}
 
 	// Make small writes until every server has shortened its log.
-	for k := 0; k < shortLogWrites && r.maxStateSize() > limit; k++ {
+	writes := shortLogWrites
+	if r.has(wire.AllowsLongLog) && r.lab.Service.Model == "" && !r.has(wire.CourseWorkloads) {
+		writes = max(writes, limit/courseCommandSize)
+	}
+	for k := 0; k < writes && r.maxStateSize() > limit; k++ {
 		if err := r.growLog(0); err != nil {
 			return nil, err
 		}
@@ -62,9 +59,7 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 		// failing. But the server must have a snapshot, or else a program that never takes snapshots would pass.
 		advice := r.hasRelaxedLimits() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
-			starlark.String(check.LogSize), textValue{i18n.Sprintf(
-				"size of server %d's saved state without the snapshot",
-				"服务器 %d 保存的状态（不含快照）的大小", n)},
+			starlark.String(check.LogSize), textValue{r.nameOfStateSize(n)},
 			starlark.MakeInt(r.stateSize(n)), starlark.MakeInt(limit), starlark.String("bytes"), starlark.Bool(advice),
 		}})
 		if err != nil {
@@ -72,6 +67,38 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 		}
 	}
 	return starlark.None, nil
+}
+
+// fillLog adds at least `limit` bytes to every server's log.
+func (r *runner) fillLog(limit int) error {
+	if r.has(wire.CourseWorkloads) && r.lab.Service.Model == "" {
+		return r.commitCourseCommands(limit)
+	}
+
+	size := limit
+	if r.lab.Service.Model != "" {
+		// This lab tests a service on top of Raft, which takes a snapshot when Raft's state reaches maxraftstate
+		// bytes. As in MIT's tests, `limit` is usually 8 * maxraftstate, so a write of limit/8 bytes triggers a
+		// snapshot.
+		size = limit / 8
+	}
+	for written := 0; written < limit; written += size {
+		if err := r.growLog(size); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// nameOfStateSize names the measurement of server n's saved state.
+func (r *runner) nameOfStateSize(n int) i18n.Text {
+	disk := r.cluster.Disk(n)
+	if r.has(wire.SnapshotOfAll) && len(disk.Snapshot) > 0 && bytes.Contains(disk.State, disk.Snapshot) {
+		return i18n.Sprintf(
+			"size of server %d's saved state, which contains a copy of the snapshot",
+			"服务器 %d 保存的状态（其中含有快照的副本）的大小", n)
+	}
+	return i18n.Sprintf("size of server %d's saved state without the snapshot", "服务器 %d 保存的状态（不含快照）的大小", n)
 }
 
 // checkNoSnapshots checks that a service took no snapshots in a test that sets no maxraftstate. It does nothing in a

@@ -114,7 +114,7 @@ type Message struct {
 //	resume        continue reading the apply channel
 //	dump          return the stacks of all goroutines in Data
 //	kill          call Kill if the MIT tests rely on it; returns Flag if Kill was called.
-//	              With Index 1, call Kill as the MIT tester does after a test; no response
+//	              Index selects a variant, such as wire.KillAndRespond
 //	begin holds   start to pause some goroutines for seconds; no response
 //	end holds     resume all paused goroutines; no response
 //

@@ -40,7 +40,7 @@ def begin_with_keys(c, keys = KEYS, size = 0):
     for k, key in enumerate(keys):
         tag = say(CLERK, k)
         known[key] = tag + "." * (size - len(tag))
-        c.put(CLERK, key, known[key])
+        c.put(CLERK, key, known[key], judge = False) # MIT's tests discard this result.
     check(c, known)
     return known
 

@@ -36,13 +36,12 @@ type example struct {
 // examples maps each behavior, as worded in the first column of the documents' tables, to a program with that
 // behavior.
 var examples = map[string]example{
-	"never takes a snapshot":                                             {name: "snapshot-not-written"},
-	"elects a new leader after each election timeout":                    {name: "leader-times-out-often"},
-	"repairs a follower's log only with the next command":                {name: "repairs-with-the-next-command"},
-	"takes half of the servers for a majority":                           {name: "half-is-majority"},
-	"saves `lastApplied`, and continues from there after a restart":      {name: "saves-applied"},
-	"registers a type with `labgob` only after it has read its snapshot": {name: "kv-registers-late", lab: "kvraft"},
-	"leads in term 0, because it starts `currentTerm` at -1":             {name: "starts-before-term-zero"},
+	"never takes a snapshot":                                        {name: "snapshot-not-written"},
+	"elects a new leader after each election timeout":               {name: "leader-times-out-often"},
+	"repairs a follower's log only with the next command":           {name: "repairs-with-the-next-command"},
+	"takes half of the servers for a majority":                      {name: "half-is-majority"},
+	"saves `lastApplied`, and continues from there after a restart": {name: "saves-applied"},
+	"leads in term 0, because it starts `currentTerm` at -1":        {name: "starts-before-term-zero"},
 }
 
 // For each documented difference from MIT's tests, the example program must fail exactly the tests that the

@@ -435,7 +435,12 @@ var statements = []statement{
 	newStatement("The test tries one fault per round. This round passes on a fresh cluster, so the earlier rounds or the timing matter too.",
 		// The round passes in another run, which grader/rounds_test.go checks. This run must then be the whole one.
 		func(c *traceChecker) bool { return c.onlyRound == 0 }),
-	newStatement("the course's tester cannot see this violation, but it can see the failure that follows: ANY",
+	newStatement("At ANY s, ANY got an error from ANY", func(c *traceChecker) bool {
+		return slices.ContainsFunc(c.records, func(r sim.Record) bool {
+			return r.Kind == sim.RecNote && secondsText(r.T) == c.words[0] && strings.HasPrefix(string(r.Data), c.words[2])
+		})
+	}),
+	newStatement("The course's tester cannot see this violation, but it can see the failure that follows: ANY",
 		// That failure is in another run. TestACourseTestFailsForTheConsequence checks it.
 		func(c *traceChecker) bool { return c.words[0] != "" }),
 	newStatement("grade paused a goroutine of N at ANY, from ANY s to ANY s.", func(c *traceChecker) bool {

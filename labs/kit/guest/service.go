@@ -1,6 +1,9 @@
 package guest
 
 import (
+	"bytes"
+
+	"github.com/raftlab/raftlab/labs/kit/labgob"
 	"github.com/raftlab/raftlab/labs/kit/sched"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -15,6 +18,8 @@ type service struct {
 	wake   chan struct{} // tells the method run that the field paused changed
 	buf    []byte        // reusable buffer for encoding a command
 	env    *Env          // holds the options that differ between course years
+
+	commands []interface{} // the applied commands by index, if snapshots contain them
 }
 
 func (v *service) pause(p bool) { // stops the reading of the apply channel if p is true, and resumes it otherwise
@@ -31,6 +36,11 @@ func (v *service) pause(p bool) { // stops the reading of the apply channel if p
 // that holds its lock while it sends to the channel can deadlock.
 func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 	v.unwrap()
+	v.restoreCommands(v.env.Snapshot)
+	if v.s.habits.Has(wire.ReadsAfterMake) {
+		<-v.s.ready
+	}
+
 	for {
 		for v.paused && !v.env.AlwaysReads {
 			<-v.wake
@@ -88,12 +98,61 @@ func (v *service) apply(m *Msg) { // applies a command, reports it to the grader
 	v.digest.Apply(v.buf)
 	v.digest.Index = positive(index)
 	v.s.emit(&wire.Frame{Kind: wire.FxApply, Flag: bothFlags(m), A: uint64(index), X: v.buf})
-	if v.every == 0 || index%v.every != 0 {
+	v.keepCommand(index)
+	if !v.snapshotIsDue(index) {
 		return
 	}
 	<-v.s.ready // Raft may deliver commands before Make returns
 	if rf, ok := v.s.node.Raft.(snapshotter); ok {
-		rf.Snapshot(index, v.digest.Append(nil))
+		rf.Snapshot(index, v.snapshot())
+	}
+}
+
+func (v *service) snapshotIsDue(index int) bool {
+	if v.s.habits.Has(wire.SnapshotsEarly) {
+		index++
+	}
+	return v.every != 0 && index%v.every == 0
+}
+
+// keepCommand remembers the command in v.buf for later snapshots.
+func (v *service) keepCommand(index int) {
+	if v.every == 0 || !v.s.habits.Has(wire.SnapshotOfAll|wire.SnapshotOfLast) {
+		return
+	}
+	if index >= 0 && index < len(v.commands) { // Raft has delivered this index before
+		v.commands = v.commands[:index]
+	}
+	command, _ := wire.ParseCommand(v.buf) // nil for a leader's no-op
+	v.commands = append(v.commands, command)
+}
+
+// snapshot returns the service's state, in the layout of the course's tester.
+func (v *service) snapshot() []byte {
+	values := v.s.habits.SnapshotValues(v.commands)
+	if values == nil {
+		return v.digest.Append(nil)
+	}
+
+	var content bytes.Buffer
+	encoder := labgob.NewEncoder(&content)
+	for _, value := range values {
+		_ = encoder.Encode(value) // numbers and strings can always be encoded
+	}
+	return v.digest.Seal(content.Bytes())
+}
+
+// restoreCommands replaces the remembered commands with those in a snapshot, which may be empty.
+func (v *service) restoreCommands(snapshot []byte) {
+	if v.every == 0 || !v.s.habits.Has(wire.SnapshotOfAll) {
+		return
+	}
+
+	v.commands = []interface{}{nil}
+	if _, err := wire.ParseDigest(snapshot); err == nil { // the grader reports a damaged snapshot
+		decoder := labgob.NewDecoder(bytes.NewBuffer(snapshot))
+		_ = decoder.Decode(new(int))
+		_ = decoder.Decode(&v.commands)
 	}
 }
 
@@ -106,6 +165,7 @@ func (v *service) restore(m *Msg) { // installs a snapshot from the apply channe
 	}
 	if d, err := wire.ParseDigest(m.Snapshot); err == nil {
 		v.digest = d
+		v.restoreCommands(m.Snapshot)
 	}
 	v.s.emit(&wire.Frame{
 		Kind: wire.FxApplySnapshot, Flag: bothFlags(m),

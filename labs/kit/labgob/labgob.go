@@ -155,6 +155,8 @@ type LabDecoder struct {
 	buf []byte
 	len [9]byte // buffer for a message's length prefix
 
+	begun bool // whether a message was read
+
 	firstBlocks [2]block // initial backing array of dec.blocks, which saves an allocation
 }
 
@@ -169,6 +171,26 @@ func NewDecoder(r io.Reader) *LabDecoder {
 // At the end of the stream it returns io.EOF. If one value cannot be decoded, the following values can
 // still be read.
 func (dec *LabDecoder) Decode(e interface{}) error {
+	err := dec.decode(e)
+	if err != nil && onDecodeError != nil && !dec.isEmptyStream(err) {
+		onDecodeError(e, err)
+	}
+	return err
+}
+
+var onDecodeError func(receiver interface{}, err error)
+
+// OnDecodeError is for the kit. It sets a function that learns of Decode's errors, which students' code often ignores.
+func OnDecodeError(f func(receiver interface{}, err error)) { onDecodeError = f }
+
+// isEmptyStream reports whether err only means that there is no data at all, as on a server's first start.
+func (dec *LabDecoder) isEmptyStream(err error) bool {
+	dec.mu.Lock()
+	defer dec.mu.Unlock()
+	return err == io.EOF && !dec.begun
+}
+
+func (dec *LabDecoder) decode(e interface{}) error {
 	if err := checkReceiver(e); err != nil {
 		return err
 	}
@@ -178,6 +200,7 @@ func (dec *LabDecoder) Decode(e interface{}) error {
 	if err != nil {
 		return err
 	}
+	dec.begun = true
 	err = dec.dec.message(body, e)
 	dec.dec.keep()
 	return err

@@ -62,9 +62,19 @@ func known() registered {
 	return registry.maps.Load().(registered)
 }
 
-func concreteOf(base reflect.Type) *concrete { return known().byBase[base] }
+func concreteOf(base reflect.Type) *concrete {
+	if c := known().byBase[base]; c != nil {
+		return c
+	}
+	return withShared().byBase[base]
+}
 
-func concreteNamed(name []byte) *concrete { return known().byName[string(name)] }
+func concreteNamed(name []byte) *concrete {
+	if c := known().byName[string(name)]; c != nil {
+		return c
+	}
+	return withShared().byName[string(name)]
+}
 
 // Register allows the argument's type, and pointers to that type, to be sent inside interface values. The sender and
 // the receiver must both register the type. Register panics if another type has the same name, or if the type already
@@ -118,4 +128,5 @@ func register(name string, value interface{}) {
 	c := &concrete{name: name, info: in}
 	r.byName[name], r.byBase[base] = c, c
 	registry.maps.Store(r)
+	share(name, in)
 }

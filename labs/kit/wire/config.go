@@ -28,6 +28,9 @@ type ServerConfig struct {
 
 	// SlowPolls delays the RPCs of a loop that repeats them without sleeping in between.
 	SlowPolls bool
+
+	// Habits lists the ways in which the test imitates the tester of MIT's course.
+	Habits Habits
 }
 
 // BootSlowPolls is the bit for ServerConfig.SlowPolls in the Flag of EvBoot.

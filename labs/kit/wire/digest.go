@@ -49,11 +49,37 @@ func (d Digest) Append(b []byte) []byte {
 	return append(b, s[:]...)
 }
 
+// checksumSize is the length of the checksum that Seal appends.
+const checksumSize = 8
+
+// Seal turns content into a snapshot by appending d and a checksum. A Raft that decodes the content never reads that
+// far. Without content, the snapshot is only d.
+func (d Digest) Seal(content []byte) []byte {
+	b := d.Append(content)
+	if len(content) == 0 {
+		return b
+	}
+	var sum [checksumSize]byte
+	binary.LittleEndian.PutUint64(sum[:], fnv(fnvOffset, b))
+	return append(b, sum[:]...)
+}
+
+// unseal returns the encoded digest inside an intact result of Seal. It returns any other bytes unchanged.
+func unseal(b []byte) []byte {
+	at := bytes.LastIndex(b, []byte(digestMagic))
+	end := len(b) - checksumSize
+	if at <= 0 || at > end || fnv(fnvOffset, b[:end]) != binary.LittleEndian.Uint64(b[end:]) {
+		return b
+	}
+	return b[at:end]
+}
+
 // ErrDigest is returned for bytes that are not an encoded Digest.
 var ErrDigest = errors.New("wire: not a snapshot of the kit: want \"RLS1\", a uvarint and 8 bytes")
 
 // ParseDigest returns the digest in a snapshot.
 func ParseDigest(b []byte) (Digest, error) {
+	b = unseal(b)
 	if len(b) < len(digestMagic) || string(b[:len(digestMagic)]) != digestMagic {
 		return Digest{}, ErrDigest
 	}

@@ -11,13 +11,13 @@
 //
 // The comment of each kind of frame names its main fields. This section and the next one give the remaining details.
 //
-// In every event but EvBoot and EvCounters, a nonzero Flag means that another event follows before the server's
+// In every event but EvBoot, EvCounters and EvRegistry, a nonzero Flag means that another event follows before the server's
 // goroutines may run.
 //
 // [EvBoot] starts a server or client, with the settings of [ServerConfig]:
 //
 //	A     the node's number
-//	B     the number of servers in the lower 32 bits, and GroupSize in the upper 32 bits
+//	B     the number of servers in the lower 32 bits, then 16 bits of GroupSize, and 16 bits of Habits
 //	C     SnapshotEvery or, for a student's service, MaxRaftState
 //	D     the seed for preemption
 //	Flag  Preempt, and the bit BootSlowPolls
@@ -27,8 +27,8 @@
 // [EvInvoke] performs the client operation Name, such as "put". A is the request's ID, B a numeric argument such as a
 // version, and X the other arguments, encoded by AppendTexts.
 //
-// [EvKill] asks the kit to call the server's Kill. A is the request's ID. The Flag of the response is set if Kill is
-// called, which depends on the course year. If B is 1, the test is over, and there is no response.
+// [EvKill] asks the kit to call the server's Kill. A is the request's ID, and B is a constant such as [KillRaft].
+// For that one, the Flag of the response is set if Kill is called, which depends on the course year.
 //
 // [EvCounters] updates the counters that nodes share, and then delivers another event. X holds the counters' values. Y
 // is the encoded frame of the other event. Y is empty if only time passes, which needs no frame.

@@ -26,7 +26,22 @@ const (
 	EvBeginHolds                 // allows the kit to pause random goroutines for up to several seconds
 	EvEndHolds                   // resumes all paused goroutines, and prevents further pauses
 	EvCounters                   // sets the shared counters to X, and then delivers the event encoded in Y
+	EvRegistry                   // sets labgob's shared registrations to X, and then delivers the event encoded in Y
 )
+
+// These are the values of B in an EvKill.
+const (
+	KillRaft       = 0 // kill only Raft, and only in the course years that rely on it; respond at once
+	KillSilently   = 1 // the test is over: kill the whole server, and don't respond
+	KillAndRespond = 2 // kill the whole server, and respond when Kill has returned
+	StartAfterKill = 3 // call Start on the killed server, and respond if it returns
+)
+
+// NoteRegistry is the Name of the FxNote that reports labgob's shared registrations in X.
+const NoteRegistry = "grade shares registered types"
+
+// NoteDecodeError is the Name of the FxNote that reports the first error of labgob's Decode since the node started.
+const NoteDecodeError = "Decode failed"
 
 // NoteCounters is the Name of the FxNote that reports the shared counters: integers in the student's package variables,
 // such as the next clerk ID. Clients always share the counters. The frame's Flag is set if servers share them too.

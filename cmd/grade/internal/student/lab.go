@@ -192,6 +192,9 @@ func (c *Commands) labInit(dir, from string) error {
 	if base.OnlyHarm {
 		checks += "    only_harm = True,\n"
 	}
+	if base.CourseTester {
+		checks += "    course_tester = True,\n"
+	}
 	if base.NoUsurper {
 		checks += "    no_usurper = True,\n"
 	}

@@ -3,11 +3,11 @@ package racedetector
 import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // A Killer calls Kill on the servers of a finished run, as MIT's tester does at the end of each test in some course
-// years. The simulation itself calls Kill only in a few tests of the 2025 labs, so without a Killer the detector would
-// miss the races that involve Kill.
+// years. It finds the races that involve Kill, also in extra tests and in servers that have crashed.
 //
 // The Killer works outside of the simulation, and discards the servers' messages and other output. So the run stays
 // the same, and nothing that happens after Kill can fail a test. The zero value is ready to use. Call Close at the
@@ -48,10 +48,6 @@ func (k *Killer) Wrap(factory sim.Factory) sim.Factory {
 // and notice that it was killed.
 const afterKill = sim.Second
 
-// A Kill request with Request.Index set to atEndOfTest comes after the run has finished. Unlike a Kill request from a
-// test script, it also kills the service on top of Raft, works in every course year, and gets no response.
-const atEndOfTest = 1
-
 // Kill calls Kill on each server, including crashed ones, and then fires the server's timers for the duration
 // afterKill. It stops as soon as enough() returns true.
 func (k *Killer) Kill(enough func() bool) {
@@ -59,7 +55,7 @@ func (k *Killer) Kill(enough func() bool) {
 		if s == nil || enough() {
 			continue
 		}
-		kill := &sim.Request{Op: string(request.Kill), Index: atEndOfTest}
+		kill := &sim.Request{Op: string(request.Kill), Index: wire.KillSilently}
 		s.Step(s.now, &sim.Event{Kind: sim.RequestOp, Req: kill}, nil)
 
 		for end := s.now + afterKill; s.deadline <= end && !enough(); {

@@ -10,6 +10,7 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -166,6 +167,9 @@ func (sc *Scenario) Script(head string, breaks check.Property) string {
 		if setting.value > 0 {
 			fmt.Fprintf(&b, ", %s = %d", setting.name, setting.value)
 		}
+	}
+	if sc.Habits != 0 {
+		fmt.Fprintf(&b, ", habits = %q", strings.Join(tester.HabitNames(sc.Habits), " "))
 	}
 	if sc.OnlyHarm {
 		b.WriteString(", only_harm = True")

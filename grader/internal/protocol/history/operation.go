@@ -32,6 +32,8 @@ type Operation struct {
 	// server's ID, and an append returns the key's new version in GotVersion.
 	Direct bool
 	Maybe  bool // put: the clerk follows MIT's rules since 2025, so it may return "ErrMaybe"
+	// Unjudged means that the test discards the result of this put, so only later reads show whether it took effect.
+	Unjudged bool
 
 	Call, Return sim.Time // Return is sim.Never while the client waits
 	// callSeq and returnSeq are positions in the sequence of all calls and returns, starting at 1. They order events
@@ -49,6 +51,7 @@ type Operation struct {
 // never do so.
 func (o *Operation) isUncertain() bool {
 	return o.Return == sim.Never ||
+		(o.Unjudged && o.Err != "OK") ||
 		(o.Maybe && o.Err == "ErrMaybe") ||
 		(o.Direct && o.Err != "OK" && o.Err != "ErrNoKey")
 }

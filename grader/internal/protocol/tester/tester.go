@@ -1,4 +1,5 @@
-// Package tester describes which mistakes the tester of MIT's course can report, in each lab, part and year.
+// Package tester describes the tester of MIT's course in each lab, part and year: which mistakes it can report, and how
+// it treats a server.
 //
 // Students read the verdict of a test with `like` as a prediction of "go test", so such a test may fail only for
 // something that the course's tester would report. It is enough that the tester could report it with luckier timing.
@@ -10,6 +11,25 @@
 // [Check] names each of its other checks.
 //
 // The table `testers` lists the Checks that each tester has too.
+//
+// # What a server can notice
+//
+// The table `habits` lists the years for these calls:
+//
+//   - Make: since 2021, nobody reads applyCh until Make has returned.
+//   - Start: six tests of part B submit a command once, and wait 2 s. Commands in part D take 16 bytes.
+//   - Snapshot: it is called at the indexes 9, 19 and so on. In 2021, its data is the last command. Since 2022, it is
+//     the index and the list of all commands, which outgrows the limit for the saved state.
+//   - Kill: until 2025, the tester waits for it, and the server's goroutines live on. A client of the churn tests may
+//     call Start just afterwards.
+//   - labgob.Register: until 2025, all servers share one process, and so one registry.
+//
+// The kit and package submission cover the rest. applyCh has no buffer, and its reader calls Snapshot. That reader asks
+// CondInstallSnapshot in 2021 and 2022. No RPC arrives before Make returns. In 2025, a killed server may still send.
+//
+// Three differences remain. We call Kill only at the end of a test, and not at each crash, because a goroutine that
+// spins after Kill would use up the run's budget. We call GetState after every event, and not twice a second. And
+// servers share no package variables except counters.
 package tester
 
 import (
@@ -37,6 +57,9 @@ const (
 const (
 	// Votes detects a leader that cannot have received a majority of votes in its term.
 	Votes Check = "votes"
+	// SuccessiveLeaders detects a second leader of a term, after the first one has crashed or stepped down. Package
+	// check reports that as TwoLeaders, unless the run tolerates SuccessiveLeaders.
+	SuccessiveLeaders Check = "successive-leaders"
 	// Usurper detects a server that sends a leader's RPC, such as AppendEntries, in another leader's term.
 	Usurper Check = "usurper"
 	// Copies detects a server that applies an entry before it can know that a majority has it.
@@ -74,14 +97,18 @@ var testers = []struct {
 	// This tester remembers each server's applied commands across restarts. It requires only that the server has
 	// applied the previous index at some time, and makes no such check for the indexes 0 and 1.
 	{Raft, 2024, []Check{TwoLeaders}},
-	// Since 2025, it forgets a server's applied commands when the server restarts.
-	{Raft, math.MaxInt, []Check{TwoLeaders, NoReplay}},
+	// Only in 2025, it forgets a server's applied commands when the server restarts.
+	{Raft, 2025, []Check{TwoLeaders, NoReplay}},
+	{Raft, math.MaxInt, []Check{TwoLeaders}},
 	// This tester requires each index to be exactly one more than the last. In 2021, it skipped the indexes that it had
 	// already seen. The kit does the same in that year, so package check never sees those entries.
 	{RaftSnapshots, math.MaxInt, []Check{TwoLeaders, NoReplay, RepeatedEntry, Placeholder}},
 	// This tester doesn't read applyCh, and calls GetState only to find some leader.
 	{Service, math.MaxInt, nil},
 }
+
+// StrictestYear is the year whose tester has the most Checks. It applies to code that belongs to no course year.
+const StrictestYear = 2025
 
 // Lacks returns the Checks that the suite's tester doesn't have in a course year, such as 2024.
 func (s Suite) Lacks(year int) []Check {

@@ -3,7 +3,8 @@ package host
 // This file shares counters between the nodes of a run. A counter is an integer package variable, outside of package
 // raft, that the student's code only adds to, for example to hand out client IDs. That works in MIT's tests, whose
 // nodes share a process. In the sandbox, each node has separate memory, so the host passes the latest values to a node
-// before each step. Package globals decides which variables are counters.
+// before each step. Package globals decides which variables are counters. The types that are registered with labgob
+// are shared in the same way.
 
 import (
 	"bytes"
@@ -19,6 +20,7 @@ import (
 type Counters struct {
 	values         []byte // as encoded by our support code in the student's program
 	includeServers bool   // whether servers share the counters; clients always do
+	registry       []byte // labgob's registrations; empty unless the test shares them
 }
 
 // A CounterCopy keeps one node's copy of the global counters in sync with the shared values, until the node crashes.
@@ -26,13 +28,20 @@ type CounterCopy struct {
 	Shared *Counters
 	Client bool // whether the node is a client
 
-	values []byte // the values in the node's own memory
+	values       []byte // the values in the node's own memory
+	registrySize int    // the length of the registrations that the node knows, which only grow
 }
 
 // Before is called before the node handles an event. `frame` is the encoded event, and is empty for a timer tick.
 // Before usually returns it unchanged. But if another node has changed the counters, Before wraps it in an EvCounters
 // event that carries the new values.
 func (c *CounterCopy) Before(frame []byte) []byte {
+	if c.registrySize != len(c.Shared.registry) {
+		c.registrySize = len(c.Shared.registry)
+		f := wire.Frame{Kind: wire.EvRegistry, X: c.Shared.registry, Y: frame}
+		frame = f.Append(nil)
+	}
+
 	if bytes.Equal(c.values, c.Shared.values) || !(c.Client || c.Shared.includeServers) {
 		return frame
 	}
@@ -45,7 +54,13 @@ func (c *CounterCopy) Before(frame []byte) []byte {
 // After is called with the node's outputs after it handled an event. If they include a report of changed counters,
 // After updates the shared values. It returns fx without that report, which must not appear in the trace.
 func (c *CounterCopy) After(fx []sim.Effect) []sim.Effect {
-	i := slices.IndexFunc(fx, func(e sim.Effect) bool { return e.Kind == sim.Note && e.Text == wire.NoteCounters })
+	if i := indexOfNote(fx, wire.NoteRegistry); i >= 0 {
+		c.Shared.registry = fx[i].Data
+		c.registrySize = len(fx[i].Data)
+		fx = slices.Delete(fx, i, i+1)
+	}
+
+	i := indexOfNote(fx, wire.NoteCounters)
 	if i < 0 {
 		return fx
 	}
@@ -57,4 +72,8 @@ func (c *CounterCopy) After(fx []sim.Effect) []sim.Effect {
 		c.Shared.includeServers = report.Flag
 	}
 	return slices.Delete(fx, i, i+1)
+}
+
+func indexOfNote(fx []sim.Effect, name string) int {
+	return slices.IndexFunc(fx, func(e sim.Effect) bool { return e.Kind == sim.Note && e.Text == name })
 }

@@ -71,7 +71,8 @@ func Frame(ev *sim.Event, seed uint64) wire.Frame {
 			flag |= wire.BootSlowPolls
 		}
 		return wire.Frame{
-			Kind: wire.EvBoot, Flag: flag, A: uint64(b.Me), B: uint64(b.Servers) | uint64(config.GroupSize)<<32,
+			Kind: wire.EvBoot, Flag: flag, A: uint64(b.Me),
+			B: uint64(b.Servers) | uint64(config.GroupSize)<<32 | uint64(config.Habits)<<48,
 			C: uint64(max(config.SnapshotEvery, config.MaxRaftState)), Name: config.Component,
 			D: sim.NewRNG(seed, streamPreempt).Uint64(), X: b.Disk.State, Y: b.Disk.Snapshot,
 		}

@@ -1,0 +1,112 @@
+package acceptance
+
+// This file grades programs whose verdict at MIT depends on how the course's tester treats a server.
+
+import (
+	"bytes"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
+	t.Parallel()
+	const installs = "compaction/install(_crash)?(_unreliable)?"
+	for _, c := range []struct {
+		program, lab, tests string
+		fails               check.Property // the property for which each test fails, or ""
+		says                string         // a part of each failure's message, or else of the warning about "go test"
+	}{
+		{"raft-reads-the-snapshot", "", installs + "|compaction/(installed|diverged)", "", ""},
+		{"snapshot-inside-the-raft-state", "", installs + "|compaction/basic", check.LogSize, "a copy of the snapshot"},
+		{"type-registered-in-persist", "", "compaction/(init|all_crash|installed)", "", ""},
+		{"kv-registers-late", "kvraft", "snapshots/recover", "", ""},
+		{"commits-with-the-next-command", "", "agreement/(rejoin|no_majority)", check.Agreement, "within 2 s"},
+		{"kill-never-returns", "", "election/initial|persistence/(staged|two_crash)", check.NoDeadlock, "Kill on server"},
+		{"kill-closes-twice", "", "election/initial", check.NoPanic, "after the test called Kill"},
+		{"spins-after-kill", "", "election/initial", "", ""},
+		{"start-blocks-after-kill", "", "persistence/churn", "", "Start blocks"},
+		{"make-sends-on-applych", "", "compaction/(init|all_crash)", check.NoDeadlock, "Make has not returned"},
+		{"saved-lastapplied-in-2026", "", "persistence/(all_restart|staged|two_crash)", "", ""},
+		{"shards-put-never-in-doubt", "shardkv", ".*/(many_groups|rivals|replaced)_unreliable", "", ""},
+		{"one-request-in-flight", "", "compaction/install(_unreliable)?", "", "120 s"},
+		{"compaction-at-sixty-entries", "", installs + "|compaction/(basic|installed|end_of_term)", "", ""},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: writeCase(t, c.program), Lab: labNamed(t, c.lab).Files()}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^(" + c.tests + ")$")})
+			if c.fails == "" {
+				checkAllPass(t, res)
+				_, warning, warns := strings.Cut(report.Tally(res, "en"), "go test may fail")
+				if warns != (c.says != "") || !strings.Contains(warning, c.says) {
+					t.Errorf("got the warning %q, want %q", warning, c.says)
+				}
+				return
+			}
+
+			for _, part := range res.Parts {
+				for _, test := range part.Tests {
+					if f := test.Failure; f == nil {
+						t.Errorf("%s passes", test.Name)
+					} else if f.Property != string(c.fails) || !strings.Contains(f.Message.En, c.says) {
+						t.Errorf("%s violates %s: %v; want %s and %q", test.Name, f.Property, f.Message, c.fails, c.says)
+					}
+				}
+			}
+		})
+	}
+}
+
+// This program fails MIT's part B only now and then, so a warning is as good as a failure.
+func TestANewLeaderThatPausesIsNotPromisedAPass(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: writeCase(t, "new-leader-pauses")}.mustBuild(t)
+	res := mustGrade(t, p, grader.Spec{Parts: []string{"election", "agreement"}})
+	if course, _ := failedTests(res); len(course) == 0 && !strings.Contains(report.Tally(res, "en"), "go test may fail") {
+		t.Error("all of the course's tests pass without a warning")
+	}
+}
+
+func TestAReportShowsAnIgnoredDecodeError(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: writeCase(t, "type-registered-in-persist-2026")}.mustBuild(t)
+	f := firstFailure(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^compaction/init$")}))
+	if f == nil || len(f.KeyEvidence) == 0 || !strings.Contains(f.KeyEvidence[0].En, "not registered") {
+		t.Fatalf("got the failure %+v", f)
+	}
+}
+
+func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
+	t.Parallel()
+	p, failed := gradeTest(t, fromCase("make-sends-on-applych"), "", "compaction/init")
+	saved, err := p.Reproducer(failed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var file bytes.Buffer
+	if _, err := saved.WriteTo(&file); err != nil {
+		t.Fatal(err)
+	}
+	if saved, err = grader.ReadReproducer(file.Bytes()); err != nil {
+		t.Fatal(err)
+	}
+	loaded, err := saved.Program(t.Context(), "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer loaded.Close()
+
+	again, _, err := grader.Replay(t.Context(), loaded, saved)
+	if err != nil || again.Runs[0].Hash != saved.Hash {
+		t.Errorf("the replay differs from the saved run, with the error %v", err)
+	}
+	small, err := grader.Shrink(t.Context(), loaded, saved, grader.Options{})
+	if err != nil || small.Test.Failure == nil {
+		t.Errorf("want a failing scenario, got %+v and the error %v", small, err)
+	}
+}

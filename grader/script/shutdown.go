@@ -1,0 +1,124 @@
+package script
+
+// This file ends a passing test with calls of Kill, as MIT's tester does until 2025. That tester hangs if Kill blocks,
+// and ends if a goroutine panics afterwards. It notices nothing else about a killed server, not even a busy loop.
+
+import (
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+const (
+	// beforeKill lets the servers finish their work. Our tests end in the instant of the last commit. MIT's tester polls,
+	// so it rarely kills a server that is in the middle of applying an entry.
+	beforeKill = 100 * sim.Millisecond
+	// afterKill lets goroutines wake up from their sleep, and notice that they were killed.
+	afterKill = 500 * sim.Millisecond
+)
+
+type shutdownState struct {
+	disabled       bool // RunConfig.NoKill
+	racesWithStart bool // the test has crashed a server while other threads could call Start
+
+	begun   bool // the test itself is over
+	killing bool // a panic now counts as a consequence of Kill
+	faulted bool // a node's program has ended since the shutdown began
+}
+
+// untilShutdown passes on the records of the test itself. From the shutdown, it passes on only panics and exits.
+type untilShutdown struct {
+	watcher sim.Watcher
+	state   *shutdownState
+}
+
+func (w untilShutdown) Watch(rec *sim.Record) {
+	switch {
+	case !w.state.begun:
+		w.watcher.Watch(rec)
+	case rec.Kind == sim.RecFault:
+		w.state.faulted = true
+		if w.state.killing && (rec.Name == sim.FaultPanic || rec.Name == sim.FaultExit || rec.Name == sim.FaultEngine) {
+			w.watcher.Watch(rec)
+		}
+	}
+}
+
+// needsShutdown reports whether the test has passed so far, and should end with calls of Kill.
+func (r *runner) needsShutdown() bool {
+	passed := r.checker.Violation() == nil && r.outcome.Err == nil && r.outcome.Excused == nil && !r.faultPlan.due
+	return passed && r.has(wire.Kills) && !r.shutdown.disabled
+}
+
+// shutDown disconnects and kills all running servers.
+func (r *runner) shutDown() {
+	r.shutdown.begun = true
+	r.emitLine(r.test.Pos)
+	for client := r.cluster.Servers(); client < r.cluster.Nodes(); client++ {
+		r.cluster.Crash(client)
+	}
+	r.cluster.Cut(-1, -1)
+	r.runShutdown(beforeKill, new(bool))
+
+	r.shutdown.killing = true
+	if n, blocked := r.firstBlocked(wire.KillAndRespond); blocked {
+		_ = r.violate(&check.Violation{
+			Property: check.KillStops, Server: n, Peer: -1,
+			Message: i18n.Sprintf(
+				"Kill on server %d has not returned after %d s", "服务器 %d 上的 Kill 在 %d 秒后仍未返回", n, stallTimeout/sim.Second),
+			Expected: i18n.New("Kill returns, because the course's tester waits for it", "Kill 必须返回，因为课程的测试程序会等待它"),
+			Found:    i18n.New("it is still running", "它还在运行"),
+		})
+		return
+	}
+
+	r.runShutdown(afterKill, new(bool))
+	if v := r.checker.Violation(); v != nil {
+		v.Message = i18n.Sprintf("after the test called Kill, %v", "测试调用 Kill 之后，%v", v.Message)
+		return
+	}
+	r.tryStartAfterKill()
+}
+
+// tryStartAfterKill gives advice if Start doesn't work on a killed server. It never fails the test, because MIT's tester
+// makes such a call only if a client's Start happens to overlap with a crash.
+func (r *runner) tryStartAfterKill() {
+	if !r.shutdown.racesWithStart || r.lab.Service.Model != "" {
+		return
+	}
+
+	r.shutdown.killing = false
+	if n, blocked := r.firstBlocked(wire.StartAfterKill); blocked {
+		r.advise(&check.Violation{
+			Property: check.KillStops, Server: n, Peer: -1,
+			Message:  i18n.Sprintf("Start blocks or panics on server %d after Kill", "Kill 之后，服务器 %d 上的 Start 阻塞或发生 panic", n),
+			Expected: i18n.New("Start returns false on a killed server", "在已被 Kill 的服务器上，Start 返回 false"),
+		})
+	}
+}
+
+// firstBlocked sends a variant of the request Kill to each running server, and returns the first that doesn't answer.
+func (r *runner) firstBlocked(variant uint64) (server int, found bool) {
+	for n := 0; n < r.cluster.Servers() && !r.shutdown.faulted; n++ {
+		answered := false
+		if r.cluster.Request(n, string(request.Kill), variant, nil, func(*sim.Effect) { answered = true }) == 0 {
+			continue
+		}
+		r.runShutdown(stallTimeout, &answered)
+		if !answered && !r.shutdown.faulted {
+			return n, true
+		}
+	}
+	return 0, false
+}
+
+// runShutdown advances the simulation by d, but stops as soon as *done is set or a program ends.
+func (r *runner) runShutdown(d sim.Time, done *bool) {
+	end := r.cluster.Now() + d
+	r.cluster.At(end, func() {})
+	for !*done && !r.shutdown.faulted && r.cluster.Next() <= end {
+		r.cluster.Step()
+	}
+}
