@@ -192,6 +192,7 @@ export interface Failure {
   hints?: Text[];
   replay?: string;
   evidence?: Text[];
+  keyEvidence?: Text[];
   evidenceWithLines?: Text[];
   unfinished?: boolean;
   unread?: Text[];
