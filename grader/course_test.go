@@ -57,6 +57,11 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		for _, edition := range submission.Editions() {
 			i := slices.Index(editions, edition)
 			if newyear.Inherits(edition) {
+				// TestEveryMITTestHasACounterpart checks a later year by name, if its tests are listed.
+				isListed := func(l mitList) bool { return l.lab == name && l.edition == edition }
+				if slices.ContainsFunc(readMITLists(t), isListed) {
+					continue
+				}
 				i = slices.Index(editions, newyear.Newest)
 			}
 			if got := courseTestsOf(lab, submission.Edition{Name: edition}); len(got) != want[i] {
@@ -157,7 +162,7 @@ func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, p := range lab.Parts {
+	for _, p := range lab.ForEdition(edition.Name).Parts {
 		part := PartResult{Name: p.Name}
 		for _, test := range p.Tests {
 			part.Tests = append(part.Tests, TestResult{Part: p.Name, Name: test.Name})

@@ -199,7 +199,7 @@ func (r *review) checkUnreadable() {
 	f := r.folder
 	var unrecognized []i18n.Text
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded && g.record.Unrecognized && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
+		if g.Verdict == Ungraded && g.record.Unrecognized && !g.isUnsupported() && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 		}
 	}
@@ -233,8 +233,8 @@ func (r *review) checkUnreadable() {
 		return record.Unrecognized || (cannotOpen(record) && g.partsOf(a) != nil)
 	}
 	r.noteAssumption("unreadable-attempt",
-		i18n.New("One of several attempts can't be opened, or it is unclear which of its code to grade",
-			"多次提交中有一次无法打开，或无法确定该评其中哪些代码"),
+		i18n.New("One of several attempts can't be opened, is for an unknown course year or a newer Go, or leaves unclear which of its code to grade",
+			"多次提交中有一次无法打开、来自未知的课程年份、需要更新的 Go，或无法确定该评其中哪些代码"),
 		chooseAttemptRemedy, attemptsWhere(oneOfSeveral))
 
 	r.noteAssumption("unreadable-submission",

@@ -59,8 +59,8 @@ var table = []tableRow{
 	{"labs grader/submission", engineTests + "; test-grader"},
 
 	// The command and the grader.
-	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
-	{"grader/latent.go grader/internal/score grader/batch/grade_points.go", "test-batch; " + ownTests},
+	{"cmd grader/report internal/advice internal/progress internal/wording", "test-tour; test-cmd; " + ownTests},
+	{"grader/latent.go grader/internal/score grader/batch/grade_points.go grader/batch/grade_tests.go", "test-batch; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
 	{"grader/race grader/races.go grader/internal/analysis/racedetector", "test-cmd RUN=Scripts; " + ownTests},
