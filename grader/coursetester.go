@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // unseenChecks returns the checks that the course's tester lacks in a test like t.
@@ -58,13 +59,21 @@ func (p *Program) testerEdition() string {
 // imitatesTester reports whether the lab's tests treat the program like the tester of its course year.
 func (p *Program) imitatesTester() bool { return p.lab.CourseTester && p.testerEdition() != "" }
 
+// habits returns the habits of a test with `like` if `mirrors` is set, and otherwise those of all other runs.
+func (p *Program) habits(mirrors bool) wire.Habits {
+	if !p.imitatesTester() {
+		return 0
+	}
+	return tester.HabitsIn(newyear.YearOfTests(p.testerEdition()), mirrors)
+}
+
 // withHabits returns t with the habits of the course's tester, such as its layout of snapshots.
 func (p *Program) withHabits(t *script.Test) *script.Test {
 	if !p.imitatesTester() {
 		return t
 	}
 	imitation := *t
-	imitation.Config.Habits = tester.HabitsIn(newyear.YearOfTests(p.testerEdition()), t.CourseTest != "")
+	imitation.Config.Habits = p.habits(t.CourseTest != "")
 	return &imitation
 }
 

@@ -92,7 +92,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 	search, err := hunt.Search(ctx, hunt.Options{
 		Factory: p.factories(ctx), Seed: h.Seed, First: h.First, Scenarios: h.Scenarios, Workers: o.workers(),
 		Time:        h.Time - h.Time/shrinkShare,
-		NoSnapshots: slices.Contains(p.edition.Lacks, "Snapshot"), Service: p.lab.Service,
+		NoSnapshots: slices.Contains(p.edition.Lacks, "Snapshot"), Service: p.lab.Service, Habits: p.habits(false),
 		Progress: func(n int) { o.progress(Progress{Stage: StageHunt, Done: n, Total: h.Scenarios}) },
 	})
 	res.Scenarios = search.Scenarios

@@ -30,6 +30,7 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 	messages := p.messages()
 	return p, livecluster.New(livecluster.Host{
 		Lab: lab.Lab, Sources: m.Sources, Code: code, Types: p.describeTypes(), Place: p.firstStudentLine,
+		Habits: p.habits,
 		Saved: func(state []byte) map[string]string {
 			values := map[string]string{}
 			for _, f := range saved.Named(messages.Values(state)) {

@@ -110,3 +110,17 @@ func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
 		t.Errorf("want a failing scenario, got %+v and the error %v", small, err)
 	}
 }
+
+func TestAHuntAcceptsCodeThatReliesOnTheTester(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"raft-reads-the-snapshot", "type-registered-in-persist"} {
+		p := setup{Dir: writeCase(t, name)}.mustBuild(t)
+		res, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: 20}, grader.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res.Found != nil {
+			t.Errorf("%s fails this scenario:\n%s", name, res.Found.Script)
+		}
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // Options configure a search.
@@ -28,6 +29,7 @@ type Options struct {
 	// NoSnapshots turns snapshots off in all scenarios. Set it for servers that do not implement snapshots.
 	NoSnapshots bool
 	Service     script.Service // the service on top of Raft; zero for plain Raft
+	Habits      wire.Habits    // the habits of MIT's tester on which the servers may rely
 	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
 	// concurrently.
 	Progress func(scenarios int)
@@ -87,6 +89,7 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		mu.Unlock()
 
 		sc := Generate(ScenarioSeed(o.Seed, i), o.Service, !o.NoSnapshots)
+		sc.Habits = o.Habits
 		out := sc.Run(runCtx, o.Factory())
 
 		mu.Lock()

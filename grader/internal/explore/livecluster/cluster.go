@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // Host gives a Cluster access to the student's compiled program and to the lab.
@@ -23,6 +24,8 @@ type Host struct {
 	Sources []submission.SourceFile
 	Code    *exectrace.Code // the parsed source, used to find the statements that a server executed
 	Types   json.RawMessage // the program's RPC and disk types, for sim.Header.Types
+	// Habits returns the habits of MIT's tester for a test with `like` if `mirrors` is set, or else for other runs.
+	Habits func(mirrors bool) wire.Habits
 	// Run runs a test once, in the same way as for grading. Before the run, it calls the function `adjust`, which may
 	// change the configuration.
 	Run func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error
@@ -84,6 +87,7 @@ func (c *Cluster) NewScenario(servers int, seed uint64) Scenario {
 		Seed: seed, Servers: servers, Service: c.host.Lab.Service,
 		Net: sim.Link{Min: 4 * sim.Millisecond, Max: 8 * sim.Millisecond},
 	}
+	sc.Habits = c.host.Habits(false)
 
 	// If the lab's tests have clients, the scenario gets two clients. If these tests use a single server or replica
 	// groups, the scenario takes its number of servers from them and ignores the parameter `servers`.
@@ -154,9 +158,11 @@ func (c *Cluster) Watch(part, test string, seed uint64, from, end sim.Time) erro
 		return fmt.Errorf("the lab has no test %s/%s", part, test)
 	}
 
+	config := t.ServerConfig(seed)
+	config.Habits = c.host.Habits(t.CourseTest != "")
 	c.scenario = Scenario{ReadFrom: from, Setup: setupOf(hunt.Scenario{
 		Seed: t.ClusterSeed(seed), Servers: t.Servers, Clients: t.Clients, Net: t.Link,
-		ServerConfig: t.ServerConfig(seed), Service: c.host.Lab.Service, OnlyHarm: t.OnlyHarm,
+		ServerConfig: config, Service: c.host.Lab.Service, OnlyHarm: t.OnlyHarm,
 	})}
 	c.head = c.start(t, seed, &callLog{})
 	c.head.end = end
