@@ -33,7 +33,7 @@ type Operation struct {
 	Direct bool
 	Maybe  bool // put: the clerk follows MIT's rules since 2025, so it may return "ErrMaybe"
 	// Unjudged means that the test discards the result of this put, so only later reads show whether it took effect.
-	Unjudged bool
+	Unjudged bool `json:"-"`
 
 	Call, Return sim.Time // Return is sim.Never while the client waits
 	// callSeq and returnSeq are positions in the sequence of all calls and returns, starting at 1. They order events
