@@ -40,7 +40,8 @@ func (w untilShutdown) Watch(rec *sim.Record) {
 		w.watcher.Watch(rec)
 	case rec.Kind == sim.RecFault:
 		w.state.faulted = true
-		if w.state.killing && (rec.Name == sim.FaultPanic || rec.Name == sim.FaultExit || rec.Name == sim.FaultEngine) {
+		endedByKill := w.state.killing && (rec.Name == sim.FaultPanic || rec.Name == sim.FaultExit)
+		if endedByKill || rec.Name == sim.FaultEngine { // a cancelled run must not count as passed
 			w.watcher.Watch(rec)
 		}
 	}
