@@ -11,8 +11,8 @@
 //
 // The comment of each kind of frame names its main fields. This section and the next one give the remaining details.
 //
-// In every event but EvBoot, EvCounters and EvRegistry, a nonzero Flag means that another event follows before the server's
-// goroutines may run.
+// In every event but EvBoot, EvCounters and EvRegistry, a nonzero Flag means that another event follows before the
+// server's goroutines may run.
 //
 // [EvBoot] starts a server or client, with the settings of [ServerConfig]:
 //
