@@ -155,7 +155,9 @@
         (block.matches('.task') || !remindedBlocks.has(block)) &&
         block !== skipped,
     );
-    if (!lessonState.story?.isReplaying && showUnreadText(unanswered)) return true;
+    // On the summary, the button names its target, such as "Code it", so it must lead there at once.
+    const isSummary = pageIndex === pages.length - 1;
+    if (!isSummary && !lessonState.story?.isReplaying && showUnreadText(unanswered)) return true;
 
     if (unanswered && !lessonState.story?.isReplaying) {
       remindedBlocks.add(unanswered);
