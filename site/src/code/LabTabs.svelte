@@ -75,11 +75,11 @@
 
       // A rename deletes no text, so it need not wait for the version.
       void saveVersion(project.snapshot, 'edit');
-      const { cursor } = workbench;
+      workbench.editor.copyStateTo(path);
       project.replace({ ...filterFiles(project.files, (n) => n !== old), [path]: project.files[old]! });
       workbench.editor.retainFiles(project.files);
       workbench.checker.schedule(0);
-      workbench.restoreCursor({ ...cursor, file: path });
+      onopen(path);
       return undefined;
     };
     onask({ label: m.newName(old), value: old, accept });

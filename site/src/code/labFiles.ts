@@ -55,9 +55,11 @@ export function resetLab(files: Files, lab: string, skeleton: Files, packages: P
 
 const dirOf = (path: string): string => path.replace(/[^/]+$/, '');
 
-/** Completes a name that the learner typed. A name without a folder goes next to the file `sibling`. */
-export const pathBeside = (sibling: string, name: string): string =>
-  name.includes('/') ? name : dirOf(sibling) + name;
+/** Completes a name that the learner typed. By default, it names a Go file in the folder of the file `sibling`. */
+export function pathBeside(sibling: string, name: string): string {
+  const path = name.includes('/') ? name : dirOf(sibling) + name;
+  return /(^|\/)[^./]+$/.test(path) ? `${path}.go` : path;
+}
 
 /** Reports whether a file with this path would survive a round trip through a zip. */
 export const isFileName = (path: string): boolean =>

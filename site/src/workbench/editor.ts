@@ -7,7 +7,14 @@ import {
   closeBracketsKeymap,
   completionKeymap,
 } from '@codemirror/autocomplete';
-import { defaultKeymap, history, historyKeymap, indentWithTab, isolateHistory } from '@codemirror/commands';
+import {
+  defaultKeymap,
+  history,
+  historyField,
+  historyKeymap,
+  indentWithTab,
+  isolateHistory,
+} from '@codemirror/commands';
 import { go } from '@codemirror/lang-go';
 import {
   bracketMatching,
@@ -328,6 +335,17 @@ export class Editor {
     this.updateColors();
     this.setExtension(this.pageExtension);
     if (this.diffBase !== null) this.showDiff(this.diffBase);
+  }
+
+  /** Copies the open file's selection and undo history to another path, for a file that is being renamed. */
+  copyStateTo(path: string): void {
+    const fields = { history: historyField };
+    const state = EditorState.fromJSON(
+      this.view.state.toJSON(fields),
+      { extensions: this.extensions(path) },
+      fields,
+    );
+    this.states.set(path, { state, scroll: this.view.scrollSnapshot() });
   }
 
   /** Discards the saved state, including the undo history, of every file that is not in `files`. */

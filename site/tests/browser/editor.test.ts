@@ -28,7 +28,7 @@ test('adding, renaming and removing a file loses no code', async (t) => {
   const { page, errors } = await openCoding(await openProfile(t), 'code/election/', correct);
   await waitForSave(page);
   await press(page, 'New file');
-  await enterName(page, 'log.go');
+  await enterName(page, 'log');
   await page.locator('.cm-content:focus').waitFor();
   await page.keyboard.insertText('// mine');
 
@@ -44,6 +44,9 @@ test('adding, renaming and removing a file loses no code', async (t) => {
     await page.locator('form').getByText(refusal).waitFor();
   }
   await enterName(page, 'entries.go');
+  await page.locator('.cm-content:focus').press('ControlOrMeta+z');
+  assert.doesNotMatch(await page.locator('.cm-content').innerText(), /mine/, 'undo survives a rename');
+  await page.keyboard.insertText('// mine');
   await tab(page, 'entries.go').press('Delete');
   await press(page, 'Undo');
   const expected = { ...correct, 'raft/entries.go': 'package raft\n\n// mine' };
@@ -58,6 +61,28 @@ test('adding, renaming and removing a file loses no code', async (t) => {
   await tab(page, 'entries.go').waitFor();
   assert.deepEqual(await downloadFiles(page), expected);
   assert.deepEqual(errors, []);
+});
+
+test('renaming a file keeps the edit of another tab that hasn’t heard of it', async (t) => {
+  const site = await openProfile(t);
+  await site.context.addInitScript(() => {
+    BroadcastChannel.prototype.postMessage = () => {};
+  });
+  const { page } = await openCoding(site, 'code/election/', correct);
+  const { page: other } = await site.open('code/election/');
+  await waitForSave(other);
+  await tab(page, 'raft.go').dblclick();
+  await typeLine(other, '// before');
+  await waitForSave(other);
+  await enterName(page, 'server.go');
+  await tab(page, 'server.go').waitFor();
+  await waitForSave(page);
+  await typeLine(other, '// after');
+  await waitForSave(other);
+
+  const files = await downloadFiles(other);
+  assert.ok(files['raft/server.go']!.includes('// before'));
+  assert.ok(files['raft/raft.go']!.includes('// after'));
 });
 
 test('a reload keeps the file and the cursor, in a lab and in an exam', async (t) => {
