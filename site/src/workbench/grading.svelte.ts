@@ -211,6 +211,7 @@ export class Grading {
     const { kind, cause, problems, error } = e.response;
     let title = m.engineFailed;
     if (kind === 'refused') title = m.refused;
+    else if (kind === 'unsupported') title = m.notGraded;
     else if (cause === 'build') title = m.doesNotCompile;
     else if (cause === 'usage') title = m.nothing;
     return { title: title, problems: problems ?? [], text: problems ? '' : error };

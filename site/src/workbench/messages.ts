@@ -100,12 +100,6 @@ const en = {
     'In a data race, two goroutines use the same variable, and nothing makes one wait for the other. It fails no test here, but can break a real server.',
   racesOff: 'The check for data races is off, because it could not run in this browser.',
   advice: 'Advice (costs no points)',
-  adviceLine: (name: string, used: string, unit: string, limit: string) =>
-    `${name}: ${used} ${unit}. Aim for at most ${limit}.`,
-  harmless: (what: string, s: string, expected?: string) =>
-    `${what} (at ${s} s).${expected ? ` Expected: ${expected}.` : ''}`,
-  harmlessStep: (what: string, s: string) =>
-    `${what} That happened at ${s} s. It breaks a rule of Raft, although it caused no failure in this run.`,
   onCore: 'on the reference Raft',
   what: 'What to run',
   thisPart: (title: string) => `This part: ${title}`,
@@ -146,6 +140,7 @@ const en = {
   refused: 'The code breaks a rule of the lab',
   doesNotCompile: 'Does not compile',
   nothing: 'There is nothing to grade',
+  notGraded: 'Not graded',
   engineFailed: 'The grader failed. This is not your mistake; please report it.',
 
   replay: 'On the command line',
@@ -271,9 +266,6 @@ const zh: CodeMessages = {
     '数据竞争是指两个 goroutine 使用同一个变量，却没有任何机制让一个等待另一个。它本身不会让这里的测试失败，但可能让真实的服务器出错。',
   racesOff: '数据竞争检查无法在这个浏览器中运行，因此没有检查。',
   advice: '建议（不扣分）',
-  adviceLine: (name, used, unit, limit) => `${name}：${used} ${unit}。建议不超过 ${limit}。`,
-  harmless: (what, s, expected) => `${what}（${s} 秒）。${expected ? `期望：${expected}。` : ''}`,
-  harmlessStep: (what, s) => `${what}这发生在 ${s} 秒。这违反了 Raft 的规则，只是在这次运行中没有导致失败。`,
   onCore: '基于参考 Raft',
   what: '运行什么',
   thisPart: (title) => `这一部分：${title}`,
@@ -311,6 +303,7 @@ const zh: CodeMessages = {
   refused: '代码违反了实验的规则',
   doesNotCompile: '无法编译',
   nothing: '没有可以评分的东西',
+  notGraded: '未评分',
   engineFailed: '评分程序出了故障。这不是你的错，请报告。',
 
   replay: '在命令行上',
