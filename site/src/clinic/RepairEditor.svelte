@@ -147,13 +147,15 @@
     </button>
     <RepairVersions {lang} repair={stored} onreplace={(text) => workbench.editor.replace(text)} />
   {/snippet}
-  <div role="status">
+  {#snippet notices()}
     {#if stored.hasUnsavedEdits}
       <p class="told bad">{cm.repairNotSaved}</p>
     {/if}
     {#if errorText}
       <p class="told">{errorText}</p>
     {/if}
+  {/snippet}
+  <div role="status">
     {#if check.progress !== undefined}
       <div class="card" data-verdict="pending" {@attach scrollIntoView}>
         <h2>{m.ownTestPasses}</h2>
@@ -163,8 +165,7 @@
     {:else if check.verdict?.failed}
       {@const { part, name: test, failure } = check.verdict.failed}
       <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
-        <h2>{check.verdict.headline[lang]}</h2>
-        <p><code>{part}/{test}</code></p>
+        <h2>{check.verdict.headline[lang]} <code>{part}/{test}</code></h2>
         <FailureView
           {lang}
           failure={inEditor(failure)}

@@ -38,7 +38,7 @@
     type Packages,
     partOfPage,
   } from '../workbench/labs.ts';
-  import { codeMessages } from '../workbench/messages.ts';
+  import { codeMessages, MODIFIER_KEY } from '../workbench/messages.ts';
   import { applyEdits, toUtf8Offset } from '../workbench/offsets.ts';
   import { Panes } from '../workbench/panes.svelte.ts';
   import Versions from '../workbench/Versions.svelte';
@@ -256,6 +256,11 @@
 
     editFiles(edits);
     return undefined;
+  }
+
+  function format(): void {
+    workbench.editor.view.focus();
+    void workbench.format();
   }
 
   function toggleCompare(): void {
@@ -571,29 +576,31 @@
   {/snippet}
   {#snippet write()}
     <EditorPane {workbench} {panes} label={m.run} {bar} {options}>
-      {#if dropping}
-        <p class="told">{m.dropHere}</p>
-      {/if}
-      {#if !labs.includes(pageLab)}
-        <p class="told">
-          {m.notBegun(LAB_TITLES[pageLab]![lang] ?? pageLab)}
-          <button class="link" onclick={beginLab}>{m.begin}</button>
-        </p>
-      {/if}
-      {#if notice}
-        <p class="told notice" class:bad={notice.bad} role="status">
-          {notice.text}
-          {#if notice.action}
-            <button class="link" onclick={notice.action[1]}>{notice.action[0]}</button>
-          {/if}
-          <button class="icon aside" aria-label={m.dismiss} onclick={() => (notice = undefined)}>
-            <Icon name="close" />
-          </button>
-        </p>
-      {/if}
-      {#if project.cannotSave}
-        <p class="told bad" role="alert">{project.saveStatus === 'failed' ? m.notSaved : m.newerPage}</p>
-      {/if}
+      {#snippet notices()}
+        {#if dropping}
+          <p class="told">{m.dropHere}</p>
+        {/if}
+        {#if !labs.includes(pageLab)}
+          <p class="told">
+            {m.notBegun(LAB_TITLES[pageLab]![lang] ?? pageLab)}
+            <button class="link" onclick={beginLab}>{m.begin}</button>
+          </p>
+        {/if}
+        {#if notice}
+          <p class="told notice" class:bad={notice.bad}>
+            {notice.text}
+            {#if notice.action}
+              <button class="link" onclick={notice.action[1]}>{notice.action[0]}</button>
+            {/if}
+            <button class="icon aside" aria-label={m.dismiss} onclick={() => (notice = undefined)}>
+              <Icon name="close" />
+            </button>
+          </p>
+        {/if}
+        {#if project.cannotSave}
+          <p class="told bad" role="alert">{project.saveStatus === 'failed' ? m.notSaved : m.newerPage}</p>
+        {/if}
+      {/snippet}
       <div class="grading" bind:this={result}>
         <LabVerdict
           {m}
@@ -662,8 +669,9 @@
     onrestore={(files) => showFolder(files, versionMessages(lang).restored)}
   />
   <EditorMenu label={m.menu}>
-    <button onclick={() => workbench.format()} disabled={!workerPool} title={m.formatTitle}>
+    <button onclick={format} disabled={!workerPool} title={m.formatTitle}>
       {m.format}
+      <small aria-hidden="true">{MODIFIER_KEY}+S</small>
     </button>
     <button aria-pressed={comparing} onclick={toggleCompare}>{m.compare}</button>
     <button onclick={() => tabs.renameFile(project.activeFile)}>{m.renameFile(project.activeFile)}</button>
@@ -741,13 +749,6 @@
 {/snippet}
 
 <style>
-  /* Lab pages show whole files, so the editor pane is widened to fit 80 columns. */
-  @media (width > 68rem) {
-    :global(.desk.coding) {
-      --default-left: 20%;
-      --default-right: 31%;
-    }
-  }
   /* The number of errors is for screen readers. Everyone else sees it on the tabs. */
   .problems {
     flex: none;

@@ -392,7 +392,7 @@
         onfresh={startFresh}
       />
     {/snippet}
-    <div role="status" bind:this={result}>
+    {#snippet notices()}
       {#if drafts.sharedFiles}
         <p class="told">
           {t.received}
@@ -405,6 +405,8 @@
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
       {/if}
+    {/snippet}
+    <div role="status" bind:this={result}>
       <EarlierTests {lang} {pageState} />
       {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
@@ -471,12 +473,6 @@
   :global(.stepper:not(.whole-files) .runbar .btn) {
     --control: 38px;
     font-size: var(--s2);
-  }
-  @media (width > 68rem) {
-    :global(.stepper.whole-files) {
-      --default-left: 20%;
-      --default-right: 31%;
-    }
   }
   .origin {
     display: block;

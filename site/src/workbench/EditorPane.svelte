@@ -21,10 +21,12 @@
     options?: Snippet;
     /** Rendered before each compile error, for example to name the exercise that contains the error. */
     origin?: Snippet<[Problem]>;
-    /** The test result and the page's notices. */
+    /** The page's notices, such as a failure to save. They stay in view, also if the result is collapsed. */
+    notices: Snippet;
+    /** The test result. */
     children: Snippet;
   }
-  let { workbench, panes, label, bar, options, origin, children }: Props = $props();
+  let { workbench, panes, label, bar, options, origin, notices, children }: Props = $props();
 
   const { host, downloads, grading, checker, missingFeatures } = $derived(workbench);
   const m = $derived(codeMessages(host.lang));
@@ -155,6 +157,7 @@
   aria-label={m.result}
   bind:this={result}
 >
+  <div class="notices" role="status">{@render notices()}</div>
   {#if missingFeatures.length > 0}
     <p class="told bad" role="alert">{m.missing(missingFeatures.join(', '))}</p>
   {:else if downloads.error}

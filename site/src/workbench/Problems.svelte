@@ -23,11 +23,14 @@
     children: Snippet;
   }
   let { lang, problems, findings, fixes, origin, onfix, ongo, children }: Props = $props();
+
+  /** A line such as `time.Sleep(time.Second)` can have the same error twice, and the list shows no columns. */
+  const distinct = $derived(new Map(problems.map((p) => [`${p.file}:${p.line} ${p.reason.en}`, p])));
 </script>
 
 {#if problems.length}
   <ul class="list">
-    {#each problems as p, i (i)}
+    {#each distinct.values() as p, i (i)}
       <li>
         {@render origin?.(p)}
         {#if p.file && p.line}

@@ -1,6 +1,7 @@
 <script lang="ts">
   // The draggable edge of a pane, with the keys of ARIA's window splitter. A double click restores the default size.
-  // A library of panes would add 11 kB to the clinic's pages, and can't size a pane by its content.
+  // Libraries such as paneforge give each pane a percentage. Here, the result is as tall as its content by default,
+  // and the style sheet rearranges the panes for narrow windows.
   import type { PaneName, Panes } from './panes.svelte.ts';
 
   interface Props {

@@ -4,7 +4,16 @@ import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite } from './browser.ts';
-import { openCoding, openReport, readFolder, root, withPlantedBug } from './coding.ts';
+import {
+  COMPILER,
+  clickMenuItem,
+  openCoding,
+  openReport,
+  readFolder,
+  root,
+  stallRequests,
+  withPlantedBug,
+} from './coding.ts';
 import { openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 import { STEP_1 } from './steps.ts';
@@ -87,6 +96,20 @@ test('a laptop shows 28 lines of code, and 20 together with a failure’s cause'
   await press(page, 'Run');
   await page.locator('.told.refused').waitFor();
   assert.deepEqual(errors, []);
+});
+
+test('a notice stays in view above a long list of errors', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block', viewport: LAPTOP });
+  t.after(() => site.close());
+  await stallRequests(site, COMPILER);
+  const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
+  await page.getByRole('tab', { name: 'replication.go' }).waitFor();
+  await clickMenuItem(page, 'Remove raft/raft.go');
+  await page.locator('.result .list li').nth(6).waitFor();
+  for (const top of [0, 1000]) {
+    await page.locator('.result').evaluate((result, y) => result.scrollTo(0, y), top);
+    assert.ok(await isUncovered(page.locator('.notice .link')), `scrolled to ${top}`);
+  }
 });
 
 test('panes resize and collapse by mouse and keyboard, and a reload keeps the layout', async (t) => {
