@@ -27,6 +27,7 @@
 
 <div class="card failed" class:wrong={unwritten.length === 0 && !stale} aria-busy={searching}>
   <h2>{unwritten.length > 0 ? t.stillEmpty(unwritten) : t.testFails(test)}</h2>
+  <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
   <FailureView
     {lang}
     failure={unwritten.length > 0 ? bareFailure(failure) : failure}
@@ -34,5 +35,15 @@
     {ongo}
     {oncause}
   />
-  <p><button type="button" class="link" onclick={onwatch}>{t.watch}</button></p>
 </div>
+
+<style>
+  /* The heading and the link share a row, which leaves more lines for the code. */
+  h2 {
+    display: inline;
+    padding-inline-end: 0.7rem;
+  }
+  button {
+    min-block-size: 24px;
+  }
+</style>
