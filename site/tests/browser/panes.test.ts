@@ -102,9 +102,13 @@ test('a notice stays in view above a long list of errors', async (t) => {
   const site = await openSite({ serviceWorkers: 'block', viewport: LAPTOP });
   t.after(() => site.close());
   await stallRequests(site, COMPILER);
-  const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
-  await page.getByRole('tab', { name: 'replication.go' }).waitFor();
-  await clickMenuItem(page, 'Remove raft/raft.go');
+  const { page } = await openCoding(site, 'code/election/', {
+    ...readFolder(`${root}grader/testdata/correct`),
+    'raft/one.go': 'package raft\nconst one = 1\n',
+    'raft/uses.go': `package raft\n${'var _ = one\n'.repeat(10)}`,
+  });
+  await page.getByRole('tab', { name: 'one.go' }).click();
+  await clickMenuItem(page, 'Remove raft/one.go');
   await page.locator('.result .list li').nth(6).waitFor();
   for (const top of [0, 1000]) {
     await page.locator('.result').evaluate((result, y) => result.scrollTo(0, y), top);
