@@ -63,6 +63,8 @@ class FoldWidget extends WidgetType {
   }
   override toDOM(): HTMLElement {
     const button = document.createElement('button');
+    // Tab must lead from the code to "Check". Keyboard users unfold with the checkbox "Whole file".
+    button.tabIndex = -1;
     return Object.assign(button, { className: 'cm-fold', textContent: this.label, onclick: this.open });
   }
 }

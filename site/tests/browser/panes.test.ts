@@ -168,14 +168,14 @@ test('with zoom, a step keeps the cursor, the verdict and the focus in view', as
   t.after(() => site.close());
   const { page } = await site.open('steps/');
   await page.locator('.runbar .main:enabled').waitFor();
-  await page.locator('.cm-content').focus();
+  await page.locator('.cm-activeLine').click();
   for (const line of STEP_1.split('\n')) {
     await page.keyboard.insertText(`${line}\n`);
     assert.ok(await isUncovered(page.locator('.cm-activeLine')), line);
   }
 
   for (const key of ['Escape', 'Tab']) await page.keyboard.press(key);
-  await page.locator('.runbar .main').focus();
+  assert.equal(await page.locator('.runbar .main:focus').count(), 1);
   assert.equal(await page.locator(':focus').evaluate((e) => getComputedStyle(e).outlineOffset), '2px');
   await page.keyboard.press('Enter');
   assert.ok(await isUncovered(page.locator('.passed h2')));
