@@ -140,6 +140,7 @@ const en = {
   refused: 'The code breaks a rule of the lab',
   doesNotCompile: 'Does not compile',
   nothing: 'There is nothing to grade',
+  notGraded: 'Not graded',
   engineFailed: 'The grader failed. This is not your mistake; please report it.',
 
   replay: 'On the command line',
@@ -302,6 +303,7 @@ const zh: CodeMessages = {
   refused: '代码违反了实验的规则',
   doesNotCompile: '无法编译',
   nothing: '没有可以评分的东西',
+  notGraded: '未评分',
   engineFailed: '评分程序出了故障。这不是你的错，请报告。',
 
   replay: '在命令行上',

@@ -4,7 +4,16 @@ import { test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite } from './browser.ts';
-import { openCoding, openReport, readFolder, root, withPlantedBug } from './coding.ts';
+import {
+  COMPILER,
+  clickMenuItem,
+  openCoding,
+  openReport,
+  readFolder,
+  root,
+  stallRequests,
+  withPlantedBug,
+} from './coding.ts';
 import { openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 import { STEP_1 } from './steps.ts';
@@ -89,6 +98,24 @@ test('a laptop shows 28 lines of code, and 20 together with a failure’s cause'
   assert.deepEqual(errors, []);
 });
 
+test('a notice stays in view above a long list of errors', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block', viewport: LAPTOP });
+  t.after(() => site.close());
+  await stallRequests(site, COMPILER);
+  const { page } = await openCoding(site, 'code/election/', {
+    ...readFolder(`${root}grader/testdata/correct`),
+    'raft/one.go': 'package raft\nconst one = 1\n',
+    'raft/uses.go': `package raft\n${'var _ = one\n'.repeat(10)}`,
+  });
+  await page.getByRole('tab', { name: 'one.go' }).click();
+  await clickMenuItem(page, 'Remove raft/one.go');
+  await page.locator('.result .list li').nth(6).waitFor();
+  for (const top of [0, 1000]) {
+    await page.locator('.result').evaluate((result, y) => result.scrollTo(0, y), top);
+    assert.ok(await isUncovered(page.locator('.notice .link')), `scrolled to ${top}`);
+  }
+});
+
 test('panes resize and collapse by mouse and keyboard, and a reload keeps the layout', async (t) => {
   const { page, errors } = await (await openProfile(t, { viewport: LAPTOP })).open('code/election/');
   const box = async (pane: string) => (await page.locator(`.desk ${pane}`).boundingBox())!;
@@ -141,14 +168,14 @@ test('with zoom, a step keeps the cursor, the verdict and the focus in view', as
   t.after(() => site.close());
   const { page } = await site.open('steps/');
   await page.locator('.runbar .main:enabled').waitFor();
-  await page.locator('.cm-content').focus();
+  await page.locator('.cm-activeLine').click();
   for (const line of STEP_1.split('\n')) {
     await page.keyboard.insertText(`${line}\n`);
     assert.ok(await isUncovered(page.locator('.cm-activeLine')), line);
   }
 
   for (const key of ['Escape', 'Tab']) await page.keyboard.press(key);
-  await page.locator('.runbar .main').focus();
+  assert.equal(await page.locator('.runbar .main:focus').count(), 1);
   assert.equal(await page.locator(':focus').evaluate((e) => getComputedStyle(e).outlineOffset), '2px');
   await page.keyboard.press('Enter');
   assert.ok(await isUncovered(page.locator('.passed h2')));
