@@ -44,7 +44,11 @@ func (p *Program) unseenChecks(t *script.Test) []tester.Check {
 	if edition == "" {
 		return suite.Lacks(tester.StrictestYear)
 	}
-	return suite.Lacks(newyear.YearOfTests(edition))
+	unseen := suite.Lacks(newyear.YearOfTests(edition))
+	if p.imitatesTester() {
+		unseen = append(unseen, tester.UnusedIn(t.CourseTest)...)
+	}
+	return unseen
 }
 
 // testerEdition returns the course year whose tester applies to the program. It returns "" for raftlab's own starter

@@ -72,6 +72,17 @@ func TestANewLeaderThatPausesIsNotPromisedAPass(t *testing.T) {
 	}
 }
 
+func TestTwoLeadersFailOnlyTheCourseTestsThatLookForThem(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: writeCase(t, "followers-claim-to-lead")}.mustBuild(t)
+	checkAllPass(t, mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/basic$")}))
+
+	f := firstFailure(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/follower_fails$")}))
+	if f == nil || f.Property != string(check.ElectionSafety) {
+		t.Errorf("got the failure %+v, want two leaders", f)
+	}
+}
+
 func TestAReportShowsAnIgnoredDecodeError(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "type-registered-in-persist-2026")}.mustBuild(t)

@@ -107,6 +107,21 @@ var testers = []struct {
 	{Service, math.MaxInt, nil},
 }
 
+// withoutLeaderCheck lists the tests, by their `like`, that find a leader only by calling Start. The list is the same
+// in every year.
+var withoutLeaderCheck = []string{
+	"TestBasicAgreeB", "TestRPCBytesB", "TestFigure8C", "TestUnreliableAgreeC", "TestFigure8UnreliableC",
+	"TestReliableChurnC", "TestUnreliableChurnC", "TestSnapshotAllCrashD", "TestSnapshotInitD",
+}
+
+// UnusedIn returns the Checks that the tester has, but that the test with the given `like` never makes.
+func UnusedIn(like string) []Check {
+	if slices.Contains(withoutLeaderCheck, like) {
+		return []Check{TwoLeaders}
+	}
+	return nil
+}
+
 // StrictestYear is the year whose tester has the most Checks. It applies to code that belongs to no course year.
 const StrictestYear = 2025
 
