@@ -47,7 +47,7 @@ const groups = [
     name: 'base',
     test: /svelte\/src\/internal\/(client|disclose-version)|src\/base\/(clipboard|download|i18n|persist)\.ts/,
   },
-  { name: 'stage', test: /src\/player\/(StageLog\.svelte|(layout|stage|stageLog|trace)\.ts)$/ },
+  { name: 'stage', test: /src\/player\/(layout|stage|stageLayout|stageLog|trace)\.ts$/ },
 ];
 
 export default defineConfig({
