@@ -75,6 +75,8 @@ var acceptanceTable = []acceptanceRow{
 
 	// The labs, the exercises, the documents and the planted bugs.
 	{"labs/*/*.star", "handouts"},
+	{"grader/coursetester.go grader/internal/protocol/tester grader/script/habits.go grader/script/shutdown.go", "habits"},
+	{"grader/build/debug.go labs/kit/guest/host_debug.go", "native"},
 	{"grader/variables.go grader/internal/analysis/roles", "replaylogs"},
 	{"labs/raft/*.star", "coverage"},
 	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame internal/repair", "clinic hunt"},

@@ -12,6 +12,7 @@ import {
   readTxtar,
   root,
   runTests,
+  stepTo,
   waitForCompiler,
   waitForSave,
 } from '../browser/coding.ts';
@@ -84,4 +85,19 @@ test('a correct solution finishes the part of its page, and no part of another l
     names.map((name) => `code/${name}`),
   );
   assert.deepEqual(errors, []);
+});
+
+test('the live cluster of shardkv answers a client', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  t.after(() => site.close());
+  const { page } = await openCoding(site, 'code/shards/', {
+    ...readFolder(`${root}grader/testdata/correct`),
+    ...readSkeleton('shardkv'),
+    ...readSolutions(),
+  });
+
+  await stepTo(page, /leader/);
+  await page.locator('.node.client').first().click();
+  await page.getByRole('button', { name: 'append', exact: true }).click();
+  await stepTo(page, /^C\d gets/);
 });
