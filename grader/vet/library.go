@@ -22,13 +22,14 @@ type Library struct {
 	src fs.FS // GOROOT/src
 	ctx build.Context
 
-	mu   sync.Mutex
-	pkgs map[string]*types.Package // by import path; the value is nil while the package is being loaded
+	mu      sync.Mutex
+	pkgs    map[string]*types.Package // by import path; the value is nil while the package is being loaded
+	partial map[string]bool           // the import paths of packages with syntax errors
 }
 
 // NewLibrary returns a Library for the folder GOROOT/src of a Go release.
 func NewLibrary(src fs.FS) *Library {
-	l := &Library{src: src, pkgs: make(map[string]*types.Package)}
+	l := &Library{src: src, pkgs: make(map[string]*types.Package), partial: make(map[string]bool)}
 	l.ctx = build.Context{GOOS: "wasip1", GOARCH: "wasm", Compiler: "gc", ReleaseTags: build.Default.ReleaseTags}
 	l.ctx.OpenFile = func(name string) (io.ReadCloser, error) { return src.Open(name) }
 	l.ctx.JoinPath = path.Join
@@ -40,6 +41,13 @@ func (l *Library) Import(importPath string) (*types.Package, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.load(importPath)
+}
+
+// Partial reports whether an imported package may lack declarations, because it has syntax of a newer Go.
+func (l *Library) Partial(importPath string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.partial[importPath]
 }
 
 // loader is the importer for a package's dependencies. It doesn't lock Library.mu, because the outer call of
@@ -115,7 +123,10 @@ func (l *Library) parse(fset *token.FileSet, importPath string) ([]*ast.File, er
 		}
 		// The library may be newer than this parser, as with the generic methods of Go 1.27. The declarations that the
 		// parser understands are still usable. Without AllErrors, it would give up after ten errors.
-		f, _ := parser.ParseFile(fset, name, b, parser.SkipObjectResolution|parser.AllErrors)
+		f, err := parser.ParseFile(fset, name, b, parser.SkipObjectResolution|parser.AllErrors)
+		if err != nil {
+			l.partial[importPath] = true
+		}
 		files = append(files, f)
 	}
 	return files, nil

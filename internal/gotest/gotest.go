@@ -84,6 +84,9 @@ func (l library) Import(path string) (*types.Package, error) {
 	if err == nil && pkg.Name() == "" {
 		return nil, errors.New("the package has no files for WebAssembly")
 	}
+	if l.portable.Partial(path) { // a name that we couldn't parse must not count as undefined
+		return nil, errors.New("the package has syntax of a newer Go")
+	}
 	return pkg, err
 }
 
