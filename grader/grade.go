@@ -180,7 +180,8 @@ func (p *Program) scorePart(pl *plan, index int, outcomes []*Outcome, part *Part
 		facts := score.Test{Name: t.Part.Name + "/" + t.Name, Max: t.Points, InCourse: p.setsFloor(t.Test)}
 		if i < judged {
 			var err error
-			if facts.Outcome, facts.Mistake, err = pl.summarize(i, outcomes); err != nil {
+			facts.Outcome, facts.Mistake, err = pl.summarize(i, outcomes)
+			if err != nil {
 				return err
 			}
 		}

@@ -103,7 +103,8 @@ func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
 	if _, err := saved.WriteTo(&file); err != nil {
 		t.Fatal(err)
 	}
-	if saved, err = grader.ReadReproducer(file.Bytes()); err != nil {
+	saved, err = grader.ReadReproducer(file.Bytes())
+	if err != nil {
 		t.Fatal(err)
 	}
 	loaded, err := saved.Program(t.Context(), "")
