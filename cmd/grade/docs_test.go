@@ -307,7 +307,7 @@ func TestDocsLinkToFiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files = append(files, filepath.Join(repository, "CHANGELOG.md"))
+	files = append(files, filepath.Join(repository, "CHANGELOG.md"), filepath.Join(repository, "SECURITY.md"))
 	index := repositoryFile(t, "docs/README.md")
 
 	for _, file := range append(append(guides(t), files...), filepath.Join(repository, "CONTRIBUTING.md")) {
