@@ -6,12 +6,14 @@ permissions:
   contents: read
 jobs:
   test:
+    strategy:
+      fail-fast: false
+      matrix:
+        share: [1/5, 2/5, 3/5, 4/5, 5/5]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
-        with:
-          fetch-depth: 0 # .ci/run looks up when .ci/turn last changed
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
@@ -20,7 +22,10 @@ jobs:
         with:
           node-version: 24
       - run: bash .ci/run
+        env:
+          SHARE: ${{ matrix.share }}
       - run: make cross
+        if: matrix.share == '1/5'
   other-systems:
     strategy:
       matrix:

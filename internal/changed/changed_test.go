@@ -40,21 +40,6 @@ func newRepository(t *testing.T, script string) (dir string) {
 	return dir
 }
 
-func TestReminderToAdvanceTheTurn(t *testing.T) {
-	for _, c := range []struct{ script, want string }{
-		{"true", "echo 8 >.ci/turn"},
-		{"echo 8 >.ci/turn", ""},
-		{"echo 12 >.ci/turn", "echo 8 >.ci/turn"},
-		// Another branch was merged first.
-		{"echo 8 >.ci/turn; git commit -qam other; git checkout -qb topic HEAD~; echo 8 >.ci/turn", "echo 9 >.ci/turn"},
-	} {
-		dir := newRepository(t, "mkdir .ci; echo 7 >.ci/turn; git add .; git commit -qm base; "+c.script)
-		if got := turnReminder(dir, "main"); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
-			t.Errorf("after %s: want %q, got %q", c.script, c.want, got)
-		}
-	}
-}
-
 func TestEachKindOfChangeCounts(t *testing.T) {
 	dir := newRepository(t, `
 		for f in same committed edited deleted old-name; do echo $f >$f; done; echo ignored >.gitignore
@@ -145,7 +130,7 @@ func TestCommandsForAChange(t *testing.T) {
 			make -j2 -k lint-text test-go
 			make test-grader FILES=handouts
 			make test-verdicts TESTS='^kv/put/|^kv/get/'`},
-		{"grader/interview.go grader/vet/vet.go .ci/turn", `
+		{"grader/interview.go grader/vet/vet.go .ci/run", `
 			make -j2 -k lint-go lint-text test-go test-tour
 			make test-grader FILES='clinic grade shardkv interview submission vet_noise'
 			make test-verdicts QUICK=1

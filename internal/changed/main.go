@@ -49,19 +49,16 @@ func main() {
 	commands := p.commands()
 	fmt.Println(strings.Join(commands, "\n"))
 
-	var failed []string
-	if !*dry {
-		failed = runAll(commands)
-		fmt.Println()
+	if *dry {
+		return
 	}
-	// The reminder comes after the tests, so that their output doesn't hide it.
-	fmt.Print(turnReminder(".", *base))
+
+	failed := runAll(commands)
+	fmt.Println()
 	if len(failed) > 0 {
 		log.Fatalf("These commands failed:\n%s", strings.Join(failed, "\n"))
 	}
-	if !*dry {
-		fmt.Println("All commands passed.")
-	}
+	fmt.Println("All commands passed.")
 }
 
 // runAll runs shell commands in their order, and continues after a failure. It returns the commands that failed.

@@ -45,7 +45,7 @@ var table = []tableRow{
 	{"grader/testdata/cases grader/testdata/races* grader/testdata/situations.txt", "test-grader"},
 	{"grader/internal/acceptance/*.go grader/internal/acceptance/verdicts", "test-grader; test-verdicts QUICK=1"},
 	{"grader/testdata", fallbackTarget},
-	{".ci/turn .ci/run", "test-go"},
+	{".ci/run", "test-go"},
 	{"**/*_test.go grader/internal/acceptance internal/changed", ownTests},
 
 	// The website, and the labs.

@@ -16,41 +16,19 @@ const (
 	shares = 5
 )
 
-// standIns replaces make and git for .ci/run. The variables describe the repository, and name a target that fails.
+// standIns replaces make and git for .ci/run. COMMIT is the repository's commit, and FAILING is a target that fails.
 const standIns = `
 make() { echo "ran: ${*:2}"; [ "$2" != "$FAILING" ]; }
-git() {
-	[ -n "$COMMITS" ] || return 128
-	case "$*" in
-	rev-list*) echo "$COMMITS" ;;
-	*.ci/turn) echo 1000 ;;
-	*) echo $((1000 + DAYS_SINCE_TURN * 86400)) ;;
-	esac
-}
+git() { [ -n "$COMMIT" ] && echo "$COMMIT"; }
 export -f make git
 bash .ci/run`
 
-// simulate runs a copy of .ci/run with the stand-ins, and with `turn` as the contents of .ci/turn. It returns the
-// arguments of the make commands, separated by semicolons, and the whole output.
-func simulate(t *testing.T, turn string, env ...string) (commands, output string, err error) {
-	t.Helper()
-	script, err := os.ReadFile(filepath.Join(root, ".ci/run"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := filepath.Join(t.TempDir(), ".ci")
-	if err := os.Mkdir(dir, 0o777); err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range map[string][]byte{"run": script, "turn": []byte(turn)} {
-		if err := os.WriteFile(filepath.Join(dir, name), text, 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-
+// simulate runs .ci/run with the stand-ins. It returns the arguments of the make commands, separated by semicolons,
+// and the whole output.
+func simulate(env ...string) (commands, output string, err error) {
 	cmd := exec.Command("bash", "-c", standIns)
-	cmd.Dir = filepath.Dir(dir)
-	cmd.Env = slices.Concat(os.Environ(), []string{"FAILING=", "COMMITS=100", "DAYS_SINCE_TURN=0"}, env)
+	cmd.Dir = root
+	cmd.Env = slices.Concat(os.Environ(), []string{"FAILING=", "COMMIT=", "SHARE="}, env)
 	out, err := cmd.CombinedOutput()
 
 	var ran []string
@@ -62,48 +40,45 @@ func simulate(t *testing.T, turn string, env ...string) (commands, output string
 	return strings.Join(ran, "; "), string(out), err
 }
 
-func TestSuccessiveTurnsRunEachShare(t *testing.T) {
-	for turn := range 3 * shares {
-		commands, output, err := simulate(t, fmt.Sprintln(turn))
-		if want := fmt.Sprintf("test; test-all SHARE=%d/%d", turn%shares+1, shares); commands != want || err != nil {
-			t.Errorf("turn %d: want %s, got %s: %v", turn, want, commands, err)
-		}
-
-		_, skipped, _ := strings.Cut(output, "skipped:")
-		for i := range shares {
-			if listed := strings.Contains(skipped, fmt.Sprintf("%d/%d", i+1, shares)); listed == (i == turn%shares) {
-				t.Errorf("turn %d lists the wrong shares as skipped:\n%s", turn, output)
-			}
-		}
-	}
-}
-
-func TestUnusualTurns(t *testing.T) {
-	for _, c := range []struct {
-		name, turn, env string
-		share           int
-		warns           bool
-	}{
-		{"saved on Windows", "\ufeff08\r\n", "", 4, false},
-		{"advanced early in a long branch", "1", "DAYS_SINCE_TURN=3", 2, false},
-		{"without Git", "1", "COMMITS=", 2, false},
-		{"stale", "1", "DAYS_SINCE_TURN=4 COMMITS=102", 3, true},
-		{"stale, a commit later", "1", "DAYS_SINCE_TURN=4 COMMITS=103", 4, true},
-		{"empty", "", "COMMITS=104", 5, true},
-		{"empty, without Git", "", "COMMITS=", 1, true},
+func TestTheEnvironmentOrTheCommitSelectsTheShare(t *testing.T) {
+	for _, c := range []struct{ env, share string }{
+		{"COMMIT=0000000a", "1/5"},
+		{"COMMIT=0000000b", "2/5"},
+		{"COMMIT=0000000c", "3/5"},
+		{"COMMIT=00000008", "4/5"},
+		{"COMMIT=fffffffe" + strings.Repeat("f", 32), "5/5"},
+		{"COMMIT=", "1/5"},
+		{"COMMIT=0000000a SHARE=4/5", "4/5"},
+		{"SHARE=1/1", "1/1"},
 	} {
-		commands, output, err := simulate(t, c.turn, strings.Fields(c.env)...)
-		want := fmt.Sprintf("test; test-all SHARE=%d/%d", c.share, shares)
-		if commands != want || err != nil || strings.Contains(output, "WARNING") != c.warns {
-			t.Errorf("%s: want %s (warning: %t), got the error %v and:\n%s", c.name, want, c.warns, err, output)
+		commands, _, err := simulate(strings.Fields(c.env)...)
+		if want := "test; test-all SHARE=" + c.share; commands != want || err != nil {
+			t.Errorf("%s: want %s, got %s: %v", c.env, want, commands, err)
 		}
 	}
 }
 
-func TestAFailingTargetFailsCI(t *testing.T) {
+func TestAFailingTargetFailsCIAndSaysHowToRepeatIt(t *testing.T) {
 	for _, target := range []string{"test", "test-all"} {
-		if _, output, err := simulate(t, "0", "FAILING="+target); err == nil {
-			t.Errorf("CI passes although make %s fails:\n%s", target, output)
+		_, output, err := simulate("COMMIT=0000000c", "FAILING="+target)
+		if err == nil || !strings.HasSuffix(output, "SHARE=3/5 bash .ci/run\n") {
+			t.Errorf("make %s fails, and CI ends with the error %v and:\n%s", target, err, output)
+		}
+	}
+}
+
+func TestGitHubRunsAllShares(t *testing.T) {
+	workflow, err := os.ReadFile(filepath.Join(root, ".github/workflows/ci.yml"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []string
+	for share := range shares {
+		all = append(all, fmt.Sprintf("%d/%d", share+1, shares))
+	}
+	for _, want := range []string{"share: [" + strings.Join(all, ", ") + "]", "SHARE: ${{ matrix.share }}"} {
+		if !strings.Contains(string(workflow), want) {
+			t.Errorf("the workflow lacks %q", want)
 		}
 	}
 }
