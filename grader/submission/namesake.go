@@ -8,9 +8,11 @@ import (
 	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
-// skipNamesake returns the folder to grade, given the folder dir in which the search found the lab's first package.
-// That is dir itself, unless its package belongs to another lab, and this lab's version is inside one of this lab's
-// other packages. For example, the website keeps the lock of one lab in lock, and that of another in kvsrv/lock.
+// skipNamesake returns the folder of the lab's first package. That is normally dir, where the search found a package
+// of that name.
+//
+// But the website's zip has two packages named lock, in the folders lock and kvsrv/lock. If the one in dir doesn't
+// import this lab's API, it belongs to another lab, and the nested folder is the right one.
 func (l Lab) skipNamesake(f *folder, dir string) string {
 	if l.HasRaft() {
 		return dir
