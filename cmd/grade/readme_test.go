@@ -9,11 +9,10 @@ import (
 )
 
 // readmeShell defines shell functions that make the README's commands fast. "git clone" creates links to this
-// repository. make and go only check that their targets exist. grade really runs, and may report failed tests.
+// repository. make only checks that its targets exist. grade really runs, and may report failed tests.
 const readmeShell = `set -x; exec 2>&1
 git() { [ "$1" = clone ] && mkdir "${2##*/}" && ln -s "$RAFTLAB"/{Makefile,go.mod,go.sum,cmd,grader,site} "${2##*/}"; }
 make() { MAKEFLAGS= command make --dry-run "$@" >/dev/null; }
-go() { [ "$1" = install ] && [ "$(GOWORK=off command go list -buildvcs=false -find -f '{{.Name}}' "$2")" = main ]; }
 grade() { command grade "$@" || [ $? = 1 ]; }
 `
 

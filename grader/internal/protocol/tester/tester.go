@@ -2,7 +2,7 @@
 // it treats a server.
 //
 // Students read the verdict of a test with `like` as a prediction of "go test", so such a test may fail only for
-// something that the course's tester would report. It is enough that the tester could report it with luckier timing.
+// something that the course's tester would report. It is enough that the tester reports it in some of its runs.
 // For example, it fails two servers that lead the same term, but only if it calls GetState at the right moment.
 //
 // Every tester observes crashes, elapsed time, the number and size of RPCs, and the size of the saved state. The
