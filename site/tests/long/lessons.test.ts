@@ -31,6 +31,13 @@ for (const lang of ['en', 'zh'] as const) {
   }
 }
 
+/** Reports whether a task takes more than the button "Heal all links", which is visible whenever a link is cut. */
+function needsMoreThanHealing(lesson: string, id: string): boolean {
+  const { solution } = readLesson(lesson).tasks.find((t) => t.id === id)!;
+  const actions = solution.map((line) => line.split(' ')[1]).filter((action) => action !== 'wait');
+  return actions.join() !== 'healAll';
+}
+
 describe('what learners do', { concurrency: 2 }, () => {
   for (const name of lessonNames() as string[]) {
     test(`${name}: each task is solved by its solution, one action after another`, () =>
@@ -39,10 +46,14 @@ describe('what learners do', { concurrency: 2 }, () => {
         name,
         readLesson(name).tasks.map((t) => t.id),
       ));
-    test(`${name}: pressing all visible buttons solves no task`, async () => {
+    test(`${name}: pressing all visible buttons solves no task that needs other actions`, async () => {
       const fresh = await openSite({ serviceWorkers: 'block' }); // without the progress of other tests
       try {
-        assert.deepEqual(await pressQuickActions(fresh, name), []);
+        const solved = await pressQuickActions(fresh, name);
+        assert.deepEqual(
+          solved.filter((id) => needsMoreThanHealing(name, id)),
+          [],
+        );
       } finally {
         await fresh.close();
       }
