@@ -4,6 +4,7 @@ package main
 
 import (
 	"archive/zip"
+	"encoding/csv"
 	"encoding/json"
 	"io/fs"
 	"os"
@@ -14,6 +15,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/raftlab/raftlab/internal/tier"
 )
@@ -29,6 +32,28 @@ func unpackReleased(release, dir string) error {
 	}
 	defer z.Close()
 	return os.CopyFS(dir, z)
+}
+
+// expectColumn implements the script command "column".
+func expectColumn(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) < 3 {
+		ts.Fatalf("usage: column CSV NAME CELL...")
+	}
+	file, name, want := args[0], args[1], args[2:]
+	text := ts.ReadFile(file)
+	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
+	ts.Check(err)
+	if len(rows) == 0 || !slices.Contains(rows[0], name) {
+		ts.Fatalf("%s has no column %q:\n%s", file, name, text)
+	}
+
+	var got []string
+	for _, row := range rows[1:] {
+		got = append(got, row[slices.Index(rows[0], name)])
+	}
+	if !slices.Equal(got, want) {
+		ts.Fatalf("the column is %q, expected %q:\n%s", got, want, text)
+	}
 }
 
 // TestReleasedCommands runs the command lines in testdata/released.txt. Below each command, that file lists the exit

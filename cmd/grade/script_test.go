@@ -49,6 +49,7 @@ func TestScripts(t *testing.T) {
 //	zip DIR FILE            packs the files in a folder, as the website does
 //	released RELEASE        extracts the sample files of an earlier release
 //	trace PAGE FILE         extracts the trace from an HTML replay
+//	column CSV NAME CELL... checks all cells of the named column, from top to bottom
 func runScripts(t *testing.T, scripts []string) {
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
@@ -78,6 +79,7 @@ func runScripts(t *testing.T, scripts []string) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace, "zip": zipFolder,
+			"column": expectColumn,
 			"released": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))
 			},
