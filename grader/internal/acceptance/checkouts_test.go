@@ -83,6 +83,23 @@ func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	}))
 }
 
+// A store on kvraft must get the test's maxraftstate. Otherwise it saves its whole log at each read, and a correct
+// controller that reads often can exceed the Work limit.
+func TestStoreOnKVRaftTakesSnapshots(t *testing.T) {
+	t.Parallel()
+	lab := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", extends = "shardkv", parts = ["p.star"])`)},
+		"p.star": {Data: []byte(`part("p", points = 1)
+def reads(c):
+    c.ask(0, "InitConfig", "100")
+    for _ in range(100):
+        c.ask(0, "Query")
+    c.expect(any([c.snapshot_size(i) > 0 for i in range(3)]), "Log Size", "the store took no snapshot")
+test(reads, servers = 6, group_size = 3, clients = 1, max_state = 1000)`)},
+	}
+	checkAllPass(t, grade(t, setup{Dir: writeBase(t, "designs/shardkv-store-on-kvraft"), Lab: lab, Seeds: 1}))
+}
+
 // The clients of a lock may take their IDs from a package-level counter instead of choosing random IDs.
 func TestLeasesNumberedByCounter(t *testing.T) {
 	t.Parallel()
