@@ -1,15 +1,14 @@
 // Takes the screenshots for the documentation: the HTML replays of planted bugs (docs/students/pictures/*.png), and
-// docs/live-cluster.png for the README. Run it with `make pictures`.
+// docs/lab-page.png for the README. Run it with `make pictures`.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import { chromium, type Page } from 'playwright-core';
-import { loadExercises } from '../src/steps/load.ts';
+import sharp from 'sharp'; // installed with Astro
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
-import { exercisePage } from './browser/steps.ts';
+import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './browser/coding.ts';
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
+const correct = readFolder(`${root}grader/testdata/correct`);
 const out = `${root}docs/students/pictures`;
 
 interface Picture {
@@ -119,21 +118,25 @@ try {
   rmSync(dir, { recursive: true, force: true });
 }
 
-// The README's picture shows a solved exercise next to its cluster.
+// The README's picture shows the lab page after a failed test, with the cause in the editor and the run in the cluster.
 const site = await openSite({
   serviceWorkers: 'block',
   viewport: { width: 1366, height: 768 },
   reducedMotion: 'reduce',
 });
 try {
-  const { page } = await site.open('steps/#vote');
-  const steps = exercisePage(page);
-  await steps.fromWorkingCode();
-  await steps.write((await loadExercises('en')).steps[5]!.solution);
-  await steps.check();
-  await steps.act();
-  await page.waitForTimeout(500);
-  await page.screenshot({ path: `${root}docs/live-cluster.png` });
+  const { page } = await openCoding(
+    site,
+    'code/election/',
+    withPlantedBug(correct, 'old-votes-counted').files,
+  );
+  await waitForCompiler(page);
+  await page.getByRole('button', { name: 'Run', exact: true }).click();
+  await page.locator('.result:has(.verdict) .failure[aria-busy=false] .cause').waitFor();
+  await page.locator('.live[data-busy=false] [data-test] .node.leader').first().waitFor();
+  await page.mouse.move(0, 0);
+  const screenshot = await page.screenshot({ animations: 'disabled' });
+  await sharp(screenshot).png({ palette: true }).toFile(`${root}docs/lab-page.png`);
 } finally {
   await site.close();
 }
