@@ -1,14 +1,14 @@
 // Grades the lab's election part in Firefox, and checks that the result has the same hashes as the grade command's
 // result. To install Firefox, run `sh .ci/firefox`.
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import { serve } from '../../scripts/serve.mjs';
+import { serveSite, TIMEOUT_MS } from '../browser/browser.ts';
 import { readFolder, root } from '../browser/coding.ts';
 import { Cli } from '../unit/graders.ts';
+import { assertResultPaneFits } from './resultPane.ts';
 
 const firefox = [process.env['FIREFOX'], '/usr/bin/firefox-esr', '/usr/bin/firefox'].find(
   (p) => p && existsSync(p),
@@ -18,15 +18,11 @@ const firefox = [process.env['FIREFOX'], '/usr/bin/firefox-esr', '/usr/bin/firef
 class Firefox {
   private next = 0;
   private readonly waiting = new Map<number, { done(v: unknown): void; fail(e: Error): void }>();
-  private readonly process: ChildProcess;
   private readonly socket: WebSocket;
-  private readonly profile: string;
   private context = '';
 
-  private constructor(process: ChildProcess, socket: WebSocket, profile: string) {
-    this.process = process;
+  private constructor(socket: WebSocket) {
     this.socket = socket;
-    this.profile = profile;
     socket.onmessage = (e) => {
       const m = JSON.parse(String(e.data)) as {
         id?: number;
@@ -42,7 +38,8 @@ class Firefox {
     };
   }
 
-  static async start(): Promise<Firefox> {
+  /** Starts a browser that ends when `signal` aborts, even if it hangs. */
+  static async start(signal: AbortSignal): Promise<Firefox> {
     const profile = mkdtempSync(`${tmpdir()}/raftlab-firefox-`);
     // The test needs only this machine, so Firefox stays offline.
     const prefs = { 'network.dns.disabled': true, 'network.proxy.type': 0 };
@@ -58,6 +55,9 @@ class Firefox {
       ['--headless', '--no-remote', '--profile', profile, '--remote-debugging-port', '0'],
       { stdio: ['ignore', 'ignore', 'pipe'] },
     );
+    signal.addEventListener('abort', () => process.kill('SIGKILL'));
+    process.on('close', () => rmSync(profile, { recursive: true, force: true, maxRetries: 5 }));
+
     const url = await new Promise<string>((done, fail) => {
       let output = '';
       process.stderr!.on('data', (b) => {
@@ -73,7 +73,7 @@ class Firefox {
       socket.onerror = fail;
     });
 
-    const f = new Firefox(process, socket, profile);
+    const f = new Firefox(socket);
     await f.send('session.new', { capabilities: {} });
     const tree = await f.send<{ contexts: { context: string }[] }>('browsingContext.getTree', {});
     f.context = tree.contexts[0]!.context;
@@ -92,11 +92,11 @@ class Firefox {
     await this.send('browsingContext.navigate', { context: this.context, url, wait: 'complete' });
   }
 
-  /** Evaluates a JavaScript expression in the page, awaits it, and returns the result, which must be a string. */
-  async text(code: string): Promise<string> {
+  /** Evaluates a JavaScript expression in the page, awaits it, and returns the result, which can't be an object. */
+  async evaluate<T>(code: string): Promise<T> {
     const r = await this.send<{
       type: string;
-      result?: { value: string };
+      result?: { value: T };
       exceptionDetails?: { text: string };
     }>('script.evaluate', {
       expression: code,
@@ -107,68 +107,57 @@ class Firefox {
     return r.result!.value;
   }
 
-  async close(): Promise<void> {
-    const ended = new Promise((done) => this.process.on('exit', done));
-    this.socket.close();
-    this.process.kill();
-    await ended;
-    rmSync(this.profile, { recursive: true, force: true });
+  waitFor(selector: string): Promise<void> {
+    return this.evaluate(`new Promise((done, fail) => {
+      setTimeout(() => fail(new Error('timed out waiting for ${selector}')), ${TIMEOUT_MS});
+      const look = () => (document.querySelector('${selector}') ? done() : setTimeout(look, 50));
+      look();
+    })`);
   }
 }
 
-test('Firefox runs the live cluster, and grades as the command does', async () => {
+test('Firefox shows the lab page, and grades as the command does', { timeout: 4 * TIMEOUT_MS }, async (t) => {
   assert.ok(firefox, 'Firefox is missing: run `sh .ci/firefox`, or set FIREFOX to its path');
   const correct = readFolder(`${root}grader/testdata/correct`);
   const cli = new Cli();
-  const server = await serve(fileURLToPath(new URL('../../dist', import.meta.url)));
-  const browser = await Firefox.start();
-  try {
-    await browser.go(`${server.url}code/election/`);
-    await browser.text(`new Promise((done, fail) => {
-      const open = indexedDB.open('raftlab-code', 1);
-      open.onupgradeneeded = () => open.result.createObjectStore('folders');
-      open.onerror = () => fail(open.error);
-      open.onsuccess = () => {
-        const tx = open.result.transaction('folders', 'readwrite');
-        tx.objectStore('folders').put({ files: ${JSON.stringify(correct)}, revision: 1 }, 'raft');
-        tx.oncomplete = () => { open.result.close(); done('kept'); };
-      };
-    })`);
+  t.after(() => cli.close());
+  const server = await serveSite({ quick: true });
+  t.after(() => server.close());
+  const browser = await Firefox.start(t.signal);
 
-    await browser.go(`${server.url}code/election/`);
-    const until = (condition: string): string =>
-      `new Promise((done) => { const look = () => (${condition}) ? done('') : setTimeout(look, 50); look(); })`;
-    await browser.text(until(`document.querySelector('.live .node.leader')`));
+  await browser.go(`${server.url}code/election/`);
+  await assertResultPaneFits(browser);
 
-    // Run the tests and save the submission. Wrapping URL.createObjectURL captures the saved file.
-    const text = await browser.text(`(async () => {
-      let blob; const make = URL.createObjectURL; URL.createObjectURL = (b) => { blob = b; return make.call(URL, b); };
-      const select = document.querySelector('.runbar select.what');
-      select.value = 'part'; select.dispatchEvent(new Event('change', { bubbles: true }));
-      const begin = performance.now();
-      document.querySelector('.runbar .main').click();
-      await ${until(`document.querySelector('.verdict, .told.refused')`)};
-      const seconds = (performance.now() - begin) / 1000;
-      if (!document.querySelector('.verdict')) throw new Error(document.querySelector('.told.bad').innerText);
-      document.querySelector('.verdict .full').click();
-      await ${until(`document.querySelector('.result .actions button')`)};
-      document.querySelector('.result .actions button').click();
-      return JSON.stringify({ seconds, agent: navigator.userAgent, saved: await blob.text() });
-    })()`);
+  await browser.evaluate(`new Promise((done, fail) => {
+    const open = indexedDB.open('raftlab-code', 1);
+    open.onerror = () => fail(open.error);
+    open.onsuccess = () => {
+      const tx = open.result.transaction('folders', 'readwrite');
+      tx.objectStore('folders').put({ files: ${JSON.stringify(correct)}, revision: 1 }, 'raft');
+      tx.oncomplete = () => { open.result.close(); done(); };
+    };
+  })`);
+  await browser.go(`${server.url}code/election/`);
+  await browser.waitFor('.live .node.leader');
 
-    const { seconds, agent, saved } = JSON.parse(text) as { seconds: number; agent: string; saved: string };
-    const websiteResult = JSON.parse(saved) as { hash: string; module: string; status: string };
-    const cliResult = cli.json(cli.folder(correct), 'election');
-    assert.deepEqual(
-      [websiteResult.status, websiteResult.hash, websiteResult.module],
-      [cliResult.status, cliResult.hash, cliResult.module],
-    );
-    console.log(
-      `${/Firefox\/[\d.]+/.exec(agent)?.[0]}: the election part in ${seconds.toFixed(1)} s, ${websiteResult.hash.slice(0, 12)}`,
-    );
-  } finally {
-    await browser.close();
-    server.close();
-    cli.close();
-  }
+  await browser.evaluate(`Object.assign(document.querySelector('.runbar .what'), { value: 'part' })
+    .dispatchEvent(new Event('change', { bubbles: true }))`);
+  await browser.evaluate(`document.querySelector('.runbar .main').click()`);
+  await browser.waitFor('.verdict, .told.refused');
+  assert.equal(await browser.evaluate(`document.querySelector('.told.refused')?.innerText`), undefined);
+  await browser.evaluate(`document.querySelector('.verdict .full').click()`);
+  await browser.waitFor('.result .actions button');
+
+  // Wrapping URL.createObjectURL captures the saved submission.
+  const saved = await browser.evaluate<string>(`new Promise((done) => {
+    const make = URL.createObjectURL;
+    URL.createObjectURL = (blob) => { done(blob.text()); return make.call(URL, blob); };
+    document.querySelector('.result .actions button').click();
+  })`);
+  const websiteResult = JSON.parse(saved) as { hash: string; module: string; status: string };
+  const cliResult = cli.json(cli.folder(correct), 'election');
+  assert.deepEqual(
+    [websiteResult.status, websiteResult.hash, websiteResult.module],
+    [cliResult.status, cliResult.hash, cliResult.module],
+  );
 });

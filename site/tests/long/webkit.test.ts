@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { serveSite } from '../browser/browser.ts';
 import { STEP_1 } from '../browser/steps.ts';
 import { startWebKit } from '../browser/webkit.ts';
+import { assertResultPaneFits } from './resultPane.ts';
 
 let server: Awaited<ReturnType<typeof serveSite>>;
 let browser: Awaited<ReturnType<typeof startWebKit>>;
@@ -64,6 +65,11 @@ test('WebKit checks two steps with a lesson between them, and works after Back',
   await browser.waitFor(`.live[data-busy=false]:not([data-shows="${runCount}"]) .program-stage`);
   await check('rf.currentTerm++', '.failed');
   assert.match(await browser.evaluate('JSON.stringify(localStorage)'), /later work/);
+});
+
+test('the result pane of a lab page fits its content', async () => {
+  await browser.call('/url', { url: `${server.url}code/election/` });
+  await assertResultPaneFits(browser);
 });
 
 test('the playground copies a link, and its labels cannot be selected', async () => {
