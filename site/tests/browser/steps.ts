@@ -56,7 +56,7 @@ export function exercisePage(page: Page) {
 
     /** Accepts each action that the scenario prompts for, and returns the headline of the success banner. */
     async act(): Promise<string> {
-      for (;;) {
+      for (let prompts = 0; prompts < 30; prompts++) {
         const prompt = await page.locator('.prompt:is(.question, .won)').elementHandle();
         const headline = await prompt!.$('h2');
         if (headline) return headline.innerText();
@@ -67,6 +67,7 @@ export function exercisePage(page: Page) {
           asked,
         );
       }
+      throw new Error('the scenario keeps asking for actions');
     },
   };
 }

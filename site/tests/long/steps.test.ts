@@ -12,9 +12,12 @@ import { loadExercises } from '../../src/steps/load.ts';
 import { EXAM_SCENARIOS, EXERCISE_SCENARIOS } from '../../src/steps/scenarios.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload, openSite, type Site } from '../browser/browser.ts';
+import { setPace } from '../browser/playground.ts';
 import { exercisePage } from '../browser/steps.ts';
 
 const exerciseSet = await loadExercises('en', true);
+const chapterEnds = exerciseSet.steps.filter((s) => s.exam.length > 0).map((s) => s.number);
+const chapters = chapterEnds.map((end, i) => exerciseSet.steps.slice(chapterEnds[i - 1] ?? 0, end));
 let site: Site;
 let page: Page;
 let errors: string[];
@@ -32,20 +35,31 @@ afterEach(async () => {
 
 async function assertScenarioSucceeds(name: string): Promise<void> {
   assert.notEqual(await steps.scene(), 'missed', name);
+  // At the normal speed, the player pauses at each event so that the learner can read its caption.
+  await setPace(page, '1');
   assert.equal(await steps.act(), (EXERCISE_SCENARIOS[name]?.repaired ?? EXAM_SCENARIOS[name]!).title!.en);
 }
 
-test('each exercise’s solution ends its problem, and its check shows the repair', async () => {
-  for (const { number, name, solution } of exerciseSet.steps) {
-    await steps.open(name);
-    assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
-    await page.locator('.prompt.problem').waitFor();
-    await steps.write(solution);
-    assert.equal(await steps.scene(), 'missed', `the problem of step ${number} is gone`);
-    await steps.check();
-    await assertScenarioSucceeds(name);
-  }
-});
+// One test for each chapter keeps a failure from hiding the later exercises. A test for each exercise would have to
+// start the compiler 26 times.
+for (const exercises of chapters) {
+  const range = `steps ${exercises[0]!.number} to ${exercises.at(-1)!.number}`;
+
+  test(`${range}: each solution ends its problem, and its check shows the repair`, async () => {
+    await steps.open(exercises[0]!.name);
+    if (exercises !== chapters[0]) await steps.fromWorkingCode();
+
+    for (const { number, name, solution } of exercises) {
+      await steps.open(name);
+      assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
+      await page.locator('.prompt.problem').waitFor();
+      await steps.write(solution);
+      assert.equal(await steps.scene(), 'missed', `the problem of step ${number} is gone`);
+      await steps.check();
+      await assertScenarioSucceeds(name);
+    }
+  });
+}
 
 test('each success scenario also completes when all later exercises are solved', async () => {
   await page.goto(
