@@ -8,6 +8,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export const GRADE = `${root}bin/grade`;
 export const REPLAY = `${root}bin/replay`;
 
+/** Ends a command that hangs. A test's own timeout can't, because execFileSync blocks the event loop. */
+export const COMMAND_TIMEOUT_MS = 30 * 60_000;
+
 /** Whether only the quick tests run, as in `make test`. Only tour.test.ts may then compile a Raft server. */
 export const SHORT = process.env['SHORT'] === '1';
 

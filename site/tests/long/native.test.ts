@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { decodeTrace, Kind } from '../../src/player/trace.ts';
 import { readFolder, root } from '../browser/coding.ts';
+import { COMMAND_TIMEOUT_MS } from '../tools.ts';
 import { Cli, NodeGrader } from '../unit/graders.ts';
 
 test('the page computes what native Go computes', async (t) => {
@@ -15,6 +16,7 @@ test('the page computes what native Go computes', async (t) => {
   const written = execFileSync('go', ['run', './grader/internal/acceptance/compare/write', dir], {
     cwd: root,
     encoding: 'utf8',
+    timeout: COMMAND_TIMEOUT_MS,
   });
   const native = JSON.parse(written) as string[];
   const files = readFolder(dir);

@@ -17,7 +17,7 @@ import type {
   Result,
   Run,
 } from '../../src/grader/api.ts';
-import { GRADE, refuseIfShort } from '../tools.ts';
+import { COMMAND_TIMEOUT_MS, GRADE, refuseIfShort } from '../tools.ts';
 import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
@@ -146,6 +146,7 @@ export class Cli {
     return execFileSync(GRADE, args, {
       encoding: 'utf8',
       maxBuffer: 64 << 20,
+      timeout: COMMAND_TIMEOUT_MS,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
   }
