@@ -176,9 +176,10 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
     ? keyHistory.rows.flatMap((row) => (row.lines ?? []).map((l) => `${l.file}:${l.line}`))
     : steps.flatMap((s) => [s.code, s.built, s.changes]);
   for (const want of events) if (want) assert.ok(text.includes(want), `${want} in ${text}`);
+  const otherLines = (cause?.others ?? []).flatMap((other) => other.lines?.slice(0, 1) ?? []);
   assert.deepEqual(
     await shown.locator('.cause .place').allInnerTexts(),
-    (cause?.lines ?? []).map((l) => `${l.file}:${l.line}`),
+    [...(cause?.lines ?? []), ...otherLines].map((l) => `${l.file}:${l.line}`),
   );
 }
 
