@@ -70,9 +70,9 @@ const wrongRepairs = [
     report: /another test fails.*agreement\/rejoin/s,
   },
   {
-    name: '20-figure-eight',
-    change: 'if index > rf.commitIndex && rf.entry(rf.lastIndex()).Term == rf.currentTerm {',
-    report: /breaks a rule of Raft.*persistence\/figure8.*replication.go:7/s,
+    name: '04-forgotten-vote',
+    change: 'rf.votedFor = args.CandidateID\nrf.persist()\nreply.VoteGranted = true',
+    report: /breaks a rule of Raft.*election\/votes_of_old_terms.*election.go:21/s,
   },
 ];
 
