@@ -4,7 +4,6 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { chromium, type Page } from 'playwright-core';
-import sharp from 'sharp'; // installed with Astro
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
 import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './browser/coding.ts';
 
@@ -135,8 +134,7 @@ try {
   await page.locator('.result:has(.verdict) .failure[aria-busy=false] .cause').waitFor();
   await page.locator('.live[data-busy=false] [data-test] .node.leader').first().waitFor();
   await page.mouse.move(0, 0);
-  const screenshot = await page.screenshot({ animations: 'disabled' });
-  await sharp(screenshot).png({ palette: true }).toFile(`${root}docs/lab-page.png`);
+  await page.screenshot({ path: `${root}docs/lab-page.png`, animations: 'disabled' });
 } finally {
   await site.close();
 }
