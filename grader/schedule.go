@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay
@@ -20,6 +21,7 @@ import (
 // might never have started.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
+	s.startWith(runorder.First(ctx))
 	o.progress(s.progress())
 
 	inParallel(o.workers(), len(s.order), func(n int) error {
@@ -85,6 +87,19 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 		errs: make([]error, len(pl.runs)), running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
 		runsLeft: runsLeft, counted: counted,
 	}
+}
+
+// startWith moves the given runs to the front of s.order.
+func (s *schedule) startWith(first []runorder.Run) {
+	ranks := make(map[runorder.Run]int) // negative, so that all other runs come later
+	for i, run := range first {
+		ranks[run] = i - len(first)
+	}
+	rank := func(run int) int {
+		t := s.plan.tests[s.plan.runs[run].test]
+		return ranks[runorder.Run{Part: t.Part.Name, Test: t.Name, Seed: s.plan.runs[run].seed}]
+	}
+	slices.SortStableFunc(s.order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 // begin marks the run s.order[n] as started, and returns that run. The schedule calls the function `stop` as soon as

@@ -12,7 +12,7 @@ import (
 
 // explain adds causes and evidence to the failures in res, and to the advice (remarks that cost no points). If the
 // course file counts only some of the failures, only those are explained. The options o select further details, such
-// as the servers' variables.
+// as the servers' variables. It then remembers the failures for the next grading.
 func (g *grading) explain(
 	ctx context.Context, p *grader.Program, res *grader.Result, o explain.Options, run *report.LiveProgress,
 ) error {
@@ -25,23 +25,9 @@ func (g *grading) explain(
 		o.Causes = true
 	}
 
-	urgent := g.countedFailures(res)
-	if err := explain.Failures(ctx, p, urgent, o); err != nil || !g.mayRepeat {
-		return err
-	}
-
-	// The student may already have seen one failure (g.firstCause) while the tests were running. If the report is
-	// going to start with that failure, add the evidence and the details to it too.
-	g.repeated = repeatedFailure(g.firstCause, urgent)
-	if g.repeated == nil {
-		return nil
-	}
-
-	// Work on a copy, because grade watch is still displaying the original.
-	g.repeated = new(*g.repeated)
-	g.repeated.Failure = new(*g.repeated.Failure)
-	o.Causes = false
-	return explain.Failures(ctx, p, explain.Alone(g.repeated), o)
+	err := explain.Failures(ctx, p, g.countedFailures(res), o)
+	g.rememberFailures(res)
+	return err
 }
 
 // withEvidence adds two sources of evidence to the options o. Both need the student's source code:

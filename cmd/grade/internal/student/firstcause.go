@@ -2,18 +2,15 @@ package student
 
 // This file explains one failure while the remaining tests are still running, so that the student can start on the bug
 // sooner. That early explanation is called the first cause. Which test fails first depends on how the workers are
-// scheduled, so the first cause is only displayed and never becomes part of the result.
+// scheduled and on the last grading, so the first cause never affects the result or the final report.
 
 import (
 	"context"
-	"io"
-	"os"
 	"slices"
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
@@ -53,12 +50,9 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 			}
 			// Tracing a stalled service takes longer than the run itself, and often finds no line. So show the failure
 			// as it is, and leave the search to the final report.
-			if isStalledService(t) {
-				g.showCause(t)
-				return
-			}
-			if findCauseLines(ctx, p, t) {
-				g.firstCause = t
+			if isStalledService(t) || findCauseLines(ctx, p, t) {
+				// The student may now interrupt the grading to fix the bug, so don't wait for the result.
+				g.rememberFailures(explain.Alone(t))
 				g.showCause(t)
 				return
 			}
@@ -102,52 +96,9 @@ func copyFailure(failed *grader.TestResult) *grader.TestResult {
 // findCauseLines fills in the cause of a failed test. It reports whether the cause has lines of code.
 func findCauseLines(ctx context.Context, p *grader.Program, t *grader.TestResult) bool {
 	err := explain.Failures(ctx, p, explain.Alone(t), explain.Options{Causes: true})
-	return err == nil && t.Failure.Cause != nil && len(t.Failure.Cause.Lines) > 0
+	return err == nil && hasCauseLines(t)
 }
 
-// repeatedFailure decides whether the final report should start with the failure that the student already saw during
-// the tests (the parameter `early`). If so, it returns that failure, and otherwise nil.
-//
-// The failure is repeated if the report would otherwise show the same cause in a different run, which would look like
-// a second bug.
-func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestResult {
-	first := report.FixFirst(res)
-	if early == nil || first == nil || first.Failure.Cause == nil || first.Failure.Unfinished {
-		return nil
-	}
-
-	isEarly := func(t *grader.TestResult) bool { return t.Part == early.Part && t.Name == early.Name }
-	a := early.Failure
-	b := first.Failure
-	sameRun := isEarly(first) && a.Seed == b.Seed
-	sameCause := a.Cause.Rule == b.Cause.Rule && report.Reason(a) == report.Reason(b)
-	// A failed test can count as passed in the final result, if another test already lost points for the same mistake.
-	stillFails := report.FixFirst(res.Only(isEarly)) != nil
-	if sameRun || !sameCause || !stillFails {
-		return nil
-	}
-	return early
-}
-
-// sharesOutput reports whether standard error and standard output go to the same terminal or file. Only then may the
-// report repeat the failure that was printed to standard error during the tests. The choice of that failure depends on
-// timing, and a report that goes to its own file must be deterministic.
-func (c *Commands) sharesOutput() bool {
-	if c.Stdout == c.Stderr {
-		return true
-	}
-
-	var infos []os.FileInfo
-	for _, w := range []io.Writer{c.Stdout, c.Stderr} {
-		file, ok := w.(*os.File)
-		if !ok {
-			return false
-		}
-		info, err := file.Stat()
-		if err != nil {
-			return false
-		}
-		infos = append(infos, info)
-	}
-	return os.SameFile(infos[0], infos[1])
+func hasCauseLines(t *grader.TestResult) bool {
+	return t.Failure.Cause != nil && len(t.Failure.Cause.Lines) > 0
 }

@@ -58,27 +58,3 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 		t.Errorf("the first cause has changed the result or the report:\n%s%s", d, stdout.String())
 	}
 }
-
-func TestReportRepeatsAnEarlyFailureWithItsCause(t *testing.T) {
-	failed := func(name, rule string) grader.TestResult {
-		return grader.TestResult{Name: name, Status: grader.Failed,
-			Failure: &grader.Failure{Cause: &grader.Cause{Rule: rule}}}
-	}
-	res := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{
-		failed("first", "vote"), failed("same", "vote"), failed("other", "term"), {Name: "waived", Status: grader.Passed},
-	}}}}
-
-	for _, x := range []struct {
-		early grader.TestResult
-		want  bool
-	}{
-		{failed("same", "vote"), true},
-		{failed("first", "vote"), false},  // the report starts with this run anyway
-		{failed("other", "term"), false},  // a different cause
-		{failed("waived", "vote"), false}, // the test passes in the final result
-	} {
-		if got := repeatedFailure(&x.early, res) != nil; got != x.want {
-			t.Errorf("%s is repeated: %t, want %t", x.early.Name, got, x.want)
-		}
-	}
-}

@@ -69,7 +69,6 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if !c.JSON {
 		run.Log()
 		g.showCause = run.FirstCause
-		g.mayRepeat = c.sharesOutput() && !f.show.Verbose
 	}
 
 	program, res, err := g.grade(ctx, run)

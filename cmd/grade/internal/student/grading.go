@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/gotest"
+	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
@@ -28,13 +29,6 @@ type grading struct {
 
 	// showCause is an optional callback. It receives one explained failure while the other tests are still running.
 	showCause func(*grader.TestResult)
-	// firstCause is the traced failure that was passed to showCause, or nil. Read it only after the tests end.
-	firstCause *grader.TestResult
-	// mayRepeat allows the final report to start with firstCause.
-	mayRepeat bool
-	// repeated is a copy of firstCause if the final report should start with that failure, and nil otherwise. It is
-	// set by grading.explain.
-	repeated *grader.TestResult
 
 	// The remaining fields are derived from the positional arguments and the course file.
 	lab       *grader.Lab
@@ -148,7 +142,7 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 	}
 
 	o, stop := g.withFirstCause(ctx, program, g.options(run))
-	res, err := grader.Grade(ctx, program, g.spec, o)
+	res, err := grader.Grade(runorder.WithFirst(ctx, g.lastFailures()), program, g.spec, o)
 	stop()
 	if err == nil {
 		res.GoTestProblems, err = goTestProblems()

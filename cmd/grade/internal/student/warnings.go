@@ -42,7 +42,6 @@ func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
 func (c *Commands) showResult(
 	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
 ) (shown *grader.Result, hidden int, err error) {
-	o.First = g.repeated
 	out := c.Report(c.HumanOutput(), o)
 
 	later := g.defersWarnings(res, o.Verbose)
