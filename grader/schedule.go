@@ -230,9 +230,10 @@ const (
 	serviceRunawayLimit = 960_000_000
 )
 
-// A run of a service that stalls is simulated until its deadline, which costs several times as much as a passing run.
-// One bug often stalls most tests. With Spec.StopEarly, a grading therefore also ends when at least minStalledTests
-// tests have stalled, and their stalled runs have together used more than stalledLimit loop iterations.
+// A run stalls if a service never answers, or if a server never leaves a loop. It is simulated up to a limit, which
+// costs several times as much as a passing run. One bug often stalls most tests. With Spec.StopEarly, a grading
+// therefore also ends when at least minStalledTests tests have stalled, and their stalled runs have together used more
+// than stalledLimit loop iterations.
 const (
 	minStalledTests = 3
 	stalledLimit    = 120_000_000
@@ -270,10 +271,12 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
 				work += out.Run.Fuel
 			}
+			if out.stalled() {
+				stalledWork += out.Run.Fuel
+			}
 		}
-		if stall := slices.IndexFunc(decisive, (*Outcome).clientStalled); stall >= 0 {
+		if slices.ContainsFunc(decisive, (*Outcome).stalled) {
 			stalledTests++
-			stalledWork += decisive[stall].Run.Fuel
 		}
 
 		if (failed && work > pl.runawayLimit) || (stalledTests >= minStalledTests && stalledWork > stalledLimit) {
@@ -283,9 +286,13 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	return len(pl.tests)
 }
 
-// clientStalled reports whether the run failed after a long wait for an operation of a service.
-func (o *Outcome) clientStalled() bool {
-	return o.Failure != nil && o.Failure.Property == string(check.ClientProgress) && o.Run.Virtual >= slowFailure
+// stalled reports whether the run failed in an endless loop, or after a long wait for an operation of a service.
+func (o *Outcome) stalled() bool {
+	if o.Failure == nil {
+		return false
+	}
+	property := check.Property(o.Failure.Property)
+	return property == check.NoBusyLoop || (property == check.ClientProgress && o.Run.Virtual >= slowFailure)
 }
 
 // decisiveOutcomes returns the outcomes that determine a test's verdict, in the order of their seeds, and reports

@@ -35,8 +35,8 @@ type Spec struct {
 
 	// StopEarly saves time with very wasteful programs. It skips the remaining tests once two conditions hold: a test
 	// has failed, and a few runs have together used much more fuel than all runs of a correct server would. It also
-	// skips them once several tests of a service have stalled at a high cost. If tests were skipped, the Result's points
-	// must not be used as a grade.
+	// skips them once several tests have stalled at a high cost, in a service or in an endless loop. If tests were
+	// skipped, the Result's points must not be used as a grade.
 	StopEarly bool
 }
 
