@@ -31,6 +31,9 @@ type Options struct {
 	OnReference func() (*grader.Program, error)
 	// Variables adds the servers' variables at the moment of the failure.
 	Variables bool
+	// Report, if not nil, renders the only output that will be made from the result. Finding the variables takes
+	// several runs, so they are left out if that output wouldn't show them.
+	Report func() string
 	// PointOfNoReturn adds the virtual time after which the failure was unavoidable.
 	PointOfNoReturn bool
 
@@ -70,7 +73,7 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 	}
 
 	switch {
-	case !o.Variables:
+	case !o.wantsVariables(f):
 	case o.Batch != nil:
 		err = o.Batch.addVariables(ctx, p, res)
 	default:
@@ -81,6 +84,20 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 		f.PointOfNoReturn, err = findPointOfNoReturn(ctx, p, t, o)
 	}
 	return cmp.Or(err, ctx.Err())
+}
+
+// wantsVariables reports whether to find the variables of f.
+func (o Options) wantsVariables(f *grader.Failure) bool {
+	if !o.Variables || o.Report == nil {
+		return o.Variables
+	}
+
+	// A summary chooses its sections by the kind of failure and by their lengths. If it omits even the smallest table
+	// of variables, it would also omit the real one.
+	f.State = []grader.StateRow{{Field: "x", Values: []string{"0"}, Relevant: true}}
+	withTable := o.Report()
+	f.State = nil
+	return withTable != o.Report()
 }
 
 // moveShownFailureFirst returns the tests of res, reordered to begin with the failure that a report would currently

@@ -5,6 +5,7 @@ package student
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -87,6 +88,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	defer program.Close()
 
 	details := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}
+	if !c.JSON && len(outs) == 0 && f.save == "" && f.html == "" && g.defersWarnings(res, f.show.Verbose) {
+		details.Report = func() string { return c.previewReport(g, res, f.show) }
+	}
 	if err := g.explain(ctx, program, res, details, run); err != nil {
 		return c.endWithoutVerdict(run, err)
 	}
@@ -119,6 +123,14 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		fmt.Fprint(c.Stderr, c.nextLabLine(g, res))
 	}
 	return exitStatus(res)
+}
+
+// previewReport returns the report that the student would see for res.
+func (c *Commands) previewReport(g *grading, res *grader.Result, o report.Options) string {
+	var b strings.Builder
+	shown, _ := g.visibleResult(res)
+	report.New(&b, c.WithStyle(c.Stdout, o)).Result(shown)
+	return b.String()
 }
 
 // endWithoutVerdict returns the error with which a grading ends before its report. If the user interrupted the grading,
