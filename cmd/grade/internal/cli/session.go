@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -25,6 +26,7 @@ type Session struct {
 	JSON             bool   // the value of --json
 	HasFormats       bool   // whether grade was started with --format
 
+	Started      time.Time      // when the command began
 	Checks       []func() error // validate the flags before the command runs
 	CommandNames []string       // the visible subcommands, used to suggest corrections for typos
 	printedNotes []string       // the texts that NoteOnce has printed
@@ -35,7 +37,7 @@ type Session struct {
 // NewSession returns the session for the command line args. The language comes from --lang, or else from the system's
 // locale.
 func NewSession(args []string, stdout, stderr io.Writer) *Session {
-	c := &Session{Stdout: stdout, Stderr: stderr, Lang: locale("LC_MESSAGES")}
+	c := &Session{Stdout: stdout, Stderr: stderr, Lang: locale("LC_MESSAGES"), Started: time.Now()}
 
 	// Read --lang now, without waiting for cobra. The help texts are translated when the commands are built, which
 	// happens before cobra parses the flags.

@@ -5,6 +5,7 @@ package student
 
 import (
 	"context"
+	"time"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
@@ -48,7 +49,7 @@ func (c *Commands) showResult(
 	if later {
 		shown, _ = g.visibleResult(res)
 		run.Stop()
-		out.Result(shown)
+		out.Result(withElapsed(shown, time.Since(c.Started)))
 		run = c.StartQuietly()
 	}
 
@@ -63,10 +64,18 @@ func (c *Commands) showResult(
 
 	shown, hidden = g.visibleResult(res)
 	if !later {
-		out.Result(shown)
+		out.Result(withElapsed(shown, time.Since(c.Started)))
 	}
 	out.RaceNote(shown)
 	return shown, hidden, nil
+}
+
+// withElapsed returns a copy of res for a report that states how long the student waited. The result's own total omits
+// the start-up, the explanations and the warnings.
+func withElapsed(res *grader.Result, elapsed time.Duration) *grader.Result {
+	shown := *res
+	shown.Timing.Total = elapsed
+	return &shown
 }
 
 // addRaces searches for data races after "grade watch" has displayed the result r, and updates the display. It returns

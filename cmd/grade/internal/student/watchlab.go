@@ -85,7 +85,7 @@ func (s *labWatch) text() string {
 		r.Error(s.last.err)
 	case s.last.res != nil:
 		s.last.change.Write(&b, s.options())
-		r.Result(s.last.res)
+		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		r.RaceNote(s.last.res)
 		b.WriteString(s.c.bundledLabLine(s.g))
 		if next := s.nextPart(); next != "" {

@@ -65,6 +65,7 @@ type watchResult struct {
 	res            *grader.Result
 	explainable    *grader.Result  // the tests of res whose failures can be analyzed and replayed
 	subject        watchSubject    // the subject that was graded, which the learner may have left since
+	elapsed        time.Duration   // the time from the start of the grading to its report
 	change         progress.Change // the differences from the results of earlier code
 	defersWarnings bool            // show the report before searching for data races
 	extraHints     int             // the number of hints revealed in addition to --hints
@@ -133,6 +134,7 @@ func (s *watchSession) grade(ctx context.Context) (*grader.Result, error) {
 	o := explain.Options{Variables: true, PointOfNoReturn: s.f.show.Verbose, Work: g.options(run)}
 	s.mu.Unlock()
 
+	begin := time.Now()
 	r := grade(ctx, o)
 	if r.err != nil && r.program != nil {
 		r.program.Close()
@@ -156,6 +158,7 @@ func (s *watchSession) grade(ctx context.Context) (*grader.Result, error) {
 		return nil, cli.NoVerdict(err)
 	}
 
+	r.elapsed = time.Since(begin)
 	s.show(r)
 	if err != nil {
 		return nil, nil
