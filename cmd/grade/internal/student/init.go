@@ -88,6 +88,9 @@ func (c *Commands) init(dir string) error {
 	if err != nil {
 		return err
 	}
+	if needsOwnStarter(lab) {
+		return c.initWithoutStarter(lab, dir)
+	}
 	skeleton, err := labs.Skeleton(lab.Starter())
 	if err != nil {
 		return errNoSkeleton(err)
@@ -115,10 +118,7 @@ func (c *Commands) init(dir string) error {
 	}
 
 	if c.JSON {
-		return cli.WriteJSON(c.Stdout, struct {
-			Dir    string   `json:"dir"`
-			Copied []string `json:"copied,omitempty"` // the files of the lab, relative to Dir
-		}{dir, copied})
+		return cli.WriteJSON(c.Stdout, initJSON{dir, copied})
 	}
 	if copied != nil {
 		c.printBundled(lab, copied)
@@ -136,6 +136,12 @@ func (c *Commands) init(dir string) error {
 			filepath.Base(dir), meant.initCommand(filepath.Dir(dir)))
 	}
 	return nil
+}
+
+// initJSON is the output of "grade init --json".
+type initJSON struct {
+	Dir    string   `json:"dir"`
+	Copied []string `json:"copied,omitempty"` // the files of the lab, relative to Dir
 }
 
 // isBuiltinLab reports whether a value of --lab names a lab that comes with grade, and not a folder.

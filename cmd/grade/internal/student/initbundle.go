@@ -5,12 +5,14 @@ package student
 
 import (
 	"bytes"
-	_ "embed"
+	"embed"
 	"fmt"
 	"go/format"
 	"io/fs"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,6 +21,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -40,6 +43,37 @@ var readmeNotes = map[string]string{
 var bundledTestText string
 
 var bundledTestTemplate = template.Must(template.New("").Parse(bundledTestText))
+
+// needsOwnStarter reports whether a lab has an adapter for another course's interface, but no skeleton. That adapter
+// can't build the skeleton of the lab that it extends.
+func needsOwnStarter(lab *grader.Lab) bool {
+	_, adapterErr := fs.Stat(lab.Files(), "adapter/main.go.txt")
+	_, skeletonErr := fs.Stat(lab.Files(), "skeleton.txtar")
+	return adapterErr == nil && skeletonErr != nil
+}
+
+// initWithoutStarter writes only the copy of the lab and the course file into dir.
+func (c *Commands) initWithoutStarter(lab *grader.Lab, dir string) error {
+	var empty embed.FS
+	files, copied, err := bundleLab(lab, empty)
+	if err != nil {
+		return errNoSkeleton(err)
+	}
+	if err := os.CopyFS(dir, files); err != nil {
+		return errNoSkeleton(err)
+	}
+
+	if c.JSON {
+		return cli.WriteJSON(c.Stdout, initJSON{dir, copied})
+	}
+	c.printBundled(lab, copied)
+	c.Print("No Go code was written, because the lab has its own adapter and no skeleton.txtar.\n"+
+		"Add your course's starter code for package %s next to %s, and run grade in that folder.\n",
+		"这个实验有自己的适配器，但没有 skeleton.txtar，所以没有生成 Go 代码。\n"+
+			"请把课程中 package %s 的初始代码放到 %s 旁边，然后在该文件夹里运行 grade。\n",
+		lab.Packages[0], filepath.Join(dir, bundledLabDir))
+	return nil
+}
 
 // bundleLab returns the skeleton with a copy of the lab, and the paths of the copied files in the new skeleton.
 func bundleLab(lab *grader.Lab, skeleton fs.FS) (bundled fs.FS, copied []string, err error) {
