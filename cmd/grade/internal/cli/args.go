@@ -1,11 +1,14 @@
 package cli
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -67,13 +70,36 @@ func TranslateGoFlags(args []string) []string {
 	return args
 }
 
-// FlagError is cobra's hook for flag errors. If the user typed -race, a flag of "go test", the returned error suggests
-// "grade race".
-func (c *Session) FlagError(_ *cobra.Command, err error) error {
-	if strings.HasSuffix(err.Error(), "-race") {
+// FlagError is cobra's hook for flag errors. For an unknown flag, it suggests the flags with a similar name. For -race,
+// a flag of "go test", it suggests "grade race".
+func (c *Session) FlagError(cmd *cobra.Command, err error) error {
+	var unknown *pflag.NotExistError
+	if !errors.As(err, &unknown) {
+		return err
+	}
+
+	// A long name after a single dash, as in -seed, is parsed as a group of short flags.
+	typed, _, _ := strings.Cut(cmp.Or(unknown.GetSpecifiedShortnames(), unknown.GetSpecifiedName()), "=")
+	if typed == "race" {
 		return fmt.Errorf("%w%s", err, c.DidYouMean("race"))
 	}
+	if similar := similarFlags(cmd.Flags(), strings.ToLower(typed)); similar != nil {
+		return fmt.Errorf("%w%s", err, c.Tr("; did you mean: %s", "；是不是想写：%s", strings.Join(similar, c.Tr(" or ", " 或 "))))
+	}
 	return err
+}
+
+// similarFlags returns the flag with the typed name, or else the visible flags that it misspells or abbreviates.
+func similarFlags(flags *pflag.FlagSet, typed string) (similar []string) {
+	if f := flags.Lookup(typed); f != nil {
+		return []string{"--" + f.Name}
+	}
+	flags.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden && len(typed) > 1 && (IsTypo(typed, f.Name) || strings.HasPrefix(f.Name, typed)) {
+			similar = append(similar, "--"+f.Name)
+		}
+	})
+	return similar
 }
 
 // DidYouMean returns a suffix for an error message that suggests the command "grade " + words.
