@@ -58,6 +58,7 @@ func (c *commands) root() *cobra.Command {
 
 	c.student.SetUpGrading(root)
 	root.PersistentFlags().AddFlagSet(c.CommonFlags())
+	cli.CompleteFlag(root, "lab", cli.CompleteLabs)
 	c.RestrictFlag(root, "lang", "en", "zh")
 	c.RestrictFlag(root, "color", "auto", "always", "never")
 	root.PersistentFlags().SortFlags = false

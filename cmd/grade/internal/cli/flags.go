@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -17,7 +18,6 @@ func (c *Session) CommonFlags() *pflag.FlagSet {
 	f.SortFlags = false
 	f.StringVar(&c.Lab, "lab", "", c.Tr("use `LAB`: %s or a lab's folder (default: detected)",
 		"使用 `LAB`：%s，或实验所在的文件夹（默认自动识别）", strings.Join(labs.Names, ", ")))
-	cobra.MarkFlagDirname(f, "lab")
 	f.BoolVar(&c.JSON, "json", false, c.Tr("print only JSON", "只输出 JSON"))
 	f.StringVar(&c.Lang, "lang", c.Lang, c.Tr("print in language `LANG`: en or zh (default: the system's)",
 		"使用语言 `LANG`：en 或 zh（默认与系统相同）"))
@@ -88,6 +88,21 @@ func FixedWords(words ...string) completer {
 	return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 		return words, cobra.ShellCompDirectiveNoFileComp
 	}
+}
+
+// CompleteLabs is a shell completion that suggests the built-in labs and the folders of labs. If none of them fits, the
+// shell suggests any folder.
+func CompleteLabs(_ *cobra.Command, _ []string, word string) ([]string, cobra.ShellCompDirective) {
+	names := slices.DeleteFunc(slices.Clone(labs.Names), func(name string) bool { return !strings.HasPrefix(name, word) })
+	if len(names) == 0 {
+		return nil, cobra.ShellCompDirectiveFilterDirs
+	}
+
+	files, _ := filepath.Glob(filepath.Join(word+"*", "lab.star"))
+	for _, file := range files {
+		names = append(names, filepath.Dir(file))
+	}
+	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
 // MaxWorkers limits --workers. A larger number is probably a typo.
