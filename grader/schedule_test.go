@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // referenceWithFuel returns a variant of the reference Raft whose runs all claim to have used `work` loop iterations
@@ -90,6 +91,49 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 
 	if stopped == 0 {
 		t.Error("no grading has stopped early")
+	}
+}
+
+// The runs that a caller asks for start first. The result stays the same, even if the grading stops early.
+func TestOrderOfRunsNeverChangesTheResult(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for seed := range uint64(6) {
+		random := rand.New(rand.NewPCG(seed, 0))
+		spec := Spec{Parts: []string{"election"}, StopEarly: true, FailFast: seed%2 == 0}
+		runs, err := Reference(lab).Runs(spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var order []runorder.Run
+		for _, i := range random.Perm(len(runs)) {
+			order = append(order, runorder.Run(runs[i]))
+		}
+
+		p := referenceWithFuel(lab, random.Int64N(raftRunawayLimit/2), order[1].Test, order[5].Test)
+		var started []Run
+		start := p.start
+		p.start = func(ctx context.Context, r Run, limit int64) (sim.Factory, func() int64) {
+			started = append(started, r)
+			return start(ctx, r, limit)
+		}
+		grade := func(first []runorder.Run) string {
+			res, err := Grade(runorder.WithFirst(t.Context(), first), p, spec, Options{Workers: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			res.Timing = Timing{}
+			return string(res.JSON())
+		}
+
+		if d := cmp.Diff(grade(order), grade(nil)); d != "" {
+			t.Errorf("seed %d: the result depends on the order:\n%s", seed, d)
+		}
+		if started[0] != Run(order[0]) {
+			t.Errorf("seed %d: started with %v, want %v", seed, started[0], order[0])
+		}
 	}
 }
 
