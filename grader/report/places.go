@@ -5,6 +5,7 @@ package report
 // mylab/raft/raft.go:42 instead. Report.printf converts all places, so other code only has to leave room for them.
 
 import (
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -14,6 +15,14 @@ import (
 type localFolder interface {
 	// LocalPath returns the path that opens a file from the current folder, or "" if there is no such file.
 	LocalPath(name string) string
+}
+
+// withoutLocalPaths returns the same files, but not as a localFolder.
+func withoutLocalPaths(code fs.FS) fs.FS {
+	if code == nil {
+		return nil
+	}
+	return struct{ fs.FS }{code}
 }
 
 // wordsBeforeLine matches text that ends in a Go file's name and the first digit of a line number. It matches color

@@ -199,6 +199,7 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 
 	// Measure the length without the sections that are added afterwards.
 	draft := *r
+	draft.opts.Code = withoutLocalPaths(r.opts.Code) // the sections must not depend on the current folder
 	draft.opts.Budgets = false
 	draft.opts.State = false
 	draft.opts.Hints = min(r.opts.Hints, maxReducibleHints)

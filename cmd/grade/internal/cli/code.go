@@ -54,3 +54,26 @@ func (c *Code) Open(name string) (fs.File, error) {
 
 // Close releases the folder.
 func (c *Code) Close() error { return c.module.Close() }
+
+// localCode is Code that the user can open too. A report finds the method LocalPath, and prints its paths.
+type localCode struct {
+	*Code
+	dir string // the student's folder, as the user named it
+}
+
+// LocalPath returns the path that opens a file of the student's folder from the current folder, or "" if there is no
+// such file.
+func (c localCode) LocalPath(name string) string {
+	file := filepath.Join(c.dir, filepath.FromSlash(name))
+	if _, err := os.Stat(file); err != nil || path.IsAbs(name) {
+		return ""
+	}
+
+	// Shorten a path such as ../raft/raft.go, or an absolute one, if it leads into the current folder.
+	here, _ := os.Getwd()
+	absolute, _ := filepath.Abs(file)
+	if short, err := filepath.Rel(here, absolute); err == nil && filepath.IsLocal(short) {
+		file = short
+	}
+	return filepath.ToSlash(file)
+}

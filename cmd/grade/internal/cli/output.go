@@ -37,6 +37,9 @@ func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 	o.ASCII = !supportsUnicode()
 	if c.Code != nil {
 		o.Code = c.Code
+		if c.CodeDir != "" {
+			o.Code = localCode{c.Code, c.CodeDir}
+		}
 	}
 	return o
 }

@@ -31,6 +31,7 @@ type Session struct {
 	CommandNames []string       // the visible subcommands, used to suggest corrections for typos
 	printedNotes []string       // the texts that NoteOnce has printed
 	Code         *Code          // the student's folder, from which reports quote code; may be nil
+	CodeDir      string         // the path of Code; "" for the current folder or a temporary copy
 	tempDirs     []string
 }
 

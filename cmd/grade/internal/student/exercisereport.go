@@ -185,13 +185,14 @@ func (r *exerciseReport) writeFailure(w io.Writer) {
 
 	f := v.Test.Failure
 	r.writeText(w, c.Tr("What happened: %s", "发生了什么：%s", cli.Printable(f.Message.In(c.Lang))))
+	out := report.New(w, r.options)
 	if v.Cause != nil {
 		r.writeText(w, cli.Printable(v.Cause.What.In(c.Lang)))
 		for _, l := range v.Cause.Lines {
-			fmt.Fprintf(w, "  %s  %s\n", l.Place(), cli.Printable(l.Text))
+			out.Text("  ", l.Place()+"  "+l.Text)
 		}
 	} else if f.Code != "" {
-		fmt.Fprintf(w, "  %s\n", cli.Printable(f.Code))
+		out.Text("  ", f.Code)
 	}
 }
 

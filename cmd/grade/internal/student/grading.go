@@ -98,6 +98,9 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		OnReference: grader.Raft(g.raft).IsReference(),
 	}
 	c.Code = cli.OpenCode(g.source.Dir)
+	if g.archive == nil {
+		c.CodeDir = g.dir
+	}
 	return nil
 }
 
