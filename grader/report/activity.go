@@ -8,7 +8,6 @@ package report
 
 import (
 	"fmt"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -58,38 +57,14 @@ func (r *Report) writePaths(f *grader.Failure) {
 		r.printf("\n")
 		r.writeText("  ", r.localize(title), r.style.bold)
 		for _, p := range a.Paths {
-			r.writePath(p, commonFolder(f))
+			r.writePath(p)
 		}
 	}
 }
 
-// commonFolder returns the deepest folder that contains all source files in f's code paths, such as "src/raft/". It
-// returns "" if there is none.
-func commonFolder(f *grader.Failure) string {
-	var files []string
-	for _, a := range f.Activity {
-		for _, p := range a.Paths {
-			for _, l := range p.Lines {
-				files = append(files, l.File)
-			}
-		}
-	}
-	if files == nil {
-		return ""
-	}
-
-	// A prefix of the first and the last name in sorted order is a prefix of all names.
-	folder, _ := path.Split(slices.Min(files))
-	for !strings.HasPrefix(slices.Max(files), folder) {
-		folder, _ = path.Split(strings.TrimSuffix(folder, "/"))
-	}
-	return folder
-}
-
-// writePath writes a sequence of statements, together with how often it ran and which message it sent. File names are
-// shown relative to the given folder.
-func (r *Report) writePath(p activity.Path, folder string) {
-	place := func(l activity.SourceLine) string { return sanitize(strings.TrimPrefix(l.Place(), folder)) }
+// writePath writes a sequence of statements, together with how often it ran and which message it sent.
+func (r *Report) writePath(p activity.Path) {
+	place := func(l activity.SourceLine) string { return sanitize(l.Place()) }
 	r.writeLabeled(r.formatCount(p.Count), r.localize(p.Title))
 
 	column := 0

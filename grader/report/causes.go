@@ -115,8 +115,8 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 // line. A note that doesn't fit gets a separate line if forceNote is set, and is dropped otherwise.
 func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 	head := "    " + r.style.accent(place) + "  "
-	indent := strings.Repeat(" ", 6+width(place))
-	if r.opts.Width-len(indent) < 20 {
+	indent := strings.Repeat(" ", 6+r.width(place))
+	if r.opts.Width-len(indent) < 30 {
 		// The position is too long to share a line with the code.
 		r.printf("    %s\n", r.style.accent(place))
 		head = "      "
@@ -167,7 +167,7 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 
 // writeLabeled writes a paragraph that begins with a highlighted label. Continuation lines are indented.
 func (r *Report) writeLabeled(label, s string) {
-	for i, l := range wrap(label+"  "+s, r.opts.Width-6) {
+	for i, l := range r.wrap(label+"  "+s, r.opts.Width-6) {
 		l = strings.TrimRight(l, " ")
 		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
 			r.printf("    %s%s\n", r.style.accent(label), rest)

@@ -85,12 +85,14 @@ func New(w io.Writer, o Options) *Report {
 	return &Report{w: w, opts: o, msg: messagesIn(o.Lang), style: newPalette(o.Color), glyph: g}
 }
 
-func (r *Report) printf(format string, args ...any) { fmt.Fprintf(r.w, format, args...) }
+func (r *Report) printf(format string, args ...any) {
+	io.WriteString(r.w, r.withLocalPaths(fmt.Sprintf(format, args...)))
+}
 
 // Text writes s as a wrapped paragraph. The first line starts with the label, and later lines are indented by the
 // label's width.
 func (r *Report) Text(label, s string) {
-	for i, l := range wrap(sanitize(s), r.opts.Width-width(label)) {
+	for i, l := range r.wrap(sanitize(s), r.opts.Width-width(label)) {
 		if i > 0 {
 			label = strings.Repeat(" ", width(label))
 		}
@@ -100,7 +102,7 @@ func (r *Report) Text(label, s string) {
 
 // writeText writes s, wrapped and indented.
 func (r *Report) writeText(indent, s string, style func(...any) string) {
-	for _, l := range wrap(s, r.opts.Width-width(indent)) {
+	for _, l := range r.wrap(s, r.opts.Width-width(indent)) {
 		r.printf("%s%s\n", indent, style(l))
 	}
 }
