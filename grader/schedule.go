@@ -292,7 +292,9 @@ func (o *Outcome) stalled() bool {
 		return false
 	}
 	property := check.Property(o.Failure.Property)
-	return property == check.NoBusyLoop || (property == check.ClientProgress && o.Run.Virtual >= slowFailure)
+	// A loop that allocates, prints or locks lets other goroutines run. The run then goes on until it misses a deadline.
+	spins := property == check.NoBusyLoop || (o.Failure.Kind == check.Liveness && len(o.Run.BusyLoops) > 0)
+	return spins || (property == check.ClientProgress && o.Run.Virtual >= slowFailure)
 }
 
 // decisiveOutcomes returns the outcomes that determine a test's verdict, in the order of their seeds, and reports

@@ -231,3 +231,22 @@ func TestRepeatedStallsStopEarly(t *testing.T) {
 		}
 	}
 }
+
+func TestEndlessLoopsCountAsStalls(t *testing.T) {
+	spinning := RunResult{BusyLoops: []string{"raft/raft.go:1"}}
+	for _, c := range []struct {
+		name string
+		out  Outcome
+		want bool
+	}{
+		{"a loop that blocks the server", Outcome{Failure: &Failure{Property: string(check.NoBusyLoop)}}, true},
+		{"a loop and a missed deadline", Outcome{Run: spinning, Failure: &Failure{Kind: check.Liveness}}, true},
+		{"only a missed deadline", Outcome{Failure: &Failure{Kind: check.Liveness}}, false},
+		{"a loop and an unrelated bug", Outcome{Run: spinning, Failure: &Failure{Kind: check.Safety}}, false},
+		{"a harmless loop", Outcome{Run: spinning}, false},
+	} {
+		if got := c.out.stalled(); got != c.want {
+			t.Errorf("%s: got %t, want %t", c.name, got, c.want)
+		}
+	}
+}
