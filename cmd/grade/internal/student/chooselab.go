@@ -118,7 +118,9 @@ func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab 
 		return "", nil, err
 	}
 	c.announce(choice)
-	return append(choice.args, ".")[0], choice.lab, nil
+	dir = append(choice.args, ".")[0]
+	c.openCode(dir)
+	return dir, choice.lab, nil
 }
 
 // labFor chooses the lab from the command line. The parameter `words` contains the arguments other than folders, and

@@ -97,11 +97,16 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		Edition:     g.edition,
 		OnReference: grader.Raft(g.raft).IsReference(),
 	}
-	c.Code = cli.OpenCode(g.source.Dir)
-	if g.archive == nil {
-		c.CodeDir = g.dir
-	}
+	c.openCode(g.source.Dir)
 	return nil
+}
+
+// openCode lets reports quote the code in dir, and print paths that lead there.
+func (c *Commands) openCode(dir string) {
+	c.Code = cli.OpenCode(dir)
+	if c.archive == nil && dir != "." {
+		c.CodeDir = dir
+	}
 }
 
 // build compiles the program under test, and displays the progress.
