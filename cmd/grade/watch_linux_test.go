@@ -107,7 +107,7 @@ func TestWatchKeysForFailure(t *testing.T) {
 	term.press("b", "in your browser")
 
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
-	term.awaitGrading("Changed at", "testing") // the screen redraws only the lines that differ
+	term.awaitGrading("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
 	term.press("d", "election/initial")
 	term.press("q", "\x1b[?1049l") // this escape sequence leaves the full-screen display
 	term.await("Event log")

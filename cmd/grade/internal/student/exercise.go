@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -144,13 +143,4 @@ func clusterFailure(res *grader.Result) *grader.Result {
 	return res.Only(func(t *grader.TestResult) bool {
 		return first != nil && t.Part == first.Part && t.Name == first.Name
 	})
-}
-
-// matchExactly returns a pattern that matches exactly these tests.
-func matchExactly(tests []string) *regexp.Regexp {
-	var quoted []string
-	for _, t := range tests {
-		quoted = append(quoted, regexp.QuoteMeta(t))
-	}
-	return regexp.MustCompile("^(?:" + strings.Join(quoted, "|") + ")$")
 }

@@ -1,10 +1,9 @@
 package student
 
-// This file implements the main loop of grade watch. A watcher polls the files and decides when to grade. It
+// This file implements the main loop of grade watch. A watcher polls the files and decides when to run which tests. It
 // calls a watchSession (watchsession.go) to do the grading and to display the results.
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +12,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"time"
@@ -114,6 +114,8 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 		grade:        s.grade,
 		notify:       s.printEvent,
 		untilPass:    until,
+		alwaysRunAll: s.screen != nil,
+		skipRetry:    exercises != nil,
 	}
 	return w.run(ctx)
 }
@@ -122,8 +124,10 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 type watchEvent int
 
 const (
-	eventChanged watchEvent = iota // a file changed
-	eventWaiting                   // the grading ended, and the watcher waits for a change
+	eventChanged    watchEvent = iota // a file changed
+	eventRetrying                     // the previously failed tests are about to run
+	eventRunningAll                   // the previously failed tests passed, and all tests are about to run
+	eventWaiting                      // the grading ended, and the watcher waits for a change
 )
 
 // A watcher grades the code again whenever a file changes.
@@ -132,45 +136,59 @@ type watcher struct {
 	fingerprint  func() uint64
 	pollInterval time.Duration // the time between two calls of fingerprint
 
-	// grade runs the selected tests. It returns a nil Result if the code doesn't build.
-	grade func(context.Context) (*grader.Result, error)
-	// notify announces an event.
-	notify func(watchEvent)
+	// grade runs the tests that match the given pattern, or all selected tests if the pattern is nil. It returns a nil
+	// Result if the code doesn't build.
+	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
+	// notify announces an event. For eventRetrying, n is the number of tests.
+	notify func(what watchEvent, n int)
 
 	// untilPass ends the loop as soon as all tests pass.
 	untilPass bool
+	// alwaysRunAll runs all tests even if the previously failed tests still fail.
+	alwaysRunAll bool
+	// skipRetry turns off the separate first run of the previously failed tests. It is set for exercise folders, where
+	// the results of all tests are needed to find the faulty exercise.
+	skipRetry bool
 }
 
 // run grades the code, waits for a change, and repeats.
 func (w *watcher) run(ctx context.Context) error {
+	var failed []string
 	for {
 		seen := w.fingerprint()
-		res, err := w.gradeRound(ctx, seen)
+		ranAll, nowFailed, err := w.gradeRound(ctx, seen, failed)
 		switch {
 		case errors.Is(err, errChanged):
-			w.notify(eventChanged)
+			w.notify(eventChanged, 0)
 			continue
 		case ctx.Err() != nil:
 			return cli.ExitWith(cli.ExitInterrupted)
 		case err != nil:
 			return err
-		case w.untilPass && res != nil && res.Status == grader.Passed:
-			return nil
 		}
 
-		w.notify(eventWaiting)
+		failed = nowFailed
+		if w.untilPass && ranAll && len(failed) == 0 {
+			return nil
+		}
+		w.notify(eventWaiting, 0)
 		if !w.waitForChange(ctx, seen) {
 			return cli.ExitWith(cli.ExitInterrupted)
 		}
-		w.notify(eventChanged)
+		w.notify(eventChanged, 0)
 	}
 }
 
 var errChanged = errors.New("a file changed")
 
-// gradeRound grades one version of the code. The parameter `seen` is the fingerprint of the files. If it changes during
-// the grading, gradeRound returns errChanged.
-func (w *watcher) gradeRound(ctx context.Context, seen uint64) (*grader.Result, error) {
+// gradeRound grades one version of the code. It first retries the previously failed tests. If they pass, or if
+// alwaysRunAll is set, it then runs all tests.
+//
+// The parameter `seen` is the fingerprint of the files. If it changes during the grading, gradeRound returns
+// errChanged.
+func (w *watcher) gradeRound(
+	ctx context.Context, seen uint64, failed []string,
+) (ranAll bool, nowFailed []string, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	go func() {
@@ -179,11 +197,39 @@ func (w *watcher) gradeRound(ctx context.Context, seen uint64) (*grader.Result, 
 		}
 	}()
 
-	res, err := w.grade(ctx)
-	if err != nil {
-		return nil, cmp.Or(context.Cause(ctx), err)
+	var res *grader.Result
+	retry := len(failed) > 0 && !w.skipRetry
+	if retry {
+		w.notify(eventRetrying, len(failed))
+		res, err = w.grade(ctx, matchExactly(failed))
 	}
-	return res, nil
+	wantsAll := !retry || (res != nil && (w.alwaysRunAll || res.Status == grader.Passed))
+	if err == nil && wantsAll {
+		if retry && !w.alwaysRunAll {
+			w.notify(eventRunningAll, 0)
+		}
+		ranAll = true
+		res, err = w.grade(ctx, nil)
+	}
+
+	if err != nil {
+		if cause := context.Cause(ctx); cause != nil {
+			err = cause
+		}
+		return false, failed, err
+	}
+	if res == nil {
+		return false, failed, nil
+	}
+
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			if t.Status == grader.Failed {
+				nowFailed = append(nowFailed, p.Name+"/"+t.Name)
+			}
+		}
+	}
+	return ranAll, nowFailed, nil
 }
 
 // waitForChange blocks until the files no longer have the given fingerprint, and have stayed unchanged between two
@@ -205,6 +251,15 @@ func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
 		}
 		last = now
 	}
+}
+
+// matchExactly returns a pattern that matches exactly these tests.
+func matchExactly(tests []string) *regexp.Regexp {
+	var quoted []string
+	for _, t := range tests {
+		quoted = append(quoted, regexp.QuoteMeta(t))
+	}
+	return regexp.MustCompile("^(?:" + strings.Join(quoted, "|") + ")$")
 }
 
 // fingerprint returns a number that changes when a Go file or a go.mod below dir changes. The watcher polls this

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -14,11 +16,24 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-func result(s grader.Status) *grader.Result { return &grader.Result{Status: s} }
+// result returns a result with the tests p/a, p/b and p/c, of which the named ones fail.
+func result(failing ...string) *grader.Result {
+	r := &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Name: "p"}}}
+	for _, name := range []string{"a", "b", "c"} {
+		t := grader.TestResult{Name: name, Status: grader.Passed}
+		if slices.Contains(failing, name) {
+			t.Status = grader.Failed
+			r.Status = grader.Failed
+		}
+		r.Parts[0].Tests = append(r.Parts[0].Tests, t)
+	}
+	return r
+}
 
 // runWatcher runs a watcher with a fake grader that returns the given results in order. A nil result stands for a
-// compile error. Whenever the watcher waits, runWatcher simulates a change to a file.
-func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (gradings int, err error) {
+// compile error. Whenever the watcher waits, runWatcher simulates a change to a file. It returns the pattern of tests
+// that each grading asked for, or "all".
+func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
@@ -26,13 +41,19 @@ func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (gradings in
 		var files atomic.Uint64
 		w := &watcher{
 			fingerprint: files.Load, pollInterval: time.Second, untilPass: until,
-			grade: func(context.Context) (*grader.Result, error) {
-				gradings++
-				return rounds[gradings-1], nil
+			grade: func(_ context.Context, only *regexp.Regexp) (*grader.Result, error) {
+				what := "all"
+				if only != nil {
+					what = only.String()
+				}
+				asked = append(asked, what)
+				r := rounds[0]
+				rounds = rounds[1:]
+				return r, nil
 			},
-			notify: func(what watchEvent) {
+			notify: func(what watchEvent, _ int) {
 				if what == eventWaiting {
-					if gradings == len(rounds) {
+					if len(rounds) == 0 {
 						cancel()
 					}
 					files.Add(1)
@@ -41,13 +62,21 @@ func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (gradings in
 		}
 		err = w.run(ctx)
 	})
-	return gradings, err
+	return asked, err
 }
 
-func TestWatchGradesOnceForEachSave(t *testing.T) {
-	gradings, err := runWatcher(t, false, result(grader.Failed), result(grader.Passed), result(grader.Failed))
-	if gradings != 3 {
-		t.Errorf("graded %d times, want 3", gradings)
+func TestFailingTestsRunFirst(t *testing.T) {
+	asked, err := runWatcher(t, false,
+		result("b", "c"), // all tests run, and two fail
+		result("c"),      // b and c are retried, and c still fails
+		result(),         // c is retried and passes
+		result(),         // all tests run right after the successful retry
+		result("a"),      // all tests run after the next save
+	)
+
+	want := []string{"all", "^(?:p/b|p/c)$", "^(?:p/c)$", "all", "all"}
+	if !slices.Equal(asked, want) {
+		t.Errorf("graded %q, want %q", asked, want)
 	}
 	var code cli.ExitWith
 	if !errors.As(err, &code) || code != cli.ExitInterrupted {
@@ -56,9 +85,9 @@ func TestWatchGradesOnceForEachSave(t *testing.T) {
 }
 
 func TestWatchEndsWhenEverythingPasses(t *testing.T) {
-	gradings, err := runWatcher(t, true, result(grader.Failed), nil, result(grader.Passed), result(grader.Passed))
-	if err != nil || gradings != 3 {
-		t.Errorf("graded %d times, %v, want 3 times", gradings, err)
+	asked, err := runWatcher(t, true, result("a"), nil, result(), result())
+	if want := []string{"all", "^(?:p/a)$", "^(?:p/a)$", "all"}; err != nil || !slices.Equal(asked, want) {
+		t.Errorf("graded %q, %v, want %q", asked, err, want)
 	}
 }
 
@@ -68,11 +97,11 @@ func TestSaveEndsAGradingUnderWay(t *testing.T) {
 		var files atomic.Uint64
 		n := 0
 		w := &watcher{
-			fingerprint: files.Load, pollInterval: time.Second, untilPass: true, notify: func(watchEvent) {},
-			grade: func(ctx context.Context) (*grader.Result, error) {
+			fingerprint: files.Load, pollInterval: time.Second, untilPass: true, notify: func(watchEvent, int) {},
+			grade: func(ctx context.Context, _ *regexp.Regexp) (*grader.Result, error) {
 				n++
 				if n > 1 {
-					return result(grader.Passed), nil
+					return result(), nil
 				}
 				files.Add(1)
 				<-ctx.Done()

@@ -24,13 +24,15 @@ type examWatch struct {
 	refusal  error          // the reason why no copy could be made, or nil
 }
 
-func (s *examWatch) prepare(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+func (s *examWatch) prepare(
+	g *grading, retry bool, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
 	if len(s.unwritten()) > 0 {
 		// The tests would fail, and the page shows only the task anyway. So don't make the learner wait.
 		g.spec.FailFast = true
 		return s.quietly(g, run)
 	}
-	grade := s.labWatch.prepare(g, run)
+	grade := s.labWatch.prepare(g, retry, run)
 	g.showCause = nil // the task stays on the screen
 	return grade
 }

@@ -18,7 +18,9 @@ type exerciseWatch struct {
 	exercise int // the exercise's number
 }
 
-func (s *exerciseWatch) prepare(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+func (s *exerciseWatch) prepare(
+	g *grading, _ bool, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
 	r := watchResult{defersWarnings: true}
 	return func(ctx context.Context, o explain.Options) watchResult {
 		r.program, r.res, r.err = g.gradeExercise(ctx, s.exercise, run)

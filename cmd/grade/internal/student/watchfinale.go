@@ -24,8 +24,10 @@ type finaleWatch struct {
 	saved string // the instructions for the last zip that the learner saved, or ""
 }
 
-func (s *finaleWatch) prepare(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
-	grade := s.labWatch.prepare(g, run)
+func (s *finaleWatch) prepare(
+	g *grading, retry bool, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
+	grade := s.labWatch.prepare(g, retry, run)
 	g.showCause = nil // the offers stay on the screen
 	return grade
 }

@@ -3,6 +3,7 @@ package student
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -25,16 +26,22 @@ type labWatch struct {
 }
 
 // prepare sets up one grading, and returns a function that runs it. g describes only this grading, whereas s.g lasts
-// for the whole session.
-func (s *labWatch) prepare(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+// for the whole session. The parameter `retry` is true if g selects only the tests that failed before. s.last.retried
+// tells the same about the previous grading.
+func (s *labWatch) prepare(
+	g *grading, retry bool, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
 	g.spec.StopEarly = s.c.mayStopEarly(s.f)
 
+	// After a change, the previously failed tests are retried first, and then all tests run. If the retry failed, the
+	// screen already shows a failure of the current code. Don't replace it with another failure while all tests run.
+	showsFailure := !retry && s.last.retried && s.last.testToFix() != nil
 	switch {
 	case s.c.JSON:
 	case s.screen == nil:
 		run.Log()
 		g.showCause = run.FirstCause
-	default:
+	case !showsFailure:
 		g.showCause = s.showCause
 	}
 
@@ -52,8 +59,13 @@ func (s *labWatch) prepare(g *grading, run *report.LiveProgress) func(context.Co
 
 // compare sets r.change to the differences between r and earlier results.
 func (s *labWatch) compare(r *watchResult) {
-	if r.res != nil {
-		r.change = s.tracker.Add(r.res)
+	if r.res == nil {
+		return
+	}
+	r.change = s.tracker.Add(r.res)
+	if r.retried {
+		// A retry runs only some of the tests, so don't report a change in points.
+		r.change.From = r.change.To
 	}
 }
 
@@ -76,14 +88,25 @@ func (s *labWatch) navigate(key rune) error {
 	return nil
 }
 
-// text returns the report of the last result.
+// text returns the report of the last result. After a retry of the failed tests, it omits the points, which the
+// student could mistake for the full grade.
 func (s *labWatch) text() string {
 	var b bytes.Buffer
 	r := report.New(&b, s.options())
-	switch {
+	switch t := s.last.testToFix(); {
 	case s.last.err != nil:
 		r.Error(s.last.err)
-	case s.last.res != nil:
+	case s.last.retried && t != nil:
+		s.last.change.Write(&b, s.options())
+		if s.f.show.Verbose {
+			r.Failure(t)
+			r.Races(s.last.res.Races())
+		} else {
+			r.Brief(t)
+		}
+		fmt.Fprintf(&b, "\n  %s\n", s.headline())
+		r.RaceNote(s.last.res)
+	case s.last.res != nil && !s.last.retried:
 		s.last.change.Write(&b, s.options())
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		r.RaceNote(s.last.res)
@@ -119,6 +142,9 @@ func (s *labWatch) headline() string {
 		return c.Tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
 			all-skipped, all)
 	}
+	if s.last.retried {
+		return c.Tr("Tests that still fail: %d of %d", "仍然失败的测试：%d/%d", all-passed, all)
+	}
 	word := c.Tr("PASSED", "通过")
 	if passed < all {
 		word = c.Tr("FAILED", "未通过")
@@ -132,7 +158,7 @@ func (s *labWatch) headline() string {
 func (s *labWatch) nextPart() string {
 	res := s.last.res
 	parts := s.g.lab.Parts
-	if res == nil || len(res.Parts) == 0 || res.Status != grader.Passed || s.g.spec.Match != nil {
+	if res == nil || len(res.Parts) == 0 || res.Status != grader.Passed || s.last.retried || s.g.spec.Match != nil {
 		return ""
 	}
 

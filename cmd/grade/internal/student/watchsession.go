@@ -1,10 +1,12 @@
 package student
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,8 +42,9 @@ type watchSession struct {
 // A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching the stages
 // of an exercise folder (watchsteps.go). Its methods are called with watchSession.mu held.
 type watchSubject interface {
-	// prepare adjusts g and returns a function that does the grading. That function is called without the lock.
-	prepare(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult
+	// prepare adjusts g and returns a function that does the grading. That function is called without the lock. The
+	// parameter `retry` is true if g selects only the previously failed tests.
+	prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult
 	// compare sets r.change to the differences from earlier results. It is called before r becomes the last result.
 	compare(r *watchResult)
 
@@ -66,6 +69,7 @@ type watchResult struct {
 	explainable    *grader.Result  // the tests of res whose failures can be analyzed and replayed
 	subject        watchSubject    // the subject that was graded, which the learner may have left since
 	elapsed        time.Duration   // the time from the start of the grading to its report
+	retried        bool            // res contains only the previously failed tests
 	change         progress.Change // the differences from the results of earlier code
 	defersWarnings bool            // show the report before searching for data races
 	extraHints     int             // the number of hints revealed in addition to --hints
@@ -124,13 +128,14 @@ func (s *watchSession) setLast(r watchResult) {
 
 // grade implements watcher.grade: it grades once and displays the result. For an error that the student can fix, such
 // as a compile error, it displays the error and returns nil, nil, so that watching continues.
-func (s *watchSession) grade(ctx context.Context) (*grader.Result, error) {
+func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.Result, error) {
 	s.mu.Lock()
 	c := s.c
 	g := *s.g
+	g.spec.Match = cmp.Or(only, g.spec.Match)
 	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || cli.IsTerminal(c.Stderr))
 	subject := s.subject
-	grade := subject.prepare(&g, run)
+	grade := subject.prepare(&g, only != nil, run)
 	o := explain.Options{Variables: true, PointOfNoReturn: s.f.show.Verbose, Work: g.options(run)}
 	s.mu.Unlock()
 
@@ -141,9 +146,13 @@ func (s *watchSession) grade(ctx context.Context) (*grader.Result, error) {
 		r = watchResult{err: r.err}
 	}
 	r.subject = subject
+	r.retried = only != nil
 
-	later := r.defersWarnings
-	if r.err == nil && !later {
+	// Don't search for warnings, such as data races, after a successful retry of the failed tests. A grading of all
+	// tests follows, and does that search.
+	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
+	later := warns && r.defersWarnings
+	if warns && !later {
 		r.err = g.findWarnings(ctx, r.program, r.res, run)
 		if r.err != nil {
 			r.program.Close()
@@ -199,7 +208,7 @@ func (s *watchSession) showCause(t *grader.TestResult) {
 	s.screen.Show(s.subject.page(), screen.Top)
 }
 
-func (s *watchSession) printEvent(what watchEvent) {
+func (s *watchSession) printEvent(what watchEvent, n int) {
 	switch c := s.c; {
 	case c.JSON:
 	case what == eventChanged:
@@ -207,6 +216,10 @@ func (s *watchSession) printEvent(what watchEvent) {
 			fmt.Fprint(c.Stdout, "\x1b[H\x1b[2J\x1b[3J") // clear the terminal and its scrollback
 		}
 		c.Print("\nChanged at %s\n", "\n%s 有改动\n", time.Now().Format(time.TimeOnly))
+	case what == eventRetrying:
+		c.Print("Failed tests first: %d\n", "先运行失败的测试：%d 项\n", n)
+	case what == eventRunningAll:
+		c.Print("\nThey pass now. Running everything:\n", "\n它们通过了。现在运行全部测试：\n")
 	case what == eventWaiting:
 		c.Print("\nWaiting for changes in %s (Ctrl-C to stop)\n", "\n等待 %s 中的改动（按 Ctrl-C 退出）\n", s.g.source.Dir)
 	}
