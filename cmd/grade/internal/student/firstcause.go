@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 const (
@@ -24,7 +25,9 @@ const (
 
 // withFirstCause starts a goroutine that analyzes failures while the tests run. The returned options send the failures
 // to that goroutine. The first failure that is a stalled service, or that can be traced to lines of code, is passed
-// to g.showCause. The caller must call the returned function after the tests end.
+// to g.showCause. Before that, so is one failure without lines, if its test also failed last time.
+//
+// The caller must call the returned function after the tests end.
 func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grader.Options) (_ grader.Options, stop func()) {
 	if g.showCause == nil || g.reference || g.hidesLines() {
 		return o, func() {}
@@ -41,9 +44,11 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 		}
 	}
 
+	last := g.lastFailures()
 	ctx, cancel := context.WithCancel(ctx)
 	var search sync.WaitGroup
 	search.Go(func() {
+		shown := false
 		for t := range failures {
 			if ctx.Err() != nil {
 				return
@@ -55,6 +60,13 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 				g.rememberFailures(explain.Alone(t))
 				g.showCause(t)
 				return
+			}
+
+			// Even without lines, the student wants to know at once that the last edit didn't fix the test.
+			isSameTest := func(r runorder.Run) bool { return r.Part == t.Part && r.Test == t.Name }
+			if !shown && ctx.Err() == nil && slices.ContainsFunc(last, isSameTest) {
+				shown = true
+				g.showCause(t)
 			}
 		}
 	})

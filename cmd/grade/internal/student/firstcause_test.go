@@ -3,6 +3,7 @@ package student
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
@@ -56,5 +58,36 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	}
 	if d := cmp.Diff(before, string(res.JSON())); d != "" || stdout.Len() > 0 {
 		t.Errorf("the first cause has changed the result or the report:\n%s%s", d, stdout.String())
+	}
+}
+
+func TestPersistingFailureShowsEarlyWithoutLines(t *testing.T) {
+	useEmptyCache(t)
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var failures []*grader.TestResult
+	for _, test := range lab.Parts[0].Tests[:3] {
+		failures = append(failures, &grader.TestResult{
+			Part: test.Part.Name, Name: test.Name, Status: grader.Failed, Failure: &grader.Failure{Seed: 1},
+		})
+	}
+
+	var shown []string
+	g := &grading{lab: lab, showCause: func(t *grader.TestResult) { shown = append(shown, t.Name) }}
+	g.rememberFailures(explain.Alone(failures[1]))
+	g.rememberFailures(explain.Alone(failures[2]))
+	synctest.Test(t, func(t *testing.T) {
+		// The reference Raft has no source lines to find.
+		o, stop := g.withFirstCause(t.Context(), grader.Reference(lab), grader.Options{Progress: func(grader.Progress) {}})
+		defer stop()
+		for _, failed := range failures {
+			o.Progress(grader.Progress{Total: 100, Failed: failed})
+		}
+		synctest.Wait()
+	})
+	if d := cmp.Diff([]string{failures[1].Name}, shown); d != "" {
+		t.Errorf("want only the first test that fails again:\n%s", d)
 	}
 }

@@ -8,10 +8,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-func TestFailuresAreRememberedUntilTheyPass(t *testing.T) {
+func useEmptyCache(t *testing.T) {
 	for _, variable := range []string{"XDG_CACHE_HOME", "HOME", "LocalAppData"} {
 		t.Setenv(variable, t.TempDir())
 	}
+}
+
+func TestFailuresAreRememberedUntilTheyPass(t *testing.T) {
+	useEmptyCache(t)
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
