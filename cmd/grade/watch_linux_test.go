@@ -138,8 +138,8 @@ func TestWatchGoesOnToNextPart(t *testing.T) {
 }
 
 func TestWatchLeadsThroughSteps(t *testing.T) {
-	t.Parallel()
 	dir := t.TempDir()
+	t.Chdir(dir) // the screen shows paths from the current folder
 	startInTerminal(t, "init", "--step", "27", dir).await("from 1 to 26")
 	startInTerminal(t, "init", "--step", "1", dir).await("grade watch")
 	startInTerminal(t, "init", "--step", "2", dir).await("is not empty")

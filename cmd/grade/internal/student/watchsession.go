@@ -66,13 +66,13 @@ type watchResult struct {
 	err            error // the reason why there is no result, such as a compile error
 	program        *grader.Program
 	res            *grader.Result
-	explainable    *grader.Result     // the tests of res whose failures can be analyzed and replayed
-	subject        watchSubject       // the subject that was graded, which the learner may have left since
-	repeated       *grader.TestResult // the failure to show first, because the student saw it during the grading; or nil
-	retried        bool               // res contains only the previously failed tests
-	change         progress.Change    // the differences from the results of earlier code
-	defersWarnings bool               // show the report before searching for data races
-	extraHints     int                // the number of hints revealed in addition to --hints
+	explainable    *grader.Result  // the tests of res whose failures can be analyzed and replayed
+	subject        watchSubject    // the subject that was graded, which the learner may have left since
+	elapsed        time.Duration   // the time from the start of the grading to its report
+	retried        bool            // res contains only the previously failed tests
+	change         progress.Change // the differences from the results of earlier code
+	defersWarnings bool            // show the report before searching for data races
+	extraHints     int             // the number of hints revealed in addition to --hints
 }
 
 // testToFix returns the test to fix first, or nil.
@@ -80,7 +80,7 @@ func (r *watchResult) testToFix() *grader.TestResult {
 	if r.res == nil {
 		return nil
 	}
-	return cmp.Or(r.repeated, report.FixFirst(r.explainable))
+	return report.FixFirst(r.explainable)
 }
 
 // takeTerminal switches to the full-screen display, and redirects the command's output to the display's status line.
@@ -139,6 +139,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	o := explain.Options{Variables: true, PointOfNoReturn: s.f.show.Verbose, Work: g.options(run)}
 	s.mu.Unlock()
 
+	begin := time.Now()
 	r := grade(ctx, o)
 	if r.err != nil && r.program != nil {
 		r.program.Close()
@@ -146,7 +147,6 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 	r.subject = subject
 	r.retried = only != nil
-	r.repeated = g.repeated
 
 	// Don't search for warnings, such as data races, after a successful retry of the failed tests. A grading of all
 	// tests follows, and does that search.
@@ -167,6 +167,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		return nil, cli.NoVerdict(err)
 	}
 
+	r.elapsed = time.Since(begin)
 	s.show(r)
 	if err != nil {
 		return nil, nil
@@ -228,7 +229,6 @@ func (s *watchSession) printEvent(what watchEvent, n int) {
 func (s *watchSession) options() report.Options {
 	o := s.c.WithStyle(s.stdout, s.f.show)
 	o.Hints += s.last.extraHints
-	o.First = s.last.repeated
 	o.WholeParts = s.g.showsWholeParts()
 	o.WithFlags = s.g.withFlags
 	return o
