@@ -38,3 +38,12 @@ func TestRestoreIsNotBlamedForALaterOverwrite(t *testing.T) {
 		t.Errorf("the report doesn't begin with the overwrite: %+v", c.Lines)
 	}
 }
+
+// A server rightly clears its vote when its term grows. It returns to the old term only because of the restart.
+func TestAVoteOfAnEarlierTermIsNotForgotten(t *testing.T) {
+	t.Parallel()
+	diagnosisCase{
+		run: "raft persistence/churn", function: "readPersist", wantText: "restarts without term",
+		files: folder("correct").with(`rf\.currentTerm = term\s+rf\.votedFor = vote`, "rf.currentTerm = vote\nrf.votedFor = term"),
+	}.check(t)
+}

@@ -88,8 +88,8 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool {
 		return is[*ast.SendStmt](st) || st.Call("Call") != nil
 	})
-	// The goroutine is still blocked only if it executed no later statement. Otherwise try an earlier send.
-	for holder >= 0 && r.findLatest(holder, r.now) != holder {
+	// The goroutine is still blocked only if it still exists and executed no later statement.
+	for holder >= 0 && (r.Exited[r.Marks[holder].Goroutine] || r.findLatest(holder, r.now) != holder) {
 		holder = r.findOnServer(holder, is[*ast.SendStmt])
 	}
 	return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last),

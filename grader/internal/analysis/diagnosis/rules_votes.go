@@ -204,7 +204,7 @@ var secondVote = &rule{
 
 // trackVote finds out what happened to a vote that s granted. It examines votedFor between the indexes `from` and `to`
 // of the execution trace. `recorded` reports whether the vote was stored in votedFor. `cleared` is the index at which
-// the server then set votedFor to a negative value, or -1 if it didn't. A restart doesn't count as clearing.
+// the server then set votedFor to a negative value, or -1 if it didn't. A restart or a higher term doesn't count.
 func (r *replay) trackVote(s *server, vote *call, from, to int) (recorded bool, cleared int) {
 	isVote := func(h version) bool { return h.Element(0) == int64(vote.From) }
 	history := r.Versions(s.id, r.Named.Vote, to)
@@ -218,7 +218,8 @@ func (r *replay) trackVote(s *server, vote *call, from, to int) (recorded bool, 
 	if i < 0 || i+1 == len(history) {
 		return i >= 0, -1
 	}
-	if next := history[i+1]; next.Element(0) < 0 && r.bootOf(next.At) < from {
+	next := history[i+1]
+	if next.Element(0) < 0 && r.bootOf(next.At) < from && r.Number(s.id, r.Term, r.StepEnd(next.At)) <= vote.term() {
 		return true, next.At
 	}
 	return true, -1
