@@ -46,7 +46,7 @@ type Options struct {
 // Failures adds explanations to the failures in res, which is the result of grading the program p.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
 	if o.Causes {
-		if err := grader.FindCauses(ctx, p, moveShownFailureFirst(res)); err != nil {
+		if err := findCauses(ctx, p, res); err != nil {
 			return err
 		}
 	}
