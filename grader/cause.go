@@ -159,11 +159,7 @@ func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 // source line, and the servers broke the same rules of Raft during their runs.
 func (t *TestResult) symptomKey() string {
 	f := t.Failure
-	key := []string{f.Property, f.Code}
-	if f.Kind == check.Budget && f.Code == "" && !f.Conclusion.IsZero() {
-		// A clerk that retries without end is blamed without a line. It isn't like other failures that lack a line.
-		key[1] = "explained"
-	}
+	key := []string{string(f.explainedProperty()), f.Code}
 	for _, step := range t.failingRun().WrongSteps {
 		key = append(key, string(step.Rule))
 	}
@@ -188,7 +184,7 @@ func (p *Program) needsServiceTrace(t *TestResult) bool {
 	if !inService || !p.lab.findsCauses() || f.Time == 0 || f.Unfinished {
 		return false
 	}
-	broken := check.Property(f.Property)
+	broken := f.explainedProperty()
 	return diagnosis.ExplainsService(broken) || (broken == check.ShardAssignment && test.Groups() > 1)
 }
 

@@ -34,13 +34,12 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 	}
 }
 
-func TestAFloodOfRetriesIsASymptomOfItsOwn(t *testing.T) {
-	key := func(conclusion string) string {
-		f := &Failure{Kind: check.Budget, Property: string(check.Work), Conclusion: i18n.Verbatim(conclusion)}
-		return (&TestResult{Failure: f}).symptomKey()
+func TestExhaustedWorkDuringAStallLooksLikeTheStall(t *testing.T) {
+	key := func(broken check.Property, stuck uint64) string {
+		return (&TestResult{Failure: &Failure{Property: string(broken), StuckOperation: stuck}}).symptomKey()
 	}
-	if key("30 requests") != key("45 requests") || key("30 requests") == key("") {
-		t.Errorf("got the keys %q, %q and %q", key("30 requests"), key("45 requests"), key(""))
+	if got := key(check.Work, 1); got != key(check.ClientProgress, 2) || got == key(check.Work, 0) {
+		t.Errorf("got the key %q", got)
 	}
 }
 

@@ -62,6 +62,12 @@ func (p *Program) newFailure(
 	f.Code = p.firstStudentLine(v.Stack)
 	f.Prints = events.Prints(v.Time, v.Server, v.Stack)
 	f.Ended = events.Ended(v.Server)
+	if stall := events.StallBehind(v, messages); stall != nil && p.lab.Lab.Hints != 0 {
+		// The verdict stays, but the rest explains the stall. The stack only shows who did the work for its retries.
+		v = stall
+		f.Code, f.Stack = "", ""
+		f.addKeyEvidence(stall.Message)
+	}
 	if v.OperationID != 0 {
 		f.StuckOperation, f.StuckSince = v.OperationID, events.LastDisturbance(v.OperationID)
 	}
@@ -74,7 +80,7 @@ func (p *Program) newFailure(
 			c = p.examineSource(t, v, events, messages, x)
 			f.EvidenceWithLines = events.DescribePauses(v, p.firstStudentLine)
 			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
-			if f.Kind == check.Liveness && !diagnosis.IsUnwritten(c) {
+			if f.explainedKind() == check.Liveness && !diagnosis.IsUnwritten(c) {
 				p.addWaits(f, x.Stuck, out.Dumps)
 			}
 			if f.isDeadlock() && !diagnosis.IsUnwritten(c) {
@@ -96,10 +102,6 @@ func (p *Program) newFailure(
 		x.Evidence = slices.Compact(x.Evidence) // several servers may report the same loop
 	}
 
-	if x.StackMisleads {
-		f.Code, f.Stack = "", ""
-	}
-
 	p.fillFailure(f, x, c)
 	if !out.DecodeError.IsZero() {
 		f.addKeyEvidence(out.DecodeError)
@@ -111,6 +113,23 @@ func (p *Program) newFailure(
 		f.Servers = t.Servers
 	}
 	return f, x.Missing
+}
+
+// explainedProperty returns the property that f's explanation is about. That is f.Property, unless a service used up
+// its work budget during a stall.
+func (f *Failure) explainedProperty() check.Property {
+	if f.Property == string(check.Work) && f.StuckOperation != 0 {
+		return check.ClientProgress
+	}
+	return check.Property(f.Property)
+}
+
+// explainedKind returns the kind of failure that f's explanation is about.
+func (f *Failure) explainedKind() check.Kind {
+	if f.explainedProperty() == check.ClientProgress {
+		return check.Liveness
+	}
+	return f.Kind
 }
 
 // addKeyEvidence adds an observation that even the shortest report must show.
@@ -199,7 +218,7 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 
 	// Start with the default hints for the violated property. A lab about a service (Service.Model is set) may replace
 	// them with the more specific hints in x.Advice.
-	general := p.lab.hints[f.Property].Hints
+	general := p.lab.hints[string(f.explainedProperty())].Hints
 	switch {
 	case p.lab.Service.Model == "":
 	case x == nil: // an earlier call already chose the hints for this run

@@ -5,7 +5,6 @@ package grader
 import (
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
@@ -41,7 +40,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	}
 
 	symptom := diagnosis.ServiceSymptom{
-		Property: check.Property(f.Property), History: f.History, Servers: test.Servers, Groups: test.Groups(),
+		Property: f.explainedProperty(), History: f.History, Servers: test.Servers, Groups: test.Groups(),
 		OnReference: t.program.edition.OnReference,
 	}
 	// If Raft breaks its rules, even a correct service has rows that would be marked.

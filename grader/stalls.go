@@ -31,7 +31,7 @@ const pathLines = 25
 // goroutines are blocked. The map `dumps` holds the goroutine stacks, by server ID.
 func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]string) {
 	sources := p.Sources()
-	if p.lab.Service.Model != "" && f.Property == string(check.ClientProgress) {
+	if p.lab.Service.Model != "" && f.explainedProperty() == check.ClientProgress {
 		sources = slices.DeleteFunc(slices.Clone(sources), isRaft)
 	}
 	if len(sources) == 0 {
@@ -47,10 +47,6 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 	}
 	if stuck.ClientFirst {
 		slices.Reverse(f.Activity)
-	}
-	if stuck.Leader != nil {
-		waits := activity.Waits(parseSources(sources), dumps[*stuck.Leader])
-		f.Activity = append(f.Activity, Activity{Node: *stuck.Leader, Peer: -1, Since: stuck.Since, Waits: waits})
 	}
 	f.markIdleWaits()
 }
@@ -79,8 +75,9 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 		// code path ran.
 		return
 	}
+
 	if t.service {
-		t.addMissedResult(f, trace)
+		t.addStuckHandler(f, test, trace)
 	}
 
 	room := pathLines
@@ -104,13 +101,14 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 	f.markIdleWaits()
 }
 
-// addMissedResult sets the cause of f if the stuck server applied an entry whose Submit still waits. That says more
-// than a cause that only lists the lines at which the client and the server wait.
-func (t *tracer) addMissedResult(f *Failure, trace *exectrace.Trace) {
-	if f.Activity == nil || f.isDeadlock() || (f.Cause != nil && !f.Cause.What.IsZero()) {
+// addStuckHandler sets the cause of f if the trace shows why a handler on the stuck server still waits. That says more
+// than a cause that only lists the lines at which the client waits.
+func (t *tracer) addStuckHandler(f *Failure, test *script.Test, trace *exectrace.Trace) {
+	if f.Activity == nil || trace.Full || f.isDeadlock() || (f.Cause != nil && !f.Cause.What.IsZero()) {
 		return
 	}
-	if c := diagnosis.FindMissedResult(trace, f.Activity[0].Node); c != nil {
+	s := diagnosis.ServiceSymptom{Servers: test.Servers, Groups: test.Groups(), OnReference: t.program.edition.OnReference}
+	if c := diagnosis.FindStuckHandler(trace, f.Activity[0], s); c != nil {
 		t.program.fillFailure(f, nil, c)
 	}
 }

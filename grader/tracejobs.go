@@ -148,8 +148,9 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 		}
 
 		jobs = append(jobs, traceJob{
-			test: test, run: &result.Runs[run], until: t.traceEnd(f, test), failure: f, stacks: f.Kind == check.Liveness,
-			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
+			test: test, run: &result.Runs[run], until: t.traceEnd(f, test), failure: f,
+			stacks: f.explainedKind() == check.Liveness,
+			limit:  func(spent int) int { return costLimit(f.explainedKind(), test.Groups(), i, symptoms, spent) },
 			analyze: func(trace *exectrace.Trace) {
 				if t.service {
 					t.explainService(result, test, trace)
@@ -160,7 +161,7 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 				if t.traceEnd(f, test) == f.Time && !t.showsShard(result) {
 					t.addPaths(f, test, trace)
 				} else {
-					t.addMissedResult(f, trace)
+					t.addStuckHandler(f, test, trace)
 				}
 			},
 		})

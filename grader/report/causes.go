@@ -75,9 +75,11 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	}
 	for _, l := range lines {
 		note := r.localize(l.Role)
-		if f.Property == string(check.NoPanic) && l.Function != "" && !hasWrongStep(f) {
-			// These lines replace the panic's stack, so they must name its functions.
-			note += fmt.Sprintf(r.msg.inFrame, sanitize(l.Function))
+		// The lines that replace a panic's stack must name its functions. So must those of a service, whose sentences
+		// don't tell whether a line is in a handler, the applier or a clerk.
+		replacesStack := f.Property == string(check.NoPanic) && !hasWrongStep(f)
+		if l.Function != "" && !f.Unfinished && (replacesStack || (d.compact && !strings.Contains(note, l.Function))) {
+			note = strings.TrimLeft(note+fmt.Sprintf(r.msg.inFrame, sanitize(l.Function)), ",， ")
 		}
 		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), note, d.roles)
 	}
@@ -98,7 +100,12 @@ func withoutLinesInPaths(f *grader.Failure, lines []diagnosis.Line) []diagnosis.
 // FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run.
 func (r *Report) FirstCause(t *grader.TestResult) {
 	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
-	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
+	if isInService(t.Failure) {
+		// A service's source lines mean little without the history, which the report will show.
+		r.writeText("  ", r.describeFailureAndPlace(t), r.style.plain)
+		return
+	}
+	if !hasSentence(t.Failure) {
 		r.writeText("  ", r.formatMessage(t.Failure), r.style.plain)
 	}
 

@@ -82,15 +82,19 @@ func (l *failureList) require(t *grader.TestResult) {
 	}
 }
 
-// writeFailureList writes how many tests failed, and names them. It describes d.others causes.
-func (r *Report) writeFailureList(res *grader.Result, l failureList, d detail) {
+// writeFailureCount writes how many tests failed.
+func (r *Report) writeFailureCount(res *grader.Result) {
 	title := fmt.Sprintf(r.msg.testsFailed, len(failingTests(res)), countTests(res.Parts...).ran)
-	if first := failedFirstTest(res); first != nil && r.opts.WholeParts {
+	if first := failedFirstTest(res); first != nil && first.Max > 0 && r.opts.WholeParts {
 		title += fmt.Sprintf(r.msg.evenFirst, sanitize(fullName(first)))
 	}
 	r.printf("\n")
 	r.writeText("  ", title, r.style.bold)
+}
 
+// writeFailureList writes how many tests failed, and names them. It describes d.others causes.
+func (r *Report) writeFailureList(res *grader.Result, l failureList, d detail) {
+	r.writeFailureCount(res)
 	groups := slices.Clone(l.groups)
 	if !d.similar {
 		for i, tests := range groups {
@@ -161,7 +165,7 @@ func (r *Report) joinNames(res *grader.Result, tests []*grader.TestResult, head 
 func (r *Report) describeFailureAndPlace(t *grader.TestResult) string {
 	f := t.Failure
 	text := r.formatMessage(f)
-	if f.Cause != nil && !f.Cause.What.IsZero() {
+	if hasSentence(f) {
 		text = r.localize(f.Cause.What)
 	}
 

@@ -159,7 +159,7 @@ func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
 		f := test.Failure
 		f.Kind, f.Property = check.Budget, string(check.Work)
 		if i > 0 {
-			f.Cause, f.Conclusion = nil, i18n.Verbatim("A leader answered 40 requests for a single Get.")
+			f.Cause, f.StuckOperation = nil, 1
 		}
 	}
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/internal/wording"
 )
 
@@ -78,14 +79,15 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
 
-	// A failure that points to a source line is a better starting point for the student. Move such a failure to the
-	// front of each group. Afterward, move such a group to the front, if it belongs to the lab's first failing part.
-	hasPlace := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
+	// A failure that points to the student's code is a better starting point. Move such a failure to the front of each
+	// group. Afterward, move such a group to the front, if it belongs to the lab's first failing part.
+	hasPlace := func(t *grader.TestResult) bool { return pointsToCode(t.Failure) }
 	for _, g := range groups {
 		if g[0].Failure.Unfinished {
 			// A failure due to unwritten code tells the student what to write, even without a source position.
 			continue
 		}
+		moveToFront(g, func(t *grader.TestResult) bool { return !isServiceOverworked(t.Failure) })
 		moveToFront(g, hasPlace)
 		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) {
 			// A safety violation shows the mistake more directly than a later panic does.
@@ -95,6 +97,11 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 		}
 	}
 	moveToFront(groups, func(g []*grader.TestResult) bool { return hasPlace(g[0]) && g[0].Part == failing[0].Part })
+
+	// A stalled service keeps retrying, which can use up the work budget of another test, even in an earlier part.
+	if len(groups) > 0 && isServiceOverworked(groups[0][0].Failure) {
+		moveToFront(groups, func(g []*grader.TestResult) bool { return symptom(g[0].Failure) == string(check.ClientProgress) })
+	}
 
 	// In the first part that fails, missing code matters more than anything else.
 	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
@@ -114,6 +121,17 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	}
 
 	return moveCausesBeforeFaults(groups)
+}
+
+// pointsToCode reports whether the explanation of f tells the student where to look. The line at which a service ran out
+// of work doesn't count, because it is usually in a correct Raft.
+func pointsToCode(f *grader.Failure) bool {
+	return !isServiceOverworked(f) && (Place(f) != "" || f.KeyHistory != nil || diagnosis.IsSilentRaft(f.Cause))
+}
+
+// isServiceOverworked reports whether a service used up its work budget, although it lacks no code.
+func isServiceOverworked(f *grader.Failure) bool {
+	return isInService(f) && f.Property == string(check.Work) && !f.Unfinished
 }
 
 // moveToFront finds the first element for which the function ok returns true, and moves it to the front of the list.
@@ -152,9 +170,8 @@ func Reason(f *grader.Failure) string {
 // symptom returns the grouping key for a failure whose cause is unknown. It ignores the failure's message, so that
 // rewording a message can't change the groups.
 func symptom(f *grader.Failure) string {
-	if f.Property == string(check.Work) && f.Code == "" && !f.Conclusion.IsZero() {
-		// A clerk that retries without end is blamed without a line. It isn't like other code that computes too much.
-		return f.Property + " of a clerk"
+	if f.StuckOperation != 0 {
+		return string(check.ClientProgress) // even if the work budget ran out before the operation timed out
 	}
 	return f.Property
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 )
 
@@ -195,7 +196,12 @@ func (r *Report) failedHeadline(res *grader.Result) string {
 	if c := countTests(res.Parts...); c.skipped > 0 {
 		return fmt.Sprintf(r.msg.stopped, c.ran, c.ran+c.skipped)
 	}
-	return fmt.Sprintf(r.msg.someFailed, formatNumber(res.Points), formatNumber(res.Max))
+	headline := fmt.Sprintf(r.msg.someFailed, formatNumber(res.Points), formatNumber(res.Max))
+	failed := failingTests(res)
+	if failed != nil && !slices.ContainsFunc(failed, func(t *grader.TestResult) bool { return t.Max > 0 }) {
+		headline += fmt.Sprintf(r.msg.inParentheses, r.localize(i18n.New("only tests without points failed", "只有不计分的测试失败")))
+	}
+	return headline
 }
 
 // writePostponedTests writes how many tests of each part were skipped because they need code from a later part.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // screenLines is the target length of a summary, in lines.
@@ -55,6 +54,7 @@ type detail struct {
 	keyHistory   bool // show the history of the failing key, which replaces the timeline
 	debugCommand bool // suggest a debugger command
 	roles        bool // annotate each source line of the cause, even if that takes an extra line
+	compact      bool // omit the name of the failed check, and the heading of the evidence
 
 	events int // the number of timeline events to show from Failure.Steps
 	hints  int // the number of hints to show
@@ -68,7 +68,7 @@ func (d detail) withRoomForPaths(f *grader.Failure) detail {
 	d.events = 0
 	d.keyHistory = false
 	d.variables = false
-	if hasReason := f.Cause != nil && !f.Cause.What.IsZero(); hasReason || len(f.History) > 0 {
+	if hasSentence(f) || len(f.History) > 0 {
 		d.difference = false
 	}
 	return d
@@ -172,9 +172,6 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 		// The history shows the operations and the variables that matter.
 		d.variables = false
 		d.difference = len(f.History) == 0 && f.Kind != check.Liveness
-		if diagnosis.IsMark(f.Cause) && !d.paths {
-			d.lines = 0 // the marked row has the same lines
-		}
 	}
 	return d
 }
@@ -196,6 +193,10 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	}
 	list := newFailureList(res, groups)
 	f := r.withRelevantEvents(groups[0][0].Failure)
+	if isInService(f) && !isStored(res) {
+		r.writeServiceSummary(res, list)
+		return
+	}
 
 	// Measure the length without the sections that are added afterwards.
 	draft := *r
@@ -324,6 +325,10 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	f := r.withRelevantEvents(t.Failure)
 
 	r.writeFailureHeading(t)
+	if d.keyHistory {
+		f.Cause = causeBesideHistory(f)
+		d.lines = min(d.lines, len(causeLines(f)))
+	}
 	r.writeBriefCause(f, d)
 	r.writeFollowingPanic(tests)
 	quoted := causeLines(f)[:d.lines]
@@ -339,6 +344,9 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	}
 	if d.paths {
 		r.writePaths(f)
+	}
+	if d.compact && d.paths {
+		f = withoutWaitsOfShownClients(f)
 	}
 	if d.waits {
 		r.writeWaits(f)
@@ -367,7 +375,7 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	if d.prints && !r.writeCausePrints(f) {
 		r.writeOutput(f, 4)
 	}
-	if d.evidence {
+	if d.evidence && !d.compact {
 		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
 		r.writeEvidence(f)
 	}
@@ -382,7 +390,11 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	fewer.writeHints(f)
 
 	r.printf("\n")
-	r.writeProperty(f)
+	if !d.compact {
+		r.writeProperty(f)
+	} else if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
+		r.writeText("  ", r.localize(f.Evidence[0]), r.style.plain)
+	}
 	if again := r.replayCommand(t); again != "" {
 		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
 	}

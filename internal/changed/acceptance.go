@@ -62,7 +62,7 @@ var acceptanceTable = []acceptanceRow{
 		explainers + ` grader/cause.go grader/report grader/services.go grader/tracejobs.go grader/tracer.go
 		grader/internal/analysis/shards grader/internal/source/callgraph internal/advice internal/wording`,
 		`advice backward_slice causes evidence explanations false_sentences keyhistory next order origins pauses
-		sentences stalls state statements unfinished unwritten`,
+		handlers sentences stalls state statements unfinished unwritten`,
 	},
 	{"grader/debug grader/stalls.go", "next stalls"},
 	{"grader/recorder.go grader/recording.go grader/variables.go", "evidence recording state"},

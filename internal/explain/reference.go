@@ -46,7 +46,7 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		}
 		if out.Failure != nil {
 			return []i18n.Text{i18n.Sprintf(
-				"Your service also fails this test on the reference Raft (%s), so check the service first.",
+				"This test also fails on the reference Raft (%s), so check the service first.",
 				"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", out.Failure.Property)}
 		}
 		fuel += out.Run.Fuel
@@ -54,13 +54,15 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 
 	// All runs passed, but that doesn't prove the service correct: the reference Raft has different timing, so a rare
 	// bug may not show. Blame the student's Raft only if it was also stuck in the original failing run.
-	if f.Cause == nil || f.Cause.Rule != "raft-silent" {
+	if !isRaftSilent(f) {
 		return nil
 	}
 	return []i18n.Text{i18n.Sprintf(
 		"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
 		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", passed)}
 }
+
+func isRaftSilent(f *grader.Failure) bool { return f.Cause != nil && f.Cause.Rule == "raft-silent" }
 
 // serviceRules lists the diagnosis rules that prove a bug in the service. A bug in Raft alone cannot trigger these
 // rules.
@@ -81,6 +83,9 @@ func showsWrongStep(t *grader.TestResult) bool {
 
 // mayBeRaftOrService reports whether a bug in either Raft or the service could explain the failure.
 func mayBeRaftOrService(f *grader.Failure) bool {
+	if isRaftSilent(f) {
+		return true // also in a test of package rsm, which has no clients
+	}
 	return f.Servers > 1 && !f.Unfinished && slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,
 	}, check.Property(f.Property))

@@ -62,7 +62,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		// In the next two cases, the servers' variables are right.
 		{"clerk-changes-the-error", "kvsrv", "basic/answers", 1, "", []string{`ErrVersion`, `Err:"ErrNoKey"`}},
 		{"submit-registers-late", "shardkv", "shards/group_crashes", 2, "", []string{
-			`Submit never wakes up`, `rsm\.go:\d+`, `History of shard`,
+			`Submit never gets the result`, `rsm\.go:\d+`, `History of shard`,
 		}},
 	} {
 		t.Run(c.program, func(t *testing.T) {

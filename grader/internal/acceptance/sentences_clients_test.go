@@ -107,20 +107,37 @@ func (c *claim) receivedReplies(o *clientCall) (replies []*rpcMessage) {
 	return replies
 }
 
-// requireDeposedSubmit requires a call of Submit on c.server that meets three conditions: the server is the leader at
-// the call, it later stops being the leader, and match(end) is true. Here, `end` is the event in which Submit returns,
-// or nil if it never returns.
-func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
-	states := c.eventsOf(c.server, sim.RecObserve)
-	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(call *runEvent) bool {
-		before := findLast(states, func(e *runEvent) bool { return e.position < call.position })
-		if (call.Name != "append" && call.Name != "get") || before == nil || before.Status.Role != sim.Leader {
-			return false
+// requireRequest requires that c.server got a request from a client, or a call of Submit, for which `match` is true.
+// `end` is the event in which the server answers, or nil if it never does.
+func (c *claim) requireRequest(what string, match func(begin, end *runEvent) bool) {
+	for _, e := range c.eventsOf(c.server, sim.RecRequest) {
+		if (e.Name == "append" || e.Name == "get") && match(e, c.answerTo(e)) {
+			return
 		}
-		return match(c.answerTo(call)) && slices.ContainsFunc(states, func(e *runEvent) bool {
-			return e.position > call.position && e.Status.Role != sim.Leader
-		})
-	}), "the server stops leading during such a Submit")
+	}
+	sends := c.eventsOf(c.server, sim.RecSend)
+	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
+		return e.Peer >= c.servers && match(e, findFirst(sends, func(reply *runEvent) bool { return reply.Call == e.ID }))
+	}), "the server has a request that %s", what)
+}
+
+// leadsAt reports whether c.server is the leader at the given time.
+func (c *claim) leadsAt(t sim.Time) bool {
+	state := findLast(c.eventsOf(c.server, sim.RecObserve), func(e *runEvent) bool { return e.T <= t })
+	return state != nil && state.Status.Role == sim.Leader
+}
+
+// isDeposed reports whether c.server is the leader at the time `from`, and stops being the leader by the time `to`.
+func (c *claim) isDeposed(from, to sim.Time) bool {
+	return c.leadsAt(from) && slices.ContainsFunc(c.eventsOf(c.server, sim.RecObserve), func(e *runEvent) bool {
+		return from <= e.T && e.T <= to && e.Status.Role != sim.Leader
+	})
+}
+
+// requireWaitingLeader requires that c.server is the leader at c.time, and has a request that it never answers.
+func (c *claim) requireWaitingLeader() {
+	c.require(c.leadsAt(c.time), "the server is the leader")
+	c.requireRequest("it never answers", func(begin, end *runEvent) bool { return begin.T <= c.time && end == nil })
 }
 
 // evidentSentences are the report sentences for mistakes that the grader can see directly in the failing run, without
@@ -147,14 +164,6 @@ var evidentSentences = []causeSentence{
 				c.require(reply.field("Value").Text != strconv.Quote(texts[1]) || !sameVersion, "each reply differs")
 			}
 		}},
-	{"result-missed", "Server # calls Start in Submit, and the entry is applied, but Submit never wakes up.",
-		func(c *claim, _ int) {
-			c.require(slices.ContainsFunc(c.clientCalls(), func(o *clientCall) bool { return o.end == nil }) ||
-				slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(e *runEvent) bool { return c.answerTo(e) == nil }),
-				"an operation never returns")
-			state := findLast(c.eventsOf(c.server, sim.RecObserve), func(e *runEvent) bool { return e.T <= c.time })
-			c.require(state != nil && state.Status.Role == sim.Leader, "the server is the leader")
-		}},
 	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 		func(c *claim, client int) {
 			o := c.requireReturn(client, "Put", "ErrVersion")
@@ -167,14 +176,6 @@ var evidentSentences = []causeSentence{
 		}},
 	{"refusal-returned", "Client # returns NAME from NAME, instead of trying again.", func(c *claim, client int, err, name string) {
 		c.requireReturn(client, name, err)
-	}},
-	{"foreign-result", "Server # stops being the leader while Submit waits, and then Submit returns OK.", func(c *claim, _ int) {
-		c.requireDeposedSubmit(func(end *runEvent) bool {
-			return end != nil && end.T == c.time && bytes.Contains(end.Data, []byte("OK"))
-		})
-	}},
-	{"submit-waits", "Server # stops being the leader while Submit waits, and Submit keeps waiting.", func(c *claim, _ int) {
-		c.requireDeposedSubmit(func(end *runEvent) bool { return end == nil })
 	}},
 }
 
@@ -218,6 +219,28 @@ var clientSentences = []causeSentence{
 			}
 			c.require(len(commits) <= 1, "the commit index stays the same")
 		}},
+	{"raft-silent", "Server # calls Start in NAME and stays the leader, but Raft delivers nothing to its service in the last # s.",
+		func(c *claim, _ int, _ string, _ int) {
+			c.requireWaitingLeader()
+			c.require(!c.isDeposed(c.time, c.end), "it stays the leader")
+		}},
+	{"result-missed", "Server # calls Start in NAME, and Raft delivers the entry, but NAME never gets the result.",
+		func(c *claim, _ int, _, _ string) { c.requireWaitingLeader() }},
+	{"submit-waits", "Server # stops being the leader while NAME waits, and NAME keeps waiting.",
+		func(c *claim, _ int, _, _ string) {
+			c.requireWaitingLeader()
+			c.require(c.isDeposed(c.time, c.end), "it stops being the leader")
+		}},
+	{"foreign-result", "Server # stops being the leader while NAME waits, and then NAME still returns a result.",
+		func(c *claim, _ int, _, _ string) {
+			c.requireRequest("outlasts its leadership", func(begin, end *runEvent) bool {
+				return end != nil && end.T == c.time && c.isDeposed(begin.T, end.T)
+			})
+		}},
+	{"foreign-result", "On server #, NAME returns when another entry is applied, before Raft has delivered its own.",
+		func(c *claim, _ int, _ string) {
+			c.requireRequest("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
+		}},
 	{"no-reply", "Client # returns from NAME before any reply has arrived.",
 		func(c *claim, client int, name string) {
 			c.requireOperation(client, name, "returns at that time without a reply", func(o *clientCall) bool {
@@ -232,18 +255,6 @@ var clientSentences = []causeSentence{
 					return strings.Count(value, o.value) > 1
 				})
 			})
-		}},
-	{"values-differ", "Server # stores a value in NAME that conflicts with an earlier one on server #. " +
-		"Clients only append to this key, but neither value begins with the other.",
-		func(c *claim, _ int, field string, other int) {
-			c.requireDataField(field)
-			c.require(other < c.servers, "there is a server %d", other)
-			c.require(slices.ContainsFunc(c.clientCalls(), func(o *clientCall) bool {
-				return o.name == "append" && slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
-					m := findFirst(c.messages, func(m *rpcMessage) bool { return m.ID == e.ID })
-					return e.T <= c.time && bytes.Contains(m.Data, []byte(o.value))
-				})
-			}), "the server has received an Append")
 		}},
 	{"same-numbers", "Client # sends NAME with the same NAME and NAME as another operation, NAME of client #.",
 		func(c *claim, client int, name, a, b, otherName string, otherClient int) {

@@ -65,8 +65,8 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 
 	for _, s := range f.Steps {
 		m := eventRemarks.FindStringSubmatch(s.What.En)
-		judge(s.Time, m[2])
-		if !c.confirmsRemarks(s.Record, m[1], m[3] != "", m[4]) {
+		judge(s.Time, m[1])
+		if !c.confirmsRemarks(s.Record, m[2] != "", m[3]) {
 			wrong = append(wrong, fmt.Sprintf("the trace doesn't confirm the remarks in %q", s.What.En))
 		}
 	}
@@ -90,20 +90,18 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	return wrong
 }
 
-// eventRemarks splits the description of an event into four capture groups. All but the second are optional.
+// eventRemarks splits the description of an event into three capture groups. All but the first are optional.
 //
-//  1. A key whose shard moves to another replica group.
-//  2. The main sentence, such as "server 1 crashes".
-//  3. The remark ", which gets lost".
-//  4. The number in "similar calls: 3 more".
-var eventRemarks = regexp.MustCompile(`(?s)^(?:the key "(.*?)" leaves or enters a group: )?(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
+//  1. The main sentence, such as "server 1 crashes".
+//  2. The remark ", which gets lost".
+//  3. The number in "similar calls: 3 more".
+var eventRemarks = regexp.MustCompile(`(?s)^(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
 
 // confirmsRemarks checks what a failure's explanation claims about the message in c.records[record]:
 //
-//   - The message must contain the given key.
 //   - If `lost` is true, the message must never arrive.
 //   - The run must have at least `repeats` similar messages. This is a decimal number, or "" for none.
-func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeats string) bool {
+func (c *traceChecker) confirmsRemarks(record int, lost bool, repeats string) bool {
 	m := c.findSend(c.records[record].ID)
 	alike := 0
 	for _, r := range c.records {
@@ -115,7 +113,7 @@ func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeat
 		}
 	}
 	n, _ := strconv.Atoi(repeats)
-	return n <= alike && strings.Contains(string(m.Data), key)
+	return n <= alike
 }
 
 // A traceChecker checks the statements in a failure's explanation, such as "server 1 crashes", against the run's
@@ -214,6 +212,14 @@ func (c *traceChecker) grantsVote(r *sim.Record, term int) bool {
 func (c *traceChecker) hasApplied(server, index int) bool {
 	return c.hasRecord(sim.RecApply, server, func(r *sim.Record) bool { return int(r.Index) == index }) ||
 		c.hasRecord(sim.RecApplySnapshot, server, func(r *sim.Record) bool { return int(r.Index) >= index })
+}
+
+// acquires reports whether a client's Acquire returned the given number of milliseconds before the current statement.
+func (c *traceChecker) acquires(client, ms int) bool {
+	return c.hasRecord(sim.RecReturn, -1, func(r *sim.Record) bool {
+		isCall := func(call *sim.Record) bool { return call.ID == r.ID && call.Name == "acquire" }
+		return r.Peer == client && int((c.time-r.T)/sim.Millisecond) == ms && c.hasRecord(sim.RecInvoke, -1, isCall)
+	})
 }
 
 // isCut reports whether the link from one node to another is cut at the time of the failure.
@@ -342,6 +348,17 @@ var statements = []statement{
 	newStatement("N calls ANY", func(c *traceChecker) bool {
 		return c.hasRecord(sim.RecInvoke, -1, func(r *sim.Record) bool { return c.isNow(r) && r.Peer == c.number(0) })
 	}),
+	newStatement("N gets the lock", func(c *traceChecker) bool { return c.acquires(c.number(0), 0) }),
+	newStatement("N gets the lock, # ms after N", func(c *traceChecker) bool {
+		return c.acquires(c.number(0), 0) && c.acquires(c.number(2), c.number(1))
+	}),
+	newStatement("the clock of N differs from that of N by ANY ms", func(c *traceChecker) bool {
+		return c.hasRecord(sim.RecBoot, c.number(0), func(a *sim.Record) bool {
+			return c.hasRecord(sim.RecBoot, c.number(1), func(b *sim.Record) bool {
+				return int((sim.Time(a.Index)-sim.Time(b.Index))/sim.Millisecond) == c.number(2)
+			})
+		})
+	}),
 	newStatement("no RPC was sent", func(c *traceChecker) bool {
 		return !slices.ContainsFunc(c.records, func(r sim.Record) bool { return isCall(&r, "") })
 	}),
@@ -414,11 +431,14 @@ var statements = []statement{
 		return c.count(sim.RecReceive, c.number(2),
 			func(r *sim.Record) bool { return isReply(c.findSend(r.ID), c.words[3]) }) >= c.number(1)
 	}),
-	newStatement("So a leader answered # requests of N for a single ANY, which did not return.", func(c *traceChecker) bool {
-		return c.count(sim.RecReceive, c.number(1), func(*sim.Record) bool { return true }) >= c.number(0)
-	}),
 
 	// Items of Failure.Evidence.
+	newStatement("By then, ANY had been waiting for D.", func(c *traceChecker) bool {
+		return c.hasRecord(sim.RecInvoke, -1, func(call *sim.Record) bool {
+			returns := c.hasRecord(sim.RecReturn, -1, func(r *sim.Record) bool { return r.ID == call.ID })
+			return !returns && (c.end-call.T)/sim.Millisecond == c.duration(1)/sim.Millisecond
+		})
+	}),
 	newStatement("N printed: ANY", func(c *traceChecker) bool {
 		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool {
 			return strings.Contains(string(r.Data), c.words[1])

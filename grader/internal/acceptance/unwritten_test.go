@@ -308,7 +308,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 		{"clerk gives up", "kvsrv faults/retries", "Put", "gives up and returns ErrMaybe.*Requests sent: 2",
 			fromProgram("bugs-kvsrv/put-is-sent-twice")},
 		{"Submit registers late", "shardkv shards/group_crashes", "Submit",
-			"the entry is applied, but Submit never wakes up.*before it has registered", fromProgram("submit-registers-late")},
+			"Raft delivers the entry, but Submit never gets the result.*before it has registered", fromProgram("submit-registers-late")},
 		{"Submit gives up", "kvraft rsm/leader_partition reference", "", "In all other cases it keeps waiting",
 			fromProgram("rsm-gives-up-early")},
 		{"shard arrives empty", "shardkv shards/group_crashes reference", "", "last copy.*check that it stored it",

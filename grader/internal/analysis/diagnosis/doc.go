@@ -54,25 +54,23 @@
 // A service, such as a key/value store, runs on top of Raft. Its client library is called a clerk.
 //
 // Some mistakes are visible without an execution trace, and [FailedRun.Evident] reports them: a clerk's result that
-// its replies don't support, a clerk that returned ErrWrongLeader, or a Submit that missed a change of leader.
-// [FailedRun.FitHints] replaces default hints that don't fit the run, such as hints about clerks in a test without any.
-// [FindMissedResult] reads the trace of a stuck server, and finds a Submit that still waits for an applied entry.
+// its replies don't support, or a clerk that returned ErrWrongLeader. [FailedRun.FitHints] replaces default hints that
+// don't fit the run, such as hints about clerks in a test without any.
 //
-// Other failures need an execution trace. These failures appear in the results that clients get, so the trace covers
-// the service, the clerks and the lock clients, but not Raft. Instead of variables, it records each change in the
-// service's maps. [FindInService] returns the first of the following causes that it finds:
+// Other failures need an execution trace of the service and its clients, without Raft. It holds each server's whole
+// state, from which package keyhistory builds the history of the failing key. That history is the main explanation.
+// [FindInService] adds the first of the following causes that it finds:
 //
 //  1. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
 //     seconds. The reference Raft never counts as stuck.
-//  2. The service does something forbidden: a clerk returns without a reply, a restart skips the snapshot, a snapshot
-//     restores a value that no server had, an Append is applied twice, or two values of a key conflict.
-//  3. A wrong result has a suspicious source: two operations carry the same IDs, or a server replies without waiting
-//     for Raft. A correct service may do that too, so only the operations in the failure are examined.
+//  2. The service does something forbidden: a clerk returns without a reply, the history has a forbidden step, or an
+//     Append is applied twice.
+//  3. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without waiting
+//     for its entry. A correct service may do that too, so only the operations in the failure are examined.
 //  4. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.
 //
-// Wrong shard assignments and exceeded budgets get no source lines, and other failures of a sharded service rarely get
-// any. If a program's first failure needs a trace of Raft, as a deadlock does, the grader records no trace of the
-// service.
+// In a stall, [FindStuckHandler] then tells why a handler still waits. If a program's first failure needs a trace of
+// Raft, as a deadlock does, the grader records no trace of the service.
 //
 // # Adding a rule
 //

@@ -86,7 +86,7 @@ var replayRules = slices.Concat(wrongSteps, stalls)
 
 // ruleNamed returns the rule with the given name. For an unknown name, it returns a rule without topics or a hint.
 func ruleNamed(name string) *rule {
-	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed}) {
+	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed, submitWaits}) {
 		if r.name == name {
 			return r
 		}

@@ -1,8 +1,7 @@
 package diagnosis
 
 // This file detects mistakes that are evident from a service's operations and RPCs alone, without an execution trace.
-// These mistakes are in the clerk (the service's client library), or in Submit (the method of package rsm that passes
-// an operation to Raft and waits for the result). A try is one RPC of an operation.
+// These mistakes are in the clerk (the service's client library). A try is one RPC of an operation.
 
 import (
 	"slices"
@@ -14,16 +13,8 @@ import (
 
 var (
 	refusalReturned = &rule{name: "refusal-returned"}
-	foreignResult   = &rule{name: "foreign-result", hint: i18n.New(
-		"A new leader can put another operation at the index that Start has returned. Give each Op a unique ID. If the Op "+
-			"that comes out of applyCh at that index has another one, Submit must return ErrWrongLeader.",
-		"新的领导者可能把另一个操作放到 Start 返回的索引上。给每个 Op 一个唯一的 ID。如果 applyCh 在该索引给出的 Op 的 ID 不同，Submit 必须返回 ErrWrongLeader。")}
-	submitWaits = &rule{name: "submit-waits", hint: i18n.New(
-		"After a change of leader, nothing may ever arrive at the index that Submit waits for. While it waits, check GetState "+
-			"regularly, and return ErrWrongLeader when the term has changed.",
-		"领导者变更后，Submit 等待的那个索引上可能永远不会有条目到来。等待期间要定期检查 GetState，任期变了就返回 ErrWrongLeader。")}
 
-	evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned, foreignResult, submitWaits}
+	evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned}
 )
 
 // Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise. It
@@ -31,7 +22,7 @@ var (
 func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	switch {
 	case r.testsRSM():
-		return r.findDeposedSubmit(x)
+		return nil
 	case r.violates(check.ClientProgress):
 		return r.findClerkResult(x)
 	case !r.hasWrongAnswer():
@@ -72,34 +63,4 @@ func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 		o.Node-r.Servers, o.Err, o.Name)
 	cause.addLines(r.showReturns(clerk, o, false))
 	return cause
-}
-
-// findDeposedSubmit looks for a call of Submit during which the server lost its leadership, and which then wrongly
-// returned OK or never returned.
-func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
-	v := r.Violation
-	for _, o := range r.operationsNamed("Submit") {
-		if !o.Deposed || (v.Server >= 0 && o.Node != v.Server) {
-			continue
-		}
-
-		var cause *Cause
-		switch {
-		case o.End == v.Time && o.Err == "OK" && r.violates(check.CommitWithoutMajority, check.Linearizability):
-			cause = newCause(foreignResult, kindAnswer, v.Time, o.Node)
-			cause.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and then Submit returns OK.",
-				"Submit 等待期间，服务器 %d 不再是领导者，之后 Submit 却返回了 OK。", o.Node)
-			cause.addLines(r.showSignatures(slices.Concat(r.rsm.Named("Submit"), applyReaders(r.rsm)), i18n.Text{}))
-		case !o.Returned() && o.Node == v.Server && r.violates(check.ClientProgress):
-			cause = newCause(submitWaits, kindStall, v.Time, o.Node)
-			cause.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and Submit keeps waiting.",
-				"Submit 等待期间，服务器 %d 不再是领导者，而 Submit 仍在等待。", o.Node)
-			cause.addLines(r.showSignatures(r.rsm.Named("Submit"), i18n.Text{}))
-		default:
-			continue
-		}
-		x.Steps = r.Timeline.Follow(v, r.Messages, o)
-		return cause
-	}
-	return nil
 }

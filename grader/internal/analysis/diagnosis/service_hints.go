@@ -22,12 +22,9 @@ import (
 // FitHints stores more specific hints in x.Advice if the default hints for the violated property don't suit this run.
 func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
-	flood, unsure := r.floodingOperation(), r.panicAfterRepeatedPut()
+	unsure := r.panicAfterRepeatedPut()
 	switch {
 	case !x.First.IsZero(): // x.First is a hint about a warning from labgob, which takes priority
-	case flood != nil:
-		r.showFlood(x, flood)
-		hints = []i18n.Text{hintEndlessRetries}
 	case unsure != nil:
 		x.Steps = r.Timeline.Follow(r.Violation, r.Messages, unsure, unsure.Tries[len(unsure.Tries)-2:]...)
 		hints = []i18n.Text{hintLockMaybe}
@@ -50,48 +47,10 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	default:
 		hints = r.keyHints()
 	}
-	if r.hasWrongAnswer() && r.hasErrMaybe() && r.group == nil && r.restartedFromSnapshot() {
-		r.showRestart(x)
-	}
 	if hints != nil {
 		x.Advice = hints
 		x.Method = ""
 	}
-}
-
-// minFlood is the number of answered requests from which a single operation counts as a flood. A correct clerk needs
-// about one for each change of leader.
-const minFlood = 30
-
-// answeredByLeader returns the RPCs of o for its key that a leader has answered with a result. After any other reply, a
-// correct clerk retries too: for as long as the shard moves, or as a leader without a majority keeps timing out.
-func (r *FailedRun) answeredByLeader(o *operation) []*timeline.Try {
-	return slices.DeleteFunc(r.triesForKey(o), func(t *timeline.Try) bool {
-		return !t.AtLeader || !t.Heard || !t.HasResult()
-	})
-}
-
-// floodingOperation applies to a run that used up its computation. It returns a Get, Put or Append that its clerk keeps
-// sending although a leader answers, or nil. Raft then does most of the work, but is not at fault.
-func (r *FailedRun) floodingOperation() *operation {
-	if !r.violates(check.Work) {
-		return nil
-	}
-	for _, o := range r.operationsNamed(keyOperations...) {
-		if !o.Returned() && len(r.answeredByLeader(o)) >= minFlood {
-			return o
-		}
-	}
-	return nil
-}
-
-// showFlood makes x show the last answered request of the flooding operation o.
-func (r *FailedRun) showFlood(x *timeline.Explanation, o *operation) {
-	answered := r.answeredByLeader(o)
-	x.Steps = r.Timeline.Follow(r.Violation, r.Messages, o, answered[len(answered)-1])
-	x.StackMisleads = true
-	x.Conclusion = i18n.Sprintf("So a leader answered %d requests of client %d for a single %s, which did not return.",
-		"可见客户端 %[2]d 的一次 %[3]s 已有 %[1]d 个请求得到领导者的回复，却仍未返回。", len(answered), o.Node-r.Servers, o.Name)
 }
 
 // clerkFrame matches a method of a clerk in a stack.
@@ -120,10 +79,6 @@ var raftFrame = regexp.MustCompile(`\b(` + strings.Join(courseyear.Folders("raft
 // stoppedInRaft reports whether the stack trace of a panic or a deadlock involves the student's Raft.
 func (r *FailedRun) stoppedInRaft() bool {
 	return r.raft != nil && raftFrame.MatchString(r.Violation.Stack)
-}
-
-func (r *FailedRun) restartedFromSnapshot() bool {
-	return r.Restart != nil && r.sawPart(timeline.Compaction)
 }
 
 // refusesEveryPut reports whether the run made no progress because a client's Puts kept failing, and not because a
@@ -177,8 +132,6 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintKnownLeader}
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}
-	case r.violates(check.ShardAssignment) && r.gaveUpChange():
-		return []i18n.Text{hintWaitForGroup}
 	case r.violates(check.ShardAssignment):
 		return []i18n.Text{hintCurrentConfiguration}
 	case stalled && o != nil && !o.Returned():
@@ -189,46 +142,28 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return nil
 	}
 
-	if hints := r.resultHints(); hints != nil {
-		return hints
-	}
 	if r.configChanges() != nil {
-		return []i18n.Text{hintFollowShard}
+		return r.resultHints()
 	}
 	return r.keyHints()
 }
 
-// minRepeats is how often the last RPCs of a stuck operation must have the same outcome to count as evidence.
-const minRepeats = 10
-
-// stuckShardHints returns a hint if the last RPCs of the stuck operation o show why it is stuck, and otherwise nil.
+// stuckShardHints returns a hint if the RPCs of the stuck operation o show that a step of the handout is missing, and
+// otherwise nil. The history of the shard tells who refuses o, and why.
 func (r *FailedRun) stuckShardHints(o *operation) []i18n.Text {
-	// A follower's refusal says nothing about its group, and the last RPC may still be in flight.
-	tries := slices.DeleteFunc(r.triesForKey(o), func(t *timeline.Try) bool { return t.Err() == "ErrWrongLeader" })
-	if len(tries) <= minRepeats {
+	const minRepeats = 10
+	tries := r.triesForKey(o)
+	if len(tries) <= minRepeats || o.Key == "" {
 		return nil
 	}
-	recent := tries[len(tries)-1-minRepeats : len(tries)-1]
-	refused := !slices.ContainsFunc(recent, func(t *timeline.Try) bool { return t.Err() != "ErrWrongGroup" })
-	// One server that is down is no sign that its group has left, so the followers must have been silent too.
-	unreachable := !slices.ContainsFunc(o.Tries[slices.Index(o.Tries, recent[0]):], func(t *timeline.Try) bool {
-		return t.Group == recent[0].Group && t.Arrived()
-	})
+	recent := tries[len(tries)-minRepeats:]
+	refused := slices.ContainsFunc(recent, func(t *timeline.Try) bool { return t.Err() == "ErrWrongGroup" })
 	neverServed := !slices.ContainsFunc(r.operationsNamed("Get", "Put"), (*operation).Returned)
-	keepsGroup := !leftGroup(o, recent[0])
 
 	switch {
-	case o.Name != "Get" && o.Name != "Put":
-		return nil
 	case refused && r.configChanges() == nil && neverServed:
 		return []i18n.Text{hintFirstGroup}
-	case refused && r.configChanges() == nil:
-		return nil
-	case refused && keepsGroup:
-		return []i18n.Text{hintQueryAgain}
-	case refused:
-		return []i18n.Text{hintWhoServes}
-	case unreachable && keepsGroup:
+	case !slices.ContainsFunc(recent, (*timeline.Try).Arrived) && !leftGroup(o, recent[0]):
 		return []i18n.Text{hintGroupGone}
 	}
 	return nil
@@ -237,23 +172,6 @@ func (r *FailedRun) stuckShardHints(o *operation) []i18n.Text {
 // allReturned reports whether no operation is in progress.
 func (r *FailedRun) allReturned() bool {
 	return !slices.ContainsFunc(r.Operations, func(o *operation) bool { return !o.Returned() })
-}
-
-// gaveUpChange reports whether the controller abandoned its last configuration change: the call returned, although its
-// last RPC to a replica group got no reply.
-func (r *FailedRun) gaveUpChange() bool {
-	changes := r.configChanges()
-	if changes == nil {
-		return false
-	}
-
-	last := changes[len(changes)-1]
-	for _, try := range slices.Backward(last.Tries) {
-		if try.Group > 0 {
-			return last.Returned() && !try.Heard
-		}
-	}
-	return false
 }
 
 // asksOneServer reports whether the run stalled because a clerk keeps asking a single server that doesn't lead.
@@ -348,10 +266,6 @@ var (
 		"Only the leader can answer. If a call fails or the server isn't the leader, the clerk asks the next server, in a "+
 			"loop, until it has an answer.",
 		"只有领导者才能回复。如果调用失败，或者那台服务器不是领导者，clerk 就换下一台，如此循环，直到得到回复。")
-	hintEndlessRetries = i18n.New(
-		"Each retry makes work for the servers. The reply above has a result, so compare it with the condition under "+
-			"which the clerk returns.",
-		"每次重试都会给服务器增加工作量。上面的回复里已经有结果，请把它与 clerk 返回的条件对照一下。")
 	hintSetErr = i18n.New(
 		"An empty error is not OK. The server sets Err in every reply, also if the operation succeeds, and the clerk returns it.",
 		"空的错误值不等于 OK。服务器要在每个回复里设置 Err（操作成功时也一样），clerk 再把它返回。")
@@ -391,10 +305,6 @@ var (
 	hintFirstGroup = i18n.New(
 		"Nobody installs the shards of the first configuration. The group shardcfg.Gid1 must serve all shards from its start.",
 		"第一个配置里的分片不会由谁来安装。shardcfg.Gid1 这个组必须从启动起就负责所有分片。")
-	hintWhoServes = i18n.New(
-		"The clerk reads the configuration again and again, but is still refused. The group that the current "+
-			"configuration names must serve the shard. Find the step at which the two began to disagree.",
-		"clerk 反复读取配置，却仍然被拒绝。当前配置指定的组必须负责这个分片。请找出两者从哪一步开始不一致。")
 	hintGroupGone = i18n.New(
 		"A group's clerk tries each of its servers. But a group that has left may never answer, so it gives up after a while, "+
 			"and the clerk of package shardkv reads the configuration again.",
@@ -404,16 +314,8 @@ var (
 			"completed exactly once, by whichever controller. Compare the stored configuration with the changes that the "+
 			"test asked for.",
 		"Query 必须返回最近一次完成的变更的配置。已经开始的变更必须恰好完成一次，由哪个控制器完成都可以。请把保存的配置与测试要求的变更对照一下。")
-	hintWaitForGroup = i18n.New(
-		"A group may be down for a while. ChangeConfigTo repeats each step until the group has done it, and gives up only if "+
-			"another controller has finished the change.",
-		"组可能会宕机一段时间。ChangeConfigTo 要重复每一步，直到该组完成；只有别的控制器已经完成了这次变更，它才放弃。")
 	hintQuickOperations = i18n.New(
 		"All operations have returned, but too slowly. A clerk should remember each group's leader, and sleep only after it "+
 			"has tried all servers. A group keeps serving its other shards while one of them moves.",
 		"所有操作都返回了，但是太慢。clerk 应当记住每个组的领导者，试过所有服务器之后才休眠。某个分片移动时，组要继续为其他分片提供服务。")
-	hintFollowShard = i18n.New(
-		"At any time, at most one group serves a shard, and it has every write to that shard. Follow the key's shard "+
-			"from the last correct answer, and find the step after which that is no longer true.",
-		"任何时刻，一个分片最多由一个组负责，而且该组拥有对这个分片的全部写入。请从最后一个正确的回复开始跟踪这个键所在的分片，找出从哪一步起不再如此。")
 )

@@ -32,8 +32,6 @@ var (
 	roleChannelSend = i18n.New("sends on a channel", "向 channel 发送")
 	roleReleases    = i18n.New("the last Release before it", "此前最后一次 Release")
 	roleMakes       = i18n.New("makes the lock", "创建锁")
-	roleClient      = i18n.New("the client's last recorded line", "客户端最后被记录的一行")
-	roleHandler     = i18n.New("the last recorded line of a handler that hasn't replied", "尚未回复的处理函数最后被记录的一行")
 )
 
 // findInOperation searches the statements that the client ran during operation o for the last one that `ok` accepts.
@@ -154,21 +152,6 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 		}
 	}
 	return nil
-}
-
-// showDivergence explains a write to a server's map that conflicts with another server's value. It returns the source
-// line of the write, and the lines at which the writing server had last handled a snapshot.
-func (r *serviceRun) showDivergence(change exectrace.Change) []Line {
-	w := r.findMapWrite(change)
-	snapshot := r.findOnServer(w, func(s *statement) bool {
-		return s.Uses("SnapshotIndex", "Snapshot") && s.Call("Snapshot") == nil
-	})
-	atStart := r.findOnServer(w, calling("ReadSnapshot"))
-	if snapshot < 0 && !slices.ContainsFunc(r.servers[change.Server].crashes, func(at int) bool { return at < change.At }) {
-		atStart = -1
-	}
-	return slices.Concat(r.showMapWrite(change), r.showAction(snapshot), r.show(roleDecodes, atStart),
-		r.show(roleCondition, r.findGuard(w)))
 }
 
 // mayBeCachedReply reports whether the RPC is a retry that the server may have answered with a stored result. It
@@ -303,8 +286,8 @@ func (r *serviceRun) showMakeLock(o *clientOp) []Line {
 	}))
 }
 
-// showStuckOperation returns the lines at which the client and the server of operation o are stuck at the end of the
-// run.
+// showStuckOperation returns the last condition that the client of operation o tested. The report's paths and waits
+// show the rest.
 func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 	last := r.findInOperation(o, isBranch)
 	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, last, o.includes))
@@ -313,44 +296,5 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 		return slices.Concat(decision, r.showRelease(o), reads, r.showMakeLock(o))
 	}
 
-	var server []Line
-	for _, rpc := range o.tries {
-		if rpc.answered >= 0 {
-			server = firstLines(1, r.showReplySource(rpc))
-		} else if rpc.arrived >= 0 {
-			server = append(r.show(roleHandler, r.findLatest(r.findHandler(rpc), len(r.Marks)-1)), r.showNextDelivery(rpc)...)
-		}
-	}
-	return slices.Concat(r.show(roleClient, r.findLatest(r.findOperationStart(o), len(r.Marks)-1)), server, decision)
-}
-
-// showNextDelivery finds the first message on applyCh after the RPC's handler called Start. It returns the last source
-// line that the service executed for that message.
-func (r *serviceRun) showNextDelivery(rpc *try) []Line {
-	start := r.findInGoroutine(r.findLatest(r.findHandler(rpc), len(r.Marks)-1), calling("Start"))
-	waits := r.findOnServer(start, r.isApplyReceive)
-	last := -1
-	for at := start; waits >= 0 && at < len(r.Marks); at++ {
-		switch s := r.Statement(at); {
-		case s == nil || r.Marks[at].Goroutine != r.Marks[waits].Goroutine:
-		case s.Function == r.Statement(waits).Function && s.Node.Pos() < r.Statement(waits).Node.Pos():
-			// A statement above the receive already belongs to the next iteration of the loop.
-		case !r.isApplyReceive(s):
-			last = at
-		case last >= 0:
-			return r.show(i18n.New("the last line for Raft's next message", "处理 Raft 下一条消息的最后一行"), last)
-		}
-	}
-	return nil
-}
-
-// findOperationStart returns the index in the execution trace at which the client starts to execute operation o, or
-// -1.
-func (r *serviceRun) findOperationStart(o *clientOp) int {
-	return r.findNext(o.node, o.begin, inFunction(o.name))
-}
-
-// findHandler returns the index in the execution trace at which the RPC's handler starts, or -1.
-func (r *serviceRun) findHandler(rpc *try) int {
-	return r.findNext(rpc.Peer, rpc.arrived, inHandlerOf(rpc.Record))
+	return decision
 }

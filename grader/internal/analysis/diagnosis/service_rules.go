@@ -10,19 +10,18 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
-var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules, []*rule{appliedTwice, valuesDiffer})
+var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules, []*rule{appliedTwice})
 
-// serviceRules lists all rules for services, in the order in which they are tried. The last six rules look for
+// serviceRules lists all rules for services, in the order in which they are tried. The last seven rules look for
 // behavior that a correct service can show too, so they examine only the client operations that are involved in the
 // failure.
 var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
-	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
+	[]*rule{sameNumbers, notStarted, notAwaited, foreignResult, lockTaken, answerSource, clientWaits})
 
 // A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
 type serviceContext struct {
@@ -89,6 +88,7 @@ var raftSilent = &rule{
 			return nil
 		}
 
+		start = r.findNext(int(r.Marks[start].Server), o.begin, calling("Start"))
 		return r.newFinding(start, i18n.Sprintf(
 			"Server %d calls Start, but Raft delivers nothing to its service in the last %d s. The same holds for all %d servers that client %d reaches.",
 			"服务器 %d 调用了 Start，但在最后 %d 秒里 Raft 没有向它的服务交付任何内容。客户端 %[4]d 联系到的 %[3]d 台服务器都是如此。",
@@ -136,7 +136,9 @@ var appliedTwice = &rule{
 			alsoWritesText := func(o *clientOp) bool {
 				return o != appends[change.Key][i] && o.key == change.Key && strings.Contains(o.value, added)
 			}
-			if !again || slices.ContainsFunc(r.operations, alsoWritesText) {
+			affects := func(o *clientOp) bool { return o.key == change.Key && o.end > change.At }
+			unrelated := r.suspects != nil && !slices.ContainsFunc(r.suspects, affects)
+			if !again || unrelated || slices.ContainsFunc(r.operations, alsoWritesText) {
 				continue
 			}
 
@@ -152,46 +154,6 @@ var appliedTwice = &rule{
 
 			return r.newFinding(change.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
 				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", change.Server, o.client, change.Field), r.showDuplicate(o, change))
-		}
-		return nil
-	},
-}
-
-// valuesDiffer detects replicas that diverge. If clients only append to a key, every shorter value of that key must be
-// a prefix of every longer value.
-var valuesDiffer = &rule{
-	name: "values-differ",
-	hint: i18n.New(
-		"All servers make the same changes in the same order. Change the state only when Raft delivers an entry or a "+
-			"snapshot, and compute the change from nothing but the entry and the state.",
-		"所有服务器都要按相同的顺序做相同的修改。只在 Raft 交付条目或快照时修改状态，而且修改只能由条目和状态决定。"),
-	checkService: func(r serviceContext) *finding {
-		longest := map[string]exectrace.Change{}
-		appends := map[string][]*clientOp{}
-		for _, change := range r.valueChanges() {
-			if _, ok := appends[change.Key]; !ok {
-				appends[change.Key] = r.distinctAppends(change.Key)
-			}
-
-			// change.New.Text is the longest string in the map entry. Check that this string really is the key's whole
-			// value. It could be another field, such as the writer's name, or just one piece of the value.
-			isValue := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
-				return strings.HasSuffix(change.New.Text, o.value)
-			})
-			inPieces := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
-				return strings.Contains(change.New.All, o.value) && !strings.Contains(change.New.Text, o.value)
-			})
-
-			switch other := longest[change.Key]; {
-			case !isValue, inPieces, strings.HasPrefix(other.New.Text, change.New.Text):
-			case strings.HasPrefix(change.New.Text, other.New.Text):
-				longest[change.Key] = change
-			default:
-				return r.newFinding(change.At, i18n.Sprintf(
-					"Server %d stores a value in %s that conflicts with an earlier one on server %d. Clients only append to this key, but neither value begins with the other.",
-					"服务器 %d 存入 %s 的值与服务器 %d 上更早的值冲突。客户端对这个键只做追加，但两个值都不是对方的前缀。",
-					change.Server, change.Field, other.Server), r.showDivergence(change))
-			}
 		}
 		return nil
 	},
@@ -277,7 +239,8 @@ var notAwaited = &rule{
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
 			c := o.answeredTry()
-			inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c)
+			answers := func(p *proposal) bool { return p.answered == c.answered }
+			inRaft := c != nil && !o.isLockOp() && slices.ContainsFunc(r.proposalsOf(c.Peer), answers)
 			if inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
 				return r.newFinding(c.answered,
 					i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
@@ -316,7 +279,7 @@ var answerSource = &rule{
 	},
 }
 
-// clientWaits shows the lines at which a stuck client and its server are waiting.
+// clientWaits shows the lines at which a stuck client decides to try again.
 var clientWaits = &rule{
 	name: "client-waits",
 	checkService: func(r serviceContext) *finding {
@@ -324,10 +287,6 @@ var clientWaits = &rule{
 		if o == nil || r.symptom.Groups > 1 {
 			return nil
 		}
-		at := r.findInOperation(o, anything)
-		if at < 0 {
-			return nil
-		}
-		return r.newFinding(at, i18n.Text{}, r.showStuckOperation(o))
+		return r.newFinding(o.begin, i18n.Text{}, r.showStuckOperation(o))
 	},
 }

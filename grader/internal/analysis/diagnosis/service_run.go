@@ -33,7 +33,7 @@ type ServiceSymptom struct {
 func ExplainsService(broken check.Property) bool {
 	return slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.MutualExclusion,
-		check.FencingToken, check.ClientProgress,
+		check.FencingToken, check.ClientProgress, check.CommitWithoutMajority,
 	}, broken)
 }
 
@@ -336,17 +336,6 @@ func (r *serviceRun) findIdleApplier(server, from, to int) int {
 // the execution trace, or -1.
 func (r *serviceRun) findStart(rpc *try) int {
 	return r.Last(rpc.Peer, rpc.arrived, rpc.answered, calling("Start"))
-}
-
-// wasAccepted reports whether Raft accepted a command while the server handled the RPC. It checks whether the server
-// saved its state after calling Start, because Start saves nothing if it refuses the command.
-func (r *serviceRun) wasAccepted(rpc *try) bool {
-	for at := r.findStart(rpc); 0 <= at && at < rpc.answered; at++ {
-		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == rpc.Peer {
-			return true
-		}
-	}
-	return false
 }
 
 // usesRaft reports whether the service calls Start anywhere.

@@ -8,13 +8,10 @@ package diagnosis
 // such positions, or -1 if they find nothing.
 
 import (
-	"bytes"
 	"fmt"
 	"go/ast"
 	"go/types"
-	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -58,8 +55,7 @@ func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
 
 		began := r.findRecord(sim.RecReceive, rec.Call)
 		code = r.findHandlerEnd(began, at)
-		changes = slices.Concat(r.formatChanges(at, began, at), r.formatKeyChange(rec, began, at),
-			r.formatReplyChanges(rec))
+		changes = slices.Concat(r.formatChanges(at, began, at), r.formatReplyChanges(rec))
 	case sim.RecReceive:
 		switch message := r.Record(r.findRecord(sim.RecSend, rec.ID)); {
 		case message == nil:
@@ -206,43 +202,10 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 		}
 		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
 		if w := r.findWriteOfChange(v, versions[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
-			text += " (" + path.Base(r.placeOf(w)) + ")"
+			text += " (" + r.placeOf(w) + ")"
 		}
 		texts = append(texts, text)
 		shown[v.List()] = true
 	}
 	return texts
-}
-
-// formatKeyChange is for key/value servers. It describes how the value of the requested key changed between the
-// request's arrival and its reply, as in S1.data["k"] "a"→"ab". Concurrent requests may have contributed to the
-// change.
-func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
-	quoteTail := func(s string) string {
-		const maxRunes = 20
-		if runes := []rune(s); len(runes) > maxRunes {
-			s = "…" + string(runes[len(runes)-maxRunes:])
-		}
-		return strconv.Quote(s)
-	}
-
-	call := r.Record(r.findRecord(sim.RecSend, reply.Call))
-	var total *exectrace.Change
-	for _, c := range r.Changes() {
-		meanwhile := call != nil && c.Server == reply.Node && from < c.At && c.At < to
-		switch {
-		case !meanwhile || c.Old.Text == c.New.Text:
-		case total != nil && total.Slot == c.Slot:
-			total.New = c.New
-		case total == nil && bytes.Contains(call.Data, append([]byte{byte(len(c.Key))}, c.Key...)):
-			// The request contains this key. gob encodes a string as its length, followed by its bytes.
-			total = &c
-		}
-	}
-
-	if total == nil {
-		return nil
-	}
-	return []string{fmt.Sprintf("S%d.%s[%s] %s→%s",
-		total.Server, total.Field, quoteTail(total.Key), quoteTail(total.Old.Text), quoteTail(total.New.Text))}
 }

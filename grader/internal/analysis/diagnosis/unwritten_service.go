@@ -460,8 +460,7 @@ func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	})
 	// Without snapshots, the run usually fails because the log is too large. But saving an ever-growing log can use up
 	// the allowed computation (check.Work) first.
-	// A clerk that retries without end fills the log too, and snapshots would not help it.
-	needed := r.violates(check.LogSize, check.Work) && r.floodingOperation() == nil
+	needed := r.violates(check.LogSize, check.Work)
 	if !needed || r.sawPart(timeline.Compaction) || takesSnapshot || pkg.Live().Matches(logSize) {
 		return nil
 	}

@@ -296,6 +296,7 @@ func TestAControllerWithItsOwnRPCForAPhase(t *testing.T) {
 
 // A clerk that never accepts a reply makes Raft do the work, and fills its log.
 func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
+	const minFlood = 30
 	for _, c := range []struct {
 		answers int
 		err     string
@@ -322,17 +323,19 @@ func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
 			watch(sim.Record{Kind: sim.RecSend, Peer: 3, ID: reply, Call: request, Term: uint64(sim.MsgReply), Name: "KV.Put", Data: data})
 			watch(sim.Record{Kind: sim.RecReceive, Node: 3, ID: reply})
 		}
+		v := &check.Violation{Property: check.Work, Server: -1}
+		if stall := events.StallBehind(v, timeline.NewMessages(nil)); stall != nil {
+			v = stall
+		}
 		r := NewFailedRun(Setting{
-			Violation: &check.Violation{Property: check.Work, Server: -1}, Timeline: events, Messages: timeline.NewMessages(nil),
+			Violation: v, Timeline: events, Messages: timeline.NewMessages(nil),
 			Servers: 3, Clients: 1, Service: true, Snapshots: true,
 			Files: []callgraph.File{{Data: []byte("package kvraft\nfunc StartKVServer() { rf.Start(m.Command) }")}},
 		})
 
 		checkMissing(t, r, either(floods, "", "takes no snapshots"))
-		var x timeline.Explanation
-		r.FitHints(&x)
-		want := either(floods, "So a leader answered 30 requests of client 0 for a single Put, which did not return.", "")
-		if x.Conclusion.En != want || x.StackMisleads != floods || (floods && x.Advice[0] != hintEndlessRetries) {
+		x := events.Explain(v, r.Messages, nil)
+		if strings.HasPrefix(x.Conclusion.En, "So server 0, the leader, replied 30 times") != floods {
 			t.Errorf("%d times %s: got %q with the hints %v", answers, c.err, x.Conclusion.En, x.Advice)
 		}
 	}

@@ -4,11 +4,9 @@ package timeline
 // that they made. An event is identified by its index in explainer.events.
 
 import (
-	"regexp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -16,16 +14,7 @@ import (
 // unfinished operation that x.violation refers to, and then the oldest unfinished one. If all have finished, it
 // returns the last operation of the node that x.violation names, or else the last of all.
 func (x *explainer) findStalledOperation(ops []operation) operation {
-	crashed := map[int]int{} // the event index of each node's last crash
-	for i := range x.events {
-		if e := &x.events[i]; e.kind == sim.RecCrash {
-			crashed[e.node] = i
-		}
-	}
-
-	open := slices.DeleteFunc(slices.Clone(ops), func(o operation) bool {
-		return o.returned >= 0 || crashed[x.events[o.invoked].node] > o.invoked
-	})
+	open := slices.DeleteFunc(slices.Clone(ops), func(o operation) bool { return !x.isPending(o) })
 	if len(open) == 0 {
 		own := slices.DeleteFunc(slices.Clone(ops), func(o operation) bool { return x.events[o.invoked].node != x.violation.Server })
 		if len(own) > 0 {
@@ -39,6 +28,12 @@ func (x *explainer) findStalledOperation(ops []operation) operation {
 		return e.node == x.violation.Server || e.id == x.violation.OperationID
 	})
 	return open[max(0, named)]
+}
+
+// isPending reports whether an operation has neither returned nor ended in a crash.
+func (tl *Timeline) isPending(o operation) bool {
+	crashes := func(e event) bool { return e.kind == sim.RecCrash && e.node == tl.events[o.invoked].node }
+	return o.returned < 0 && !slices.ContainsFunc(tl.events[o.invoked:], crashes)
 }
 
 // triesOf returns the RPCs that a client sent during an operation.
@@ -60,22 +55,19 @@ func (x *explainer) addOperation(o operation) {
 	x.addTypicalExchanges(x.triesOf(o))
 }
 
-// firstQuoted matches the key in an operation such as Get("a").
-var firstQuoted = regexp.MustCompile(`"[^"]*"`)
-
 // explainHistory explains a wrong result of a service. It shows the servers' replies to the operations that the
-// violation lists. For a sharded service, it also shows how the operations' key moved between groups.
+// violation lists.
 func (x *explainer) explainHistory() {
 	ops := slices.DeleteFunc(x.operations(), func(o operation) bool {
 		id := x.events[o.invoked].id
 		return !slices.ContainsFunc(x.violation.History, func(h check.Operation) bool { return h.ID == id })
 	})
-	if len(ops) == 0 {
+	if len(ops) == 2 && x.events[ops[0].invoked].name == "acquire" {
+		slices.SortFunc(ops, func(a, b operation) int { return a.returned - b.returned })
+		x.explainLock(ops[0], ops[1])
 		return
 	}
 
-	key := string(firstQuoted.Find(x.events[ops[0].invoked].data))
-	x.addMoves(key, ops[0].invoked)
 	for _, o := range slices.Backward(ops) {
 		tries := slices.DeleteFunc(x.triesOf(o), func(c exchange) bool {
 			call := &x.events[c.sent]
@@ -98,42 +90,6 @@ func (x *explainer) explainHistory() {
 			x.addOutcome(p.first)
 			x.addRepeats(p, len(tries) > maxGrouped)
 		}
-	}
-}
-
-// addMoves shows the last messages in x.events[from:] that carried the given key into or out of a replica group.
-func (x *explainer) addMoves(key string, from int) {
-	const maxMoves = 2
-	var moves []int
-	route := [2]int{}
-	for i := from; i < len(x.events) && x.GroupSize > 0; i++ {
-		e := &x.events[i]
-		// For a send, e.flag means that the message was lost.
-		if e.kind != sim.RecSend || e.flag || x.isHidden(e) {
-			continue
-		}
-
-		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}
-		// Ignore group 0, which is the shard controller. Don't ignore clients: in MIT's labs since 2025, a client
-		// carries the shards from one group to the next.
-		crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0
-		if !crosses || !x.messages.hasKey(e, key) {
-			continue
-		}
-
-		// If consecutive messages have the same sending and receiving groups, keep only the last message. The earlier
-		// ones may have been rejected.
-		if groups == route {
-			moves = moves[:len(moves)-1]
-		}
-		moves = append(moves, i)
-		route = groups
-	}
-
-	for _, at := range moves[max(0, len(moves)-maxMoves):] {
-		x.addSend(at)
-		added := &x.rows[len(x.rows)-1]
-		added.What = i18n.Sprintf("the key %s leaves or enters a group: %v", "键 %s 随消息离开或进入一个组：%v", key, added.What)
 	}
 }
 

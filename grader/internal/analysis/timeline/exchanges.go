@@ -17,36 +17,44 @@ import (
 // screenRows is the number of explanation rows that fit on one screen together with the rest of a report.
 const screenRows = 8
 
-// An exchange is one RPC. It holds the indexes of three events: the request was sent, the request arrived, and the
-// reply was sent. An index is -1 if that event didn't happen.
-type exchange struct{ sent, arrived, replied int }
+// An exchange is one RPC. It holds the indexes of four events: the request was sent, the request arrived, the reply was
+// sent, and a reply arrived. An index is -1 if that event didn't happen.
+type exchange struct{ sent, arrived, replied, heard int }
 
 func (c exchange) end() int { return max(c.sent, c.arrived, c.replied) }
 
-// exchanges returns the RPCs that were sent in x.events[from:to] and for which ok returns true. It omits RPCs whose
-// outcome is still open: requests in flight, and unanswered requests that arrived less than a second before the
-// violation.
-func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []exchange) {
-	byID := map[uint64]int{}
+// allExchanges returns the RPCs that were sent in x.events[from:to] and for which ok returns true.
+func (x *explainer) allExchanges(from, to int, ok func(call *event) bool) (list []exchange) {
+	requests, replies := map[uint64]int{}, map[uint64]int{} // indexes into list, by message ID
 	for i := from; i < len(x.events); i++ {
 		switch e := &x.events[i]; {
 		case e.isCall():
 			if i < to && ok(e) && !x.isHidden(e) {
-				byID[e.id] = len(list)
-				list = append(list, exchange{sent: i, arrived: -1, replied: -1})
+				requests[e.id] = len(list)
+				list = append(list, exchange{sent: i, arrived: -1, replied: -1, heard: -1})
 			}
 		case e.kind == sim.RecReceive:
-			if k, ok := byID[e.id]; ok && list[k].arrived < 0 {
+			if k, ok := requests[e.id]; ok && list[k].arrived < 0 {
 				list[k].arrived = i
+			} else if k, ok := replies[e.id]; ok && list[k].heard < 0 {
+				list[k].heard = i
 			}
 		case e.kind == sim.RecSend && e.msg == sim.MsgReply:
-			if k, ok := byID[e.call]; ok && list[k].arrived >= 0 && list[k].replied < 0 {
-				list[k].replied = i
+			if k, ok := requests[e.call]; ok && list[k].arrived >= 0 {
+				replies[e.id] = k
+				if list[k].replied < 0 {
+					list[k].replied = i
+				}
 			}
 		}
 	}
+	return list
+}
 
-	return slices.DeleteFunc(list, func(c exchange) bool {
+// exchanges is like allExchanges, but omits RPCs whose outcome is still open: requests in flight, and unanswered
+// requests that arrived less than a second before the violation.
+func (x *explainer) exchanges(from, to int, ok func(call *event) bool) []exchange {
+	return slices.DeleteFunc(x.allExchanges(from, to, ok), func(c exchange) bool {
 		if c.arrived < 0 {
 			return !x.events[c.sent].flag // for a sent message, flag means that it was lost
 		}

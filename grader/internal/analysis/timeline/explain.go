@@ -35,9 +35,6 @@ type Explanation struct {
 	First i18n.Text
 	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
-	// StackMisleads is set if the violation's stack trace shows code that only did what other code asked of it. Package
-	// diagnosis sets it.
-	StackMisleads bool
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 	// Stuck identifies the nodes that make no progress. It is set only for a liveness violation.
@@ -192,14 +189,6 @@ func (x *explainer) messageText(e *event) string {
 		return " (" + v.Uncut(maxFields) + ")"
 	}
 	return ""
-}
-
-// sendPosition returns the index of the event that sent a message, or -1.
-func (x *explainer) sendPosition(id uint64) int {
-	if at, ok := x.sends[id]; ok && at >= x.dropped && at-x.dropped < len(x.events) {
-		return at - x.dropped
-	}
-	return -1
 }
 
 // lastOf returns the index of the violating server's last event of one of the given kinds, or -1.

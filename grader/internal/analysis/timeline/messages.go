@@ -64,15 +64,3 @@ func (m *Messages) omits(e *event, name string) bool {
 		return f.Name == name && f.Value.Omitted
 	})
 }
-
-// hasKey reports whether any map in a message contains key. key must include its quotation marks.
-func (m *Messages) hasKey(e *event, key string) bool {
-	var has func(payload.Value) bool
-	has = func(v payload.Value) bool {
-		return slices.ContainsFunc(v.Elems, has) ||
-			slices.ContainsFunc(v.Fields, func(f payload.Field) bool { return has(f.Value) }) ||
-			slices.ContainsFunc(v.Entries, func(e payload.Entry) bool { return e.Key.Text == key || has(e.Value) })
-	}
-	v := m.decode(e)
-	return v != nil && has(*v)
-}

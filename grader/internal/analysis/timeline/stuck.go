@@ -6,6 +6,8 @@ package timeline
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -16,9 +18,6 @@ type Stuck struct {
 	Server, Client int      // node IDs; each is -1 if there is no such node
 	Peer           int      // the other node of the stall: a client, or a follower or leader; -1 for none
 	Since          sim.Time // the beginning of the period to examine
-	// Leader is the leader of Server's group. It is set only if Server is a follower in a group that serves shards.
-	// Such a follower may reject requests because its leader is missing a configuration or a shard.
-	Leader *int
 	// ClientFirst is set if Server answers each request with a result. The client is then the first suspect, but the
 	// results may be wrong.
 	ClientFirst bool
@@ -55,15 +54,7 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 	call := &x.events[tries[len(tries)-1].sent]
 	stuck.Since = min(stuck.Since, call.t)
 	stuck.Server = call.peer
-	if !slices.ContainsFunc(tries, x.lacksResult) {
-		// An example is a lock's Acquire that reads the key again and again.
-		stuck.ClientFirst = true
-		return stuck
-	}
-
-	if group := x.groupOf(call.peer); group > 0 && !x.nodes[call.peer].leads {
-		stuck.Leader = x.finalLeader(group)
-	}
+	stuck.ClientFirst = !slices.ContainsFunc(tries, x.lacksResult) // as when Acquire reads the key again and again
 	return stuck
 }
 
@@ -79,16 +70,6 @@ func hasResult(reply *payload.Value) bool {
 		return f.Name == "Err" && slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, f.Value.Text)
 	}
 	return reply != nil && slices.ContainsFunc(reply.Fields, isResult)
-}
-
-// finalLeader returns the leader with the highest term in a group at the end of the run, or nil.
-func (x *explainer) finalLeader(group int) (leader *int) {
-	for id, n := range x.nodes {
-		if x.groupOf(id) == group && n.leads && (leader == nil || n.term > x.nodes[*leader].term) {
-			leader = &id
-		}
-	}
-	return leader
 }
 
 // prefer returns the RPCs in the list for which ok returns true, or the whole list if none matches. It may modify the
@@ -157,4 +138,37 @@ func (tl *Timeline) LastDisturbance(operationID uint64) sim.Time {
 		return 0
 	}
 	return tl.events[last].t
+}
+
+// An operation counts as stalled if nothing has hindered it for minStall, or if leaders have sent it minFlood results.
+// A correct clerk needs about one result for each change of leader.
+const (
+	minStall = 5 * sim.Second
+	minFlood = 30
+)
+
+// StallBehind returns the stall during which a service used up its work budget, or nil. The retries of waiting clerks
+// make Raft do most of that work, so the stall explains the failure better than the code that ran last.
+func (tl *Timeline) StallBehind(v *check.Violation, m *Messages) *check.Violation {
+	if v.Property != check.Work {
+		return nil
+	}
+	for _, o := range tl.Summarize(v, m).Operations {
+		call := &tl.events[o.positions.invoked]
+		if !tl.isPending(o.positions) || call.mayBlock() {
+			continue
+		}
+		// In a sharded service, a correct clerk gets a result for each request that reads the configuration.
+		results := slices.DeleteFunc(o.Tries, func(t *Try) bool {
+			return !t.AtLeader || !t.Heard || !hasResult(m.decode(t.reply)) || (tl.GroupSize > 0 && t.Group == 0)
+		})
+		if v.Time-tl.LastDisturbance(o.ID) >= minStall || (o.Key != "" && len(results) >= minFlood) {
+			return &check.Violation{
+				Property: check.ClientProgress, Time: v.Time, Server: -1, Peer: -1, OperationID: o.ID,
+				Message: i18n.Sprintf("By then, %s had been waiting for %s.", "此时 %s 已经等待了 %s。",
+					shorten(string(call.data), maxDetail), formatMillis(v.Time-o.Begin)),
+			}
+		}
+	}
+	return nil
 }

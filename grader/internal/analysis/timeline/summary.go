@@ -53,10 +53,9 @@ type Operation struct {
 	Version    uint64
 	Err        string
 	Begin, End sim.Time // End is sim.Never if it has not returned
-	// Interrupted is set if Node crashed or lost a link during the operation. Deposed is set if Node lost its
-	// leadership during the operation.
-	Interrupted, Deposed bool
-	Tries                []*Try
+	// Interrupted is set if Node crashed or lost a link during the operation.
+	Interrupted bool
+	Tries       []*Try
 
 	positions operation // the indexes of the call and the return in Timeline.events
 }
@@ -78,9 +77,6 @@ type Try struct {
 
 // Arrived reports whether the request reached the server.
 func (t *Try) Arrived() bool { return t.positions.arrived >= 0 }
-
-// HasResult reports whether the server replied with the result of a Get or a Put. A refusal or a timeout is no result.
-func (t *Try) HasResult() bool { return hasResult(t.messages.decode(t.reply)) }
 
 // Err returns the field Err of the reply, or "" if there is no such field or no reply.
 func (t *Try) Err() string { return strings.Trim(t.Field("Err"), `"`) }
@@ -142,8 +138,8 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 
 func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Operation) {
 	open := map[int][]*Operation{} // pending operations by node; a client has at most one
-	requests := map[uint64]*Try{}  // by the request's message ID
-	replies := map[uint64]*Try{}   // by the reply's message ID
+	x := &explainer{Timeline: tl, events: events}
+	calls := x.allExchanges(0, len(events), func(e *event) bool { return e.node >= tl.servers })
 
 	for i := range events {
 		e := &events[i]
@@ -165,30 +161,19 @@ func (tl *Timeline) summarizeOperations(events []event, m *Messages) (list []*Op
 			if e.kind == sim.RecCrash {
 				delete(open, e.node)
 			}
-		case e.kind == sim.RecObserve && e.index != 0: // the node stepped down as leader
-			for _, o := range current {
-				o.Deposed = true
-			}
-
-		case e.isCall() && e.node >= tl.servers && len(current) > 0:
+		case len(calls) > 0 && calls[0].sent == i:
+			c := calls[0]
+			calls = calls[1:]
 			t := &Try{
-				Method: e.name, Server: e.peer, Group: tl.groupOf(e.peer),
-				positions: exchange{sent: i, arrived: -1, replied: -1}, messages: m,
+				Method: e.name, Server: e.peer, Group: tl.groupOf(e.peer), AtLeader: x.reachesLeader(c), Heard: c.heard >= 0,
+				positions: c, messages: m,
 			}
-			requests[e.id] = t
-			current[0].Tries = append(current[0].Tries, t)
-		case e.kind == sim.RecReceive && requests[e.id] != nil && requests[e.id].positions.arrived < 0:
-			requests[e.id].positions.arrived = i
-			requests[e.id].AtLeader = e.leads
-		case e.kind == sim.RecSend && e.msg == sim.MsgReply && requests[e.call] != nil:
-			t := requests[e.call]
-			replies[e.id] = t
-			if t.reply == nil {
-				t.reply = e
-				t.positions.replied = i
+			if c.replied >= 0 {
+				t.reply = &events[c.replied]
 			}
-		case e.kind == sim.RecReceive && replies[e.id] != nil:
-			replies[e.id].Heard = true
+			if len(current) > 0 {
+				current[0].Tries = append(current[0].Tries, t)
+			}
 		}
 	}
 	return list

@@ -62,6 +62,7 @@ type node struct {
 	term        uint64
 	leads       bool
 	incarnation int // the number of times that the node has booted
+	clockOffset sim.Time
 	prints      []outputChunk
 	printed     int    // total size of `prints`, in bytes
 	stateSize   int    // size of the last saved state, in bytes
@@ -146,7 +147,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	n := &tl.nodes[e.node]
 	switch r.Kind {
 	case sim.RecBoot:
-		*n = node{incarnation: int(r.ID), prints: n.prints, printed: n.printed}
+		*n = node{incarnation: int(r.ID), clockOffset: sim.Time(r.Index), prints: n.prints, printed: n.printed}
 	case sim.RecRequest:
 		switch request.Op(r.Name) {
 		case request.Start:

@@ -105,12 +105,10 @@ func (x *explainer) checkIgnoredReplies() {
 		client := x.events[o.invoked].node
 		replies := map[int]int{} // by server
 		var reply *event
-		for i := o.invoked; i < len(x.events); i++ {
-			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
-				if m := x.sendEvent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
-					reply = m
-					replies[m.node]++
-				}
+		for _, c := range x.triesOf(o) {
+			if c.heard >= 0 && x.events[c.replied].leads {
+				reply = &x.events[c.replied]
+				replies[reply.node]++
 			}
 		}
 		// A correct leader may refuse once or twice while it is being replaced.
@@ -166,38 +164,21 @@ func (x *explainer) checkSlowOperations() {
 	server := -1
 	method := ""
 	for _, o := range ops {
-		if o.returned < 0 {
+		tries := x.triesOf(o)
+		if o.returned < 0 || len(tries) == 0 {
 			continue
 		}
 
-		// Find the reply that completed the operation, and its request.
-		k := stepStart(x.events, o.returned)
-		if k < 0 || x.events[k].kind != sim.RecReceive {
-			continue
-		}
-		reply := x.sendPosition(x.events[k].id)
-		if reply < 0 || x.events[reply].msg != sim.MsgReply {
-			continue
-		}
-		call := x.sendPosition(x.events[reply].call)
-		if call < o.invoked {
-			continue
-		}
-
-		// Find the arrival of the request, and the server's first call after that.
-		arrived := -1
-		for i := call; i < reply; i++ {
-			e := &x.events[i]
-			switch {
-			case arrived < 0 && e.kind == sim.RecReceive && e.id == x.events[call].id:
-				arrived = i
-			case arrived >= 0 && e.node == x.events[reply].node && e.isCall():
-				idle += e.t - x.events[arrived].t
+		// Find the server's first call after the arrival of the request that completed the operation.
+		last := tries[len(tries)-1]
+		for i := last.arrived; i < last.replied; i++ {
+			if e := &x.events[i]; e.node == x.events[last.arrived].node && e.isCall() {
+				idle += e.t - x.events[last.arrived].t
 				server, method = e.node, e.name
 				if k := stepStart(x.events, i); k >= 0 && x.events[k].kind == sim.RecTick {
 					timers++
 				}
-				i = reply // ends the loop
+				break
 			}
 		}
 

@@ -1,0 +1,66 @@
+package report_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// failingService returns a result with one failing test of a service for each property.
+func failingService(broken ...check.Property) *grader.Result {
+	res := withTests(make([]int, len(broken))...)
+	for i, p := range broken {
+		f := res.Parts[0].Tests[i].Failure
+		f.Kind, f.Property, f.Servers, f.Cause = check.KindOf(p), string(p), 3, nil
+	}
+	return res
+}
+
+func TestAStallComesBeforeExhaustedWork(t *testing.T) {
+	for name, change := range map[string]func(work *grader.TestResult){
+		"with a line":        func(work *grader.TestResult) { work.Failure.Code = "raft/persist.go:17" },
+		"in an earlier part": func(work *grader.TestResult) { work.Part = "earlier" },
+		"during a stall":     func(work *grader.TestResult) { work.Failure.StuckOperation = 1 },
+	} {
+		res := failingService(check.Work, check.ClientProgress)
+		change(&res.Parts[0].Tests[0])
+		if got := report.FixFirst(res).Name; got != "test1" {
+			t.Errorf("%s: the report explains %s", name, got)
+		}
+	}
+}
+
+func TestAServicesListSaysHowEachTestFailed(t *testing.T) {
+	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
+	const want = `    Similar:  part0/test1
+    part0/test2  symptom 2
+    Failed check: Client Progress  part0: test3, test4
+`
+	if got := listIn(string(render(report.Options{}, res))); got != want {
+		t.Errorf("got\n%swant\n%s", got, want)
+	}
+}
+
+func TestAFailedChallengeCostsNoPoints(t *testing.T) {
+	res := failingService(check.LogSize, check.LogSize)
+	for i := range res.Parts[0].Tests {
+		res.Parts[0].Tests[i].Max = 0
+	}
+	out := renderUnwrapped(report.Options{WholeParts: true}, res)
+	if !strings.Contains(out, "(only tests without points failed)") || strings.Contains(out, "graded test") {
+		t.Errorf("the report takes the tests for graded ones:\n%s", out)
+	}
+}
+
+func TestALineWithoutALabelOnlyNamesItsFunction(t *testing.T) {
+	res := withTests(7, 7)
+	f := res.Parts[0].Tests[0].Failure
+	f.Servers = 3
+	f.Cause.Lines[0].Function, f.Cause.Lines[0].Role.En = "Get", ""
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "// in Get") {
+		t.Errorf("want the function alone in:\n%s", out)
+	}
+}
