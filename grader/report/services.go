@@ -88,7 +88,7 @@ func (r *Report) serviceDetail(f *grader.Failure) detail {
 	d.variables = r.opts.State || (d.variables && f.Cause == nil && d.events == 0)
 	repeatsEvents := len(f.History) > 0 && d.events > 0
 	d.difference = d.difference && needsDifference(f) && !messageHasFound(f) && !repeatsEvents && f.StuckOperation == 0
-	d.debugCommand = d.paths
+	d.debugCommand = !d.keyHistory && !hasSentence(f) && len(f.History) == 0
 	return d
 }
 

@@ -19,7 +19,7 @@ func TestAHandlerIsToldWhatBecameOfItsResult(t *testing.T) {
 			fromProgram("handler-registers-late")},
 		{"trusts the index", "kv faults/sweep", "applier", "stops being the leader while Do waits, and then Do still returns",
 			fromProgram("bugs-kv/reply-by-index-alone")},
-		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*returns when another entry is applied`,
+		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*returns another result than its own`,
 			fromProgram("submit-reuses-ids")},
 	} {
 		t.Run(d.name, func(t *testing.T) {

@@ -237,7 +237,7 @@ var clientSentences = []causeSentence{
 				return end != nil && end.T == c.time && c.isDeposed(begin.T, end.T)
 			})
 		}},
-	{"foreign-result", "On server #, NAME returns when another entry is applied, before Raft has delivered its own.",
+	{"foreign-result", "On server #, NAME is woken before Raft delivers its entry, so it returns another result than its own.",
 		func(c *claim, _ int, _ string) {
 			c.requireRequest("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
 		}},

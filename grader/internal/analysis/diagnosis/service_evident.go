@@ -11,11 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-var (
-	refusalReturned = &rule{name: "refusal-returned"}
+var refusalReturned = &rule{name: "refusal-returned"}
 
-	evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned}
-)
+var evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned}
 
 // Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise. It
 // may overwrite x.Steps or x.Advice to match the cause.

@@ -110,7 +110,7 @@ var foreignResult = &rule{
 			server := int(r.Marks[answered].Server)
 			all := r.proposalsOf(server)
 			i := slices.IndexFunc(all, func(p *proposal) bool { return p.answered == answered })
-			if i < 0 || !all[i].isEarly() {
+			if i < 0 || !r.wakesEarly(all[i]) {
 				continue
 			}
 
@@ -120,18 +120,27 @@ var foreignResult = &rule{
 					"Server %d stops being the leader while %s waits, and then %[2]s still returns a result.",
 					"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。", server, name), r.showHandover(p))
 			}
-			if r.Last(server, p.start, answered, is[*ast.SendStmt]) >= 0 && r.isCountedWell(all[:i], p) {
+			if r.isCountedWell(all[:i], p) {
 				return r.newFinding(answered, i18n.Sprintf(
-					"On server %d, %s returns when another entry is applied, before Raft has delivered its own.",
-					"在服务器 %d 上，另一个条目被应用时 %s 就返回了，而 Raft 还没有交付它自己的条目。", server, name), r.showHandover(p))
+					"On server %d, %s is woken before Raft delivers its entry, so it returns another result than its own.",
+					"在服务器 %d 上，Raft 还没有交付 %s 的条目，它就被唤醒了，所以返回的不是它自己的结果。", server, name), r.showHandover(p))
 			}
 		}
 		return nil
 	},
 }
 
-func (p *proposal) isEarly() bool {
-	return p.answered >= 0 && (p.delivered < 0 || p.answered < p.delivered)
+// findWakeup returns the last statement that can have woken p's handler, or -1.
+func (r *serviceRun) findWakeup(p *proposal) int {
+	return r.Last(int(r.Marks[p.start].Server), p.start, p.answered, func(s *statement) bool {
+		return is[*ast.SendStmt](s) || s.Call("close", "Signal", "Broadcast") != nil
+	})
+}
+
+// wakesEarly reports whether p's handler answered before its entry was delivered, or had its result by then.
+func (r *serviceRun) wakesEarly(p *proposal) bool {
+	woken := r.findWakeup(p)
+	return p.answered >= 0 && (p.delivered < 0 || p.answered < p.delivered || (0 <= woken && woken < p.delivered))
 }
 
 // isCountedWell reports whether the proposals before p support the conclusion that p was answered early. A miscounted
@@ -140,7 +149,7 @@ func (p *proposal) isEarly() bool {
 func (r *serviceRun) isCountedWell(earlier []*proposal, p *proposal) bool {
 	return !slices.ContainsFunc(earlier, func(q *proposal) bool {
 		isPrevious := q == earlier[len(earlier)-1]
-		return q.deposed == p.deposed && ((isPrevious && q.isEarly() && q.answered < p.start) ||
+		return q.deposed == p.deposed && ((isPrevious && r.wakesEarly(q)) ||
 			(q.delivered > p.start && r.findLatest(q.start, p.start) == q.start))
 	})
 }
@@ -152,7 +161,7 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 		for at := range slices.Backward(r.Marks) {
 			rec := r.Record(at)
 			succeeds := rec != nil && rec.Kind == sim.RecRespond && bytes.Contains(rec.Data, []byte("OK"))
-			if succeeds && r.findInGoroutine(at, inFunction("Submit")) >= 0 {
+			if succeeds && operationNames[r.Record(r.findRecord(sim.RecRequest, rec.ID)).Name] != "" {
 				return []int{at}
 			}
 		}
@@ -173,9 +182,9 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 
 // showHandover returns the lines that passed a result to p's handler, and the handler's last line.
 func (r *serviceRun) showHandover(p *proposal) []Line {
-	send := r.Last(int(r.Marks[p.start].Server), p.start, p.answered, is[*ast.SendStmt])
+	send := r.findWakeup(p)
 	last := r.findInGoroutine(p.answered, inFunction(r.Statement(p.start).Function.Name.Name))
-	return slices.Concat(r.show(roleChannelSend, send), r.show(roleCondition, r.findGuard(send)), r.showAction(last))
+	return slices.Concat(r.show(roleCondition, send, r.findGuard(send)), r.showAction(last))
 }
 
 var (
@@ -258,7 +267,7 @@ func (r *serviceRun) isRaftSilent(leader int) bool {
 			heard[rec.Peer] = true
 		}
 	}
-	return !r.symptom.OnReference && 2*len(heard) > size && r.findIdleApplier(leader, from, len(r.Marks)-1) >= 0
+	return !r.symptom.OnReference && 2*len(heard) > size && r.isApplierIdle(leader, from, len(r.Marks)-1)
 }
 
 // showMissedResult returns the line at which p's handler registered itself too late, or else the applier's last

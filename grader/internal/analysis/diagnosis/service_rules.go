@@ -60,7 +60,6 @@ var raftSilent = &rule{
 		}
 
 		start := -1
-		waits := -1
 		asked := map[int]bool{}
 		reached := map[int]bool{}
 		// o.tries lists the operation's RPCs. c.arrived is -1 for a request that never arrived.
@@ -79,8 +78,7 @@ var raftSilent = &rule{
 				continue
 			}
 			start = r.Last(server, from, end, calling("Start"))
-			waits = r.findIdleApplier(server, from, end)
-			if start < 0 || waits < 0 {
+			if start < 0 || !r.isApplierIdle(server, from, end) {
 				return nil
 			}
 		}
@@ -241,7 +239,7 @@ var notAwaited = &rule{
 			c := o.answeredTry()
 			answers := func(p *proposal) bool { return p.answered == c.answered }
 			inRaft := c != nil && !o.isLockOp() && slices.ContainsFunc(r.proposalsOf(c.Peer), answers)
-			if inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
+			if inRaft && r.isApplierIdle(c.Peer, c.arrived, c.answered) {
 				return r.newFinding(c.answered,
 					i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
 						"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回复了客户端 %d 的 %s。", c.Peer, o.client, o.name),

@@ -320,16 +320,12 @@ func hasIndexExpr(e ast.Expr) (found bool) {
 // isApplyReceive reports whether s receives from a channel of ApplyMsg.
 func (r *serviceRun) isApplyReceive(s *statement) bool { return r.ReceivesFrom(s, "ApplyMsg") }
 
-// findIdleApplier checks whether a server's service was waiting on applyCh during the whole range [from, to] of the
-// execution trace. It returns the trace index of the blocked receive, or -1.
-func (r *serviceRun) findIdleApplier(server, from, to int) int {
+// isApplierIdle reports whether a server's service waits on applyCh during the whole range [from, to] of the trace.
+func (r *serviceRun) isApplierIdle(server, from, to int) bool {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
 	duringWait := func(at int) bool { return waits < at && at <= to }
-	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, duringWait) {
-		return -1
-	}
-	return waits
+	return waitsThroughout && !slices.ContainsFunc(r.servers[server].crashes, duringWait)
 }
 
 // findStart finds the last call of Start that the server made while it handled the RPC. It returns the call's index in

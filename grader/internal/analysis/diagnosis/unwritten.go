@@ -25,8 +25,6 @@ type missingFeature struct {
 	// explainsFault is set if the missing feature can also explain a panic or a deadlock. Otherwise, the stack trace
 	// is the better explanation for such a failure.
 	explainsFault bool
-	// showsRestart is set if the report's timeline should include the run's last restart.
-	showsRestart bool
 }
 
 // A featureCheck looks for one missing feature. If the feature is present or the run did not need it, the result is
@@ -50,9 +48,6 @@ func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
 	if r.Service && feature.functions[0].Package == "raft" {
 		x.Advice[0] = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",
 			"%v如果想在 Raft 完成之前先写服务，请加上 --raft reference。", x.Advice[0])
-	}
-	if feature.showsRestart {
-		r.showRestart(x)
 	}
 
 	c := newCause(unwritten, kindUnwritten, r.Violation.Time, max(0, r.Violation.Server))
@@ -88,19 +83,6 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 		}
 	}
 	return nil
-}
-
-// showRestart adds the run's last server restart to x.Steps, the events that the failure report lists.
-func (r *FailedRun) showRestart(x *timeline.Explanation) {
-	if r.Restart == nil || slices.Contains(x.Steps, *r.Restart) {
-		return
-	}
-
-	at := 0
-	for at < len(x.Steps) && x.Steps[at].Time < r.Restart.Time {
-		at++
-	}
-	x.Steps = slices.Insert(x.Steps, at, *r.Restart)
 }
 
 // notReaching returns the functions that use none of the given identifiers, directly or through their callees. It

@@ -396,12 +396,12 @@ func lacksApplier(r *FailedRun) *missingFeature {
 // lacksPersist and lacksReadPersist know only MIT's persister, so they say nothing about a course with its own storage.
 func lacksPersist(r *FailedRun) *missingFeature {
 	saving := []string{"Save", "SaveRaftState", "SaveStateAndSnapshot", "Encode"}
-	if !r.entry.hasPersister || r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
+	if !r.entry.hasPersister || !r.Restarted || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
 		return nil
 	}
 
 	missing := &missingFeature{
-		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.entry.constructor), showsRestart: true,
+		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.entry.constructor),
 		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
 		advice: i18n.Sprintf("persist saves the term, the vote and the log. Call it whenever one of them changes. %s reads them "+
 			"back with readPersist.",
@@ -414,12 +414,12 @@ func lacksPersist(r *FailedRun) *missingFeature {
 }
 
 func lacksReadPersist(r *FailedRun) *missingFeature {
-	if !r.entry.hasPersister || r.Restart == nil || !r.sawPart(timeline.Persistence) {
+	if !r.entry.hasPersister || !r.Restarted || !r.sawPart(timeline.Persistence) {
 		return nil
 	}
 
 	missing := &missingFeature{
-		part: timeline.Persistence, showsRestart: true,
+		part: timeline.Persistence,
 		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
 			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
 		advice: i18n.Sprintf("%s passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+

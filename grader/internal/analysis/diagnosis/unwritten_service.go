@@ -482,9 +482,9 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 	}
 
 	machine := r.serversOf(1)
-	needed := r.Compacted && (r.Restart != nil || r.sentSnapshot())
+	needed := r.Compacted && (r.Restarted || r.sentSnapshot())
 	missing := &missingFeature{
-		functions: machine.Named("Snapshot", "Restore").Stubs(), showsRestart: true, explainsFault: needed,
+		functions: machine.Named("Snapshot", "Restore").Stubs(), explainsFault: needed,
 		advice: i18n.New("the service's Snapshot encodes all that DoOp changes with labgob, and returns the bytes. Restore decodes "+
 			"them, and replaces the server's data.",
 			"服务的 Snapshot 用 labgob 编码 DoOp 会修改的全部数据，并返回这些字节。Restore 把它们解码，替换服务器的数据。"),

@@ -173,7 +173,7 @@ func TestMissingPersistenceWithAnAdapter(t *testing.T) {
 			"package main\nfunc main() { serve(raft.Make("+c.argument+", applyCh)) }")
 		replicating(r)
 		r.Seen |= c.seen
-		r.Restart = new(timeline.TimelineEvent)
+		r.Restarted = true
 		checkMissing(t, r, c.want)
 	}
 }

@@ -75,9 +75,7 @@ func (x *explainer) explainHistory() {
 			return c.arrived < 0 || toController || call.node < x.servers
 		})
 		// If any request reached a leader, omit the requests to other servers. Their replies are only rejections.
-		if slices.ContainsFunc(tries, x.reachesLeader) {
-			tries = slices.DeleteFunc(tries, func(c exchange) bool { return !x.reachesLeader(c) })
-		}
+		tries = prefer(tries, x.reachesLeader)
 
 		// Show one example of each group of similar RPCs, as far as they fit on the screen.
 		patterns := x.groupSimilar(tries)

@@ -132,10 +132,7 @@ func (tl *Timeline) groupOf(node int) int {
 // the last RPC of each group, so that the reader sees how the numbers changed.
 func (x *explainer) addTypicalExchanges(list []exchange) {
 	// Omit lost requests, unless all requests were lost.
-	arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 })
-	if len(arrived) > 0 {
-		list = arrived
-	}
+	list = prefer(list, func(c exchange) bool { return c.arrived >= 0 })
 
 	rank := func(p *pattern) int {
 		if x.reachesLeader(p.first) {

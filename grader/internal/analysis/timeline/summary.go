@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -18,9 +17,10 @@ type Summary struct {
 	Routes     []Route // without duplicates
 	Operations []*Operation
 
-	Started bool // the test called Start
-	Applied bool // a server applied a command
-	Faults  bool // a node crashed or a link was cut
+	Started   bool // the test called Start
+	Applied   bool // a server applied a command
+	Restarted bool // a server restarted
+	Faults    bool // a node crashed or a link was cut
 	// LeaderRepeats is set if a leader sent a second request to the same server within its term, as heartbeats do.
 	LeaderRepeats bool
 	// Compacted is set if a server saved a snapshot, or if its saved state shrank to less than half, which suggests
@@ -29,8 +29,6 @@ type Summary struct {
 	// LeftBehind is set if a server needs a snapshot to catch up. While that server was cut off or down, the leader
 	// accepted an entry and compacted it into a snapshot, and the server still hasn't applied the entry.
 	LeftBehind bool
-	// Restart is the last restart of a server, or nil.
-	Restart *TimelineEvent
 }
 
 // A Route is a combination of RPC method, sending group and receiving group that occurred in the run.
@@ -129,8 +127,7 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 		case e.kind == sim.RecCut, e.kind == sim.RecCrash:
 			s.Faults = true
 		case e.kind == sim.RecBoot && e.incarnation > 1 && e.node < tl.servers:
-			what := i18n.Sprintf("%v restarts", "%v 重启", check.NodeName(e.node, tl.servers))
-			s.Restart = &TimelineEvent{Time: e.t, Server: e.node, Peer: -1, What: what, Record: e.record}
+			s.Restarted = true
 		}
 	}
 	return s
