@@ -107,9 +107,9 @@ func (c *claim) receivedReplies(o *clientCall) (replies []*rpcMessage) {
 	return replies
 }
 
-// requireRequest requires that c.server got a request from a client, or a call of Submit, for which `match` is true.
+// requireHandler requires that c.server got a request from a client, or a call of Submit, for which `match` is true.
 // `end` is the event in which the server answers, or nil if it never does.
-func (c *claim) requireRequest(what string, match func(begin, end *runEvent) bool) {
+func (c *claim) requireHandler(what string, match func(begin, end *runEvent) bool) {
 	for _, e := range c.eventsOf(c.server, sim.RecRequest) {
 		if (e.Name == "append" || e.Name == "get") && match(e, c.answerTo(e)) {
 			return
@@ -137,7 +137,7 @@ func (c *claim) isDeposed(from, to sim.Time) bool {
 // requireWaitingLeader requires that c.server is the leader at c.time, and has a request that it never answers.
 func (c *claim) requireWaitingLeader() {
 	c.require(c.leadsAt(c.time), "the server is the leader")
-	c.requireRequest("it never answers", func(begin, end *runEvent) bool { return begin.T <= c.time && end == nil })
+	c.requireHandler("it never answers", func(begin, end *runEvent) bool { return begin.T <= c.time && end == nil })
 }
 
 // evidentSentences are the report sentences for mistakes that the grader can see directly in the failing run, without
@@ -233,13 +233,13 @@ var clientSentences = []causeSentence{
 		}},
 	{"foreign-result", "Server # stops being the leader while NAME waits, and then NAME still returns a result.",
 		func(c *claim, _ int, _, _ string) {
-			c.requireRequest("outlasts its leadership", func(begin, end *runEvent) bool {
+			c.requireHandler("outlasts its leadership", func(begin, end *runEvent) bool {
 				return end != nil && end.T == c.time && c.isDeposed(begin.T, end.T)
 			})
 		}},
 	{"foreign-result", "On server #, NAME is woken before Raft delivers its entry, so it returns another result than its own.",
 		func(c *claim, _ int, _ string) {
-			c.requireRequest("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
+			c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
 		}},
 	{"no-reply", "Client # returns from NAME before any reply has arrived.",
 		func(c *claim, client int, name string) {

@@ -66,6 +66,11 @@ func (r *serviceRun) proposalsOf(server int) (all []*proposal) {
 	return all
 }
 
+// wasAccepted reports whether a leader called Start for an RPC that it answered.
+func (r *serviceRun) wasAccepted(c *try) bool {
+	return slices.ContainsFunc(r.proposalsOf(c.Peer), func(p *proposal) bool { return p.answered == c.answered })
+}
+
 // ledTerm returns the term that a server leads after the event rec, or 0. It led the term `before` until then.
 func ledTerm(rec *sim.Record, before uint64) uint64 {
 	switch {
@@ -133,14 +138,18 @@ var foreignResult = &rule{
 // findWakeup returns the last statement that can have woken p's handler, or -1.
 func (r *serviceRun) findWakeup(p *proposal) int {
 	return r.Last(int(r.Marks[p.start].Server), p.start, p.answered, func(s *statement) bool {
-		return is[*ast.SendStmt](s) || s.Call("close", "Signal", "Broadcast") != nil
+		triesToSend := is[*ast.SelectStmt](s) && !isWait(s)
+		return is[*ast.SendStmt](s) || triesToSend || s.Call("close", "Signal", "Broadcast") != nil
 	})
 }
 
 // wakesEarly reports whether p's handler answered before its entry was delivered, or had its result by then.
 func (r *serviceRun) wakesEarly(p *proposal) bool {
+	if p.delivered < 0 || p.answered < p.delivered {
+		return p.answered >= 0
+	}
 	woken := r.findWakeup(p)
-	return p.answered >= 0 && (p.delivered < 0 || p.answered < p.delivered || (0 <= woken && woken < p.delivered))
+	return 0 <= woken && woken < p.delivered && r.Marks[woken].Goroutine == r.Marks[p.delivered].Goroutine
 }
 
 // isCountedWell reports whether the proposals before p support the conclusion that p was answered early. A miscounted
@@ -169,7 +178,7 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 	for _, o := range r.suspects {
 		// A retry may rightly get the result of an earlier copy, and a write that was stored has rightly succeeded.
 		c := o.answeredTry()
-		isCopy := func(other *try) bool { return other != c && other.Peer == c.Peer }
+		isCopy := func(other *try) bool { return other != c && other.arrived >= 0 && (other.answered < 0 || r.wasAccepted(other)) }
 		stores := func(change exectrace.Change) bool {
 			return change.Key == o.key && strings.Contains(change.New.Text, o.value)
 		}

@@ -237,8 +237,7 @@ var notAwaited = &rule{
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
 			c := o.answeredTry()
-			answers := func(p *proposal) bool { return p.answered == c.answered }
-			inRaft := c != nil && !o.isLockOp() && slices.ContainsFunc(r.proposalsOf(c.Peer), answers)
+			inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c)
 			if inRaft && r.isApplierIdle(c.Peer, c.arrived, c.answered) {
 				return r.newFinding(c.answered,
 					i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
