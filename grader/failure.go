@@ -78,7 +78,10 @@ func (p *Program) newFailure(
 		if p.lab.Lab.Hints != 0 {
 			x = events.Explain(v, messages, p.messageSchema())
 			c = p.examineSource(t, v, events, messages, x)
-			f.EvidenceWithLines = events.DescribePauses(v, p.firstStudentLine)
+			// A test may check its history long after the operations. The last pauses then have nothing to do with them.
+			if v.History == nil || slices.ContainsFunc(v.History, func(o check.Operation) bool { return o.Return == v.Time }) {
+				f.EvidenceWithLines = events.DescribePauses(v, p.firstStudentLine)
+			}
 			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
 			if f.explainedKind() == check.Liveness && !diagnosis.IsUnwritten(c) {
 				p.addWaits(f, x.Stuck, out.Dumps)

@@ -50,7 +50,7 @@ func TestALocksReportShowsTheReleaseInBetween(t *testing.T) {
 func TestAWrongAnswerIsNotBlamedOnAnotherKey(t *testing.T) {
 	t.Parallel()
 	d := diagnosisCase{run: "kv snapshots/walk", files: fromProgram("bugs-in/kv-blocking/duplicate-says-ok")}
-	checkText(t, briefReport(d.check(t), "en"), `!a second time`)
+	checkText(t, briefReport(d.check(t), "en"), `!a second time|grade paused`)
 }
 
 // The waiting clerks use up the work budget shortly before their operations time out.

@@ -115,7 +115,7 @@ func (c *claim) requireHandler(what string, match func(begin, end *runEvent) boo
 			return
 		}
 	}
-	sends := c.eventsOf(c.server, sim.RecSend)
+	sends := filter(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool { return sim.MsgKind(e.Term) == sim.MsgReply })
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
 		return e.Peer >= c.servers && match(e, findFirst(sends, func(reply *runEvent) bool { return reply.Call == e.ID }))
 	}), "the server has a request that %s", what)
@@ -220,8 +220,9 @@ var clientSentences = []causeSentence{
 			c.require(len(commits) <= 1, "the commit index stays the same")
 		}},
 	{"raft-silent", "Server # calls Start in NAME and stays the leader, but Raft delivers nothing to its service in the last # s.",
-		func(c *claim, _ int, _ string, _ int) {
+		func(c *claim, _ int, _ string, seconds int) {
 			c.requireWaitingLeader()
+			c.require(c.end-c.time >= sim.Time(seconds)*sim.Second, "it waits all that time")
 			c.require(!c.isDeposed(c.time, c.end), "it stays the leader")
 		}},
 	{"result-missed", "Server # calls Start in NAME, and Raft delivers the entry, but NAME never gets the result.",

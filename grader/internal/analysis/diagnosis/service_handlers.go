@@ -157,9 +157,9 @@ func (r *serviceRun) wakesEarly(p *proposal) bool {
 // either order.
 func (r *serviceRun) isCountedWell(earlier []*proposal, p *proposal) bool {
 	return !slices.ContainsFunc(earlier, func(q *proposal) bool {
-		isPrevious := q == earlier[len(earlier)-1]
-		return q.deposed == p.deposed && ((isPrevious && r.wakesEarly(q)) ||
-			(q.delivered > p.start && r.findLatest(q.start, p.start) == q.start))
+		looksEarly := q == earlier[len(earlier)-1] && r.wakesEarly(q)
+		isInStart := q.delivered > p.start && r.findLatest(q.start, p.start) == q.start
+		return q.deposed == p.deposed && (looksEarly || isInStart)
 	})
 }
 
