@@ -189,7 +189,8 @@ func (p *Program) needsServiceTrace(t *TestResult) bool {
 		return false
 	}
 	broken := check.Property(f.Property)
-	return diagnosis.ExplainsService(broken) || (broken == check.ShardAssignment && test.Groups() > 1)
+	return diagnosis.ExplainsService(broken) || broken == check.LogSize ||
+		(broken == check.ShardAssignment && test.Groups() > 1)
 }
 
 // noteWrongStep advises the student to check Raft first, if f is the failure of a service and the underlying Raft

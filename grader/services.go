@@ -27,6 +27,15 @@ func (t *tracer) traceEnd(f *Failure, test *script.Test) sim.Time {
 	return f.Time
 }
 
+// costKind returns the kind of failure that determines the limit for f's trace. The first seconds show why a run
+// exceeds a budget for RPCs, but a service's size can only be explained from the end of its run.
+func (t *tracer) costKind(f *Failure) check.Kind {
+	if t.service && f.Property == string(check.LogSize) {
+		return check.Safety
+	}
+	return f.Kind
+}
+
 // explainService sets the cause and the key's history in a test's failure.
 func (t *tracer) explainService(result *TestResult, test *script.Test, trace *exectrace.Trace) {
 	f := result.Failure
@@ -49,7 +58,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if !slices.ContainsFunc(result.failingRun().WrongSteps, isEarlier) {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			Decode: t.program.messages().Values,
+			TooLarge: symptom.Property == check.LogSize, Decode: t.program.messages().Values,
 		})
 	}
 

@@ -149,7 +149,7 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 
 		jobs = append(jobs, traceJob{
 			test: test, run: &result.Runs[run], until: t.traceEnd(f, test), failure: f, stacks: f.Kind == check.Liveness,
-			limit: func(spent int) int { return costLimit(f.Kind, test.Groups(), i, symptoms, spent) },
+			limit: func(spent int) int { return costLimit(t.costKind(f), test.Groups(), i, symptoms, spent) },
 			analyze: func(trace *exectrace.Trace) {
 				if t.service {
 					t.explainService(result, test, trace)

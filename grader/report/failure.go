@@ -149,7 +149,7 @@ func (r *Report) writeFailedRuns(t *grader.TestResult) {
 func (r *Report) writeExplanation(f *grader.Failure) {
 	r.writeDifference(f)
 	if f.KeyHistory != nil {
-		r.writeKeyHistory(f.KeyHistory)
+		r.writeWholeKeyHistory(f.KeyHistory, true)
 		r.writePointOfNoReturn(f)
 		return
 	}
@@ -287,9 +287,9 @@ func (r *Report) writeTimeline(f *grader.Failure) {
 		at := formatTime(e.Time)
 		what := strings.TrimSpace(r.localize(e.What) + "  " + sanitize(e.Code))
 		if e.Built != "" {
-			what += fmt.Sprintf(r.msg.builtAt, sanitize(path.Base(e.Built)))
+			what += fmt.Sprintf(r.msg.builtAt, sanitize(e.Built))
 		}
-		for _, l := range wrap(what, room) {
+		for _, l := range r.wrap(what, room) {
 			if e.Code != "" {
 				l = strings.Replace(l, e.Code, r.style.accent(e.Code), 1)
 			}

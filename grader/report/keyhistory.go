@@ -4,42 +4,57 @@ package report
 
 import (
 	"fmt"
-	"path"
-	"strconv"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// writeKeyHistory writes a table with the time, the actor and the event. Details and code are indented below each row.
+// writeKeyHistory writes the contradiction and the few rows that show it.
 func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
-	r.writeSection(sanitize(r.localize(h.Title)), "")
+	short := grader.KeyHistory{Title: h.Title, Heading: h.Heading}
+	for _, row := range h.Rows {
+		if !row.Minor {
+			row.Omitted = 0
+			short.Rows = append(short.Rows, row)
+		}
+	}
+	if len(short.Rows) < len(h.Rows) || slices.ContainsFunc(h.Rows, func(row keyhistory.Row) bool { return row.Omitted > 0 }) {
+		short.Title = h.Title.Add(i18n.New(" (excerpt)", "（节选）"))
+	}
+	r.writeWholeKeyHistory(&short, false)
+}
+
+// writeWholeKeyHistory writes the contradiction, and a table with the time, the actor and the event.
+func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
+	r.printf("\n")
 	timeWidth, whoWidth := 0, 0
 	for _, row := range h.Rows {
 		timeWidth = max(timeWidth, len(formatMilliseconds(row.Time)))
 		whoWidth = max(whoWidth, width(r.localize(row.Who)))
+		if !row.Mark.IsZero() && !h.Heading.IsZero() {
+			r.writeText("  ", sanitize(r.localize(i18n.Sprintf("%v: %v", "%v：%v", h.Heading, row.Mark))), r.style.bold)
+			r.printf("\n")
+		}
 	}
-	indent := strings.Repeat(" ", 4+timeWidth+2)
+	r.writeText("  ", sanitize(r.localize(h.Title)), r.style.bold)
 
+	const indent = "        "
 	for _, row := range h.Rows {
 		if row.Omitted > 0 {
 			r.printf("%s%s\n", indent, r.style.dim(fmt.Sprintf(r.msg.omittedRows, row.Omitted)))
 		}
-
-		mark, style := " ", r.style.plain
-		if !row.Mark.IsZero() {
-			mark, style = r.style.bad(r.glyph.mark), r.style.bold
+		r.writeHistoryRow(row, timeWidth, whoWidth, withPlaces)
+		if !row.Mark.IsZero() && h.Heading.IsZero() {
+			r.writeText(indent, r.localize(row.Mark), r.style.bad)
 		}
-		head := fmt.Sprintf("  %s %s  %s  ", mark, r.style.dim(padLeft(formatMilliseconds(row.Time), timeWidth)),
-			pad(sanitize(r.localize(row.Who)), whoWidth))
-		what := strings.ReplaceAll(r.localize(row.What), "→", r.glyph.arrow) + repeatedPlaces(row.Lines)
-		for _, l := range wrap(sanitize(what), max(r.opts.Width-len(indent)-whoWidth-2, 20)) {
-			r.printf("%s%s\n", head, style(l))
-			head = indent + strings.Repeat(" ", whoWidth+2)
+		for _, detail := range row.Details {
+			r.writeText(indent, r.localize(detail), r.style.plain)
 		}
-		r.writeRowDetails(row, indent+"  ")
+		r.writeQuotedLines(row.Lines, indent)
 	}
 
 	for _, note := range h.Notes {
@@ -47,49 +62,58 @@ func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
 	}
 }
 
-func (r *Report) writeRowDetails(row keyhistory.Row, indent string) {
+// writeHistoryRow writes an event, followed by the function of the code that isn't quoted.
+func (r *Report) writeHistoryRow(row keyhistory.Row, timeWidth, whoWidth int, withPlaces bool) {
+	mark, style := " ", r.style.plain
 	if !row.Mark.IsZero() {
-		r.writeText(indent, r.localize(row.Mark), r.style.bad)
+		mark, style = r.style.bad(r.glyph.mark), r.style.bold
 	}
-	for _, detail := range row.Details {
-		r.writeText(indent, r.localize(detail), r.style.plain)
-	}
+	what := strings.ReplaceAll(r.localize(row.What), "→", r.glyph.arrow)
 	for _, l := range row.Lines {
+		switch {
+		case l.Text != "":
+		case withPlaces:
+			what += "  (" + l.Function + ", " + l.Place() + ")"
+		default:
+			what += r.localize(i18n.Sprintf("  (in %s)", "（%s 中）", l.Function))
+		}
+	}
+
+	head := fmt.Sprintf("  %s %s  %s  ", mark, r.style.dim(padLeft(formatMilliseconds(row.Time), timeWidth)),
+		pad(sanitize(r.localize(row.Who)), whoWidth))
+	indent := strings.Repeat(" ", 4+timeWidth+2+whoWidth+2)
+	for _, l := range r.wrap(sanitize(what), max(r.opts.Width-len(indent), 20)) {
+		r.printf("%s%s\n", head, style(l))
+		head = indent
+	}
+}
+
+// writeQuotedLines writes code with its values. Only a function's first line has the file and the function's name.
+func (r *Report) writeQuotedLines(lines []keyhistory.Line, indent string) {
+	var previous keyhistory.Line
+	for _, l := range lines {
 		if l.Text == "" {
 			continue
 		}
-		place := sanitize(shortPlace(l))
-		code := sanitize(l.Function + ": " + l.Text)
-		r.printf("%s%s  %s\n", indent, r.style.accent(place),
-			r.style.dim(truncate(code, max(r.opts.Width-len(indent)-width(place)-2, 20))))
+		if l.File != previous.File || l.Function != previous.Function {
+			head := i18n.Sprintf("%s, in %s", "%s，%s 中", l.Place(), l.Function)
+			r.writeText(indent, sanitize(r.localize(head)), r.style.accent)
+		}
+		previous = l
+
+		code := l.Text
+		if !l.Values.IsZero() {
+			code += "  // " + r.localize(l.Values)
+		}
+		number := fmt.Sprint(l.Line)
+		for _, part := range wrap(sanitize(code), max(r.opts.Width-len(indent)-7, 20)) {
+			r.printf("%s%s %s\n", indent, r.style.dim(padLeft(number, 4)+" "+r.glyph.bar), part)
+			number = ""
+		}
 	}
 }
 
 // formatMilliseconds formats a time as precisely as the texts of a history do.
 func formatMilliseconds(t sim.Time) string {
 	return fmt.Sprintf("%.3f s", float64(t)/float64(sim.Second))
-}
-
-// shortPlace returns a position with only the file's last folder, such as shardgrp/server.go:42.
-func shortPlace(l keyhistory.Line) string {
-	return path.Join(path.Base(path.Dir(l.File)), path.Base(l.Place()))
-}
-
-// repeatedPlaces lists the positions of the lines that an earlier row has quoted, as in "  (server.go:42,45)".
-func repeatedPlaces(lines []keyhistory.Line) string {
-	list, file := "", ""
-	for _, l := range lines {
-		switch {
-		case l.Text != "":
-		case l.File == file:
-			list += "," + strconv.Itoa(l.Line)
-		default:
-			list += " " + path.Base(l.Place())
-			file = l.File
-		}
-	}
-	if list == "" {
-		return ""
-	}
-	return "  (" + list[1:] + ")"
 }

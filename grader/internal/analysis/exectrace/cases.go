@@ -71,9 +71,7 @@ func (t *Trace) FindCases() Cases {
 					c.take(at, empty, ch)
 				}
 				delete(open, f)
-			case !m.InBlock || s.isAction() || s.Stores():
-				// Other statements are no evidence. The compiler may compute a small body such as "n++" before it
-				// compares.
+			case t.ProvesBranch(at):
 				c.take(at, taken, ch)
 				delete(open, f)
 			}
@@ -92,6 +90,15 @@ func (t *Trace) FindCases() Cases {
 	}
 	return c
 }
+
+// ProvesBranch reports whether the statement at a position shows that its branch was taken. The compiler may compute a
+// small body such as "n++" before it compares.
+func (t *Trace) ProvesBranch(at int) bool {
+	return !t.Marks[at].InBlock || t.Statement(at).isAction() || t.Statement(at).Stores()
+}
+
+// LeavesTrace reports whether s can't run without appearing in the trace.
+func (s *Statement) LeavesTrace() bool { return s.isListed && (s.isAction() || s.Stores()) }
 
 // take records that a choice ended with the given case, whose body begins at a position.
 func (c Cases) take(at int, taken *Statement, ch *choice) {

@@ -55,7 +55,7 @@ func (s *Statement) Stores() bool {
 
 // MayChangeState is like Stores, but also accepts the library functions that write to their arguments.
 func (s *Statement) MayChangeState() bool {
-	return s.Stores() || s.Call("Unmarshal", "Copy", "copy", "DeleteFunc", "Store") != nil
+	return s.Stores() || s.Call("Unmarshal", "Copy", "copy", "DeleteFunc", "Insert", "Store") != nil
 }
 
 // A stateWatcher follows a server's state until the server crashes.
@@ -80,14 +80,18 @@ func (s *tracedServer) watchState(m memory, number int, sp uint32) {
 		w.readsLeft = 1
 	}
 
+	blocks := s.r.trace.blocks
+	b := number - instrument.ProbeBlock
+	isBlock := 0 <= b && b < len(blocks)
 	if w.readsLeft > 0 && w.roots != nil {
-		w.readsLeft--
+		// A block without statements may belong to an inlined library function, such as the loop of maps.Copy.
+		if !isBlock || len(blocks[b]) > 0 {
+			w.readsLeft--
+		}
 		s.readState(m, boot)
 	}
 
-	blocks := s.r.trace.blocks
-	b := number - instrument.ProbeBlock
-	if 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).MayChangeState) {
+	if isBlock && slices.ContainsFunc(blocks[b], (*Statement).MayChangeState) {
 		// Read the state at the next two probes, because m[k] = v spans two basic blocks: a runtime call finds the
 		// entry's address, and the next block stores v there.
 		w.readsLeft = 2

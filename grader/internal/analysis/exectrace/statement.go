@@ -144,6 +144,13 @@ func (s *Statement) analyzeNode(n ast.Node) {
 // Next returns the following statement within the same braces or case, or nil.
 func (s *Statement) Next() *Statement { return s.next }
 
+// HeadEnd returns the position of the last expression in s, without its body and without that of a function literal.
+func (s *Statement) HeadEnd() token.Pos {
+	end := s.Node.Pos()
+	s.Inspect(func(n ast.Node) { end = max(end, n.Pos()) })
+	return end
+}
+
 // InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
 func (s *Statement) InPrinter() bool { return printFuncName.MatchString(s.Function.Name.Name) }
 

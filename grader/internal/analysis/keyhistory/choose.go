@@ -1,7 +1,7 @@
 package keyhistory
 
-// This file shortens a history to one screen. It drops the rows of uninvolved groups, folds series of similar rows, and
-// then adds rows in the order of their importance until the screen is full.
+// This file turns the rows into a History. It drops the rows of uninvolved groups, folds series of similar rows, and
+// chooses the few that a short report shows.
 
 import (
 	"slices"
@@ -11,45 +11,82 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// maxHeight is the number of lines for the rows. Essential rows may exceed it.
-const maxHeight = 26
+// The numbers of rows that a report is filled up to.
+const (
+	markedRows   = 4 // in a short report with a mark
+	unmarkedRows = 6 // in a short report without one
+	detailedRows = 40
+)
 
-func (b *builder) chooseRows() []Row {
+// finish returns the history with a mark for f, which may be nil.
+func (b *builder) finish(f *finding) *History {
+	if f == nil {
+		f = &finding{row: b.lastRow(func(r *row) bool {
+			return r.operation != nil && b.failed != nil && (r.operation == b.failed || !b.failed.hasKey)
+		})}
+	}
+	if f.row == nil {
+		return nil
+	}
+	if f.row.change != nil {
+		f.row.call = b.findRequestFor(f.row)
+	}
+	f.row.code = b.findCode(f.row)
+	if loss := b.findRestartLoss(f.row); loss != nil && f.kind == 0 && b.leftover == nil {
+		f = loss
+	} else if loss != nil {
+		f.related = append(f.related, loss.row)
+	}
+	for _, r := range append(f.related, f.row) {
+		if r != nil {
+			b.add(r).essential = true
+		}
+	}
+	b.sortRows()
+
 	involved := b.involvedGroups()
 	b.rows = slices.DeleteFunc(b.rows, func(r *row) bool {
-		group := b.groupOf(r.node)
-		return (r.change != nil || r.isRestart) && !involved[group] && !r.essential
+		return (r.change != nil || r.isRestart) && !involved[b.groupOf(r.node)] && !r.essential
 	})
 	b.describeChanges()
 
-	chosen := map[*row]bool{}
-	for _, r := range b.rows {
-		chosen[r] = r.essential
+	h := &History{Title: b.title(), Rows: b.format(f)}
+	if at := seconds(b.Time(f.row.at)); f.kind != 0 {
+		h.Heading = i18n.Sprintf("First wrong step, at %s", "第一个错误步骤（%s）", at)
+	} else if !f.reason.IsZero() {
+		h.Heading = i18n.New("The contradiction", "矛盾之处")
 	}
-	for _, r := range b.byImportance() {
-		if chosen[r] {
+	if b.failure.Time-b.End > sim.Second {
+		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
+			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time))}
+	}
+	return h
+}
+
+// findRequestFor returns the request behind a change, if the server is handling just one that can have caused it.
+func (b *builder) findRequestFor(r *row) (only *call) {
+	for _, c := range b.calls {
+		if c.request.Peer != r.node || c.arrived < 0 || c.arrived > r.at || c.answered < r.at {
 			continue
 		}
-		chosen[r] = true
-		if height(b.format(chosen)) > maxHeight {
-			chosen[r] = false
-			break
+		if (b.isMove(c) && b.concernsShard(c)) || (c.operation != nil && c.operation.key == b.key && c.operation.isWrite && strings.HasSuffix(r.change.stored(), c.operation.value)) {
+			if only != nil {
+				return nil
+			}
+			only = c
 		}
 	}
-	return b.format(chosen)
+	return only
 }
 
 // involvedGroups returns the groups that ever have the shard, should have it, or are asked for it.
 func (b *builder) involvedGroups() map[int]bool {
 	involved := map[int]bool{}
-	for _, r := range b.changes {
-		if !r.change.onlyConfig() || b.changesOwner(r.change) || r.essential {
-			involved[r.change.group] = true
-		}
-	}
-	for _, c := range b.calls {
-		if (b.failed == c.operation && b.failed.hasKey && b.storesKeys(c.request.Peer)) || (b.isMove(c) && b.concernsShard(c)) {
-			involved[b.groupOf(c.request.Peer)] = true
+	for _, r := range b.rows {
+		if c := r.change; c != nil && (!c.onlyConfig() || b.changesOwner(c)) {
+			involved[c.group] = true
+		} else if r.call != nil {
+			involved[b.groupOf(r.call.request.Peer)] = true
 		}
 	}
 	return involved
@@ -110,45 +147,9 @@ func (b *builder) describeChange(r *row) {
 	if r.code == nil {
 		r.code = b.findWrites(c)
 	}
-	if r.mark.IsZero() && b.staysAlone(r) {
+	if b.staysAlone(r) {
 		r.what = r.what.Add(i18n.Sprintf(" (only on server %d)", "（仅在服务器 %d 上）", r.node))
 	}
-	if o := b.findRepeatedAppend(c); o != nil && b.repetition == nil {
-		b.repetition, r.essential = r, true
-		r.details = append(r.details, i18n.Sprintf("%s is in the value already", "值中已经有 %s", quote(o.value)))
-		r.details = append(r.details, b.describeRequests(o)...)
-	}
-}
-
-// findRepeatedAppend returns the operation that a change applies although its text is in the value already, or nil.
-func (b *builder) findRepeatedAppend(c *change) *operation {
-	for _, v := range sorted(c.delta) {
-		before, after := c.delta[v][0], c.delta[v][1]
-		if !v.ofKey || before == nil || after == nil {
-			continue
-		}
-		added, grows := strings.CutPrefix(after.Text, before.Text)
-		if !grows || len(added) < minValueLength || !strings.Contains(before.Text, added) {
-			continue
-		}
-		i := slices.IndexFunc(b.operations, func(o *operation) bool { return o.key == b.key && o.value == added })
-		if i >= 0 && b.countWriters(added, strings.Contains) == 1 {
-			return b.operations[i]
-		}
-	}
-	return nil
-}
-
-// describeRequests lists the last different requests that a clerk sent for an operation.
-func (b *builder) describeRequests(o *operation) (list []i18n.Text) {
-	for _, c := range o.calls {
-		fields := b.formatFields(b.fieldsIn(c.request), true)
-		text := i18n.Sprintf("sent to %v as %s", "发往%v：%s", b.nameOf(c.request.Peer), fields)
-		if b.storesKeys(c.request.Peer) && c.arrived >= 0 && !slices.Contains(list, text) {
-			list = append(list, text)
-		}
-	}
-	return list[max(0, len(list)-2):]
 }
 
 // configNumber returns the variable for the configuration's number if the change includes it, or nil.
@@ -170,155 +171,80 @@ func (b *builder) isPlainStep(r *row) bool {
 	return isNext && c.onlyConfig() && !b.changesOwner(c) && !r.essential
 }
 
-// byImportance returns the rows that are worth showing, the most important first.
-func (b *builder) byImportance() (list []*row) {
-	isMistake := func(r *row) bool { return !r.mark.IsZero() || r == b.repetition }
-	if marked := slices.IndexFunc(b.rows, isMistake); marked >= 0 {
-		// The rows before the mistake explain it, and the next row shows its effect.
-		const before = 6
-		list = slices.Clone(b.rows[max(0, marked-before):marked])
-		slices.Reverse(list)
-		return slices.Insert(list, min(2, len(list)), b.rows[marked+1:min(marked+2, len(b.rows))]...)
-	}
-
-	// The mistake is probably between the last time that all was well and the failure. Work inward from both ends.
-	good := b.lastGoodPosition()
-	first := max(0, slices.IndexFunc(b.rows, func(r *row) bool { return r.at >= good })-1)
-	for _, r := range slices.Backward(b.rows[first:]) {
-		// A restart takes one line, and the rows after it may make no sense without it.
-		const maxRestarts = 2
-		if r.isRestart && len(list) < maxRestarts {
-			list = append(list, r)
+// choose returns the essential rows, and fills them up to n with the rows before the focus, and then those after it.
+func (b *builder) choose(focus *row, n int) []*row {
+	chosen := slices.DeleteFunc(slices.Clone(b.rows), func(r *row) bool { return !r.essential })
+	candidates := slices.Clone(b.rows)
+	slices.Reverse(candidates[:slices.Index(b.rows, focus)])
+	for _, r := range candidates {
+		if len(chosen) < n && !r.essential {
+			chosen = append(chosen, r)
 		}
 	}
-	for i, k := first, len(b.rows)-1; i <= k; i, k = i+1, k-1 {
-		list = append(list, b.rows[i], b.rows[k])
-	}
-	for _, r := range slices.Backward(b.rows[:first]) {
-		list = append(list, r)
-	}
-	return list
+	return chosen
 }
 
-// lastGoodPosition returns the position at which the key was last seen to be in order.
-func (b *builder) lastGoodPosition() (at int) {
-	for _, o := range b.operations {
-		switch {
-		case o == b.failed || o.end < 0:
-		case b.isSuspect(o):
-			return o.end
-		case o.hasKey && (o.key == b.key || (b.isSharded() && b.layout.ShardOf(o.key) == b.shard)):
-			at = max(at, o.end)
-		}
+// format converts the rows. It quotes the code of f's row, and gives each other row the place of one statement.
+func (b *builder) format(f *finding) (rows []Row) {
+	short, detailed := b.choose(f.row, markedRows), b.choose(f.row, detailedRows)
+	if f.reason.IsZero() {
+		short = b.choose(f.row, unmarkedRows)
 	}
-	return at
-}
 
-// format converts the chosen rows. Each source line is quoted only once, and again in an essential row.
-func (b *builder) format(chosen map[*row]bool) (rows []Row) {
-	quoted := map[*statement]bool{}
 	omitted := 0
 	for _, r := range b.rows {
-		if !chosen[r] {
+		if !slices.Contains(detailed, r) {
 			omitted++
 			continue
 		}
 
 		out := Row{
-			Time: b.Time(r.at), Server: r.node, Who: r.who, What: r.what, Mark: r.mark, Details: r.details,
-			Omitted: omitted,
+			Time: b.Time(r.at), Server: r.node, Who: r.who, What: r.what, Details: r.details,
+			Omitted: omitted, Minor: !slices.Contains(short, r),
 		}
 		omitted = 0
-		for _, at := range r.code {
-			s := b.Statement(at)
-			l := Line{Function: s.Function.Name.Name}
-			l.File, l.Line = b.Position(s.Node.Pos())
-			if slices.ContainsFunc(out.Lines, func(other Line) bool { return other.Place() == l.Place() }) {
-				continue
-			}
-			if !quoted[s] || !r.mark.IsZero() {
-				l.Text = shorten(withoutComment(b.Text(l.File, l.Line)), maxCode)
-			}
-			quoted[s] = true
-			out.Lines = append(out.Lines, l)
+		if r == f.row {
+			out.Mark, out.Lines = capitalize(f.reason), b.quoteCode(r)
+		} else if len(r.code) > 0 {
+			out.Lines = []Line{b.lineAt(r.code[0])}
 		}
 		rows = append(rows, out)
 	}
 	return rows
 }
 
-// height estimates the number of lines that rows take in a terminal.
-func height(rows []Row) (n int) {
-	const columns = 78
-	for _, r := range rows {
-		n += 1 + len([]rune(r.What.En))/columns + len(r.Details) + min(1, r.Omitted) + min(1, len(r.Mark.En))
-		for _, l := range r.Lines {
-			n += min(1, len(l.Text))
-		}
+func capitalize(t i18n.Text) i18n.Text {
+	if t.En != "" {
+		t.En = strings.ToUpper(t.En[:1]) + t.En[1:]
 	}
-	return n
+	return t
 }
 
-// finalNotes describes the state of the involved groups at the end of the trace, and explains the groups' numbers.
-func (b *builder) finalNotes() (notes []i18n.Text) {
-	involved := b.involvedGroups()
-	for group := range b.failure.Groups {
-		if involved[group] {
-			notes = append(notes, b.describeFinalState(group)...)
-		}
-	}
-
-	if b.failure.Time-b.End > sim.Second {
-		notes = append(notes, i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
-			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time)))
-	}
-	if b.isSharded() && b.layout.Since2025 {
-		notes = append(notes, i18n.New("Groups have the IDs that your code sees. The test calls group 1 \"group 100\".",
-			"组的编号与你的代码看到的一致。测试把组 1 称为“组 100”。"))
-	}
-	return notes
+func (r *run) lineAt(at int) Line {
+	s := r.Statement(at)
+	file, line := r.Position(s.Node.Pos())
+	return Line{File: file, Line: line, Function: s.Function.Name.Name}
 }
 
-// settledServers returns the servers of a group, without those that may only lag behind its last change.
-func (b *builder) settledServers(group int) []int {
-	for _, r := range slices.Backward(b.changes) {
-		if r.change.group != group {
+func (b *builder) quoteCode(r *row) (lines []Line) {
+	for _, at := range r.code {
+		l := b.lineAt(at)
+		if slices.ContainsFunc(lines, func(other Line) bool { return other.Place() == l.Place() }) {
 			continue
 		}
-		if b.End-b.Time(r.at) < sim.Second && b.lifeAt(r.node, len(b.Marks)-1) != nil {
-			return []int{r.node}
-		}
-		break
-	}
-	return b.serversOf(group)
-}
 
-// describeFinalState returns one text for each different state among the running servers of a group.
-func (b *builder) describeFinalState(group int) (notes []i18n.Text) {
-	end := len(b.Marks) - 1
-	var states []i18n.Text
-	servers := map[i18n.Text][]int{}
-	for _, server := range b.settledServers(group) {
-		if st := b.stateAt(server, end); b.lifeAt(server, end) != nil {
-			text := b.formatState(st, sorted(st))
-			if servers[text] == nil {
-				states = append(states, text)
-			}
-			servers[text] = append(servers[text], server)
+		// A condition or a list of encoded fields may take several lines.
+		_, last := b.Position(b.Statement(at).HeadEnd())
+		for n := l.Line; n <= last; n++ {
+			l.Text += " " + withoutComment(b.Text(l.File, n))
 		}
+		l.Text = shorten(strings.TrimSpace(l.Text), maxCode)
+		request := r.call
+		if request != nil && (request.request.Peer != b.nodeAt(at) || at < request.arrived || at > request.answered) {
+			request = nil
+		}
+		l.Values = b.describeCondition(at, request)
+		lines = append(lines, l)
 	}
-
-	name := b.nameOf(group * b.groupSize())
-	switch {
-	case len(states) == 0:
-		return []i18n.Text{i18n.Sprintf("At the end, %v is down.", "最后，%v：已宕机。", name)}
-	case len(b.variables) == 0, len(states) == 1 && !b.isSharded():
-		return nil // the rows say it all
-	case len(states) == 1:
-		return []i18n.Text{i18n.Sprintf("At the end, %v has %v", "最后，%v：%v", name, states[0])}
-	}
-	for _, text := range states {
-		notes = append(notes, i18n.Sprintf("At the end, %v has %v", "最后，%v：%v", b.serverName(servers[text]...), text))
-	}
-	return notes
+	return lines
 }

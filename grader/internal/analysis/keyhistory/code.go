@@ -36,11 +36,18 @@ func (r *run) statementsBefore(at, from, n int) []int {
 	return r.lastStatements(r.Marks[at].Goroutine, from, at-1, n)
 }
 
+// statementsAfter returns the next n statements of the goroutine that runs at a position, the earliest first.
+func (r *run) statementsAfter(at, n int) []int {
+	all := r.ran[r.Marks[at].Goroutine]
+	i, _ := slices.BinarySearch(all, at+1)
+	return all[i:min(i+n, len(all))]
+}
+
 func (r *run) lastStatements(goroutine int32, from, to, n int) (ran []int) {
 	all := r.ran[goroutine]
-	end, _ := slices.BinarySearch(all, int32(to+1))
-	for i := end - 1; i >= 0 && int(all[i]) >= from && len(ran) < n; i-- {
-		ran = append(ran, int(all[i]))
+	end, _ := slices.BinarySearch(all, to+1)
+	for i := end - 1; i >= 0 && all[i] >= from && len(ran) < n; i-- {
+		ran = append(ran, all[i])
 	}
 	return ran
 }
@@ -225,53 +232,120 @@ func (s *scope) findStep(at int, controller string) []int {
 
 // firstStatementOf returns a statement of the method that the test called for an operation, or nil.
 func (r *run) firstStatementOf(o *operation) *statement {
-	method, _, _ := strings.Cut(o.text, "(")
 	for at := o.begin; at < len(r.Marks) && (o.end < 0 || at < o.end); at++ {
-		if s := r.Statement(at); s != nil && r.nodeAt(at) == o.node && s.Function.Name.Name == method {
+		if s := r.Statement(at); s != nil && r.nodeAt(at) == o.node && s.Function.Name.Name == o.method() {
 			return s
 		}
 	}
 	return nil
 }
 
-// findDecision returns the conditions with which a server chose its reply to a request. They are in the last function
-// that looked at the variables of the key or the shard.
+// findCode returns the statements that explain a row: the conditions that led to it, and its writes.
+func (b *builder) findCode(r *row) []int {
+	c := r.call
+	switch {
+	case r.change != nil:
+		t := r.change.turn
+		ran := b.statementsBetween(t.goroutine, t.begin, r.at)
+		return slices.Concat(b.pickConditions(ran, ""), b.findWrites(r.change), r.code)
+	case r.tries != nil && b.isAnswered(c):
+		return slices.Concat(b.findDecision(c), r.code, b.findReaction(r))
+	case r.tries != nil && c.operation != nil:
+		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
+	case r.code != nil || r.operation == nil:
+		return r.code
+	case c != nil && b.isAnswered(c):
+		return b.findDecision(c)
+	}
+	return b.findClientDecisions(r.operation, r.operation.begin, r.at)
+}
+
+// findReaction returns the conditions with which a stuck sender handles a reply: a controller's loop, or the entry that
+// a group applies without effect.
+func (b *builder) findReaction(r *row) []int {
+	if !b.isStuck(r.tries) {
+		return nil
+	}
+	previous := r.tries[len(r.tries)-2]
+	if o := r.call.operation; o != nil {
+		return b.findClientDecisions(o, previous.answered, r.call.sent)
+	}
+	if b.storesKeys(r.node) {
+		if t := b.findOnlyEntry(r.call.request.Node, previous.answered, r.call.sent); t != nil {
+			return b.pickConditions(b.statementsBetween(t.goroutine, t.begin, t.end), "")
+		}
+	}
+	return nil
+}
+
+// findPolling returns the last conditions of the goroutine with which a group asks for the next configuration.
+func (s *scope) findPolling(server int) []int {
+	for _, peer := range s.serversOf(s.groupOf(server)) {
+		if s.leads[peer] {
+			server = peer
+		}
+	}
+	asks := s.FunctionsReaching(func(st *statement) bool { return st.Call("Query") != nil })
+	last := s.Last(server, 0, len(s.Marks), func(st *statement) bool { return asks[st.Function.Name.Name] })
+	if last < 0 {
+		return nil
+	}
+	return s.pickConditions(s.statementsBefore(last, 0, maxCallerDistance), s.Statement(last).Function.Name.Name)
+}
+
+// findDecision returns the conditions with which a server chose its reply to a request, in the handler and the applier.
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
 	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
-	if t := s.findOnlyEntry(c); t != nil && s.find(ran, proposes) >= 0 {
-		ran = append(ran, s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered))...)
-		slices.SortFunc(ran, func(a, b int) int { return b - a })
+	if t := s.findOnlyEntry(c.request.Peer, c.arrived, c.answered); t != nil && s.find(ran, proposes) >= 0 {
+		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
 	}
-
-	at := s.find(ran, func(st *statement) bool {
-		return st.Uses(s.fields...) && !copyName.MatchString(st.Function.Name.Name) && st.Call("Encode") == nil
-	})
-	if at < 0 {
-		at = s.find(ran, func(st *statement) bool { return st.Function.Name.Name == methodOf(c) })
-	}
-	if at < 0 {
-		return nil
-	}
-	// If that function is a predicate, the condition that uses it says more.
-	function, predicate := s.Statement(at).Function, at
-	if caller := s.findCaller(at); caller >= c.arrived && s.Statement(caller).Tests {
-		function = s.Statement(caller).Function
-	}
-
-	const maxConditions = 3
-	return s.pick(ran, maxConditions, func(st *statement) bool {
-		n, returns := st.Node.(*ast.ReturnStmt)
-		telling := (st.Tests && !is[*ast.ForStmt](st)) || st.Uses(s.fields...) || (returns && n.Results != nil)
-		return st == s.Statement(predicate) || (st.Function == function && telling)
-	})
+	return s.pickConditions(ran, methodOf(c))
 }
 
-// findOnlyEntry returns the turn in which a server applied a request's entry. If the server applied several entries
-// while it handled the request, it is unknown which one that is, and the result is nil.
-func (r *run) findOnlyEntry(c *call) (only *turn) {
-	for _, t := range r.entries[c.request.Peer] {
-		if !t.hasCommand || t.end < c.arrived || t.begin > c.answered {
+// decides reports whether s is a condition, other than that of a loop.
+func decides(s *statement) bool {
+	return (s.Tests || is[*ast.SwitchStmt](s)) && !is[*ast.ForStmt](s)
+}
+
+// pickConditions returns the conditions among `ran` that read the server's state, and then the other uses of the key or
+// the shard. It looks only at the named function, and at those that use the key, the shard or the configuration.
+func (s *scope) pickConditions(ran []int, function string) []int {
+	const maxConditions, enough = 5, 3
+	relevant := map[string]bool{}
+	for _, at := range ran {
+		st := s.Statement(at)
+		if name := st.Function.Name.Name; st.Uses(s.fields...) && !copyName.MatchString(name) {
+			relevant[name] = true
+		}
+	}
+
+	inScope := func(st *statement) bool {
+		return (relevant[st.Function.Name.Name] || st.Function.Name.Name == function) &&
+			!st.Uses("RaftStateSize", "PersistBytes", "CommandValid", "SnapshotValid", "killed", "Encode")
+	}
+	picked := s.pick(ran, maxConditions, func(st *statement) bool {
+		return inScope(st) && decides(st) && slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
+			isCall := st.Call(o.fields[len(o.fields)-1]) != nil
+			return o.ofReceiver && (!isCall || relevant[o.fields[len(o.fields)-1]])
+		})
+	})
+	if len(picked) < enough {
+		picked = append(picked, s.pick(ran, enough-len(picked), func(st *statement) bool {
+			return inScope(st) && relevant[st.Function.Name.Name] && !decides(st) && st.Stores() && st.Uses(s.fields...)
+		})...)
+	}
+	if picked == nil {
+		return s.pick(ran, enough, func(st *statement) bool { return inScope(st) && (decides(st) || st.Uses(s.fields...)) })
+	}
+	slices.Sort(picked)
+	return picked
+}
+
+// findOnlyEntry returns the turn in which a server applied an entry in [from, to], or nil if it applied none or several.
+func (r *run) findOnlyEntry(server, from, to int) (only *turn) {
+	for _, t := range r.entries[server] {
+		if !t.hasCommand || t.end < from || t.begin > to {
 			continue
 		}
 		// Looking at the command and calling DoOp are two turns, of which the second does the work.
@@ -283,37 +357,30 @@ func (r *run) findOnlyEntry(c *call) (only *turn) {
 	return only
 }
 
-// findClientDecisions returns the last conditions that a clerk or controller evaluated during an operation.
-func (s *scope) findClientDecisions(o *operation) []int {
+// findClientDecisions returns the last conditions that a clerk or controller evaluated in [from, to]. It takes a few
+// from the operation's own file, and a few from the clerk for a group, which has the loop over the servers since 2025.
+func (s *scope) findClientDecisions(o *operation, from, to int) (lines []int) {
 	first := s.firstStatementOf(o)
 	if first == nil {
 		return nil
 	}
-	end := o.end
-	if end < 0 {
-		end = len(s.Marks) - 1
-	}
 
-	// Since 2025, a clerk for each group has the loop over the servers.
 	files := []string{s.fileOf(first)}
 	for _, c := range slices.Backward(o.calls) {
-		if ran := s.statementsBefore(c.sent, 0, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 {
-			files = append(files, s.fileOf(s.Statement(ran[0])))
+		if ran := s.statementsBefore(c.sent, 0, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 && from <= c.sent && c.sent < to {
+			files = slices.Compact(append(files, s.fileOf(s.Statement(ran[0]))))
 			break
 		}
 	}
 
-	const maxLines = 5
-	var lines []int
-	files = slices.Compact(files)
+	const maxLines = 4
 	for _, file := range files {
-		decides := func(st *statement) bool {
-			branches := st.Tests || is[*ast.ForStmt](st) || is[*ast.ReturnStmt](st)
-			return branches && s.fileOf(st) == file && st.Function.Name.Name != "Query"
+		branches := func(st *statement) bool {
+			return st.Tests && !is[*ast.ReturnStmt](st) && s.fileOf(st) == file && st.Function.Name.Name != "Query"
 		}
-		if last := s.Last(o.node, o.begin, end, decides); last >= 0 {
-			ran := s.statementsBetween(s.Marks[last].Goroutine, o.begin, last)
-			lines = append(lines, s.pick(ran, maxLines/len(files), decides)...)
+		if last := s.Last(o.node, from, to, branches); last >= 0 {
+			ran := s.statementsBetween(s.Marks[last].Goroutine, from, last)
+			lines = append(lines, s.pick(ran, maxLines/len(files), branches)...)
 		}
 	}
 	return lines

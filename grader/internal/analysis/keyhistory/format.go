@@ -4,6 +4,7 @@ package keyhistory
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -19,10 +20,11 @@ import (
 
 // The maximum lengths of texts, in characters.
 const (
+	maxNumber  = 16 // a longer one is a random ID
 	maxValue   = 26
 	maxCall    = 44
 	maxMessage = 100
-	maxCode    = 120
+	maxCode    = 240
 	maxList    = 200
 )
 
@@ -35,11 +37,13 @@ func shorten(text string, n int) string {
 	return string(runes[:n/3]) + "…" + string(runes[len(runes)-(n-n/3-1):])
 }
 
+var comma = i18n.New(", ", "，")
+
 func quote(text string) string { return strconv.Quote(shorten(text, maxValue)) }
 
 func seconds(t sim.Time) string { return fmt.Sprintf("%.3f s", float64(t)/float64(sim.Second)) }
 
-var trailingComment = regexp.MustCompile(`\s+//[^"]*$`)
+var trailingComment = regexp.MustCompile(`(^|\s+)//[^"]*$`)
 
 func withoutComment(line string) string { return trailingComment.ReplaceAllString(line, "") }
 
@@ -70,27 +74,53 @@ func (r *run) nameOf(node int) i18n.Text {
 	return i18n.Sprintf("group %d", "组 %d", r.groupNumber(r.groupOf(node)))
 }
 
-// serverName returns the name of one or more servers of a group, such as "server 3/4 of group 1".
-func (r *run) serverName(servers ...int) i18n.Text {
-	numbers := strings.ReplaceAll(strings.Trim(fmt.Sprint(servers), "[]"), " ", "/")
-	if !r.isSharded() {
-		return i18n.Sprintf("server %s", "服务器 %s", numbers)
+// actorName is like nameOf, but knows that a client is a controller during an operation without a key. o may be nil.
+func (r *run) actorName(node int, o *operation) i18n.Text {
+	if r.groupOf(node) < 0 && (o == nil || !o.hasKey) {
+		return i18n.Sprintf("controller %d", "控制器 %d", node-r.failure.Servers)
 	}
-	return i18n.Sprintf("server %s of %v", "%[2]v 的服务器 %[1]s", numbers, r.nameOf(servers[0]))
+	return r.nameOf(node)
 }
 
-func (s *scope) formatValue(v *variable, value *exectrace.Value) string {
+func (r *run) serverName(server int) i18n.Text {
+	if !r.isSharded() {
+		return check.NodeName(server, 0)
+	}
+	return i18n.Sprintf("server %d of %v", "%[2]v 的服务器 %[1]d", server, r.nameOf(server))
+}
+
+func (s *scope) describeState(server, at int) i18n.Text {
+	st := s.stateAt(server, at)
+	return i18n.Sprintf("server %d has %v", "服务器 %d：%v", server, s.formatState(st, sorted(st)))
+}
+
+var lastField = regexp.MustCompile(`(\w*)(\[[^]]*\])*$`)
+
+// formatValues formats the first few results of valuesFor.
+func (s *scope) formatValues(values map[string]*exectrace.Value) (parts []i18n.Text) {
+	const maxValues = 4
+	for _, path := range slices.Sorted(maps.Keys(values))[:min(maxValues, len(values))] {
+		if v := values[path]; v == nil {
+			parts = append(parts, i18n.Sprintf("no %s", "没有 %s", path))
+		} else {
+			parts = append(parts, i18n.Verbatim(shorten(path, maxCall)+"="+s.formatValue(lastField.FindStringSubmatch(path)[1], v)))
+		}
+	}
+	return parts
+}
+
+func (s *scope) formatValue(field string, value *exectrace.Value) string {
 	switch {
 	case value.Kind == exectrace.Text && (!utf8.ValidString(value.Text) || strings.ContainsRune(value.Text, 0)):
 		return fmt.Sprintf("[%d]byte", len(value.Text))
 	case value.Kind == exectrace.Text:
 		return quote(value.Text)
 	case value == present:
-		return "{}"
-	case v.ofConfig:
+		return "{…}"
+	case field == "Num" || field == "Shards":
 		return value.String()
 	}
-	return s.constants.NameOf(v.path.LastField(), value.String())
+	return s.constants.NameOf(field, value.String())
 }
 
 // A nameShortener abbreviates a variable's name if it has the same beginning as the previous one. For example,
@@ -113,7 +143,7 @@ func (s *scope) formatState(st state, variables []*variable) i18n.Text {
 	var parts []string
 	for _, v := range variables {
 		if st[v] != nil && !slices.ContainsFunc(variables, v.contains) {
-			parts = append(parts, names.name(v)+"="+s.formatValue(v, st[v]))
+			parts = append(parts, names.name(v)+"="+s.formatValue(v.path.LastField(), st[v]))
 		}
 	}
 	if parts == nil {
@@ -133,18 +163,18 @@ func (s *scope) formatDelta(d delta) i18n.Text {
 		switch {
 		case inRemoved, after == present && slices.ContainsFunc(variables, v.contains):
 		case len(parts) == maxParts:
-			return i18n.Join(append(parts, i18n.Verbatim("…")), i18n.New(", ", "，"))
+			return i18n.Join(append(parts, i18n.Verbatim("…")), comma)
 		case after == nil:
 			parts = append(parts, i18n.Sprintf("%s removed", "删除 %s", names.name(v)))
 		case after == present && s.hasKey && !v.ofKey:
 			parts = append(parts, i18n.Sprintf("%s created without %s", "创建 %s，其中没有 %s", names.name(v), quote(s.key)))
 		case before == nil || (after.Kind == exectrace.Text && v.ofKey):
-			parts = append(parts, i18n.Verbatim(names.name(v)+" = "+s.formatValue(v, after)))
+			parts = append(parts, i18n.Verbatim(names.name(v)+" = "+s.formatValue(v.path.LastField(), after)))
 		default:
-			parts = append(parts, i18n.Verbatim(names.name(v)+" "+s.formatValue(v, before)+"→"+s.formatValue(v, after)))
+			parts = append(parts, i18n.Verbatim(names.name(v)+" "+s.formatValue(v.path.LastField(), before)+"→"+s.formatValue(v.path.LastField(), after)))
 		}
 	}
-	return i18n.Join(parts, i18n.New(", ", "，"))
+	return i18n.Join(parts, comma)
 }
 
 func (r *run) fieldsIn(message *sim.Record) []payload.Field {
@@ -181,23 +211,25 @@ var requestID = regexp.MustCompile(`(?i)seq|serial|(client|clerk|req|request|op|
 
 // formatMessage formats the fields of a message, except for those that differ between equal requests.
 func (s *scope) formatMessage(message *sim.Record) string {
-	return s.formatFields(s.fieldsIn(message), false)
+	return s.formatFields(s.fieldsIn(message))
 }
 
-func (s *scope) formatFields(fields []payload.Field, withIDs bool) string {
+func (s *scope) formatFields(fields []payload.Field) string {
 	// An empty map matters only next to a full one, as when a shard's data travels without its table of duplicates.
 	hasData := slices.ContainsFunc(fields, func(f payload.Field) bool { return len(f.Value.Entries) > 0 })
 	var parts []string
 	for _, f := range fields {
 		switch v := f.Value; {
-		case !withIDs && requestID.MatchString(f.Name):
+		case requestID.MatchString(f.Name):
 		case v.Kind == "int", v.Kind == "uint", v.Kind == "bool":
 			parts = append(parts, f.Name+":"+shorten(s.constants.NameOf(f.Name, v.Text), maxValue))
 		case v.Kind == "map" && len(v.Entries) == 0 && hasData:
 			parts = append(parts, f.Name+":{}")
 		case !hasContent(v):
+		case v.Kind == "map":
+			parts = append(parts, fmt.Sprintf("%s:(len %d)", f.Name, len(v.Entries)))
 		case v.Kind == "struct":
-			parts = append(parts, f.Name+":"+s.formatFields(v.Fields, withIDs))
+			parts = append(parts, f.Name+":"+s.formatFields(v.Fields))
 		case v.Kind == "string":
 			parts = append(parts, f.Name+":"+shorten(v.Text, maxValue+2))
 		case v.Kind == "slice" && len(v.Elems) > 0 && v.Elems[0].Text != "":

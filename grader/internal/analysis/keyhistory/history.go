@@ -7,8 +7,9 @@
 //  1. Index the trace by operations, RPCs and applied entries (run.go).
 //  2. Find the variables that belong to the key or its shard (variables.go).
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
-//  4. Mark the first row that no correct service shows, if there is one (restores.go and marks.go).
-//  5. Choose the rows that fit on a screen (choose.go).
+//  4. Mark the first row that no correct service shows (restores.go and marks.go). If there is none, mark the row that
+//     contradicts the failing operation (contradictions.go), or that leaves too much data behind (size.go).
+//  5. Choose the rows to show (choose.go), and quote the marked row's code (code.go) with its values (conditions.go).
 //
 // A false mark sends a student to correct code. So each check prefers to miss a mistake.
 //
@@ -30,7 +31,9 @@ import (
 type History struct {
 	Title i18n.Text `json:"title"`
 	Rows  []Row     `json:"rows"` // oldest first
-	// Notes follow the rows. They describe the final state of each group, and how to read the rows.
+	// Heading goes above the marked row's sentence. Results of earlier releases lack it, and their Mark is only a phrase.
+	Heading i18n.Text `json:"heading,omitzero"`
+	// Notes follow the rows in a detailed report.
 	Notes []i18n.Text `json:"notes,omitempty"`
 }
 
@@ -40,12 +43,14 @@ type Row struct {
 	Server int       `json:"server"` // the node on which the event first happened
 	Who    i18n.Text `json:"who"`    // such as "group 1" or "client 0"
 	What   i18n.Text `json:"what"`
-	// Mark says why no correct service has this row. At most one row has a Mark.
+	// Mark states the contradiction that this row shows. At most one row has a Mark.
 	Mark    i18n.Text   `json:"mark,omitzero"`
 	Details []i18n.Text `json:"details,omitempty"`
 	Lines   []Line      `json:"lines,omitempty"`
 	// Omitted is the number of rows that were left out just before this one.
 	Omitted int `json:"omitted,omitempty"`
+	// Minor is set if only a detailed report shows the row.
+	Minor bool `json:"minor,omitempty"`
 }
 
 // A Line is a line of the student's code that ran for a Row.
@@ -53,8 +58,10 @@ type Line struct {
 	File     string `json:"file"`
 	Line     int    `json:"line"`
 	Function string `json:"function"`
-	// Text is the code. It is absent if an earlier row quotes the same line.
+	// Text is the code. Only the marked row has it or, without a mark, the row of the failing operation.
 	Text string `json:"text,omitempty"`
+	// Values tells how a condition turned out, as in "true: request's Num=5, Config.Num=6".
+	Values i18n.Text `json:"values,omitzero"`
 }
 
 // Place returns the file and the line, such as kv/server.go:42.
@@ -88,6 +95,7 @@ type Failure struct {
 	Time            sim.Time
 	Operations      []check.Operation // the operations that contradict each other, if any
 	Stuck           uint64            // the ID of the operation that never returned, or 0
+	TooLarge        bool              // the servers save too much
 	Decode          func(message []byte) []payload.Value
 }
 
@@ -106,11 +114,17 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	b.addRestarts()
 	b.addOperations()
 	b.sortRows()
-	mistake := b.markFirstMistake()
-	if r.failed == nil || t.Full {
+
+	marked, mistake := b.findFirstMistake()
+	switch {
+	case t.Full || (r.failed == nil && !f.TooLarge):
 		return nil, mistake
+	case f.TooLarge:
+		return b.finish(b.describeLeftover()), nil
+	case marked == nil:
+		marked = b.findContradiction()
 	}
-	return &History{Title: s.title(), Rows: b.chooseRows(), Notes: b.finalNotes()}, mistake
+	return b.finish(marked), mistake
 }
 
 // A builder collects the rows of a history.
@@ -119,8 +133,6 @@ type builder struct {
 	rows    []*row
 	changes []*row          // the rows that have a change, in chronological order
 	stores  []*storedConfig // in chronological order
-
-	repetition *row // the first row that applies an Append for the second time, or nil
 }
 
 // A row is a Row before it is formatted.
@@ -130,16 +142,20 @@ type row struct {
 	who     i18n.Text
 	what    i18n.Text
 	details []i18n.Text
-	code    []int     // the positions of the statements to show
-	mark    i18n.Text // see Row.Mark
+	code    []int // the positions of the statements to show
 
-	essential bool    // the row is shown even if the history is too long
-	isRestart bool    // the row shows that a group or server goes down or comes back
-	change    *change // nil unless the row shows a change of variables
+	essential bool       // the short report shows the row
+	isRestart bool       // the row shows that a group or server goes down or comes back
+	change    *change    // nil unless the row shows a change of variables
+	operation *operation // nil unless the row shows the end of an operation
+	tries     []*call    // the equal requests of a move that the row shows, or nil
+	call      *call      // the RPC that the row's code handles, or nil
 }
 
 func (b *builder) add(r *row) *row {
-	b.rows = append(b.rows, r)
+	if !slices.Contains(b.rows, r) {
+		b.rows = append(b.rows, r)
+	}
 	return r
 }
 

@@ -18,31 +18,27 @@ import (
 
 // A finding is a row that deserves a mark.
 type finding struct {
-	kind   MistakeKind
-	row    *row // may be a new row, which is shown only if it gets the mark
-	reason i18n.Text
+	kind    MistakeKind // 0 if the row may be right by itself
+	row     *row        // may be a new row, which is shown only if it gets the mark
+	reason  i18n.Text
+	related []*row // the other rows that the reason refers to; may contain nil
 }
 
-// markFirstMistake marks the earliest row that deserves it, and returns its Mistake, or nil.
-func (b *builder) markFirstMistake() *Mistake {
+// findFirstMistake returns the earliest row that no correct service shows, or nil.
+func (b *builder) findFirstMistake() (*finding, *Mistake) {
 	findings := slices.Concat(b.findWrongRestores(), b.findLoneChanges())
 	if b.isSharded() {
 		findings = slices.Concat(findings, b.findFallingNumbers(), b.findOlderConfigs(), b.findLateWrites(), b.findLostValue())
 	}
 	if findings == nil {
-		return nil
+		return nil, nil
 	}
 
 	f := slices.MinFunc(findings, func(x, y finding) int { return x.row.at - y.row.at })
-	if !slices.Contains(b.rows, f.row) {
-		b.add(f.row)
-		b.sortRows()
-	}
-	f.row.mark, f.row.essential = f.reason, true
 	if c := f.row.change; c != nil {
 		f.row.code = slices.Concat(f.row.code, b.findWrites(c), b.findOrigin(c))
 	}
-	return &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
+	return &f, &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
 }
 
 // has reports whether `ok` accepts one of the changed variables.
@@ -75,9 +71,9 @@ func (b *builder) findLoneChanges() (findings []finding) {
 			return replicated[v] && !isZero(after) && !c.versions[0].previous.holds(after.Text)
 		}
 		if !c.turn.ofApplier && c.has(bypassesLog) && b.staysAlone(r) {
-			findings = append(findings, finding{OneReplica, r, i18n.Sprintf(
-				"only server %d makes this change, and not for an entry of the log",
-				"只有服务器 %d 做了这个修改，而且不是在应用日志条目时做的", r.node)})
+			findings = append(findings, finding{kind: OneReplica, row: r, reason: i18n.Sprintf(
+				"Only server %d changes the key's value, and not for an entry of the log.",
+				"只有服务器 %d 修改了这个键的值，而且不是在应用日志条目时修改的。", r.node)})
 		}
 	}
 	return findings
@@ -107,32 +103,39 @@ func (b *builder) findFallingNumbers() (findings []finding) {
 	}
 	for _, r := range b.changes {
 		if r.change.has(falls) && r.change.turn.hasCommand {
-			findings = append(findings, finding{NumberGoesBack, r,
-				i18n.New("the configuration's number goes back", "配置编号倒退了")})
+			findings = append(findings, finding{kind: NumberGoesBack, row: r, reason: i18n.Sprintf(
+				"%v goes back to the number of an older configuration.", "%v 退回到了更旧的配置编号。", r.who)})
 		}
 	}
 	return findings
 }
 
-// findOlderConfigs finds a controller that replaces the configuration that clerks read by an older one.
-func (b *builder) findOlderConfigs() (findings []finding) {
+// published returns the accepted configurations under the key that clerks read. If they read several keys, it is unknown
+// which configuration they follow, and the result is nil.
+func (b *builder) published() (list []*storedConfig) {
 	read := map[string]bool{}
 	for _, c := range b.calls {
-		if c.operation != nil && c.operation.hasKey && b.groupOf(c.request.Peer) == 0 {
+		if b.stores != nil && b.isQuery(c) && c.operation != nil {
 			read[b.fieldText(c.request, "Key")] = true
 		}
 	}
-
-	newest := map[string]*storedConfig{}
 	for _, s := range b.stores {
-		if !s.accepted || !read[s.key] {
-			continue
+		if s.accepted && read[s.key] && len(read) == 1 {
+			list = append(list, s)
 		}
-		if last := newest[s.key]; last != nil && last.version < s.version && s.config.Num < last.config.Num {
+	}
+	return list
+}
+
+// findOlderConfigs finds a controller that replaces the configuration that clerks read by an older one.
+func (b *builder) findOlderConfigs() (findings []finding) {
+	published := b.published()
+	for i := 1; i < len(published); i++ {
+		if last, s := published[i-1], published[i]; last.version < s.version && s.config.Num < last.config.Num {
 			findings = append(findings, finding{OlderConfig, s.row, i18n.Sprintf(
-				"this replaces the newer configuration %d", "它覆盖了更新的配置 %d", last.config.Num)})
+				"%v replaces configuration %d by the older configuration %d.", "%v 把配置 %d 换成了更旧的配置 %d。",
+				s.row.who, last.config.Num, s.config.Num), []*row{last.row}})
 		}
-		newest[s.key] = s
 	}
 	return findings
 }
@@ -187,9 +190,10 @@ func (b *builder) findLateWrites() (findings []finding) {
 			}
 		}
 		if getsOld && !getsNew {
+			handover := b.lastRow(func(m *row) bool { return m.at <= sent && m.moves(old) })
 			findings = append(findings, finding{LateWrite, r, i18n.Sprintf(
-				"the group has sent its copy away at %s, so the new owner lacks this write",
-				"该组已在 %s 把自己的副本发走，所以新的所有者没有这次写入", seconds(b.Time(sent)))})
+				"%v sent the shard away at %s, but then still writes to it, so the new owner lacks this write.",
+				"%v 已在 %s 把分片发走，之后却仍然写入，所以新的所有者没有这次写入。", r.who, seconds(b.Time(sent))), []*row{handover}})
 		}
 	}
 	return findings
@@ -239,7 +243,7 @@ func (b *builder) findLostValue() []finding {
 			}
 			value = r.change.stored()
 			clear(holders)
-			wrongEarlier = ownedByOthers(b.stores, b.shard, b.groupNumber(r.change.group), r.at)
+			wrongEarlier = ownedByOthers(b.stores, b.groupNumber(r.change.group), r.at)
 		}
 		if len(value) < minValueLength {
 			continue
@@ -260,17 +264,19 @@ func (b *builder) findLostValue() []finding {
 	if loss == nil || !b.mayHaveCaused(loss) || b.mayKeepUnseen(loss.change) || b.keepsElsewhere(loss.change, value) {
 		return nil
 	}
-	return []finding{{LastCopy, loss, i18n.Sprintf("this was the last copy: no group has %s any more",
-		"这是最后一个副本：再也没有哪个组有 %s", quote(value))}}
+	move := b.lastRow(func(r *row) bool { return r.at < loss.at && r.moves(value) })
+	request := b.lastRow(func(r *row) bool { return r.at < loss.at && b.goesTo(r, b.groupNumber(loss.change.group)) })
+	return []finding{{LastCopy, loss, i18n.Sprintf("%v removes the last copy of %s: no other group has this value.",
+		"%v 删除了 %s 的最后一个副本：其他组都没有这个值。", loss.who, quote(value)), []*row{move, request}}}
 }
 
-// ownedByOthers reports whether the configurations that are stored at position `at` all give a shard to another group.
+// ownedByOthers reports whether the configurations that are stored at position `at` all give the shard to another group.
 // A controller may store several, such as the current and the next one. The result is false if none is known.
-func ownedByOthers(stores []*storedConfig, shard, group, at int) bool {
+func ownedByOthers(stores []*storedConfig, group, at int) bool {
 	owners := map[string]int{} // by the key under which the configuration is stored
 	for _, s := range stores {
 		if s.accepted && s.row.at < at {
-			owners[s.key] = s.config.OwnerOf(shard)
+			owners[s.key] = s.owner
 		}
 	}
 	return len(owners) > 0 && !slices.Contains(slices.Collect(maps.Values(owners)), group)
@@ -316,15 +322,9 @@ func sends(s *statement) (found bool) {
 // unknown, such as an encoded message in a queue. It looks just after the removal, and at the end of the trace.
 func (b *builder) keepsElsewhere(c *change, value string) bool {
 	for _, at := range []int{c.turn.end, len(b.Marks) - 1} {
-		latest := map[int]*exectrace.Value{} // by server
-		for _, st := range b.states {
-			if st.At <= at && b.storesKeys(st.Server) {
-				latest[st.Server] = st.Value
-			}
-		}
-		for server, whole := range latest {
+		for server := b.groupSize(); server < b.failure.Servers; server++ {
 			// A replica that lags behind is yet to remove its own copy.
-			if !b.stateAt(server, at).holds(value) && b.hasCopy(whole, value, false) {
+			if !b.stateAt(server, at).holds(value) && b.hasCopy(b.wholeStateAt(server, at), value, false) {
 				return true
 			}
 		}

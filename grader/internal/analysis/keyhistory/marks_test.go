@@ -2,21 +2,18 @@ package keyhistory
 
 import (
 	"testing"
-
-	"github.com/raftlab/raftlab/grader/internal/analysis/shards"
 )
 
 func TestOwnedByOthers(t *testing.T) {
 	store := func(at int, key string, owner int, accepted bool) *storedConfig {
-		config := &shards.Config{Groups: []int{99 + owner}, Since2025: true}
-		return &storedConfig{key: key, config: config, accepted: accepted, row: &row{at: at}}
+		return &storedConfig{key: key, owner: owner, accepted: accepted, row: &row{at: at}}
 	}
 	stores := []*storedConfig{
 		store(10, "current", 1, true), store(20, "current", 2, true), store(30, "next", 1, false), store(40, "next", 1, true),
 	}
 
 	for at, want := range map[int]bool{5: false, 15: false, 25: true, 35: true, 45: false} {
-		if got := ownedByOthers(stores, 0, 1, at); got != want {
+		if got := ownedByOthers(stores, 1, at); got != want {
 			t.Errorf("at %d: got %t, want %t", at, got, want)
 		}
 	}

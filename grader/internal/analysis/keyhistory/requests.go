@@ -18,6 +18,13 @@ import (
 // manyTimes is the number of equal requests from which their sender counts as stuck.
 const manyTimes = 6
 
+// patience is the time before the end of the trace in which a stuck node has certainly tried again.
+const patience = 2 * sim.Second
+
+func (r *run) isStuck(tries []*call) bool {
+	return len(tries) >= manyTimes && r.End-tries[len(tries)-1].request.T < sim.Second && r.End-tries[0].request.T > patience
+}
+
 // isMove reports whether a request to a group comes from another group or from a controller, and not from a clerk.
 func (r *run) isMove(c *call) bool {
 	return r.groupOf(c.request.Peer) > 0 && (c.operation == nil || !c.operation.hasKey)
@@ -44,17 +51,7 @@ func (s *scope) isAnswered(c *call) bool {
 	return c.byLeader || s.groupSize() == 1 || !s.isEmpty(c.reply)
 }
 
-// changesDuring returns the rows for the changes that a server made while it handled a request.
-func (b *builder) changesDuring(c *call) (rows []*row) {
-	for _, r := range b.changes {
-		if r.node == c.request.Peer && c.arrived < r.at && r.at < c.answered && !r.change.onlyConfig() {
-			rows = append(rows, r)
-		}
-	}
-	return rows
-}
-
-// A series is a request about the shard, with all its repetitions that got the same reply.
+// A series is a request of a move, with all its repetitions that got the same reply.
 type series struct {
 	request, reply string // reply is "" if the requests were not answered
 	calls          []*call
@@ -70,7 +67,7 @@ func (b *builder) addRequests() {
 	byText := map[[2]string]*series{}
 	lastAnswer := map[string]int{}
 	for _, c := range b.calls {
-		if !b.isMove(c) || !b.concernsShard(c) {
+		if !b.isMove(c) {
 			continue
 		}
 
@@ -89,14 +86,22 @@ func (b *builder) addRequests() {
 		s.calls = append(s.calls, c)
 	}
 
+	var elsewhere *series // the first stuck request about another shard, for which this one may have to wait
 	for _, s := range all {
 		if s.reply == "" {
 			// It is normal to try a few servers before the leader answers.
 			s.calls = slices.DeleteFunc(s.calls, func(c *call) bool { return c.sent < lastAnswer[s.request] })
 		}
-		if s.reply != "" || len(s.calls) >= manyTimes || (len(s.calls) > 0 && lastAnswer[s.request] == 0) {
+		switch {
+		case len(s.calls) == 0 || (s.reply == "" && len(s.calls) < manyTimes && lastAnswer[s.request] > 0):
+		case b.concernsShard(s.calls[0]):
 			b.add(b.seriesRow(s))
+		case elsewhere == nil && b.isStuck(s.calls) && s.reply != "":
+			elsewhere = s
 		}
+	}
+	if elsewhere != nil && b.lastRow(func(r *row) bool { return b.isStuck(r.tries) }) == nil {
+		b.add(b.seriesRow(elsewhere))
 	}
 }
 
@@ -121,7 +126,8 @@ func (b *builder) valueIn(message *sim.Record) string {
 
 func (b *builder) seriesRow(s *series) *row {
 	first, last := s.calls[0], s.calls[len(s.calls)-1]
-	r := &row{at: first.sent, node: first.request.Node, who: b.nameOf(first.request.Node), code: b.findSender(first)}
+	r := &row{at: first.sent, node: first.request.Node, tries: s.calls, call: last, code: b.findSender(first)}
+	r.who = b.actorName(r.node, first.operation)
 
 	outcome := i18n.New("gets no answer from a leader", "没有收到领导者的回复")
 	if s.reply != "" {
@@ -134,17 +140,23 @@ func (b *builder) seriesRow(s *series) *row {
 	r.what = i18n.Sprintf("→ %v %s%v: %v", "→ %v %s%v：%v",
 		b.nameOf(first.request.Peer), methodOf(first), b.formatWithValue(first.request), outcome)
 
-	repeats := len(s.calls) >= manyTimes
-	if repeats {
+	if len(s.calls) > 1 {
 		r.what = r.what.Add(i18n.Sprintf(" (%d× until %s)", "（%d 次，直到 %s）", len(s.calls), seconds(last.request.T)))
-		r.essential = b.End-last.request.T < sim.Second
 	}
-	// If the request changes nothing, the condition that prevents it may be the mistake. Until 2024, however, most
-	// requests only read.
-	if s.reply != "" && (repeats || (b.layout.Since2025 && b.changesDuring(first) == nil)) {
-		r.code = append(r.code, b.findDecision(last)...)
+	if slices.ContainsFunc(b.calls, first.retries) {
+		r.what = r.what.Add(i18n.New(" (a retry)", "（重试）"))
+	}
+	if s.reply != "" && !b.isStuck(s.calls) {
+		r.call = first // it is the one that takes effect
 	}
 	return r
+}
+
+// retries reports whether c repeats an earlier request whose reply had not arrived.
+func (c *call) retries(earlier *call) bool {
+	a, b := earlier.request, c.request
+	unanswered := earlier.sent < c.sent && (earlier.returned < 0 || earlier.returned > c.sent)
+	return unanswered && a.Node == b.Node && a.Name == b.Name && slices.Equal(a.Data, b.Data)
 }
 
 // A storedConfig is a controller's attempt to put a configuration into its key/value store, in the design since 2025.
@@ -152,11 +164,12 @@ type storedConfig struct {
 	key      string
 	version  int
 	config   *shards.Config
+	owner    int // of the shard
 	accepted bool
 	row      *row
 }
 
-// addStoredConfigs adds rows for the stored configurations that move the shard, and for the last few.
+// addStoredConfigs adds a row for each attempt to store a configuration.
 func (b *builder) addStoredConfigs() {
 	if !b.layout.Since2025 {
 		return
@@ -175,51 +188,46 @@ func (b *builder) addStoredConfigs() {
 		if a := (attempt{s.row.node, s.row.what}); !seen[a] {
 			seen[a] = true
 			b.stores = append(b.stores, s)
+			b.add(s.row)
 		}
 	}
 	slices.SortFunc(b.stores, func(x, y *storedConfig) int { return x.row.at - y.row.at })
 
-	const lastFew = 2
-	owners := map[int]int{} // by the number of the configuration
-	for i, s := range b.stores {
-		owner := s.config.OwnerOf(b.shard)
-		rival, known := owners[s.config.Num]
-		if owner != owners[s.config.Num-1] || (known && rival != owner) || i >= len(b.stores)-lastFew {
-			b.add(s.row)
-		}
-		if !known {
-			owners[s.config.Num] = owner
-		}
-	}
 }
 
 func (b *builder) newStoredConfig(c *call) *storedConfig {
 	s := &storedConfig{key: b.fieldText(c.request, "Key"), config: b.configIn(c.request)}
 	s.version, _ = strconv.Atoi(b.fieldText(c.request, "Version"))
+	s.owner = s.config.OwnerOf(b.shard)
 	s.accepted = b.fieldText(c.reply, "Err") == `"OK"`
 
 	what := i18n.Sprintf("stores %s = configuration %d", "保存 %s = 配置 %d", s.key, s.config.Num)
 	if !s.accepted {
 		what = i18n.Sprintf("tries to store %s = configuration %d", "试图保存 %s = 配置 %d", s.key, s.config.Num)
 	}
-	if owner := s.config.OwnerOf(b.shard); owner > 0 {
-		what = what.Add(i18n.Sprintf(" (shard %d in group %d)", "（分片 %d 属于组 %d）", b.shard, owner))
+	if s.owner > 0 {
+		what = what.Add(i18n.Sprintf(" (shard %d in group %d)", "（分片 %d 属于组 %d）", b.shard, s.owner))
 	}
 	if !s.accepted {
 		what = what.Add(i18n.Sprintf(": %s", "：%s", b.formatMessage(c.reply)))
 	}
-	s.row = &row{at: c.answered, node: c.request.Node, who: b.nameOf(c.request.Node), what: what, code: b.findSender(c)}
+	if c.returned < 0 {
+		what = what.Add(i18n.New(", but the reply does not arrive", "，但回复没有送达"))
+	} else if b.fieldText(c.reply, "Err") == `"ErrVersion"` && slices.ContainsFunc(b.calls, c.retries) {
+		what = what.Add(i18n.New(" (a retry, so this means ErrMaybe)", "（这是重试，所以意味着 ErrMaybe）"))
+	}
+	s.row = &row{at: c.answered, node: c.request.Node, who: b.actorName(c.request.Node, nil), what: what, call: c, code: b.findSender(c)}
 	return s
 }
 
-// addOperations adds rows for the operations that show the failure, and for the controllers that worked on the shard.
+// addOperations adds rows for the operations that show the failure, and for the controllers.
 func (b *builder) addOperations() {
 	for _, o := range b.operations {
 		switch {
 		case o.hasKey && (o == b.failed || b.isSuspect(o)):
 			b.add(b.operationRow(o))
-		case !o.hasKey && b.isSharded() && b.layout.Since2025:
-			b.addController(o)
+		case b.isSharded() && b.layout.Since2025 && (o.changesConfig() || (o == b.failed && o.end < 0)):
+			b.add(b.controllerRow(o))
 		}
 	}
 }
@@ -231,7 +239,7 @@ func (b *builder) lastAnswer(o *operation) (last *call) {
 		switch {
 		case o.end >= 0:
 			return 0
-		case b.End-c.request.T > 2*sim.Second:
+		case b.End-c.request.T > patience:
 			return -1
 		case c.byLeader && b.isAnswered(c):
 			return 2
@@ -250,7 +258,7 @@ func (b *builder) lastAnswer(o *operation) (last *call) {
 }
 
 func (b *builder) operationRow(o *operation) *row {
-	r := &row{at: o.end, node: o.node, who: b.nameOf(o.node), essential: true}
+	r := &row{at: o.end, node: o.node, who: b.nameOf(o.node), essential: true, operation: o, call: b.lastAnswer(o)}
 	r.what = i18n.Sprintf("%s returns %s", "%s 返回 %s", shorten(o.text, maxCall), shorten(o.result, maxCall))
 	switch {
 	case o.end < 0 && o == b.failed:
@@ -260,38 +268,12 @@ func (b *builder) operationRow(o *operation) *row {
 	case o.end < 0:
 		r.at = o.begin
 		r.what = i18n.Sprintf("calls %s, which has not returned", "调用 %s，尚未返回", shorten(o.text, maxCall))
-		return r
 	}
 
-	// An earlier write needs an explanation only if it left no trace in the variables.
-	stored := slices.ContainsFunc(b.changes, func(r *row) bool {
-		return o.begin < r.at && r.at < o.end && strings.HasSuffix(r.change.stored(), o.value)
-	})
-	if o != b.failed && (!o.isWrite || stored) {
-		return r
-	}
-
-	answer := b.lastAnswer(o)
-	r.details = b.describeTries(o, answer)
-	if answer != nil && (o.end >= 0 || b.isAnswered(answer)) { // a follower is right to refuse
-		r.code = b.findDecision(answer)
-	}
-	if o.end < 0 && b.isSharded() && !b.asksController(o) {
-		r.details = append(r.details, i18n.New("the clerk no longer asks for the configuration", "clerk 不再查询配置"))
-		answer = nil
-	}
-	if answer == nil || !b.isAnswered(answer) {
-		r.code = append(r.code, b.findClientDecisions(o)...)
+	if o == b.failed {
+		r.details = b.describeTries(o, r.call)
 	}
 	return r
-}
-
-// asksController reports whether a stuck operation has asked for the configuration in the last seconds of the trace.
-func (b *builder) asksController(o *operation) bool {
-	const patience = 4 * sim.Second
-	return b.End-b.Time(o.begin) < patience || slices.ContainsFunc(o.calls, func(c *call) bool {
-		return b.groupOf(c.request.Peer) == 0 && b.End-c.request.T < patience
-	})
 }
 
 // describeTries says which reply an operation got, and what became of its other requests.
@@ -322,38 +304,17 @@ func (b *builder) describeTries(o *operation, answer *call) (details []i18n.Text
 	return details
 }
 
-// addController adds a row for the end of a controller's operation, such as ChangeConfigTo, if that end may matter.
-func (b *builder) addController(o *operation) {
-	moves := slices.ContainsFunc(o.calls, func(c *call) bool { return b.isMove(c) && b.concernsShard(c) })
-	r := &row{at: o.end, node: o.node, who: b.nameOf(o.node), essential: o == b.failed}
-	text := shorten(o.text, maxCall)
-	controllerFails := b.failed != nil && !b.failed.hasKey
-	wrongConfig := controllerFails && b.failed.end >= 0
+// controllerRow returns the row for the end of a controller's operation, such as ChangeConfigTo.
+func (b *builder) controllerRow(o *operation) *row {
+	r := &row{at: o.end, node: o.node, who: b.actorName(o.node, o), operation: o, essential: o == b.failed}
+	r.what = i18n.Sprintf("%s returns", "%s 返回", o.method())
 	switch {
-	case o.crash >= 0 && (moves || controllerFails):
+	case o.crash >= 0:
 		r.at = o.crash
-		r.what = i18n.Sprintf("crashes during %s", "在 %s 期间崩溃", text)
-	case o.end < 0 && (moves || o == b.failed):
+		r.what = i18n.Sprintf("crashes during %s", "在 %s 期间崩溃", o.method())
+	case o.end < 0:
 		r.at = len(b.Marks) - 1
-		r.what = i18n.Sprintf("%s has been running since %s", "%s 从 %s 起一直在运行", text, seconds(b.Time(o.begin)))
-		r.code = b.findClientDecisions(o)
-	case o.end >= 0 && strings.HasPrefix(o.text, "Query") && o == b.failed:
-		r.what = i18n.Sprintf("%s returns %s", "%s 返回 %s", text, shorten(o.result, maxCall))
-	case o.end >= 0 && !strings.HasPrefix(o.text, "Query") && (wrongConfig || (moves && b.givesUp(o))):
-		r.what = i18n.Sprintf("%s returns", "%s 返回", text)
-		r.code = b.findClientDecisions(o)
-	default:
-		return
+		r.what = i18n.Sprintf("%s has been running since %s", "%s 从 %s 起一直在运行", o.method(), seconds(b.Time(o.begin)))
 	}
-	b.add(r)
-}
-
-// givesUp reports whether the last request that a controller's operation sent about the shard got no answer.
-func (b *builder) givesUp(o *operation) bool {
-	for _, c := range slices.Backward(o.calls) {
-		if b.isMove(c) && b.concernsShard(c) {
-			return c.returned < 0 || !b.isAnswered(c)
-		}
-	}
-	return false
+	return r
 }

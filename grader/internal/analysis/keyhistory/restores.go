@@ -251,14 +251,16 @@ func (c *restoreChecker) describeMissing(r *restore) *finding {
 	}
 
 	f, _ := c.describe(r, at, NotRestored)
-	f.reason = i18n.New("the service goes on without restoring this snapshot", "服务没有恢复这个快照就继续运行")
+	f.reason = i18n.Sprintf("%v has a snapshot, but its service goes on without restoring it.",
+		"%v 有快照，但它的服务没有恢复快照就继续运行。", c.serverName(r.server))
 	f.row.code = validPositions(code)
 	return f
 }
 
 func (c *restoreChecker) describeWrong(r *restore, from, to int) *finding {
 	f, wrongFields := c.describe(r, to, WrongRestore)
-	f.reason = i18n.New("the restored state differs from the saved one", "恢复出的状态与保存时的不同")
+	f.reason = i18n.Sprintf("%v restores a snapshot, but gets another state than the one in which it was made.",
+		"%v 恢复了快照，但得到的状态与生成快照时的不同。", c.serverName(r.server))
 	if !r.atBoot {
 		f.row.at = to
 	}

@@ -5,6 +5,7 @@ package keyhistory
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
@@ -24,10 +25,12 @@ type run struct {
 	failed     *operation // the operation that shows the failure, or nil
 	calls      []*call    // the service's RPCs, without Raft's
 	states     []exectrace.State
-	turnOf     map[int]*turn     // by the position of a state: the turn that made it
-	entries    [][]*turn         // by server: the turns of the goroutines that read applyCh
-	lives      [][]*life         // by server
-	ran        map[int32][]int32 // by goroutine: the positions of its statements
+	turnOf     map[int]*turn      // by the position of a state: the turn that made it
+	entries    [][]*turn          // by server: the turns of the goroutines that read applyCh
+	lives      [][]*life          // by server
+	leads      map[int]bool       // by server: whether it considers itself leader at the end
+	saved      map[int]sim.Record // by server: its last save
+	ran        map[int32][]int    // by goroutine: the positions of its statements
 
 	// layout is some configuration of the run, which tells the lab's design. It is nil if there are no shards.
 	layout *shards.Config
@@ -45,6 +48,13 @@ type operation struct {
 	begin, end int // end is -1 if the operation never returned
 	crash      int // the position at which the client crashed during the operation, or -1
 	calls      []*call
+}
+
+func (o *operation) method() string { return strings.Split(o.text, "(")[0] }
+
+// changesConfig reports whether o is a controller's work, and not a Query or one of the test's own helpers.
+func (o *operation) changesConfig() bool {
+	return slices.Contains([]string{"ChangeConfigTo", "InitController", "Join", "Leave", "Recover"}, o.method())
 }
 
 // A call is one RPC. Its positions are -1 for events that never happened.
@@ -77,7 +87,7 @@ type life struct {
 
 func newRun(t *exectrace.Trace, f Failure) *run {
 	r := &run{
-		Trace: t, failure: f, states: t.States(), turnOf: map[int]*turn{}, ran: map[int32][]int32{},
+		Trace: t, failure: f, states: t.States(), turnOf: map[int]*turn{}, ran: map[int32][]int{}, leads: map[int]bool{},
 		entries: make([][]*turn, f.Servers), lives: make([][]*life, f.Servers), cases: t.FindCases(),
 	}
 	r.failure.Decode = cached(f.Decode)
@@ -85,7 +95,9 @@ func newRun(t *exectrace.Trace, f Failure) *run {
 	r.indexLives()
 	r.indexTurns()
 	r.labelOperations()
-	r.failed = r.findFailedOperation()
+	if !f.TooLarge {
+		r.failed = r.findFailedOperation()
+	}
 	return r
 }
 
@@ -141,7 +153,6 @@ func (r *run) lifeAt(server, at int) *life {
 func (r *run) indexMessages() {
 	current := map[int]*operation{} // by node
 	calls := map[uint64]*call{}     // by the message ID of the request or the reply
-	leads := map[int]bool{}
 	for at := range r.Marks {
 		rec := r.Record(at)
 		if rec == nil {
@@ -151,12 +162,12 @@ func (r *run) indexMessages() {
 		o, c := current[rec.Node], calls[rec.ID]
 		switch isReply := sim.MsgKind(rec.Term) == sim.MsgReply; {
 		case rec.Kind == sim.RecObserve:
-			leads[rec.Node] = rec.Status.Role == sim.Leader
+			r.leads[rec.Node] = rec.Status.Role == sim.Leader
 		case rec.Kind == sim.RecCrash:
 			if o != nil {
 				o.crash = at
 			}
-			delete(leads, rec.Node)
+			delete(r.leads, rec.Node)
 			delete(current, rec.Node)
 		case rec.Kind == sim.RecRequest && r.groupOf(rec.Node) < 0:
 			current[rec.Node] = newOperation(rec, at)
@@ -173,7 +184,7 @@ func (r *run) indexMessages() {
 			}
 		case rec.Kind == sim.RecSend && isReply && calls[rec.Call] != nil && calls[rec.Call].reply == nil:
 			c = calls[rec.Call]
-			c.reply, c.answered, c.byLeader = rec, at, leads[rec.Node]
+			c.reply, c.answered, c.byLeader = rec, at, r.leads[rec.Node]
 			calls[rec.ID] = c
 			if r.layout == nil && r.isSharded() && r.groupOf(rec.Node) == 0 {
 				r.layout = r.configIn(rec)
@@ -193,6 +204,25 @@ func (r *run) configIn(message *sim.Record) *shards.Config {
 		return nil
 	}
 	return c
+}
+
+// newestConfig returns the newest configuration that a clerk or a group has been sent, or nil.
+func (r *run) newestConfig() (newest *shards.Config) {
+	for _, c := range r.calls {
+		if r.layout == nil || c.reply == nil || !r.isQuery(c) {
+			continue
+		}
+		if config := r.configIn(c.reply); config != nil && (newest == nil || config.Num >= newest.Num) {
+			newest = config
+		}
+	}
+	return newest
+}
+
+// isQuery reports whether a request asks for the configuration on behalf of a group, a clerk or the test.
+func (r *run) isQuery(c *call) bool {
+	o := c.operation
+	return r.groupOf(c.request.Peer) == 0 && (o == nil || o.hasKey || o.method() == "Query")
 }
 
 func newOperation(request *sim.Record, at int) *operation {
@@ -253,7 +283,7 @@ func (r *run) findFailedOperation() (failed *operation) {
 }
 
 func (r *run) indexLives() {
-	saved := map[int][]byte{}
+	r.saved = map[int]sim.Record{}
 	for at := range r.Marks {
 		rec := r.Record(at)
 		if rec == nil || r.groupOf(rec.Node) < 0 {
@@ -266,9 +296,11 @@ func (r *run) indexLives() {
 		case l == nil:
 		case rec.Kind == sim.RecCrash:
 			l.end = at
-		case rec.Kind == sim.RecSave && !bytes.Equal(rec.More, saved[rec.Node]): // More is the snapshot
-			saved[rec.Node] = rec.More
-			l.snapshots = append(l.snapshots, at)
+		case rec.Kind == sim.RecSave:
+			if !bytes.Equal(rec.More, r.saved[rec.Node].More) { // More is the snapshot
+				l.snapshots = append(l.snapshots, at)
+			}
+			r.saved[rec.Node] = *rec
 		}
 	}
 }
@@ -300,7 +332,7 @@ func (r *run) indexTurns() {
 		t := applying[m.Goroutine]
 		switch m.Kind {
 		case exectrace.Ran:
-			r.ran[m.Goroutine] = append(r.ran[m.Goroutine], int32(at))
+			r.ran[m.Goroutine] = append(r.ran[m.Goroutine], at)
 			role := roles[r.Statement(at)]
 			if role.startsTurn && r.storesKeys(server) {
 				if t != nil {

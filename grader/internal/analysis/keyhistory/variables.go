@@ -22,15 +22,16 @@ import (
 // A scope is the part of a run that concerns one key and its shard.
 type scope struct {
 	*run
-	key    string
-	hasKey bool
-	shard  int // -1 if there is none
+	key      string
+	hasKey   bool
+	shard    int       // -1 if there is none
+	leftover *leftover // the reason for choosing the key, if the servers save too much
 
 	shardIndexes map[string]bool // the patterns (see patternOf) whose last index is a shard's number
 	unread       map[string]bool // the paths of the maps and lists that are ever too large to be read
 	config       string          // the path of the current configuration, or ""
 	variables    map[string]*variable
-	fields       []string     // the names of the fields in the paths of the variables, except for the configuration
+	fields       []string     // the names of the fields in the paths of the variables, except within the configuration
 	versions     [][]*version // by server
 	constants    activity.Constants
 }
@@ -64,6 +65,11 @@ type version struct {
 func newScope(r *run) *scope {
 	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
 	s.key, s.hasKey = r.failedKey()
+	if r.failure.TooLarge {
+		if s.leftover = r.findLeftover(); s.leftover != nil {
+			s.key, s.hasKey = s.leftover.key, true
+		}
+	}
 	switch {
 	case r.isSharded() && r.layout == nil:
 		return nil
@@ -369,7 +375,7 @@ func (s *scope) variableAt(p exectrace.Path, ofKey, ofConfig bool) *variable {
 
 	s.variables[name] = &variable{name: name, path: slices.Clone(p), ofKey: ofKey, ofConfig: ofConfig}
 	for _, field := range fieldsOf(p) {
-		if !ofConfig && !slices.Contains(s.fields, field) {
+		if (!ofConfig || field != p.LastField()) && !slices.Contains(s.fields, field) {
 			s.fields = append(s.fields, field)
 		}
 	}

@@ -1,0 +1,312 @@
+package keyhistory
+
+// This file finds the row that contradicts the failing operation, for a history in which no step is wrong by itself. A
+// correct service may have such a row for a moment, so each sentence only states facts, and the row is no Mistake.
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+// findContradiction returns the most specific contradiction, or nil. Causes come before their usual consequences.
+func (b *builder) findContradiction() *finding {
+	checks := []func() *finding{b.findRivalMove, b.findEarlyPublication}
+	switch {
+	case b.failed.end < 0:
+		checks = append(checks, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal)
+	case b.failed.hasKey:
+		checks = append(checks, b.findRepeatedAppend, b.findUnstoredWrite, b.findMissingValue)
+	default:
+		checks = append(checks, b.findUnfinishedChange)
+	}
+	for _, check := range checks {
+		if f := check(); f != nil {
+			return f
+		}
+	}
+	return nil
+}
+
+// lastRow returns the last row that `ok` accepts, or nil.
+func (b *builder) lastRow(ok func(*row) bool) *row {
+	for _, r := range slices.Backward(b.rows) {
+		if ok(r) {
+			return r
+		}
+	}
+	return nil
+}
+
+// lastChangeIn returns the last row before a position in which a server's group changes a variable, or nil.
+func (b *builder) lastChangeIn(server, at int) *row {
+	return b.lastRow(func(r *row) bool { return r.change != nil && r.change.group == b.groupOf(server) && r.at < at })
+}
+
+// goesTo reports whether a row shows a request about the shard to the group with the given ID.
+func (b *builder) goesTo(r *row, id int) bool {
+	return r.tries != nil && b.groupNumber(b.groupOf(r.call.request.Peer)) == id
+}
+
+// findRivalMove finds a controller that acts on its own configuration, although another one has taken that number.
+func (b *builder) findRivalMove() *finding {
+	published := b.published()
+	winners := map[int]*storedConfig{}
+	for _, s := range b.stores {
+		o, first, previous := s.row.call.operation, winners[s.config.Num], winners[s.config.Num-1]
+		if first == nil && s.accepted {
+			winners[s.config.Num] = s
+		}
+		if o == nil || first == nil || previous == nil || s.owner == first.owner {
+			continue
+		}
+
+		// A request to the previous owner proves nothing, because a loser may help with the winner's change.
+		act := b.lastRow(func(r *row) bool {
+			publishes := slices.ContainsFunc(published, func(p *storedConfig) bool { return p.row == r && p.owner == s.owner })
+			return (publishes || (b.goesTo(r, s.owner) && s.owner != previous.owner)) && r.call.operation == o
+		})
+		if act != nil {
+			s.row.code = append(s.row.code, b.findClientDecisions(o, s.row.at, b.nextRequest(s.row.call))...)
+			return &finding{row: s.row, related: []*row{first.row, act}, reason: i18n.Sprintf(
+				"Two configurations have the number %d. The first gives shard %d to group %d, but %v goes on with its own, "+
+					"which gives it to group %d.",
+				"有两个配置的编号都是 %d。先保存的那个把分片 %d 分给组 %d，但%v 仍按自己的配置执行，把它分给组 %d。",
+				s.config.Num, b.shard, first.owner, s.row.who, s.owner)}
+		}
+	}
+	return nil
+}
+
+// nextRequest returns the position at which the operation of c goes on to another request.
+func (r *run) nextRequest(c *call) int {
+	for _, next := range c.operation.calls {
+		if next.sent > c.sent && !slices.Equal(next.request.Data, c.request.Data) {
+			return next.sent
+		}
+	}
+	return max(c.sent, c.operation.end)
+}
+
+// findEarlyPublication finds a published configuration whose new owner never gets the shard.
+func (b *builder) findEarlyPublication() *finding {
+	published := b.published()
+	for i := 1; i < len(published); i++ {
+		old, s := published[i-1], published[i]
+		arrives := b.lastRow(func(r *row) bool {
+			inOwner := r.change != nil && b.groupNumber(r.change.group) == s.owner
+			return r.at > old.row.at && (inOwner || (b.goesTo(r, s.owner) && b.isAnswered(r.call)))
+		})
+		o := s.row.call.operation
+		if old.owner == s.owner || old.owner == 0 || s.owner == 0 || arrives != nil || o == nil {
+			continue
+		}
+
+		last := b.lastRow(func(r *row) bool { return r.tries != nil && r.call.operation == o && r.at < s.row.at })
+		from, to := o.begin, s.row.call.sent
+		if last != nil { // the controller left the shard between that request and its next one
+			from, to = last.call.sent, b.nextRequest(last.call)
+		}
+		s.row.code = append(b.findClientDecisions(o, from, to), s.row.code...)
+		return &finding{row: s.row, related: []*row{last}, reason: i18n.Sprintf(
+			"%v publishes configuration %d, but shard %d has not moved from group %d to group %d.",
+			"%v 发布了配置 %d，但分片 %d 还没有从组 %d 迁到组 %d。", s.row.who, s.config.Num, b.shard, old.owner, s.owner)}
+	}
+	return nil
+}
+
+// findUnfinishedChange finds the return of the last controller, if clerks never get to see a change that was begun.
+func (b *builder) findUnfinishedChange() *finding {
+	published := b.published()
+	r := b.lastRow(func(r *row) bool {
+		return r.operation != nil && r.operation.changesConfig() && (r.operation.end >= 0 || b.failed.end < 0)
+	})
+	if r == nil || r.operation.end < 0 || published == nil {
+		return nil
+	}
+
+	current := published[len(published)-1]
+	begun := b.lastRow(func(other *row) bool {
+		isNewer := func(s *storedConfig) bool { return s.row == other && s.config.Num > current.config.Num }
+		return current.row.at < other.at && other.at < r.at && slices.ContainsFunc(b.stores, isNewer)
+	})
+	if begun == nil && (b.failed.hasKey || current.row.at > r.operation.begin) {
+		return nil
+	}
+	return &finding{row: r, related: []*row{begun}, reason: i18n.Sprintf(
+		"%v's %s returns, but the published configuration is still number %d.",
+		"%v 的 %s 已返回，但已发布的配置仍是第 %d 号。", r.who, r.operation.method(), current.config.Num)}
+}
+
+// findStuckRequest finds the first request of a move that is repeated until the end. Later ones usually wait for it.
+func (b *builder) findStuckRequest() *finding {
+	i := slices.IndexFunc(b.rows, func(r *row) bool { return b.isStuck(r.tries) })
+	if i < 0 {
+		return nil
+	}
+
+	r := b.rows[i]
+	c, server := r.call, r.call.request.Peer
+	outcome := i18n.New("no leader answers", "没有领导者回复")
+	if b.isAnswered(c) {
+		outcome = i18n.Sprintf("the answer remains %s", "回复始终是 %s", b.formatMessage(c.reply))
+	}
+	if st := b.stateAt(server, len(b.Marks)); b.concernsShard(c) && b.isAnswered(c) && len(st) > 0 {
+		r.details = append(r.details, b.describeState(server, c.answered))
+	}
+	return &finding{
+		row: r, related: []*row{b.lastChangeIn(server, len(b.Marks)), b.lastChangeIn(r.node, len(b.Marks))},
+		reason: i18n.Sprintf("%[1]v sends %[4]d equal %[2]s requests to %[3]v, but %[5]v.", "%[1]v 向%[3]v 发送了 %[4]d 次 %[2]s，但%[5]v。",
+			r.who, methodOf(c), b.nameOf(server), len(r.tries), outcome),
+	}
+}
+
+// findRefusal compares the group that a stuck clerk asks with the shard's owner in the newest configuration.
+func (b *builder) findRefusal() *finding {
+	o, config := b.failed, b.newestConfig()
+	if !o.hasKey || config == nil {
+		return nil
+	}
+	owner := config.OwnerOf(b.shard)
+	r := b.lastRow(func(r *row) bool { return r.operation == o })
+	recent := slices.DeleteFunc(slices.Clone(o.calls), func(c *call) bool {
+		return !b.storesKeys(c.request.Peer) || b.End-c.request.T > patience
+	})
+	toOwner := func(c *call) bool { return b.groupNumber(b.groupOf(c.request.Peer)) == owner }
+	given := i18n.Sprintf("Configuration %d gives shard %d to group %d", "配置 %d 把分片 %d 分给组 %d", config.Num, b.shard, owner)
+
+	switch c := r.call; {
+	case len(recent) < manyTimes || owner == 0:
+	case !slices.ContainsFunc(recent, toOwner):
+		r.call, r.code = nil, b.findClientDecisions(o, o.begin, r.at)
+		return &finding{row: r, reason: i18n.Sprintf("%v, but %v keeps asking %v.", "%v，但%v 一直在请求%v。",
+			given, r.who, b.nameOf(recent[len(recent)-1].request.Peer))}
+	case c != nil && toOwner(c) && b.isAnswered(c):
+		server := c.request.Peer
+		f := &finding{row: r, reason: i18n.Sprintf("%v, but that group answers the %s with %s.", "%v，但该组对 %s 的回复是 %s。",
+			given, o.method(), b.formatMessage(c.reply))}
+		f.related = []*row{b.lastChangeIn(server, r.at), b.lastRow(func(r *row) bool { return b.goesTo(r, owner) })}
+		r.details = append(r.details, b.describeState(server, c.answered))
+		if request := f.related[1]; request != nil && b.layout.Since2025 {
+			f.row = request // it should have left the group serving the shard
+		} else if change := f.related[0]; change != nil && b.staysAlone(change) {
+			f.row, change.code = change, b.findOrigin(change.change)
+		} else if !b.layout.Since2025 {
+			r.code = append(b.findDecision(c), b.findPolling(server)...)
+		}
+		return f
+	}
+	return nil
+}
+
+// findRepeatedAppend finds a change that applies an Append although its text is in the value already.
+func (b *builder) findRepeatedAppend() *finding {
+	for _, o := range b.operations {
+		if o.key != b.key || len(o.value) < minValueLength || b.countWriters(o.value, strings.Contains) != 1 {
+			continue
+		}
+		with := func(n int) int {
+			return slices.IndexFunc(b.changes, func(r *row) bool { return strings.Count(r.change.stored(), o.value) == n })
+		}
+		if first, again := with(1), with(2); 0 <= first && first < again && o.method() == "Append" {
+			r := b.changes[again]
+			move := b.lastRow(func(m *row) bool { return m.at < r.at && m.moves(o.value) })
+			return &finding{row: r, related: []*row{b.changes[first], move}, reason: i18n.Sprintf(
+				"%v appends %s once, but %v adds it to the value a second time.", "%v 只追加了一次 %s，但%v 第二次把它加到了值里。",
+				b.nameOf(o.node), quote(o.value), r.who)}
+		}
+	}
+	return nil
+}
+
+// moves reports whether a row shows a request of a move in which a value travels, in either direction.
+func (r *row) moves(value string) bool {
+	return r.tries != nil && (carries(r.call.request, value) || carries(r.call.reply, value))
+}
+
+// findUnstoredWrite finds a write of the failure that succeeded, but left no trace where other writes did.
+func (b *builder) findUnstoredWrite() *finding {
+	r := b.lastRow(func(r *row) bool {
+		o := r.operation
+		succeeded := o != nil && o.isWrite && o.end >= 0 && o.method() != "TestAndSet" && !strings.Contains(o.result, "Err")
+		return succeeded && !slices.ContainsFunc(b.changes, func(c *row) bool { return c.change.last().state.holds(o.value) })
+	})
+	if r == nil || b.writes() == nil {
+		return nil
+	}
+	return &finding{row: r, reason: i18n.Sprintf("%v's %s returns, but no server has stored %s under the key.",
+		"%v 的 %s 已返回，但没有任何服务器把 %s 存到这个键下。", r.who, r.operation.method(), quote(r.operation.value))}
+}
+
+// findMissingValue explains an answer from a server that lacks the last value that was stored before the operation.
+func (b *builder) findMissingValue() *finding {
+	answer := b.lastRow(func(r *row) bool { return r.operation == b.failed })
+	writes := b.writes()
+	write := b.lastRow(func(r *row) bool { return r.at < answer.at && slices.Contains(writes, r) })
+	isLater := func(o *operation) bool { // it may have written a value that the key has had before
+		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && !strings.Contains(o.result, "Err")
+	}
+	if answer.call == nil || write == nil || write.at > b.failed.begin || slices.ContainsFunc(b.operations, isLater) {
+		return nil
+	}
+	server, value := answer.call.request.Peer, write.change.stored()
+	if b.stateAt(server, answer.call.answered).holds(value) || carries(answer.call.reply, value) {
+		return nil
+	}
+
+	last := b.lastChangeIn(server, answer.at)
+	holder := b.lastRow(func(r *row) bool { return r.at < answer.at && r.change != nil && r.change.stored() == value })
+	f := &finding{row: answer, related: []*row{holder, last}, reason: i18n.Sprintf(
+		"%v answers the %s, but lacks the key's latest value %s, which %v stored at %s.",
+		"%v 回复了 %s，却没有这个键的最新值 %s，而%v 已在 %s 存入这个值。",
+		b.serverName(server), b.failed.method(), quote(value), holder.who, seconds(b.Time(holder.at)))}
+	if last != nil && last.change.stored() != "" && last.change.versions[0].previous.holds(value) && !last.change.last().state.holds(value) {
+		f.row = last // it overwrites the value
+	}
+	return f
+}
+
+// findRestartLoss checks whether the conditions in a row read other values than the server had before a restart,
+// although its group has changed nothing since. It returns a finding with a new row for that restart, or nil.
+func (b *builder) findRestartLoss(r *row) *finding {
+	for _, at := range r.code {
+		server, st := b.nodeAt(at), b.Statement(at)
+		last := b.lastChangeIn(server, at)
+		if !decides(st) || last == nil || !last.change.servers[server] {
+			continue
+		}
+		earlier, current := b.lifeAt(server, last.at), b.lifeAt(server, at)
+		if earlier == nil || earlier == current || !maps.EqualFunc(b.stateAt(server, earlier.end), last.change.last().state, equal) {
+			continue
+		}
+
+		then, now := b.valuesFor(st, b.wholeStateAt(server, earlier.end), r.call), b.valuesFor(st, b.wholeStateAt(server, at), r.call)
+		lost := maps.Clone(then)
+		maps.DeleteFunc(lost, func(path string, v *exectrace.Value) bool {
+			// Entries for other keys may have raised a number that all keys share.
+			grew := b.variables[path] == nil && cmp.Or(now[path], present).Number >= cmp.Or(v, present).Number
+			return grew || equal(v, now[path])
+		})
+		if len(lost) == 0 {
+			continue
+		}
+
+		restart := &row{at: current.begin, node: server, who: b.nameOf(server), call: r.call, what: i18n.Sprintf(
+			"server %d restarts; at %s it had %v", "服务器 %d 重启；它在 %s 时有 %v",
+			server, seconds(b.Time(earlier.end)), i18n.Join(b.formatValues(lost), comma))}
+		reason := i18n.Sprintf("%v restarts, and then decides with another state than it had before.",
+			"%v 重启后，做判断所用的状态与重启前不同。", b.serverName(server))
+		restart.code = validPositions(b.Last(server, current.begin, b.StepEnd(current.begin), decodes), at)
+		if !slices.ContainsFunc(b.entries[server], func(t *turn) bool { return t.hasCommand && current.begin < t.end && t.begin < at }) {
+			restart.code = append([]int{at}, b.findPolling(server)...)
+			reason = i18n.Sprintf("%v answers from an old state: it has applied no log entry since its restart.",
+				"%v 用旧状态作答：它重启之后还没有应用过任何日志条目。", b.serverName(server))
+		}
+		return &finding{row: restart, related: []*row{last, r}, reason: reason}
+	}
+	return nil
+}

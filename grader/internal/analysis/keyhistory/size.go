@@ -1,0 +1,66 @@
+package keyhistory
+
+// This file explains a service that saves too much, by the variable that holds the most data that it doesn't need.
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+// A leftover describes the values that one variable of a server holds for the shards of other groups.
+type leftover struct {
+	server, bytes int
+	key, path     string // one example
+}
+
+// findLeftover returns the largest leftover at the end of the run. It returns nil unless that is a good part of what
+// the server saves, because the size may be that of a log that is never cut.
+func (r *run) findLeftover() (largest *leftover) {
+	config := r.newestConfig()
+	for server := r.groupSize(); server < r.failure.Servers && config != nil; server++ {
+		isForeign := func(o *operation) bool {
+			return config.OwnerOf(config.ShardOf(o.key)) != r.groupNumber(r.groupOf(server))
+		}
+		byVariable := map[string]leftover{}
+		exectrace.Compare(nil, r.wholeStateAt(server, len(r.Marks)), func(p exectrace.Path, _, v *exectrace.Value) bool {
+			writers := slices.DeleteFunc(slices.Clone(r.operations), func(o *operation) bool {
+				// Several keys may have the same value, so a key in the path has the last word.
+				otherKey := func(s exectrace.Step) bool { return s.Kind == exectrace.Key && s.Name != o.key }
+				return v == nil || len(o.value) < minValueLength || !strings.Contains(v.Text, o.value) || slices.ContainsFunc(p, otherKey)
+			})
+			if len(writers) > 0 && !slices.ContainsFunc(writers, func(o *operation) bool { return !isForeign(o) }) &&
+				strings.Contains(string(r.saved[server].More), writers[0].value) {
+				byVariable[patternOf(p)] = leftover{server, byVariable[patternOf(p)].bytes + len(v.Text), writers[0].key, p.String()}
+			}
+			return true
+		})
+
+		for _, name := range slices.Sorted(maps.Keys(byVariable)) {
+			l, saved := byVariable[name], r.saved[server]
+			if 5*l.bytes > len(saved.Data)+len(saved.More) && (largest == nil || l.bytes > largest.bytes) {
+				largest = &l
+			}
+		}
+	}
+	return largest
+}
+
+// describeLeftover marks the last request about the shard to the group that keeps it, or else that group's last change.
+func (b *builder) describeLeftover() *finding {
+	l, config := b.leftover, b.newestConfig()
+	change := b.lastChangeIn(l.server, len(b.Marks))
+	r := b.lastRow(func(r *row) bool {
+		return r == change || (b.goesTo(r, b.groupNumber(b.groupOf(l.server))) && b.isAnswered(r.call))
+	})
+	if r == nil {
+		return nil
+	}
+	return &finding{row: r, related: []*row{change}, reason: i18n.Sprintf(
+		"Shard %d belongs to group %d, but %v still holds its data in %s. That variable has %d bytes of other groups' values.",
+		"分片 %d 属于组 %d，但%v 仍在 %s 中保留着它的数据。这个变量中有 %d 字节是其他组的值。",
+		b.shard, config.OwnerOf(b.shard), b.nameOf(l.server), shorten(l.path, maxMessage), l.bytes)}
+}
