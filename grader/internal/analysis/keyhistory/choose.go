@@ -32,9 +32,9 @@ func (b *builder) finish(f *finding) *History {
 		f.row.call = b.findRequestFor(f.row)
 	}
 	f.row.code = b.findCode(f.row)
-	if loss := b.findRestartLoss(f.row); loss != nil && f.kind == 0 && b.leftover == nil {
+	if loss := b.findRestartLoss(f.row, f.row.code); loss != nil && !f.row.isRestart && f.kind == Unknown && b.leftover == nil {
 		f = loss
-	} else if loss != nil {
+	} else if loss != nil && !f.row.isRestart {
 		f.related = append(f.related, loss.row)
 	}
 	for _, r := range append(f.related, f.row) {
@@ -51,7 +51,7 @@ func (b *builder) finish(f *finding) *History {
 	b.describeChanges()
 
 	h := &History{Title: b.title(), Rows: b.format(f)}
-	if at := seconds(b.Time(f.row.at)); f.kind != 0 {
+	if at := seconds(b.Time(f.row.at)); f.kind != Unknown {
 		h.Heading = i18n.Sprintf("First wrong step, at %s", "第一个错误步骤（%s）", at)
 	} else if !f.reason.IsZero() {
 		h.Heading = i18n.New("The contradiction", "矛盾之处")

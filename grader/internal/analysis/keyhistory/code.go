@@ -20,6 +20,8 @@ var (
 	stepName = regexp.MustCompile(`(?i)freeze|install|delete|remove`)
 	// copyName matches the names of functions that read the state without deciding anything.
 	copyName = regexp.MustCompile(`(?i)snap|clone|copy|encode`)
+	// bookkeepingName matches the names with which a service looks after Raft.
+	bookkeepingName = regexp.MustCompile(`(?i)^\.(RaftStateSize|PersistBytes|maxraftstate|(Command|Snapshot)(Valid|Index)|killed|Encode)$`)
 )
 
 // maxCallerDistance is the number of statements within which the caller of a function is looked for.
@@ -245,9 +247,9 @@ func (b *builder) findCode(r *row) []int {
 	c := r.call
 	switch {
 	case r.change != nil:
-		t := r.change.turn
-		ran := b.statementsBetween(t.goroutine, t.begin, r.at)
-		return slices.Concat(b.pickConditions(ran, ""), b.findWrites(r.change), r.code)
+		t, writes := r.change.turn, b.findWrites(r.change)
+		conditions := b.pickConditions(b.statementsBetween(t.goroutine, t.begin, slices.Max(append(writes, t.begin))))
+		return slices.Concat(conditions, writes, r.code, b.findOtherWrite(conditions, t.begin))
 	case r.tries != nil && b.isAnswered(c):
 		return slices.Concat(b.findDecision(c), r.code, b.findReaction(r))
 	case r.tries != nil && c.operation != nil:
@@ -258,6 +260,23 @@ func (b *builder) findCode(r *row) []int {
 		return b.findDecision(c)
 	}
 	return b.findClientDecisions(r.operation, r.operation.begin, r.at)
+}
+
+// findAnswerSource returns the last condition and the last write behind the failing operation's result, or nil.
+func (b *builder) findAnswerSource() *Mistake {
+	c := b.lastAnswer(b.failed)
+	if c == nil || b.failed.end < 0 || b.isSharded() {
+		return nil
+	}
+	code := b.findDecision(c)
+	code = validPositions(slices.Max(append(code, -1)))
+	if r := b.lastChangeIn(c.request.Peer, c.answered); r != nil {
+		code = append(code, b.findWrites(r.change)...)
+	}
+	if !b.failed.isWrite {
+		slices.Reverse(code)
+	}
+	return &Mistake{Kind: Unknown, Node: c.request.Peer, At: c.answered, Code: code}
 }
 
 // findReaction returns the conditions with which a stuck sender handles a reply: a controller's loop, or the entry that
@@ -272,7 +291,7 @@ func (b *builder) findReaction(r *row) []int {
 	}
 	if b.storesKeys(r.node) {
 		if t := b.findOnlyEntry(r.call.request.Node, previous.answered, r.call.sent); t != nil {
-			return b.pickConditions(b.statementsBetween(t.goroutine, t.begin, t.end), "")
+			return b.pickConditions(b.statementsBetween(t.goroutine, t.begin, t.end))
 		}
 	}
 	return nil
@@ -290,7 +309,7 @@ func (s *scope) findPolling(server int) []int {
 	if last < 0 {
 		return nil
 	}
-	return s.pickConditions(s.statementsBefore(last, 0, maxCallerDistance), s.Statement(last).Function.Name.Name)
+	return s.pickConditions(s.statementsBefore(last, 0, maxCallerDistance))
 }
 
 // findDecision returns the conditions with which a server chose its reply to a request, in the handler and the applier.
@@ -299,8 +318,10 @@ func (s *scope) findDecision(c *call) []int {
 	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
 	if t := s.findOnlyEntry(c.request.Peer, c.arrived, c.answered); t != nil && s.find(ran, proposes) >= 0 {
 		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
+		slices.SortFunc(ran, func(a, b int) int { return b - a })
 	}
-	return s.pickConditions(ran, methodOf(c))
+	conditions := s.pickConditions(ran)
+	return append(conditions, s.findOtherWrite(conditions, c.arrived)...)
 }
 
 // decides reports whether s is a condition, other than that of a loop.
@@ -308,38 +329,53 @@ func decides(s *statement) bool {
 	return (s.Tests || is[*ast.SwitchStmt](s)) && !is[*ast.ForStmt](s)
 }
 
-// pickConditions returns the conditions among `ran` that read the server's state, and then the other uses of the key or
-// the shard. It looks only at the named function, and at those that use the key, the shard or the configuration.
-func (s *scope) pickConditions(ran []int, function string) []int {
-	const maxConditions, enough = 5, 3
-	relevant := map[string]bool{}
-	for _, at := range ran {
+// pickConditions returns the last conditions among `ran` that read the server's state. If there are few, it adds the
+// other uses of the key or the shard. It leaves out the bookkeeping for Raft and for waiting handlers.
+func (s *scope) pickConditions(ran []int) []int {
+	const maxConditions, enough = 4, 2
+	rsm := s.Statement(s.find(ran, func(st *statement) bool { return st.Call("DoOp") != nil || st.Function.Name.Name == "Submit" }))
+	ran = slices.DeleteFunc(ran, func(at int) bool {
 		st := s.Statement(at)
-		if name := st.Function.Name.Name; st.Uses(s.fields...) && !copyName.MatchString(name) {
-			relevant[name] = true
-		}
+		return copyName.MatchString(st.Function.Name.Name) || (rsm != nil && s.fileOf(st) == s.fileOf(rsm)) ||
+			slices.ContainsFunc(st.Names, bookkeepingName.MatchString) || st.Function.Name.Name == "killed"
+	})
+	usesScope := func(st *statement) bool {
+		return slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
+			return o.ofReceiver && slices.Contains(s.fields, o.fields[0])
+		})
+	}
+	if last := s.find(ran, usesScope); last >= 0 {
+		ran = slices.DeleteFunc(ran, func(at int) bool { return at > last && s.Statement(at).Function != s.Statement(last).Function })
 	}
 
-	inScope := func(st *statement) bool {
-		return (relevant[st.Function.Name.Name] || st.Function.Name.Name == function) &&
-			!st.Uses("RaftStateSize", "PersistBytes", "CommandValid", "SnapshotValid", "killed", "Encode")
-	}
 	picked := s.pick(ran, maxConditions, func(st *statement) bool {
-		return inScope(st) && decides(st) && slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
-			isCall := st.Call(o.fields[len(o.fields)-1]) != nil
-			return o.ofReceiver && (!isCall || relevant[o.fields[len(o.fields)-1]])
-		})
+		return decides(st) && slices.ContainsFunc(s.operandsOf(st), func(o operand) bool { return o.ofReceiver })
 	})
-	if len(picked) < enough {
-		picked = append(picked, s.pick(ran, enough-len(picked), func(st *statement) bool {
-			return inScope(st) && relevant[st.Function.Name.Name] && !decides(st) && st.Stores() && st.Uses(s.fields...)
-		})...)
-	}
+	picked = append(picked, s.pick(ran, enough-len(picked), func(st *statement) bool { return !decides(st) && usesScope(st) })...)
 	if picked == nil {
-		return s.pick(ran, enough, func(st *statement) bool { return inScope(st) && (decides(st) || st.Uses(s.fields...)) })
+		return s.pick(ran, enough, decides)
 	}
 	slices.Sort(picked)
 	return picked
+}
+
+// findOtherWrite returns the last write, before `until`, to a field that a condition reads but that no row shows, because
+// it is filed under neither the key nor the shard. An example is a table of duplicates.
+func (s *scope) findOtherWrite(conditions []int, until int) []int {
+	for _, at := range slices.Backward(conditions) {
+		for _, o := range s.operandsOf(s.Statement(at)) {
+			if !o.ofReceiver || slices.Contains(s.fields, o.fields[0]) {
+				continue
+			}
+			sets := func(st *statement) bool {
+				return st.Assigns("."+o.fields[len(o.fields)-1]) != nil || st.Assigns("."+o.fields[0]) != nil
+			}
+			if write := s.Last(s.nodeAt(at), s.lifeAt(s.nodeAt(at), at).begin, until, sets); write >= 0 {
+				return []int{write}
+			}
+		}
+	}
+	return nil
 }
 
 // findOnlyEntry returns the turn in which a server applied an entry in [from, to], or nil if it applied none or several.

@@ -180,6 +180,13 @@ func contains(n ast.Node, s *statement) bool {
 // describeCondition returns a text such as "true: request's Num=5, Config.Num=6" for the statement at a position.
 func (s *scope) describeCondition(at int, c *call) (text i18n.Text) {
 	st := s.Statement(at)
+	for outer := st.Parent; outer != nil; outer = outer.Parent {
+		isLoop := is[*ast.RangeStmt](outer) || is[*ast.ForStmt](outer)
+		if isLoop && slices.ContainsFunc(st.Names, func(name string) bool { return outer.Assigns(name) != nil }) {
+			return text // this iteration may have been about another shard
+		}
+	}
+
 	var parts []i18n.Text
 	if decides(st) && s.storesKeys(s.nodeAt(at)) {
 		for _, o := range s.operandsOf(st) {

@@ -18,9 +18,9 @@ func (b *builder) findContradiction() *finding {
 	checks := []func() *finding{b.findRivalMove, b.findEarlyPublication}
 	switch {
 	case b.failed.end < 0:
-		checks = append(checks, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal)
+		checks = append(checks, b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal)
 	case b.failed.hasKey:
-		checks = append(checks, b.findRepeatedAppend, b.findUnstoredWrite, b.findMissingValue)
+		checks = append(checks, b.findUnstoredWrite, b.findMissingValue)
 	default:
 		checks = append(checks, b.findUnfinishedChange)
 	}
@@ -203,24 +203,13 @@ func (b *builder) findRefusal() *finding {
 	return nil
 }
 
-// findRepeatedAppend finds a change that applies an Append although its text is in the value already.
-func (b *builder) findRepeatedAppend() *finding {
-	for _, o := range b.operations {
-		if o.key != b.key || len(o.value) < minValueLength || b.countWriters(o.value, strings.Contains) != 1 {
-			continue
-		}
-		with := func(n int) int {
-			return slices.IndexFunc(b.changes, func(r *row) bool { return strings.Count(r.change.stored(), o.value) == n })
-		}
-		if first, again := with(1), with(2); 0 <= first && first < again && o.method() == "Append" {
-			r := b.changes[again]
-			move := b.lastRow(func(m *row) bool { return m.at < r.at && m.moves(o.value) })
-			return &finding{row: r, related: []*row{b.changes[first], move}, reason: i18n.Sprintf(
-				"%v appends %s once, but %v adds it to the value a second time.", "%v 只追加了一次 %s，但%v 第二次把它加到了值里。",
-				b.nameOf(o.node), quote(o.value), r.who)}
-		}
+// findOldState finds a server that refuses the stuck operation only since a restart.
+func (b *builder) findOldState() *finding {
+	r := b.lastRow(func(r *row) bool { return r.operation == b.failed })
+	if r == nil || r.call == nil {
+		return nil
 	}
-	return nil
+	return b.findRestartLoss(r, b.findDecision(r.call))
 }
 
 // moves reports whether a row shows a request of a move in which a value travels, in either direction.
@@ -272,8 +261,8 @@ func (b *builder) findMissingValue() *finding {
 
 // findRestartLoss checks whether the conditions in a row read other values than the server had before a restart,
 // although its group has changed nothing since. It returns a finding with a new row for that restart, or nil.
-func (b *builder) findRestartLoss(r *row) *finding {
-	for _, at := range r.code {
+func (b *builder) findRestartLoss(r *row, code []int) *finding {
+	for _, at := range code {
 		server, st := b.nodeAt(at), b.Statement(at)
 		last := b.lastChangeIn(server, at)
 		if !decides(st) || last == nil || !last.change.servers[server] {
@@ -295,14 +284,15 @@ func (b *builder) findRestartLoss(r *row) *finding {
 			continue
 		}
 
-		restart := &row{at: current.begin, node: server, who: b.nameOf(server), call: r.call, what: i18n.Sprintf(
+		restart := &row{at: current.begin, node: server, who: b.nameOf(server), isRestart: true, call: r.call, what: i18n.Sprintf(
 			"server %d restarts; at %s it had %v", "服务器 %d 重启；它在 %s 时有 %v",
 			server, seconds(b.Time(earlier.end)), i18n.Join(b.formatValues(lost), comma))}
 		reason := i18n.Sprintf("%v restarts, and then decides with another state than it had before.",
 			"%v 重启后，做判断所用的状态与重启前不同。", b.serverName(server))
-		restart.code = validPositions(b.Last(server, current.begin, b.StepEnd(current.begin), decodes), at)
-		if !slices.ContainsFunc(b.entries[server], func(t *turn) bool { return t.hasCommand && current.begin < t.end && t.begin < at }) {
-			restart.code = append([]int{at}, b.findPolling(server)...)
+		restart.code = append(b.findSnapshotCode(server, at, b.fields), at)
+		applies := func(t *turn) bool { return t.hasCommand && current.begin < t.end && t.begin < at }
+		if b.entries[server] != nil && !slices.ContainsFunc(b.entries[server], applies) {
+			restart.code = []int{at}
 			reason = i18n.Sprintf("%v answers from an old state: it has applied no log entry since its restart.",
 				"%v 用旧状态作答：它重启之后还没有应用过任何日志条目。", b.serverName(server))
 		}

@@ -73,6 +73,10 @@ type Mistake struct {
 	Node int   // the server or client that is responsible
 	At   int   // the position of the event
 	Code []int // the positions of the responsible statements, the most relevant first
+
+	// For AppliedTwice: the position at which the Append begins, and the field with the values.
+	Operation int
+	Field     string
 }
 
 // A MistakeKind tells which forbidden step a service took, such as removing the last copy of a value.
@@ -80,13 +84,15 @@ type MistakeKind int
 
 // The things that no correct service does.
 const (
-	NotRestored    MistakeKind = iota + 1 // a server goes on without the snapshot that its Raft has saved
-	WrongRestore                          // a restored state differs from the state in which the snapshot was made
-	LastCopy                              // the only copy of a value is removed
-	LateWrite                             // a group writes to a key after it has handed the key over
-	NumberGoesBack                        // a configuration's number decreases
-	OlderConfig                           // a controller replaces the current configuration by an older one
-	OneReplica                            // a server changes replicated state on its own
+	Unknown        MistakeKind = iota // no step is known to be wrong; the Mistake only has the code behind the failing answer
+	NotRestored                       // a server goes on without the snapshot that its Raft has saved
+	WrongRestore                      // a restored state differs from the state in which the snapshot was made
+	LastCopy                          // the only copy of a value is removed
+	LateWrite                         // a group writes to a key after it has handed the key over
+	NumberGoesBack                    // a configuration's number decreases
+	OlderConfig                       // a controller replaces the current configuration by an older one
+	OneReplica                        // a server changes replicated state on its own
+	AppliedTwice                      // a server applies one Append a second time
 )
 
 // A Failure describes the run to explain. Nodes with an ID of at least Servers are clients.
@@ -122,7 +128,7 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	case f.TooLarge:
 		return b.finish(b.describeLeftover()), nil
 	case marked == nil:
-		marked = b.findContradiction()
+		marked, mistake = b.findContradiction(), b.findAnswerSource()
 	}
 	return b.finish(marked), mistake
 }

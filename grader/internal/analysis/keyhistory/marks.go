@@ -5,6 +5,7 @@ package keyhistory
 
 import (
 	"bytes"
+	"cmp"
 	"go/ast"
 	"maps"
 	"regexp"
@@ -18,7 +19,7 @@ import (
 
 // A finding is a row that deserves a mark.
 type finding struct {
-	kind    MistakeKind // 0 if the row may be right by itself
+	kind    MistakeKind // Unknown if the row may be right by itself
 	row     *row        // may be a new row, which is shown only if it gets the mark
 	reason  i18n.Text
 	related []*row // the other rows that the reason refers to; may contain nil
@@ -31,14 +32,86 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 		findings = slices.Concat(findings, b.findFallingNumbers(), b.findOlderConfigs(), b.findLateWrites(), b.findLostValue())
 	}
 	if findings == nil {
-		return nil, nil
+		return b.findRepeatedAppend()
 	}
 
 	f := slices.MinFunc(findings, func(x, y finding) int { return x.row.at - y.row.at })
 	if c := f.row.change; c != nil {
 		f.row.code = slices.Concat(f.row.code, b.findWrites(c), b.findOrigin(c))
 	}
-	return &f, &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
+	mistake := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
+	if f.kind == LastCopy {
+		return cmp.Or(b.findIgnoredData(f.related[0], f.row), &f), mistake
+	}
+	return &f, mistake
+}
+
+// findIgnoredData checks whether the last copy of a value is lost because the request `move`, which may be nil, has
+// brought it to the new owner in vain. The removal is then probably right.
+func (b *builder) findIgnoredData(move, removal *row) *finding {
+	if move == nil || !b.isAnswered(move.call) || b.groupOf(move.call.request.Peer) == removal.change.group {
+		return nil
+	}
+	value, server := b.valueIn(move.call.request), move.call.request.Peer
+	stores := func(v *version) bool { return v.state.holds(value) }
+	if value == "" || slices.ContainsFunc(b.versionsIn(server, move.at, len(b.Marks)), stores) {
+		return nil
+	}
+	return &finding{row: move, related: []*row{b.lastChangeIn(server, removal.at), removal}, reason: i18n.Sprintf(
+		"%v receives %s but doesn't store it, and then %v removes the last copy.",
+		"%v 收到了 %s 却没有保存，随后%v 删除了最后一个副本。", b.nameOf(server), quote(value), removal.who)}
+}
+
+// findRepeatedAppend finds the first change that applies an Append although its text is in the value already.
+func (b *builder) findRepeatedAppend() (*finding, *Mistake) {
+	for _, r := range b.changes {
+		for _, v := range sorted(r.change.delta) {
+			before, after := r.change.versions[0].previous.textOf(v), r.change.last().state.textOf(v)
+			added, grows := strings.CutPrefix(after, before)
+			if !v.ofKey || !grows || len(added) < minValueLength || !strings.Contains(before, added) {
+				continue
+			}
+			// Other writes could produce the same text.
+			isAppend := func(o *operation) bool { return o.key == b.key && o.value == added && o.method() == "Append" }
+			writers := b.countWriters(added, func(text, value string) bool { return strings.Contains(value, text) })
+			if i := slices.IndexFunc(b.operations, isAppend); i >= 0 && writers == 1 {
+				return b.describeRepetition(r, v, b.operations[i])
+			}
+		}
+	}
+	return nil, nil
+}
+
+func (b *builder) describeRepetition(r *row, v *variable, o *operation) (*finding, *Mistake) {
+	first := b.changes[slices.IndexFunc(b.changes, func(r *row) bool { return r.change.last().state.holds(o.value) })]
+	move := b.lastRow(func(m *row) bool { return m.at < r.at && m.moves(o.value) })
+	f := &finding{AppliedTwice, r, i18n.Sprintf("%v appends %s once, but server %d adds it to the value a second time.",
+		"%v 只追加了一次 %s，但服务器 %d 第二次把它加到了值里。", b.nameOf(o.node), quote(o.value), r.node), []*row{first, move}}
+
+	versions := b.versionsIn(r.node, b.lifeAt(r.node, r.at).begin, r.at+1)
+	got := versions[slices.IndexFunc(versions, func(v *version) bool { return v.state.holds(o.value) })]
+	if got.turn == nil || got.turn.restores() {
+		r.details = append(r.details, i18n.Sprintf("server %d has the first one from a snapshot, since %s",
+			"服务器 %d 的第一份来自快照（%s）", r.node, seconds(b.Time(got.at))))
+		r.code = b.findSnapshotCode(r.node, r.at, nil)
+	}
+
+	code := b.findCode(r)
+	slices.Reverse(code)
+	key := slices.IndexFunc(v.path, func(step exectrace.Step) bool { return step.Kind == exectrace.Key })
+	return f, &Mistake{Kind: f.kind, Node: r.node, At: r.at, Code: code, Operation: o.begin, Field: v.path[:key].LastField()}
+}
+
+// textOf returns the text of a variable. If it is one piece of a list, the result has all pieces.
+func (st state) textOf(v *variable) (text string) {
+	variables := sorted(st)
+	slices.SortStableFunc(variables, func(a, b *variable) int { return len(a.name) - len(b.name) }) // [9] before [10]
+	for _, other := range variables {
+		if other == v || (v.isPiece() && patternOf(other.path) == patternOf(v.path)) {
+			text += st[other].Text
+		}
+	}
+	return text
 }
 
 // has reports whether `ok` accepts one of the changed variables.
@@ -190,10 +263,13 @@ func (b *builder) findLateWrites() (findings []finding) {
 			}
 		}
 		if getsOld && !getsNew {
+			stop := b.lastRow(func(m *row) bool { // the change that should have stopped the writes
+				return m.at < r.at && m.change != nil && m.change.group == r.change.group && !slices.Contains(writes, m)
+			})
 			handover := b.lastRow(func(m *row) bool { return m.at <= sent && m.moves(old) })
 			findings = append(findings, finding{LateWrite, r, i18n.Sprintf(
 				"%v sent the shard away at %s, but then still writes to it, so the new owner lacks this write.",
-				"%v 已在 %s 把分片发走，之后却仍然写入，所以新的所有者没有这次写入。", r.who, seconds(b.Time(sent))), []*row{handover}})
+				"%v 已在 %s 把分片发走，之后却仍然写入，所以新的所有者没有这次写入。", r.who, seconds(b.Time(sent))), []*row{handover, stop}})
 		}
 	}
 	return findings

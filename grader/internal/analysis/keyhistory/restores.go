@@ -4,6 +4,7 @@ package keyhistory
 // bytes, so neither their format nor their log index has to be known.
 
 import (
+	"cmp"
 	"go/ast"
 	"slices"
 
@@ -174,7 +175,7 @@ func (c *restoreChecker) check(r *restore) *finding {
 			return nil
 		}
 	}
-	return c.describeWrong(r, from, to)
+	return c.describeWrong(r, to)
 }
 
 // reaches reports whether the server has the snapshot's state at some point in [from, to).
@@ -257,7 +258,7 @@ func (c *restoreChecker) describeMissing(r *restore) *finding {
 	return f
 }
 
-func (c *restoreChecker) describeWrong(r *restore, from, to int) *finding {
+func (c *restoreChecker) describeWrong(r *restore, to int) *finding {
 	f, wrongFields := c.describe(r, to, WrongRestore)
 	f.reason = i18n.Sprintf("%v restores a snapshot, but gets another state than the one in which it was made.",
 		"%v 恢复了快照，但得到的状态与生成快照时的不同。", c.serverName(r.server))
@@ -265,36 +266,56 @@ func (c *restoreChecker) describeWrong(r *restore, from, to int) *finding {
 		f.row.at = to
 	}
 
-	// Prefer the statements that name the wrong variable, and then those that name any variable of the key or shard.
+	f.row.code = c.findSnapshotCode(r.server, to, wrongFields)
+	return f
+}
+
+// findSnapshotCode returns the statement with which a server has last restored a snapshot before `to`, and the one that
+// encodes snapshots. It prefers statements that name one of the given fields, and then any field of the key or shard.
+func (b *builder) findSnapshotCode(server, to int, wrongFields []string) []int {
 	best := func(ran []int, ok func(*exectrace.Statement) bool) int {
-		for _, fields := range [][]string{wrongFields, c.fields} {
-			if at := c.find(ran, func(s *exectrace.Statement) bool { return ok(s) && s.Uses(fields...) }); at >= 0 {
+		for _, fields := range [][]string{wrongFields, b.fields} {
+			if at := b.find(ran, func(s *exectrace.Statement) bool { return ok(s) && s.Uses(fields...) }); at >= 0 {
 				return at
 			}
 		}
 		return -1
 	}
-	decode := c.Last(r.server, from, to, decodes)
-	restoring := c.statementsBetween(c.Marks[decode].Goroutine, from, to)
-	nearDecode := func(s *exectrace.Statement) bool {
-		return s.Function == c.Statement(decode).Function || s.Call(c.Statement(decode).Function.Name.Name) != nil
+	from, end := b.lifeAt(server, to).begin, to
+	if first := b.versionsIn(server, from, to+1); len(first) > 0 {
+		end = first[0].at
 	}
-	restores := best(restoring, func(s *exectrace.Statement) bool { return nearDecode(s) || c.inCallerOf(s, decode) })
+	for _, t := range b.entries[server] {
+		if t.restores() && from < t.end && t.end <= to {
+			from, end = t.begin, t.end
+		}
+	}
+	decode := b.Last(server, from, end, decodes)
+	if decode < 0 {
+		return nil
+	}
+	restoring := b.statementsBetween(b.Marks[decode].Goroutine, from, end)
+	nearDecode := func(s *exectrace.Statement) bool {
+		return s.Function == b.Statement(decode).Function || s.Call(b.Statement(decode).Function.Name.Name) != nil
+	}
+	restores := best(restoring, func(s *exectrace.Statement) bool { return nearDecode(s) || b.inCallerOf(s, decode) })
 	if restores < 0 {
 		restores = decode
 	}
 
 	encodes := func(s *exectrace.Statement) bool { return s.Call("Encode", "encode", "Marshal") != nil }
 	var saving []int
-	if encode := c.Last(r.snapshot.server, 0, r.snapshot.at, encodes); encode >= 0 {
-		saving = c.statementsBetween(c.Marks[encode].Goroutine, c.Since(c.Time(encode)), encode)
+	for _, peer := range b.serversOf(b.groupOf(server)) {
+		made := b.Last(peer, 0, end, func(s *statement) bool { return s.Call("Snapshot") != nil })
+		if encode := b.Last(peer, 0, cmp.Or(max(0, b.StepEnd(made)), end), encodes); encode >= 0 && (made >= 0 || saving == nil) {
+			saving = b.statementsBetween(b.Marks[encode].Goroutine, b.Since(b.Time(encode)), encode)
+		}
 	}
 	saves := best(saving, encodes)
 	if saves < 0 {
-		saves = c.find(saving, encodes)
+		saves = b.find(saving, encodes)
 	}
-	f.row.code = validPositions(restores, saves)
-	return f
+	return validPositions(restores, saves)
 }
 
 // describe returns a finding with a new row, which compares the snapshot's state with the server's state at a position.
