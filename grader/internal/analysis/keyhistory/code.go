@@ -21,7 +21,7 @@ var (
 	// copyName matches the names of functions that read the state without deciding anything.
 	copyName = regexp.MustCompile(`(?i)snap|clone|copy|encode`)
 	// bookkeepingName matches the names with which a service looks after Raft.
-	bookkeepingName = regexp.MustCompile(`(?i)^\.(RaftStateSize|PersistBytes|maxraftstate|(Command|Snapshot)(Valid|Index)|killed|Encode)$`)
+	bookkeepingName = regexp.MustCompile(`(?i)^\.(RaftStateSize|PersistBytes|maxraftstate|(Command|Snapshot)(Valid|Index)|GetState|killed|Encode)$`)
 )
 
 // maxCallerDistance is the number of statements within which the caller of a function is looked for.
@@ -317,11 +317,15 @@ func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
 	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
 	if t := s.findOnlyEntry(c.request.Peer, c.arrived, c.answered); t != nil && s.find(ran, proposes) >= 0 {
+		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
 		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
 	}
 	conditions := s.pickConditions(ran)
-	return append(conditions, s.findOtherWrite(conditions, c.arrived)...)
+	if s.isMove(c) {
+		return append(conditions, s.findOtherWrite(conditions, c.arrived)...)
+	}
+	return conditions
 }
 
 // decides reports whether s is a condition, other than that of a loop.
@@ -329,8 +333,14 @@ func decides(s *statement) bool {
 	return (s.Tests || is[*ast.SwitchStmt](s)) && !is[*ast.ForStmt](s)
 }
 
-// pickConditions returns the last conditions among `ran` that read the server's state. If there are few, it adds the
-// other uses of the key or the shard. It leaves out the bookkeeping for Raft and for waiting handlers.
+func (s *scope) usesScope(st *statement) bool {
+	return slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
+		return o.ofReceiver && slices.Contains(s.fields, o.fields[0])
+	})
+}
+
+// pickConditions returns the last conditions among `ran` that read the server's state. If none is about the key or
+// the shard, it adds their last uses. It leaves out the bookkeeping for Raft and for waiting handlers.
 func (s *scope) pickConditions(ran []int) []int {
 	const maxConditions, enough = 4, 2
 	rsm := s.Statement(s.find(ran, func(st *statement) bool { return st.Call("DoOp") != nil || st.Function.Name.Name == "Submit" }))
@@ -339,19 +349,16 @@ func (s *scope) pickConditions(ran []int) []int {
 		return copyName.MatchString(st.Function.Name.Name) || (rsm != nil && s.fileOf(st) == s.fileOf(rsm)) ||
 			slices.ContainsFunc(st.Names, bookkeepingName.MatchString) || st.Function.Name.Name == "killed"
 	})
-	usesScope := func(st *statement) bool {
-		return slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
-			return o.ofReceiver && slices.Contains(s.fields, o.fields[0])
-		})
-	}
-	if last := s.find(ran, usesScope); last >= 0 {
+	if last := s.find(ran, s.usesScope); last >= 0 {
 		ran = slices.DeleteFunc(ran, func(at int) bool { return at > last && s.Statement(at).Function != s.Statement(last).Function })
 	}
 
 	picked := s.pick(ran, maxConditions, func(st *statement) bool {
 		return decides(st) && slices.ContainsFunc(s.operandsOf(st), func(o operand) bool { return o.ofReceiver })
 	})
-	picked = append(picked, s.pick(ran, enough-len(picked), func(st *statement) bool { return !decides(st) && usesScope(st) })...)
+	if s.find(picked, s.usesScope) < 0 {
+		picked = append(picked, s.pick(ran, enough, s.usesScope)...)
+	}
 	if picked == nil {
 		return s.pick(ran, enough, decides)
 	}
@@ -364,12 +371,11 @@ func (s *scope) pickConditions(ran []int) []int {
 func (s *scope) findOtherWrite(conditions []int, until int) []int {
 	for _, at := range slices.Backward(conditions) {
 		for _, o := range s.operandsOf(s.Statement(at)) {
-			if !o.ofReceiver || slices.Contains(s.fields, o.fields[0]) {
+			field := o.fields[len(o.fields)-1]
+			if !o.ofReceiver || slices.Contains(s.fields, o.fields[0]) || s.Statement(at).Call(field) != nil {
 				continue
 			}
-			sets := func(st *statement) bool {
-				return st.Assigns("."+o.fields[len(o.fields)-1]) != nil || st.Assigns("."+o.fields[0]) != nil
-			}
+			sets := func(st *statement) bool { return st.Assigns("."+o.fields[0]) != nil }
 			if write := s.Last(s.nodeAt(at), s.lifeAt(s.nodeAt(at), at).begin, until, sets); write >= 0 {
 				return []int{write}
 			}

@@ -6,12 +6,15 @@ package keyhistory
 import (
 	"go/ast"
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
+
+var indexName = regexp.MustCompile(`(?i)cli|clerk|^(c|ck)?id$|^(config|conf|cfg)?num$|key`)
 
 // An operand is a chain of fields that a statement reads, such as [shards Num] for kv.shards[i].Num.
 type operand struct {
@@ -27,6 +30,10 @@ func (r *run) operandsOf(s *statement) (list []operand) {
 			inner[e.X], inner[e.Sel] = true, true
 		case *ast.IndexExpr:
 			inner[e.X] = true
+		case *ast.AssignStmt:
+			for _, to := range e.Lhs {
+				_, inner[to] = to.(*ast.Ident)
+			}
 		}
 		if o := r.resolve(n, s); o.fields != nil && !inner[n] {
 			list = append(list, o)
@@ -70,6 +77,9 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[st
 		return !o.ofReceiver && request[o.fields[len(o.fields)-1]] != ""
 	})
 
+	// A sequence number or a version would match a table by log index only by chance.
+	maps.DeleteFunc(request, func(name, _ string) bool { return !indexName.MatchString(name) })
+
 	values := map[string]*exectrace.Value{}
 	var visit func(p exectrace.Path, v *exectrace.Value, inConfig bool)
 	visit = func(p exectrace.Path, v *exectrace.Value, inConfig bool) {
@@ -80,7 +90,7 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[st
 			return slices.Equal(o.fields, fields[max(0, len(fields)-len(o.fields)):]) && !(isOwn && inConfig)
 		})
 		byShard := s.shardIndexes[patternOf(p)+"[]"] || (inConfig && v.Kind == exectrace.List)
-		entries := 0
+		entries, known := 0, len(values)
 		for _, part := range v.Parts {
 			wanted := part.Step == exectrace.Step{Kind: exectrace.Key, Name: s.key} ||
 				slices.Contains(slices.Collect(maps.Values(request)), part.Step.Name)
@@ -97,7 +107,7 @@ func (s *scope) valuesFor(st *statement, whole *exectrace.Value, c *call) map[st
 		case !named || v.Kind == exectrace.Unread:
 		case v.IsScalar():
 			values[p.String()] = v
-		case v.Kind == exectrace.Struct && p[len(p)-1].Kind >= exectrace.Index:
+		case v.Kind == exectrace.Struct && p[len(p)-1].Kind >= exectrace.Index && len(values) == known:
 			values[p.String()] = present
 		case v.Kind == exectrace.Struct || entries > 0:
 		case byShard:
@@ -193,7 +203,7 @@ func (s *scope) describeCondition(at int, c *call) (text i18n.Text) {
 			field := o.fields[len(o.fields)-1]
 			value := s.constants.NameOf(field, s.scalarsIn(c)[field])
 			part := i18n.Sprintf("request's %s=%s", "请求的 %s=%s", field, value)
-			if !o.ofReceiver && value != "" && len(value) <= maxNumber && !slices.Contains(parts, part) {
+			if !o.ofReceiver && value != "" && field != "Key" && len(value) <= maxNumber && !slices.Contains(parts, part) {
 				parts = append(parts, part)
 			}
 		}

@@ -195,12 +195,17 @@ func (b *builder) findRefusal() *finding {
 			f.row = request // it should have left the group serving the shard
 		} else if change := f.related[0]; change != nil && b.staysAlone(change) {
 			f.row, change.code = change, b.findOrigin(change.change)
-		} else if !b.layout.Since2025 {
+		} else if !b.layout.Since2025 && !b.hasConfig(server, config.Num) {
 			r.code = append(b.findDecision(c), b.findPolling(server)...)
 		}
 		return f
 	}
 	return nil
+}
+
+func (s *scope) hasConfig(server, number int) bool {
+	v := s.stateAt(server, len(s.Marks))[s.variables[s.config+".Num"]]
+	return v != nil && int(v.Number) == number
 }
 
 // findOldState finds a server that refuses the stuck operation only since a restart.
@@ -237,7 +242,8 @@ func (b *builder) findMissingValue() *finding {
 	writes := b.writes()
 	write := b.lastRow(func(r *row) bool { return r.at < answer.at && slices.Contains(writes, r) })
 	isLater := func(o *operation) bool { // it may have written a value that the key has had before
-		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && !strings.Contains(o.result, "Err")
+		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && o.end >= 0 &&
+			!strings.Contains(o.result, "Err")
 	}
 	if answer.call == nil || write == nil || write.at > b.failed.begin || slices.ContainsFunc(b.operations, isLater) {
 		return nil
@@ -259,38 +265,39 @@ func (b *builder) findMissingValue() *finding {
 	return f
 }
 
-// findRestartLoss checks whether the conditions in a row read other values than the server had before a restart,
-// although its group has changed nothing since. It returns a finding with a new row for that restart, or nil.
+// findRestartLoss checks whether the conditions of a row read other values than the group had before a restart,
+// although it has changed nothing since. It returns a finding with a new row for that restart, or nil.
 func (b *builder) findRestartLoss(r *row, code []int) *finding {
 	for _, at := range code {
-		server, st := b.nodeAt(at), b.Statement(at)
+		server, until := b.nodeAt(at), at
 		last := b.lastChangeIn(server, at)
-		if !decides(st) || last == nil || !last.change.servers[server] {
+		if !decides(b.Statement(at)) || last == nil || b.lifeAt(server, at).begin < last.at {
 			continue
 		}
-		earlier, current := b.lifeAt(server, last.at), b.lifeAt(server, at)
-		if earlier == nil || earlier == current || !maps.EqualFunc(b.stateAt(server, earlier.end), last.change.last().state, equal) {
-			continue
+		if r.change == nil && r.call != nil {
+			until = max(at, r.call.answered) // the server may catch up before it answers
 		}
 
-		then, now := b.valuesFor(st, b.wholeStateAt(server, earlier.end), r.call), b.valuesFor(st, b.wholeStateAt(server, at), r.call)
-		lost := maps.Clone(then)
+		boot := b.lifeAt(server, at).begin
+		before := min(boot, b.lifeAt(last.node, last.at).end)
+		lost := b.valuesFor(b.Statement(at), b.wholeStateAt(last.node, before), r.call)
+		now := b.valuesFor(b.Statement(at), b.wholeStateAt(server, until), r.call)
 		maps.DeleteFunc(lost, func(path string, v *exectrace.Value) bool {
-			// Entries for other keys may have raised a number that all keys share.
+			// Entries for other keys may have changed a map's length, or raised a number that all keys share.
 			grew := b.variables[path] == nil && cmp.Or(now[path], present).Number >= cmp.Or(v, present).Number
-			return grew || equal(v, now[path])
+			return grew || strings.HasPrefix(path, "len(") || equal(v, now[path]) || (isZero(v) && v != present && now[path] == nil)
 		})
-		if len(lost) == 0 {
+		if len(lost) == 0 || b.lastChangeIn(server, until) != last {
 			continue
 		}
 
-		restart := &row{at: current.begin, node: server, who: b.nameOf(server), isRestart: true, call: r.call, what: i18n.Sprintf(
-			"server %d restarts; at %s it had %v", "服务器 %d 重启；它在 %s 时有 %v",
-			server, seconds(b.Time(earlier.end)), i18n.Join(b.formatValues(lost), comma))}
-		reason := i18n.Sprintf("%v restarts, and then decides with another state than it had before.",
-			"%v 重启后，做判断所用的状态与重启前不同。", b.serverName(server))
-		restart.code = append(b.findSnapshotCode(server, at, b.fields), at)
-		applies := func(t *turn) bool { return t.hasCommand && current.begin < t.end && t.begin < at }
+		restart := &row{at: boot, node: server, who: b.nameOf(server), isRestart: true, call: r.call, what: i18n.Sprintf(
+			"server %d restarts; before, server %d had %v", "服务器 %d 重启；此前服务器 %d 有 %v",
+			server, last.node, i18n.Join(b.formatValues(lost), comma))}
+		restart.code = append(b.findSnapshotCode(server, at, nil), at)
+		reason := i18n.Sprintf("%v restarts, and then decides with another state than its group had before.",
+			"%v 重启后，做判断所用的状态与它所在的组此前的状态不同。", b.serverName(server))
+		applies := func(t *turn) bool { return t.hasCommand && boot < t.end && t.begin < until }
 		if b.entries[server] != nil && !slices.ContainsFunc(b.entries[server], applies) {
 			restart.code = []int{at}
 			reason = i18n.Sprintf("%v answers from an old state: it has applied no log entry since its restart.",
