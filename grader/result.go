@@ -551,13 +551,15 @@ type Failure struct {
 	StuckSince     sim.Time `json:"stuckSince,omitempty"`
 }
 
-// A KeyHistory is the value of Failure.KeyHistory. Its JSON keys are "title", "rows" and, optionally, "notes". Each row
-// has "time", "server" (the node's ID), "who" and "what". These keys of a row are absent where they don't apply:
+// A KeyHistory is the value of Failure.KeyHistory. Its JSON keys are "title", "rows" and, optionally, "notes" and the
+// "heading" of the mark. Each row has "time", "server" (the node's ID), "who" and "what". These keys of a row are absent
+// where they don't apply:
 //
-//   - "mark": why no correct service has this row; at most one row has it
+//   - "mark": the contradiction that the row shows; at most one row has it
 //   - "details": further sentences
-//   - "lines": the student's code, each with "file", "line", "function" and, at its first appearance, "text"
+//   - "lines": the student's code, each with "file", "line", "function" and, in one row, "text" and "values"
 //   - "omitted": the number of rows that were left out before this one
+//   - "minor": true if a short report leaves out the row
 type KeyHistory = keyhistory.History
 
 // A TimelineEvent is an item of Failure.Events or Failure.Steps. It always has the JSON keys "time", "server" (-1 for

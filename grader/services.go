@@ -24,6 +24,15 @@ func (t *tracer) traceEnd(f *Failure, test *script.Test) sim.Time {
 	if t.service && test.Groups() > 1 && f.StuckOperation != 0 {
 		return min(f.Time, f.StuckSince+tracedStall)
 	}
+
+	// A test may check its operations long after they have returned.
+	var last sim.Time
+	for _, o := range f.History {
+		last = max(last, o.Return)
+	}
+	if t.service && last > 0 {
+		return min(f.Time, last+2*sim.Second)
+	}
 	return f.Time
 }
 
@@ -33,7 +42,7 @@ func (t *tracer) costKind(f *Failure) check.Kind {
 	if t.service && f.Property == string(check.LogSize) {
 		return check.Safety
 	}
-	return f.Kind
+	return f.explainedKind()
 }
 
 // explainService sets the cause and the key's history in a test's failure.
@@ -50,7 +59,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	}
 
 	symptom := diagnosis.ServiceSymptom{
-		Property: check.Property(f.Property), History: f.History, Servers: test.Servers, Groups: test.Groups(),
+		Property: f.explainedProperty(), History: f.History, Servers: test.Servers, Groups: test.Groups(),
 		OnReference: t.program.edition.OnReference,
 	}
 	// If Raft breaks its rules, even a correct service has rows that would be marked.

@@ -75,9 +75,11 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	}
 	for _, l := range lines {
 		note := r.localize(l.Role)
-		if f.Property == string(check.NoPanic) && l.Function != "" && !hasWrongStep(f) {
-			// These lines replace the panic's stack, so they must name its functions.
-			note += fmt.Sprintf(r.msg.inFrame, sanitize(l.Function))
+		// The lines that replace a panic's stack must name its functions. So must those of a service, whose sentences
+		// don't tell whether a line is in a handler, the applier or a clerk.
+		replacesStack := f.Property == string(check.NoPanic) && !hasWrongStep(f)
+		if l.Function != "" && !f.Unfinished && (replacesStack || (d.compact && !strings.Contains(note, l.Function))) {
+			note = strings.TrimLeft(note+fmt.Sprintf(r.msg.inFrame, sanitize(l.Function)), ",， ")
 		}
 		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), note, d.roles)
 	}
@@ -98,7 +100,12 @@ func withoutLinesInPaths(f *grader.Failure, lines []diagnosis.Line) []diagnosis.
 // FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run.
 func (r *Report) FirstCause(t *grader.TestResult) {
 	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
-	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
+	if isInService(t.Failure) {
+		// A service's source lines mean little without the history, which the report will show.
+		r.writeText("  ", r.describeFailureAndPlace(t), r.style.plain)
+		return
+	}
+	if !hasSentence(t.Failure) {
 		r.writeText("  ", r.formatMessage(t.Failure), r.style.plain)
 	}
 
@@ -115,8 +122,8 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 // line. A note that doesn't fit gets a separate line if forceNote is set, and is dropped otherwise.
 func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 	head := "    " + r.style.accent(place) + "  "
-	indent := strings.Repeat(" ", 6+width(place))
-	if r.opts.Width-len(indent) < 20 {
+	indent := strings.Repeat(" ", 6+r.width(place))
+	if r.opts.Width-len(indent) < 30 {
 		// The position is too long to share a line with the code.
 		r.printf("    %s\n", r.style.accent(place))
 		head = "      "
@@ -167,7 +174,7 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 
 // writeLabeled writes a paragraph that begins with a highlighted label. Continuation lines are indented.
 func (r *Report) writeLabeled(label, s string) {
-	for i, l := range wrap(label+"  "+s, r.opts.Width-6) {
+	for i, l := range r.wrap(label+"  "+s, r.opts.Width-6) {
 		l = strings.TrimRight(l, " ")
 		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
 			r.printf("    %s%s\n", r.style.accent(label), rest)

@@ -4,7 +4,6 @@ package report
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -15,16 +14,18 @@ import (
 
 // writeKeyHistory writes the contradiction and the few rows that show it.
 func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
-	short := grader.KeyHistory{Title: h.Title, Heading: h.Heading}
+	short := grader.KeyHistory{Heading: h.Heading}
 	for _, row := range h.Rows {
 		if !row.Minor {
 			row.Omitted = 0
 			short.Rows = append(short.Rows, row)
 		}
 	}
-	if len(short.Rows) < len(h.Rows) || slices.ContainsFunc(h.Rows, func(row keyhistory.Row) bool { return row.Omitted > 0 }) {
-		short.Title = h.Title.Add(i18n.New(" (excerpt)", "（节选）"))
+	if len(short.Rows) == len(h.Rows) {
+		r.writeWholeKeyHistory(h, true)
+		return
 	}
+	short.Title = h.Title.Add(i18n.New(" (excerpt)", "（节选）"))
 	r.writeWholeKeyHistory(&short, false)
 }
 

@@ -233,7 +233,7 @@
     else role = (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running;
 
     const parts = [`${name}: ${role}`];
-    if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize))));
+    if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize), model.run?.shards)));
     if (n.observed || n.term > 0) parts.push(`${m.term} ${n.term}`);
     if (n.up && n.full && n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
     if (n.full || n.logRead) parts.push(describeLog(m, n));
@@ -398,7 +398,8 @@
       >
         <NetworkView {layout} {servers} {links}>
           {#each layout.groupAreas as area, i (i)}
-            <ServerGroup {m} {area} index={i} shardState={model.run?.shardsBefore(cluster.at)} />
+            {@const number = groupNumber(i, model.run?.shards)}
+            <ServerGroup {m} {area} {number} shardState={model.run?.shardsBefore(cluster.at)} />
           {/each}
         </NetworkView>
         {#each spotlight?.messages ?? [] as { id, from, to, term, lost } (id)}

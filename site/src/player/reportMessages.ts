@@ -23,6 +23,7 @@ const en = {
   paths: (node: string, s: string) => `What ${node} does from ${s} s on, with the latest values`,
   morePaths: (n: number, node: string) =>
     `Paths not shown: ${n}. To see them, run grade debug with --do "paths ${node} all"`,
+  moreRows: 'More details',
   omittedRows: (n: number) => `… rows left out: ${n}`,
   waits: (node: string) => `Where ${node} waits at the end`,
   searching: 'Looking for the cause…',
@@ -94,6 +95,7 @@ const zh: ReportMessages = {
   paths: (node, s) => `${node} 从 ${s} s 起做了什么，附最近一次的值`,
   morePaths: (n, node) =>
     `还有 ${n} 条路径没有显示。要查看它们，请运行 grade debug 并加上 --do "paths ${node} all"`,
+  moreRows: '更多细节',
   omittedRows: (n) => `…… 省略 ${n} 条记录`,
   waits: (node) => `${node} 最后在哪里等待`,
   searching: '正在查找原因…',

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ShardStep } from '../../src/base/go.d.ts';
 import { DecodedRun } from '../../src/player/decodedRun.ts';
-import { describeShardMoves, groupText, shardsOf } from '../../src/player/groups.ts';
+import { describeShardMoves, groupNumber, groupText, shardsOf } from '../../src/player/groups.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
 import { computeStageLayout } from '../../src/player/stageLayout.ts';
@@ -151,4 +151,10 @@ test('a run without groups has no areas', () => {
     computeStageLayout(5, 1, new Uint8Array(36), { width: 836, height: 528, inset: 30 }, true).groupAreas,
     [],
   );
+});
+
+test("groups have the IDs that the student's code sees", () => {
+  assert.equal(groupNumber(2, [shardState]), 101);
+  assert.equal(groupNumber(2, [{ ...shardState, groups: [1, 1, 1, 1] }]), 2);
+  assert.equal(groupNumber(0, [shardState]), 0);
 });

@@ -56,7 +56,7 @@ func (b *builder) finish(f *finding) *History {
 	} else if !f.reason.IsZero() {
 		h.Heading = i18n.New("The contradiction", "矛盾之处")
 	}
-	if b.failure.Time-b.End > sim.Second {
+	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
 			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time))}
 	}
@@ -69,7 +69,9 @@ func (b *builder) findRequestFor(r *row) (only *call) {
 		if c.request.Peer != r.node || c.arrived < 0 || c.arrived > r.at || c.answered < r.at {
 			continue
 		}
-		if (b.isMove(c) && b.concernsShard(c)) || (c.operation != nil && c.operation.key == b.key && c.operation.isWrite && strings.HasSuffix(r.change.stored(), c.operation.value)) {
+		o := c.operation
+		writes := o != nil && o.key == b.key && o.isWrite && strings.HasSuffix(r.change.stored(), o.value)
+		if writes || (b.isMove(c) && b.concernsShard(c)) {
 			if only != nil {
 				return nil
 			}

@@ -191,7 +191,7 @@ func contains(n ast.Node, s *statement) bool {
 func (s *scope) describeCondition(at int, c *call) (text i18n.Text) {
 	st := s.Statement(at)
 	for outer := st.Parent; outer != nil; outer = outer.Parent {
-		isLoop := is[*ast.RangeStmt](outer) || is[*ast.ForStmt](outer)
+		isLoop := (is[*ast.RangeStmt](outer) || is[*ast.ForStmt](outer)) && s.storesKeys(s.nodeAt(at))
 		if isLoop && slices.ContainsFunc(st.Names, func(name string) bool { return outer.Assigns(name) != nil }) {
 			return text // this iteration may have been about another shard
 		}

@@ -208,11 +208,22 @@ func (s *scope) hasConfig(server, number int) bool {
 	return v != nil && int(v.Number) == number
 }
 
-// findOldState finds a server that refuses the stuck operation only since a restart.
+// findOldState finds a server that refuses the stuck operation because it lacks its group's last change.
 func (b *builder) findOldState() *finding {
 	r := b.lastRow(func(r *row) bool { return r.operation == b.failed })
 	if r == nil || r.call == nil {
 		return nil
+	}
+	server := r.call.request.Peer
+	last, entry := b.lastChangeIn(server, r.at), b.entryAt(server, r.at)
+	isIdle := entry != nil && b.End-b.Time(entry.end) > patience
+	if last != nil && last.change.turn.ofApplier && !last.change.servers[server] && isIdle && b.isAnswered(r.call) &&
+		b.Time(last.at) < r.call.request.T-patience && b.lifeAt(server, last.at) == b.lifeAt(server, r.at) &&
+		!maps.EqualFunc(b.stateAt(server, r.at), last.change.last().state, equal) {
+		return &finding{row: r, related: []*row{last}, reason: i18n.Sprintf(
+			"%v lacks the change that server %d applied at %s, and has applied no log entry since %s.",
+			"%v 缺少服务器 %d 在 %s 应用的修改，而且从 %s 起没有应用过任何日志条目。",
+			b.serverName(server), last.node, seconds(b.Time(last.at)), seconds(b.Time(entry.end)))}
 	}
 	return b.findRestartLoss(r, b.findDecision(r.call))
 }
@@ -242,7 +253,7 @@ func (b *builder) findMissingValue() *finding {
 	writes := b.writes()
 	write := b.lastRow(func(r *row) bool { return r.at < answer.at && slices.Contains(writes, r) })
 	isLater := func(o *operation) bool { // it may have written a value that the key has had before
-		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && o.end >= 0 &&
+		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && o.begin < answer.at &&
 			!strings.Contains(o.result, "Err")
 	}
 	if answer.call == nil || write == nil || write.at > b.failed.begin || slices.ContainsFunc(b.operations, isLater) {
@@ -259,8 +270,12 @@ func (b *builder) findMissingValue() *finding {
 		"%v answers the %s, but lacks the key's latest value %s, which %v stored at %s.",
 		"%v 回复了 %s，却没有这个键的最新值 %s，而%v 已在 %s 存入这个值。",
 		b.serverName(server), b.failed.method(), quote(value), holder.who, seconds(b.Time(holder.at)))}
-	if last != nil && last.change.stored() != "" && last.change.versions[0].previous.holds(value) && !last.change.last().state.holds(value) {
+	drops := last != nil && last.change.versions[0].previous.holds(value) && !last.change.last().state.holds(value)
+	if drops && last.change.stored() != "" {
 		f.row = last // it overwrites the value
+	} else if code := b.findSnapshotCode(server, answer.call.answered, nil); last == holder && len(code) > 0 && code[0] > holder.at {
+		answer.code = code
+		answer.details = append(answer.details, i18n.Sprintf("it restored a snapshot at %s", "它在 %s 恢复了快照", seconds(b.Time(code[0]))))
 	}
 	return f
 }

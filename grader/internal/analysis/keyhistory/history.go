@@ -123,10 +123,10 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 
 	marked, mistake := b.findFirstMistake()
 	switch {
-	case t.Full || (r.failed == nil && !f.TooLarge):
-		return nil, mistake
 	case f.TooLarge:
 		return b.finish(b.describeLeftover()), nil
+	case t.Full || r.failed == nil:
+		return nil, mistake
 	case marked == nil:
 		marked, mistake = b.findContradiction(), b.findAnswerSource()
 	}
