@@ -38,10 +38,9 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 		whoWidth = max(whoWidth, width(r.localize(row.Who)))
 		if !row.Mark.IsZero() && !h.Heading.IsZero() {
 			r.writeText("  ", sanitize(r.localize(i18n.Sprintf("%v: %v", "%v：%v", h.Heading, row.Mark))), r.style.bold)
-			r.printf("\n")
 		}
 	}
-	r.writeText("  ", sanitize(r.localize(h.Title)), r.style.bold)
+	r.writeText("  ", sanitize(r.localize(h.Title)), r.style.dim)
 
 	const indent = "        "
 	for _, row := range h.Rows {

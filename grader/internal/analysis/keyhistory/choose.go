@@ -37,6 +37,9 @@ func (b *builder) finish(f *finding) *History {
 	} else if loss != nil && !f.row.isRestart {
 		f.related = append(f.related, loss.row)
 	}
+	for _, r := range b.rows {
+		r.essential = r.operation != nil && (r.operation == b.failed || (f.reason.IsZero() && b.isSuspect(r.operation)))
+	}
 	for _, r := range append(f.related, f.row) {
 		if r != nil {
 			b.add(r).essential = true
@@ -232,6 +235,11 @@ func (b *builder) quoteCode(r *row) (lines []Line) {
 	for _, at := range r.code {
 		l := b.lineAt(at)
 		if slices.ContainsFunc(lines, func(other Line) bool { return other.Place() == l.Place() }) {
+			continue
+		}
+
+		if r.tries != nil && at < r.tries[0].sent && len(lines) > 0 {
+			lines = append(lines, l) // the row already shows what this line sends
 			continue
 		}
 

@@ -376,7 +376,7 @@ func (s *scope) findOtherWrite(conditions []int, until int) []int {
 				continue
 			}
 			sets := func(st *statement) bool { return st.Assigns("."+o.fields[0]) != nil }
-			if write := s.Last(s.nodeAt(at), s.lifeAt(s.nodeAt(at), at).begin, until, sets); write >= 0 {
+			if write := s.Last(s.nodeAt(at), s.lifeAt(s.nodeAt(at), at).begin, until, sets); write >= 0 && !s.usesScope(s.Statement(write)) {
 				return []int{write}
 			}
 		}

@@ -155,8 +155,11 @@ func (b *builder) findStuckRequest() *finding {
 	if b.isAnswered(c) {
 		outcome = i18n.Sprintf("the answer remains %s", "回复始终是 %s", b.formatMessage(c.reply))
 	}
-	if st := b.stateAt(server, len(b.Marks)); b.concernsShard(c) && b.isAnswered(c) && len(st) > 0 {
-		r.details = append(r.details, b.describeState(server, c.answered))
+	st := b.stateAt(server, len(b.Marks))
+	for _, v := range sorted(st) {
+		if v.ofKey && st[v].Text != "" && b.concernsShard(c) {
+			r.details = []i18n.Text{i18n.Sprintf("server %d still has %s", "服务器 %d 仍然有 %s", server, v.name)}
+		}
 	}
 	return &finding{
 		row: r, related: []*row{b.lastChangeIn(server, len(b.Marks)), b.lastChangeIn(r.node, len(b.Marks))},

@@ -258,7 +258,7 @@ func (b *builder) lastAnswer(o *operation) (last *call) {
 }
 
 func (b *builder) operationRow(o *operation) *row {
-	r := &row{at: o.end, node: o.node, who: b.nameOf(o.node), essential: true, operation: o, call: b.lastAnswer(o)}
+	r := &row{at: o.end, node: o.node, who: b.nameOf(o.node), operation: o, call: b.lastAnswer(o)}
 	r.what = i18n.Sprintf("%s returns %s", "%s 返回 %s", shorten(o.text, maxCall), shorten(o.result, maxCall))
 	switch {
 	case o.end < 0 && o == b.failed:
@@ -306,7 +306,7 @@ func (b *builder) describeTries(o *operation, answer *call) (details []i18n.Text
 
 // controllerRow returns the row for the end of a controller's operation, such as ChangeConfigTo.
 func (b *builder) controllerRow(o *operation) *row {
-	r := &row{at: o.end, node: o.node, who: b.actorName(o.node, o), operation: o, essential: o == b.failed}
+	r := &row{at: o.end, node: o.node, who: b.actorName(o.node, o), operation: o}
 	r.what = i18n.Sprintf("%s returns", "%s 返回", o.method())
 	switch {
 	case o.crash >= 0:
