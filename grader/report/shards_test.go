@@ -215,13 +215,13 @@ func TestShardsMovedByClient(t *testing.T) {
 	}
 
 	r.call(9, 0, ask{}, stored(1, "1,1,1,1"))
-	r.want("1 100 100 100 100")
+	r.want("1 1 1 1 1")
 	r.call(9, 3, freeze{0, 2}, frozen{[]byte("data")})
-	r.want("1 100[] 100 100 100")
+	r.want("1 1[] 1 1 1")
 	r.call(9, 6, install{0, []byte("data")}, reply{true})
-	r.want("1 100[101] 100 100 100")
+	r.want("1 1[2] 1 1 1")
 	r.call(9, 0, ask{}, stored(2, "2,1,1,1"))
-	r.want("2 101 100 100 100")
+	r.want("2 2 1 1 1")
 }
 
 func TestShardsOnlyWhereThereAreSome(t *testing.T) {

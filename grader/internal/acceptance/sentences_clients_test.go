@@ -191,7 +191,7 @@ var clientSentences = []causeSentence{
 		"too early, or the write comes too late.", (*claim).requireStep},
 	{"number-goes-back", "Server # goes back to an older configuration.", (*claim).requireStep},
 	{"one-replica", "Server # changes the replicated state on its own, outside of the log.", (*claim).requireStep},
-	{"older-config", "Client # replaces the current configuration by an older one.",
+	{"older-config", "Controller # replaces the current configuration by an older one.",
 		func(c *claim, _ int) {
 			c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool {
 				return e.T <= c.time && bytes.Contains(e.Data, []byte(`{"Num":`))

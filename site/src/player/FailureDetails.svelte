@@ -74,10 +74,15 @@
   /** The section of the Raft paper. The paper doesn't help with a panic or a deadlock, or with a single server. */
   const section = $derived(f.kind === 'fault' || f.servers === 1 ? '' : f.section);
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
+  /** The sentence of the marked row in a key's history. It comes first, unless the cause has a sentence of its own. */
+  const contradiction = $derived(f.cause?.what ? undefined : f.keyHistory?.rows.find((row) => row.mark)?.mark);
 </script>
 
 <div class="failure" aria-busy={searching}>
   <h2>{f.message[lang]}</h2>
+  {#if contradiction}
+    <p><strong>{f.keyHistory?.heading?.[lang]}</strong> {contradiction[lang]}</p>
+  {/if}
   <!-- While the grader is searching, hide a cause without source lines. The search may find a better cause. -->
   {#if f.cause && (f.cause.lines || !searching)}
     {@const { title, time, server, what, lines = [] } = f.cause}
@@ -144,7 +149,7 @@
     {#if f.keyHistory || timeline || activity.length > 0}
       <div class="columns">
         {#if f.keyHistory}
-          <KeyHistory {lang} history={f.keyHistory} {onmoment} {sourceLink} />
+          <KeyHistory {lang} history={f.keyHistory} explainsMark={!contradiction} {onmoment} {sourceLink} />
         {:else if timeline}
           <div>{@render timeline()}</div>
         {/if}

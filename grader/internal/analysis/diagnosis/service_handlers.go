@@ -179,14 +179,23 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 		// A retry may rightly get the result of an earlier copy, and a write that was stored has rightly succeeded.
 		c := o.answeredTry()
 		isCopy := func(other *try) bool { return other != c && other.arrived >= 0 && (other.answered < 0 || r.wasAccepted(other)) }
-		stores := func(change exectrace.Change) bool {
-			return change.Key == o.key && strings.Contains(change.New.Text, o.value)
-		}
-		if c != nil && !o.isLockOp() && !slices.ContainsFunc(o.tries, isCopy) && (o.value == "" || !slices.ContainsFunc(r.changes, stores)) {
+		if c != nil && !o.isLockOp() && !slices.ContainsFunc(o.tries, isCopy) && (o.value == "" || !r.wasStored(o)) {
 			list = append(list, c.answered)
 		}
 	}
 	return list
+}
+
+// wasStored reports whether any server ever has the value of o under its key.
+func (r *serviceRun) wasStored(o *clientOp) (found bool) {
+	key := exectrace.Step{Kind: exectrace.Key, Name: o.key}
+	for _, s := range r.States() {
+		exectrace.Compare(s.Previous, s.Value, func(p exectrace.Path, _, v *exectrace.Value) bool {
+			found = found || (v != nil && strings.Contains(v.Text, o.value) && slices.Contains(p, key))
+			return !found
+		})
+	}
+	return found
 }
 
 // showHandover returns the lines that passed a result to p's handler, and the handler's last line.

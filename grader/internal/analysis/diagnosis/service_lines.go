@@ -2,8 +2,7 @@ package diagnosis
 
 // This file finds the source lines for mistakes in a service, such as a key/value store, or in its clerk (client
 // library). It searches the execution trace r.Marks, which lists the executed statements in order. A trace position is
-// an index into that list, and -1 means "none". A try is one RPC that a clerk sends for a client's operation. An
-// exectrace.Change is a write to one of the service's maps.
+// an index into that list, and -1 means "none". A try is one RPC that a clerk sends for a client's operation.
 //
 // Methods named showX return source lines for the report. These helpers return a trace position:
 //
@@ -26,8 +25,6 @@ import (
 
 // Labels that the report prints next to a source line, to say what the line did (Line.Role).
 var (
-	roleEncodes     = i18n.New("writes the snapshot", "写入快照")
-	roleDecodes     = i18n.New("reads the snapshot", "读取快照")
 	roleReply       = i18n.New("the handler's last write before the reply", "处理函数回复前的最后一次写入")
 	roleChannelSend = i18n.New("sends on a channel", "向 channel 发送")
 	roleReleases    = i18n.New("the last Release before it", "此前最后一次 Release")
@@ -47,11 +44,6 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 
 // includes reports whether s counts as code of the operation. For a lock, the code of its clerk doesn't.
 func (o *clientOp) includes(s *statement) bool { return !o.isLockOp() || inFunction(o.name)(s) }
-
-// showMapWrite returns the source line that made the given change to one of the service's maps.
-func (r *serviceRun) showMapWrite(change exectrace.Change) []Line {
-	return r.showWrite(variable(change.Field), r.findMapWrite(change))
-}
 
 // showEarlyReturn returns the source lines at which a client sent the last request of operation o, and then returned
 // without a reply.
@@ -79,75 +71,14 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	return r.showField(sent, field)
 }
 
-// showMapRestore returns the source lines that encoded the map named `field` into a snapshot, and the lines that
-// restored the snapshot. `change` is one of the map writes that restoring it caused.
-func (r *serviceRun) showMapRestore(change exectrace.Change, field string) []Line {
-	encoded := -1
-	encodesField := func(s *statement) bool {
-		return s.Call("Encode") != nil && (s.Uses(field) || slices.Contains(s.Names, field))
-	}
-	for _, ok := range []filter{encodesField, calling("Encode")} {
-		for server := 0; server < r.symptom.Servers && encoded < 0; server++ {
-			encoded = r.Last(server, 0, change.At, ok)
-		}
-	}
-
-	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", change.Field), r.findMapWrite(change)),
-		r.show(roleEncodes, encoded), r.show(roleDecodes, r.findSnapshotDecode(change)))
-}
-
-// showDuplicate returns the source lines that explain why a server did not recognize operation o as a duplicate.
-// `again` is the write to the server's data that applied o for the second time.
-func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
-	// The clerk may have used a different ID or sequence number in a retry.
-	var renumbered []Line
-	tries := slices.DeleteFunc(slices.Clone(o.tries), func(rpc *try) bool { return !o.isCarriedBy(rpc) || rpc.sent > again.At })
+// showRenumbering returns the lines with which a clerk gave a retry of o another ID or sequence number, before the trace
+// position `until`.
+func (r *serviceRun) showRenumbering(o *clientOp, until int) []Line {
+	tries := slices.DeleteFunc(slices.Clone(o.tries), func(rpc *try) bool { return !o.isCarriedBy(rpc) || rpc.sent > until })
 	for _, rpc := range tries {
 		for _, n := range rpc.numbers() {
-			if renumbered == nil && !slices.Contains(tries[0].numbers(), n) {
-				renumbered = append(r.showField(rpc.sent, n.Name), r.showFieldOrigin(rpc.sent, n.Name)...)
-			}
-		}
-	}
-
-	w := r.findMapWrite(again)
-	check := r.findGuard(r.findCaller(w))
-	return slices.Concat(firstLines(2, renumbered), firstLines(2, r.showLostTableEntry(o, again)),
-		r.showMapWrite(again), r.showCall(r.findCaller(w)), r.show(roleCondition, check))
-}
-
-// showLostTableEntry returns the source lines at which a server forgot that it had applied operation o. The server
-// either deleted o from the map with which it detects duplicates, or restored a snapshot. `again` is the write to the
-// server's data that applied o for the second time.
-func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []Line {
-	adds := func(change exectrace.Change) bool {
-		return change.Field == again.Field && change.Key == again.Key && strings.Contains(change.New.Text, o.value) &&
-			!strings.Contains(change.Old.Text, o.value)
-	}
-	i := slices.IndexFunc(r.changes, adds)
-	if i < 0 {
-		return nil
-	}
-
-	// We don't know which map the student uses to detect duplicates. Try every other map that was written when o was
-	// first applied. Below, Slot identifies a map and a key, and New.All == "" means that the key was deleted or its
-	// value is empty.
-	first := r.changes[i]
-	applying := r.findInGoroutine(first.At, r.isApplyReceive)
-	for _, tableChange := range r.changes {
-		near := tableChange.Server == first.Server && applying < tableChange.At && tableChange.At <= r.StepEnd(first.At)
-		inOtherMap := tableChange.Field != first.Field && tableChange.New.All != ""
-		if !near || !inOtherMap || r.findInGoroutine(tableChange.At, r.isApplyReceive) != applying {
-			continue
-		}
-
-		for _, change := range slices.Backward(r.changes) {
-			switch {
-			case change.Server != again.Server || change.At >= again.At || change.At < r.bootOf(again.At):
-			case change.Slot == tableChange.Slot && change.New.All == "":
-				return r.showMapWrite(change)
-			case adds(change) && r.findSnapshotDecode(change) >= 0:
-				return r.showMapRestore(change, tableChange.Field)
+			if !slices.Contains(tries[0].numbers(), n) {
+				return firstLines(2, append(r.showField(rpc.sent, n.Name), r.showFieldOrigin(rpc.sent, n.Name)...))
 			}
 		}
 	}
@@ -186,54 +117,14 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 	return append(r.show(roleReply, w), r.show(roleCondition, r.findGuard(w))...)
 }
 
-// showAnswerSource returns the source lines with which a server computed its reply to the RPC: the last condition in
-// the code that applies operations, the last write to the key, and the channel send that passed the result to the
-// handler.
-func (r *serviceRun) showAnswerSource(o *clientOp, rpc *try) []Line {
-	var read, write []Line
-	stored := r.valueChanges()
-
-	// If the handler of a Get reads the data itself, no later change can be the source of its answer.
-	until := rpc.answered
-	if o.name == "Get" && stored != nil {
-		field := stored[0].Field
-		at := r.findInGoroutine(rpc.answered, func(s *statement) bool {
-			return s.Uses(field) && s.Assigns("."+field) == nil
-		})
-		if at > rpc.arrived {
-			until = at
-			read = r.show(roleUses(variable(field)), at)
-		}
+// showAnswerSource returns the source lines with which a server computed its reply to the RPC: those from the key's
+// history, and the channel send that passed the result to the handler.
+func (r *serviceRun) showAnswerSource(rpc *try) (lines []Line) {
+	if m := r.symptom.Mistake; m != nil {
+		lines = firstLines(2, r.show(i18n.Text{}, m.Code...))
 	}
-
-	for _, change := range slices.Backward(stored) {
-		if change.Server == rpc.Peer && change.At < until && change.Key == o.key {
-			write = r.showMapWrite(change)
-			break
-		}
-	}
-
-	// Find the functions that apply operations. They are recognized by a write to the map that holds the clients'
-	// data. If that map is unknown, they are recognized by setting Err.
-	applyFunctions := map[*ast.FuncDecl]bool{}
-	for _, s := range r.Statements {
-		setsResult := s.Uses("Err")
-		if stored != nil {
-			setsResult = s.Assigns("."+stored[0].Field) != nil
-		}
-		if s.Parent != nil && s.Stores() && setsResult {
-			applyFunctions[s.Function] = true
-		}
-	}
-
-	decision := r.findBranch(rpc.Peer, rpc.arrived, until, func(s *statement) bool { return applyFunctions[s.Function] })
-	sendAt := r.Last(rpc.Peer, rpc.arrived, until, is[*ast.SendStmt])
-	decided := r.show(roleCondition, decision)
-	// For a Get, the last write is more relevant than the condition, so it comes first.
-	if o.name == "Get" {
-		decided, write = write, decided
-	}
-	return slices.Concat(read, decided, r.show(roleChannelSend, sendAt), write, r.showReplySource(rpc))
+	send := r.Last(rpc.Peer, rpc.arrived, rpc.answered, is[*ast.SendStmt])
+	return slices.Concat(lines, r.show(roleChannelSend, send), r.showReplySource(rpc))
 }
 
 // showRelease finds the last call of Release, by any client, that began before operation o ended. It returns the

@@ -6,16 +6,15 @@ package diagnosis
 
 import (
 	"slices"
-	"strings"
 
-	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
-var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules, []*rule{appliedTwice})
+var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules)
 
 // serviceRules lists all rules for services, in the order in which they are tried. The last seven rules look for
 // behavior that a correct service can show too, so they examine only the client operations that are involved in the
@@ -114,7 +113,7 @@ var noReply = &rule{
 	},
 }
 
-// appliedTwice detects an Append that a server applies a second time.
+// appliedTwice describes an Append that a server applies a second time.
 var appliedTwice = &rule{
 	name: "applied-twice",
 	hint: i18n.New(
@@ -122,38 +121,14 @@ var appliedTwice = &rule{
 			"when you apply the entry. Save and move the table of duplicates together with the data.",
 		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
 	checkService: func(r serviceContext) *finding {
-		appends := map[string][]*clientOp{}
-		for _, change := range r.valueChanges() {
-			if _, ok := appends[change.Key]; !ok {
-				appends[change.Key] = r.distinctAppends(change.Key)
-			}
-
-			added, grows := strings.CutPrefix(change.New.Text, change.Old.Text)
-			i := slices.IndexFunc(appends[change.Key], func(o *clientOp) bool { return o.value == added })
-			again := grows && i >= 0 && strings.Contains(change.Old.Text, added)
-			alsoWritesText := func(o *clientOp) bool {
-				return o != appends[change.Key][i] && o.key == change.Key && strings.Contains(o.value, added)
-			}
-			affects := func(o *clientOp) bool { return o.key == change.Key && o.end > change.At }
-			unrelated := r.suspects != nil && !slices.ContainsFunc(r.suspects, affects)
-			if !again || unrelated || slices.ContainsFunc(r.operations, alsoWritesText) {
-				continue
-			}
-
-			// Several Appends may be duplicated. For a violation of check.ExactlyOnce, choose a duplicate that a
-			// client read. If the trace hit its size limit, it may lack that read, so accept any duplicate.
-			o := appends[change.Key][i]
-			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
-				return read.key == change.Key && strings.Count(strings.Join(read.result, " "), added) > 1
-			})
-			if r.symptom.Property == check.ExactlyOnce && !readTwice && !r.Full {
-				continue
-			}
-
-			return r.newFinding(change.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
-				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", change.Server, o.client, change.Field), r.showDuplicate(o, change))
+		m := r.symptom.Mistake
+		if m == nil || m.Kind != keyhistory.AppliedTwice {
+			return nil
 		}
-		return nil
+		o := r.operations[slices.IndexFunc(r.operations, func(o *clientOp) bool { return o.begin == m.Operation })]
+		return r.newFinding(m.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
+			"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", m.Node, o.client, m.Field),
+			r.showRenumbering(o, m.At), r.show(i18n.Text{}, m.Code...))
 	},
 }
 
@@ -272,7 +247,7 @@ var answerSource = &rule{
 			return nil
 		}
 		o := r.suspects[0]
-		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showAnswerSource(o, o.answeredTry()))
+		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showAnswerSource(o.answeredTry()))
 	},
 }
 
