@@ -89,7 +89,7 @@ func (r *FailedRun) rsmHints() []i18n.Text {
 	case r.violates(check.Agreement):
 		return []i18n.Text{hintSameCommands}
 	case r.hasWrongAnswer() || r.violates(check.CommitWithoutMajority):
-		return []i18n.Text{hintSameCommands, hintOwnResult}
+		return []i18n.Text{hintSameCommands, foreignResult.hint}
 	}
 	return nil
 }
@@ -235,10 +235,6 @@ var (
 		"Submit returns OK once its entry is applied. It returns ErrWrongLeader if this server isn't the leader, or "+
 			"stops being the leader. In all other cases it keeps waiting. Which of these applies to this call?",
 		"条目应用之后，Submit 返回 OK。如果本服务器不是领导者，或者不再是领导者，它返回 ErrWrongLeader。其他情况下它都继续等待。这次调用属于哪一种？")
-	hintOwnResult = i18n.New(
-		"Submit returns OK only after its own Op has come out of applyCh, with the result of DoOp for that Op. Several "+
-			"Submits can wait at once, so find the right one by the index, and compare an ID that is unique across servers and restarts.",
-		"只有自己的 Op 从 applyCh 出来之后，Submit 才返回 OK，并带上 DoOp 对该 Op 的结果。可能有多个 Submit 同时等待，所以要按索引找到对应的那个，并比较一个跨服务器、跨重启都唯一的 ID。")
 	hintSameCommands = i18n.New(
 		"The state of every server must be the result of the same commands, each passed to DoOp once and in order, or "+
 			"restored from a snapshot. Find the first command that a server misses, repeats or answers wrongly.",

@@ -194,7 +194,7 @@ var notStarted = &rule{
 		for _, o := range r.suspects {
 			c := o.answeredTry()
 			needsRaft := c != nil && !o.isLockOp() && r.usesRaft()
-			if !needsRaft || r.findStart(c) >= 0 || r.mayBeCachedReply(o, c) {
+			if !needsRaft || r.Last(c.Peer, c.arrived, c.answered, calling("Start")) >= 0 || r.mayBeCachedReply(o, c) {
 				continue
 			}
 			return r.newFinding(c.answered,

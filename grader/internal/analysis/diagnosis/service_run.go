@@ -222,11 +222,5 @@ func (r *serviceRun) isApplierIdle(server, from, to int) bool {
 	return waitsThroughout && !slices.ContainsFunc(r.servers[server].crashes, duringWait)
 }
 
-// findStart finds the last call of Start that the server made while it handled the RPC. It returns the call's index in
-// the execution trace, or -1.
-func (r *serviceRun) findStart(rpc *try) int {
-	return r.Last(rpc.Peer, rpc.arrived, rpc.answered, calling("Start"))
-}
-
 // usesRaft reports whether the service calls Start anywhere.
 func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }

@@ -224,22 +224,18 @@ func (x *explainer) collectEvidence() {
 	}
 }
 
-// addCrashes adds a server's crashes and restarts in x.events[from:to] to the explanation. It reports whether there
-// were any crashes.
-func (x *explainer) addCrashes(server, from, to int) bool {
-	found := false
+// addCrashes adds a server's crashes and restarts in x.events[from:to] to the explanation.
+func (x *explainer) addCrashes(server, from, to int) {
 	for i := from; i < to; i++ {
 		e := &x.events[i]
 		switch {
 		case e.node != server:
 		case e.kind == sim.RecCrash:
-			found = true
 			x.addRow(i, "%v crashes", "%v 崩溃", x.node(server))
 		case e.kind == sim.RecBoot && e.incarnation > 1:
 			x.addRow(i, "%v restarts", "%v 重启", x.node(server))
 		}
 	}
-	return found
 }
 
 // addSend adds a row for the message that x.events[i] sent.
