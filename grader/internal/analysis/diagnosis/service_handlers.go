@@ -115,17 +115,17 @@ var foreignResult = &rule{
 			server := int(r.Marks[answered].Server)
 			all := r.proposalsOf(server)
 			i := slices.IndexFunc(all, func(p *proposal) bool { return p.answered == answered })
-			if i < 0 || !r.wakesEarly(all[i]) {
+			if i < 0 {
 				continue
 			}
 
 			p, name := all[i], r.Statement(all[i].start).Function.Name.Name
-			if 0 <= p.deposed && p.deposed < answered {
+			if 0 <= p.deposed && r.Time(p.deposed) <= r.Time(answered) {
 				return r.newFinding(answered, i18n.Sprintf(
 					"Server %d stops being the leader while %s waits, and then %[2]s still returns a result.",
 					"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。", server, name), r.showHandover(p))
 			}
-			if r.isCountedWell(all[:i], p) {
+			if r.wakesEarly(p) && r.isCountedWell(all[:i], p) {
 				return r.newFinding(answered, i18n.Sprintf(
 					"On server %d, %s is woken before Raft delivers its entry, so it returns another result than its own.",
 					"在服务器 %d 上，Raft 还没有交付 %s 的条目，它就被唤醒了，所以返回的不是它自己的结果。", server, name), r.showHandover(p))
@@ -179,7 +179,8 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 		// A retry may rightly get the result of an earlier copy, and a write that was stored has rightly succeeded.
 		c := o.answeredTry()
 		isCopy := func(other *try) bool { return other != c && other.arrived >= 0 && (other.answered < 0 || r.wasAccepted(other)) }
-		if c != nil && !o.isLockOp() && !slices.ContainsFunc(o.tries, isCopy) && (o.value == "" || !r.wasStored(o)) {
+		claimsWrite := o.value != "" && !strings.Contains(strings.Join(o.result, " "), "Err")
+		if c != nil && !o.isLockOp() && (claimsWrite || !slices.ContainsFunc(o.tries, isCopy)) && (o.value == "" || !r.wasStored(o)) {
 			list = append(list, c.answered)
 		}
 	}

@@ -177,15 +177,16 @@ func (r *serviceRun) showMakeLock(o *clientOp) []Line {
 	}))
 }
 
-// showStuckOperation returns the last condition that the client of operation o tested. The report's paths and waits
-// show the rest.
+// showStuckOperation returns the last condition that the client of operation o tested, or the call that blocks it.
 func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
-	last := r.findInOperation(o, isBranch)
-	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, last, o.includes))
+	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, len(r.Marks), o.includes))
 	if o.isLockOp() {
 		reads := r.show(i18n.New("reads the lock", "读取锁"), r.findInOperation(o, calling("Get")))
 		return slices.Concat(decision, r.showRelease(o), reads, r.showMakeLock(o))
 	}
 
+	if n := len(o.tries); n > 0 && o.tries[n-1].returned < 0 && r.isLongAgo(o.tries[n-1].sent) {
+		return r.show(roleSends, r.findInOperation(o, calling("Call")))
+	}
 	return decision
 }
