@@ -31,7 +31,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`eadlock|Where it stops`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
 			`in entry .*rf.entry\(prev\).* in sendTo .*rf.sendTo\(peer\).* in sendEntries.*` +
-				` server 0's .*nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot|Stack`},
+				` server 0's .*nextIndex\[0\] \d→0 \(\S*replication.go:171\)`, `snapshot|Stack`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
 			`rf.applyCh <- msg // waits to send on a channel .* // takes the lock`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // A report must present the most important cause first. It must fit into 35 lines, and no line may be truncated.
@@ -53,5 +54,27 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// The report switches to the second test, because only the search for the cause gives it a line. That test must get the
+// same explanation as with the command "More details", which runs it alone.
+func TestMoreDetailsHasTheReportsCause(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: writeCase(t, "refuses-unless-at-end")}.mustBuild(t)
+	shown := func(before ...grader.TestResult) string {
+		res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/leader_fails$"), FailFast: true})
+		res.Parts[0].Tests = append(before, res.Parts[0].Tests...)
+		if err := explain.Failures(t.Context(), p, res, explain.Options{Causes: true}); err != nil {
+			t.Fatal(err)
+		}
+		return briefReport(report.FixFirst(res), "en")
+	}
+
+	// This failure is made up, so the search spends a part of its budget on it and finds nothing.
+	first := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/basic$"), Seeds: 1}).Parts[0].Tests[0]
+	first.Failure = &grader.Failure{Kind: "safety", Property: "Election Safety", Seed: 1, Time: first.Runs[0].Virtual}
+	if together, alone := shown(first), shown(); together != alone {
+		t.Errorf("the report has\n%s\nbut the test alone has\n%s", together, alone)
 	}
 }

@@ -44,11 +44,11 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 		}},
 		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{
 			`\d\d× AppendEntries from server \d \(.*LeaderCommit:1\)`, `args.Term=2 rf.currentTerm=2`,
-			`replication.go:57 if !rf.fits.* replication.go:93 .* replies \(Term:2 Success:false`, `× ticker raft.go`,
+			`replication.go:57 if !rf.fits.* raft/replication.go:93 .* replies \(Term:2 Success:false`, `× ticker raft/raft.go`,
 			`!lowers nextIndex|rf.nextIndex`,
 		}},
 		{"snapshot-reply-ignored", "raft", "compaction/install", []string{
-			`reply to InstallSnapshot \(Term:\d+\) snapshot.go:67 .* snapshot.go:74 if !ok { \d+×`,
+			`reply to InstallSnapshot \(Term:\d+\) raft/snapshot.go:67 .* raft/snapshot.go:74 if !ok { \d+×`,
 			`\d\d× sendEntries \S+ waits for Call to return`, `!After a refusal|sets nextIndex`,
 		}},
 		{"bugs-kv/handler-never-woken", "kv", "faults/old_leader", []string{
