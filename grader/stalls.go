@@ -48,6 +48,10 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 	if stuck.ClientFirst {
 		slices.Reverse(f.Activity)
 	}
+	if stuck.Leader != nil {
+		waits := activity.Waits(parseSources(sources), dumps[*stuck.Leader])
+		f.Activity = append(f.Activity, Activity{Node: *stuck.Leader, Peer: -1, Since: stuck.Since, Waits: waits})
+	}
 	f.markIdleWaits()
 }
 

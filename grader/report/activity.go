@@ -175,8 +175,14 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 // if the report showed the code paths in f.
 func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 	first := f.Activity[0]
+	last := f.Activity[len(f.Activity)-1]
 
 	var suspects []int
+	if last.Node != first.Node && max(first.Node, last.Node) < f.Servers {
+		// The stuck server is a follower in a group that serves shards, and the last item of f.Activity describes its
+		// leader. The follower can only refuse requests until its leader makes progress.
+		suspects = append(suspects, last.Node)
+	}
 	if !pathsShown || len(first.Paths) == 0 {
 		suspects = append(suspects, first.Node)
 	}

@@ -71,6 +71,18 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 	}
 }
 
+func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
+	res := sampleResult()
+	f := report.FixFirst(res).Failure
+	f.Cause, f.Servers = nil, 9
+	// Server 6 is a stuck follower, node 9 is a client, and server 8 is the leader.
+	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
+
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, `--do "paths S8"`) {
+		t.Errorf("want the paths of server 8 as the next step:\n%s", out)
+	}
+}
+
 func TestNextCommandAddsToTheReport(t *testing.T) {
 	paths := []activity.Path{{Count: 9, Lines: []activity.SourceLine{{File: "raft/a.go", Line: 1, Text: "if stuck {"}}}}
 	const client = 3

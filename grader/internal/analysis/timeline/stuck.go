@@ -18,6 +18,9 @@ type Stuck struct {
 	Server, Client int      // node IDs; each is -1 if there is no such node
 	Peer           int      // the other node of the stall: a client, or a follower or leader; -1 for none
 	Since          sim.Time // the beginning of the period to examine
+	// Leader is the leader of Server's group. It is set only if Server is a follower in a group that serves shards.
+	// Such a follower may reject requests because its leader is missing a configuration or a shard.
+	Leader *int
 	// ClientFirst is set if Server answers each request with a result. The client is then the first suspect, but the
 	// results may be wrong.
 	ClientFirst bool
@@ -54,7 +57,15 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 	call := &x.events[tries[len(tries)-1].sent]
 	stuck.Since = min(stuck.Since, call.t)
 	stuck.Server = call.peer
-	stuck.ClientFirst = !slices.ContainsFunc(tries, x.lacksResult) // as when Acquire reads the key again and again
+	if !slices.ContainsFunc(tries, x.lacksResult) {
+		// An example is a lock's Acquire that reads the key again and again.
+		stuck.ClientFirst = true
+		return stuck
+	}
+
+	if group := x.groupOf(call.peer); group > 0 && !x.nodes[call.peer].leads {
+		stuck.Leader = x.finalLeader(group)
+	}
 	return stuck
 }
 
@@ -70,6 +81,16 @@ func hasResult(reply *payload.Value) bool {
 		return f.Name == "Err" && slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, f.Value.Text)
 	}
 	return reply != nil && slices.ContainsFunc(reply.Fields, isResult)
+}
+
+// finalLeader returns the leader with the highest term in a group at the end of the run, or nil.
+func (x *explainer) finalLeader(group int) (leader *int) {
+	for id, n := range x.nodes {
+		if x.groupOf(id) == group && n.leads && (leader == nil || n.term > x.nodes[*leader].term) {
+			leader = &id
+		}
+	}
+	return leader
 }
 
 // prefer returns the RPCs in the list for which ok returns true, or the whole list if none matches. It may modify the
