@@ -38,6 +38,8 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		hints = r.rsmHints()
 	case r.lock != nil:
 		hints = r.lockHints()
+	case r.refusesEveryPut():
+		hints = []i18n.Text{hintVersions}
 	case r.violates(check.LogSize) && r.sawPart(timeline.Compaction) && r.configChanges() != nil:
 		hints = []i18n.Text{hintDeleteShards}
 	case r.group != nil:
@@ -77,6 +79,14 @@ var raftFrame = regexp.MustCompile(`\b(` + strings.Join(courseyear.Folders("raft
 // stoppedInRaft reports whether the stack trace of a panic or a deadlock involves the student's Raft.
 func (r *FailedRun) stoppedInRaft() bool {
 	return r.raft != nil && raftFrame.MatchString(r.Violation.Stack)
+}
+
+// refusesEveryPut reports whether the run made no progress because a client's Puts kept failing, and not because a
+// client was blocked.
+func (r *FailedRun) refusesEveryPut() bool {
+	o := r.failedOperation()
+	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" &&
+		(o.Err == "ErrVersion" || o.Err == "ErrNoKey")
 }
 
 // rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
@@ -126,6 +136,8 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintCurrentConfiguration}
 	case stalled && o != nil && !o.Returned():
 		return r.stuckShardHints(o)
+	case stalled && r.allReturned() && r.abandonedOperation() == nil:
+		return []i18n.Text{hintQuickOperations}
 	case stalled:
 		return nil
 	}
@@ -298,4 +310,8 @@ var (
 			"completed exactly once, by whichever controller. Compare the stored configuration with the changes that the "+
 			"test asked for.",
 		"Query 必须返回最近一次完成的变更的配置。已经开始的变更必须恰好完成一次，由哪个控制器完成都可以。请把保存的配置与测试要求的变更对照一下。")
+	hintQuickOperations = i18n.New(
+		"All operations have returned, but too slowly. A clerk should remember each group's leader, and sleep only after it "+
+			"has tried all servers. A group keeps serving its other shards while one of them moves.",
+		"所有操作都返回了，但是太慢。clerk 应当记住每个组的领导者，试过所有服务器之后才休眠。某个分片移动时，组要继续为其他分片提供服务。")
 )
