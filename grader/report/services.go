@@ -92,19 +92,12 @@ func (r *Report) serviceDetail(f *grader.Failure) detail {
 	return d
 }
 
-// writeServiceSummary writes the summary if the failure to fix first is in a service.
+// writeServiceSummary writes the summary if the failure to fix first is in a service. It includes the remarks that cost
+// no points only if they fit on the screen.
 func (r *Report) writeServiceSummary(res *grader.Result, list failureList) {
 	d := r.serviceDetail(r.withRelevantEvents(list.groups[0][0].Failure))
-	r.writeBrief(list.groups[0], d)
-	r.writeServiceFailures(res, list)
-	if r.opts.Budgets {
-		r.writeBudgets(res)
-		r.printf("\n")
-	}
-	r.writePointsInALine(res)
-	r.writeTally(res)
-	r.writeRemarks(res)
-	r.writeVerdict(res)
+	r.shorten(res, list, &d, []func(){func() { d.advice = false }}, screenLines)
+	r.writeSummaryAt(res, list, d)
 }
 
 // writeServiceFailures names all failing tests. It describes one more cause, and lists the remaining tests under the

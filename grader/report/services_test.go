@@ -64,3 +64,12 @@ func TestALineWithoutALabelOnlyNamesItsFunction(t *testing.T) {
 		t.Errorf("want the function alone in:\n%s", out)
 	}
 }
+
+func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
+	res := failingService(check.StaleRead, check.LostUpdate)
+	tests := res.Parts[0].Tests
+	res.Parts[0].Tests, res.Further = tests[:1], tests[1:]
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "part0/test1") {
+		t.Errorf("the extra test is missing:\n%s", out)
+	}
+}

@@ -54,7 +54,7 @@ type detail struct {
 	keyHistory   bool // show the history of the failing key, which replaces the timeline
 	debugCommand bool // suggest a debugger command
 	roles        bool // annotate each source line of the cause, even if that takes an extra line
-	compact      bool // omit the name of the failed check, and the heading of the evidence
+	compact      bool // use a service's shorter layout, with fewer headings and no table of points
 
 	events int // the number of timeline events to show from Failure.Steps
 	hints  int // the number of hints to show
@@ -287,16 +287,28 @@ func (r *Report) shorten(res *grader.Result, list failureList, d *detail, cuts [
 // writeSummaryAt writes the summary at the level of detail d, regardless of its length.
 func (r *Report) writeSummaryAt(res *grader.Result, list failureList, d detail) {
 	r.writeBrief(list.groups[0], d)
-	r.writeFailureList(res, list, d)
+	if d.compact {
+		r.writeServiceFailures(res, list)
+	} else {
+		r.writeFailureList(res, list, d)
+	}
 	if r.opts.Budgets {
 		r.writeBudgets(res)
 	}
 	if d.advice {
 		r.writeAdvice(res)
 	}
-	if len(res.Parts) > 1 {
+
+	switch {
+	case d.compact:
+		if r.opts.Budgets {
+			r.printf("\n")
+		}
+		r.writePointsInALine(res)
+		r.writeTally(res)
+	case len(res.Parts) > 1:
 		r.writePoints(res)
-	} else if Tally(res, r.opts.Lang) != "" {
+	case Tally(res, r.opts.Lang) != "":
 		// A table with one row would only repeat the number of failed tests and the verdict.
 		r.printf("\n")
 		r.writeTally(res)
