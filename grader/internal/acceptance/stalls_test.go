@@ -52,6 +52,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`\d\d× sendEntries \S+ waits for Call to return`, `!After a refusal|sets nextIndex`,
 		}},
 		{"bugs-kv/handler-never-woken", "kv", "faults/old_leader", []string{
+			`!× MakeClerk`,
 			`Do kv/server.go:\d+ waits to receive`, `Where client \d waits at the end .* Put kv/client.go`, `!raft/`,
 		}},
 		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", []string{

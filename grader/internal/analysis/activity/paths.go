@@ -252,7 +252,10 @@ func (r *reader) functionName(seg *segment) string {
 	}
 
 	for _, at := range seg.positions {
-		if s := r.Statement(at); !called[s.Function.Name.Name] && !isBoilerplate(s) && !is[*ast.GoStmt](s) {
+		s := r.Statement(at)
+		// A client's first operation runs right after MakeClerk or MakeLock, in the same goroutine.
+		makesClient := r.Node >= r.Query.Servers && s.Function.Recv == nil && strings.HasPrefix(s.Function.Name.Name, "Make")
+		if !called[s.Function.Name.Name] && !makesClient && !isBoilerplate(s) && !is[*ast.GoStmt](s) {
 			return s.Function.Name.Name
 		}
 	}
