@@ -3,24 +3,32 @@ package timeline
 // This file explains the failure of a lock by its clients' operations.
 
 import (
-	"slices"
+	"bytes"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// explainLock shows two calls of Acquire that contradict each other, and the last Release that ran between them. The
-// last two RPCs of an operation usually read and write the lock's key.
+// maxLockOperations is the number of operations whose RPCs fit into an explanation.
+const maxLockOperations = 3
+
+// explainLock shows two calls of Acquire that contradict each other, and the last calls of that lock's Release between
+// them. The last two RPCs of an operation usually read and write the lock's key.
 func (x *explainer) explainLock(first, second operation) {
-	shown := []operation{second}
-	for _, o := range slices.Backward(x.operations()) {
-		if x.events[o.invoked].name == "release" && (o.returned < 0 || o.returned > first.returned) {
+	lock := bytes.TrimPrefix(x.events[first.invoked].data, []byte("Acquire"))
+	shown := []operation{first}
+	for _, o := range x.operations() {
+		call := &x.events[o.invoked]
+		if call.name != "release" || !bytes.HasSuffix(call.data, lock) || o.invoked > second.returned {
+			continue
+		}
+		if max(o.invoked, o.returned) > first.returned || x.isPending(o) {
 			shown = append(shown, o)
-			break
 		}
 	}
+	shown = append(shown, second)
 
 	x.addInvoke(first)
-	for _, o := range shown {
+	for _, o := range shown[max(0, len(shown)-maxLockOperations):] {
 		x.addInvoke(o)
 		tries := prefer(x.triesOf(o), func(c exchange) bool { return c.arrived >= 0 })
 		if n := len(tries); n > 1 && o == second {
