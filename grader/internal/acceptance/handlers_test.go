@@ -19,6 +19,10 @@ func TestAHandlerIsToldWhatBecameOfItsResult(t *testing.T) {
 			fromProgram("handler-registers-late")},
 		{"trusts the index", "kv faults/sweep", "applier", "stops being the leader while Do waits, and then Do still returns",
 			fromProgram("bugs-kv/reply-by-index-alone")},
+		{"confirms a lost write", "kvraft service/one_partition reference", "applier", "and then Do still returns",
+			fromProgram("bugs-kvraft/2024-a-waiting-request-is-told-that-its-index-is-done")},
+		{"swaps two results", "kv service/concurrent reference", "applier", "returns another result than its own",
+			fromProgram("bugs-kv/answer-to-the-last-asker")},
 		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*returns another result than its own`,
 			fromProgram("submit-reuses-ids")},
 	} {
@@ -43,6 +47,7 @@ func TestALocksReportShowsTheReleaseInBetween(t *testing.T) {
 	t.Parallel()
 	d := diagnosisCase{run: "lock leases/paused_holder", function: "Release", files: fromProgram("bugs-in/lock-blocking/release-any")}
 	checkText(t, briefReport(d.check(t), "en"),
+		`client 1 sends .*TestAndSet.* client 1 gets the lock`,
 		`client 1 gets the lock .* client 0 calls Release.*TestAndSet.* client 2 gets the lock, \d+ ms after client 1`,
 		`the clock of client 2 differs`)
 }
@@ -56,7 +61,7 @@ func TestAWrongAnswerIsNotBlamedOnAnotherKey(t *testing.T) {
 // The waiting clerks use up the work budget shortly before their operations time out.
 func TestExhaustedWorkIsExplainedByItsStall(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: writeCase(t, "stall-uses-up-the-work"), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
+	p := setup{Dir: writeCase(t, "history-old-shard-refused"), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^shards/concurrent$"), Seeds: 1})
 	failed := firstFailed(res)
 	if failed == nil || failed.Failure.Property != string(check.Work) {

@@ -125,8 +125,12 @@ var foreignResult = &rule{
 					"Server %d stops being the leader while %s waits, and then %[2]s still returns a result.",
 					"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。", server, name), r.showHandover(p))
 			}
+			if i+1 < len(all) && r.takesResultOf(all[i+1], p) {
+				i++
+				p, name = all[i], r.Statement(all[i].start).Function.Name.Name
+			}
 			if r.wakesEarly(p) && r.isCountedWell(all[:i], p) {
-				return r.newFinding(answered, i18n.Sprintf(
+				return r.newFinding(p.answered, i18n.Sprintf(
 					"On server %d, %s is woken before Raft delivers its entry, so it returns another result than its own.",
 					"在服务器 %d 上，Raft 还没有交付 %s 的条目，它就被唤醒了，所以返回的不是它自己的结果。", server, name), r.showHandover(p))
 			}
@@ -152,6 +156,17 @@ func (r *serviceRun) wakesEarly(p *proposal) bool {
 	return 0 <= woken && woken < p.delivered && r.Marks[woken].Goroutine == r.Marks[p.delivered].Goroutine
 }
 
+// takesResultOf reports whether p's entry woke the handler of the next proposal, while p's own handler kept waiting.
+// The clerk must have accepted that answer, or it could be a timeout.
+func (r *serviceRun) takesResultOf(next, p *proposal) bool {
+	isAccepted := func(o *clientOp) bool {
+		c := o.answeredTry()
+		return c != nil && c.answered == next.answered && !r.hasCopy(o)
+	}
+	return p.delivered >= 0 && slices.ContainsFunc(r.operations, isAccepted) &&
+		slices.IsSorted([]int{p.delivered, r.findWakeup(next), next.delivered, r.findWakeup(p)})
+}
+
 // isCountedWell reports whether the proposals before p support the conclusion that p was answered early. A miscounted
 // call or delivery would make the previous proposal look early too. And concurrent calls of Start may enter the log in
 // either order.
@@ -175,18 +190,46 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 			}
 		}
 	}
-	for _, o := range r.suspects {
-		// A retry may rightly get the result of an earlier copy, and a write that was stored has rightly succeeded.
+
+	for _, o := range slices.Concat(r.suspects, r.lastWriteOfKey()) {
 		c := o.answeredTry()
-		isCopy := func(other *try) bool {
-			return other != c && other.arrived >= 0 && (other.answered < 0 || r.wasAccepted(other))
-		}
-		claimsWrite := o.value != "" && !strings.Contains(strings.Join(o.result, " "), "Err")
-		if c != nil && !o.isLockOp() && (claimsWrite || !slices.ContainsFunc(o.tries, isCopy)) && (o.value == "" || !r.wasStored(o)) {
+		switch {
+		case c == nil || o.isLockOp():
+		case !o.claimsWrite() && r.hasCopy(o): // a retry may rightly get the result of an earlier copy
+		case o.value != "" && r.wasStored(o): // the write has rightly succeeded
+		default:
 			list = append(list, c.answered)
 		}
 	}
 	return list
+}
+
+// claimsWrite reports whether o is a write that has returned without an error.
+func (o *clientOp) claimsWrite() bool {
+	return o.value != "" && o.end >= 0 && !strings.Contains(strings.Join(o.result, " "), "Err")
+}
+
+// hasCopy reports whether a request other than the answered one may have put o into the log.
+func (r *serviceRun) hasCopy(o *clientOp) bool {
+	answered := o.answeredTry()
+	return slices.ContainsFunc(o.tries, func(c *try) bool {
+		return c != answered && c.arrived >= 0 && (c.answered < 0 || r.wasAccepted(c))
+	})
+}
+
+// lastWriteOfKey applies if a test's script rejects a read. Such a failure lists no operations, so this returns
+// the write to that key that returned last. It returns nil if the trace shows no values for the key, as in a sync.Map.
+func (r *serviceRun) lastWriteOfKey() []*clientOp {
+	if r.symptom.History != nil || len(r.suspects) == 0 {
+		return nil
+	}
+	writes := slices.DeleteFunc(slices.Clone(r.operations), func(o *clientOp) bool {
+		return o.key != r.suspects[0].key || !o.claimsWrite()
+	})
+	if len(writes) == 0 || !r.wasStored(writes[0]) {
+		return nil
+	}
+	return []*clientOp{slices.MaxFunc(writes, func(a, b *clientOp) int { return a.end - b.end })}
 }
 
 // wasStored reports whether any server ever has the value of o under its key.
