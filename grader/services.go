@@ -24,7 +24,25 @@ func (t *tracer) traceEnd(f *Failure, test *script.Test) sim.Time {
 	if t.service && test.Groups() > 1 && f.StuckOperation != 0 {
 		return min(f.Time, f.StuckSince+tracedStall)
 	}
+
+	// A test may check its operations long after they have returned.
+	var last sim.Time
+	for _, o := range f.History {
+		last = max(last, o.Return)
+	}
+	if t.service && last > 0 {
+		return min(f.Time, last+2*sim.Second)
+	}
 	return f.Time
+}
+
+// costKind returns the kind of failure that determines the limit for f's trace. The first seconds show why a run
+// exceeds a budget for RPCs, but a service's size can only be explained from the end of its run.
+func (t *tracer) costKind(f *Failure) check.Kind {
+	if t.service && f.Property == string(check.LogSize) {
+		return check.Safety
+	}
+	return f.explainedKind()
 }
 
 // explainService sets the cause and the key's history in a test's failure.
@@ -41,7 +59,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	}
 
 	symptom := diagnosis.ServiceSymptom{
-		Property: check.Property(f.Property), History: f.History, Servers: test.Servers, Groups: test.Groups(),
+		Property: f.explainedProperty(), History: f.History, Servers: test.Servers, Groups: test.Groups(),
 		OnReference: t.program.edition.OnReference,
 	}
 	// If Raft breaks its rules, even a correct service has rows that would be marked.
@@ -49,7 +67,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if !slices.ContainsFunc(result.failingRun().WrongSteps, isEarlier) {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			Decode: t.program.messages().Values,
+			TooLarge: symptom.Property == check.LogSize, Decode: t.program.messages().Values,
 		})
 	}
 

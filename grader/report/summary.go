@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // screenLines is the target length of a summary, in lines.
@@ -55,6 +54,7 @@ type detail struct {
 	keyHistory   bool // show the history of the failing key, which replaces the timeline
 	debugCommand bool // suggest a debugger command
 	roles        bool // annotate each source line of the cause, even if that takes an extra line
+	compact      bool // use a service's shorter layout, with fewer headings and no table of points
 
 	events int // the number of timeline events to show from Failure.Steps
 	hints  int // the number of hints to show
@@ -68,7 +68,7 @@ func (d detail) withRoomForPaths(f *grader.Failure) detail {
 	d.events = 0
 	d.keyHistory = false
 	d.variables = false
-	if hasReason := f.Cause != nil && !f.Cause.What.IsZero(); hasReason || len(f.History) > 0 {
+	if hasSentence(f) || len(f.History) > 0 {
 		d.difference = false
 	}
 	return d
@@ -172,9 +172,6 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 		// The history shows the operations and the variables that matter.
 		d.variables = false
 		d.difference = len(f.History) == 0 && f.Kind != check.Liveness
-		if diagnosis.IsMark(f.Cause) && !d.paths {
-			d.lines = 0 // the marked row has the same lines
-		}
 	}
 	return d
 }
@@ -196,6 +193,10 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	}
 	list := newFailureList(res, groups)
 	f := r.withRelevantEvents(groups[0][0].Failure)
+	if isInService(f) && !isStored(res) {
+		r.writeServiceSummary(res, list)
+		return
+	}
 
 	// Measure the length without the sections that are added afterwards.
 	draft := *r
@@ -287,16 +288,28 @@ func (r *Report) shorten(res *grader.Result, list failureList, d *detail, cuts [
 // writeSummaryAt writes the summary at the level of detail d, regardless of its length.
 func (r *Report) writeSummaryAt(res *grader.Result, list failureList, d detail) {
 	r.writeBrief(list.groups[0], d)
-	r.writeFailureList(res, list, d)
+	if d.compact {
+		r.writeServiceFailures(res, list)
+	} else {
+		r.writeFailureList(res, list, d)
+	}
 	if r.opts.Budgets {
 		r.writeBudgets(res)
 	}
 	if d.advice {
 		r.writeAdvice(res)
 	}
-	if len(res.Parts) > 1 {
+
+	switch {
+	case d.compact:
+		if r.opts.Budgets {
+			r.printf("\n")
+		}
+		r.writePointsInALine(res)
+		r.writeTally(res)
+	case len(res.Parts) > 1:
 		r.writePoints(res)
-	} else if Tally(res, r.opts.Lang) != "" {
+	case Tally(res, r.opts.Lang) != "":
 		// A table with one row would only repeat the number of failed tests and the verdict.
 		r.printf("\n")
 		r.writeTally(res)
@@ -325,6 +338,10 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	f := r.withRelevantEvents(t.Failure)
 
 	r.writeFailureHeading(t)
+	if d.keyHistory {
+		f.Cause = causeBesideHistory(f)
+		d.lines = min(d.lines, len(causeLines(f)))
+	}
 	r.writeBriefCause(f, d)
 	r.writeFollowingPanic(tests)
 	quoted := causeLines(f)[:d.lines]
@@ -340,6 +357,9 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	}
 	if d.paths {
 		r.writePaths(f)
+	}
+	if d.compact && d.paths {
+		f = withoutWaitsOfShownClients(f)
 	}
 	if d.waits {
 		r.writeWaits(f)
@@ -368,7 +388,7 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	if d.prints && !r.writeCausePrints(f) {
 		r.writeOutput(f, 4)
 	}
-	if d.evidence {
+	if d.evidence && !d.compact {
 		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
 		r.writeEvidence(f)
 	}
@@ -383,7 +403,11 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	fewer.writeHints(f)
 
 	r.printf("\n")
-	r.writeProperty(f)
+	if !d.compact {
+		r.writeProperty(f)
+	} else if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
+		r.writeText("  ", r.localize(f.Evidence[0]), r.style.plain)
+	}
 	if again := r.replayCommand(t); again != "" {
 		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
 	}

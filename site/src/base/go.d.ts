@@ -123,6 +123,7 @@ export interface KeyHistoryLine {
   line: number;
   function: string;
   text?: string;
+  values?: Text;
 }
 
 export interface KeyHistoryRow {
@@ -134,11 +135,13 @@ export interface KeyHistoryRow {
   details?: Text[];
   lines?: KeyHistoryLine[];
   omitted?: number;
+  minor?: boolean;
 }
 
 export interface KeyHistory {
   title: Text;
   rows: KeyHistoryRow[];
+  heading?: Text;
   notes?: Text[];
 }
 

@@ -6,12 +6,13 @@
 import type { ShardStep } from '../base/go.d.ts';
 import type { PlayerMessages } from './messages.ts';
 
-/** The number of the first group that stores shards, as in the tests' messages. The controller is group 0. */
+/** The ID of the first group that stores shards, until 2024. Since 2025, it is 1. The controller is group 0. */
 const FIRST_SHARD_GROUP = 100;
 
-/** Converts a group's index (0, 1, 2, ...) to its number (0, 100, 101, ...). */
-export function groupNumber(index: number): number {
-  return index === 0 ? 0 : FIRST_SHARD_GROUP - 1 + index;
+/** Converts a group's index (0, 1, 2, ...) to the ID that the student's code sees in a run with these placements. */
+export function groupNumber(index: number, steps: readonly ShardStep[] = []): number {
+  const countsFromOne = steps[0]?.groups.some((id) => id > 0 && id < FIRST_SHARD_GROUP);
+  return index === 0 || countsFromOne ? index : FIRST_SHARD_GROUP - 1 + index;
 }
 
 export function groupName(m: PlayerMessages, group: number): string {

@@ -40,8 +40,8 @@ type ShardStep struct {
 	Serving [][]int `json:"serving"`
 }
 
-// firstGroup is the number of the first replica group. It matches the numbering in the failure messages of the lab's
-// tests. The controller is group 0.
+// firstGroup is the number of the first replica group. The controller is group 0. A ShardStep has the IDs
+// that the student's code sees, which begin with 1 since 2025.
 const firstGroup = 100
 
 // clientGroup is the group number used for clients.
@@ -316,8 +316,11 @@ func (c *Config) GroupID(index int) int {
 
 // OwnerOf returns the ID by which the student's code knows a shard's owner, or 0 if the shard has none.
 func (c *Config) OwnerOf(shard int) int {
-	if shard < 0 || shard >= len(c.Groups) || c.Groups[shard] < firstGroup {
+	if shard < 0 || shard >= len(c.Groups) {
 		return 0
+	}
+	if c.Groups[shard] < firstGroup {
+		return c.Groups[shard]
 	}
 	return c.GroupID(c.Groups[shard] - firstGroup + 1)
 }
@@ -346,11 +349,13 @@ func (s *shardTracker) emitIfChanged(at int) {
 	s.dirty = false
 
 	serving := make([][]int, len(s.serving))
+	owners := slices.Clone(s.newest.Groups)
 	for shard, groups := range s.serving {
+		owners[shard] = s.newest.OwnerOf(shard)
 		serving[shard] = []int{} // JSON needs [] instead of null
 		for _, g := range groups {
 			if s.hasLeader(g) {
-				serving[shard] = append(serving[shard], g)
+				serving[shard] = append(serving[shard], s.newest.GroupID(g-firstGroup+1))
 			}
 		}
 	}
@@ -359,7 +364,7 @@ func (s *shardTracker) emitIfChanged(at int) {
 		slices.EqualFunc(s.steps[n-1].Serving, serving, slices.Equal[[]int]) {
 		return
 	}
-	s.steps = append(s.steps, ShardStep{At: at, Config: s.newest.Num, Groups: s.newest.Groups, Serving: serving})
+	s.steps = append(s.steps, ShardStep{At: at, Config: s.newest.Num, Groups: owners, Serving: serving})
 }
 
 // hasLeader reports whether a group has a leader. A group without a leader serves no shards.
