@@ -31,7 +31,7 @@ def wait_for(c, task, within):
 def operation(name, client, run, servers, group_size = 1, verify = lambda: None):
     """Describes an operation, which the function `run` performs. Its requests are those from `client` to `servers`.
 
-    `verify` checks the effect of the operation after it has run without a fault.
+    `verify` checks the effect of the operation after it has run without a fault, or in a round without an event.
     """
     return struct(name = name, client = client, run = run, servers = servers, group_size = group_size, verify = verify)
 
@@ -94,6 +94,11 @@ def delay_and_lose(c, op, request):
 
     return until_ended(c, run)
 
+def drop(c, op, message):
+    if message:
+        c.intercept(message.source, message.target, "drop")
+    return lambda: None
+
 def lose(c, op, message):
     """Drops a message, and holds the next request. So the client tries again without having given up on a server."""
     def hold_next(ended):
@@ -102,8 +107,7 @@ def lose(c, op, message):
             if requests:
                 return keep_in_flight(c, requests[0], ended)
 
-    if message:
-        c.intercept(message.source, message.target, "drop")
+    drop(c, op, message)
     return until_ended(c, hold_next)
 
 def block(c, op, source, target):
@@ -136,8 +140,7 @@ def hold_replies(c, op, message):
     return block(c, op, op.servers, c.client(op.client))
 
 def lose_and_hold(c, op, message):
-    if message:
-        c.intercept(message.source, message.target, "drop")
+    drop(c, op, message)
     return hold(c, op, message)
 
 def cut_off(c, op, message):
@@ -172,6 +175,8 @@ def only_if(applies, unlimited):
 
 DELAY = fault(text("is delayed", "被延迟"), delay)
 DELAY_AND_LOSE = fault(text("is delayed, and then lost", "先被延迟，然后丢失"), delay_and_lose)
+DROP = fault(text("is lost", "丢失"), drop)
+DROP_REPLY = fault(text("loses its reply", "的回复丢失"), at_reply(drop))
 LOSE = fault(text("is lost, and the next request is delayed", "丢失，下一个请求被延迟"), lose)
 LOSE_REPLY = fault(text("loses its reply, and the next request is delayed", "的回复丢失，下一个请求被延迟"), at_reply(lose))
 CUT = fault(text("is lost, and its sender is cut off for a while", "丢失，发送方暂时断开"), cut_off)
@@ -208,14 +213,24 @@ def run_until(c, op, number):
     return task, seen[-1] if len(seen) == number else None
 
 def disturb(c, op, number, fault, event):
-    """Runs the operation with a fault at the request with this number, counted from 1."""
+    """Runs the operation with a fault at the request with this number, counted from 1.
+
+    If `event` is None, the fault ends at once, and the operation must have its usual effect.
+    """
     task, request = run_until(c, op, number)
     if not request:
         task.join()
         return
 
-    c.describe_round(text("Request %d of %s (%s) %s. Meanwhile, %s.", "%[2]s 的第 %[1]d 个请求（%[3]s）%[4]s。与此同时，%[5]s。",
-        number, op.name, request.method, fault.description, event.description))
+    description = text("Request %d of %s (%s) %s.", "%[2]s 的第 %[1]d 个请求（%[3]s）%[4]s。", number, op.name, request.method, fault.description)
+    if not event:
+        c.describe_round(description)
+        fault.inject(c, op, request)()
+        task.join()
+        op.verify()
+        return
+
+    c.describe_round(text("%s Meanwhile, %s.", "%s与此同时，%s。", description, event.description))
     end_fault = fault.inject(c, op, request)
     other = start_task(c, event.run)
     if not end_fault:

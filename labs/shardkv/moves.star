@@ -1,11 +1,13 @@
 # This file moves shards back and forth between groups 1 and 2, and injects a fault at one message of each move. That
 # catches moves that get stuck or lose data.
 
-load("kv/sweep.star", "next_requests", "operation", "start_task")
-load("work.star", "GROUP", "KEYS", "check_key", "fill", "gid", "group", "joins", "leaves", "owner", "query")
+load("kv/busy.star", "BUSY_LIMIT", "cut_between", "find_leader", "restart_all", "under_load")
+load("kv/sweep.star", "start_task", "wait_for")
+load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "toggle")
 
 MOST_MOVES = 8 # More moves would exceed the CPU budget of a run.
-MOST_LOSSES = 8 # of requests to the store in one change
+MOST_RESTARTS = 4 # enough for the requests and replies that transfer a shard and delete it
+MOST_LOSSES = 8 # of replies from the store during InitConfig
 
 def kind_of(message):
     return (message.method, message.reply)
@@ -24,10 +26,8 @@ def lose(c, message):
 def cut_off(c, leader):
     """Cuts a leader off from its followers until they elect a new leader. Clients and other groups still reach it."""
     followers = [i for i in group(leader // GROUP) if i != leader]
-    for i in followers:
-        c.cut(leader, i)
-        c.cut(i, leader)
-    c.wait_until(lambda: c.leader(among = followers) != None)
+    cut_between(c, [leader], followers)
+    find_leader(c, followers)
     c.restart(leader) # End the RPCs that wait at the old leader. MIT lets them wait until the next command.
     c.heal()
 
@@ -40,26 +40,27 @@ def cut_receiver(c, message):
 def faults_for(c, message): # Returns the faults that apply. Only servers of replica groups can be cut off.
     ends = [(message.source, cut_sender), (message.target, cut_receiver)]
 
-    # Since 2025, first_join loses a change's first requests, and shards/sweep_move loses the others.
-    losses = [lose] if message.reply or not c.versions else []
+    # Since 2025, shards/sweep_move loses the requests, and the replies of the store.
+    losses = [lose] if not c.versions or (message.reply and message.source >= GROUP) else []
     return losses + [fault for node, fault in ends if node >= GROUP and node < c.servers]
 
-def first_join(c):
-    """Lets group 2 join. Since 2025, each request to the store is lost once, until the controller asks a group."""
+def first_config(c):
+    """Lets group 1 join. Since 2025, the store's reply to each request of InitConfig is lost once."""
     if not c.versions:
-        return joins(c, 2, sure = False)
+        return joins(c, 1, first = True)
 
-    join = operation("ChangeConfigTo", 0, lambda: joins(c, 2, sure = False, within = 30 * s), range(c.servers))
-    task = start_task(c, join.run)
-    sent = 0
-    while not task.done() and sent < 2 * MOST_LOSSES:
-        for request in next_requests(c, join):
-            if request.target >= GROUP:
-                return task.join()
-            if sent % 2 == 0: # The request after a lost one is its retry.
-                lose(c, request)
-            sent += 1
+    task = start_task(c, lambda: joins(c, 1, first = True, within = 30 * s))
+    replies = 0
+    while not task.done() and replies < 2 * MOST_LOSSES:
+        for message in c.wait_messages(c.client(0), group(0), 20 * ms):
+            if message.reply:
+                if replies % 2 == 0: # The reply after a lost one answers the retry.
+                    lose(c, message)
+                replies += 1
     return task.join()
+
+def first_join(c):
+    joins(c, 2, sure = False)
 
 def watch(c, move):
     """Calls move(), and returns the messages that it causes. They show which RPCs the service uses."""
@@ -80,7 +81,7 @@ def strike(c, kind, skip, fault):
                 skip -= 1
 
 def moves_under_faults(c): # Observes one move, and then tries random pairs of a message kind and a fault.
-    joins(c, 1, first = True)
+    first_config(c)
     known = fill(c, client = 1)
 
     def visit(keys):
@@ -107,3 +108,70 @@ def moves_under_faults(c): # Observes one move, and then tries random pairs of a
         visit(c.shuffle(moving))
         c.sleep(200 * ms)
     visit(KEYS)
+
+def restarts_during_moves(c):
+    """Until 2024: restarts servers at each kind of message of a move, while a client keeps working.
+
+    The groups 1 and 2 must have joined. The test needs a tiny max_state, so that each step causes a snapshot.
+    """
+    outdated, current, worker = 1, 2, 3 # clients
+    moving = keys_of(c, KEYS, [2]) or KEYS
+    staying = [key for key in KEYS if key not in moving] or KEYS
+
+    def visit():
+        for key in moving:
+            c.get(0, key)
+
+    def wait_for_message(kind):
+        end = c.now + 2 * s
+        while c.now < end:
+            if kind in [kind_of(m) for m in next_messages(c, end - c.now)]:
+                return
+
+    def restart_groups(kind):
+        key = c.pick(moving)
+        c.get(outdated, key)
+        change = c.spawn(toggle, c, 2, 0)
+        wait_for_message(kind)
+
+        # The move stands still until a clerk with the old configuration, and then a new clerk, have tried to write.
+        cut_between(c, group(1), group(2))
+        c.sleep(SETTLE)
+        restart_all(c, range(GROUP, c.servers))
+        for number in [1, 2]:
+            find_leader(c, group(number))
+        c.new_clerk(current)
+        writes = []
+        for client in [outdated, current]:
+            writes.append(start_task(c, lambda client = client: c.append(client, key, "<r%d.%d>" % (client, c.now // ms), within = BUSY_LIMIT)))
+            wait_for(c, writes[-1], 100 * ms)
+
+        c.heal()
+        change.join()
+        visit()
+        for write in writes:
+            write.join()
+        c.get(0, key)
+
+    def restart_controller():
+        toggle(c, 2, 0)
+        restart_all(c, group(0))
+        c.new_clerk(0) # Only a clerk with the new configuration has to wait for the move.
+        visit()
+
+    def play(description, disturb, *args):
+        c.describe_round(description)
+        under_load(c, {worker: staying[0]}, lambda: disturb(*args))
+        c.sleep(200 * ms) # Old shards are deleted after the move.
+
+    def observed_move():
+        leaves(c, 2)
+        c.new_clerk(0)
+        visit()
+
+    kinds = {kind_of(m): True for m in watch(c, observed_move)}
+    for method, is_reply in kinds.keys()[:MOST_RESTARTS]:
+        message = text("reply to %s", "%s 的回复", method) if is_reply else text("request %s", "%s 请求", method)
+        c.round(play, text("The test waits for a move's first %s, and restarts both groups. Clerks then try to write.",
+            "测试等待分片移动中的第一个 %s，然后重启两个组。随后多个 clerk 试图写入。", message), restart_groups, (method, is_reply))
+    c.round(play, text("The controller's servers restart right after a change.", "变更之后，控制器的服务器立即重启。"), restart_controller)

@@ -65,10 +65,10 @@ def fill_log(c, w, client, **kw):
         c.put(client, w.other_key, "." * 600, c.get(client, w.other_key, **kw).version, **kw)
     c.sleep(100 * ms) # Some servers check the log's size on a timer.
 
-def attempt(c, w, use, client, wait):
+def attempt(c, w, use, client, wait, within = PATIENCE):
     """Calls a function such as `write` for a clerk, unless it is busy. After `wait`, it continues in the background."""
     if client not in w.busy or w.busy[client].done():
-        w.busy[client] = start_task(c, lambda: use(c, w, client, within = PATIENCE))
+        w.busy[client] = start_task(c, lambda: use(c, w, client, within = within))
         wait_for(c, w.busy[client], wait)
 
 def remember(c, w, number):
@@ -78,16 +78,17 @@ def remember(c, w, number):
             read(c, w, client)
             w.remembering[number].append(client)
 
-def probe(c, w):
+def probe(c, w, search = 0, **kw):
     """Clerks write the key at its next and its last group, and then others read it there. At most one may serve it.
 
-    This uses up two clerks of each group, because they learn the new configuration.
+    This uses up two clerks of each group, because they learn the new configuration. Each gets the extra time `search`
+    to find a leader.
     """
     last = w.known["owner"]
     for use in [write, read]:
         for number in [3 - last, last]:
             if w.remembering[number]:
-                attempt(c, w, use, w.remembering[number].pop(), 4 * w.pace)
+                attempt(c, w, use, w.remembering[number].pop(), 4 * w.pace + search, **kw)
 
 # Controllers.
 
@@ -118,10 +119,10 @@ def plan(c, w, client, op, numbers):
     return change
 
 def expect_done(c, w, op, client = ADMIN):
-    """Checks that group 2 has joined or left, after a change without faults and rivals."""
+    """Checks that group 2 has joined or left, after a change without outages and rivals."""
     config = observe_config(c, w, client)
     c.expect((gid(2) in config.groups) == (op == "Join"), "Shard Assignment",
-        text("the controller has returned without a fault, but Query doesn't show its change", "控制器在没有故障的情况下返回了，Query 却看不到它的变更"),
+        text("the controller had no rival and has returned, but Query doesn't show the change", "控制器没有竞争者，并且已经返回，Query 却看不到这次变更"),
         expected = {
             "Join": text("a configuration with group %d", "包含组 %d 的配置", gid(2)),
             "Leave": text("a configuration without group %d", "不含组 %d 的配置", gid(2)),

@@ -3,23 +3,24 @@
 #
 # A sweep may demand only what its part of the handout demands:
 #
-#   - In "shards", there is one controller. It may lose a request, but none arrives late or is executed twice.
+#   - In "shards", there is one controller. It may lose a request, or a reply from the store. No request arrives late.
 #   - In "recovery", a controller may stop for good, or give up without publishing its change. It never comes back.
 #   - In "fencing", requests arrive late, and controllers compete. A controller may lose, or retire, so each round has
 #     new ones. While one is stalled but connected, the others and the clerks may wait for it.
 
 load("kv/answers.star", "let_first_server_lead")
-load("kv/sweep.star", "ABANDON", "CLERK_FAULTS", "CUT", "DELAY", "DELAY_AND_LOSE", "LOSE", "LOSE_REPLY", "STALL", "event", "fault", "only_if", "operation", "run_until", "sweep")
-load("sweep_state.star", "ADMIN", "CLERK", "attempt", "begin", "change_by", "check_keys", "expect_done", "fill_log", "move_key", "next_op", "opposite", "plan", "prepare", "probe", "read", "recover_and_check", "take_over", "update", "write")
-load("work.star", "GROUP", "PATIENCE", "gid", "group", "replace_controller", "start", "steady", "stop")
+load("kv/sweep.star", "ABANDON", "CLERK_FAULTS", "CUT", "DELAY", "DELAY_AND_LOSE", "DROP", "DROP_REPLY", "LOSE", "LOSE_REPLY", "STALL", "event", "fault", "only_if", "operation", "run_until", "sweep")
+load("sweep_state.star", "ADMIN", "CLERK", "attempt", "begin", "change_by", "check_keys", "expect_done", "fill_log", "move_key", "next_op", "observe_config", "opposite", "plan", "prepare", "probe", "read", "recover_and_check", "take_over", "update", "wait_for_leaders", "write")
+load("work.star", "GROUP", "PATIENCE", "SETTLE", "gid", "group", "replace_controller", "start", "steady", "stop")
 
 OUTAGE = 40 * s
+AFTER_OUTAGE = 2 * OUTAGE + PATIENCE # A client that doubles its pauses can sleep through a second such period.
 FOREVER = 3600 * s # the time limit for a controller that never comes back
 
-def settings(clients, groups = 2):
+def settings(clients, groups = 2, max_state = 1000):
     """Returns the arguments of test() that all sweeps share."""
     return dict(since = 2025, servers = GROUP * (1 + groups), group_size = GROUP, clients = clients, seeds = 1, net = steady,
-        max_state = 1000, within = 1200 * s)
+        max_state = max_state, within = 1200 * s)
 
 def new_change(c, w, client, op, **kw):
     """Prepares a round in which a new controller on this client lets group 2 join or leave. Returns the operation."""
@@ -32,6 +33,9 @@ def for_each_op(setup): # Joins and Leaves take turns, so each round prepares th
 
 def is_for_group(request): # The first GROUP servers store the configurations.
     return request.target >= GROUP
+
+def at_store(unlimited):
+    return only_if(lambda requests: not is_for_group(requests[-1]), unlimited)
 
 def interrupt(c, w, client, fault, within):
     """Lets a new controller begin a Join, and injects a fault when it first asks the new group.
@@ -62,7 +66,8 @@ def recovery_by(c, w, client, within):
 # Part "shards".
 
 def sweep_move(c): # Catches a shard that both groups serve at some point of its move.
-    """A move pauses at each of its requests in turn, while clerks with different configurations use the moving key."""
+    """A move pauses at each of its requests in turn, while clerks with different configurations use the moving key.
+    Then each request to the store, and each reply, is lost in turn."""
     w = begin(c, outdated = 4) # A round uses two clerks of the old group, and must leave two for the shard's return.
 
     def setup(op):
@@ -72,9 +77,12 @@ def sweep_move(c): # Catches a shard that both groups serve at some point of its
     # The pause is shorter than an election, because only the next part requires a controller to wait for long.
     clerks = event(text("clerks try to write and read the moving key at both groups", "多个 clerk 试图在两个组读写正在移动的键"), lambda: probe(c, w), within = 600 * ms)
 
-    # No shard moves before the first request to a group. shards/interrupted loses the earlier requests.
+    # No shard moves before the first request to a group.
     has_begun = lambda requests: any([is_for_group(request) for request in requests])
     sweep(c, for_each_op(setup), [only_if(has_begun, DELAY_AND_LOSE)], [clerks], lambda: check_keys(c, w))
+
+    # Catch a controller that gives up, or never stops trying, when a Put returns ErrMaybe.
+    sweep(c, [lambda: setup(next_op(w))], [at_store(DROP), at_store(DROP_REPLY)], [None], lambda: check_keys(c, w), within = 30 * s)
 
 def sweep_clerk(c): # Catches a clerk that forgets an earlier attempt of its Put when the shard moves.
     """A Put or Get is disturbed at each of its requests in turn, while another clerk writes or the shard moves."""
@@ -131,31 +139,62 @@ def sweep_second_crash(c):
     third = event(text("a third controller tries to finish the change that the first one began", "第三个控制器试图完成第一个控制器开始的变更"), lambda: None)
     sweep(c, [setup], [ABANDON], [third], lambda: recover_and_check(c, w), most = len(w.spare) // 2 - 1)
 
-def sweep_outage(c): # Catches a controller that skips a group that doesn't answer.
-    """At each request of a change to a group in turn, the groups go down for 40 s. No data may get lost."""
-    w = begin(c)
+def restart_and_probe(c, w, downtime):
+    """Restarts both groups from their snapshots, and lets clerks use the key. The test needs a tiny max_state."""
+    c.sleep(SETTLE)
 
     # Both groups stop, because a cluster without heartbeats is cheap to simulate. The store has no disk, so it stays up.
-    def stop_groups(c, op, request):
-        stop(c, 1, 2)
-        return lambda: start(c, 1, 2)
+    stop(c, 1, 2)
+    c.sleep(downtime)
+    start(c, 1, 2)
+    wait_for_leaders(c)
+    probe(c, w, search = 100 * ms, within = AFTER_OUTAGE)
 
-    down = fault(text("is lost, because the groups go down", "因各组宕机而丢失"), stop_groups, lambda requests: is_for_group(requests[-1]))
-    waits = event(text("%d s pass until they restart", "%d 秒之后各组才重启", OUTAGE // s), lambda: c.sleep(OUTAGE), within = OUTAGE)
+def sweep_outage(c): # Catches a controller that skips a silent group, and a snapshot that omits a step of a move.
+    """At each request of a change to a group in turn, the groups go down for 40 s. They restart from snapshots, and
+    clerks use the moving key before the change continues. No data may get lost."""
+    w = begin(c, outdated = 4)
+    returned = [] # the clients whose controllers have returned
 
     def setup(op):
-        # A controller that doubles its pauses can sleep through a second period as long as the outage.
-        change = new_change(c, w, w.spare.pop(), op, within = 2 * OUTAGE + PATIENCE)
+        change = new_change(c, w, w.spare.pop(), op, within = AFTER_OUTAGE)
 
         # A controller that gives up may leave goroutines behind. Their late requests belong to the part "fencing".
         def run_and_cut_off():
             change.run()
             c.reach(change.client, [])
+            returned.append(change.client)
 
         return operation(change.name, change.client, run_and_cut_off, change.servers, GROUP, change.verify)
 
-    sweep(c, for_each_op(setup), [down], [waits], lambda: recover_and_check(c, w), most = len(w.spare) // 2 - 1,
-        within = 8 * OUTAGE)
+    def hide_groups(c, op, request):
+        def end():
+            # The controller may sleep for long. If refused clerks kept asking, they could exceed the Work limit.
+            for client in w.busy:
+                c.reach(client, group(0))
+            if op.client not in returned:
+                c.reach(op.client, range(c.servers))
+
+        c.reach(op.client, group(0))
+        return end
+
+    def check():
+        for client in w.busy:
+            c.reach(client, range(c.servers))
+        recover_and_check(c, w)
+
+    def after_change():
+        c.describe_round(text("After a change, the groups restart, and clerks use the key that has moved.", "变更之后各组重启，多个 clerk 使用已经移动的键。"))
+        prepare(c, w, "Join")
+        move_key(c, w)
+        restart_and_probe(c, w, 0)
+        check_keys(c, w)
+
+    lost = fault(text("is lost, and so are its retries", "丢失，它的重试也丢失"), hide_groups, lambda requests: is_for_group(requests[-1]))
+    outage = event(text("the groups go down for %d s and restart, and clerks try to use the moving key", "各组宕机 %d 秒后重启，多个 clerk 试图使用正在移动的键", OUTAGE // s),
+        lambda: restart_and_probe(c, w, OUTAGE), within = 2 * OUTAGE)
+    sweep(c, for_each_op(setup), [lost], [outage], check, most = len(w.spare) // 2 - 1, within = 8 * OUTAGE)
+    c.round(after_change)
 
 # Part "fencing".
 
@@ -215,8 +254,11 @@ def sweep_successor(c):
 
     sweep(c, [setup], [DELAY], [event(MOVES_BACK, lambda: take_over(c, w, ["Join", "Leave"]))], check, most = 8)
 
+    # While the first controller is cut off, a lost reply must not keep its successor from finishing.
+    sweep(c, [setup], [at_store(DROP_REPLY)], [None], check, most = 8, within = 30 * s)
+
 def sweep_rival(c): # Catches a controller that carries out its own change, although another one has won the race.
-    """Each request of a change in turn is lost, while another controller attempts a different change."""
+    """Each request of a change and each reply of the store is lost in turn, while another controller attempts a different change."""
     w = begin(c)
     victim = w.spare.pop()
     rival = {}
@@ -227,6 +269,10 @@ def sweep_rival(c): # Catches a controller that carries out its own change, alth
         rival["change"] = plan(c, w, ADMIN, "Join", [3])
         return new_change(c, w, victim, "Join")
 
+    def compete():
+        rival["change"]()
+        observe_config(c, w) # The loser must not replace this configuration with its own.
+
     def start_and_join():
         replace_controller(c, ADMIN)
         plan(c, w, ADMIN, "Join", [3])()
@@ -234,7 +280,7 @@ def sweep_rival(c): # Catches a controller that carries out its own change, alth
     def begin_only():
         return stall(c, operation("ChangeConfigTo", ADMIN, start_and_join, range(GROUP, c.servers), GROUP), DELAY)
 
-    sweep(c, [setup], [LOSE], [
-        event(text("another controller tries to let group %d join instead", "另一个控制器试图改让组 %d 加入", gid(3)), lambda: rival["change"]()),
+    sweep(c, [setup], [LOSE, at_store(LOSE_REPLY)], [
+        event(text("another controller tries to let group %d join instead", "另一个控制器试图改让组 %d 加入", gid(3)), compete),
         event(text("a new controller tries to let group %d join. If it asks a group, that request is delayed too", "一个新的控制器试图让组 %d 加入。如果它向某个组发出请求，这个请求也会被延迟", gid(3)), begin_only),
     ], lambda: recover_and_check(c, w))
