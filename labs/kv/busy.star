@@ -41,11 +41,14 @@ def restart_all(c, servers):
 
 # One request at a deposed leader.
 
-def ask_deposed_leader(c, servers, name, run, overtake, work):
+def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False):
     """Plays a round in which VICTIM's operation `run` reaches a leader that has been replaced without noticing.
 
     Before that, `overtake` lets RIVAL commit an operation at the new leader, usually at the same log index. Afterwards,
     RIVAL repeats `work` until `run` returns. Returns the result of `run`.
+
+    Some new leaders begin with an entry of their own. With `skip_index`, a copy of VICTIM's previous request, which must
+    be a read, takes that index at the old leader.
     """
     c.describe_round(text(
         "The request of %s reaches a leader that is cut off. The new leader has committed another client's operation.",
@@ -54,6 +57,9 @@ def ask_deposed_leader(c, servers, name, run, overtake, work):
     rest = others(servers, old)
     cut_between(c, [old], rest + [c.client(RIVAL)])
     find_leader(c, rest)
+    if skip_index:
+        c.repeat(c.client(VICTIM), old)
+        c.sleep(200 * ms)
     overtake()
 
     # The old leader gets the request just before it rejoins, so that no timeout ends the handler's wait.
@@ -72,13 +78,14 @@ def ask_deposed_leader(c, servers, name, run, overtake, work):
 
 def keys_at_deposed_leader(c, servers):
     """Sends each operation of an MIT clerk to a deposed leader. The grader checks the results."""
-    def play(name, run, overtake):
+    def play(name, run, overtake, **kw):
         key = "deposed." + name
         for client in [RIVAL, VICTIM]:
             if not c.versions: # Until 2024, clerks number their requests. Two new ones use the same numbers.
                 c.new_clerk(client)
             c.get(client, key)
-        ask_deposed_leader(c, servers, name, lambda: run(VICTIM, key), lambda: overtake(RIVAL, key), lambda: c.get(RIVAL, "other"))
+        ask_deposed_leader(c, servers, name, lambda: run(VICTIM, key), lambda: overtake(RIVAL, key),
+            lambda: c.get(RIVAL, "other"), **kw)
         c.get(VICTIM, key)
 
     get = lambda client, key: c.get(client, key, within = BUSY_LIMIT)
@@ -89,7 +96,7 @@ def keys_at_deposed_leader(c, servers):
     c.round(play, "Get", get, put)
     c.round(play, "Put", put, put)
     if not c.versions:
-        c.round(play, "Append", append, append)
+        c.round(play, "Append", append, append, skip_index = True)
 
 # Continuous load.
 
