@@ -36,6 +36,15 @@ func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 		"只要能联系到多数派，就应得到回复")
 }
 
+// callerName returns a name such as "client 2". In a sharded service since 2025, whose clerks may return ErrMaybe,
+// c.ask calls the controller that runs on the client's node.
+func (r *runner) callerName(o *history.Operation) i18n.Text {
+	if o.Op == "ask" && r.test.Config.GroupSize > 0 && r.clerkFeatures["maybe"] {
+		return i18n.Sprintf("controller %d", "控制器 %d", o.Client)
+	}
+	return i18n.Sprintf("client %d", "客户端 %d", o.Client)
+}
+
 // invoke makes a client execute the operation o, with the given texts as arguments. It waits for the result, stores
 // the result in o, and checks it. `within` is the time limit, or 0 for clientTimeout.
 func (r *runner) invoke(o *history.Operation, within duration, texts ...string) error {
@@ -72,8 +81,8 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 		return r.violate(&check.Violation{
 			Property: check.ClientProgress, Server: -1, Peer: -1, OperationID: o.ID,
 			Message: i18n.Sprintf(
-				"client %d's %s has not returned after %d ms",
-				"客户端 %d 的 %s 在 %d 毫秒后仍未返回", o.Client, o.CallText(), sim.Time(within)/sim.Millisecond),
+				"%s's %s has not returned after %d ms",
+				"%s 的 %s 在 %d 毫秒后仍未返回", r.callerName(o), o.CallText(), sim.Time(within)/sim.Millisecond),
 			Expected: r.describeExpectedAnswer(o.Op), Found: r.describeServers(r.reachable()),
 		})
 	})

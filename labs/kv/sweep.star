@@ -212,6 +212,14 @@ def run_until(c, op, number):
     seen = watch(c, op, task, number)
     return task, seen[-1] if len(seen) == number else None
 
+def name_request(c, op, request):
+    """Returns the request's method. In a sharded service, whose first servers are the store, it adds the receiver."""
+    if op.group_size in [1, c.servers]:
+        return request.method
+    if request.target < op.group_size:
+        return text("%s to the store", "发给配置存储的 %s", request.method)
+    return text("%s to group %d", "发给组 %[2]d 的 %[1]s", request.method, request.target // op.group_size)
+
 def disturb(c, op, number, fault, event):
     """Runs the operation with a fault at the request with this number, counted from 1.
 
@@ -222,7 +230,7 @@ def disturb(c, op, number, fault, event):
         task.join()
         return
 
-    description = text("Request %d of %s (%s) %s.", "%[2]s 的第 %[1]d 个请求（%[3]s）%[4]s。", number, op.name, request.method, fault.description)
+    description = text("Request %d of %s (%s) %s.", "%[2]s 的第 %[1]d 个请求（%[3]s）%[4]s。", number, op.name, name_request(c, op, request), fault.description)
     if not event:
         c.describe_round(description)
         fault.inject(c, op, request)()

@@ -4,7 +4,7 @@
 # Client 0 is the first controller, and client 1 is the clerk that writes and checks the keys. As in MIT's tests, a
 # group starts just before it joins, and is shut down as soon as it has left.
 
-load("work.star", "GROUP", "PATIENCE", "balanced", "change", "gid", "group", "join", "keys_of", "query", "replace_controller", "say", "shard_of", "show", "start", "stop", "tell")
+load("work.star", "GROUP", "PATIENCE", "balanced", "change", "gid", "group", "group_args", "join", "keys_of", "query", "replace_controller", "say", "shard_of", "show", "start", "stop", "tell")
 
 CLERK = 1
 
@@ -90,7 +90,7 @@ def read_while_down(c, number, readers):
     c.expect(
         len(returned) < len(readers),
         "Shard Assignment",
-        text("group %d is down, but a key of its shards could be read", "组 %d 已宕机，它的分片里的键却能读到", gid(number)),
+        text("group %d is down, but a key of its shards could be read", "组 %d 已宕机，它的分片里的键却能读到", number),
         expected = text("a Get that waits for the group", "Get 等待这个组"),
         found = text("answers for %s", "%s 都得到了回复", ", ".join(returned)),
     )
@@ -98,7 +98,7 @@ def read_while_down(c, number, readers):
 
 def preview(c, number):
     """Predicts each shard's owner if the group joined, and if it then left again. Returns two lists of group IDs."""
-    return [[int(g) for g in shards.split(" ")] for shards in tell(c, 0, "Preview", gid(number))]
+    return [[int(g) for g in shards.split(" ")] for shards in tell(c, 0, "Preview", *group_args([number]))]
 
 def compete_in_background(c, clients, pause):
     """Lets clerks compete for one key whose shard is about to move. Returns a function that stops them."""
@@ -290,7 +290,7 @@ def change_while_down(c, number, downtime, do_change):
     c.expect(
         not finished,
         "Shard Assignment",
-        text("ChangeConfigTo has returned, although it needs group %d, which is down", "ChangeConfigTo 需要已宕机的组 %d，却已经返回", gid(number)),
+        text("ChangeConfigTo has returned, although it needs group %d, which is down", "ChangeConfigTo 需要已宕机的组 %d，却已经返回", number),
     )
 
     # MIT's test allows a second for an election. A longer election is due to a split vote, so don't count the excess.
@@ -326,8 +326,8 @@ def expect_recovered(c, client, num, op, number): # Checks that the group's inte
             "控制器在变更途中断开，而下一个控制器的 InitController 没有完成这次变更",
         ),
         expected = {
-            "Join": text("a new configuration with group %d", "包含组 %d 的新配置", gid(number)),
-            "Leave": text("a new configuration without group %d", "不含组 %d 的新配置", gid(number)),
+            "Join": text("a new configuration with group %d", "包含组 %d 的新配置", number),
+            "Leave": text("a new configuration without group %d", "不含组 %d 的新配置", number),
         }[op],
         found = show(config),
     )

@@ -4,7 +4,7 @@
 # that a change has few requests. The parameter `w` is the result of `begin`.
 
 load("kv/sweep.star", "STALL", "operation", "start_task", "wait_for")
-load("work.star", "GROUP", "PATIENCE", "gid", "group", "joins", "query", "replace_controller", "shard_of", "show", "tell")
+load("work.star", "GROUP", "PATIENCE", "gid", "group", "group_args", "joins", "query", "replace_controller", "shard_of", "show", "tell")
 
 # These clients suffer no faults. ADMIN is a controller that prepares and ends the rounds, and CLERK checks the keys.
 ADMIN, CLERK = 0, 1
@@ -108,13 +108,13 @@ def plan(c, w, client, op, numbers):
 
     op is "Join" for one group, or "Leave". The function does nothing if the change has already happened.
     """
-    gids = [gid(n) for n in numbers]
+    groups = group_args(numbers)
     shards = w.shards[numbers[0]] if op == "Join" else []
-    needed = tell(c, client, "Plan", op, within = PATIENCE, *(gids + shards)) == ["planned"]
+    needed = tell(c, client, "Plan", op, within = PATIENCE, *(groups + shards)) == ["planned"]
 
     def change(within = PATIENCE):
         if needed:
-            c.ask(client, "ChangeConfigTo", "planned", op, within = within, *gids)
+            c.ask(client, "ChangeConfigTo", op, within = within, *groups)
 
     return change
 
@@ -124,8 +124,8 @@ def expect_done(c, w, op, client = ADMIN):
     c.expect((gid(2) in config.groups) == (op == "Join"), "Shard Assignment",
         text("the controller had no rival and has returned, but Query doesn't show the change", "控制器没有竞争者，并且已经返回，Query 却看不到这次变更"),
         expected = {
-            "Join": text("a configuration with group %d", "包含组 %d 的配置", gid(2)),
-            "Leave": text("a configuration without group %d", "不含组 %d 的配置", gid(2)),
+            "Join": text("a configuration with group 2", "包含组 2 的配置"),
+            "Leave": text("a configuration without group 2", "不含组 2 的配置"),
         }[op],
         found = show(config))
 

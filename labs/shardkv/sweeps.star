@@ -11,7 +11,7 @@
 load("kv/answers.star", "let_first_server_lead")
 load("kv/sweep.star", "ABANDON", "CLERK_FAULTS", "CUT", "DELAY", "DELAY_AND_LOSE", "DROP", "DROP_REPLY", "LOSE", "LOSE_REPLY", "STALL", "event", "fault", "only_if", "operation", "run_until", "sweep")
 load("sweep_state.star", "ADMIN", "CLERK", "attempt", "begin", "change_by", "check_keys", "expect_done", "fill_log", "move_key", "next_op", "observe_config", "opposite", "plan", "prepare", "probe", "read", "recover_and_check", "take_over", "update", "wait_for_leaders", "write")
-load("work.star", "GROUP", "PATIENCE", "SETTLE", "gid", "group", "replace_controller", "start", "steady", "stop")
+load("work.star", "GROUP", "PATIENCE", "SETTLE", "group", "replace_controller", "start", "steady", "stop")
 
 OUTAGE = 40 * s
 AFTER_OUTAGE = 2 * OUTAGE + PATIENCE # A client that doubles its pauses can sleep through a second such period.
@@ -281,6 +281,6 @@ def sweep_rival(c): # Catches a controller that carries out its own change, alth
         return stall(c, operation("ChangeConfigTo", ADMIN, start_and_join, range(GROUP, c.servers), GROUP), DELAY)
 
     sweep(c, [setup], [LOSE, at_store(LOSE_REPLY)], [
-        event(text("another controller tries to let group %d join instead", "另一个控制器试图改让组 %d 加入", gid(3)), compete),
-        event(text("a new controller tries to let group %d join. If it asks a group, that request is delayed too", "一个新的控制器试图让组 %d 加入。如果它向某个组发出请求，这个请求也会被延迟", gid(3)), begin_only),
+        event(text("another controller tries to let group 3 join instead", "另一个控制器试图改让组 3 加入"), compete),
+        event(text("a new controller tries to let group 3 join. If it asks a group, that request is delayed too", "一个新的控制器试图让组 3 加入。如果它向某个组发出请求，这个请求也会被延迟"), begin_only),
     ], lambda: recover_and_check(c, w))

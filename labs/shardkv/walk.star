@@ -1,7 +1,7 @@
 # The randomized test of shardkv. A replica that caught up late becomes leader, which reveals if its state has diverged.
 
 load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
-load("work.star", "KEYS", "gid", "group", "joins", "leaves", "owner")
+load("work.star", "KEYS", "gid", "group", "joins", "leaves", "owner", "visible_id")
 
 def leader_of(c, number):
     """Returns a group's leader. If none is elected, it returns any server, because the next operation fails anyway."""
@@ -30,7 +30,7 @@ def takes_snapshots(c, number): # Without this check, a group that ignores maxra
     c.expect(
         c.wait_until(saved),
         "Log Size",
-        text("clients wrote more than eight times maxraftstate to group %d, but none of its servers has saved a snapshot", "客户端向组 %d 写入的数据超过了 maxraftstate 的八倍，但它没有一台服务器保存过快照", gid(number)),
+        text("clients wrote more than eight times maxraftstate to group %d, but none of its servers has saved a snapshot", "客户端向组 %d 写入的数据超过了 maxraftstate 的八倍，但它没有一台服务器保存过快照", visible_id(c, gid(number))),
         expected = text("a snapshot when Raft's saved state gets close to maxraftstate", "Raft 保存的状态接近 maxraftstate 时生成快照"),
         found = text("no snapshot", "没有快照"),
     )

@@ -115,8 +115,8 @@ func TestSweepNamesItsRound(t *testing.T) {
 		t.Fatalf("%s passes", test.Name)
 	}
 	for lang, want := range map[string]string{
-		"en": "Request 7 of ChangeConfigTo (KVServer.Move) is delayed. Meanwhile, another controller tries to finish",
-		"zh": "ChangeConfigTo 的第 7 个请求（KVServer.Move）被延迟。与此同时，另一个控制器试图完成这次变更",
+		"en": "Request 7 of ChangeConfigTo (KVServer.Move to group 1) is delayed. Meanwhile, another controller tries to finish",
+		"zh": "ChangeConfigTo 的第 7 个请求（发给组 1 的 KVServer.Move）被延迟。与此同时，另一个控制器试图完成这次变更",
 	} {
 		if got := test.Failure.Message.In(lang); !strings.Contains(got, want) {
 			t.Errorf("got %q, want a message with %q", got, want)
