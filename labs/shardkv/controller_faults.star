@@ -76,6 +76,10 @@ def disturb_each_call(c, gids):
     """Sends each operation to a deposed leader, and loses the reply to each change. `gids` are three current groups."""
     first, second, third = gids
     c.network(steady)
+    c.round(replaced_query, c, by_number = False, rival = join_of(3))
+    c.round(replaced_query, c, by_number = True, rival = join_of(4))
+
+    # Move comes last. A Join that fails after a Move already costs the points of controller/rebalance.
     for call, undo, rival in [
         (join_of(1), leave_of(1), join_of(2)),
         (leave_of(1), join_of(1), leave_of(third)),
@@ -83,5 +87,3 @@ def disturb_each_call(c, gids):
     ]:
         c.round(replaced_change, c, call, undo, rival)
         c.round(repeated_change, c, call, undo)
-    c.round(replaced_query, c, by_number = False, rival = join_of(3))
-    c.round(replaced_query, c, by_number = True, rival = join_of(4))

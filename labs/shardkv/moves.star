@@ -81,7 +81,7 @@ def strike(c, kind, skip, fault):
                 skip -= 1
 
 def moves_under_faults(c): # Observes one move, and then tries random pairs of a message kind and a fault.
-    first_config(c)
+    joins(c, 1, first = True)
     known = fill(c, client = 1)
 
     def visit(keys):
