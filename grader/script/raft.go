@@ -101,13 +101,23 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	return got, err
 }
 
+// shortCommand returns the text of a command for a failure message. Some tests' commands have thousands of bytes.
+func shortCommand(cmd []byte) string {
+	const most = 80
+	text := []rune(wire.CommandText(cmd))
+	if len(text) <= most {
+		return string(text)
+	}
+	return string(text[:most]) + "…"
+}
+
 // blockedStartViolation returns the violation for a call of Start that has not returned after some time.
 func (r *runner) blockedStartViolation(n int, cmd []byte, after sim.Time) *check.Violation {
 	v := &check.Violation{
 		Property: check.StartReturns, Server: n, Peer: -1,
 		Message: i18n.Sprintf(
 			"Start(%s) on server %d has not returned after %d ms",
-			"服务器 %[2]d 上的 Start(%[1]s) 在 %[3]d 毫秒后仍未返回", wire.CommandText(cmd), n, after/sim.Millisecond),
+			"服务器 %[2]d 上的 Start(%[1]s) 在 %[3]d 毫秒后仍未返回", shortCommand(cmd), n, after/sim.Millisecond),
 		Expected: i18n.New("Start returns at once, without waiting for the commit", "Start 立即返回，不等待提交"),
 		Found:    i18n.New("it is still running", "它还在运行"),
 	}
@@ -303,7 +313,7 @@ func (r *runner) tryCommit(c *commitCall, end sim.Time) (bool, error) {
 func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violation {
 	reach := r.reachable()
 	v := &check.Violation{Property: check.Agreement, Server: -1, Peer: -1}
-	command := wire.CommandText(c.cmd)
+	command := shortCommand(c.cmd)
 
 	if c.accepted == nil {
 		v.Message = i18n.Sprintf(
@@ -336,7 +346,7 @@ func (r *runner) commitViolation(c *commitCall, within sim.Time) *check.Violatio
 	if b, ok := r.checker.Value(c.accepted.index); ok && string(b) != string(c.cmd) {
 		v.Message = v.Message.Add(i18n.Sprintf(
 			". Start returned index %d for it, but %s was applied there",
-			"。Start 为它返回了索引 %d，但那里应用的是 %s", c.accepted.index, wire.CommandText(b)))
+			"。Start 为它返回了索引 %d，但那里应用的是 %s", c.accepted.index, shortCommand(b)))
 	}
 	v.Expected = i18n.Sprintf(
 		"%d servers apply %s at index %d, or at the index of a later Start",
@@ -450,7 +460,7 @@ func (r *runner) mNotApplied(a call) (starlark.Value, error) {
 		Property: check.CommitWithoutMajority, Server: srv, Peer: -1,
 		Message: i18n.Sprintf(
 			"%s was applied at index %d although %v",
-			"%s 在索引 %d 处被应用，尽管%v", wire.CommandText(b), index, why.Text),
+			"%s 在索引 %d 处被应用，尽管%v", shortCommand(b), index, why.Text),
 		Expected: i18n.Sprintf("nothing applied at index %d", "索引 %d 处没有应用任何命令", index),
 		Found:    r.describeApplied(),
 	})
