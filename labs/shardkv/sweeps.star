@@ -179,9 +179,12 @@ def sweep_outage(c): # Catches a controller that skips a silent group, and a sna
         return end
 
     def check():
+        observe_config(c, w)
+        replace_controller(c, ADMIN)
+        read(c, w, CLERK) # If the shard is lost, this fails much sooner than the waiting clerks would.
         for client in w.busy:
             c.reach(client, range(c.servers))
-        recover_and_check(c, w)
+        check_keys(c, w, ask_other_group = True)
 
     def after_change():
         c.describe_round(text("After a change, the groups restart, and clerks use the key that has moved.", "变更之后各组重启，多个 clerk 使用已经移动的键。"))
