@@ -47,7 +47,7 @@ def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False
     Before that, `overtake` lets RIVAL commit an operation at the new leader, usually at the same log index. Afterwards,
     RIVAL repeats `work` until `run` returns. Returns the result of `run`.
 
-    Some new leaders begin with an entry of their own. With `skip_index`, a copy of VICTIM's previous request, which must
+    Some new leaders first append a no-op entry. With `skip_index`, a copy of VICTIM's previous request, which must
     be a read, takes that index at the old leader.
     """
     c.describe_round(text(
