@@ -23,6 +23,10 @@ def repeat_until(c, done, work):
         work()
         wait_for_period(c)
 
+def add_entry(c, client):
+    """Makes the log grow. A Get may not, because a service can answer it without the log."""
+    c.put(client, "other", "x", c.get(client, "other").version)
+
 def find_leader(c, servers):
     """Returns the leader among these servers. If none is elected, it returns the first, and leaves the verdict to the
     time limits of the operations."""
@@ -34,6 +38,14 @@ def cut_between(c, one_side, other_side):
         for b in other_side:
             c.cut(a, b)
             c.cut(b, a)
+
+def heal_deposed(c, leader):
+    """Repairs all links, and waits until the old leader has stepped down.
+
+    Otherwise it could accept a request from the last client that isn't waiting, and nobody would fill the log.
+    """
+    c.heal()
+    c.wait_until(lambda: c.leader(among = [leader]) == None, within = 1 * s)
 
 def restart_all(c, servers):
     for i in servers:
@@ -51,8 +63,8 @@ def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False
     be a read, takes that index at the old leader.
     """
     c.describe_round(text(
-        "The request of %s reaches a leader that is cut off. The new leader has committed another client's operation.",
-        "%s 的请求到达了一个已断开的领导者。新的领导者已经提交了另一个客户端的操作。", name))
+        "The request of %s reaches a leader that is cut off, just before it rejoins. The new leader has committed another client's operation.",
+        "%s 的请求到达了一个已断开的领导者，随后它重新连上。新的领导者已经提交了另一个客户端的操作。", name))
     old = find_leader(c, servers)
     rest = others(servers, old)
     cut_between(c, [old], rest + [c.client(RIVAL)])
@@ -72,7 +84,7 @@ def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False
     for i in rest:
         c.heal(i, old)
     wait_for(c, task, 200 * ms)
-    c.heal()
+    heal_deposed(c, old)
     repeat_until(c, task.done, work)
     return task.join()
 
@@ -85,7 +97,7 @@ def keys_at_deposed_leader(c, servers):
                 c.new_clerk(client)
             c.get(client, key)
         ask_deposed_leader(c, servers, name, lambda: run(VICTIM, key), lambda: overtake(RIVAL, key),
-            lambda: c.get(RIVAL, "other"), **kw)
+            lambda: add_entry(c, RIVAL), **kw)
         c.get(VICTIM, key)
 
     get = lambda client, key: c.get(client, key, within = BUSY_LIMIT)
@@ -121,7 +133,7 @@ def under_load(c, keys, disturb):
 
     def wait_for_progress():
         before = dict(completed)
-        repeat_until(c, lambda: all([completed[client] > before[client] for client in keys]), lambda: c.get(0, keys.values()[0]))
+        repeat_until(c, lambda: all([completed[client] > before[client] for client in keys]), lambda: add_entry(c, 0))
 
     threads = [c.spawn(repeat_until, c, lambda: stopped, lambda client = client: step(client)) for client in keys]
     wait_for_progress()
@@ -139,7 +151,7 @@ def faults_under_load(c):
     def depose(leader, followers):
         cut_between(c, [leader], followers)
         find_leader(c, followers)
-        c.heal()
+        heal_deposed(c, leader)
 
     def fall_behind(leader, followers):
         c.crash(followers[0])

@@ -4,6 +4,8 @@ package acceptance
 // of an MIT test is the raftlab test that imitates it.
 
 import (
+	"io/fs"
+	"regexp"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -77,5 +79,29 @@ func TestServiceCounterpartsFindWhatTheCourseFinds(t *testing.T) {
 		if row.Result != verdicts.Fails || part != b.part || test != b.test {
 			t.Errorf("%s must fail %s/%s, but its row is %v", b.row(), b.part, b.test, row)
 		}
+	}
+}
+
+// MIT lets a deposed leader keep a request until it applies that index, so a test under load must fill the log.
+func TestLoadReleasesHandlersThatWaitForTheirIndex(t *testing.T) {
+	t.Parallel()
+	patient := checkout("kvraft2024").with(
+		`\tgo kv\.watch\(\)\n`, "",
+		`\t\tcase <-time\.After\(500 \* time\.Millisecond\):\n`, "",
+		`kv\.applied = msg\.SnapshotIndex\n`, `${0}for index, w := range kv.waiting {
+			delete(kv.waiting, index)
+			w.ch <- Reply{Err: ErrWrongLeader}
+		}
+		`)
+
+	// The rest of snapshots/failover has a single client, so nobody would fill the log there.
+	lab := source(func(t *testing.T) fs.FS { return labNamed(t, "kvraft").Files() }).
+		with(`test\(failover, clients = 4`, `test(faults_under_load, name = "failover", clients = 4`)
+
+	result := grade(t, setup{
+		Dir: ".", Files: patient(t), Lab: lab(t), Match: regexp.MustCompile("^snapshots/failover$"), Seeds: 10,
+	})
+	if failure := firstFailure(result); failure != nil {
+		t.Error(failure.Message.En)
 	}
 }
