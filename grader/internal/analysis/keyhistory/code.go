@@ -18,6 +18,8 @@ type statement = exectrace.Statement
 var (
 	// stepName matches the names that MIT's lab gives to the steps of a move, since 2025.
 	stepName = regexp.MustCompile(`(?i)freeze|install|delete|remove`)
+	// success matches a formatted reply that grants its request.
+	success = regexp.MustCompile(`(?i):"?ok\b|(ok|success):true|\(len `)
 	// copyName matches the names of functions that read the state without deciding anything.
 	copyName = regexp.MustCompile(`(?i)snap|clone|copy|encode`)
 	// bookkeepingName matches the names with which a service looks after Raft.
@@ -289,8 +291,11 @@ func (b *builder) findReaction(r *row) []int {
 	if o := r.call.operation; o != nil {
 		return b.findClientDecisions(o, previous.answered, r.call.sent)
 	}
-	if b.storesKeys(r.node) {
-		if t := b.findOnlyEntry(r.call.request.Node, previous.answered, r.call.sent); t != nil {
+	if !b.storesKeys(r.node) || !success.MatchString(b.formatMessage(previous.reply)) {
+		return nil
+	}
+	for _, t := range b.entries[previous.request.Node] {
+		if t.hasCommand && t.end > previous.answered {
 			return b.pickConditions(b.statementsBetween(t.goroutine, t.begin, t.end))
 		}
 	}
@@ -342,7 +347,7 @@ func (s *scope) usesScope(st *statement) bool {
 // pickConditions returns the last conditions among `ran` that read the server's state. If none is about the key or
 // the shard, it adds their last uses. It leaves out the bookkeeping for Raft and for waiting handlers.
 func (s *scope) pickConditions(ran []int) []int {
-	const maxConditions, enough = 4, 2
+	const maxConditions, enough = 3, 2
 	rsm := s.Statement(s.find(ran, func(st *statement) bool { return st.Call("DoOp") != nil || st.Function.Name.Name == "Submit" }))
 	ran = slices.DeleteFunc(ran, func(at int) bool {
 		st := s.Statement(at)

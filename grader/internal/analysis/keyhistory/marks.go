@@ -41,25 +41,11 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 	}
 	mistake := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
 	if f.kind == LastCopy {
-		return cmp.Or(b.findIgnoredData(f.related[0], f.row), &f), mistake
+		// If the value never reached the new owner, the removal itself is probably right.
+		holder := b.lastRow(func(r *row) bool { return r.at < f.row.at && r.change != nil && r.change.stored() != "" })
+		return cmp.Or(b.findBrokenMove(holder, f.row), &f), mistake
 	}
 	return &f, mistake
-}
-
-// findIgnoredData checks whether the last copy of a value is lost because the request `move`, which may be nil, has
-// brought it to the new owner in vain. The removal is then probably right.
-func (b *builder) findIgnoredData(move, removal *row) *finding {
-	if move == nil || !b.isAnswered(move.call) || b.groupOf(move.call.request.Peer) == removal.change.group {
-		return nil
-	}
-	value, server := b.valueIn(move.call.request), move.call.request.Peer
-	stores := func(v *version) bool { return v.state.holds(value) }
-	if value == "" || slices.ContainsFunc(b.versionsIn(server, move.at, len(b.Marks)), stores) {
-		return nil
-	}
-	return &finding{row: move, related: []*row{b.lastChangeIn(server, removal.at), removal}, reason: i18n.Sprintf(
-		"%v receives %s but doesn't store it, and then %v removes the last copy.",
-		"%v 收到了 %s 却没有保存，随后%v 删除了最后一个副本。", b.nameOf(server), quote(value), removal.who)}
 }
 
 // findRepeatedAppend finds the first change that applies an Append although its text is in the value already.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // A leftover describes the values that one variable of a server holds for the shards of other groups.
@@ -20,6 +21,11 @@ type leftover struct {
 // findLeftover returns the largest leftover at the end of the run. It returns nil unless that is a good part of what
 // the server saves, because the size may be that of a log that is never cut.
 func (r *run) findLeftover() (largest *leftover) {
+	// A trace that ends early must at least go well beyond the last move.
+	if r.Full && slices.ContainsFunc(r.calls, func(c *call) bool { return r.isMove(c) && r.End-c.request.T < sim.Second/4 }) {
+		return nil
+	}
+
 	config := r.newestConfig()
 	for server := r.groupSize(); server < r.failure.Servers && config != nil; server++ {
 		isForeign := func(o *operation) bool {
@@ -60,7 +66,8 @@ func (b *builder) describeLeftover() *finding {
 		return nil
 	}
 	return &finding{row: r, related: []*row{change}, reason: i18n.Sprintf(
-		"Shard %d belongs to group %d, but %v still holds its data in %s. That variable has %d bytes of other groups' values.",
-		"分片 %d 属于组 %d，但%v 仍在 %s 中保留着它的数据。这个变量中有 %d 字节是其他组的值。",
-		b.shard, config.OwnerOf(b.shard), b.nameOf(l.server), shorten(l.path, maxMessage), l.bytes)}
+		"Shard %d belongs to group %d, but at %s %v still holds its data in %s. "+
+			"That variable has %d bytes of other groups' values.",
+		"分片 %d 属于组 %d，但在 %s，%v 仍在 %s 中保留着它的数据。这个变量中有 %d 字节是其他组的值。",
+		b.shard, config.OwnerOf(b.shard), seconds(b.End), b.nameOf(l.server), shorten(l.path, maxMessage), l.bytes)}
 }

@@ -65,7 +65,7 @@ type version struct {
 func newScope(r *run) *scope {
 	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
 	s.key, s.hasKey = r.failedKey()
-	if r.failure.TooLarge && !r.Full {
+	if r.failure.TooLarge {
 		if s.leftover = r.findLeftover(); s.leftover != nil {
 			s.key, s.hasKey = s.leftover.key, true
 		}
