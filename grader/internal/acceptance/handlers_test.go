@@ -19,7 +19,7 @@ func TestAHandlerIsToldWhatBecameOfItsResult(t *testing.T) {
 			fromProgram("handler-registers-late")},
 		{"trusts the index", "kv faults/sweep", "applier", "stops being the leader while Do waits, and then Do still returns",
 			fromProgram("bugs-kv/reply-by-index-alone")},
-		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*returns when another entry is applied`,
+		{"reuses IDs", "kvraft rsm/crash", "reader", `every server has applied \d+ writes.*returns another result than its own`,
 			fromProgram("submit-reuses-ids")},
 	} {
 		t.Run(d.name, func(t *testing.T) {
@@ -50,7 +50,7 @@ func TestALocksReportShowsTheReleaseInBetween(t *testing.T) {
 func TestAWrongAnswerIsNotBlamedOnAnotherKey(t *testing.T) {
 	t.Parallel()
 	d := diagnosisCase{run: "kv snapshots/walk", files: fromProgram("bugs-in/kv-blocking/duplicate-says-ok")}
-	checkText(t, briefReport(d.check(t), "en"), `!a second time`)
+	checkText(t, briefReport(d.check(t), "en"), `!a second time|grade paused`)
 }
 
 // The waiting clerks use up the work budget shortly before their operations time out.

@@ -38,8 +38,6 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		hints = r.rsmHints()
 	case r.lock != nil:
 		hints = r.lockHints()
-	case r.refusesEveryPut():
-		hints = []i18n.Text{hintVersions}
 	case r.violates(check.LogSize) && r.sawPart(timeline.Compaction) && r.configChanges() != nil:
 		hints = []i18n.Text{hintDeleteShards}
 	case r.group != nil:
@@ -81,14 +79,6 @@ func (r *FailedRun) stoppedInRaft() bool {
 	return r.raft != nil && raftFrame.MatchString(r.Violation.Stack)
 }
 
-// refusesEveryPut reports whether the run made no progress because a client's Puts kept failing, and not because a
-// client was blocked.
-func (r *FailedRun) refusesEveryPut() bool {
-	o := r.failedOperation()
-	return r.violates(check.ClientProgress) && o != nil && o.Name == "Put" &&
-		(o.Err == "ErrVersion" || o.Err == "ErrNoKey")
-}
-
 // rsmHints returns the hints for a test that calls Submit in package rsm directly, or nil.
 func (r *FailedRun) rsmHints() []i18n.Text {
 	switch {
@@ -99,7 +89,7 @@ func (r *FailedRun) rsmHints() []i18n.Text {
 	case r.violates(check.Agreement):
 		return []i18n.Text{hintSameCommands}
 	case r.hasWrongAnswer() || r.violates(check.CommitWithoutMajority):
-		return []i18n.Text{hintSameCommands, hintOwnResult}
+		return []i18n.Text{hintSameCommands, foreignResult.hint}
 	}
 	return nil
 }
@@ -136,8 +126,6 @@ func (r *FailedRun) shardHints() []i18n.Text {
 		return []i18n.Text{hintCurrentConfiguration}
 	case stalled && o != nil && !o.Returned():
 		return r.stuckShardHints(o)
-	case stalled && r.allReturned() && r.abandonedOperation() == nil:
-		return []i18n.Text{hintQuickOperations}
 	case stalled:
 		return nil
 	}
@@ -247,10 +235,6 @@ var (
 		"Submit returns OK once its entry is applied. It returns ErrWrongLeader if this server isn't the leader, or "+
 			"stops being the leader. In all other cases it keeps waiting. Which of these applies to this call?",
 		"条目应用之后，Submit 返回 OK。如果本服务器不是领导者，或者不再是领导者，它返回 ErrWrongLeader。其他情况下它都继续等待。这次调用属于哪一种？")
-	hintOwnResult = i18n.New(
-		"Submit returns OK only after its own Op has come out of applyCh, with the result of DoOp for that Op. Several "+
-			"Submits can wait at once, so find the right one by the index, and compare an ID that is unique across servers and restarts.",
-		"只有自己的 Op 从 applyCh 出来之后，Submit 才返回 OK，并带上 DoOp 对该 Op 的结果。可能有多个 Submit 同时等待，所以要按索引找到对应的那个，并比较一个跨服务器、跨重启都唯一的 ID。")
 	hintSameCommands = i18n.New(
 		"The state of every server must be the result of the same commands, each passed to DoOp once and in order, or "+
 			"restored from a snapshot. Find the first command that a server misses, repeats or answers wrongly.",
@@ -314,8 +298,4 @@ var (
 			"completed exactly once, by whichever controller. Compare the stored configuration with the changes that the "+
 			"test asked for.",
 		"Query 必须返回最近一次完成的变更的配置。已经开始的变更必须恰好完成一次，由哪个控制器完成都可以。请把保存的配置与测试要求的变更对照一下。")
-	hintQuickOperations = i18n.New(
-		"All operations have returned, but too slowly. A clerk should remember each group's leader, and sleep only after it "+
-			"has tried all servers. A group keeps serving its other shards while one of them moves.",
-		"所有操作都返回了，但是太慢。clerk 应当记住每个组的领导者，试过所有服务器之后才休眠。某个分片移动时，组要继续为其他分片提供服务。")
 )
