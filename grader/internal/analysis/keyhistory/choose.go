@@ -238,7 +238,7 @@ func (b *builder) quoteCode(r *row) (lines []Line) {
 			continue
 		}
 
-		if r.tries != nil && at < r.tries[0].sent && len(lines) > 0 {
+		if r.tries != nil && at < r.tries[0].sent && b.nodeAt(at) == r.node && len(lines) > 0 {
 			lines = append(lines, l) // the row already shows what this line sends
 			continue
 		}

@@ -321,7 +321,7 @@ func (s *scope) findPolling(server int) []int {
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
 	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
-	if t := s.findOnlyEntry(c.request.Peer, c.arrived, c.answered); t != nil && s.find(ran, proposes) >= 0 {
+	if t := s.findEntry(c); t != nil && s.find(ran, proposes) >= 0 {
 		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
 		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
@@ -389,19 +389,30 @@ func (s *scope) findOtherWrite(conditions []int, until int) []int {
 	return nil
 }
 
-// findOnlyEntry returns the turn in which a server applied an entry in [from, to], or nil if it applied none or several.
-func (r *run) findOnlyEntry(server, from, to int) (only *turn) {
-	for _, t := range r.entries[server] {
-		if !t.hasCommand || t.end < from || t.begin > to {
-			continue
-		}
-		// Looking at the command and calling DoOp are two turns, of which the second does the work.
-		if only != nil && r.Statement(t.begin).Call("DoOp") == nil {
-			return nil
-		}
-		only = t
+// findEntry returns the turn in which a server applied a request's entry, or nil if that is unknown.
+func (r *run) findEntry(c *call) *turn {
+	turns := slices.DeleteFunc(slices.Clone(r.entries[c.request.Peer]), func(t *turn) bool {
+		return !t.hasCommand || t.end < c.arrived || t.begin > r.StepEnd(c.answered)
+	})
+	// Looking at the command and calling DoOp are two turns, of which the second does the work.
+	lacksDoOp := func(t *turn) bool { return r.Statement(t.begin).Call("DoOp") == nil }
+	if withDoOp := slices.DeleteFunc(slices.Clone(turns), lacksDoOp); len(withDoOp) > 0 {
+		turns = withDoOp
 	}
-	return only
+	if len(turns) == 1 {
+		return turns[0]
+	}
+
+	// If a server applies n entries and at once answers n waiting requests, the log has them in the order of arrival.
+	turns = slices.DeleteFunc(turns, func(t *turn) bool { return r.Time(t.begin) != c.reply.T })
+	waiting := slices.DeleteFunc(slices.Clone(r.calls), func(other *call) bool {
+		return other.request.Peer != c.request.Peer || other.reply == nil || other.reply.T != c.reply.T
+	})
+	slices.SortFunc(waiting, func(a, b *call) int { return a.arrived - b.arrived })
+	if len(turns) != len(waiting) {
+		return nil
+	}
+	return turns[slices.Index(waiting, c)]
 }
 
 // findClientDecisions returns the last conditions that a clerk or controller evaluated in [from, to]. It takes a few

@@ -8,7 +8,7 @@
 //  2. Find the variables that belong to the key or its shard (variables.go).
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
 //  4. Mark the first row that no correct service shows (restores.go and marks.go). If there is none, mark the row that
-//     contradicts the failing operation (contradictions.go), or that leaves too much data behind (size.go).
+//     contradicts the failing operation (contradictions.go and answers.go), or that keeps too much (size.go).
 //  5. Choose the rows to show (choose.go), and quote the marked row's code (code.go) with its values (conditions.go).
 //
 // A false mark sends a student to correct code. So each check prefers to miss a mistake.

@@ -1,0 +1,106 @@
+package keyhistory
+
+// This file finds the contradictions behind a wrong answer: a value that is never stored, or that is left behind.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// moves reports whether a row shows a request of a move in which a value travels, in either direction.
+func (r *row) moves(value string) bool {
+	return r.tries != nil && (carries(r.call.request, value) || carries(r.call.reply, value))
+}
+
+// findUnstoredWrite finds a write of the failure that succeeded, but left no trace where other writes did.
+func (b *builder) findUnstoredWrite() *finding {
+	r := b.lastRow(func(r *row) bool {
+		o := r.operation
+		succeeded := o != nil && o.isWrite && o.end >= 0 && o.method() != "TestAndSet" && !strings.Contains(o.result, "Err")
+		return succeeded && !slices.ContainsFunc(b.changes, func(c *row) bool { return c.change.last().state.holds(o.value) })
+	})
+	if r == nil || b.writes() == nil {
+		return nil
+	}
+	return &finding{row: r, reason: i18n.Sprintf("%v's %s returns, but no server has stored %s under the key.",
+		"%v 的 %s 已返回，但没有任何服务器把 %s 存到这个键下。", r.who, r.operation.method(), quote(r.operation.value))}
+}
+
+// findMissingValue explains an answer from a server that lacks the last value that was stored before the operation.
+func (b *builder) findMissingValue() *finding {
+	answer := b.lastRow(func(r *row) bool { return r.operation == b.failed })
+	writes := b.writes()
+	write := b.lastRow(func(r *row) bool { return r.at < answer.at && slices.Contains(writes, r) })
+	isLater := func(o *operation) bool { // it may have written a value that the key has had before
+		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && o.begin < answer.at &&
+			!strings.Contains(o.result, "Err")
+	}
+	if answer.call == nil || write == nil || write.at > b.failed.begin || slices.ContainsFunc(b.operations, isLater) {
+		return nil
+	}
+	server, value := answer.call.request.Peer, write.change.stored()
+	if b.stateAt(server, answer.call.answered).holds(value) || carries(answer.call.reply, value) {
+		return nil
+	}
+
+	last := b.lastChangeIn(server, answer.at)
+	holder := b.lastRow(func(r *row) bool { return r.at < answer.at && r.change != nil && r.change.stored() == value })
+	if f := b.findBrokenMove(holder, answer); f != nil {
+		return f
+	}
+	f := &finding{row: answer, related: []*row{holder, last}, reason: i18n.Sprintf(
+		"%v answers the %s, but lacks the key's latest value %s, which %v stored at %s.",
+		"%v 回复了 %s，却没有这个键的最新值 %s，而%v 已在 %s 存入这个值。",
+		b.serverName(server), b.failed.method(), quote(value), holder.who, seconds(b.Time(holder.at)))}
+	drops := last != nil && last.change.versions[0].previous.holds(value) && !last.change.last().state.holds(value)
+	if drops && last.change.stored() != "" {
+		f.row = last // it overwrites the value
+	} else if code := b.findSnapshotCode(server, answer.call.answered, nil); last == holder && len(code) > 0 && code[0] > holder.at {
+		answer.code = code
+		answer.details = append(answer.details, i18n.Sprintf("it restored a snapshot at %s", "它在 %s 恢复了快照", seconds(b.Time(code[0]))))
+	}
+	return f
+}
+
+// findBrokenMove finds the step of a move that leaves behind the value which the row `holder` has stored. The row `end`
+// shows the consequence.
+func (b *builder) findBrokenMove(holder, end *row) *finding {
+	config := b.newestConfig()
+	if config == nil {
+		return nil
+	}
+	value, from, to := holder.change.stored(), b.groupNumber(holder.change.group), config.OwnerOf(b.shard)
+	lastRequest := func(id, until int) *row {
+		return b.lastRow(func(r *row) bool { return r.at < until && b.goesTo(r, id) && b.isAnswered(r.call) })
+	}
+	gain := b.lastRow(func(r *row) bool {
+		return r.at < end.at && r.change != nil && b.groupNumber(r.change.group) == to && !r.change.onlyConfig()
+	})
+	if from == to || (gain != nil && gain.change.last().state.holds(value)) {
+		return nil
+	}
+
+	if push := lastRequest(to, end.at); push != nil && push.at > holder.at && carries(push.call.request, value) {
+		return &finding{row: push, related: []*row{gain, end}, reason: i18n.Sprintf(
+			"Group %d receives %s but doesn't store it.", "组 %d 收到了 %s，却没有保存。", to, quote(value))}
+	}
+	if gain == nil || lastRequest(from, gain.at) == nil {
+		return nil
+	}
+	ask := lastRequest(from, gain.at)
+	f := &finding{row: ask, related: []*row{holder, gain}, reason: i18n.Sprintf(
+		"Group %d has %s when it answers %s, but group %d goes on without this value.",
+		"组 %[1]d 回复 %[3]s 时有 %[2]s，但组 %[4]d 没有得到这个值就继续运行了。", from, quote(value), methodOf(ask.call), to)}
+	switch {
+	case ask.call.answered < holder.at && b.layout.Since2025 && lastRequest(from, holder.at) == ask:
+		f.reason = i18n.Sprintf("Group %d answers %s, and then still stores %s, which group %d doesn't get.",
+			"组 %d 回复 %s 之后仍然存入了 %s，而组 %d 没有得到它。", from, methodOf(ask.call), quote(value), to)
+	case !b.stateAt(ask.call.request.Peer, ask.at).holds(value):
+		return nil
+	case ask.moves(value):
+		f.row, f.related = gain, []*row{ask, lastRequest(to, gain.at)}
+	}
+	return f
+}
