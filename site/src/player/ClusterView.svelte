@@ -233,7 +233,8 @@
     else role = (n.printed.length === 0 && noteText(m, model, n)) || (m.roles[n.role] ?? '') || m.running;
 
     const parts = [`${name}: ${role}`];
-    if (model.groupSize > 0) parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize), model.run?.shards)));
+    if (model.groupSize > 0)
+      parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize), model.run?.shards)));
     if (n.observed || n.term > 0) parts.push(`${m.term} ${n.term}`);
     if (n.up && n.full && n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
     if (n.full || n.logRead) parts.push(describeLog(m, n));

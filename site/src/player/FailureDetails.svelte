@@ -75,7 +75,9 @@
   const section = $derived(f.kind === 'fault' || f.servers === 1 ? '' : f.section);
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
   /** The sentence of the marked row in a key's history. It comes first, unless the cause has a sentence of its own. */
-  const contradiction = $derived(f.cause?.what ? undefined : f.keyHistory?.rows.find((row) => row.mark)?.mark);
+  const contradiction = $derived(
+    f.cause?.what ? undefined : f.keyHistory?.rows.find((row) => row.mark)?.mark,
+  );
 </script>
 
 <div class="failure" aria-busy={searching}>

@@ -39,7 +39,11 @@
           <code>{time}</code>
         {/if}
         <div>
-          <p>{#if row.mark}<strong>▶</strong>{/if} <b>{row.who[lang]}</b> {row.what[lang]}</p>
+          <p>
+            {#if row.mark}
+              <strong>▶</strong>
+            {/if} <b>{row.who[lang]}</b> {row.what[lang]}
+          </p>
           {#if row.mark && explainsMark}
             <p><strong>{row.mark[lang]}</strong></p>
           {/if}
@@ -50,8 +54,12 @@
             <p class:quiet={!l.text}>
               {@render sourceLink(l.file, l.line)}
               {l.function}
-              {#if l.text}<code>{l.text}</code>{/if}
-              {#if l.values}<code class="quiet">// {l.values[lang]}</code>{/if}
+              {#if l.text}
+                <code>{l.text}</code>
+              {/if}
+              {#if l.values}
+                <code class="quiet">// {l.values[lang]}</code>
+              {/if}
             </p>
           {/each}
         </div>

@@ -391,28 +391,45 @@ func (s *scope) findOtherWrite(conditions []int, until int) []int {
 
 // findEntry returns the turn in which a server applied a request's entry, or nil if that is unknown.
 func (r *run) findEntry(c *call) *turn {
-	turns := slices.DeleteFunc(slices.Clone(r.entries[c.request.Peer]), func(t *turn) bool {
-		return !t.hasCommand || t.end < c.arrived || t.begin > r.StepEnd(c.answered)
+	server := c.request.Peer
+	if turns := r.commandsIn(server, c.arrived, c.answered); len(turns) == 1 {
+		return turns[0]
+	}
+
+	// If a server applies n entries while it is busy with n requests, the log has them in the order of their arrival.
+	calls := slices.DeleteFunc(slices.Clone(r.calls), func(other *call) bool {
+		return other.request.Peer != server || other.reply == nil || other.reply.T == r.Time(other.arrived)
+	})
+	slices.SortFunc(calls, func(a, b *call) int { return a.arrived - b.arrived })
+	var busy []*call
+	end := -1
+	for _, other := range calls {
+		if other.arrived > end && end >= c.answered {
+			break
+		} else if other.arrived > end {
+			busy = nil
+		}
+		busy, end = append(busy, other), max(end, other.answered)
+	}
+	if i := slices.Index(busy, c); i >= 0 {
+		if turns := r.commandsIn(server, busy[0].arrived, end); len(turns) == len(busy) {
+			return turns[i]
+		}
+	}
+	return nil
+}
+
+// commandsIn returns one turn for each command that a server applies in [from, to].
+func (r *run) commandsIn(server, from, to int) []*turn {
+	turns := slices.DeleteFunc(slices.Clone(r.entries[server]), func(t *turn) bool {
+		return !t.hasCommand || t.end < from || t.begin > to
 	})
 	// Looking at the command and calling DoOp are two turns, of which the second does the work.
 	lacksDoOp := func(t *turn) bool { return r.Statement(t.begin).Call("DoOp") == nil }
 	if withDoOp := slices.DeleteFunc(slices.Clone(turns), lacksDoOp); len(withDoOp) > 0 {
-		turns = withDoOp
+		return withDoOp
 	}
-	if len(turns) == 1 {
-		return turns[0]
-	}
-
-	// If a server applies n entries and at once answers n waiting requests, the log has them in the order of arrival.
-	turns = slices.DeleteFunc(turns, func(t *turn) bool { return r.Time(t.begin) != c.reply.T })
-	waiting := slices.DeleteFunc(slices.Clone(r.calls), func(other *call) bool {
-		return other.request.Peer != c.request.Peer || other.reply == nil || other.reply.T != c.reply.T
-	})
-	slices.SortFunc(waiting, func(a, b *call) int { return a.arrived - b.arrived })
-	if len(turns) != len(waiting) {
-		return nil
-	}
-	return turns[slices.Index(waiting, c)]
+	return turns
 }
 
 // findClientDecisions returns the last conditions that a clerk or controller evaluated in [from, to]. It takes a few
