@@ -120,7 +120,7 @@ func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
 func TestHistoryOmitsACaseThatDidNotMatch(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "kv-clerk-moves-only-for-writes", "kv", "faults/lossy"),
-		`History of key .* Get\("all"\) has been waiting .* do: if reply, ok :=`, `!case "`)
+		`History of key .* Get\("all"\) has been waiting .* in do .*if reply, ok :=`, `!case "`)
 }
 
 func TestCauseOmitsACaseThatDidNotMatch(t *testing.T) {
