@@ -178,7 +178,9 @@ func (r *serviceRun) suspectAnswers() (list []int) {
 	for _, o := range r.suspects {
 		// A retry may rightly get the result of an earlier copy, and a write that was stored has rightly succeeded.
 		c := o.answeredTry()
-		isCopy := func(other *try) bool { return other != c && other.arrived >= 0 && (other.answered < 0 || r.wasAccepted(other)) }
+		isCopy := func(other *try) bool {
+			return other != c && other.arrived >= 0 && (other.answered < 0 || r.wasAccepted(other))
+		}
 		if c != nil && !o.isLockOp() && !slices.ContainsFunc(o.tries, isCopy) && (o.value == "" || !r.wasStored(o)) {
 			list = append(list, c.answered)
 		}

@@ -120,10 +120,11 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 // showAnswerSource returns the source lines with which a server computed its reply to the RPC: those from the key's
 // history, and the channel send that passed the result to the handler.
 func (r *serviceRun) showAnswerSource(rpc *try) (lines []Line) {
+	until := rpc.answered
 	if m := r.symptom.Mistake; m != nil {
-		lines = firstLines(2, r.show(i18n.Text{}, m.Code...))
+		lines, until = firstLines(2, r.show(i18n.Text{}, m.Code...)), m.At
 	}
-	send := r.Last(rpc.Peer, rpc.arrived, rpc.answered, is[*ast.SendStmt])
+	send := r.Last(rpc.Peer, rpc.arrived, until, is[*ast.SendStmt])
 	return slices.Concat(lines, r.show(roleChannelSend, send), r.showReplySource(rpc))
 }
 

@@ -277,6 +277,14 @@ func (b *builder) findAnswerSource() *Mistake {
 	}
 	if !b.failed.isWrite {
 		slices.Reverse(code)
+		// If the handler reads the data itself, nothing later can be the source of its answer.
+		read := b.find(b.statementsBefore(c.answered, c.arrived, len(b.Marks)), func(s *statement) bool {
+			return s.Uses(b.fields...) && slices.ContainsFunc(s.Names, keyName.MatchString) && b.usesScope(s)
+		})
+		if read >= 0 {
+			code = slices.DeleteFunc(code, func(at int) bool { return at >= read })
+			return &Mistake{Kind: Unknown, Node: c.request.Peer, At: read, Code: append([]int{read}, code...)}
+		}
 	}
 	return &Mistake{Kind: Unknown, Node: c.request.Peer, At: c.answered, Code: code}
 }

@@ -87,6 +87,9 @@ func newScope(r *run) *scope {
 		s.findConfig()
 	}
 	s.followVariables()
+	if s.fields == nil { // the key is never stored
+		s.fields = slices.Sorted(maps.Keys(s.fieldsIndexedBy(keyName)))
+	}
 	return s
 }
 
@@ -150,7 +153,7 @@ func (s *scope) findShardIndexes() {
 	for _, o := range s.operations {
 		keys[o.key] = keys[o.key] || o.hasKey
 	}
-	named := s.fieldsIndexedByShard()
+	named := s.fieldsIndexedBy(shardName)
 
 	proven, likely := map[string]bool{}, map[string]bool{}
 	visit := func(p exectrace.Path, _, v *exectrace.Value) bool {
@@ -196,8 +199,10 @@ func (s *scope) isArray(p exectrace.Path, indexedByShard map[string]bool) bool {
 
 var shardName = regexp.MustCompile(`(?i)^\.?(shard(id|num|no|idx|index)?|sid|shid)$`)
 
-// fieldsIndexedByShard returns the names of the fields that appear in code such as kv.arrived[args.Shard].
-func (s *scope) fieldsIndexedByShard() map[string]bool {
+var keyName = regexp.MustCompile(`(?i)^\.?key$`)
+
+// fieldsIndexedBy returns the names of the fields that appear in code such as kv.arrived[args.Shard].
+func (s *scope) fieldsIndexedBy(name *regexp.Regexp) map[string]bool {
 	fields := map[string]bool{}
 	for _, st := range s.Statements {
 		st.Inspect(func(n ast.Node) {
@@ -207,7 +212,7 @@ func (s *scope) fieldsIndexedByShard() map[string]bool {
 			} else if c, ok := n.(*ast.CallExpr); ok && exectrace.Callee(c) == "delete" && len(c.Args) == 2 {
 				container, index = c.Args[0], c.Args[1]
 			}
-			if field, ok := container.(*ast.SelectorExpr); ok && shardName.MatchString(exectrace.Name(index)) {
+			if field, ok := container.(*ast.SelectorExpr); ok && name.MatchString(exectrace.Name(index)) {
 				fields[field.Sel.Name] = true
 			}
 		})
