@@ -74,7 +74,7 @@
   /** The section of the Raft paper. The paper doesn't help with a panic or a deadlock, or with a single server. */
   const section = $derived(f.kind === 'fault' || f.servers === 1 ? '' : f.section);
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
-  /** The sentence of the marked row in a key's history. It comes first, unless the cause has a sentence of its own. */
+  /** The sentence of the marked row in a key's history. It comes first, unless the cause has its own sentence. */
   const contradiction = $derived(
     f.cause?.what ? undefined : f.keyHistory?.rows.find((row) => row.mark)?.mark,
   );
