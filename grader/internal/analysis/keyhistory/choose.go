@@ -13,7 +13,7 @@ import (
 
 // The numbers of rows that a report is filled up to.
 const (
-	markedRows   = 4 // in a short report with a mark
+	markedRows   = 3 // in a short report with a mark
 	unmarkedRows = 6 // in a short report without one
 	detailedRows = 40
 )
@@ -210,6 +210,8 @@ func (b *builder) format(f *finding) (rows []Row) {
 		omitted = 0
 		if r == f.row {
 			out.Mark, out.Lines = capitalize(f.reason), b.quoteCode(r)
+		} else if r.operation != nil && r.operation.end >= 0 {
+			out.Details = nil // the reply would repeat the result
 		} else if len(r.code) > 0 {
 			out.Lines = []Line{b.lineAt(r.code[0])}
 		}
