@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay
@@ -20,6 +21,7 @@ import (
 // might never have started.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
+	s.startWith(runorder.First(ctx))
 	o.progress(s.progress())
 
 	inParallel(o.workers(), len(s.order), func(n int) error {
@@ -85,6 +87,19 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 		errs: make([]error, len(pl.runs)), running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
 		runsLeft: runsLeft, counted: counted,
 	}
+}
+
+// startWith moves the given runs to the front of s.order.
+func (s *schedule) startWith(first []runorder.Run) {
+	ranks := make(map[runorder.Run]int) // negative, so that all other runs come later
+	for i, run := range first {
+		ranks[run] = i - len(first)
+	}
+	rank := func(run int) int {
+		t := s.plan.tests[s.plan.runs[run].test]
+		return ranks[runorder.Run{Part: t.Part.Name, Test: t.Name, Seed: s.plan.runs[run].seed}]
+	}
+	slices.SortStableFunc(s.order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 }
 
 // begin marks the run s.order[n] as started, and returns that run. The schedule calls the function `stop` as soon as
@@ -215,9 +230,10 @@ const (
 	serviceRunawayLimit = 960_000_000
 )
 
-// A run of a service that stalls is simulated until its deadline, which costs several times as much as a passing run.
-// One bug often stalls most tests. With Spec.StopEarly, a grading therefore also ends when at least minStalledTests
-// tests have stalled, and their stalled runs have together used more than stalledLimit loop iterations.
+// A run stalls if a service never answers, or if a server never leaves a loop. It is simulated up to a limit, which
+// costs several times as much as a passing run. One bug often stalls most tests. With Spec.StopEarly, a grading
+// therefore also ends when at least minStalledTests tests have stalled, and their stalled runs have together used more
+// than stalledLimit loop iterations.
 const (
 	minStalledTests = 3
 	stalledLimit    = 120_000_000
@@ -255,10 +271,12 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
 				work += out.Run.Fuel
 			}
+			if out.stalled() {
+				stalledWork += out.Run.Fuel
+			}
 		}
-		if stall := slices.IndexFunc(decisive, (*Outcome).clientStalled); stall >= 0 {
+		if slices.ContainsFunc(decisive, (*Outcome).stalled) {
 			stalledTests++
-			stalledWork += decisive[stall].Run.Fuel
 		}
 
 		if (failed && work > pl.runawayLimit) || (stalledTests >= minStalledTests && stalledWork > stalledLimit) {
@@ -268,9 +286,15 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	return len(pl.tests)
 }
 
-// clientStalled reports whether the run failed after a long wait for an operation of a service.
-func (o *Outcome) clientStalled() bool {
-	return o.Failure != nil && o.Failure.Property == string(check.ClientProgress) && o.Run.Virtual >= slowFailure
+// stalled reports whether the run failed in an endless loop, or after a long wait for an operation of a service.
+func (o *Outcome) stalled() bool {
+	if o.Failure == nil {
+		return false
+	}
+	property := check.Property(o.Failure.Property)
+	// A loop that allocates, prints or locks lets other goroutines run. The run then goes on until it misses a deadline.
+	spins := property == check.NoBusyLoop || (o.Failure.Kind == check.Liveness && len(o.Run.BusyLoops) > 0)
+	return spins || (property == check.ClientProgress && o.Run.Virtual >= slowFailure)
 }
 
 // decisiveOutcomes returns the outcomes that determine a test's verdict, in the order of their seeds, and reports

@@ -3,6 +3,7 @@ package student
 import (
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
@@ -59,26 +61,33 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	}
 }
 
-func TestReportRepeatsAnEarlyFailureWithItsCause(t *testing.T) {
-	failed := func(name, rule string) grader.TestResult {
-		return grader.TestResult{Name: name, Status: grader.Failed,
-			Failure: &grader.Failure{Cause: &grader.Cause{Rule: rule}}}
+func TestPersistingFailureShowsEarlyWithoutLines(t *testing.T) {
+	useEmptyCache(t)
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
 	}
-	res := &grader.Result{Parts: []grader.PartResult{{Tests: []grader.TestResult{
-		failed("first", "vote"), failed("same", "vote"), failed("other", "term"), {Name: "waived", Status: grader.Passed},
-	}}}}
+	var failures []*grader.TestResult
+	for _, test := range lab.Parts[0].Tests[:3] {
+		failures = append(failures, &grader.TestResult{
+			Part: test.Part.Name, Name: test.Name, Status: grader.Failed, Failure: &grader.Failure{Seed: 1},
+		})
+	}
 
-	for _, x := range []struct {
-		early grader.TestResult
-		want  bool
-	}{
-		{failed("same", "vote"), true},
-		{failed("first", "vote"), false},  // the report starts with this run anyway
-		{failed("other", "term"), false},  // a different cause
-		{failed("waived", "vote"), false}, // the test passes in the final result
-	} {
-		if got := repeatedFailure(&x.early, res) != nil; got != x.want {
-			t.Errorf("%s is repeated: %t, want %t", x.early.Name, got, x.want)
+	var shown []string
+	g := &grading{lab: lab, showCause: func(t *grader.TestResult) { shown = append(shown, t.Name) }}
+	g.rememberFailures(explain.Alone(failures[1]))
+	g.rememberFailures(explain.Alone(failures[2]))
+	synctest.Test(t, func(t *testing.T) {
+		// The reference Raft has no source lines to find.
+		o, stop := g.withFirstCause(t.Context(), grader.Reference(lab), grader.Options{Progress: func(grader.Progress) {}})
+		defer stop()
+		for _, failed := range failures {
+			o.Progress(grader.Progress{Total: 100, Failed: failed})
 		}
+		synctest.Wait()
+	})
+	if d := cmp.Diff([]string{failures[1].Name}, shown); d != "" {
+		t.Errorf("want only the first test that fails again:\n%s", d)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/gotest"
+	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
@@ -28,13 +29,6 @@ type grading struct {
 
 	// showCause is an optional callback. It receives one explained failure while the other tests are still running.
 	showCause func(*grader.TestResult)
-	// firstCause is the traced failure that was passed to showCause, or nil. Read it only after the tests end.
-	firstCause *grader.TestResult
-	// mayRepeat allows the final report to start with firstCause.
-	mayRepeat bool
-	// repeated is a copy of firstCause if the final report should start with that failure, and nil otherwise. It is
-	// set by grading.explain.
-	repeated *grader.TestResult
 
 	// The remaining fields are derived from the positional arguments and the course file.
 	lab       *grader.Lab
@@ -103,8 +97,16 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		Edition:     g.edition,
 		OnReference: grader.Raft(g.raft).IsReference(),
 	}
-	c.Code = cli.OpenCode(g.source.Dir)
+	c.openCode(g.source.Dir)
 	return nil
+}
+
+// openCode lets reports quote the code in dir, and print paths that lead there.
+func (c *Commands) openCode(dir string) {
+	c.Code = cli.OpenCode(dir)
+	if c.archive == nil && dir != "." {
+		c.CodeDir = dir
+	}
 }
 
 // build compiles the program under test, and displays the progress.
@@ -148,7 +150,7 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 	}
 
 	o, stop := g.withFirstCause(ctx, program, g.options(run))
-	res, err := grader.Grade(ctx, program, g.spec, o)
+	res, err := grader.Grade(runorder.WithFirst(ctx, g.lastFailures()), program, g.spec, o)
 	stop()
 	if err == nil {
 		res.GoTestProblems, err = goTestProblems()

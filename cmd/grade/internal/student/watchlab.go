@@ -45,11 +45,7 @@ func (s *labWatch) prepare(
 		g.showCause = s.showCause
 	}
 
-	// A short report may start with the failure that was already shown during the tests. Which failure that is depends
-	// on timing, so allow it only if the report goes to the same terminal or file as the progress messages.
 	verbose := s.f.show.Verbose
-	g.mayRepeat = s.c.sharesOutput() && !verbose
-
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
@@ -112,7 +108,7 @@ func (s *labWatch) text() string {
 		r.RaceNote(s.last.res)
 	case s.last.res != nil && !s.last.retried:
 		s.last.change.Write(&b, s.options())
-		r.Result(s.last.res)
+		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		r.RaceNote(s.last.res)
 		b.WriteString(s.c.bundledLabLine(s.g))
 		if next := s.nextPart(); next != "" {
