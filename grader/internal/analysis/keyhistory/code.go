@@ -18,6 +18,8 @@ type statement = exectrace.Statement
 var (
 	// stepName matches the names that MIT's lab gives to the steps of a move, since 2025.
 	stepName = regexp.MustCompile(`(?i)freeze|install|delete|remove`)
+	// success matches a formatted reply that grants its request.
+	success = regexp.MustCompile(`(?i):"?ok\b|(ok|success):true|\(len `)
 	// copyName matches the names of functions that read the state without deciding anything.
 	copyName = regexp.MustCompile(`(?i)snap|clone|copy|encode`)
 	// bookkeepingName matches the names with which a service looks after Raft.
@@ -275,6 +277,14 @@ func (b *builder) findAnswerSource() *Mistake {
 	}
 	if !b.failed.isWrite {
 		slices.Reverse(code)
+		// If the handler reads the data itself, nothing later can be the source of its answer.
+		read := b.find(b.statementsBefore(c.answered, c.arrived, len(b.Marks)), func(s *statement) bool {
+			return s.Uses(b.fields...) && slices.ContainsFunc(s.Names, keyName.MatchString) && b.usesScope(s)
+		})
+		if read >= 0 {
+			code = slices.DeleteFunc(code, func(at int) bool { return at >= read })
+			return &Mistake{Kind: Unknown, Node: c.request.Peer, At: read, Code: append([]int{read}, code...)}
+		}
 	}
 	return &Mistake{Kind: Unknown, Node: c.request.Peer, At: c.answered, Code: code}
 }
@@ -289,8 +299,11 @@ func (b *builder) findReaction(r *row) []int {
 	if o := r.call.operation; o != nil {
 		return b.findClientDecisions(o, previous.answered, r.call.sent)
 	}
-	if b.storesKeys(r.node) {
-		if t := b.findOnlyEntry(r.call.request.Node, previous.answered, r.call.sent); t != nil {
+	if !b.storesKeys(r.node) || !success.MatchString(b.formatMessage(previous.reply)) {
+		return nil
+	}
+	for _, t := range b.entries[previous.request.Node] {
+		if t.hasCommand && t.end > previous.answered {
 			return b.pickConditions(b.statementsBetween(t.goroutine, t.begin, t.end))
 		}
 	}
@@ -316,7 +329,7 @@ func (s *scope) findPolling(server int) []int {
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
 	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
-	if t := s.findOnlyEntry(c.request.Peer, c.arrived, c.answered); t != nil && s.find(ran, proposes) >= 0 {
+	if t := s.findEntry(c); t != nil && s.find(ran, proposes) >= 0 {
 		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
 		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
@@ -342,7 +355,7 @@ func (s *scope) usesScope(st *statement) bool {
 // pickConditions returns the last conditions among `ran` that read the server's state. If none is about the key or
 // the shard, it adds their last uses. It leaves out the bookkeeping for Raft and for waiting handlers.
 func (s *scope) pickConditions(ran []int) []int {
-	const maxConditions, enough = 4, 2
+	const maxConditions, enough = 3, 2
 	rsm := s.Statement(s.find(ran, func(st *statement) bool { return st.Call("DoOp") != nil || st.Function.Name.Name == "Submit" }))
 	ran = slices.DeleteFunc(ran, func(at int) bool {
 		st := s.Statement(at)
@@ -384,19 +397,47 @@ func (s *scope) findOtherWrite(conditions []int, until int) []int {
 	return nil
 }
 
-// findOnlyEntry returns the turn in which a server applied an entry in [from, to], or nil if it applied none or several.
-func (r *run) findOnlyEntry(server, from, to int) (only *turn) {
-	for _, t := range r.entries[server] {
-		if !t.hasCommand || t.end < from || t.begin > to {
-			continue
-		}
-		// Looking at the command and calling DoOp are two turns, of which the second does the work.
-		if only != nil && r.Statement(t.begin).Call("DoOp") == nil {
-			return nil
-		}
-		only = t
+// findEntry returns the turn in which a server applied a request's entry, or nil if that is unknown.
+func (r *run) findEntry(c *call) *turn {
+	server := c.request.Peer
+	if turns := r.commandsIn(server, c.arrived, c.answered); len(turns) == 1 {
+		return turns[0]
 	}
-	return only
+
+	// If a server applies n entries while it is busy with n requests, the log has them in the order of their arrival.
+	calls := slices.DeleteFunc(slices.Clone(r.calls), func(other *call) bool {
+		return other.request.Peer != server || other.reply == nil || other.reply.T == r.Time(other.arrived)
+	})
+	slices.SortFunc(calls, func(a, b *call) int { return a.arrived - b.arrived })
+	var busy []*call
+	end := -1
+	for _, other := range calls {
+		if other.arrived > end && end >= c.answered {
+			break
+		} else if other.arrived > end {
+			busy = nil
+		}
+		busy, end = append(busy, other), max(end, other.answered)
+	}
+	if i := slices.Index(busy, c); i >= 0 {
+		if turns := r.commandsIn(server, busy[0].arrived, end); len(turns) == len(busy) {
+			return turns[i]
+		}
+	}
+	return nil
+}
+
+// commandsIn returns one turn for each command that a server applies in [from, to].
+func (r *run) commandsIn(server, from, to int) []*turn {
+	turns := slices.DeleteFunc(slices.Clone(r.entries[server]), func(t *turn) bool {
+		return !t.hasCommand || t.end < from || t.begin > to
+	})
+	// Looking at the command and calling DoOp are two turns, of which the second does the work.
+	lacksDoOp := func(t *turn) bool { return r.Statement(t.begin).Call("DoOp") == nil }
+	if withDoOp := slices.DeleteFunc(slices.Clone(turns), lacksDoOp); len(withDoOp) > 0 {
+		return withDoOp
+	}
+	return turns
 }
 
 // findClientDecisions returns the last conditions that a clerk or controller evaluated in [from, to]. It takes a few
