@@ -211,6 +211,19 @@ func (s *events) Watch(r *sim.Record) {
 	}
 }
 
+// overlapLog is a CallLog that also notes whether the test starts a thread, or makes a call inside another one.
+type overlapLog struct {
+	CallLog
+	overlaps bool
+}
+
+func (l *overlapLog) Begin(at sim.Time, method string) {
+	if l.inCall || method == "spawn" {
+		l.overlaps = true
+	}
+	l.CallLog.Begin(at, method)
+}
+
 // The lab's tests often act at the very moment when a message arrives. A scenario that repeats the recorded actions at
 // their recorded times must still give exactly the same run.
 func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
@@ -227,7 +240,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			}
 
 			n++
-			var log CallLog
+			var log overlapLog
 			var want events
 			out := lab.Run(test, script.RunConfig{Seed: 1, Factory: referenceServers(), Recorder: &log, Watch: []sim.Watcher{&want}})
 			if out.Err != nil || out.Violation != nil {
@@ -240,6 +253,8 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			if sc := log.exactScenario(test, 1, end); sc != nil {
 				scenarios["call by call"] = sc
 				exact++
+			} else if !log.overlaps {
+				t.Errorf("%s/%s makes one call at a time, but can't be repeated call by call", p.Name, test.Name)
 			}
 
 			for how, sc := range scenarios {
@@ -261,8 +276,8 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 	}
 
 	t.Logf("%d tests, %d of them call by call", n, exact)
-	if exact < n/2 {
-		t.Errorf("only %d of %d tests can be event call by call", exact, n)
+	if exact == 0 {
+		t.Error("no test can be repeated call by call")
 	}
 }
 
