@@ -1,7 +1,7 @@
 # Faults during each operation of the shard controller until 2024. The grader has no model of the controller, so each
 # round checks the outcome itself.
 
-load("kv/busy.star", "BUSY_LIMIT", "RIVAL", "VICTIM", "ask_deposed_leader", "find_leader", "restart_all")
+load("kv/busy.star", "BUSY_LIMIT", "RIVAL", "VICTIM", "ask_deposed_leader", "find_leader", "heal_deposed", "restart_all")
 load("kv/sweep.star", "start_task")
 load("work.star", "read_config", "show", "steady")
 
@@ -72,12 +72,21 @@ def repeated_change(c, call, undo): # Catches a controller that doesn't detect d
         text("%s was called once, but its change is back after %s has undone it", "%s 只调用了一次，但它的变更在被 %s 撤销之后又出现了", call.name, undo.name),
         expected = text("a retry that changes nothing", "重试不产生任何变更"), found = show(config))
 
+def inherited_change(c, call): # Catches a new leader that answers Query before it has applied its predecessor's entries.
+    c.describe_round(text("The leader is cut off as soon as %s returns.", "%s 一返回，领导者就被断开。", call.name))
+    call.run(c, RIVAL)
+    leader = find_leader(c, range(c.servers))
+    c.isolate(leader)
+    expect_shown(c, call, read_config(c, within = BUSY_LIMIT))
+    heal_deposed(c, leader)
+
 def disturb_each_call(c, gids):
-    """Sends each operation to a deposed leader, and loses the reply to each change. `gids` are three current groups."""
-    first, second, third = gids
+    """Sends each operation to a deposed leader, and loses the reply to each change. `gids` are four current groups."""
+    first, second, third, fourth = gids
     c.network(steady)
     c.round(replaced_query, c, by_number = False, rival = join_of(3))
     c.round(replaced_query, c, by_number = True, rival = join_of(4))
+    c.round(inherited_change, c, leave_of(fourth))
 
     # Move comes last. A Join that fails after a Move already costs the points of controller/rebalance.
     for call, undo, rival in [
