@@ -83,7 +83,7 @@ def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False
     # Heal one direction first, so that the old leader learns of the new term together with the new entry.
     for i in rest:
         c.heal(i, old)
-    wait_for(c, task, 200 * ms)
+    wait_for(c, task, 1 * s)
     heal_deposed(c, old)
     repeat_until(c, task.done, work)
     return task.join()
@@ -109,6 +109,7 @@ def keys_at_deposed_leader(c, servers):
     c.round(play, "Put", put, put)
     if not c.versions:
         c.round(play, "Append", append, append, skip_index = True)
+        c.round(play, "Put", put, put, skip_index = True)
 
 # Continuous load.
 
