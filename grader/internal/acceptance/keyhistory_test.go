@@ -17,7 +17,10 @@ import (
 )
 
 // maxHistoryLines is the length above which a history no longer fits on a screen, in a terminal of 120 columns.
-const maxHistoryLines = 40
+const maxHistoryLines = 22
+
+// onlyFacts stands for a mark that states a contradiction, but blames no step.
+const onlyFacts = "facts"
 
 func TestHistoryShowsTheMistake(t *testing.T) {
 	t.Parallel()
@@ -25,44 +28,83 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		program   string // the name of a fixture, or of a file in testdata/cases
 		lab, test string
 		seed      uint64
-		rule      string   // the rule of the marked row, or "" if no row may be marked
+		rule      string   // the rule of the marked row, onlyFacts, or "" if no row may be marked
 		want      []string // regular expressions for the report, in the order of their appearance
 	}{
 		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 1, "wrong-restore", []string{
 			`▶ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
-			`now: .*?Serves=true`, `Restore: decode\(data, &kv.shards\)`,
+			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
 		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 1, "last-copy", []string{
-			`group 101 +→ group 100 Arrive`, `lead: kv.ask\("ShardKV.Arrive"`, `▶ .* group 100 +Old\[\d\]\[\d\] removed`,
-			`Fetch\{.*\{OK:false\} \(\d+× until`, `Fetch: if s, ok := kv.Old`, `The history ends at`,
+			`Group 100 removes the last copy`, `→ group 100 Arrive.*?\(in lead\)`, `▶ .* group 100 +Old\[\d\]\[\d\] removed`,
 		}},
 		{"bugs-shardkv/old-controllers-obeyed", "shardkv", "fencing/replaced", 1, "number-goes-back", []string{
-			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `▶ .*Num 5→4, .Serves true→false`, `move: s.Num, s.Serves = r.Num, false`,
+			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `▶ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,
 		}},
 		// The value is lost later, but that is only a consequence, and gets no mark.
 		{"bugs-shardkv/restore-forgets-the-shards", "shardkv", "shards/group_crashes", 1, "wrong-restore", []string{
-			`▶ .* restarts from the snapshot`, `Restore: kv.shards\[i\].Data = saved\[i\].Data`,
+			`▶ .* restarts from the snapshot`, `in Restore .*?kv.shards\[i\].Data = saved\[i\].Data`,
 		}},
 		{"bugs-shardkv/deleted-when-sent", "shardkv", "shards/unreliable", 1, "last-copy", []string{
-			`but the reply does not arrive`, `▶ .*Old\[\d\]\[\d\] removed`, `Fetch: kv.rf.Start\(Command\{Delete: args\}\)`,
+			`but the reply does not arrive`, `▶ .*Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
 		}},
 		{"history-install-drops-data", "shardkv", "shards/second_group", 1, "last-copy", []string{
-			`Move\{Step:"install".* with`, `s group 2 shards\[\d+\]`, `▶ .* group 1 .* removed`, `the last copy`,
+			`Group 2 receives .*? but doesn't store it`, `▶ .*?Move\{Step:"install"`, `in move`, `group 1 .* removed`,
 		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
-			`▶ .*?Data\[`, `only server \d+ makes this change`, `Do: \*reply = kv.client\(args\)`,
+			`Only server \d+ changes`, `▶ .*?Data\[`, `in Do .*?\*reply = kv.client\(args\)`,
 		}},
-		// A leader may cache a configuration, so this row gets no mark.
-		{"bugs-shardkv/configuration-not-in-the-log", "shardkv", "shards/join_leave", 1, "", []string{
-			`Config.Num 0→1.*\(only on server \d\)`, `change: kv.Before, kv.Config = kv.Config, next`,
+		// A leader may cache a configuration, so this row is not called wrong.
+		{"bugs-shardkv/configuration-not-in-the-log", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
+			`Config.Num 0→1.*\(only on server \d\)`, `in change .*?kv.Before, kv.Config = kv.Config, next`,
 		}},
 		{"bugs-kvraft/2024-a-restart-forgets-the-snapshot", "kvraft", "snapshots/recover", 1, "not-restored", []string{
 			`History of key`, `▶ .* restarts from the snapshot`, `now: no such entry`,
 		}},
+		{"history-old-shard-refused", "shardkv", "shards/snapshot", 1, onlyFacts, []string{
+			`sends \d+ equal Fetch requests`,
+			`▶ .*?in Fetch .*?// false: request's Num=\d.*?Before.Num=\d`,
+		}},
+		{"history-shard-copied-by-library", "shardkv", "shards/one_clerk", 1, "late-write", []string{
+			`still writes to it`,
+			`in put .*?// false: shards\[\d+\].Serves=true`,
+		}},
+		{"bugs-shardkv/silent-group-skipped", "shardkv", "recovery/sweep_outage", 1, onlyFacts, []string{
+			`Controller \d publishes configuration \d, but shard \d+ has not moved`,
+			`in move .*?8\*time.Second \{ // true`,
+		}},
+		{"bugs-shardkv/lost-race-not-noticed", "shardkv", "fencing/sweep_rival", 1, onlyFacts, []string{
+			`Two configurations have the number`,
+			`▶ .*?a retry, so this means ErrMaybe`,
+			`in ChangeConfigTo`,
+		}},
+		{"bugs-shardkv/controller-gives-up", "shardkv", "recovery/group_down", 1, onlyFacts, []string{
+			`ChangeConfigTo returns, but the published configuration is still`,
+			`in move .*?// true`,
+		}},
+		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
+			`to group 101, but client 0 keeps asking group 100`,
+			`in do`,
+		}},
+		{"bugs-shardkv/any-group-answers-reads", "shardkv", "shards/delete", 1, onlyFacts, []string{
+			`lacks the key's latest value`,
+			`▶ .*?in get`,
+		}},
+		{"bugs-shardkv/old-shards-kept", "shardkv", "challenges/delete", 1, onlyFacts, []string{
+			`group 10\d still holds its data in Old\[`,
+			`▶ .*?in Arrive`,
+		}},
+		{"bugs-kv/table-not-in-snapshot", "kv", "snapshots/done_before", 1, "applied-twice", []string{
+			`a second time`,
+			`from a snapshot`,
+			`len\(clients\)=0`,
+			`in restore`,
+			`in snapshot`,
+		}},
 		// In the next two cases, the servers' variables are right.
 		{"clerk-changes-the-error", "kvsrv", "basic/answers", 1, "", []string{`ErrVersion`, `Err:"ErrNoKey"`}},
 		{"submit-registers-late", "shardkv", "shards/group_crashes", 2, "", []string{
-			`Submit never wakes up`, `rsm\.go:\d+`, `History of shard`,
+			`Submit never gets the result`, `rsm\.go:\d+`, `History of shard`,
 		}},
 	} {
 		t.Run(c.program, func(t *testing.T) {
@@ -98,7 +140,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 
 func checkMarkedHistory(t *testing.T, result *grader.TestResult, rule string) {
 	f := result.Failure
-	if f.Cause == nil || f.Cause.Rule != rule {
+	if (rule == onlyFacts) != (f.Cause == nil) || (f.Cause != nil && f.Cause.Rule != rule) {
 		t.Errorf("got the cause %+v, want the rule %s", f.Cause, rule)
 	}
 

@@ -8,13 +8,18 @@
   interface Props {
     lang: Lang;
     history: NonNullable<Failure['keyHistory']>;
+    /** Whether the marked row needs its sentence, because the failure doesn't begin with it. */
+    explainsMark: boolean;
     /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;
     /** Renders a source position, given its file and line number. */
     sourceLink: Snippet<[string, number]>;
   }
-  let { lang, history, onmoment, sourceLink }: Props = $props();
+  let { lang, history, explainsMark, onmoment, sourceLink }: Props = $props();
   const texts = $derived(reportMessages(lang));
+  let showsAll = $state(false);
+  const hasMore = $derived(history.rows.some((row) => row.minor));
+  const isWhole = $derived(showsAll || !hasMore);
 </script>
 
 <section class="key-history" aria-label={history.title[lang]}>
@@ -22,10 +27,10 @@
   <ol>
     {#each history.rows as row (row)}
       {@const time = `${(row.time / 1e9).toFixed(3)} s`}
-      {#if row.omitted}
+      {#if row.omitted && isWhole}
         <li class="quiet">{texts.omittedRows(row.omitted)}</li>
       {/if}
-      <li class="row" class:marked={row.mark}>
+      <li class="row" class:marked={row.mark} hidden={row.minor && !showsAll}>
         {#if onmoment}
           <button type="button" title={texts.showMoment} onclick={() => onmoment(row.time, row.server)}>
             {time}
@@ -34,22 +39,40 @@
           <code>{time}</code>
         {/if}
         <div>
-          <p><b>{row.who[lang]}</b> {row.what[lang]}</p>
-          {#if row.mark}
-            <p><strong>▶ {row.mark[lang]}</strong></p>
+          <p>
+            {#if row.mark}
+              <strong>▶</strong>
+            {/if} <b>{row.who[lang]}</b> {row.what[lang]}
+          </p>
+          {#if row.mark && explainsMark}
+            <p><strong>{row.mark[lang]}</strong></p>
           {/if}
           {#each row.details ?? [] as detail (detail)}
             <p>{detail[lang]}</p>
           {/each}
           {#each row.lines ?? [] as l (l)}
-            <p class="quiet">{@render sourceLink(l.file, l.line)} {l.function} <code>{l.text}</code></p>
+            <p class:quiet={!l.text}>
+              {@render sourceLink(l.file, l.line)}
+              {l.function}
+              {#if l.text}
+                <code>{l.text}</code>
+              {/if}
+              {#if l.values}
+                <code class="quiet">// {l.values[lang]}</code>
+              {/if}
+            </p>
           {/each}
         </div>
       </li>
     {/each}
   </ol>
+  {#if hasMore}
+    <button type="button" class="more" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}>
+      {texts.moreRows}
+    </button>
+  {/if}
   {#each history.notes ?? [] as note (note)}
-    <p class="quiet">{note[lang]}</p>
+    <p class="quiet" hidden={!isWhole}>{note[lang]}</p>
   {/each}
 </section>
 
@@ -73,7 +96,7 @@
     padding: 0.1rem 0.4rem;
     border-inline-start: 3px solid transparent;
   }
-  .row {
+  .row:not([hidden]) {
     display: grid;
     grid-template-columns: 9ch minmax(0, 1fr);
     gap: 0.6rem;
@@ -96,6 +119,10 @@
     white-space: nowrap;
     text-decoration: underline;
     cursor: pointer;
+  }
+  .more {
+    padding-block: 0.3rem;
+    font-family: inherit;
   }
   .quiet {
     color: var(--quiet);

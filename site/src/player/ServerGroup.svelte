@@ -2,21 +2,20 @@
   // Draws the background of one Raft group in the cluster view of a sharded run, with the group's name and shards.
   import type { ShardStep } from '../base/go.d.ts';
   import type { Box } from './geometry.ts';
-  import { groupName, groupNumber, groupText, shardsOf } from './groups.ts';
+  import { groupName, groupText, shardsOf } from './groups.ts';
   import type { PlayerMessages } from './messages.ts';
 
   interface Props {
     /** The player's texts in the user's language. */
     m: PlayerMessages;
     area: Box;
-    /** The group's index among all groups. The shard controller has index 0. */
-    index: number;
+    /** The group's ID. The controller has 0. */
+    number: number;
     /** The current placement of the shards, if known. */
     shardState: ShardStep | undefined;
   }
-  let { m, area, index, shardState }: Props = $props();
+  let { m, area, number, shardState }: Props = $props();
 
-  const number = $derived(groupNumber(index));
   /** The maximum width of a shard's box, in px. */
   const MAX_SHARD_WIDTH = 21;
   /** Returns the relative width of a shard's box. A two-digit number needs a wider box. */

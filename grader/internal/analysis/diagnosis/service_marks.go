@@ -45,8 +45,8 @@ var markRules = []*rule{
 		"Server %d goes back to an older configuration.",
 		"服务器 %d 退回到了更旧的配置。"), hintOldRequests),
 	markRule("older-config", keyhistory.OlderConfig, i18n.New(
-		"Client %d replaces the current configuration by an older one.",
-		"客户端 %d 用更旧的配置覆盖了当前配置。"), i18n.New(
+		"Controller %d replaces the current configuration by an older one.",
+		"控制器 %d 用更旧的配置覆盖了当前配置。"), i18n.New(
 		"A controller can be replaced while it works. Before it stores a configuration, it must check that the stored "+
 			"one is older, and use the version of that very read for its Put.",
 		"控制器在工作途中可能被取代。保存配置之前，它必须确认已保存的配置更旧，并在 Put 中使用这次读到的版本。")),
@@ -55,6 +55,7 @@ var markRules = []*rule{
 		"服务器 %d 绕过日志，自行修改了需要复制的状态。"), i18n.New(
 		"Pass each change to Raft, and make it only when Raft delivers the entry. Then all replicas make it.",
 		"每个修改都要先交给 Raft，等 Raft 交付条目时再执行。这样所有副本都会做同样的修改。")),
+	appliedTwice,
 }
 
 var hintOldRequests = i18n.New(

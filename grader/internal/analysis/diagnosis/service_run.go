@@ -6,7 +6,6 @@ package diagnosis
 
 import (
 	"bytes"
-	"go/ast"
 	"slices"
 	"strconv"
 
@@ -33,7 +32,7 @@ type ServiceSymptom struct {
 func ExplainsService(broken check.Property) bool {
 	return slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.MutualExclusion,
-		check.FencingToken, check.ClientProgress,
+		check.FencingToken, check.ClientProgress, check.CommitWithoutMajority,
 	}, broken)
 }
 
@@ -82,9 +81,6 @@ type serviceRun struct {
 	operations []*clientOp
 	// suspects lists the operations that are involved in the failure, the most recently returned first.
 	suspects []*clientOp
-	changes  []exectrace.Change // all writes to the service's maps, in chronological order
-	// firstSnapshot is the index in the execution trace at which a server first saves a snapshot, or -1.
-	firstSnapshot int
 }
 
 // A clientOp is one operation of a client, such as a call of Put or of a lock's Acquire.
@@ -113,10 +109,7 @@ var operationNames = map[string]string{
 }
 
 func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
-	r := &serviceRun{
-		replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s, changes: t.Changes(),
-		firstSnapshot: -1,
-	}
+	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s}
 	current := map[int]*clientOp{}     // the running operation, by node ID
 	requests := map[uint64]*clientOp{} // by the ID of the record that started the operation
 	tries := map[uint64]*try{}         // by the message ID of the request or the reply
@@ -128,11 +121,8 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 
 		o := current[rec.Node]
 		rpc := tries[rec.ID]
-		// In the record of a sent message, Term holds the message's kind. In the record of a save, More is the
-		// snapshot.
+		// In the record of a sent message, Term holds the message's kind.
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
-		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
-			r.firstSnapshot = at
 		case rec.Kind == sim.RecCrash:
 			r.servers[rec.Node].crashes = append(r.servers[rec.Node].crashes, at)
 			delete(current, rec.Node)
@@ -221,132 +211,15 @@ func (r *serviceRun) stuckOperation() *clientOp {
 	return r.operations[i]
 }
 
-// distinctAppends returns the Appends to a key, provided that each can be recognized in the stored value. It returns
-// nil if the appended texts are too short or not unique, or if another operation writes the key. A single Put before
-// all Appends is allowed.
-func (r *serviceRun) distinctAppends(key string) (list []*clientOp) {
-	var put *clientOp
-	for _, o := range r.operations {
-		switch {
-		case o.key != key || o.name == "Get":
-		case o.name == "Put" && put == nil && list == nil:
-			put = o
-		case o.name != "Append" || (put != nil && (put.end < 0 || put.end > o.begin)):
-			return nil
-		default:
-			list = append(list, o)
-		}
-	}
-
-	const minLength = 3 // the length of a text such as "<a>"
-	texts := map[string]bool{}
-	for _, o := range list {
-		if len(o.value) < minLength || texts[o.value] {
-			return nil
-		}
-		texts[o.value] = true
-	}
-	return list
-}
-
-// valueChanges returns the map writes that store values under the clients' keys. It returns nil if more than one map
-// holds such values, because one of the maps may be a cache.
-func (r *serviceRun) valueChanges() (list []exectrace.Change) {
-	keys := map[string]bool{}
-	for _, o := range r.operations {
-		keys[o.key] = !o.isLockOp()
-	}
-
-	for _, change := range r.changes {
-		if !keys[change.Key] || change.New.Text == "" {
-			continue
-		}
-		if list != nil && list[0].Field != change.Field {
-			return nil
-		}
-		list = append(list, change)
-	}
-	return list
-}
-
-// findMapWrite finds the statement that made a change to a map. It returns the statement's index in the execution
-// trace, or -1.
-func (r *serviceRun) findMapWrite(change exectrace.Change) int {
-	sets := func(s *statement) bool { return s.Assigns("."+change.Field) != nil }
-	if change.Boot {
-		return r.findOnServer(change.At, sets)
-	}
-
-	// The trace records a change one or two basic blocks after the statement that made it.
-	const maxDistance = 8
-	if w := r.Last(change.Server, change.At-maxDistance, change.At, sets); w >= 0 {
-		return w
-	}
-	return r.findOnServer(change.At, (*statement).Stores)
-}
-
-// findSnapshotDecode checks whether a change to a map comes from restoring a snapshot. It returns the index of the
-// Decode call in the execution trace, or -1. A write to a single key doesn't count, because a service may also use
-// Decode for its commands.
-func (r *serviceRun) findSnapshotDecode(change exectrace.Change) int {
-	w := r.findMapWrite(change)
-	if w < 0 || r.firstSnapshot < 0 || change.At < r.firstSnapshot {
-		return -1
-	}
-	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, hasIndexExpr) {
-		return -1
-	}
-	if s := r.Statement(w); s.Assigns("."+change.Field) == nil && s.Call("Decode") == nil {
-		return -1 // the statement changes a single value through a pointer
-	}
-
-	const maxDistance = 1000 // in trace events; more than a function needs to restore a few fields
-	decode := r.Last(change.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
-	if decode < 0 || r.Last(change.Server, decode+1, w, r.isApplyReceive) >= 0 {
-		return -1
-	}
-	return decode
-}
-
-func hasIndexExpr(e ast.Expr) (found bool) {
-	ast.Inspect(e, func(n ast.Node) bool {
-		_, ok := n.(*ast.IndexExpr)
-		found = found || ok
-		return !found
-	})
-	return found
-}
-
 // isApplyReceive reports whether s receives from a channel of ApplyMsg.
 func (r *serviceRun) isApplyReceive(s *statement) bool { return r.ReceivesFrom(s, "ApplyMsg") }
 
-// findIdleApplier checks whether a server's service was waiting on applyCh during the whole range [from, to] of the
-// execution trace. It returns the trace index of the blocked receive, or -1.
-func (r *serviceRun) findIdleApplier(server, from, to int) int {
+// isApplierIdle reports whether a server's service waits on applyCh during the whole range [from, to] of the trace.
+func (r *serviceRun) isApplierIdle(server, from, to int) bool {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
 	duringWait := func(at int) bool { return waits < at && at <= to }
-	if !waitsThroughout || slices.ContainsFunc(r.servers[server].crashes, duringWait) {
-		return -1
-	}
-	return waits
-}
-
-// findStart finds the last call of Start that the server made while it handled the RPC. It returns the call's index in
-// the execution trace, or -1.
-func (r *serviceRun) findStart(rpc *try) int {
-	return r.Last(rpc.Peer, rpc.arrived, rpc.answered, calling("Start"))
-}
-
-// wasAccepted reports whether Raft accepted a command while the server handled the RPC. It checks whether the server
-// saved its state after calling Start, because Start saves nothing if it refuses the command.
-func (r *serviceRun) wasAccepted(rpc *try) bool {
-	for at := r.findStart(rpc); 0 <= at && at < rpc.answered; at++ {
-		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == rpc.Peer {
-			return true
-		}
-	}
-	return false
+	return waitsThroughout && !slices.ContainsFunc(r.servers[server].crashes, duringWait)
 }
 
 // usesRaft reports whether the service calls Start anywhere.

@@ -18,8 +18,12 @@ type statement = exectrace.Statement
 var (
 	// stepName matches the names that MIT's lab gives to the steps of a move, since 2025.
 	stepName = regexp.MustCompile(`(?i)freeze|install|delete|remove`)
+	// success matches a formatted reply that grants its request.
+	success = regexp.MustCompile(`(?i):"?ok\b|(ok|success):true|\(len `)
 	// copyName matches the names of functions that read the state without deciding anything.
 	copyName = regexp.MustCompile(`(?i)snap|clone|copy|encode`)
+	// bookkeepingName matches the names with which a service looks after Raft.
+	bookkeepingName = regexp.MustCompile(`(?i)^\.(RaftStateSize|PersistBytes|maxraftstate|(Command|Snapshot)(Valid|Index)|GetState|killed|Encode)$`)
 )
 
 // maxCallerDistance is the number of statements within which the caller of a function is looked for.
@@ -36,11 +40,18 @@ func (r *run) statementsBefore(at, from, n int) []int {
 	return r.lastStatements(r.Marks[at].Goroutine, from, at-1, n)
 }
 
+// statementsAfter returns the next n statements of the goroutine that runs at a position, the earliest first.
+func (r *run) statementsAfter(at, n int) []int {
+	all := r.ran[r.Marks[at].Goroutine]
+	i, _ := slices.BinarySearch(all, at+1)
+	return all[i:min(i+n, len(all))]
+}
+
 func (r *run) lastStatements(goroutine int32, from, to, n int) (ran []int) {
 	all := r.ran[goroutine]
-	end, _ := slices.BinarySearch(all, int32(to+1))
-	for i := end - 1; i >= 0 && int(all[i]) >= from && len(ran) < n; i-- {
-		ran = append(ran, int(all[i]))
+	end, _ := slices.BinarySearch(all, to+1)
+	for i := end - 1; i >= 0 && all[i] >= from && len(ran) < n; i-- {
+		ran = append(ran, all[i])
 	}
 	return ran
 }
@@ -225,95 +236,234 @@ func (s *scope) findStep(at int, controller string) []int {
 
 // firstStatementOf returns a statement of the method that the test called for an operation, or nil.
 func (r *run) firstStatementOf(o *operation) *statement {
-	method, _, _ := strings.Cut(o.text, "(")
 	for at := o.begin; at < len(r.Marks) && (o.end < 0 || at < o.end); at++ {
-		if s := r.Statement(at); s != nil && r.nodeAt(at) == o.node && s.Function.Name.Name == method {
+		if s := r.Statement(at); s != nil && r.nodeAt(at) == o.node && s.Function.Name.Name == o.method() {
 			return s
 		}
 	}
 	return nil
 }
 
-// findDecision returns the conditions with which a server chose its reply to a request. They are in the last function
-// that looked at the variables of the key or the shard.
+// findCode returns the statements that explain a row: the conditions that led to it, and its writes.
+func (b *builder) findCode(r *row) []int {
+	c := r.call
+	switch {
+	case r.change != nil:
+		t, writes := r.change.turn, b.findWrites(r.change)
+		conditions := b.pickConditions(b.statementsBetween(t.goroutine, t.begin, slices.Max(append(writes, t.begin))))
+		return slices.Concat(conditions, writes, r.code, b.findOtherWrite(conditions, t.begin))
+	case r.tries != nil && b.isAnswered(c):
+		return slices.Concat(b.findDecision(c), r.code, b.findReaction(r))
+	case r.tries != nil && c.operation != nil:
+		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
+	case r.code != nil || r.operation == nil:
+		return r.code
+	case c != nil && b.isAnswered(c):
+		return b.findDecision(c)
+	}
+	return b.findClientDecisions(r.operation, r.operation.begin, r.at)
+}
+
+// findAnswerSource returns the last condition and the last write behind the failing operation's result, or nil.
+func (b *builder) findAnswerSource() *Mistake {
+	c := b.lastAnswer(b.failed)
+	if c == nil || b.failed.end < 0 || b.isSharded() {
+		return nil
+	}
+	code := b.findDecision(c)
+	code = validPositions(slices.Max(append(code, -1)))
+	if r := b.lastChangeIn(c.request.Peer, c.answered); r != nil {
+		code = append(code, b.findWrites(r.change)...)
+	}
+	if !b.failed.isWrite {
+		slices.Reverse(code)
+		// If the handler reads the data itself, nothing later can be the source of its answer.
+		read := b.find(b.statementsBefore(c.answered, c.arrived, len(b.Marks)), func(s *statement) bool {
+			return s.Uses(b.fields...) && slices.ContainsFunc(s.Names, keyName.MatchString) && b.usesScope(s)
+		})
+		if read >= 0 {
+			code = slices.DeleteFunc(code, func(at int) bool { return at >= read })
+			return &Mistake{Kind: Unknown, Node: c.request.Peer, At: read, Code: append([]int{read}, code...)}
+		}
+	}
+	return &Mistake{Kind: Unknown, Node: c.request.Peer, At: c.answered, Code: code}
+}
+
+// findReaction returns the conditions with which a stuck sender handles a reply: a controller's loop, or the entry that
+// a group applies without effect.
+func (b *builder) findReaction(r *row) []int {
+	if !b.isStuck(r.tries) {
+		return nil
+	}
+	previous := r.tries[len(r.tries)-2]
+	if o := r.call.operation; o != nil {
+		return b.findClientDecisions(o, previous.answered, r.call.sent)
+	}
+	if !b.storesKeys(r.node) || !success.MatchString(b.formatMessage(previous.reply)) {
+		return nil
+	}
+	for _, t := range b.entries[previous.request.Node] {
+		if t.hasCommand && t.end > previous.answered {
+			return b.pickConditions(b.statementsBetween(t.goroutine, t.begin, t.end))
+		}
+	}
+	return nil
+}
+
+// findPolling returns the last conditions of the goroutine with which a group asks for the next configuration.
+func (s *scope) findPolling(server int) []int {
+	for _, peer := range s.serversOf(s.groupOf(server)) {
+		if s.leads[peer] {
+			server = peer
+		}
+	}
+	asks := s.FunctionsReaching(func(st *statement) bool { return st.Call("Query") != nil })
+	last := s.Last(server, 0, len(s.Marks), func(st *statement) bool { return asks[st.Function.Name.Name] })
+	if last < 0 {
+		return nil
+	}
+	return s.pickConditions(s.statementsBefore(last, 0, maxCallerDistance))
+}
+
+// findDecision returns the conditions with which a server chose its reply to a request, in the handler and the applier.
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
 	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
-	if t := s.findOnlyEntry(c); t != nil && s.find(ran, proposes) >= 0 {
-		ran = append(ran, s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered))...)
+	if t := s.findEntry(c); t != nil && s.find(ran, proposes) >= 0 {
+		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
+		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
 	}
+	conditions := s.pickConditions(ran)
+	if s.isMove(c) {
+		return append(conditions, s.findOtherWrite(conditions, c.arrived)...)
+	}
+	return conditions
+}
 
-	at := s.find(ran, func(st *statement) bool {
-		return st.Uses(s.fields...) && !copyName.MatchString(st.Function.Name.Name) && st.Call("Encode") == nil
-	})
-	if at < 0 {
-		at = s.find(ran, func(st *statement) bool { return st.Function.Name.Name == methodOf(c) })
-	}
-	if at < 0 {
-		return nil
-	}
-	// If that function is a predicate, the condition that uses it says more.
-	function, predicate := s.Statement(at).Function, at
-	if caller := s.findCaller(at); caller >= c.arrived && s.Statement(caller).Tests {
-		function = s.Statement(caller).Function
-	}
+// decides reports whether s is a condition, other than that of a loop.
+func decides(s *statement) bool {
+	return (s.Tests || is[*ast.SwitchStmt](s)) && !is[*ast.ForStmt](s)
+}
 
-	const maxConditions = 3
-	return s.pick(ran, maxConditions, func(st *statement) bool {
-		n, returns := st.Node.(*ast.ReturnStmt)
-		telling := (st.Tests && !is[*ast.ForStmt](st)) || st.Uses(s.fields...) || (returns && n.Results != nil)
-		return st == s.Statement(predicate) || (st.Function == function && telling)
+func (s *scope) usesScope(st *statement) bool {
+	return slices.ContainsFunc(s.operandsOf(st), func(o operand) bool {
+		return o.ofReceiver && slices.Contains(s.fields, o.fields[0])
 	})
 }
 
-// findOnlyEntry returns the turn in which a server applied a request's entry. If the server applied several entries
-// while it handled the request, it is unknown which one that is, and the result is nil.
-func (r *run) findOnlyEntry(c *call) (only *turn) {
-	for _, t := range r.entries[c.request.Peer] {
-		if !t.hasCommand || t.end < c.arrived || t.begin > c.answered {
-			continue
-		}
-		// Looking at the command and calling DoOp are two turns, of which the second does the work.
-		if only != nil && r.Statement(t.begin).Call("DoOp") == nil {
-			return nil
-		}
-		only = t
+// pickConditions returns the last conditions among `ran` that read the server's state. If none is about the key or
+// the shard, it adds their last uses. It leaves out the bookkeeping for Raft and for waiting handlers.
+func (s *scope) pickConditions(ran []int) []int {
+	const maxConditions, enough = 3, 2
+	rsm := s.Statement(s.find(ran, func(st *statement) bool { return st.Call("DoOp") != nil || st.Function.Name.Name == "Submit" }))
+	ran = slices.DeleteFunc(ran, func(at int) bool {
+		st := s.Statement(at)
+		return copyName.MatchString(st.Function.Name.Name) || (rsm != nil && s.fileOf(st) == s.fileOf(rsm)) ||
+			slices.ContainsFunc(st.Names, bookkeepingName.MatchString) || st.Function.Name.Name == "killed"
+	})
+	if last := s.find(ran, s.usesScope); last >= 0 {
+		ran = slices.DeleteFunc(ran, func(at int) bool { return at > last && s.Statement(at).Function != s.Statement(last).Function })
 	}
-	return only
+
+	picked := s.pick(ran, maxConditions, func(st *statement) bool {
+		return decides(st) && slices.ContainsFunc(s.operandsOf(st), func(o operand) bool { return o.ofReceiver })
+	})
+	if s.find(picked, s.usesScope) < 0 {
+		picked = append(picked, s.pick(ran, enough, s.usesScope)...)
+	}
+	if picked == nil {
+		return s.pick(ran, enough, decides)
+	}
+	slices.Sort(picked)
+	return picked
 }
 
-// findClientDecisions returns the last conditions that a clerk or controller evaluated during an operation.
-func (s *scope) findClientDecisions(o *operation) []int {
+// findOtherWrite returns the last write, before `until`, to a field that a condition reads but that no row shows, because
+// it is filed under neither the key nor the shard. An example is a table of duplicates.
+func (s *scope) findOtherWrite(conditions []int, until int) []int {
+	for _, at := range slices.Backward(conditions) {
+		for _, o := range s.operandsOf(s.Statement(at)) {
+			field := o.fields[len(o.fields)-1]
+			if !o.ofReceiver || slices.Contains(s.fields, o.fields[0]) || s.Statement(at).Call(field) != nil {
+				continue
+			}
+			sets := func(st *statement) bool { return st.Assigns("."+o.fields[0]) != nil }
+			if write := s.Last(s.nodeAt(at), s.lifeAt(s.nodeAt(at), at).begin, until, sets); write >= 0 && !s.usesScope(s.Statement(write)) {
+				return []int{write}
+			}
+		}
+	}
+	return nil
+}
+
+// findEntry returns the turn in which a server applied a request's entry, or nil if that is unknown.
+func (r *run) findEntry(c *call) *turn {
+	server := c.request.Peer
+	if turns := r.commandsIn(server, c.arrived, c.answered); len(turns) == 1 {
+		return turns[0]
+	}
+
+	// If a server applies n entries while it is busy with n requests, the log has them in the order of their arrival.
+	calls := slices.DeleteFunc(slices.Clone(r.calls), func(other *call) bool {
+		return other.request.Peer != server || other.reply == nil || other.reply.T == r.Time(other.arrived)
+	})
+	slices.SortFunc(calls, func(a, b *call) int { return a.arrived - b.arrived })
+	var busy []*call
+	end := -1
+	for _, other := range calls {
+		if other.arrived > end && end >= c.answered {
+			break
+		} else if other.arrived > end {
+			busy = nil
+		}
+		busy, end = append(busy, other), max(end, other.answered)
+	}
+	if i := slices.Index(busy, c); i >= 0 {
+		if turns := r.commandsIn(server, busy[0].arrived, end); len(turns) == len(busy) {
+			return turns[i]
+		}
+	}
+	return nil
+}
+
+// commandsIn returns one turn for each command that a server applies in [from, to].
+func (r *run) commandsIn(server, from, to int) []*turn {
+	turns := slices.DeleteFunc(slices.Clone(r.entries[server]), func(t *turn) bool {
+		return !t.hasCommand || t.end < from || t.begin > to
+	})
+	// Looking at the command and calling DoOp are two turns, of which the second does the work.
+	lacksDoOp := func(t *turn) bool { return r.Statement(t.begin).Call("DoOp") == nil }
+	if withDoOp := slices.DeleteFunc(slices.Clone(turns), lacksDoOp); len(withDoOp) > 0 {
+		return withDoOp
+	}
+	return turns
+}
+
+// findClientDecisions returns the last conditions that a clerk or controller evaluated in [from, to]. It takes a few
+// from the operation's own file, and a few from the clerk for a group, which has the loop over the servers since 2025.
+func (s *scope) findClientDecisions(o *operation, from, to int) (lines []int) {
 	first := s.firstStatementOf(o)
 	if first == nil {
 		return nil
 	}
-	end := o.end
-	if end < 0 {
-		end = len(s.Marks) - 1
-	}
 
-	// Since 2025, a clerk for each group has the loop over the servers.
 	files := []string{s.fileOf(first)}
 	for _, c := range slices.Backward(o.calls) {
-		if ran := s.statementsBefore(c.sent, 0, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 {
-			files = append(files, s.fileOf(s.Statement(ran[0])))
+		if ran := s.statementsBefore(c.sent, 0, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 && from <= c.sent && c.sent < to {
+			files = slices.Compact(append(files, s.fileOf(s.Statement(ran[0]))))
 			break
 		}
 	}
 
-	const maxLines = 5
-	var lines []int
-	files = slices.Compact(files)
+	const maxLines = 4
 	for _, file := range files {
-		decides := func(st *statement) bool {
-			branches := st.Tests || is[*ast.ForStmt](st) || is[*ast.ReturnStmt](st)
-			return branches && s.fileOf(st) == file && st.Function.Name.Name != "Query"
+		branches := func(st *statement) bool {
+			return st.Tests && !is[*ast.ReturnStmt](st) && s.fileOf(st) == file && st.Function.Name.Name != "Query"
 		}
-		if last := s.Last(o.node, o.begin, end, decides); last >= 0 {
-			ran := s.statementsBetween(s.Marks[last].Goroutine, o.begin, last)
-			lines = append(lines, s.pick(ran, maxLines/len(files), decides)...)
+		if last := s.Last(o.node, from, to, branches); last >= 0 {
+			ran := s.statementsBetween(s.Marks[last].Goroutine, from, last)
+			lines = append(lines, s.pick(ran, maxLines/len(files), branches)...)
 		}
 	}
 	return lines

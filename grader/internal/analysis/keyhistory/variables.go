@@ -22,15 +22,16 @@ import (
 // A scope is the part of a run that concerns one key and its shard.
 type scope struct {
 	*run
-	key    string
-	hasKey bool
-	shard  int // -1 if there is none
+	key      string
+	hasKey   bool
+	shard    int       // -1 if there is none
+	leftover *leftover // the reason for choosing the key, if the servers save too much
 
 	shardIndexes map[string]bool // the patterns (see patternOf) whose last index is a shard's number
 	unread       map[string]bool // the paths of the maps and lists that are ever too large to be read
 	config       string          // the path of the current configuration, or ""
 	variables    map[string]*variable
-	fields       []string     // the names of the fields in the paths of the variables, except for the configuration
+	fields       []string     // the names of the fields in the paths of the variables, except within the configuration
 	versions     [][]*version // by server
 	constants    activity.Constants
 }
@@ -64,6 +65,11 @@ type version struct {
 func newScope(r *run) *scope {
 	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
 	s.key, s.hasKey = r.failedKey()
+	if r.failure.TooLarge {
+		if s.leftover = r.findLeftover(); s.leftover != nil {
+			s.key, s.hasKey = s.leftover.key, true
+		}
+	}
 	switch {
 	case r.isSharded() && r.layout == nil:
 		return nil
@@ -81,6 +87,9 @@ func newScope(r *run) *scope {
 		s.findConfig()
 	}
 	s.followVariables()
+	if s.fields == nil { // the key is never stored
+		s.fields = slices.Sorted(maps.Keys(s.fieldsIndexedBy(keyName)))
+	}
 	return s
 }
 
@@ -144,7 +153,7 @@ func (s *scope) findShardIndexes() {
 	for _, o := range s.operations {
 		keys[o.key] = keys[o.key] || o.hasKey
 	}
-	named := s.fieldsIndexedByShard()
+	named := s.fieldsIndexedBy(shardName)
 
 	proven, likely := map[string]bool{}, map[string]bool{}
 	visit := func(p exectrace.Path, _, v *exectrace.Value) bool {
@@ -190,8 +199,10 @@ func (s *scope) isArray(p exectrace.Path, indexedByShard map[string]bool) bool {
 
 var shardName = regexp.MustCompile(`(?i)^\.?(shard(id|num|no|idx|index)?|sid|shid)$`)
 
-// fieldsIndexedByShard returns the names of the fields that appear in code such as kv.arrived[args.Shard].
-func (s *scope) fieldsIndexedByShard() map[string]bool {
+var keyName = regexp.MustCompile(`(?i)^\.?key$`)
+
+// fieldsIndexedBy returns the names of the fields that appear in code such as kv.arrived[args.Shard].
+func (s *scope) fieldsIndexedBy(name *regexp.Regexp) map[string]bool {
 	fields := map[string]bool{}
 	for _, st := range s.Statements {
 		st.Inspect(func(n ast.Node) {
@@ -201,7 +212,7 @@ func (s *scope) fieldsIndexedByShard() map[string]bool {
 			} else if c, ok := n.(*ast.CallExpr); ok && exectrace.Callee(c) == "delete" && len(c.Args) == 2 {
 				container, index = c.Args[0], c.Args[1]
 			}
-			if field, ok := container.(*ast.SelectorExpr); ok && shardName.MatchString(exectrace.Name(index)) {
+			if field, ok := container.(*ast.SelectorExpr); ok && name.MatchString(exectrace.Name(index)) {
 				fields[field.Sel.Name] = true
 			}
 		})
@@ -369,7 +380,7 @@ func (s *scope) variableAt(p exectrace.Path, ofKey, ofConfig bool) *variable {
 
 	s.variables[name] = &variable{name: name, path: slices.Clone(p), ofKey: ofKey, ofConfig: ofConfig}
 	for _, field := range fieldsOf(p) {
-		if !ofConfig && !slices.Contains(s.fields, field) {
+		if (!ofConfig || field != p.LastField()) && !slices.Contains(s.fields, field) {
 			s.fields = append(s.fields, field)
 		}
 	}

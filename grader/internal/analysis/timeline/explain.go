@@ -35,9 +35,6 @@ type Explanation struct {
 	First i18n.Text
 	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
-	// StackMisleads is set if the violation's stack trace shows code that only did what other code asked of it. Package
-	// diagnosis sets it.
-	StackMisleads bool
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 	// Stuck identifies the nodes that make no progress. It is set only for a liveness violation.
@@ -194,14 +191,6 @@ func (x *explainer) messageText(e *event) string {
 	return ""
 }
 
-// sendPosition returns the index of the event that sent a message, or -1.
-func (x *explainer) sendPosition(id uint64) int {
-	if at, ok := x.sends[id]; ok && at >= x.dropped && at-x.dropped < len(x.events) {
-		return at - x.dropped
-	}
-	return -1
-}
-
 // lastOf returns the index of the violating server's last event of one of the given kinds, or -1.
 func (x *explainer) lastOf(kinds ...sim.RecordKind) int {
 	return findLast(x.events, func(e *event) bool { return e.node == x.violation.Server && slices.Contains(kinds, e.kind) })
@@ -235,22 +224,18 @@ func (x *explainer) collectEvidence() {
 	}
 }
 
-// addCrashes adds a server's crashes and restarts in x.events[from:to] to the explanation. It reports whether there
-// were any crashes.
-func (x *explainer) addCrashes(server, from, to int) bool {
-	found := false
+// addCrashes adds a server's crashes and restarts in x.events[from:to] to the explanation.
+func (x *explainer) addCrashes(server, from, to int) {
 	for i := from; i < to; i++ {
 		e := &x.events[i]
 		switch {
 		case e.node != server:
 		case e.kind == sim.RecCrash:
-			found = true
 			x.addRow(i, "%v crashes", "%v 崩溃", x.node(server))
 		case e.kind == sim.RecBoot && e.incarnation > 1:
 			x.addRow(i, "%v restarts", "%v 重启", x.node(server))
 		}
 	}
-	return found
 }
 
 // addSend adds a row for the message that x.events[i] sent.

@@ -6,6 +6,8 @@ package timeline
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -157,4 +159,37 @@ func (tl *Timeline) LastDisturbance(operationID uint64) sim.Time {
 		return 0
 	}
 	return tl.events[last].t
+}
+
+// An operation counts as stalled if nothing has hindered it for minStall, or if leaders have sent it minFlood results.
+// A correct clerk needs about one result for each change of leader.
+const (
+	minStall = 5 * sim.Second
+	minFlood = 30
+)
+
+// StallBehind returns the stall during which a service used up its work budget, or nil. The retries of waiting clerks
+// make Raft do most of that work, so the stall explains the failure better than the code that ran last.
+func (tl *Timeline) StallBehind(v *check.Violation, m *Messages) *check.Violation {
+	if v.Property != check.Work {
+		return nil
+	}
+	for _, o := range tl.Summarize(v, m).Operations {
+		call := &tl.events[o.positions.invoked]
+		if !tl.isPending(o.positions) || call.mayBlock() {
+			continue
+		}
+		// In a sharded service, a correct clerk gets a result for each request that reads the configuration.
+		results := slices.DeleteFunc(o.Tries, func(t *Try) bool {
+			return !t.AtLeader || !t.Heard || !hasResult(m.decode(t.reply)) || (tl.GroupSize > 0 && t.Group == 0)
+		})
+		if v.Time-tl.LastDisturbance(o.ID) >= minStall || (o.Key != "" && len(results) >= minFlood) {
+			return &check.Violation{
+				Property: check.ClientProgress, Time: v.Time, Server: -1, Peer: -1, OperationID: o.ID,
+				Message: i18n.Sprintf("By then, %s had been waiting for %s.", "此时 %s 已经等待了 %s。",
+					shorten(string(call.data), maxDetail), formatMillis(v.Time-o.Begin)),
+			}
+		}
+	}
+	return nil
 }

@@ -1,0 +1,53 @@
+package timeline
+
+// This file explains the failure of a lock by its clients' operations.
+
+import (
+	"bytes"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// maxLockOperations is the number of operations whose RPCs fit into an explanation.
+const maxLockOperations = 3
+
+// explainLock shows two calls of Acquire that contradict each other, and the last calls of that lock's Release between
+// them. The last two RPCs of an operation usually read and write the lock's key.
+func (x *explainer) explainLock(first, second operation) {
+	lock := bytes.TrimPrefix(x.events[first.invoked].data, []byte("Acquire"))
+	shown := []operation{first}
+	for _, o := range x.operations() {
+		call := &x.events[o.invoked]
+		if call.name != "release" || !bytes.HasSuffix(call.data, lock) || o.invoked > second.returned {
+			continue
+		}
+		if max(o.invoked, o.returned) > first.returned || x.isPending(o) {
+			shown = append(shown, o)
+		}
+	}
+	shown = append(shown, second)
+
+	x.addInvoke(first)
+	for _, o := range shown[max(0, len(shown)-maxLockOperations):] {
+		x.addInvoke(o)
+		tries := prefer(x.triesOf(o), func(c exchange) bool { return c.arrived >= 0 })
+		if n := len(tries); n > 1 && o == second {
+			x.addOutcome(tries[n-2])
+			x.addExchange(tries[n-1])
+		} else if n > 0 {
+			x.addSend(tries[n-1].sent)
+		}
+	}
+
+	holder, rival := &x.events[first.returned], &x.events[second.returned]
+	x.addRow(first.returned, "%v gets the lock", "%v 得到锁", x.node(holder.node))
+	x.addRow(second.returned, "%v gets the lock, %s after %v", "%v 得到锁，比%[3]v 晚 %[2]s",
+		x.node(rival.node), formatMillis(rival.t-holder.t), x.node(holder.node))
+
+	// Only a lock with leases returns a token, and only such a lock needs a clock.
+	if string(holder.data) != "()" && holder.node != rival.node {
+		ahead := x.nodes[rival.node].clockOffset - x.nodes[holder.node].clockOffset
+		x.addSummary(rival.node, "the clock of %v differs from that of %v by %+d ms", "%v 的时钟与%v 的相差 %+d ms",
+			x.node(rival.node), x.node(holder.node), int(ahead/sim.Millisecond))
+	}
+}
