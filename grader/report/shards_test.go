@@ -224,6 +224,13 @@ func TestShardsMovedByClient(t *testing.T) {
 	r.want("2 2 1 1 1")
 }
 
+func TestShardsOfAStoredRunKeepItsNumbers(t *testing.T) {
+	r := newShardRun(t)
+	r.add(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: 9, Name: "ask", Data: []byte("InitConfig(100)")})
+	r.call(9, 0, ask{}, `{"Num":1,"Shards":[1,1],"Groups":{"1":["server-1-0"]}}`)
+	r.want("1 100 100")
+}
+
 func TestShardsOnlyWhereThereAreSome(t *testing.T) {
 	r := newShardRun(t)
 	r.start()

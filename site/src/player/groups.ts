@@ -11,7 +11,7 @@ const FIRST_SHARD_GROUP = 100;
 
 /** Converts a group's index (0, 1, 2, ...) to the ID that the student's code sees in a run with these placements. */
 export function groupNumber(index: number, steps: readonly ShardStep[] = []): number {
-  const countsFromOne = steps[0]?.groups.some((id) => id > 0 && id < FIRST_SHARD_GROUP);
+  const countsFromOne = steps.some((step) => step.groups.some((id) => id > 0 && id < FIRST_SHARD_GROUP));
   return index === 0 || countsFromOne ? index : FIRST_SHARD_GROUP - 1 + index;
 }
 

@@ -156,5 +156,7 @@ test('a run without groups has no areas', () => {
 test("groups have the IDs that the student's code sees", () => {
   assert.equal(groupNumber(2, [shardState]), 101);
   assert.equal(groupNumber(2, [{ ...shardState, groups: [1, 1, 1, 1] }]), 2);
+  const unassigned = { ...shardState, groups: [0, 0, 0, 0] };
+  assert.equal(groupNumber(2, [unassigned, { ...shardState, groups: [1, 1, 1, 1] }]), 2);
   assert.equal(groupNumber(0, [shardState]), 0);
 });

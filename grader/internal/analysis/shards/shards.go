@@ -58,6 +58,9 @@ type Config struct {
 type shardTracker struct {
 	servers, groupSize int
 	types              *payload.Types
+	// oldNumbers is set if the test counts groups from firstGroup even since 2025, as the labs of earlier releases do.
+	// The steps then do the same, so that they match the run's calls and its failure.
+	oldNumbers bool
 
 	contents      map[string]*Content      // cache of decoded messages, by their bytes
 	sent          map[uint64]*shardMessage // messages between groups, by ID
@@ -143,6 +146,8 @@ func (s *shardTracker) watch(at int, r *sim.Record) {
 			s.handleReceive(at, r, m)
 		}
 	case sim.RecInvoke:
+		s.oldNumbers = s.oldNumbers || bytes.HasPrefix(r.Data, []byte("InitConfig(10"))
+
 		// The key is the first argument of an operation such as Get("k"). Operations named "ask" are custom operations
 		// of the lab, and have no key.
 		delete(s.requests, r.Peer)
@@ -348,14 +353,17 @@ func (s *shardTracker) emitIfChanged(at int) {
 	}
 	s.dirty = false
 
+	shown := *s.newest
+	shown.Since2025 = shown.Since2025 && !s.oldNumbers
+
 	serving := make([][]int, len(s.serving))
 	owners := slices.Clone(s.newest.Groups)
 	for shard, groups := range s.serving {
-		owners[shard] = s.newest.OwnerOf(shard)
+		owners[shard] = shown.OwnerOf(shard)
 		serving[shard] = []int{} // JSON needs [] instead of null
 		for _, g := range groups {
 			if s.hasLeader(g) {
-				serving[shard] = append(serving[shard], s.newest.GroupID(g-firstGroup+1))
+				serving[shard] = append(serving[shard], shown.GroupID(g-firstGroup+1))
 			}
 		}
 	}
