@@ -185,8 +185,7 @@ func (p *Program) needsServiceTrace(t *TestResult) bool {
 		return false
 	}
 	broken := f.explainedProperty()
-	return diagnosis.ExplainsService(broken) || broken == check.LogSize ||
-		(broken == check.ShardAssignment && test.Groups() > 1)
+	return diagnosis.ExplainsService(broken) || broken == check.LogSize || broken == check.ShardAssignment
 }
 
 // noteWrongStep advises the student to check Raft first, if f is the failure of a service and the underlying Raft

@@ -67,7 +67,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if !slices.ContainsFunc(result.failingRun().WrongSteps, isEarlier) {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			TooLarge: symptom.Property == check.LogSize, Decode: t.program.messages().Values,
+			Property: symptom.Property, Decode: t.program.messages().Values,
 		})
 	}
 

@@ -191,7 +191,7 @@ func (r *stateReader) readInterface(g *goType, at uint64, old *Value, depth int)
 func (r *stateReader) readList(t, at, n uint64, old *Value, depth int) *Value {
 	elem := r.typeAt(t)
 	if n > maxParts && elem.kind != reflect.String {
-		return scalar(old, Unread, 0)
+		return scalar(old, Unread, maxParts+1)
 	}
 
 	b := builder{old: old}
@@ -211,7 +211,7 @@ func (r *stateReader) readMap(g *goType, at uint64, old *Value, depth int) *Valu
 		return b.finish(Map)
 	}
 	if n > maxParts && r.typeAt(g.key).kind != reflect.String {
-		return scalar(old, Unread, 0)
+		return scalar(old, Unread, maxParts+1)
 	}
 
 	directory := r.word(at + mapGroup)

@@ -12,7 +12,7 @@ import (
 // becomes a nil *Value. A Value is never modified, and successive states share the parts that did not change.
 type Value struct {
 	Kind   ValueKind
-	Number int64  // for a Number or Bool
+	Number int64  // for a Number or Bool; see also MinEntries
 	Text   string // for a Text
 	Parts  []Part // for a Struct, List or Map; a map's entries are in no particular order
 }
@@ -85,6 +85,17 @@ func (p Path) LastField() string {
 
 // IsScalar reports whether v is a Number, a Bool or a Text. v may be nil.
 func (v *Value) IsScalar() bool { return v != nil && v.Kind <= Text }
+
+// MinEntries returns the length of a map or list, or a lower bound if it is Unread. It returns 0 for other values.
+func (v *Value) MinEntries() int {
+	switch {
+	case v == nil || v.Kind == Struct:
+		return 0
+	case v.Kind == Unread:
+		return int(v.Number)
+	}
+	return len(v.Parts)
+}
 
 // String returns a scalar in Go's syntax, but without quotation marks.
 func (v *Value) String() string {

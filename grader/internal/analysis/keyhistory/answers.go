@@ -16,10 +16,11 @@ func (r *row) moves(value string) bool {
 
 // findUnstoredWrite finds a write of the failure that succeeded, but left no trace where other writes did.
 func (b *builder) findUnstoredWrite() *finding {
+	versions := slices.Concat(b.versions...) // a row may stand for a batch of writes, and shows only the last one
 	r := b.lastRow(func(r *row) bool {
 		o := r.operation
 		succeeded := o != nil && o.isWrite && o.end >= 0 && o.method() != "TestAndSet" && !strings.Contains(o.result, "Err")
-		return succeeded && !slices.ContainsFunc(b.changes, func(c *row) bool { return c.change.last().state.holds(o.value) })
+		return succeeded && !slices.ContainsFunc(versions, func(v *version) bool { return v.state.holds(o.value) })
 	})
 	if r == nil || b.writes() == nil {
 		return nil
@@ -33,15 +34,22 @@ func (b *builder) findMissingValue() *finding {
 	answer := b.lastRow(func(r *row) bool { return r.operation == b.failed })
 	writes := b.writes()
 	write := b.lastRow(func(r *row) bool { return r.at < answer.at && slices.Contains(writes, r) })
-	isLater := func(o *operation) bool { // it may have written a value that the key has had before
-		return o.isWrite && o.key == b.key && o != b.failed && o.begin > write.at && o.begin < answer.at &&
-			!strings.Contains(o.result, "Err")
-	}
-	if answer.call == nil || write == nil || write.at > b.failed.begin || slices.ContainsFunc(b.operations, isLater) {
+	if answer.call == nil || write == nil || write.at > b.failed.begin {
 		return nil
 	}
 	server, value := answer.call.request.Peer, write.change.stored()
-	if b.stateAt(server, answer.call.answered).holds(value) || carries(answer.call.reply, value) {
+	now := b.stateAt(server, answer.call.answered)
+	if now.holds(value) || b.stateAt(server, answer.call.arrived).holds(value) || carries(answer.call.reply, value) {
+		return nil
+	}
+
+	// `writes` lacks a write that gives the key a value that it has had before.
+	mayReplace := func(o *operation) bool {
+		inTime := o.isWrite && o.key == b.key && o.begin < answer.at && (o.end < 0 || o.end > write.at)
+		succeedsLater := o != b.failed && o.begin > write.at && !strings.Contains(o.result, "Err")
+		return inTime && (succeedsLater || o.value == "" || slices.Contains(now.texts(), o.value))
+	}
+	if slices.ContainsFunc(b.operations, mayReplace) {
 		return nil
 	}
 
@@ -78,7 +86,10 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 	gain := b.lastRow(func(r *row) bool {
 		return r.at < end.at && r.change != nil && b.groupNumber(r.change.group) == to && !r.change.onlyConfig()
 	})
-	if from == to || (gain != nil && gain.change.last().state.holds(value)) {
+	arrives := func(r *row) bool {
+		return (r == gain || r.at > holder.at) && b.groupNumber(r.change.group) == to && r.change.last().state.holds(value)
+	}
+	if from == to || slices.ContainsFunc(b.changes, arrives) {
 		return nil
 	}
 
@@ -90,6 +101,9 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 		return nil
 	}
 	ask := lastRequest(from, gain.at)
+	if slices.ContainsFunc(b.published(), func(s *storedConfig) bool { return s.row.at > ask.at && s.owner == from }) {
+		return nil // the request may belong to an earlier move in the opposite direction
+	}
 	f := &finding{row: ask, related: []*row{holder, gain}, reason: i18n.Sprintf(
 		"Group %d has %s when it answers %s, but group %d goes on without this value.",
 		"组 %[1]d 回复 %[3]s 时有 %[2]s，但组 %[4]d 没有得到这个值就继续运行了。", from, quote(value), methodOf(ask.call), to)}

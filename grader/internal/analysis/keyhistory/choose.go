@@ -18,6 +18,8 @@ const (
 	detailedRows = 40
 )
 
+var contradictionHeading = i18n.New("The contradiction", "矛盾之处")
+
 // finish returns the history with a mark for f, which may be nil.
 func (b *builder) finish(f *finding) *History {
 	if f == nil {
@@ -57,7 +59,7 @@ func (b *builder) finish(f *finding) *History {
 	if at := seconds(b.Time(f.row.at)); f.kind != Unknown {
 		h.Heading = i18n.Sprintf("First wrong step, at %s", "第一个错误步骤（%s）", at)
 	} else if !f.reason.IsZero() {
-		h.Heading = i18n.New("The contradiction", "矛盾之处")
+		h.Heading = contradictionHeading
 	}
 	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",

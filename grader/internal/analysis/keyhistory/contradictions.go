@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -25,7 +26,8 @@ func (b *builder) findContradiction() *finding {
 		checks = append(checks, b.findUnfinishedChange)
 	}
 	for _, check := range checks {
-		if f := check(); f != nil {
+		// The trace goes on after the failing operation, and may end in the middle of a later move.
+		if f := check(); f != nil && (b.failed.end < 0 || f.row.at <= b.failed.end) {
 			return f
 		}
 	}
@@ -65,10 +67,15 @@ func (b *builder) findRivalMove() *finding {
 			continue
 		}
 
-		// A request to the previous owner proves nothing, because a loser may help with the winner's change.
+		// A loser may help with the winner's change, or try again under another number. So a request proves nothing if it
+		// goes to the previous owner, or lacks the contested number.
 		act := b.lastRow(func(r *row) bool {
-			publishes := slices.ContainsFunc(published, func(p *storedConfig) bool { return p.row == r && p.owner == s.owner })
-			return (publishes || (b.goesTo(r, s.owner) && s.owner != previous.owner)) && r.call.operation == o
+			publishes := slices.ContainsFunc(published, func(p *storedConfig) bool {
+				return p.row == r && p.owner == s.owner && p.config.Num == s.config.Num
+			})
+			moves := b.goesTo(r, s.owner) && s.owner != previous.owner &&
+				b.fieldText(r.call.request, "Num") == strconv.Itoa(s.config.Num)
+			return (publishes || moves) && r.call.operation == o
 		})
 		if act != nil {
 			s.row.code = append(s.row.code, b.findClientDecisions(o, s.row.at, b.nextRequest(s.row.call))...)
@@ -106,7 +113,8 @@ func (b *builder) findEarlyPublication() *finding {
 			return r.at > old.row.at && (inOwner || (b.goesTo(r, s.owner) && b.isAnswered(r.call)))
 		})
 		o := s.row.call.operation
-		if old.owner == s.owner || old.owner == 0 || s.owner == 0 || arrives != nil || o == nil {
+		mustMove := s.config.Num == old.config.Num+1 && old.owner != s.owner && old.owner != 0 && s.owner != 0
+		if !mustMove || arrives != nil || o == nil {
 			continue
 		}
 
@@ -134,6 +142,9 @@ func (b *builder) findUnfinishedChange() *finding {
 	}
 
 	current := published[len(published)-1]
+	if seen := b.newestConfig(); current.row.at > r.at || (seen != nil && seen.Num > current.config.Num) {
+		return nil // a replicated store can accept a Put without ever answering OK
+	}
 	begun := b.lastRow(func(other *row) bool {
 		isNewer := func(s *storedConfig) bool { return s.row == other && s.config.Num > current.config.Num }
 		return current.row.at < other.at && other.at < r.at && slices.ContainsFunc(b.stores, isNewer)
@@ -155,6 +166,13 @@ func (b *builder) findStuckRequest() *finding {
 
 	r := b.rows[i]
 	c, server := r.call, r.call.request.Peer
+	if slices.ContainsFunc(b.calls, func(later *call) bool {
+		repeats := later.sent > c.sent && later.request.Name == c.request.Name && slices.Equal(later.request.Data, c.request.Data)
+		return repeats && b.groupOf(later.request.Peer) == b.groupOf(server) && later.byLeader && b.isAnswered(later)
+	}) {
+		return nil // the answer changes just before the trace ends
+	}
+
 	outcome := i18n.New("no leader answers", "没有领导者回复")
 	if b.isAnswered(c) {
 		outcome = i18n.Sprintf("the answer remains %s", "回复始终是 %s", b.formatMessage(c.reply))

@@ -11,6 +11,8 @@
 //     contradicts the failing operation (contradictions.go and answers.go), or that keeps too much (size.go).
 //  5. Choose the rows to show (choose.go), and quote the marked row's code (code.go) with its values (conditions.go).
 //
+// A snapshot that is too large, or a wrong result of the controller until 2024, has no key and gets just a few rows.
+//
 // A false mark sends a student to correct code. So each check prefers to miss a mistake.
 //
 // A position, usually named `at`, is an index into the trace's Marks. The position -1 means "none".
@@ -22,6 +24,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -101,7 +104,7 @@ type Failure struct {
 	Time            sim.Time
 	Operations      []check.Operation // the operations that contradict each other, if any
 	Stuck           uint64            // the ID of the operation that never returned, or 0
-	TooLarge        bool              // the servers save too much
+	Property        check.Property
 	Decode          func(message []byte) []payload.Value
 }
 
@@ -109,8 +112,13 @@ type Failure struct {
 // There is no history if the failure is about a lock, or if the trace ends too early.
 func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	r := newRun(t, f)
-	s := newScope(r)
-	if s == nil {
+	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
+	switch {
+	case !r.isSharded() && f.Property == check.LogSize:
+		return r.describeLargeSnapshot(), nil
+	case !r.isSharded() && f.Property == check.ShardAssignment:
+		return s.listControllerCalls(), nil
+	case !s.followFailure():
 		return nil, nil
 	}
 
@@ -123,7 +131,7 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 
 	marked, mistake := b.findFirstMistake()
 	switch {
-	case f.TooLarge:
+	case f.Property == check.LogSize:
 		return b.finish(b.describeLeftover()), nil
 	case t.Full || r.failed == nil:
 		return nil, mistake

@@ -5,7 +5,6 @@ package keyhistory
 
 import (
 	"bytes"
-	"cmp"
 	"go/ast"
 	"maps"
 	"regexp"
@@ -39,13 +38,14 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 	if c := f.row.change; c != nil {
 		f.row.code = slices.Concat(f.row.code, b.findWrites(c), b.findOrigin(c))
 	}
-	mistake := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
-	if f.kind == LastCopy {
+	if f.kind == LastCopy && !b.Full && b.failed != nil {
 		// If the value never reached the new owner, the removal itself is probably right.
 		holder := b.lastRow(func(r *row) bool { return r.at < f.row.at && r.change != nil && r.change.stored() != "" })
-		return cmp.Or(b.findBrokenMove(holder, f.row), &f), mistake
+		if move := b.findBrokenMove(holder, f.row); move != nil {
+			return move, nil
+		}
 	}
-	return &f, mistake
+	return &f, &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
 }
 
 // findRepeatedAppend finds the first change that applies an Append although its text is in the value already.
@@ -174,8 +174,8 @@ func (b *builder) findFallingNumbers() (findings []finding) {
 	return findings
 }
 
-// published returns the accepted configurations under the key that clerks read. If they read several keys, it is unknown
-// which configuration they follow, and the result is nil.
+// published returns the accepted configurations under the key that clerks read. If they read several keys, or a value
+// with several configurations, it is unknown which one they follow, and the result is nil.
 func (b *builder) published() (list []*storedConfig) {
 	read := map[string]bool{}
 	for _, c := range b.calls {
@@ -184,6 +184,9 @@ func (b *builder) published() (list []*storedConfig) {
 		}
 	}
 	for _, s := range b.stores {
+		if read[s.key] && bytes.Count(s.row.call.request.Data, []byte(`{"Num":`)) > 1 {
+			return nil
+		}
 		if s.accepted && read[s.key] && len(read) == 1 {
 			list = append(list, s)
 		}

@@ -192,7 +192,6 @@ func (b *builder) addStoredConfigs() {
 		}
 	}
 	slices.SortFunc(b.stores, func(x, y *storedConfig) int { return x.row.at - y.row.at })
-
 }
 
 func (b *builder) newStoredConfig(c *call) *storedConfig {
@@ -232,25 +231,51 @@ func (b *builder) addOperations() {
 	}
 }
 
+// listControllerCalls returns the history for a test of the controller until 2024, which has no keys: the last changes,
+// each with the reply that ended it. The failure itself shows the configuration that followed.
+func (s *scope) listControllerCalls() *History {
+	changes := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
+		return o.end < 0 || !(o.changesConfig() || o.method() == "Move")
+	})
+	if len(changes) == 0 || s.Full {
+		return nil
+	}
+	slices.SortFunc(changes, func(x, y *operation) int { return x.end - y.end })
+
+	h := &History{Title: i18n.New("The last calls that change the configuration", "最后几次修改配置的调用")}
+	for _, o := range changes[max(0, len(changes)-markedRows):] {
+		r := Row{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
+			"%s returns (called at %s)", "%s 返回（%s 调用）", shorten(o.text, maxCall), seconds(s.Time(o.begin)))}
+		if c := s.lastAnswer(o); c != nil {
+			r.Details = s.describeTries(o, c)
+			if !c.byLeader && len(s.leads) > 0 {
+				r.Details[0] = r.Details[0].Add(i18n.New(", and was not the leader then", "，当时它不是领导者"))
+			}
+		}
+		h.Rows = append(h.Rows, r)
+	}
+	return h
+}
+
 // lastAnswer returns the RPC that decided an operation's result. For a stuck operation, it returns the last RPC that
 // was answered, preferably by a leader. The result may be nil.
-func (b *builder) lastAnswer(o *operation) (last *call) {
+func (s *scope) lastAnswer(o *operation) (last *call) {
 	rank := func(c *call) int {
 		switch {
 		case o.end >= 0:
 			return 0
-		case b.End-c.request.T > patience:
+		case s.End-c.request.T > patience:
 			return -1
-		case c.byLeader && b.isAnswered(c):
+		case c.byLeader && s.isAnswered(c):
 			return 2
-		case b.isAnswered(c):
+		case s.isAnswered(c):
 			return 1
 		}
 		return 0
 	}
 	for _, c := range o.calls {
 		inTime := c.returned >= 0 && (o.end < 0 || c.returned < o.end)
-		if inTime && b.storesKeys(c.request.Peer) && rank(c) >= 0 && (last == nil || rank(c) >= rank(last)) {
+		if inTime && s.storesKeys(c.request.Peer) && rank(c) >= 0 && (last == nil || rank(c) >= rank(last)) {
 			last = c
 		}
 	}
@@ -277,12 +302,12 @@ func (b *builder) operationRow(o *operation) *row {
 }
 
 // describeTries says which reply an operation got, and what became of its other requests.
-func (b *builder) describeTries(o *operation, answer *call) (details []i18n.Text) {
+func (s *scope) describeTries(o *operation, answer *call) (details []i18n.Text) {
 	var unanswered []*call
 	equalReplies := 0
 	for _, c := range o.calls {
 		switch {
-		case !b.storesKeys(c.request.Peer):
+		case !s.storesKeys(c.request.Peer):
 		case c.returned < 0:
 			unanswered = append(unanswered, c)
 		case answer != nil && c.request.Peer == answer.request.Peer && slices.Equal(c.reply.Data, answer.reply.Data):
@@ -291,15 +316,15 @@ func (b *builder) describeTries(o *operation, answer *call) (details []i18n.Text
 	}
 
 	if answer != nil {
-		text := i18n.Sprintf("%v answered %s", "%v 回复 %s", b.serverName(answer.request.Peer), b.formatMessage(answer.reply))
+		text := i18n.Sprintf("%v answered %s", "%v 回复 %s", s.serverName(answer.request.Peer), s.formatMessage(answer.reply))
 		if equalReplies > 1 {
 			text = text.Add(i18n.Sprintf(" (%d×)", "（%d 次）", equalReplies))
 		}
 		details = append(details, text)
 	}
-	if n := len(unanswered); n > 0 && (answer == nil || !b.isAnswered(answer) || (o.isWrite && o.end >= 0)) {
+	if n := len(unanswered); n > 0 && (answer == nil || !s.isAnswered(answer) || (o.isWrite && o.end >= 0)) {
 		details = append(details, i18n.Sprintf("requests without a reply: %d, the last one to %v",
-			"没有回复的请求：%d 个，最后一个发往%v", n, b.serverName(unanswered[n-1].request.Peer)))
+			"没有回复的请求：%d 个，最后一个发往%v", n, s.serverName(unanswered[n-1].request.Peer)))
 	}
 	return details
 }

@@ -303,7 +303,6 @@ func (b *builder) findSnapshotCode(server, to int, wrongFields []string) []int {
 		restores = decode
 	}
 
-	encodes := func(s *exectrace.Statement) bool { return s.Call("Encode", "encode", "Marshal") != nil }
 	var saving []int
 	for _, peer := range b.serversOf(b.groupOf(server)) {
 		made := b.Last(peer, 0, end, func(s *statement) bool { return s.Call("Snapshot") != nil })

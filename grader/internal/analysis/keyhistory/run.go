@@ -95,7 +95,7 @@ func newRun(t *exectrace.Trace, f Failure) *run {
 	r.indexLives()
 	r.indexTurns()
 	r.labelOperations()
-	if !f.TooLarge {
+	if f.Property != check.LogSize {
 		r.failed = r.findFailedOperation()
 	}
 	return r
@@ -317,6 +317,7 @@ func (r *run) roleOf(s *exectrace.Statement) statementRole {
 	}
 }
 
+func encodes(s *exectrace.Statement) bool { return s.Call("Encode", "encode", "Marshal") != nil }
 func decodes(s *exectrace.Statement) bool { return s.Call("Decode", "Unmarshal") != nil }
 
 func (r *run) indexTurns() {

@@ -3,6 +3,7 @@ package keyhistory
 // This file explains a service that saves too much, by the variable that holds the most data that it doesn't need.
 
 import (
+	"go/ast"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,56 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/sim"
 )
+
+// describeLargeSnapshot names a map or list that a service without shards encodes, and that has far more entries than
+// there are keys and clients. It returns nil if there is none, or if the log is larger than the snapshot.
+func (r *run) describeLargeSnapshot() (h *History) {
+	keys, clients := map[string]bool{}, 0
+	for _, o := range r.operations {
+		keys[o.key] = o.hasKey
+	}
+	for at := range r.Marks {
+		// A client gets another ID with each restart, and with the requests "new clerk" and "use clerk".
+		rec := r.Record(at)
+		if rec != nil && r.groupOf(rec.Node) < 0 && (rec.Kind == sim.RecBoot || strings.HasSuffix(rec.Name, " clerk")) {
+			clients++
+		}
+	}
+	if clients == 0 {
+		return nil
+	}
+	encoders := map[*ast.FuncDecl]bool{}
+	for _, s := range r.Statements {
+		encoders[s.Function] = encoders[s.Function] || encodes(s)
+	}
+
+	most := 10 * (len(keys) + clients)
+	for server := range r.failure.Servers {
+		saved := r.saved[server]
+		exectrace.Compare(nil, r.wholeStateAt(server, len(r.Marks)), func(p exectrace.Path, _, v *exectrace.Value) bool {
+			isValue := len(p) > 0 && p[len(p)-1].Kind == exectrace.Key && keys[p[len(p)-1].Name] // it may be a list of Appends
+			if isValue || v.MinEntries() <= most || len(saved.More) <= len(saved.Data) {
+				return !isValue
+			}
+			at := r.Last(server, 0, len(r.Marks), func(s *statement) bool { return encoders[s.Function] && s.Uses(fieldsOf(p)...) })
+			if at < 0 {
+				return true
+			}
+
+			most = v.MinEntries()
+			l := r.lineAt(at)
+			l.Text = shorten(withoutComment(r.Text(l.File, l.Line)), maxCode)
+			h = &History{Title: i18n.New("The snapshot", "快照"), Heading: contradictionHeading, Rows: []Row{{
+				Time: saved.T, Server: server, Who: r.serverName(server), Lines: []Line{l},
+				What: i18n.Sprintf("has a snapshot of %d bytes", "快照有 %d 字节", len(saved.More)),
+				Mark: i18n.Sprintf("%s holds at least %d entries, far more than there are keys and clients.",
+					"%s 中至少有 %d 项，远多于键和客户端的个数。", shorten(p.String(), maxCall), most),
+			}}}
+			return true
+		})
+	}
+	return h
+}
 
 // A leftover describes the values that one variable of a server holds for the shards of other groups.
 type leftover struct {

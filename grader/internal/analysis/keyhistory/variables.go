@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
@@ -61,28 +62,27 @@ type version struct {
 	turn       *turn // nil for the state with which the server starts
 }
 
-// newScope returns the scope of the run's failure, or nil if the failure is about neither a key nor a shard.
-func newScope(r *run) *scope {
-	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
-	s.key, s.hasKey = r.failedKey()
-	if r.failure.TooLarge {
-		if s.leftover = r.findLeftover(); s.leftover != nil {
+// followFailure sets the scope to the key or shard that the failure is about, and reports whether there is one.
+func (s *scope) followFailure() bool {
+	s.key, s.hasKey = s.failedKey()
+	if s.failure.Property == check.LogSize {
+		if s.leftover = s.findLeftover(); s.leftover != nil {
 			s.key, s.hasKey = s.leftover.key, true
 		}
 	}
 	switch {
-	case r.isSharded() && r.layout == nil:
-		return nil
-	case s.hasKey && r.isSharded():
-		s.shard = r.layout.ShardOf(s.key)
+	case s.isSharded() && s.layout == nil:
+		return false
+	case s.hasKey && s.isSharded():
+		s.shard = s.layout.ShardOf(s.key)
 	case s.hasKey:
-	case r.isSharded() && r.layout.Since2025 && r.failed != nil:
+	case s.isSharded() && s.layout.Since2025 && s.failed != nil:
 		s.followLastMove()
 	default:
-		return nil
+		return false
 	}
 
-	if r.isSharded() {
+	if s.isSharded() {
 		s.findShardIndexes()
 		s.findConfig()
 	}
@@ -90,7 +90,7 @@ func newScope(r *run) *scope {
 	if s.fields == nil { // the key is never stored
 		s.fields = slices.Sorted(maps.Keys(s.fieldsIndexedBy(keyName)))
 	}
-	return s
+	return true
 }
 
 func (r *run) failedKey() (key string, ok bool) {
