@@ -48,7 +48,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		{"bugs-shardkv/deleted-when-sent", "shardkv", "shards/unreliable", 1, "last-copy", []string{
 			`but the reply does not arrive`, `▶ .*Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
 		}},
-		{"history-install-drops-data", "shardkv", "shards/second_group", 1, "last-copy", []string{
+		{"history-install-drops-data", "shardkv", "shards/second_group", 1, onlyFacts, []string{
 			`Group 2 receives .*? but doesn't store it`, `▶ .*?Move\{Step:"install"`, `in move`, `group 1 .* removed`,
 		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
@@ -70,7 +70,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`in put .*?// false: shards\[\d+\].Serves=true`,
 		}},
 		{"bugs-shardkv/silent-group-skipped", "shardkv", "recovery/sweep_outage", 1, onlyFacts, []string{
-			`Controller \d publishes configuration \d, but shard \d+ has not moved`,
+			`Controller \d+ publishes configuration \d, but shard \d+ has not moved`,
 			`in move .*?8\*time.Second \{ // true`,
 		}},
 		{"bugs-shardkv/lost-race-not-noticed", "shardkv", "fencing/sweep_rival", 1, onlyFacts, []string{
@@ -100,6 +100,12 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`len\(clients\)=0`,
 			`in restore`,
 			`in snapshot`,
+		}},
+		{"snapshot-keeps-all-replies", "kvraft", "snapshots/size", 1, onlyFacts, []string{
+			`replies holds at least \d+ entries`, `in snapshot .*?e.Encode\(kv.replies\)`,
+		}},
+		{"bugs-shardkv/lost-join-acknowledged", "shardkv", "controller/concurrent", 1, "", []string{
+			`Join\(\d+\) returns`, `answered \{OK:true.*?was not the leader`,
 		}},
 		// In the next two cases, the servers' variables are right.
 		{"clerk-changes-the-error", "kvsrv", "basic/answers", 1, "", []string{`ErrVersion`, `Err:"ErrNoKey"`}},
@@ -228,6 +234,11 @@ func checkNoMark(t *testing.T, p *grader.Program, result grader.TestResult, oper
 	}
 	if f.KeyHistory == nil {
 		return 0
+	}
+	for _, row := range f.KeyHistory.Rows {
+		if !row.Mark.IsZero() {
+			t.Errorf("%s/%s: %s\n%s", result.Part, result.Name, row.Mark, briefReport(&result, "en"))
+		}
 	}
 	return 1
 }

@@ -111,7 +111,7 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 
 	// The first placeholder of every sentence is the number of the server or client that the claim is about.
 	subject := c.server
-	if strings.HasPrefix(c.text, "Client ") {
+	if strings.HasPrefix(c.text, "Client ") || strings.HasPrefix(c.text, "Controller ") {
 		subject -= c.servers
 	}
 	c.require(words[0] == strconv.Itoa(subject), "it is about node %d", c.server)
