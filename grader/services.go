@@ -77,6 +77,12 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if diagnosis.IsSilentRaft(f.Cause) {
 		f.KeyHistory = nil // Raft's messages explain more
 	}
+	if c, h := f.Cause, f.KeyHistory; c != nil && !c.What.IsZero() && c.Lines != nil && h != nil && h.Heading.IsZero() {
+		// The cause quotes the code that matters, and a history without a mark would only distract from it.
+		for i, row := range h.Rows {
+			h.Rows[i].Lines = slices.DeleteFunc(row.Lines, func(l keyhistory.Line) bool { return l.Text != "" })
+		}
+	}
 }
 
 // showsShard reports whether a failure has the history of a shard. In a stall, that history replaces the code paths of

@@ -144,6 +144,18 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 	}
 }
 
+// The entry that this deposed leader applies is another client's, so its code doesn't belong to the marked Append.
+func TestHistoryQuotesNoForeignEntry(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "bugs-kv/reply-by-index-alone", "kv", "faults/sweep"), `no server has stored`, `!▶.* in change`)
+}
+
+func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "bugs-kv/read-from-leaders-map", "kv", "service/basic"),
+		`without calling Start.* History of key`, `!History of key.*│`)
+}
+
 func checkMarkedHistory(t *testing.T, result *grader.TestResult, rule string) {
 	f := result.Failure
 	if (rule == onlyFacts) != (f.Cause == nil) || (f.Cause != nil && f.Cause.Rule != rule) {

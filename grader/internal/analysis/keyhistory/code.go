@@ -399,6 +399,9 @@ func (s *scope) findOtherWrite(conditions []int, until int) []int {
 
 // findEntry returns the turn in which a server applied a request's entry, or nil if that is unknown.
 func (r *run) findEntry(c *call) *turn {
+	if !c.byLeader {
+		return nil // a new leader may have replaced the entry
+	}
 	server := c.request.Peer
 	if turns := r.commandsIn(server, c.arrived, c.answered); len(turns) == 1 {
 		return turns[0]
