@@ -311,7 +311,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 			"Raft delivers the entry, but Submit never gets the result.*before it has registered", fromProgram("submit-registers-late")},
 		{"Submit gives up", "kvraft rsm/leader_partition reference", "", "In all other cases it keeps waiting",
 			fromProgram("rsm-gives-up-early")},
-		{"shard arrives empty", "shardkv shards/group_crashes reference", "", "(last copy|doesn't store it).*check that it stored it",
+		{"shard arrives empty", "shardkv shards/group_crashes reference", "", "receives .* but doesn't store it",
 			fromProgram("bugs-shardkv/shards-arrive-empty")},
 		{"clerk keeps its configuration", "shardkv shards/join_leave reference", "", "Somebody waits",
 			fromProgram("bugs-shardkv/clerk-keeps-its-configuration")},
