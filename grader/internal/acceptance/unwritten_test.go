@@ -123,6 +123,11 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 	f := failed.Failure
 	checkCauses(t, p, failed, f.Cause)
 	said := f.Message.En + " " + f.Conclusion.En
+	if f.Cause == nil && f.KeyHistory != nil {
+		for _, row := range f.KeyHistory.Rows {
+			said += row.Mark.En
+		}
+	}
 	if len(f.Hints) > 0 {
 		said += " " + f.Hints[0].En
 	}
