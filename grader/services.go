@@ -67,7 +67,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if !slices.ContainsFunc(result.failingRun().WrongSteps, isEarlier) {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			TooLarge: symptom.Property == check.LogSize, Decode: t.program.messages().Values,
+			Property: symptom.Property, Decode: t.program.messages().Values,
 		})
 	}
 
@@ -76,6 +76,12 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	}
 	if diagnosis.IsSilentRaft(f.Cause) {
 		f.KeyHistory = nil // Raft's messages explain more
+	}
+	if c, h := f.Cause, f.KeyHistory; c != nil && !c.What.IsZero() && c.Lines != nil && h != nil && h.Heading.IsZero() {
+		// The cause quotes the code that matters, and a history without a mark would only distract from it.
+		for i, row := range h.Rows {
+			h.Rows[i].Lines = slices.DeleteFunc(row.Lines, func(l keyhistory.Line) bool { return l.Text != "" })
+		}
 	}
 }
 

@@ -123,6 +123,11 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 	f := failed.Failure
 	checkCauses(t, p, failed, f.Cause)
 	said := f.Message.En + " " + f.Conclusion.En
+	if f.Cause == nil && f.KeyHistory != nil {
+		for _, row := range f.KeyHistory.Rows {
+			said += row.Mark.En
+		}
+	}
 	if len(f.Hints) > 0 {
 		said += " " + f.Hints[0].En
 	}
@@ -311,7 +316,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 			"Raft delivers the entry, but Submit never gets the result.*before it has registered", fromProgram("submit-registers-late")},
 		{"Submit gives up", "kvraft rsm/leader_partition reference", "", "In all other cases it keeps waiting",
 			fromProgram("rsm-gives-up-early")},
-		{"shard arrives empty", "shardkv shards/group_crashes reference", "", "(last copy|doesn't store it).*check that it stored it",
+		{"shard arrives empty", "shardkv shards/group_crashes reference", "", "receives .* but doesn't store it",
 			fromProgram("bugs-shardkv/shards-arrive-empty")},
 		{"clerk keeps its configuration", "shardkv shards/join_leave reference", "", "Somebody waits",
 			fromProgram("bugs-shardkv/clerk-keeps-its-configuration")},
