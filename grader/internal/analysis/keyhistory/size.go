@@ -118,7 +118,7 @@ func (b *builder) describeLeftover() *finding {
 	}
 	return &finding{row: r, related: []*row{change}, reason: i18n.Sprintf(
 		"Shard %d belongs to group %d, but at %s %v still holds its data in %s. "+
-			"That variable has %d bytes of other groups' values.",
-		"分片 %d 属于组 %d，但在 %s，%v 仍在 %s 中保留着它的数据。这个变量中有 %d 字节是其他组的值。",
+			"In all, it keeps at least %d bytes of other groups' values.",
+		"分片 %d 属于组 %d，但在 %s，%v 仍在 %s 中保留着它的数据。它总共保留了至少 %d 字节其他组的值。",
 		b.shard, config.OwnerOf(b.shard), seconds(b.End), b.nameOf(l.server), shorten(l.path, maxMessage), l.bytes)}
 }
