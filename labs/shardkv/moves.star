@@ -3,11 +3,12 @@
 
 load("kv/busy.star", "BUSY_LIMIT", "cut_between", "find_leader", "restart_all", "under_load")
 load("kv/sweep.star", "start_task", "wait_for")
-load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "toggle")
+load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "steady", "toggle")
 
 MOST_MOVES = 8 # More moves would exceed the CPU budget of a run.
 MOST_RESTARTS = 4 # enough for the requests and replies that transfer a shard and delete it
 MOST_LOSSES = 8 # of replies from the store during InitConfig
+LATE = 1500 * ms # Within this delay, most services send a message again, and finish the move.
 
 def kind_of(message):
     return (message.method, message.reply)
@@ -109,8 +110,9 @@ def moves_under_faults(c): # Observes one move, and then tries random pairs of a
         c.sleep(200 * ms)
     visit(KEYS)
 
-def restarts_during_moves(c):
-    """Until 2024: restarts servers at each kind of message of a move, while a client keeps working.
+def faults_during_handover(c):
+    """Until 2024: restarts servers at each kind of message of a move, while a client keeps working. Then it lets
+    retries overtake the messages that carry the shards.
 
     The groups 1 and 2 must have joined. The test needs a tiny max_state, so that each step causes a snapshot.
     """
@@ -159,6 +161,24 @@ def restarts_during_moves(c):
         c.new_clerk(0) # Only a clerk with the new configuration has to wait for the move.
         visit()
 
+    def deliver_late(): # Catches a group that installs a second copy of a shard over newer writes.
+        c.describe_round(text("During a move, the first messages from the old group's leader to the new group's leader take %d ms. Meanwhile, a clerk tries to write.",
+            "分片移动期间，旧组的领导者最先发给新组领导者的消息需要 %d 毫秒才到达。与此同时，一个 clerk 试图写入。", LATE // ms))
+        old, new = (2, 1) if gid(2) in query(c).groups else (1, 2)
+        sender, receiver = find_leader(c, group(old)), find_leader(c, group(new))
+        c.network(link(min = LATE, max = LATE), source = sender, target = receiver)
+        change = c.spawn(toggle, c, 2, 0)
+        c.wait_messages(sender, receiver, 2 * s)
+        c.sleep(SETTLE) # The first attempt may fail, because only one group knows the new configuration.
+        c.network(steady, source = sender, target = receiver)
+        arrival = c.now + LATE
+
+        change.join()
+        for key in moving:
+            c.append(0, key, "<overtakes>")
+        c.sleep(max(0, arrival - c.now) + SETTLE)
+        visit()
+
     def play(description, disturb, *args):
         c.describe_round(description)
         under_load(c, {worker: staying[0]}, lambda: disturb(*args))
@@ -175,3 +195,4 @@ def restarts_during_moves(c):
         c.round(play, text("The test waits for a move's first %s, and restarts both groups. Clerks then try to write.",
             "测试等待分片移动中的第一个 %s，然后重启两个组。随后多个 clerk 试图写入。", message), restart_groups, (method, is_reply))
     c.round(play, text("The controller's servers restart right after a change.", "变更之后，控制器的服务器立即重启。"), restart_controller)
+    c.round(deliver_late)

@@ -3,7 +3,7 @@
 # Group 1 always has most shards. Group 2 keeps joining and leaving, and takes only the shards of the test's keys, so
 # that a change has few requests. The parameter `w` is the result of `begin`.
 
-load("kv/sweep.star", "STALL", "operation", "start_task", "wait_for")
+load("kv/sweep.star", "STALL", "delay", "operation", "run_until", "start_task", "wait_for")
 load("work.star", "GROUP", "PATIENCE", "gid", "group", "group_args", "joins", "query", "replace_controller", "shard_of", "show", "tell")
 
 # These clients suffer no faults. ADMIN is a controller that prepares and ends the rounds, and CLERK checks the keys.
@@ -70,6 +70,15 @@ def attempt(c, w, use, client, wait, within = PATIENCE):
     if client not in w.busy or w.busy[client].done():
         w.busy[client] = start_task(c, lambda: use(c, w, client, within = within))
         wait_for(c, w.busy[client], wait)
+
+def delay_read(c, w, client):
+    """Starts a Get, and holds its first request to a group. Returns a function that delivers the request, or None.
+
+    A clerk that calls Query before each operation reaches a shard's previous group only in this way.
+    """
+    get = operation("Get", client, lambda: read(c, w, client, within = 3 * PATIENCE), range(GROUP, c.servers), GROUP)
+    w.busy[client], request = run_until(c, get, 1)
+    return delay(c, get, request) if request else None
 
 def remember(c, w, number):
     """Lets a group's clerks read the key while it is there. A clerk that caches configurations then asks that group."""
@@ -158,8 +167,12 @@ def change_by(c, w, client, op, servers = None, within = PATIENCE):
     return operation("ChangeConfigTo", client, lambda: change(within), servers or range(c.servers), GROUP,
         verify = lambda: expect_done(c, w, op))
 
-def take_over(c, w, ops):
-    """A new controller makes these changes of group 2, and a clerk writes after each. Any of them may fail or wait."""
+def take_over(c, w, ops, late_reader = None):
+    """A new controller makes these changes of group 2, and a clerk writes after each. Any of them may fail or wait.
+
+    The clerk `late_reader` begins a Get between two changes. In that case, the result is that of `delay_read`.
+    """
+    deliver = None
     replace_controller(c, ADMIN)
     for op in ops:
         plan(c, w, ADMIN, op, [2])()
@@ -171,7 +184,10 @@ def take_over(c, w, ops):
             for client in w.clerks[number]:
                 attempt(c, w, read, client, STALL)
             w.remembering[number] = list(w.clerks[number])
+            if late_reader != None:
+                deliver = delay_read(c, w, late_reader)
     observe_config(c, w)
+    return deliver
 
 # The end of a round.
 

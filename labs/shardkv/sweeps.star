@@ -211,16 +211,17 @@ def sweep_late(c): # Catches a group that obeys a late request of the current co
     finishes = event(text("another controller tries to finish the change", "另一个控制器试图完成这次变更"), finish)
     sweep(c, for_each_op(lambda op: new_change(c, w, victim, op)), [DELAY], [finishes], lambda: recover_and_check(c, w))
 
-def sweep_moved_back(c, w, victim, op, fault):
-    moves_back = event(MOVES_BACK, lambda: take_over(c, w, [op, opposite(op)]))
+def sweep_moved_back(c, w, victim, op, fault, late_reader = None):
+    moves_back = event(MOVES_BACK, lambda: take_over(c, w, [op, opposite(op)], late_reader))
     sweep(c, [lambda: new_change(c, w, victim, op)], [fault], [moves_back], lambda: recover_and_check(c, w), within = 60 * s)
 
 def sweep_overtaken(c): # Catches a group or a store that obeys a request of an old configuration.
-    """Each request of a change in turn is delayed until another controller has finished and undone that change."""
+    """Each request of a change in turn is delayed until another controller has finished and undone that change.
+    A clerk's Get from between the two changes arrives even later."""
     w = begin(c, outdated = 1)
-    victim = w.spare.pop()
+    victim, late_reader = w.spare.pop(), w.spare.pop()
     for op in ["Join", "Leave"]:
-        sweep_moved_back(c, w, victim, op, DELAY)
+        sweep_moved_back(c, w, victim, op, DELAY, late_reader)
 
 # This is a separate test, because a longer run could exceed the Work limit if the store is built on Raft.
 def sweep_retry(c):

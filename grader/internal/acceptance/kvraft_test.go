@@ -168,6 +168,9 @@ var courseBugs = []courseBug{
 	{"2025", "a put that was sent twice is said to have failed", []string{
 		"src/kvraft1/client.go", "if again && reply.Err == rpc.ErrVersion {", "if false && again {",
 	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2025", "a clerk trusts a refusal", []string{
+		"src/kvraft1/client.go", "\t\tagain = true\n", "\t\tagain = again || reply.Err != rpc.ErrWrongLeader\n",
+	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2025", "a server answers reads with what it has", []string{
 		"src/kvraft1/server.go",
 		"\terr, result := kv.rsm.Submit(*args)\n\tif err != rpc.OK {\n\t\treply.Err = err\n\t\treturn\n\t}\n\t*reply = result.(rpc.GetReply)\n", `	if _, leads := kv.rsm.Raft().GetState(); !leads {
