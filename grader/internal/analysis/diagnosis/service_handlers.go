@@ -294,7 +294,7 @@ func FindStuckHandler(t *exectrace.Trace, stuck activity.Activity, s ServiceSymp
 		case isOld(p.deposed, minHandlerWait):
 			return explain(submitWaits, i18n.Sprintf("Server %d stops being the leader while %s waits, and %[2]s keeps waiting.",
 				"%[2]s 等待期间，服务器 %[1]d 不再是领导者，而 %[2]s 仍在等待。", server, name), starts, waits)
-		case isOld(p.delivered, minRaftSilence) && !lacksDelivery:
+		case isOld(p.delivered, minHandlerWait) && !lacksDelivery:
 			return explain(resultMissed, i18n.Sprintf(
 				"Server %d calls Start in %s, and Raft delivers the entry, but %[2]s never gets the result.",
 				"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 始终没有得到结果。", server, name), starts, r.showMissedResult(p), waits)
