@@ -286,7 +286,9 @@ func (r *Report) writeTimeline(f *grader.Failure) {
 	for _, e := range f.Steps {
 		at := formatTime(e.Time)
 		what := strings.TrimSpace(r.localize(e.What) + "  " + sanitize(e.Code))
-		if e.Built != "" {
+		if file, line, _ := strings.Cut(e.Built, ":"); strings.HasPrefix(e.Code, file+":") {
+			what += fmt.Sprintf(r.msg.builtNearby, sanitize(line))
+		} else if e.Built != "" {
 			what += fmt.Sprintf(r.msg.builtAt, sanitize(e.Built))
 		}
 		for _, l := range r.wrap(what, room) {

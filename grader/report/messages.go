@@ -63,16 +63,17 @@ type messages struct {
 	certain, certainAlways, certainLate string
 
 	// The cause of a failure.
-	causeAt    string // args: title, time in seconds
-	builtAt    string // args: source position
-	inFunction string // args: source position, function, the line's role in the mistake
-	inFrame    string // args: function
-	printedBy  string // args: node name
-	moreCauses string // args: number of omitted causes
-	panicAfter string // args: test name, source position
-	sameStep   string // args: list of source positions
-	firstCause string // args: test name
-	andMore    string // args: list of test names, number of omitted names
+	causeAt     string // args: title, time in seconds
+	builtAt     string // args: source position
+	builtNearby string // args: line number in the same file
+	inFunction  string // args: source position, function, the line's role in the mistake
+	inFrame     string // args: function
+	printedBy   string // args: node name
+	moreCauses  string // args: number of omitted causes
+	panicAfter  string // args: test name, source position
+	sameStep    string // args: list of source positions
+	firstCause  string // args: test name
+	andMore     string // args: list of test names, number of omitted names
 
 	// The table of points and the verdict.
 	part, tests, points, total string
@@ -163,8 +164,9 @@ var english = messages{
 	expected: "Expected", found: "Found",
 	events: "Event log", testLine: "Test", yourCode: "Your code",
 	stack: "Stack", lockHolder: "The goroutine that holds the lock",
-	builtAt: ", built at %s",
-	output:  "Output", evidence: "Also seen",
+	builtAt:     ", built at %s",
+	builtNearby: ", built at line %s",
+	output:      "Output", evidence: "Also seen",
 	unread: "What the analysis could not read (this affects no points)", timeline: "What happened",
 	history:       "Client operations that show the failure",
 	certain:       "The failure became certain at %s. With %d other network schedules after that, it always happens. After %s, it happens with only %d of them.",
@@ -280,8 +282,9 @@ var chinese = messages{
 	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",
 	expected: "应为", found: "实为",
 	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈", lockHolder: "持有锁的 goroutine",
-	builtAt: "，构造于 %s",
-	output:  "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", timeline: "事情经过",
+	builtAt:     "，构造于 %s",
+	builtNearby: "，构造于第 %s 行",
+	output:      "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", timeline: "事情经过",
 	history:       "能说明问题的客户端操作",
 	certain:       "失败在 %s 已成定局：此后换用另外 %d 种网络调度，每次都失败。从 %s 起换用，只有 %d 种失败。",
 	certainAlways: "失败从一开始就已成定局：换用另外 %d 种网络调度，每次都失败。",
