@@ -41,7 +41,7 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 		line           string // a prefix of one of the cause's source lines
 	}{
 		{"ruler/loop/match-is-all",
-			"agreement/basic", `records that server \d has entry 1, but .* confirmed nothing`,
+			"agreement/lossy_link", `records that server \d has entry \d+, but .* confirmed`,
 			"rf.confirm(peer, rf.log.last())"},
 		{"bugs/append-below-snapshot-panics", "compaction/late_", `^$`, "if rf.entry(prev).Term"},
 		{"bugs/length-hint-too-high",

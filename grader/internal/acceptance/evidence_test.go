@@ -35,11 +35,12 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
 			`rf.applyCh <- msg // waits to send on a channel .* // takes the lock`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
-			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].* built at replication.go:140.* similar calls: \d+ more`, `Write this next|in the last`},
+			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].*replication.go:\d+, built at line 140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
-			`gives index 2 to 200 server 0's log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.* built at replication.go:139.*Success:false`, `refuses an entry`},
+			`gives index 2 to 200 server 0's log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.*replication.go:\d+, built at line 139.*Success:false`, `refuses an entry`},
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
-			`server.go:71.*server.go:103.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
+			`Do never gets the result.*server.go:101, in applier.*server.go:71, in Do` +
+				`.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
 			`^── agreement/basic ─+ only 1 of 3 servers applied .* Expected 3 servers .* Failed check: Agreement, .* ` +
 				`2 of 2 tests failed agreement/basic Explained above. Similar: follower_fails`,
@@ -48,7 +49,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`─ Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
 			`sleeps|took too long`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
-			`Fetch\{.*Last:\{\}.*Data\["\d"\] .* is in the value already`,
+			`adds it to the value a second time.*Fetch\{.*Last:\{\}.*▶ .*Data\["\d"\] `,
 			`snapshot`},
 	} {
 		t.Run(c.program, func(t *testing.T) {

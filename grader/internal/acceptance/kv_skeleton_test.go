@@ -96,7 +96,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 			"the client has not asked the key/value server for anything"},
 		{"shards alone", "shardkv", nil, "Shard Assignment", "Query returned nil"},
 		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), basicController}, "Linearizability",
-			`Put("k0", "<1.0>", 0) returned the error ""`},
+			`Get("k0") returned the error ""`},
 		{"shards that don't move", "shardkv",
 			[]fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), basicController},
 			"Shard Assignment", "Query doesn't return the configuration"},

@@ -56,7 +56,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`Do kv/server.go:\d+ waits to receive`, `Where client \d waits at the end .* Put kv/client.go`, `!raft/`,
 		}},
 		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", []string{
-			`the clerk no longer asks for the configuration .* if !serves .* if ck.config.Num == 0`,
+			`gives shard \d to group 101, but client 0 keeps asking group 100.* if ck.config.Num == 0 { // false`,
 		}},
 	} {
 		t.Run(c.program, func(t *testing.T) {
