@@ -88,7 +88,7 @@ def disturb_each_call(c, gids):
     c.round(replaced_query, c, by_number = True, rival = join_of(4))
     c.round(inherited_change, c, leave_of(fourth))
 
-    # Move comes last. A Join that fails after a Move already costs the points of controller/rebalance.
+    # Move comes last, because some controllers can't handle a Join after a Move. controller/rebalance already fails them.
     for call, undo, rival in [
         (join_of(1), leave_of(1), join_of(2)),
         (leave_of(1), join_of(1), leave_of(third)),

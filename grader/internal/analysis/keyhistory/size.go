@@ -1,6 +1,7 @@
 package keyhistory
 
-// This file explains a service that saves too much, by the variable that holds the most data that it doesn't need.
+// This file explains why a service saves too much. It finds the variable with the most unneeded data, such as the
+// values of shards that have moved to another group.
 
 import (
 	"go/ast"

@@ -66,7 +66,8 @@ type version struct {
 func (s *scope) followFailure() bool {
 	s.key, s.hasKey = s.failedKey()
 	if s.failure.Property == check.LogSize {
-		if s.leftover = s.findLeftover(); s.leftover != nil {
+		s.leftover = s.findLeftover()
+		if s.leftover != nil {
 			s.key, s.hasKey = s.leftover.key, true
 		}
 	}
