@@ -107,7 +107,7 @@
 //   - In the tests with four concurrent controllers, each controller keeps adding and removing the same group, which
 //     keeps running. MIT starts a new group for each attempt, and shuts it down if it leaves.
 //
-// The groups are numbered 100 to 105. Since 2025, the student's code sees them as 1 to 6, and the controller stores
-// its configurations in kvsrv1. If the controller imports kvraft1 instead, group 0 has three kvraft1 servers, and the
-// controller's clerk needs the names of all three.
+// The groups' IDs are 100 to 105 until 2024. Since 2025, they are 1 to 6, and the controller stores its configurations
+// in kvsrv1. If the controller imports kvraft1 instead, group 0 has three kvraft1 servers, and the controller's clerk
+// needs the names of all three.
 package labs
