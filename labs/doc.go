@@ -9,12 +9,14 @@
 // to another line therefore changes the run's hash. That is why longer notes are at the ends of the Starlark files.
 //
 // Many tests mirror a test of MIT's course. They have the same scenario, limits and network, except as listed below.
+// They follow MIT's tester more closely in a checkout of MIT's labs than with our skeleton.
 //
 // # Differences from MIT's tests of Raft
 //
 //   - Start must return within 20 s. MIT has no such limit.
 //   - A test has 300 s instead of 120 s, and a CPU budget.
-//   - A commit on a reliable network may take 10 s. Some of MIT's tests of part B allow 2 s.
+//   - A commit on a reliable network may take 10 s. Six of MIT's tests of part B allow 2 s, and so do ours in a
+//     checkout.
 //   - TestCount allows 42 RPCs for ten commands, not counting heartbeats. MIT allows 42 for twelve commands, including
 //     heartbeats.
 //   - An RPC counts when it is sent. MIT counts it when it is received.
@@ -25,11 +27,12 @@
 //   - TestSnapshotAllCrash and TestSnapshotInit use a reliable network. MIT's is unreliable since 2025.
 //   - Goroutines take turns in an order that depends on the seed, instead of running in parallel.
 //   - Commands are small numbers instead of 8 random bytes.
-//   - A snapshot has about 14 bytes. MIT's contains all commands.
+//   - With our skeleton, a snapshot has about 14 bytes. MIT's contains all commands since 2022.
 //   - A test has up to 45 rounds instead of up to 1,000.
 //   - At the end of TestFigure8Unreliable, MIT allows 10 s to repair the logs while replies are late. We allow 20 s
 //     without late replies. Our shorter test leaves fewer conflicts, so it then allows 10 s to replace 200 entries of
-//     one follower. That follower's replies are late, and 35% of them are lost.
+//     one follower. That follower's replies are late, and 35% of them are lost. In a checkout, the test then cuts off
+//     leaders for up to 20 s. The agreement after that gets advice after 10 s, and fails after 40 s.
 //   - A round of TestManyElections cuts off exactly three servers, instead of up to three.
 //   - A round of TestFigure8 waits for a leader and crashes it. MIT crashes the leader only if there is one.
 //   - A round of the TestSnapshotInstall tests gives the leader at least 11 commands, so that each round needs a
@@ -40,10 +43,11 @@
 //
 //   - election/reelection and agreement/rejoin wait until the returning server has the new term or the missed
 //     commands. A timeout there costs no points.
-//   - agreement/payload first checks that one of four leaders lasts for a second. MIT's test never retries a command,
+//   - agreement/payload also checks that one of four leaders lasts for a second. MIT's test never retries a command,
 //     so it often fails if leaders don't last.
-//   - persistence/staged and persistence/two_crash end by calling Kill on one server, in the course year 2025. MIT's
-//     tests call Kill at each crash.
+//   - persistence/staged and persistence/two_crash end by calling Kill on one server, in the course year 2025. In a
+//     checkout until 2025, every course test ends by calling Kill on all servers. MIT's tests also call it at each
+//     crash.
 //   - persistence/churn and persistence/unreliable_churn end by restarting all servers, because our 4 rounds often
 //     crash no server, unlike MIT's 20.
 //   - compaction/basic and the compaction/install tests write 2,000 more bytes, and check that snapshots shorten the
@@ -72,8 +76,8 @@
 //     write 8,000 more bytes at the end, and check again.
 //   - If an extra election causes ErrMaybe or a timeout, the test accepts that. MIT's test can fail.
 //   - In TestOnePartition, the network is reliable after the partition heals. MIT's loses messages since 2025.
-//   - In 2025, only rsm/shutdown, rsm/restart_submit and our extra test rsm/crash call Kill. MIT calls it at each
-//     shutdown.
+//   - Until 2025, every course test ends by calling Kill. Only rsm/shutdown, rsm/restart_submit and our extra test
+//     rsm/crash of 2025 call it earlier. MIT calls it at each shutdown.
 //   - TestShutdown adds a restart and one write after the shutdown.
 //
 // Other details match MIT's tests. The saved state takes almost as many bytes as with gob. Until 2024, each clerk gets
