@@ -254,8 +254,8 @@ func TestTheExplanationAddsUp(t *testing.T) {
 		if math.Abs(sum-res.Points) > 0.031 { // the notes on each part and on the total have two decimals
 			c.Errorf("the passed tests and %q add up to %g points, want %g", notes, sum, res.Points)
 		}
-		if says := strings.Contains(notes, " of the tests kept"); (says || spared > 0) &&
-			!strings.Contains(notes, fmt.Sprint(spared, " of the tests kept")) {
+		if says := strings.Contains(notes, " of the passing tests kept"); (says || spared > 0) &&
+			!strings.Contains(notes, fmt.Sprint(spared, " of the passing tests kept")) {
 			c.Errorf("%d tests kept their points, but the notes are %q", spared, notes)
 		}
 	})

@@ -43,8 +43,8 @@ func Explain(parts []ShownPart) (notes []i18n.Text) {
 	comma := i18n.New(", ", "、")
 	if spared > 0 {
 		notes = append(notes, i18n.Sprintf(
-			"%d of the tests kept their points, because another test already failed for their latent mistake (%v). "+
-				"Each fails if you run it alone.",
+			"%d of the passing tests kept their points because another test already failed for their latent "+
+				"mistake (%v). Each fails if you run it alone.",
 			"有 %d 项测试没有扣分，因为它们的潜在错误已经让别的测试失败（%v）。单独运行时，它们仍会失败。", spared, i18n.Join(failed, comma)))
 	}
 	if raised != nil {
