@@ -26,13 +26,14 @@
 //   - When a server is cut off, the requests in flight to it are lost. At MIT, they arrive.
 //   - TestSnapshotAllCrash and TestSnapshotInit use a reliable network. MIT's is unreliable since 2025.
 //   - Goroutines take turns in an order that depends on the seed, instead of running in parallel.
-//   - Commands are small numbers instead of 8 random bytes.
+//   - Most commands are small numbers instead of 8 random bytes.
 //   - With our skeleton, a snapshot has about 14 bytes. MIT's contains all commands since 2022.
-//   - A test has up to 45 rounds instead of up to 1,000.
+//   - Most tests have up to 45 rounds instead of up to 1,000.
 //   - At the end of TestFigure8Unreliable, MIT allows 10 s to repair the logs while replies are late. We allow 20 s
 //     without late replies. Our shorter test leaves fewer conflicts, so it then allows 10 s to replace 200 entries of
 //     one follower. That follower's replies are late, and 35% of them are lost. In a checkout, the test then cuts off
-//     leaders for up to 20 s. The agreement after that gets advice after 10 s, and fails after 40 s.
+//     leaders for up to 20 s. All servers must then commit a command. After 10 s, the test gives advice and makes the
+//     network reliable. After 40 s, it fails.
 //   - A round of TestManyElections cuts off exactly three servers, instead of up to three.
 //   - A round of TestFigure8 waits for a leader and crashes it. MIT crashes the leader only if there is one.
 //   - A round of the TestSnapshotInstall tests gives the leader at least 11 commands, so that each round needs a
@@ -76,8 +77,8 @@
 //     write 8,000 more bytes at the end, and check again.
 //   - If an extra election causes ErrMaybe or a timeout, the test accepts that. MIT's test can fail.
 //   - In TestOnePartition, the network is reliable after the partition heals. MIT's loses messages since 2025.
-//   - Until 2025, every course test ends by calling Kill. Only rsm/shutdown, rsm/restart_submit and our extra test
-//     rsm/crash of 2025 call it earlier. MIT calls it at each shutdown.
+//   - Until 2025, every course test ends by calling Kill. In 2025, rsm/shutdown, rsm/restart_submit and our extra
+//     test rsm/crash call it while Submits are waiting. MIT calls it at each shutdown.
 //   - TestShutdown adds a restart and one write after the shutdown.
 //
 // Other details match MIT's tests. The saved state takes almost as many bytes as with gob. Until 2024, each clerk gets
