@@ -9,7 +9,7 @@
 // to another line therefore changes the run's hash. That is why longer notes are at the ends of the Starlark files.
 //
 // Many tests mirror a test of MIT's course. They have the same scenario, limits and network, except as listed below.
-// They follow MIT's tester more closely in a checkout of MIT's labs than with our skeleton.
+// Some differences depend on whether the graded code is a checkout of MIT's labs or uses our skeleton.
 //
 // # Differences from MIT's tests of Raft
 //

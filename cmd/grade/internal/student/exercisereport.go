@@ -128,8 +128,8 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 	if unwritten && ex.Number < r.exercise.Number {
 		r.writeText(w, c.Tr("First write step %d: %s.", "请先完成第 %d 步：%s。", ex.Number, text.Title))
 	} else if unwritten && r.verdict.Test != nil {
-		// Scripts match this line, so its path stays relative to the graded folder. "Write your code at" has the same
-		// place as a path that the terminal can open.
+		// Scripts match this line, so its path stays relative to the graded folder. The line "Write your code at"
+		// repeats the location, relative to the current folder.
 		relative := *r
 		relative.options.Code = nil
 		relative.writeText(w, c.Tr("Step %d fails (%s), because it isn't written yet.", "第 %d 步还没有写，所以未通过（%s）。",
