@@ -106,7 +106,7 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 		failed := *t
 		failed.Status = Failed
 		failed.Points = 0
-		failed.SameMistakeAs, failed.Waived = "", nil
+		failed.SameMistakeAs, failed.Waived, failed.WaivedRuns = "", nil, nil
 		failed.Failure = &Failure{
 			Kind: check.Budget, Property: string(v.Property), Section: h.Section, Seed: run.Seed, Time: v.Time,
 			Server: -1, Cause: v.Cause, Message: v.Message, Expected: v.Expected, Found: v.Found,

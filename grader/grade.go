@@ -258,7 +258,8 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, s score.Score) *TestResul
 		// If the failure is waived, list the passing version of the run, for example the one without the added crash.
 		if out.Latent != nil && res.SameMistakeAs != "" {
 			res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Latent.Passed))
-			res.Waived = cmp.Or(res.Waived, waivedFailure(out.Failure))
+			res.Waived = cmp.Or(res.Waived, out.Failure)
+			res.WaivedRuns = append(res.WaivedRuns, pl.spec.withWorkAdvice(t.Test, out.Run))
 			continue
 		}
 		res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Run))

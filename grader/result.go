@@ -291,6 +291,10 @@ type TestResult struct {
 	// absent if SameMistakeAs is absent.
 	Waived *Failure `json:"waived,omitempty"`
 
+	// WaivedRuns lists the failing runs whose failures were waived. It is absent if Waived is absent. Older versions of
+	// the grader didn't write it.
+	WaivedRuns []RunResult `json:"waivedRuns,omitempty"`
+
 	// Races lists the data races in the test's first run, one per variable and at most 30. By default they cost no
 	// points. [FindRaces] checks only a few tests, so an absent key means either that there was no race or that the
 	// test was not checked.
@@ -678,26 +682,36 @@ func Version() string {
 // although they name source lines too.
 func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
-	out.Runs = slices.Clone(t.Runs)
-	for i := range out.Runs {
-		run := &out.Runs[i]
+	out.Runs = runsWithoutLines(t.Runs)
+	out.WaivedRuns = runsWithoutLines(t.WaivedRuns)
+	out.Failure = failureWithoutLines(t.Failure)
+	out.Waived = failureWithoutLines(t.Waived)
+
+	out.Races = nil
+	for _, r := range t.Races {
+		out.Races = append(out.Races, r.WithoutLines())
+	}
+	return &out
+}
+
+func runsWithoutLines(runs []RunResult) []RunResult {
+	runs = slices.Clone(runs)
+	for i := range runs {
+		run := &runs[i]
 		run.Causes = nil
 		run.Harmless = slices.Clone(run.Harmless)
 		for k := range run.Harmless {
 			run.Harmless[k].Cause = nil
 		}
 	}
+	return runs
+}
 
-	out.Races = nil
-	for _, r := range t.Races {
-		out.Races = append(out.Races, r.WithoutLines())
+func failureWithoutLines(original *Failure) *Failure {
+	if original == nil {
+		return nil
 	}
-
-	if t.Failure == nil {
-		return &out
-	}
-	f := *t.Failure
-	out.Failure = &f
+	f := *original
 	f.Steps = slices.Clone(f.Steps)
 	for i := range f.Steps {
 		f.Steps[i].Code = ""
@@ -712,7 +726,7 @@ func (t *TestResult) WithoutLines() *TestResult {
 	f.KeyHistory = nil
 
 	if f.Cause == nil {
-		return &out
+		return &f
 	}
 	c := *f.Cause
 	f.Cause = &c
@@ -723,5 +737,5 @@ func (t *TestResult) WithoutLines() *TestResult {
 	if c.What.IsZero() {
 		f.Cause = nil
 	}
-	return &out
+	return &f
 }

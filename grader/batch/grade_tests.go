@@ -146,7 +146,8 @@ func asPassed(t *grader.TestResult) *grader.TestResult {
 	passed.Status = grader.Passed
 	passed.Runs = slices.DeleteFunc(slices.Clone(t.Runs), func(r grader.RunResult) bool { return r.Status == grader.Failed })
 	if t.Failure != nil {
-		passed.Waived = t.WithoutLines().Failure
+		passed.Waived = t.Failure
+		passed.WaivedRuns = slices.DeleteFunc(slices.Clone(t.Runs), func(r grader.RunResult) bool { return r.Status != grader.Failed })
 		passed.Failure = nil
 	}
 	return &passed
@@ -158,7 +159,15 @@ func asFailed(t *grader.TestResult) *grader.TestResult {
 	failed.Status = grader.Failed
 	failed.Failure = cmp.Or(t.Failure, t.Waived)
 	failed.Waived = nil
+	failed.WaivedRuns = nil
 	failed.SameMistakeAs = ""
+
+	failed.Runs = slices.Clone(t.Runs)
+	for i, run := range failed.Runs {
+		if k := slices.IndexFunc(t.WaivedRuns, func(r grader.RunResult) bool { return r.Seed == run.Seed }); k >= 0 {
+			failed.Runs[i] = t.WaivedRuns[k]
+		}
+	}
 	return &failed
 }
 
@@ -190,6 +199,7 @@ func withoutWaiver(t *grader.TestResult) *grader.TestResult {
 	plain.Mistake = ""
 	plain.SameMistakeAs = ""
 	plain.Waived = nil
+	plain.WaivedRuns = nil
 	return &plain
 }
 

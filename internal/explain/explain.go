@@ -40,7 +40,7 @@ type Options struct {
 	// Saved reproduces the failure if the result comes from a saved file or from "grade hunt". Otherwise it is nil.
 	Saved *grader.Reproducer
 	// Batch is set when a whole class is graded. The option Variables then respects the resource limits of batch
-	// grading.
+	// grading, and Causes also covers the waived failures, which a course file can make count.
 	Batch *Batch
 	// Work holds the options, such as the number of workers, for the extra runs that PointOfNoReturn requires.
 	Work grader.Options
@@ -50,6 +50,11 @@ type Options struct {
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
 	if o.Causes {
 		if err := findCauses(ctx, p, res); err != nil {
+			return err
+		}
+	}
+	if o.Causes && o.Batch != nil {
+		if err := grader.FindLatentCauses(ctx, p, res); err != nil {
 			return err
 		}
 	}

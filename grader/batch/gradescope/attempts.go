@@ -103,6 +103,7 @@ func (o *outcome) shorten(shift uint64) {
 				}
 			}
 
+			p.Tests[k].WaivedRuns = nil
 			for _, f := range []*grader.Failure{t.Failure, t.Waived} {
 				if f == nil {
 					continue

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -100,9 +101,25 @@ func (g *grading) countedFailures(res *grader.Result) *grader.Result {
 	if g.course == nil {
 		return res
 	}
-	counted := res.Only(func(t *grader.TestResult) bool { return t.Status == grader.Failed && g.countsAsFailure(t) })
+
+	// Hiding the lines would copy the failures. The report hides them later.
+	course := *g.course
+	course.Feedback.HideLines = false
+	shown, _ := course.Apply(g.lab, res, time.Now())
+	counted := shown.Only(func(t *grader.TestResult) bool { return t.Status == grader.Failed })
 	if counted.Status != grader.Failed {
 		return res
+	}
+
+	// A test that fails for enforced advice has no failing run. Its failure is derived from the advice in its passing
+	// runs, so that advice needs the explanation.
+	for _, part := range counted.Parts {
+		for i := range part.Tests {
+			t := &part.Tests[i]
+			if !slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed }) {
+				t.Status, t.Failure = grader.Passed, nil
+			}
+		}
 	}
 	return counted
 }
