@@ -50,6 +50,7 @@ type Grade struct {
 
 	record     *Record     // the attempt's stored result; nil after dropRecords
 	lab        *grader.Lab // the version of the lab that the attempt was graded with
+	course     *Course     // the course file that the points come from
 	replayPage string      // the path of feedback.html, relative to the results folder, or ""
 	replayTest string      // the test whose failing run was kept for feedback.html, as "part/test"
 	// interviewPage is the path of the page with questions for an oral exam, or "".

@@ -14,7 +14,7 @@ import (
 
 // score converts the test results in a record to the course's points. It applies no caps or penalties.
 func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
-	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: c, hideLines: c.Feedback.HideLines}
 	results := make(map[string]*grader.TestResult)
 	if r.Result != nil {
 		g.Hash = r.Result.Hash

@@ -89,7 +89,7 @@ func (g *Grade) feedbackText(v view) []byte {
 
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
-	shown, hidden := g.visibleResult(v.hideTests)
+	shown, hidden := g.cappedResult(v.hideTests)
 	o.WholeParts = hidden == 0
 	r := report.New(&b, o)
 	r.Result(shown)
@@ -182,7 +182,12 @@ func (g *Grade) explainNoResult(v view) []byte {
 // still hidden from students at the given time. The second result is the number of these tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
-	hideTests := c.hidesTestsAt(now)
+	return g.cappedResult(c.hidesTestsAt(now))
+}
+
+// cappedResult is like visibleResult, but also applies the caps for the safety violations in the visible tests.
+func (g *Grade) cappedResult(hideTests bool) (*grader.Result, int) {
+	c := g.course
 	shown, hidden := g.visibleResult(hideTests)
 
 	var tests []TestGrade

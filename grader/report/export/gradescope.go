@@ -142,9 +142,9 @@ func (s *Sheet) heading() string {
 			" (" + LateDeduction(s.Points, s.LateDays).In(s.Lang) + ")"
 	case s.State == Graded:
 		if n := s.Passed(); n == len(s.Tests) {
-			out = fmt.Sprintf(m.allPassed, n, formatPoints(s.Points), formatPoints(s.Max))
+			out = fmt.Sprintf(m.allPassed, n, formatPoints(s.Final), formatPoints(s.Max))
 		} else {
-			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), formatPoints(s.Points), formatPoints(s.Max))
+			out = fmt.Sprintf(m.someFailed, len(s.Tests)-n, len(s.Tests), formatPoints(s.Final), formatPoints(s.Max))
 		}
 	}
 
