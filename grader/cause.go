@@ -42,7 +42,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	var failed, passed []*TestResult
 	for _, part := range res.Parts {
 		for i, t := range part.Tests {
-			if t.Failure != nil {
+			if t.Failure != nil && t.Failure.Kind != check.Engine {
 				failed = append(failed, &part.Tests[i])
 			} else if t.Status == Passed {
 				passed = append(passed, &part.Tests[i])

@@ -80,7 +80,8 @@ var ErrNoTests = errors.New("no test matches")
 var ErrEngine = errors.New("the grader failed")
 
 // Grade runs the tests that the spec selects and returns the verdict. A failing test is not an error. An error wraps
-// ErrNoTests, ErrEngine or ctx's error, or a *script.Error if the lab itself has a mistake.
+// ErrNoTests, ErrEngine or ctx's error, or a *script.Error if the lab itself has a mistake. A mistake in the script of
+// a built-in test is no error, but makes that test and the result [NotGraded].
 func Grade(ctx context.Context, p *Program, s Spec, o Options) (*Result, error) {
 	begin := time.Now()
 	pl, err := p.plan(s)
@@ -230,9 +231,10 @@ func (pl *plan) summarize(i int, outcomes []*Outcome) (outcome score.Outcome, mi
 		seed := pl.runs[t.first+k].seed
 		out := outcomes[t.first+k]
 		switch {
-		case out == nil || out.Run.Seed != seed || (out.Run.Status != Passed && out.Run.Status != Failed):
+		case out == nil || out.Run.Seed != seed || !slices.Contains([]Status{Passed, Failed, NotGraded}, out.Run.Status):
 			return 0, "", fmt.Errorf("grader: the outcome of %s/%s with seed %d is missing", t.Part.Name, t.Name, seed)
-		case out.Latent == nil && out.Run.Status == Failed:
+		case out.Latent == nil && out.Run.Status != Passed:
+			// A run that is NotGraded earns nothing either, so the points are a lower bound.
 			outcome, mistake = score.Failed, ""
 		case out.Latent != nil && outcome == score.Passed:
 			outcome, mistake = score.Latent, out.Latent.Kind
@@ -272,6 +274,14 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, s score.Score) *TestResul
 			res.SkippedRuns = t.seeds - k - 1
 			break
 		}
+	}
+
+	// A run without a verdict leaves the test open, unless another run fails it for certain. A latent mistake doesn't,
+	// because it might have been waived.
+	open := slices.IndexFunc(decisive, func(o *Outcome) bool { return o.Run.Status == NotGraded })
+	if open >= 0 && !slices.ContainsFunc(decisive, func(o *Outcome) bool { return o.hasViolation() && o.Latent == nil }) {
+		res.Status = NotGraded
+		res.Failure = decisive[open].Failure
 	}
 	return res
 }
@@ -322,13 +332,7 @@ func (r *Result) sum() {
 			shown.Scores = append(shown.Scores, score.Score{Points: t.Points, Floor: t.FloorPoints, SameMistakeAs: t.SameMistakeAs})
 			p.Points += t.Points
 			p.Max += t.Max
-			switch {
-			case t.Status == Passed:
-			case t.Status == Skipped && p.Status != Failed:
-				p.Status, r.Status = Skipped, Failed
-			default:
-				p.Status, r.Status = Failed, Failed
-			}
+			p.Status = worseStatus(p.Status, t.Status)
 			for _, run := range t.Runs {
 				fmt.Fprintln(h, run.Hash)
 			}
@@ -336,8 +340,25 @@ func (r *Result) sum() {
 
 		p.Points, p.Max = roundPoints(p.Points), roundPoints(p.Max)
 		r.Points, r.Max = roundPoints(r.Points+p.Points), roundPoints(r.Max+p.Max)
+		r.Status = worseStatus(r.Status, p.Status)
 		parts = append(parts, shown)
+	}
+	if r.Status == Skipped {
+		r.Status = Failed // only a failing grading stops early
 	}
 	r.PointNotes = score.Explain(parts)
 	r.Hash = hex.EncodeToString(h.Sum(nil))
+}
+
+// worseStatus returns the status of a group that has the status `group`, after adding a test or a part to it.
+func worseStatus(group, added Status) Status {
+	switch {
+	case added == Passed:
+		return group
+	case group == NotGraded || added == NotGraded:
+		return NotGraded
+	case added == Skipped && group != Failed:
+		return Skipped
+	}
+	return Failed
 }

@@ -58,7 +58,9 @@ const (
 	// Absent marks a lab part that didn't exist in the student's year of MIT's course, such as log compaction in 2020.
 	// The part counts toward neither the points nor the maximum.
 	Absent Status = "absent"
-	// NotGraded means that the grader itself could not finish. It is no judgment of the student's code.
+	// NotGraded means that the grader itself could not finish. It is no judgment of the student's code. It marks a run
+	// in which a built-in script stopped with an error, and that run's test unless another run failed. The test's part and
+	// the whole result are then NotGraded too, and their Points are only a lower bound.
 	NotGraded Status = "not graded"
 )
 
@@ -119,7 +121,8 @@ type Result struct {
 	// Seeds is the requested number of runs per test, or 0 if each test used its default number.
 	Seeds int `json:"seeds"`
 
-	// Status is "passed" if all tests in Parts passed, and "failed" if any of them failed or was skipped.
+	// Status is "passed" if all tests in Parts passed, and "failed" if any of them failed or was skipped. It is
+	// "not graded" if any test is.
 	Status Status `json:"status"`
 
 	// Points is the sum of the points earned in Parts, and may be fractional. After a safety violation, the
@@ -213,7 +216,7 @@ type PartResult struct {
 	Title i18n.Text `json:"title"`
 
 	// Status is "failed" if a test failed, "skipped" if none failed but some were skipped, and otherwise "passed". It
-	// is "absent" if the student's year of MIT's course lacks the part.
+	// is "absent" if the student's year of MIT's course lacks the part, and "not graded" if any test is.
 	Status Status `json:"status"`
 
 	// Points is the sum of the points earned in Tests. After a safety violation, the instructor's setting part_cap can
@@ -238,8 +241,8 @@ type TestResult struct {
 	// Title describes the test in one line.
 	Title i18n.Text `json:"title"`
 
-	// Status is "passed", "failed" or "skipped". Normally, a test fails if any of its runs fails. Two settings in the
-	// instructor's course file change that for the tests that they list:
+	// Status is "passed", "failed", "skipped" or "not graded". Normally, a test fails if any of its runs fails. Two
+	// settings in the instructor's course file change that for the tests that they list:
 	//
 	//   - With enforce_advice, a test also fails for an exceeded limit in a run's Budgets, an item in a run's
 	//     Harmless, or a data race. It never fails for WrongSteps alone.
@@ -274,7 +277,7 @@ type TestResult struct {
 	InCourse *bool `json:"inCourse,omitempty"`
 
 	// Failure describes the first failing run or, with the setting enforce_advice, the remark that failed the test. It
-	// is absent unless the test failed.
+	// is absent unless the test failed or was not graded. In the second case, its Kind is "engine".
 	Failure *Failure `json:"failure,omitempty"`
 
 	// Mistake is set if runs failed, but only for latent mistakes. It is the [LatentMistake.Kind] of the first such run.
@@ -306,7 +309,7 @@ type RunResult struct {
 	// Seed determines all random choices in the run.
 	Seed uint64 `json:"seed"`
 
-	// Status is "passed" or "failed".
+	// Status is "passed", "failed" or "not graded".
 	Status Status `json:"status"`
 
 	// Hash is the hash of the run's trace, the list of all simulator events. Identical runs have the same Hash.

@@ -36,13 +36,13 @@ type Run struct {
 }
 
 // Run runs one test once and records the trace. The same run always has the same
-// outcome.
+// outcome. If the script of a built-in test stops with an error, the outcome is [NotGraded].
 func (p *Program) Run(ctx context.Context, r Run) (*Outcome, error) {
 	t, err := p.lab.test(r.Part, r.Test)
 	if err != nil {
 		return nil, err
 	}
-	return p.run(ctx, t, r.Seed, runOptions{record: true})
+	return p.runForVerdict(ctx, t, r.Seed, runOptions{record: true})
 }
 
 // Outcome is the result of one run.
@@ -75,6 +75,9 @@ type Outcome struct {
 	targetedFaults []script.Strike // faults that might turn this run's forbidden actions into a violation
 	messageSchema  *schema.Schema  // the inferred meaning of the program's RPCs and their fields
 }
+
+// hasViolation reports whether the run failed because of the program, and not because of the grader.
+func (o *Outcome) hasViolation() bool { return o.Failure != nil && o.Run.Status != NotGraded }
 
 // Repeat runs r again, with the same injected faults and goroutine pauses as in an earlier outcome. That outcome may
 // come from another Program, for example when a native build repeats a run from the sandbox.
@@ -222,7 +225,9 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	case errors.Is(out.Err, script.ErrCancelled):
 		return nil, cmp.Or(ctx.Err(), out.Err)
 	case errors.As(out.Err, &mistake):
-		return nil, &brokenRun{test: name, seed: seed, err: out.Err, printed: out.Printed}
+		if !p.isGraderBug(t, mistake) {
+			return nil, &brokenRun{test: name, seed: seed, err: out.Err, printed: out.Printed}
+		}
 	case out.Err != nil:
 		return nil, fmt.Errorf("%w: test %s, seed %d: %v", ErrEngine, name, seed, out.Err)
 	}
@@ -249,9 +254,13 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		}
 	}
 
-	if out.Violation == nil {
+	switch {
+	case mistake != nil:
+		res.Run.Status = NotGraded
+		res.Failure = scriptFailure(t, res.Run, mistake)
+	case out.Violation == nil:
 		res.Run.Harmless = p.harmlessViolations(out.Harmless)
-	} else {
+	default:
 		out.Violation = p.blameUnshared(out.Violation)
 		res.failedCheck = out.Violation.Check
 		res.failedRound = out.Round
@@ -277,6 +286,9 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 			Module:    p.ModuleHash(), Go: p.goRelease(), Types: p.describeTypes(),
 			Failure: failureText(res.Failure), Lines: out.Lines, Extra: encodeHistory(res.Failure),
 		}}
+	}
+	if mistake != nil {
+		return nil, &scriptBug{outcome: res, mistake: mistake}
 	}
 	return res, nil
 }

@@ -33,7 +33,7 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 		var err error
 		if needed.Err() == nil {
 			t := pl.tests[pl.runs[i].test].Test
-			out, err = p.run(needed, t, pl.runs[i].seed, runOptions{fuel: pl.spec.runFuel(t)})
+			out, err = p.runForVerdict(needed, t, pl.runs[i].seed, runOptions{fuel: pl.spec.runFuel(t)})
 		}
 
 		if ctx.Err() != nil {
@@ -142,7 +142,7 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	case s.isUnneeded(run):
 	case err != nil:
 		s.lastRun[s.plan.runs[run].test] = run
-	case out != nil && out.Failure != nil && out.Latent == nil:
+	case out != nil && out.hasViolation() && out.Latent == nil:
 		// This case excludes a run with out.Latent, whose mistake did no damage in the test as written. Such a failure
 		// is not announced yet, because the test may still keep its points.
 		failed = s.noteFailure(run, out)
@@ -266,7 +266,7 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 			break
 		}
 		for _, out := range decisive {
-			failed = failed || out.Failure != nil
+			failed = failed || out.hasViolation()
 			// Even the most wasteful correct solutions use only a quarter of the loop iterations that a run may use.
 			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
 				work += out.Run.Fuel

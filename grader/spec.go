@@ -132,7 +132,7 @@ func (s Spec) skipsRest(o *Outcome) bool { return o.Latent == nil && s.endsTest(
 // endsTest reports whether o is a failure that ends its test, so that the runs with later seeds are left out of the
 // result.
 func (s Spec) endsTest(o *Outcome) bool {
-	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.ranOutOfFuel())))
+	return o.hasViolation() && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.ranOutOfFuel())))
 }
 
 // A plan lists the parts, tests and runs that a Spec selects for a Program, in the lab's order.

@@ -64,9 +64,14 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
 	}
-	// A submission that takes down every machine may never get a verdict. Points that are set by hand don't need one.
+	// A submission that takes down every machine, or breaks a test's script, may never get a verdict. Points that are set
+	// by hand don't need one.
 	for _, a := range attempts {
-		if r := f.exceptions[s]; a.Verdict == Ungraded && a.record.MachineDependent && r != nil && r.Points != nil {
+		switch r := f.exceptions[s]; {
+		case r == nil || r.Points == nil:
+		case a.isIncomplete():
+			a.Verdict = Graded
+		case a.Verdict == Ungraded && a.record.MachineDependent:
 			a.Verdict = Crashed
 		}
 	}

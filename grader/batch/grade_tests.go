@@ -37,6 +37,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 	}
 	g.withholdDetails()
+	g.withholdIfIncomplete()
 
 	g.Points = round(g.Points)
 	g.Max = round(g.Max)

@@ -273,6 +273,8 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
 	case b.folder.needsRepacking(g):
 		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, repackRemedy)), nil
+	case g.isIncomplete():
+		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, incompleteRemedy)), nil
 	case g.isUnsupported():
 		return append(lines, i18n.Sprintf("There is no grade: %v", "没有成绩：%v", g.Reason)), nil
 	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:

@@ -82,11 +82,17 @@ func (g *Grade) feedbackText(v view) []byte {
 	if g.rejectedAttempt != nil {
 		b.Write(append(g.explainRejectedAttempt(v), '\n'))
 	}
-	if g.record.Result == nil {
+	if g.record.Result == nil || g.isIncomplete() {
 		b.Write(g.explainNoResult(v))
-		return b.Bytes()
+	} else {
+		b.Write(g.explainResult(v))
 	}
+	return b.Bytes()
+}
 
+// explainResult returns the report of the tests that the reader may see.
+func (g *Grade) explainResult(v view) []byte {
+	var b bytes.Buffer
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
 	shown, hidden := g.cappedResult(v.hideTests)
@@ -143,8 +149,14 @@ func (g *Grade) explainRejectedAttempt(v view) []byte {
 	return append([]byte(head.In(v.lang)+"\n"), g.rejectedAttempt.explainNoResult(v)...)
 }
 
-// explainNoResult explains why the tests did not run, for example with the compiler's errors.
+// explainNoResult explains why there is no complete result, for example with the compiler's errors.
 func (g *Grade) explainNoResult(v view) []byte {
+	if g.isIncomplete() {
+		head := i18n.New("There is no grade yet, because a test has a bug. Please tell your instructor.",
+			"有测试存在缺陷，所以暂时没有成绩。请告知老师。")
+		return append([]byte(head.In(v.lang)+"\n"), g.explainResult(v)...)
+	}
+
 	var b bytes.Buffer
 	machineFailed := g.record.Verdict == Ungraded && !g.record.Unrecognized
 	if len(g.record.Problems) > 0 && !machineFailed {
@@ -218,7 +230,6 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	res.Parts = nil
 	res.Points = 0
 	res.Max = 0
-	res.Status = grader.Passed
 	res.Further = g.visibleExtraTests(hideTests)
 
 	grades := make(map[string]TestGrade, len(g.Tests))
@@ -232,9 +243,6 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 		part.Tests = []grader.TestResult{}
 		part.Points = 0
 		part.Max = 0
-		if part.Status != grader.Absent {
-			part.Status = grader.Passed
-		}
 
 		for _, t := range p.Tests {
 			tg, counts := grades[t.Part+"/"+t.Name]
@@ -268,10 +276,6 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 			t.InCourse = inCourse
 			part.Points = part.Points + t.Points
 			part.Max = part.Max + t.Max
-			if t.Status != grader.Passed {
-				part.Status = t.Status
-				res.Status = grader.Failed
-			}
 			part.Tests = append(part.Tests, t)
 		}
 
@@ -284,8 +288,13 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 		res.Max = round(res.Max + part.Max)
 	}
 
-	// Result.Only writes the notes anew, for the course's points and the visible tests.
-	res.PointNotes = res.Only(everyTest).PointNotes
+	// Result.Only derives the statuses and the notes anew, for the course's points and the visible tests.
+	summed := res.Only(everyTest)
+	res.Status = summed.Status
+	res.PointNotes = summed.PointNotes
+	for i := range res.Parts {
+		res.Parts[i].Status = summed.Parts[i].Status
+	}
 	if g.hideLines || res.Status != grader.Passed {
 		res.Vet = nil
 	}

@@ -45,7 +45,7 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
 			for _, r := range t.Runs {
-				if minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= explain.MaxRepeated {
+				if r.Status != grader.NotGraded && minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= explain.MaxRepeated {
 					runs = append(runs, grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed})
 				}
 			}

@@ -49,6 +49,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkUnsupported()
 	r.checkImports()
 	r.checkMachine()
+	r.checkIncomplete()
 	r.checkAttempts()
 	r.checkTimes()
 	r.checkClones()

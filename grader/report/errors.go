@@ -34,6 +34,8 @@ func CauseOf(err error) Cause {
 	switch {
 	case errors.Is(err, context.Canceled):
 		return Interrupt
+	case errors.Is(err, grader.ErrEngine):
+		return Internal
 	case errors.As(err, &be) && be.Kind.Student():
 		return Build
 	case errors.As(err, &be) && be.Kind == submission.Usage, errors.As(err, &se), errors.Is(err, grader.ErrNoTests):
@@ -51,7 +53,7 @@ func (r *Report) Error(err error) {
 		r.writeHeadline(r.msg.cancelled)
 	case errors.As(err, &be):
 		r.writeBuildError(be)
-	case errors.As(err, &se):
+	case errors.As(err, &se) && CauseOf(err) == Usage:
 		r.writeHeadline(r.msg.labBroken)
 		r.printf("\n  %s\n", r.style.accent(sanitize(se.Pos)))
 		r.writeText("    ", sanitize(se.Msg), r.style.plain)

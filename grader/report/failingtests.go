@@ -51,7 +51,6 @@ func newFailureList(res *grader.Result, groups [][]*grader.TestResult) failureLi
 // failedFirstTest returns the first test of the first failing part if that test failed, and otherwise nil. A part
 // begins with its simplest test, so that failure is usually the easiest one to understand.
 func failedFirstTest(res *grader.Result) *grader.TestResult {
-	hasFailure := func(t grader.TestResult) bool { return t.Failure != nil }
 	for _, p := range res.Parts {
 		switch i := slices.IndexFunc(p.Tests, hasFailure); {
 		case i == 0:

@@ -46,12 +46,15 @@ func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind
 	return groups
 }
 
+// hasFailure reports whether the program failed t. The Failure of a test that was not graded is the grader's own.
+func hasFailure(t grader.TestResult) bool { return t.Failure != nil && t.Status != grader.NotGraded }
+
 // failingTests returns the tests with a failure, in the lab's order.
 func failingTests(res *grader.Result) []*grader.TestResult {
 	var failing []*grader.TestResult
 	for p := range res.Parts {
 		for i := range res.Parts[p].Tests {
-			if t := &res.Parts[p].Tests[i]; t.Failure != nil {
+			if t := &res.Parts[p].Tests[i]; hasFailure(*t) {
 				failing = append(failing, t)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/advice"
 )
 
 // Result writes the report of a grading. It explains the failure to fix first, and names all failing
@@ -87,6 +88,23 @@ func (r *Report) writeRemarks(res *grader.Result) {
 	r.writeUndecided(res)
 	r.writeBusyLoops(res)
 	r.writeGoTestProblems(res)
+	r.writeUngraded(res)
+}
+
+// writeUngraded names each test that has no verdict because its script stopped with an error.
+func (r *Report) writeUngraded(res *grader.Result) {
+	tests := advice.Ungraded(append(slices.Clip(res.Parts), grader.PartResult{Tests: res.Further}))
+	if len(tests) == 0 {
+		return
+	}
+
+	r.printf("\n")
+	for _, t := range tests {
+		r.writeText("  ", r.localize(t.Failure.Message), r.style.engine)
+	}
+	r.writeText("  ", r.localize(i18n.New(
+		"The other results are valid. Please send this message to your instructor, or report it to raftlab.",
+		"其他测试的结果仍然有效。请把这条信息发给老师，或报告给 raftlab。")), r.style.plain)
 }
 
 // writePartsDone writes a line such as "Done: election. Next: agreement." if any part passed before the first failing
@@ -160,7 +178,7 @@ func (r *Report) writePoints(res *grader.Result) {
 }
 
 // testCount counts tests by status. The field `ran` counts all tests that were not skipped.
-type testCount struct{ passed, ran, skipped int }
+type testCount struct{ passed, ran, skipped, ungraded int }
 
 func countTests(parts ...grader.PartResult) (c testCount) {
 	for _, p := range parts {
@@ -170,6 +188,9 @@ func countTests(parts ...grader.PartResult) (c testCount) {
 				continue
 			}
 			c.ran++
+			if t.Status == grader.NotGraded {
+				c.ungraded++
+			}
 			if t.Status == grader.Passed {
 				c.passed++
 			}
@@ -182,6 +203,9 @@ func countTests(parts ...grader.PartResult) (c testCount) {
 // points are unknown, so the second cell shows the number of skipped tests instead.
 func (r *Report) formatScore(c testCount, points, maxPoints float64) (string, string) {
 	tests := fmt.Sprintf("%d/%d", c.passed, c.ran)
+	if c.ungraded > 0 {
+		return tests, "?/" + formatNumber(maxPoints)
+	}
 	if c.skipped == 0 {
 		return tests, formatNumber(points) + "/" + formatNumber(maxPoints)
 	}

@@ -131,7 +131,7 @@ func (r *Report) writePointsInALine(res *grader.Result) {
 			parts = append(parts, fmt.Sprintf("%s %s/%s", name, formatNumber(p.Points), formatNumber(p.Max)))
 		}
 	}
-	if len(parts) > 1 && countTests(res.Parts...).skipped == 0 {
+	if len(parts) > 1 && countTests(res.Parts...).skipped == 0 && res.Status != grader.NotGraded {
 		r.writeText("  ", r.localize(i18n.Sprintf("Points: %s", "得分：%s", strings.Join(parts, r.msg.comma))), r.style.plain)
 	}
 }

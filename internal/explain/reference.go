@@ -41,7 +41,7 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 	for fuel := uint64(0); passed < maxReferenceSeeds && fuel < maxReferenceFuel; passed++ {
 		seed := f.Seed + uint64(passed)
 		out, err := p.Run(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: seed})
-		if err != nil {
+		if err != nil || out.Run.Status == grader.NotGraded {
 			return nil
 		}
 		if out.Failure != nil {

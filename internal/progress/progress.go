@@ -36,7 +36,7 @@ type Change struct {
 	// represented by one test that failed because of it.
 	Gone, New []grader.TestResult
 	// From is the old score, and To is the new score. If the scores are not comparable, both fields hold the new
-	// score. That happens if no earlier grading ran the same tests, or if the new grading stopped early.
+	// score. That happens if no earlier grading ran the same tests, or if the new grading lacks a verdict for a test.
 	From, To float64
 }
 
@@ -57,7 +57,7 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 			if t.Status == grader.Passed || t.Status == grader.Failed {
 				now[fullName(t)] = t
 			}
-			stopped = stopped || t.Status == grader.Skipped
+			stopped = stopped || t.Status == grader.Skipped || t.Status == grader.NotGraded
 		}
 	}
 

@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/advice"
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
@@ -40,6 +41,10 @@ func Judge(ctx context.Context, p *grader.Program, res *grader.Result, file stri
 	if t := report.FixFirst(res); t != nil {
 		return refuse(res, file, t, i18n.New(
 			"The case's test passes, but another test fails", "本病例的测试通过了，但另一个测试失败了")), nil
+	}
+
+	if err := advice.UngradedError(res); err != nil {
+		return nil, err
 	}
 
 	if t := failOneTest(res, brokenRules); t != nil {

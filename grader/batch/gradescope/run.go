@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -245,6 +246,32 @@ func rejectIfRepairable(store *batch.Store, record *batch.Record) error {
 	return store.Put(record.Key, &batch.Reply{Record: record.JSON()})
 }
 
+// withholdIfIncomplete returns an Ungraded copy of the record if a test that counts has no verdict, and the student's
+// feedback with the other results. Otherwise it returns the record itself and "". Gradescope has no provisional scores,
+// so any number would become the grade without the instructor noticing.
+func withholdIfIncomplete(
+	store *batch.Store, course *batch.Course, lab *grader.Lab, record *batch.Record, now time.Time,
+) (_ *batch.Record, feedback string, _ error) {
+	if record.Result == nil || record.Result.Status != grader.NotGraded {
+		return record, "", nil
+	}
+	book, err := batch.Report(store, course, lab, now, nil)
+	if err != nil {
+		return nil, "", err
+	}
+	i := slices.IndexFunc(book.Students, func(g *batch.Grade) bool { return g.Verdict == batch.Ungraded })
+	if i < 0 {
+		return record, "", nil
+	}
+
+	withheld := *record
+	withheld.Verdict = batch.Ungraded
+	withheld.Reason = book.Students[i].Reason
+	withheld.Result = nil
+	text, err := os.ReadFile(filepath.Join(store.Dir(), "students", book.Students[i].ID, "feedback.txt"))
+	return &withheld, string(text), err
+}
+
 // buildResults returns the contents of results.json for the graded submission in store. If the course counts the best
 // attempt, or has deadlines for single parts, the score also depends on the earlier submissions.
 func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
@@ -257,6 +284,12 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if err := rejectIfRepairable(store, record); err != nil {
 		return nil, err
 	}
+
+	record, feedback, err := withholdIfIncomplete(store, course, lab, record, o.Now)
+	if err != nil {
+		return nil, err
+	}
+	fmt.Fprint(os.Stderr, feedback) // for the instructor, who has to decide on the points
 
 	comparesAttempts := course.Attempts == "best" || len(course.Deadlines) > 0
 	earlier := meta.history()
@@ -298,6 +331,10 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if warning != "" {
 		fields["output"] = warning + "\n" + fields["output"].(string)
 	}
+	if feedback != "" {
+		head := i18n.New("This submission:", "这次提交：").In(course.Feedback.Lang)
+		fields["output"] = fields["output"].(string) + "\n\n" + head + "\n" + feedback
+	}
 
 	extra := fields["extra_data"].(map[string]any)
 	extra["attempt"] = outcomeOf(record)
@@ -314,6 +351,10 @@ func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now 
 	}
 
 	grade := book.Students[0]
+	if grade.Verdict == batch.Ungraded {
+		// An earlier attempt lacks the verdict of a test that didn't count at the time.
+		return nil, nil, &ErrNotGraded{grade.Reason.En}
+	}
 	gradesDiffer := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
 	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
 	for _, s := range course.Students {

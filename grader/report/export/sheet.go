@@ -196,7 +196,11 @@ func Of(res *grader.Result, o report.Options) *Sheet {
 	if res.Status == grader.NotGraded {
 		s.State = Ungraded
 		s.Verdict = m.notGraded
-		s.Why = m.notGradedWhy
+		var b strings.Builder
+		short := o
+		short.Verbose = false
+		report.New(&b, short).Result(res)
+		s.Why = m.notGradedWhy + "\n" + b.String()
 	}
 
 	for i := range res.Parts {

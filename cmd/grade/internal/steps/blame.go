@@ -69,7 +69,7 @@ func ClusterFailure(res *grader.Result) *grader.TestResult {
 func failedTests(res *grader.Result) (failed []*grader.TestResult) {
 	for _, p := range res.Parts {
 		for i := range p.Tests {
-			if t := &p.Tests[i]; t.Failure != nil {
+			if t := &p.Tests[i]; t.Failure != nil && t.Status != grader.NotGraded {
 				failed = append(failed, t)
 			}
 		}

@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/advice"
 	"github.com/raftlab/raftlab/internal/repair"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
@@ -215,6 +216,9 @@ func (c *Commands) gradeCase(
 		return nil, nil, cli.NoVerdict(err)
 	}
 	res, err := grader.Grade(ctx, program, spec, clinicOptions(run))
+	if err == nil {
+		err = advice.UngradedError(res)
+	}
 	if err != nil {
 		program.Close()
 		return nil, nil, cli.NoVerdict(err)

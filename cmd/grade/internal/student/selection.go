@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/advice"
 )
 
 // selectFlags select the tests, the seeds and the code to run. The commands grade, view, debug and replay share them,
@@ -86,6 +87,13 @@ func errSelectsSaved(selection, file string) error {
 // their failures.
 func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
 	res, _ = g.visibleResult(res)
+	if err := advice.UngradedError(res); err != nil && report.FixFirst(res) == nil {
+		return nil, cli.NoVerdict(err)
+	}
+	if res.Status == grader.NotGraded {
+		res = res.Only(func(t *grader.TestResult) bool { return t.Status != grader.NotGraded })
+	}
+
 	extra := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
 	for _, status := range []grader.Status{grader.Failed, grader.Passed} {
 		for _, tests := range []*grader.Result{res, extra} {

@@ -106,7 +106,7 @@ func (s *labWatch) text() string {
 		}
 		fmt.Fprintf(&b, "\n  %s\n", s.headline())
 		r.RaceNote(s.last.res)
-	case s.last.res != nil && !s.last.retried:
+	case s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded):
 		s.last.change.Write(&b, s.options())
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		r.RaceNote(s.last.res)
@@ -138,6 +138,9 @@ func (s *labWatch) headline() string {
 	}
 
 	passed := count[grader.Passed]
+	if n := count[grader.NotGraded]; n > 0 {
+		return c.Tr("NOT GRADED  tests without a verdict: %d of %d", "未能评分  没有结论的测试：%d/%d", n, all)
+	}
 	if skipped := count[grader.Skipped]; skipped > 0 {
 		return c.Tr("FAILED  stopped after %d of %d tests", "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
 			all-skipped, all)
