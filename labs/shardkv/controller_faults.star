@@ -3,7 +3,7 @@
 
 load("kv/busy.star", "BUSY_LIMIT", "RIVAL", "VICTIM", "ask_deposed_leader", "find_leader", "heal_deposed", "restart_all")
 load("kv/sweep.star", "start_task")
-load("work.star", "read_config", "show", "steady")
+load("work.star", "owner_in", "read_config", "show", "steady")
 
 def change(op, args, is_done):
     """Describes a call. `is_done` reports whether a configuration shows its effect."""
@@ -20,7 +20,7 @@ def leave_of(gid):
     return change("Leave", [gid], lambda config: gid not in config.groups)
 
 def move_of(shard, gid):
-    return change("Move", [shard, gid], lambda config: config.shards[shard] == gid)
+    return change("Move", [shard, gid], lambda config: owner_in(config.shards, shard) == gid)
 
 def expect_shown(c, call, config):
     c.expect(call.is_done(config), "Shard Assignment",

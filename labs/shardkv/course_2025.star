@@ -4,7 +4,7 @@
 # Client 0 is the first controller, and client 1 is the clerk that writes and checks the keys. As in MIT's tests, a
 # group starts just before it joins, and is shut down as soon as it has left.
 
-load("work.star", "GROUP", "PATIENCE", "balanced", "change", "gid", "group", "group_args", "join", "keys_of", "query", "replace_controller", "say", "shard_of", "show", "start", "stop", "tell")
+load("work.star", "GROUP", "PATIENCE", "balanced", "change", "gid", "group", "group_args", "join", "keys_of", "owner_in", "query", "replace_controller", "say", "shard_of", "show", "start", "stop", "tell")
 
 CLERK = 1
 
@@ -98,12 +98,12 @@ def read_while_down(c, number, readers):
 
 def preview(c, number):
     """Predicts each shard's owner if the group joined, and if it then left again. Returns two lists of group IDs."""
-    return [[int(g) for g in shards.split(" ")] for shards in tell(c, 0, "Preview", *group_args([number]))]
+    return [[int(g) for g in shards.split()] for shards in tell(c, 0, "Preview", *group_args([number]))]
 
 def compete_in_background(c, clients, pause):
     """Lets clerks compete for one key whose shard is about to move. Returns a function that stops them."""
     joined, _ = preview(c, 2)
-    key = c.pick([k for k in KEYS if joined[shard_of(c, k)] == gid(2)] or KEYS)
+    key = c.pick([k for k in KEYS if owner_in(joined, shard_of(c, k)) == gid(2)] or KEYS)
     stopped = []
 
     # The grader checks that the answers are linearizable.
@@ -245,7 +245,7 @@ def stable_shards(c):
 
     joined, left = preview(c, visitor)
     involved = [after for during, after in zip(joined, left) if during != after]
-    stable = [shard for shard, owner in enumerate(left) if owner == joined[shard] and owner in involved]
+    stable = [shard for shard, owner in enumerate(left) if owner == owner_in(joined, shard) and owner in involved]
     keys = [key for key in KEYS if shard_of(c, key) in stable] or KEYS
     finished = []
 

@@ -2,7 +2,7 @@
 #
 # No replica groups run: they exist only in the configurations, with made-up server names such as "a1" and "b1".
 
-load("work.star", "balanced", "join", "moved", "read_config", "show")
+load("work.star", "balanced", "join", "moved", "owner_in", "read_config", "show")
 
 # These five groups join after ten others, so that there are more groups than shards.
 SPARE_GIDS = range(11, 16)
@@ -39,7 +39,7 @@ def move_every_shard(c, low, high, boundary):
         c.ask(0, "Move", shard, gid)
         config = read_config(c)
         c.expect(
-            before.shards[shard] == gid or config.num > before.num,
+            owner_in(before.shards, shard) == gid or config.num > before.num,
             "Shard Assignment",
             text("Move did not create a new configuration with a higher number", "Move 没有产生编号更大的新配置"),
             expected = text("a number above %d", "大于 %d 的编号", before.num),

@@ -20,6 +20,8 @@ def begin(c, moving = 1, outdated = 0):
     joins(c, 1, first = True)
     wait_for_leaders(c)
     by_shard = {shard_of(c, key): key for key in ["k0", "k1", "k2", "k3"]}
+    if len(by_shard) < 2: # The student's Key2Shard may look only at the first byte, as it did until 2024.
+        by_shard = {shard_of(c, key): key for key in ["0", "1", "2", "3"]}
     shards, keys = by_shard.keys()[:2], by_shard.values()[:2]
     for key in keys:
         c.put(CLERK, key, "<first>")
