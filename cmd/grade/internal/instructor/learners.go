@@ -7,11 +7,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -26,6 +28,9 @@ type learner struct {
 	Labs    int    `json:"labs"`             // number of solved lab parts
 	Before  *score `json:"before,omitempty"` // quiz score before the lessons; nil if not taken
 	After   *score `json:"after,omitempty"`  // quiz score after the lessons; nil if not taken
+
+	Exercises int `json:"exercises"` // number of finished exercises
+	Exams     int `json:"exams"`     // number of passed exams
 }
 
 type score struct {
@@ -45,10 +50,10 @@ func (c *Commands) ProgressCommand() *cobra.Command {
 		Use:   "progress FILE...",
 		Short: c.Tr("Show learners' progress on the website", "显示学习者在网站上的进度"),
 		Long: c.Tr(`Read the files that learners export from the website's Lessons page. For each file, show
-how many lesson tasks and questions, bug clinic cases and lab parts are solved, and how
-many quiz answers were correct before and after the lessons.`,
+how many lesson tasks and questions, bug clinic cases, lab parts, exercises and exams are
+solved, and how many quiz answers were correct before and after the lessons.`,
 			`读取学习者在网站的“课程”页面导出的文件。对每个文件，显示完成了多少个课程任务和问题、
-故障诊所的病例和实验的部分，以及学习前后的测验各答对几题。`),
+故障诊所的病例、实验的部分、练习和各章的测验，以及学习前后的测验各答对几题。`),
 		Args: c.Args(1, -1),
 		RunE: func(_ *cobra.Command, args []string) error { return c.progress(args) },
 	}
@@ -84,13 +89,13 @@ func (c *Commands) progress(files []string) error {
 		return result
 	}
 
-	fmt.Fprintf(c.Stdout, "%*s%s\n", width, "", c.Tr("  lessons   clinic     labs   before    after",
-		"     课程     诊所     实验     之前     之后"))
+	fmt.Fprintf(c.Stdout, "%*s%s\n", width, "", c.Tr("  lessons   clinic     labs   before    after  exercises    exams",
+		"     课程     诊所     实验     之前     之后       练习 各章测验"))
 	var before, after float64
 	twice := 0
 	for _, l := range learners {
-		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s\n",
-			width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After)
+		fmt.Fprintf(c.Stdout, "%-*s  %7d  %7d  %7d  %7s  %7s  %9d  %7d\n",
+			width, l.Name, l.Lessons, l.Clinic, l.Labs, l.Before, l.After, l.Exercises, l.Exams)
 		if l.Before != nil && l.After != nil {
 			before += float64(l.Before.Right)
 			after += float64(l.After.Right)
@@ -123,7 +128,7 @@ func readLearner(data []byte) (l learner, ok bool) {
 		switch section, name, _ := strings.Cut(id, "/"); {
 		case section == "code":
 			l.Labs++
-		case section == "steps": // the table has no column for exercises
+		case section == "steps": // see countExercises
 		case strings.HasPrefix(name, "code/"): // "lab/code/election", for example, records where a part was passed
 		case section != "clinic":
 			l.Lessons++
@@ -134,10 +139,45 @@ func readLearner(data []byte) (l learner, ok bool) {
 		}
 	}
 
+	l.Exercises, l.Exams = countExercises(file.Done)
+
 	for when, s := range map[string]**score{"before": &l.Before, "after": &l.After} {
 		if a := file.Quiz[when]; a != nil {
 			*s = &score{len(a.Right), a.Of}
 		}
 	}
 	return l, true
+}
+
+// countExercises returns the numbers of finished exercises and exams, as the website shows them to the learner. The IDs
+// and the rules are explained in site/src/lesson/curriculum.ts.
+func countExercises(done []string) (exercises, exams int) {
+	has := func(id string) bool { return slices.Contains(done, id) }
+	// An exam shares its IDs with parts of the Raft lab. Without any exercise, they come from the lab's page.
+	began := slices.ContainsFunc(steps.All(), func(e steps.Exercise) bool { return has("steps/" + e.Name) })
+
+	for _, e := range steps.All() {
+		// A pass also finishes all earlier exercises, because its tests run their code too.
+		if has("steps/" + e.Name) {
+			exercises = e.Number
+		}
+		if len(e.Exam) == 0 {
+			continue
+		}
+
+		passed, rewritten, withExercises := began, true, true
+		for _, part := range e.Exam {
+			id := "code/" + part
+			passed = passed && has(id)
+			rewritten = rewritten && has("rewrite/"+id)
+			withExercises = withExercises && (!has("lab/"+id) || has("both/"+id))
+		}
+		if passed && withExercises {
+			exercises = e.Number
+		}
+		if passed || rewritten {
+			exams++
+		}
+	}
+	return exercises, exams
 }
