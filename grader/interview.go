@@ -7,6 +7,7 @@ package grader
 import (
 	"context"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -47,6 +48,7 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 		Recording:    rec,
 		state:        rec.State(0),
 		voteCalls:    make([]map[uint64]bool, rec.Servers()),
+		voteRequest:  make([]string, rec.Servers()),
 		isLeader:     make([]bool, rec.Servers()),
 		lastRequest:  make([]sim.Time, rec.Servers()),
 		stateAtCrash: make([][]host.Field, rec.Servers()),
@@ -110,7 +112,8 @@ type interviewer struct {
 	stateAtCrash [][]host.Field // each server's variables before its last crash, or nil
 
 	// These slices are indexed by server.
-	voteCalls   []map[uint64]bool // call IDs of the server's latest vote requests
+	voteCalls   []map[uint64]bool // call IDs of the vote requests in the server's latest election
+	voteRequest []string          // the method and the fields of the server's latest vote request
 	isLeader    []bool
 	lastRequest []sim.Time // arrival time of the last request, or 0 if none arrived since the server started
 }
@@ -209,15 +212,22 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 	}
 
 	asked := make(map[uint64]bool)
+	request := ""
 	for _, e := range s.details.effects {
 		if e.Kind == sim.Send && e.Msg.Kind == sim.MsgCall && strings.Contains(strings.ToLower(e.Msg.Method), "vote") {
 			asked[e.Msg.Call] = true
+			request = e.Msg.Method + " " + x.program.messages().Fields(e.Msg.Body)
 		}
 	}
 	if len(asked) == 0 {
 		return
 	}
+	// If goroutines are preempted, the requests of one election leave in several steps.
+	if request == x.voteRequest[n] {
+		maps.Copy(asked, x.voteCalls[n])
+	}
 	x.voteCalls[n] = asked
+	x.voteRequest[n] = request
 	if s.details.event.Kind != sim.Tick {
 		return
 	}
@@ -247,15 +257,19 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 		}
 		ev := &s.details.event
 		isReply := ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply
-		if isReply && x.voteCalls[n][ev.Msg.Call] && x.hasField(ev.Msg.Body, "grant", "true") {
-			from = append(from, check.NodeName(ev.From, x.Servers()))
+		if isReply && ev.From != n && x.voteCalls[n][ev.Msg.Call] && x.hasField(ev.Msg.Body, "grant", "true") {
+			if voter := check.NodeName(ev.From, x.Servers()); !slices.Contains(from, voter) {
+				from = append(from, voter)
+			}
 			last = max(last, k)
 		}
 	}
 
 	slices.Reverse(from)
-	return last, i18n.Sprintf("It got votes from %v. A majority of %d servers is %d.", "它得到了%v 的投票。%d 台服务器的多数派是 %d 台。",
-		i18n.Join(from, i18n.New(", ", "、")), x.Servers(), x.Servers()/2+1)
+	servers := x.test.Servers / x.test.Groups()
+	return last, i18n.Sprintf("It got votes from %v. Counting its own vote, that makes %d. A majority of %d servers is %d.",
+		"它得到了%v 的投票，算上自己的一票，共 %d 票。%d 台服务器的多数派是 %d 台。",
+		i18n.Join(from, i18n.New(", ", "、")), len(from)+1, servers, servers/2+1)
 }
 
 // findTermChange takes the server that acts in x.Steps[i], and returns the index of the step in which it entered the
@@ -350,12 +364,12 @@ func (x *interviewer) describeReply(reply []byte) i18n.Text {
 }
 
 // describeVariables lists a server's variables as they were before the current step. It includes a variable only if
-// its name contains one of the words, and its value is short.
+// its name contains one of the words, and its value is short. It always includes the log, which often decides.
 func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 	var list []string
 	for _, f := range x.state[server] {
 		about := func(word string) bool { return strings.Contains(strings.ToLower(f.Name), word) }
-		if len(f.Value) <= 60 && slices.ContainsFunc(words, about) && len(list) < 6 {
+		if holdsLog(f) || (len(f.Value) <= 60 && slices.ContainsFunc(words, about) && len(list) < 6) {
 			list = append(list, f.Name+" = "+f.Value)
 		}
 	}
@@ -383,7 +397,7 @@ func (x *interviewer) describeChanges(s *Step) i18n.Text {
 func (x *interviewer) describeRestart(s *Step) []i18n.Text {
 	var kept, lost []string
 	for _, old := range x.stateAtCrash[s.Server] {
-		if len(old.Value) > 60 || strings.HasPrefix(old.Value, "holds ") || old.Value == "free" {
+		if (len(old.Value) > 60 && !holdsLog(old)) || strings.HasPrefix(old.Value, "holds ") || old.Value == "free" {
 			continue // too long, or a channel or lock
 		}
 		i := slices.IndexFunc(s.Changes, func(c Change) bool { return c.Field == old.Name })
@@ -415,6 +429,14 @@ func (x *interviewer) describeAssignments(field string) i18n.Text {
 		return i18n.Text{}
 	}
 	return i18n.Sprintf("The code sets %s in %s.", "代码在 %[2]s 设置 %[1]s。", field, strings.Join(lines[:min(6, len(lines))], ", "))
+}
+
+// holdsLog reports whether a variable is a list or map that is named like a log. The text of a long list already omits
+// the entries in the middle.
+func holdsLog(f host.Field) bool {
+	name := strings.ReplaceAll(strings.ToLower(f.Name), "logger", "")
+	isCollection := strings.HasPrefix(f.Value, "[") || strings.HasPrefix(f.Value, "{")
+	return isCollection && (strings.Contains(name, "log") || strings.Contains(name, "entries"))
 }
 
 // isNumericOrBool reports whether the formatted value v is a bool, an integer or a list of integers.

@@ -5,6 +5,7 @@ package acceptance
 
 import (
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +39,36 @@ func TestInterview(t *testing.T) {
 		if !strings.Contains(answer, fact) {
 			t.Errorf("the answer doesn't say %q:\n%s", fact, answer)
 		}
+	}
+}
+
+// A correct leader's votes must add up to a majority, and the answer about a refusal must show even a long log.
+func TestInterviewAnswersAreSufficient(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: "testdata/correct"}.mustBuild(t)
+	majority := regexp.MustCompile(`its own vote, that makes [345]\. A majority of 5 servers is 3`)
+	log := regexp.MustCompile(`(log|entries) = \[.*\]`)
+
+	elections, longestLog := 0, 0
+	for seed := uint64(1); seed <= 3; seed++ {
+		for _, q := range checkInterview(t, p, grader.Run{Part: "agreement", Test: "backup", Seed: seed}) {
+			switch {
+			case strings.Contains(q.Ask.En, "becomes leader"):
+				elections++
+				if !majority.MatchString(q.Answer[0].En) {
+					t.Errorf("seed %d: %s", seed, q.Answer[0].En)
+				}
+			case strings.Contains(q.Ask.En, "refuse to vote"), strings.Contains(q.Ask.En, "reject"):
+				shown := log.FindString(q.Answer[1].En)
+				longestLog = max(longestLog, len(shown))
+				if shown == "" {
+					t.Errorf("seed %d: no log in %s", seed, q.Answer[1].En)
+				}
+			}
+		}
+	}
+	if elections == 0 || longestLog < 80 {
+		t.Errorf("the runs have %d elections, and logs of up to %d bytes", elections, longestLog)
 	}
 }
 
