@@ -192,6 +192,9 @@ func (r *Report) Test(t *grader.TestResult) {
 	if t.Status == grader.Skipped {
 		points = "-/" + formatNumber(t.Max)
 	}
+	if t.Status == grader.NotGraded {
+		points = "?/" + formatNumber(t.Max)
+	}
 	name := pad(t.Part+"/"+t.Name, 35)
 	// The title gets the columns that remain after the indent (2), the status (6), the name, two spaces and the
 	// points.

@@ -105,6 +105,28 @@ func TestSubmissionThatIsNotTestedPassesEarlierOnesOn(t *testing.T) {
 	}
 }
 
+func TestScriptBugSetsNoScore(t *testing.T) {
+	if s := newMock(t, fourParts(t), "").submit(october(1), breaksScript); !s.failed {
+		t.Errorf("got a result:\n%s", s.results)
+	}
+
+	g := newMock(t, fourParts(t), "tests.drop = ['four/*']")
+	g.submit(october(1), breaksScript)
+	g.expect(75)
+
+	g = newMock(t, fourParts(t), "attempts = 'best'")
+	g.submit(october(1), "one")
+	s := g.submit(october(2), breaksScript)
+	g.expect(25)
+	for _, want := range []string{"This submission was not graded", "four was not graded", "25/25"} {
+		if !strings.Contains(s.output, want) {
+			t.Errorf("the output doesn't say %q:\n%s", want, s.output)
+		}
+	}
+	g.submit(october(3), "one two")
+	g.expect(50, 1)
+}
+
 func TestEarlierAttemptKeepsTheTestsOfItsYear(t *testing.T) {
 	lab, err := grader.ReadLab(fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "raft", parts = ["one.star"])`)},

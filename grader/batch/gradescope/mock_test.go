@@ -57,6 +57,7 @@ const (
 	newerGo       = "asks for a newer Go"
 	rarFile       = "is a rar file"
 	graderError   = "makes the grader fail"
+	breaksScript  = "one two three and breaks the script of the last part"
 	crashes       = "crashes the autograder"
 	timesOut      = "times out"
 	stillRunning  = "is still running"
@@ -212,6 +213,10 @@ func (e executor) result(spec batch.Spec) *grader.Result {
 				x.Status = grader.Failed
 				x.Points = 0
 				x.Failure = &grader.Failure{Seed: spec.Seed}
+			}
+			if e.code == breaksScript && x.Failure != nil {
+				x.Status, res.Status = grader.NotGraded, grader.NotGraded
+				x.Failure.Message = i18n.Verbatim(part.Name + " was not graded")
 			}
 			r.Tests = append(r.Tests, x)
 		}

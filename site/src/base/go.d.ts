@@ -376,6 +376,7 @@ export interface TestResult {
   mistake?: string;
   sameMistakeAs?: string;
   waived?: Failure;
+  waivedRuns?: RunResult[];
   races?: Race[];
 }
 
