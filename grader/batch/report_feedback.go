@@ -96,6 +96,8 @@ func (g *Grade) explainResult(v view) []byte {
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
 	shown, hidden := g.cappedResult(v.hideTests)
+	// The top of the feedback already explains the caps.
+	shown.PointNotes = slices.DeleteFunc(shown.PointNotes, func(note i18n.Text) bool { return slices.Contains(g.Steps, note) })
 	o.WholeParts = hidden == 0
 	r := report.New(&b, o)
 	r.Result(shown)

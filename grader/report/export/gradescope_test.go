@@ -23,7 +23,10 @@ func TestGradescopeHeading(t *testing.T) {
 		{"7 / 20 points (14 before the deduction for 2 late days)", Sheet{Tests: all, LateDays: 2, Final: 7}},
 		{"does not build\n\nx.go:1", Sheet{State: Rejected, Verdict: "does not build", Why: "x.go:1"}},
 	} {
-		c.s.Points, c.s.Final, c.s.Max = 14, 14, 20
+		c.s.Points, c.s.Max = 14, 20
+		if c.s.LateDays == 0 {
+			c.s.Final = c.s.Points
+		}
 		if got := c.s.heading(); got != c.want {
 			t.Errorf("%q, expected %q", got, c.want)
 		}
