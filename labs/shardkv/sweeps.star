@@ -153,7 +153,7 @@ def restart_and_probe(c, w, downtime):
 def sweep_outage(c): # Catches a controller that skips a silent group, and a snapshot that omits a step of a move.
     """At each request of a change to a group in turn, the groups go down for 40 s. They restart from snapshots, and
     clerks use the moving key before the change continues. No data may get lost."""
-    w = begin(c, outdated = 4)
+    w = begin(c, outdated = 4 if c.clients >= 20 else 0) # Another lab may declare this test with fewer clients.
     returned = [] # the clients whose controllers have returned
 
     def setup(op):
@@ -219,7 +219,8 @@ def sweep_overtaken(c): # Catches a group or a store that obeys a request of an 
     """Each request of a change in turn is delayed until another controller has finished and undone that change.
     A clerk's Get from between the two changes arrives even later."""
     w = begin(c, outdated = 1)
-    victim, late_reader = w.spare.pop(), w.spare.pop()
+    victim = w.spare.pop()
+    late_reader = w.spare.pop() if w.spare else None # Another lab may declare this test with fewer clients.
     for op in ["Join", "Leave"]:
         sweep_moved_back(c, w, victim, op, DELAY, late_reader)
 
