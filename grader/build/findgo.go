@@ -27,7 +27,10 @@ var installAdvice = i18n.New(
 	"Install Go 1.26 or newer from https://go.dev/dl/ and open a new terminal.",
 	"请从 https://go.dev/dl/ 安装 Go 1.26 或更新的版本，并打开新的终端。")
 
-var errOld = errors.New("the Go release is too old")
+var (
+	errOld           = errors.New("the Go release is too old")
+	errNotDownloaded = errors.New("the Go release has not been downloaded")
+)
 
 // findGo returns the Go that builds modules. If GOTOOLCHAIN names a release that is new enough, no other release will
 // do, because the same seeds would give other runs. But a value such as go1.25.0+auto also allows newer releases.
@@ -52,7 +55,7 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 			return other, nil
 		}
 	}
-	return nil, fail(submission.Toolchain, nil, i18n.Sprintf(
+	return nil, fail(submission.Toolchain, errNotDownloaded, i18n.Sprintf(
 		"GOTOOLCHAIN asks for %s, which has not been downloaded",
 		"GOTOOLCHAIN 要求使用 %s，但它还没有下载", named), i18n.Sprintf(
 		"Unset GOTOOLCHAIN to use %s, or download the release:\n%s",
