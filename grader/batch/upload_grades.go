@@ -329,6 +329,10 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	var all, selected []*Upload
 	refilled := false
 	for _, b := range books {
+		b = u.withoutRepeatedRows(b)
+		if len(b.students) == 0 && all != nil {
+			continue
+		}
 		file, err := u.fill(b, unknownGroups)
 		err = cmp.Or(err, matchErr)
 		if err != nil {
