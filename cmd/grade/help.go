@@ -1,6 +1,6 @@
 package main
 
-// This file defines the layout of the help texts, and the topics "grade help flags" and "grade help exit-codes".
+// This file defines the layout of the help texts, and the help topics, such as "grade help flags".
 
 import (
 	"strings"
@@ -60,12 +60,15 @@ const rootHelp = `{{.UseLine}}
 {{end}}
 `
 
-// commandHelp is the help template for all subcommands. setHelp replaces FLAGS-OF-ALL with a translated title.
-const commandHelp = `{{if .Runnable}}{{.UseLine}}{{else}}{{.CommandPath}} COMMAND{{end}}{{if .HasExample}}
+// commandSynopsis is the template for a subcommand's usage line, examples and subcommands.
+const commandSynopsis = `{{if .Runnable}}{{.UseLine}}{{else}}{{.CommandPath}} COMMAND{{end}}{{if .HasExample}}
 
 {{.Example}}{{end}}{{if .HasAvailableSubCommands}}
 {{range .Commands}}{{if .IsAvailableCommand}}
-  {{rpad .CommandPath 23}} {{.Short}}{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
+  {{rpad .CommandPath 23}} {{.Short}}{{end}}{{end}}{{end}}`
+
+// commandHelp is the help template for all subcommands. setHelp replaces FLAGS-OF-ALL with a translated title.
+const commandHelp = commandSynopsis + `{{if .HasAvailableLocalFlags}}
 
 {{flagUsages .LocalFlags | trimTrailingWhitespaces}}{{end}}{{if .HasAvailableInheritedFlags}}
 
@@ -90,19 +93,74 @@ func (c *commands) setHelp(root *cobra.Command) {
 	}
 
 	// The root's help lists only the most important flags.
-	var mainFlags cobra.Command
-	mainFlags.Flags().SortFlags = false
-	for _, name := range []string{"run", "seeds", "hints", "verbose"} {
-		mainFlags.Flags().AddFlag(root.Flags().Lookup(name))
-	}
-	mainFlags.Flags().Bool("version", false, c.Tr("print the version", "显示版本"))
+	mainFlags := selectFlags(root, "run", "seeds", "hints", "verbose")
+	mainFlags.Bool("version", false, c.Tr("print the version", "显示版本"))
 
 	labs := c.Tr("Labs, in order: raft, kv, lock, kvlock, shardkv. To begin: grade help init",
 		"实验的顺序：raft、kv、lock、kvlock、shardkv。如何开始：grade help init")
 	moreHelp := c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes")
-	flags := c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags.Flags())
+	flags := c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags)
 	root.SetUsageTemplate(usage + rootHelp + flags + "\n" + labs + "\n" + moreHelp + "\n")
+}
+
+// selectFlags returns the named flags of cmd, in the given order.
+func selectFlags(cmd *cobra.Command, names ...string) *pflag.FlagSet {
+	selected := pflag.NewFlagSet("", pflag.ContinueOnError)
+	selected.SortFlags = false
+	for _, name := range names {
+		selected.AddFlag(cmd.Flags().Lookup(name))
+	}
+	return selected
+}
+
+// shortenBatchHelp limits "grade help batch" to the flags that a first class needs. Call it after setHelp.
+func (c *commands) shortenBatchHelp(batch *cobra.Command) {
+	for _, sub := range batch.Commands() {
+		sub.SetUsageTemplate(batch.UsageTemplate()) // or it would inherit the short template
+	}
+
+	flags := selectFlags(batch, "out", "course", "explain", "replace-grades", "regrade")
+	more := c.Tr("For other flags, corrections and grading on several machines: grade help batch-flags",
+		"其他选项、更正和多机评分：grade help batch-flags")
+	batch.SetUsageTemplate(c.Tr("Usage: ", "用法：") + commandSynopsis + "\n\n" + flagUsages(flags) + "\n" + more + "\n")
+}
+
+// batchFlagsTopic returns "grade help batch-flags", which lists all flags of grade batch.
+func (c *commands) batchFlagsTopic(batch *cobra.Command) *cobra.Command {
+	flags := flagUsages(batch.Flags()) + "\n" + c.commonFlagsTitle() + "\n" + flagUsages(batch.Root().PersistentFlags())
+	return &cobra.Command{Use: "batch-flags", Short: c.Tr("List all flags of grade batch", "列出 grade batch 的所有选项"),
+		Long: c.Tr(`grade batch DIR|ARCHIVE|CSV... --out DIR [flags]
+
+attempts.csv in the results folder lists every attempt, and inputs.csv every file. To
+withdraw a file, name it with --withdraw. To correct a roster, edit it and pass it again.
+The course file can correct the time, the team or the part of a single attempt.
+
+Results are kept even if the lab, the course file or the version of grade changes. New
+submissions are graded with the same tests, until you use --regrade=accept.
+
+To grade on several machines, use shards or a queue:
+
+  grade batch submissions/ --shard 2/8 --out shard2/   grade one eighth
+  grade batch merge --out results/ shard1/ shard2/ ... combine all shards
+  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222
+
+Flags:`,
+			`grade batch DIR|ARCHIVE|CSV... --out DIR [flags]
+
+结果文件夹里的 attempts.csv 列出所有提交，inputs.csv 列出所有文件。要撤回文件，请用 --withdraw。
+要更正学生名单，修改后再给出一次即可。单次提交的时间、小组和计入的部分可以在课程文件里更正。
+
+即使实验、课程文件或 grade 后来有变化，已有的结果也会保留。在使用 --regrade=accept 之前，
+新的提交使用相同的测试。
+
+要在多台机器上评分，请使用分片或队列：
+
+  grade batch submissions/ --shard 2/8 --out shard2/   只评八分之一
+  grade batch merge --out results/ shard1/ shard2/ ... 合并所有分片
+  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222
+
+选项：`) + "\n" + flags}
 }
 
 // exitCodesTopic returns "grade help exit-codes". Cobra treats a command without a Run function as a help topic.

@@ -26,7 +26,9 @@ func TestHelpShowsFlagsAsTheyAreTyped(t *testing.T) {
 			cmd := commands[i]
 			commands = append(commands, cmd.Commands()...)
 			text := cmd.Long + "\n" + cmd.UsageString()
-			if cmd.IsAdditionalHelpTopicCommand() {
+			if cmd.Name() == "batch-flags" {
+				cmd, _, _ = cmd.Root().Find([]string{"batch"})
+			} else if cmd.IsAdditionalHelpTopicCommand() {
 				cmd = cmd.Root()
 			}
 

@@ -77,12 +77,13 @@ func (c *commands) root() *cobra.Command {
 	addGroup(root, c.Tr("For instructors:", "教师："), batch, c.instructor.ProgressCommand())
 	addGroup(root, c.Tr("For lab authors:", "实验作者："), c.student.LabCommand())
 
-	root.AddCommand(c.versionCommand(), c.exitCodesTopic(), c.flagsTopic(root))
+	root.AddCommand(c.versionCommand(), c.exitCodesTopic(), c.flagsTopic(root), c.batchFlagsTopic(batch))
 	// These two hidden commands are started by grade batch and by Gradescope, not by users.
 	root.AddCommand(c.instructor.GradingCommand(), c.instructor.GradescopeRunCommand())
 	root.AddCommand(c.renamedCommands()...)
 	root.SetGlobalNormalizationFunc(c.normalizeFlagName)
 	c.setHelp(root)
+	c.shortenBatchHelp(batch)
 
 	for _, cmd := range root.Commands() {
 		if !cmd.Hidden && (cmd.Runnable() || cmd.HasSubCommands()) {
