@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/replaced"
 	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
@@ -165,6 +166,18 @@ func (r *Reproducer) Lab() (*Lab, error) {
 	files, err := txtar.FS(&a)
 	if err != nil {
 		return nil, &script.Error{Pos: "lab", Msg: err.Error()}
+	}
+	if lab, err := ReadLab(files); err == nil {
+		part, name, _ := strings.Cut(r.Test, "/")
+		if _, err := lab.test(part, name); err == nil {
+			return lab, nil
+		}
+	}
+
+	// An earlier release may have run a test that the lab now drops under the name of its predecessor.
+	files, err = replaced.WithLegacyRule(files)
+	if err != nil {
+		return nil, err
 	}
 	return ReadLab(files)
 }

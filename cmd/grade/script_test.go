@@ -25,7 +25,7 @@ import (
 
 // withoutServers are the scripts that compile no server, so they also run with -short.
 var withoutServers = []string{
-	"handout", "help", "labinit", "labmistakes", "learners", "list", "othercourse", "reference", "ungraded",
+	"handout", "help", "labinit", "labmistakes", "learners", "list", "names", "othercourse", "reference", "ungraded",
 }
 
 // TestScripts runs the scripts in testdata/script. Each one is named after its topic.

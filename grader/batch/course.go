@@ -88,10 +88,12 @@ type Course struct {
 	// these warnings. They are about lowered grades, and about assumptions that were made for unclear input.
 	Confirm []string `toml:"-"`
 
-	// Renamed contains a hint for each outdated setting name or value in the file.
+	// Renamed contains a hint for each outdated setting name or value in the file. [Course.Validate] adds hints for
+	// outdated names of parts and tests.
 	Renamed []i18n.Text `toml:"-"`
 
 	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
+	names       resolvedNames        // set by resolve
 	zone        *time.Location       // nil without a TimeZone
 	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
 	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
@@ -485,7 +487,7 @@ func isOutOfRange(x *float64, least, most float64) bool {
 
 // gradesPart reports whether the course grades a part.
 func (c *Course) gradesPart(p *script.Part) bool {
-	return len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, p.HasName)
+	return len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, func(name string) bool { return c.namesPart(name, p) })
 }
 
 // limits returns the course's limits, or the defaults.
@@ -525,16 +527,35 @@ func parseBytes(s string) (int64, error) {
 	return 0, errors.New("not a size")
 }
 
-// Validate checks that the parts and tests that the course file names exist in the lab. name is the course file's
-// name, for error messages.
+// Validate checks that the parts and tests that the course file names exist in the lab, and that no name depends on an
+// unknown course year. name is the course file's name, for error messages.
 func (c *Course) Validate(name string, lab *grader.Lab) error {
+	resolved := c.resolve(lab, false)
+	if err := resolved.validateNames(name, lab); err != nil {
+		return err
+	}
+
+	for _, note := range resolved.names.notes {
+		if !slices.Contains(c.Renamed, note) {
+			c.Renamed = append(slices.Clip(c.Renamed), note)
+		}
+	}
+	return nil
+}
+
+// validateNames implements Validate for a result of resolve.
+func (c *Course) validateNames(name string, lab *grader.Lab) error {
+	if err := c.names.ambiguous; err != nil {
+		return &CourseError{File: name, Key: err.Key, Msg: err.Msg}
+	}
+
 	known := func(n string) bool {
 		for _, p := range lab.Parts {
-			if p.HasName(n) {
+			if c.namesPart(n, p) {
 				return true
 			}
 			for _, t := range p.Tests {
-				if slices.Contains(t.Names(), n) || slices.Contains(t.Replaces, n) {
+				if c.namesTest(n, t) {
 					return true
 				}
 			}
@@ -543,7 +564,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	}
 
 	for _, n := range c.Parts {
-		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(n) }) {
+		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.namesPart(n, p) }) {
 			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf(
 				"the lab %s has no part %q",
 				"实验 %s 没有部分 %q", lab.Name, n)}
@@ -551,10 +572,10 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	}
 	if err := cmp.Or(
 		c.validateDeadlines(name, lab),
-		validatePatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
-		validatePatterns(name, "tests.drop", c.Tests.Drop, lab),
-		validatePatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
-		validatePatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
+		c.validatePatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
+		c.validatePatterns(name, "tests.drop", c.Tests.Drop, lab),
+		c.validatePatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
+		c.validatePatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
 	); err != nil {
 		return err
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // readDeadlines parses the time zone and the deadlines of the course.
@@ -69,7 +70,7 @@ func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 	}
 	for _, key := range slices.Sorted(maps.Keys(tables)) {
 		for _, name := range tables[key] {
-			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.HasName(name) }) {
+			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.namesPart(name, p) }) {
 				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 					"the lab %s has no part %q",
 					"实验 %s 没有部分 %q", lab.Name, name)}
@@ -78,12 +79,19 @@ func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 	}
 
 	for _, p := range lab.Parts {
-		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) {
+		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) && !c.yearLacks(p) {
 			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
 				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
 		}
 	}
 	return nil
+}
+
+// yearLacks reports whether p belongs only to other course years than the configured one, as "rsm" does in 2024.
+func (c *Course) yearLacks(p *script.Part) bool {
+	inYear := func(alias string) bool { return p.AliasInEdition(alias, c.Profile) }
+	isMIT := c.Profile != "" && c.Profile != courseyear.Own
+	return isMIT && len(p.Requires) > 0 && p.Editions != nil && !slices.ContainsFunc(p.Aliases, inYear)
 }
 
 // allDeadlines returns the course's deadlines without extensions, the earliest first.
@@ -103,9 +111,9 @@ func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadline
 
 // timeForPart looks up p in a map from part names to times, first by its name and then by its aliases. It returns the
 // zero time if the part is missing.
-func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
+func (c *Course) timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
-		if t, ok := times[name]; ok && p.HasName(name) {
+		if t, ok := times[name]; ok && c.namesPart(name, p) {
 			return t
 		}
 	}
@@ -114,7 +122,7 @@ func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 
 // deadline returns a part's deadline without extensions, or zero if it has none.
 func (c *Course) deadline(p *script.Part) time.Time {
-	return cmp.Or(timeForPart(c.deadlines, p), c.Due.Time)
+	return cmp.Or(c.timeForPart(c.deadlines, p), c.Due.Time)
 }
 
 func laterTime(a, b time.Time) time.Time {

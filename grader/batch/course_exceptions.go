@@ -3,7 +3,6 @@ package batch
 import (
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 	"time"
@@ -107,33 +106,13 @@ func (c *Course) readExceptions() error {
 	return nil
 }
 
-// matchesTest reports whether one of the patterns matches a test or its part.
-//
-// Old test names keep working. If the test "a/x" was moved to "b/x", it still matches the pattern "a/x", but not "a" or
-// "a/*". If a test replaced the test "a/y", it matches the exact pattern "a/y".
-func matchesTest(patterns []string, t *script.Test) bool {
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		names := t.Names()
-		if strings.HasSuffix(pattern, "/*") {
-			names = names[:1] // only the test's current name
-		}
-		if slices.Contains(t.Replaces, pattern) {
-			return true
-		}
-		return slices.ContainsFunc(append(names, t.Part.Name), func(name string) bool {
-			ok, _ := path.Match(pattern, name)
-			return ok
-		})
-	})
-}
-
 // validatePatterns checks that each pattern matches a test. Otherwise a typo would reveal a test that should be
 // hidden, or count a test that should be dropped.
-func validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
+func (c *Course) validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
 	for _, pattern := range patterns {
 		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
 			return slices.ContainsFunc(p.Tests,
-				func(t *script.Test) bool { return matchesTest([]string{pattern}, t) })
+				func(t *script.Test) bool { return c.matchesTest([]string{pattern}, t) })
 		}) {
 			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",

@@ -123,7 +123,7 @@ points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
 	}
 
 	points := make(map[string]float64)
-	for _, x := range c.score(lab, Entry{}, &Record{}).Tests {
+	for _, x := range c.resolve(lab, false).score(lab, Entry{}, &Record{}).Tests {
 		points[x.Name] = x.Max
 	}
 	if points["two_of_three"] != 0 || points["copies"] != 0 || points["votes_of_old_terms"] != 7 {

@@ -87,7 +87,7 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
 					return true
 				}
-				return t.Part.HasName(name) || slices.Contains(t.Names(), name) || slices.Contains(t.Replaces, name)
+				return c.namesPart(name, t.Part) || c.namesTest(name, t)
 			}) {
 				continue
 			}

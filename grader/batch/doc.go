@@ -46,6 +46,7 @@
 //	course_deadlines.go       handles deadlines and time zones
 //	course_exceptions.go      handles exceptions for single tests and students
 //	course_extra_tests.go     can make the tests that MIT's lab lacks cost no points
+//	course_names.go           translates names such as 4A to the lab's parts and tests
 //	course_renamed.go         accepts the former names of settings
 //	course_stored.go          keeps a copy of the course file in the results folder
 //
@@ -101,6 +102,7 @@
 //	review_canvas.go          compares Canvas's file names with the deadlines and teams
 //	review_imports.go         lists refused imports
 //	review_lowered.go         lists lowered grades
+//	review_names.go           lists grades that rest on an earlier release's reading of names
 //	review_settings.go        lists settings that have no effect
 //	review_tables.go          lists tables that have no effect
 //
@@ -115,6 +117,7 @@
 //	report_lists.go           writes attempts.csv, inputs.csv and unresolved.txt
 //	upload_grades.go          fills in the grade books of Canvas and Moodle
 //	upload_history.go         recognizes grades that were edited in the LMS
+//	upload_repeated.go        handles students who are twice in a grade book
 //	upload_unmatched.go       handles students who are in no grade book
 //	upload_feedback.go        packs the feedback for Canvas and Moodle
 //

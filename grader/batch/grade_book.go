@@ -70,12 +70,19 @@ func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 			"the results belong to the lab %s, not to %s. Name the lab that they were graded with",
 			"这些结果属于实验 %s，而不是 %s。请给出评分时使用的实验", f.spec.Lab, lab.Name)
 	}
-	return f.gradeBook(lab), nil
+
+	b := f.gradeBook(lab)
+	if err := f.course.names.ambiguous; err != nil {
+		return nil, err
+	}
+	return b, nil
 }
 
-// gradeBook computes the grades of all enrolled students. It writes no files.
+// gradeBook computes the grades of all enrolled students. It also sets f.lab, and resolves the names of f.course. It
+// writes no files.
 func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 	m := f.manifest()
+	f.useStoredLab(lab)
 	c := f.course
 	b := &GradeBook{
 		Format: RecordFormat,
@@ -94,7 +101,7 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 		}
 	}
 
-	labOf := f.store.labFinder(m, lab)
+	labOf := f.store.labFinder(m, f.lab)
 	absent := b.absentParts(records)
 	usual := mostCommonYear(records)
 	b.labOf = func(r *Record) *grader.Lab {
@@ -102,17 +109,25 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 	}
 
 	for _, s := range enrolledStudents(f.Roster) {
-		var attempts []*Grade
-		for _, a := range f.candidates(s) {
-			attempts = append(attempts, b.score(s, a))
-		}
-		if slices.Contains(attempts, nil) {
-			b.Missing = append(b.Missing, s.ID)
+		if g := b.gradeOf(s); g != nil {
+			b.Students = append(b.Students, g)
 		} else {
-			b.Students = append(b.Students, f.finalGrade(s, attempts))
+			b.Missing = append(b.Missing, s.ID)
 		}
 	}
 	return b
+}
+
+// gradeOf computes a student's final grade. It returns nil if an attempt that can count is not graded yet.
+func (b *GradeBook) gradeOf(s *roster.Student) *Grade {
+	var attempts []*Grade
+	for _, a := range b.folder.candidates(s) {
+		attempts = append(attempts, b.score(s, a))
+	}
+	if slices.Contains(attempts, nil) {
+		return nil
+	}
+	return b.folder.finalGrade(s, attempts)
 }
 
 // score returns the points that one attempt earns in the tests, before caps and penalties. It returns nil if the

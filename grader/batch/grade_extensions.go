@@ -48,7 +48,7 @@ func (f *folder) personalDeadline(s *roster.Student, p *script.Part) (due time.T
 	if len(c.deadlines) == 0 || c.movesDeadline(c.deadline(p), r.due) {
 		due = r.due
 	}
-	return cmp.Or(timeForPart(r.deadlines, p), due)
+	return cmp.Or(c.timeForPart(r.deadlines, p), due)
 }
 
 // A tableExtension is the extension that one table (a roster or an exported grade book) gives a student for one
@@ -145,7 +145,7 @@ func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 
 		decided := slices.ContainsFunc(a.Team, func(s *roster.Student) bool {
 			r := f.exceptions[s]
-			return r != nil && !cmp.Or(timeForPart(r.deadlines, p), timeForPart(r.deadlines, q)).IsZero()
+			return r != nil && !cmp.Or(c.timeForPart(r.deadlines, p), c.timeForPart(r.deadlines, q)).IsZero()
 		})
 		if at, _ := c.resolveTime(a.When()); decided || c.latePolicy().Days(f.attemptDeadline(g.student, a, q), at) == 0 {
 			return false

@@ -26,7 +26,7 @@ func (c *Course) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.
 				continue
 			}
 
-			costsPoints := c.gradesPart(p) && c.unscaledPoints(lab, t, 0) > 0 && !matchesTest(c.Tests.FullMarks, t)
+			costsPoints := c.gradesPart(p) && c.unscaledPoints(lab, t, 0) > 0 && !c.matchesTest(c.Tests.FullMarks, t)
 			switch {
 			case res.Waived == nil && costsPoints:
 				movedTo[name] = name
@@ -62,10 +62,8 @@ func (c *Course) legacyCoursePoints(lab *grader.Lab, t *script.Test) float64 {
 // setsPointsOf reports whether the course file gives t its own points, under its current name or an earlier one. Under
 // the earlier rules, that turns off the floor of t's part.
 func (c *Course) setsPointsOf(t *script.Test) bool {
-	return slices.ContainsFunc(slices.Concat(t.Names(), t.Replaces), func(name string) bool {
-		_, ok := c.Points[name]
-		return ok
-	})
+	_, set := c.testPoints(t)
+	return set
 }
 
 // checkRules warns if the class has results under both the earlier and the current rules. That happens if a

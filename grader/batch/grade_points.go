@@ -122,7 +122,10 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part, rules int) []float64 
 	key := c.pointsKey(p)
 	sum := 0.0
 	for _, other := range lab.Parts {
-		sameName := c.pointsKey(other) == key && slices.Equal(other.Editions[key], p.Editions[key])
+		sameName := c.pointsKey(other) == key
+		if c.names.legacy { // the name selects the parts of several years, and each year gets all of its points
+			sameName = sameName && slices.Equal(other.Editions[key], p.Editions[key])
+		}
 		sharesPoints := c.gradesPart(other) && sameName
 		if other == p || sharesPoints {
 			for _, t := range other.Tests {
@@ -145,11 +148,22 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part, rules int) []float64 
 // returns "" if there is no such key.
 func (c *Course) pointsKey(p *script.Part) string {
 	for _, name := range append([]string{p.Name}, p.Aliases...) {
-		if _, ok := c.Points[name]; ok {
+		if _, ok := c.Points[name]; ok && c.namesPart(name, p) {
 			return name
 		}
 	}
-	return ""
+	if c.names.legacy {
+		return ""
+	}
+
+	// The key may differ in case, as "3c" does.
+	key := ""
+	for name := range c.Points {
+		if c.namesPart(name, p) {
+			key = max(key, name) // independent of the map's order
+		}
+	}
+	return key
 }
 
 // unscaledPoints returns a test's points before they are scaled to the total of its part. The first of these rules
@@ -160,25 +174,12 @@ func (c *Course) pointsKey(p *script.Part) string {
 //  3. If the course file sets points for older tests that t replaces, their sum counts.
 //  4. Otherwise the lab's points count. If extra tests only give advice, their points go to MIT's tests.
 func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test, rules int) float64 {
-	if matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
+	if c.matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
 		return 0
 	}
-	for _, name := range t.Names() {
-		if n, ok := c.Points[name]; ok {
-			return n
-		}
-	}
-
-	sum := 0.0
-	set := false
-	for _, old := range t.Replaces {
-		n, ok := c.Points[old]
-		sum += n
-		set = set || ok
-	}
-	switch {
+	switch points, set := c.testPoints(t); {
 	case set:
-		return sum
+		return points
 	case c.Tests.Further != extraAdvice || t.Points == 0:
 		return t.Points
 	case rules < score.Rules:

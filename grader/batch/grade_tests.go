@@ -52,22 +52,22 @@ func (c *Course) scorePart(g *Grade, p *script.Part, results map[string]*grader.
 	var grades []TestGrade
 	var tests []score.Test
 	for i, t := range p.Tests {
-		if matchesTest(c.Tests.Drop, t) {
+		if c.matchesTest(c.Tests.Drop, t) {
 			continue
 		}
 		name := p.Name + "/" + t.Name
 		tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
-			Hidden: matchesTest(c.Feedback.Hidden, t), record: g.record, result: results[name]}
+			Hidden: c.matchesTest(c.Feedback.Hidden, t), record: g.record, result: results[name]}
 		if c.isAdvisory(g.lab, t) {
 			g.extraTests = append(g.extraTests, tg)
 			continue
 		}
 
 		facts := factsOf(tg.result, tg.Max)
-		if matchesTest(c.Tests.FullMarks, t) {
+		if c.matchesTest(c.Tests.FullMarks, t) {
 			policy.FullMarks = append(policy.FullMarks, name)
 		}
-		if matchesTest(c.Tests.EnforceAdvice, t) && tg.result != nil {
+		if c.matchesTest(c.Tests.EnforceAdvice, t) && tg.result != nil {
 			policy.EnforceAdvice = append(policy.EnforceAdvice, name)
 			facts.Advice = g.lab.EnforceAdvice(asPassed(tg.result)).Status == grader.Failed
 		}

@@ -50,7 +50,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	// Tests stay hidden until the latest deadline of any student, including students who have no grade yet.
 	var extended time.Time
 	for _, student := range enrolledStudents(f.Roster) {
-		for _, p := range lab.Parts {
+		for _, p := range f.lab.Parts {
 			extended = laterTime(extended, f.teamDeadline([]*roster.Student{student}, p))
 		}
 	}

@@ -181,6 +181,7 @@ func (g *Grade) explainNoResult(v view) []byte {
 // Apply returns a copy of res that is scored with the points from the course file. The copy omits the tests that are
 // still hidden from students at the given time. The second result is the number of these tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
+	c = c.resolve(lab, false)
 	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
 	hideTests := c.hidesTestsAt(now)
 	shown, hidden := g.visibleResult(hideTests)

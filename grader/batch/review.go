@@ -48,6 +48,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkUnreadable()
 	r.checkUnsupported()
 	r.checkImports()
+	r.checkReferenceRaft()
 	r.checkMachine()
 	r.checkAttempts()
 	r.checkTimes()

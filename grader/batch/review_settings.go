@@ -5,8 +5,10 @@ package batch
 
 import (
 	"maps"
+	"path"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
@@ -19,8 +21,8 @@ import (
 )
 
 // checkSettings adds a note for each setting or extension that can't change a grade, or that has a surprising effect,
-// such as an extension that makes a deadline earlier.
-func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
+// such as an extension that makes a deadline earlier. `current` is the lab that a regrade would use.
+func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 	f := r.folder
 	c := r.folder.course
 	if c.wasEdited() {
@@ -28,16 +30,17 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 			"%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
-	if changes := f.unappliedSettings(lab); changes != nil {
+	if changes := f.unappliedSettings(current); changes != nil {
 		r.addUnresolved(i18n.Sprintf(
 			"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
 	r.checkRules()
+	r.checkLegacyNames(f.lab)
 
-	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
+	graded := slices.DeleteFunc(slices.Clone(f.lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
-		coursefile.NoEffect("overridden", c.ineffectiveSettings(lab, graded, now),
+		coursefile.NoEffect("overridden", c.ineffectiveSettings(f.lab, graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
 		coursefile.NoEffect("unknown-student", f.unknownNames, i18n.New(
 			"the student is not in grades.csv",
@@ -53,8 +56,8 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 
 // unappliedSettings lists the instructor's changes to how the tests run, such as their seeds and limits. A results
 // folder keeps the settings of its first grading (f.spec), so these changes take effect only in a regrade.
-func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
-	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
+func (f *folder) unappliedSettings(current *grader.Lab) []i18n.Text {
+	wanted, err := f.course.wantedSpec(f.lab, f.spec.Go, f.spec)
 	// When folders are merged, the secret seed or the course file may be unavailable. Treat the settings as unchanged
 	// then.
 	if err != nil || f.course.rawSettings == nil {
@@ -65,16 +68,41 @@ func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	// built-in labs.
 	wanted.Grader = f.spec.Grader
 	wanted.Rules = f.spec.Rules
-	wanted.Hash = lab.Hash
+	wanted.Hash = f.spec.Hash
 	if f.course.Limits == (LimitRules{}) {
 		wanted.Limits = f.spec.Limits
 	}
-	if lab.Hash != f.spec.Hash {
-		if ours, err := grader.OpenLab(lab.Name); err == nil && ours.Hash == lab.Hash {
-			wanted.Hash = f.spec.Hash
-		}
+	if f.wasLabEdited(current) {
+		wanted.Hash = current.Hash
 	}
 	return f.spec.changes(&wanted)
+}
+
+// wasLabEdited reports whether the instructor's own files differ between the current lab and the stored one. The hashes
+// can't tell, because they also cover the built-in files that a lab loads.
+func (f *folder) wasLabEdited(current *grader.Lab) bool {
+	if current.Hash == f.spec.Hash {
+		return false
+	}
+	if ours, err := grader.OpenLab(current.Name); err == nil && ours.Hash == current.Hash {
+		return false
+	}
+	return f.lab == current || !maps.Equal(ownSources(f.lab), ownSources(current))
+}
+
+// ownSources returns the files in a lab's own folder that affect results, by name.
+func ownSources(lab *grader.Lab) map[string]string {
+	files, _ := lab.GradingFiles() // an unreadable file counts as a change
+	sources := make(map[string]string)
+	for name, data := range files {
+		isGiven := strings.HasPrefix(name, "given/") && !strings.HasPrefix(path.Base(name), ".")
+		if loaded := lab.File(name); loaded != "" {
+			sources[name] = loaded
+		} else if isGiven || name == "adapter/main.go.txt" {
+			sources[name] = string(data)
+		}
+	}
+	return sources
 }
 
 // ineffectiveSettings returns the keys of the class-wide settings that affect no graded test.
@@ -87,9 +115,10 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 
 	// An entry in the course file's [points] section has an effect if raising it by one changes the points of a test.
 	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
-		other := *c
-		other.Points = maps.Clone(c.Points)
-		other.Points[name]++
+		raised := *c
+		raised.Points = maps.Clone(c.Points)
+		raised.Points[name]++
+		other := raised.resolve(lab, c.names.legacy)
 		check("points."+name, func(p *script.Part) bool {
 			return !slices.Equal(c.pointsOf(lab, p, score.Rules), other.pointsOf(lab, p, score.Rules))
 		})
@@ -98,9 +127,9 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	for _, name := range slices.Sorted(maps.Keys(c.deadlines)) {
 		due := c.deadlines[name]
 		// A future deadline for an ungraded part is fine, because the instructor may still add that part.
-		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return p.HasName(name) })
+		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return c.namesPart(name, p) })
 		if !mayBeAdded {
-			check("deadlines."+name, func(p *script.Part) bool { return p.HasName(name) && c.deadline(p).Equal(due) })
+			check("deadlines."+name, func(p *script.Part) bool { return c.namesPart(name, p) && c.deadline(p).Equal(due) })
 		}
 	}
 	usesDue := func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }
@@ -118,18 +147,18 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		for _, pattern := range all {
 			check(key+" ("+pattern+")", func(p *script.Part) bool {
 				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool {
-					return matchesTest([]string{pattern}, t) && applies(t)
+					return c.matchesTest([]string{pattern}, t) && applies(t)
 				})
 			})
 		}
 	}
-	shown := func(t *script.Test) bool { return !matchesTest(c.Tests.Drop, t) }
+	shown := func(t *script.Test) bool { return !c.matchesTest(c.Tests.Drop, t) }
 	counts := func(t *script.Test) bool { return shown(t) && !c.isAdvisory(lab, t) }
 	patterns("tests.drop", c.Tests.Drop, func(*script.Test) bool { return true })
 	patterns("feedback.hidden", c.Feedback.Hidden, shown)
 	patterns("tests.full_marks", c.Tests.FullMarks, counts)
 	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool {
-		return counts(t) && !matchesTest(c.Tests.FullMarks, t)
+		return counts(t) && !c.matchesTest(c.Tests.FullMarks, t)
 	})
 	return keys
 }
@@ -185,7 +214,7 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
 		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
 		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
-			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return p.HasName(part) })
+			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return c.namesPart(part, p) })
 		}
 		extends := !r.due.IsZero() || len(r.deadlines) > 0
 		setsPoints := r.Points != nil || r.Adjust != 0
@@ -224,4 +253,28 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 		coursefile.FreeLateness(free),
 		coursefile.NoEffect("empty-exception", empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
 	}
+}
+
+// checkReferenceRaft lists the students whose service doesn't build with raft = "reference". It may be correct, and only
+// use something that the student added to their own Raft.
+func (r *review) checkReferenceRaft() {
+	f := r.folder
+	r.noteAssumption("reference-raft",
+		i18n.New("A submission earns no points, because it doesn't build on the reference Raft",
+			"提交无法与参考 Raft 一起构建，所以没有得分"),
+		i18n.New(
+			`The feedback has the error. If the code needs an addition to the student's Raft, such as a field of ApplyMsg, `+
+				`set the student's points, or remove raft = "reference" and add --regrade`,
+			`反馈里有错误信息。如果代码用到了学生给自己的 Raft 添加的内容（例如 ApplyMsg 的字段），请设置该学生的 points，`+
+				`或去掉 raft = "reference" 并加上 --regrade`),
+		func(g *Grade) string {
+			var labels []string
+			for _, a := range f.candidates(g.student) {
+				_, record := f.entry(g.student, a)
+				if record.Verdict == NoBuild && record.Spec.Raft.IsReference() && !f.setsPoints(g) {
+					labels = append(labels, a.Label)
+				}
+			}
+			return strings.Join(labels, ", ")
+		})
 }

@@ -114,8 +114,12 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
-	if err := o.Course.Validate(o.CourseFile, b.lab); err != nil {
+	o.Course = o.Course.resolve(b.lab, b.keepResults && b.old.log.HasLegacyNames())
+	if err := o.Course.validateNames(o.CourseFile, b.lab); err != nil {
 		return nil, err
+	}
+	for _, note := range o.Course.names.notes {
+		b.notify(note)
 	}
 	// Copy detection will need the code that students started from. If that code can't be read, fail now instead of
 	// after hours of grading.
@@ -134,6 +138,9 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	todo, err := b.plan()
 	if err != nil {
 		return nil, err
+	}
+	if len(todo) > 0 && b.goErr != nil {
+		return nil, b.goErr
 	}
 	b.announceKeptResults()
 
@@ -170,6 +177,7 @@ type batchRun struct {
 	spec        Spec        // the Spec for new gradings
 	wantedSpec  Spec        // the Spec that a regrade would use
 	keepResults bool        // whether the folder keeps its existing results and settings
+	goErr       error       // the reason why this machine has no usable Go, or nil
 
 	old, updated *folder               // the folder before and after this batch
 	entry        ledger.Entry          // the ledger entry that this batch adds
@@ -194,7 +202,11 @@ type grading struct {
 func (b *batchRun) prepare(ctx context.Context) error {
 	o := b.o
 	version, err := Prepare(ctx, o.Command, o.GoCache, false)
-	if err != nil {
+	if err != nil && b.keepResults {
+		// A command such as one that moves a deadline compiles nothing, and so needs no Go.
+		b.goErr = err
+		version = b.old.spec.Go
+	} else if err != nil {
 		return err
 	}
 	b.packedLab, err = packLab(b.lab)
@@ -222,6 +234,11 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 		return Spec{}, err
 	}
 
+	c = c.resolve(lab, c.names.legacy)
+	if err := c.names.ambiguous; err != nil {
+		return Spec{}, err
+	}
+
 	s := Spec{
 		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
 		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
@@ -234,10 +251,9 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 		return Spec{}, err
 	}
 
-	// Resolve aliases such as "3A" and use the lab's order of parts, so that equivalent course files yield the same
-	// Spec.Key.
+	// Use the lab's names and order of parts, so that equivalent course files yield the same Spec.Key.
 	for _, p := range lab.Parts {
-		if slices.ContainsFunc(c.Parts, p.HasName) {
+		if len(c.Parts) > 0 && c.gradesPart(p) {
 			s.Parts = append(s.Parts, p.Name)
 		}
 	}
@@ -289,9 +305,10 @@ func (b *batchRun) neededGradings() []*grading {
 func (b *batchRun) plan() (todo []*grading, err error) {
 	o := b.o
 	results := &ledger.Results{
-		Spec:    indentedJSON(b.spec),
-		Keys:    make(map[string]string),
-		Regrade: !b.keepResults && b.old.spec != nil,
+		Spec:        indentedJSON(b.spec),
+		Keys:        make(map[string]string),
+		Regrade:     !b.keepResults && b.old.spec != nil,
+		NamesByYear: !o.Course.names.legacy,
 	}
 	position := 0 // assigns the gradings to shards in round-robin order
 	for _, g := range b.neededGradings() {
@@ -343,7 +360,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 	}
 	b.total = len(todo)
 
-	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash {
+	correctsNames := results.NamesByYear && b.old.log.HasLegacyNames()
+	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash || correctsNames {
 		b.entry.Results = results
 	}
 	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packedLab), b.updated.setLog(b.old.log.Add(b.entry, time.Now())))

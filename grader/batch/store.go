@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/replaced"
 )
 
 // Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
@@ -306,6 +307,15 @@ func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	}
 
 	files, err := zipFS(b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if lab, err := grader.ReadLab(files); err == nil && lab.Hash == hash {
+		return lab, nil
+	}
+
+	// A lab that names a replaced test had other points, and another hash, in earlier releases.
+	files, err = replaced.WithLegacyRule(files)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

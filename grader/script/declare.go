@@ -304,7 +304,7 @@ func (ld *loader) declareTest(
 		ld.moves = append(ld.moves, move{t, countsIn})
 		return starlark.None, nil
 	}
-	return starlark.None, ld.part.add(t)
+	return starlark.None, ld.addTest(ld.part, t)
 }
 
 // validate checks the settings that test(...) and scenario(...) have in common. `model` is the kind of service that

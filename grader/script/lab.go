@@ -62,6 +62,7 @@ type Lab struct {
 	printed         printLog            // the output of print while the files were loaded
 	files           fs.FS               // the lab's own folder
 	builtIn         fs.FS               // the folder of the built-in lab with the same name, or nil
+	nameNotes       []i18n.Text         // explanations of replaced and renamed tests, for Renamed
 	targetedFaults  []*targetedFault
 	periods         []period // the parts for each range of years; nil if all years have the same tests
 }

@@ -17,6 +17,8 @@ import (
 
 	"go.starlark.net/starlark"
 	"go.starlark.net/syntax"
+
+	"github.com/raftlab/raftlab/grader/internal/replaced"
 )
 
 // dialect is the dialect of Starlark in which labs are written.
@@ -55,6 +57,9 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	_, err = fs.Stat(fsys, replaced.LegacyFile)
+	ld.legacy = err == nil
 
 	l := ld.lab
 	if files, ok := named(l.Name); ok {
@@ -99,6 +104,10 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	for _, f := range files {
 		fmt.Fprintf(h, "%d %s\n%s\n", len(l.sources[f]), f, strings.Join(l.sources[f], "\n"))
 	}
+	// A results folder identifies its lab by the hash, so the same files with other points need another hash.
+	if ld.differsFromLegacy {
+		fmt.Fprintln(h, "replaces 2")
+	}
 	l.Hash = hex.EncodeToString(h.Sum(nil))
 	return l, nil
 }
@@ -141,14 +150,14 @@ func (ld *loader) moveTests() error {
 		if i < 0 {
 			// The target part doesn't exist. That is a mistake if the test is in one of the lab's own files. But a lab
 			// may load only some parts of another lab, so a test from another lab's file is just left out.
-			if file, _, _ := strings.Cut(t.Pos, ":"); ld.labOfFile[file] == "" {
+			if ld.inheritedFrom(t) == "" {
 				return &Error{t.Pos, fmt.Sprintf("counts_in: the lab has no part %q. Add the part, or remove the test", m.to)}
 			}
 			continue
 		}
 
 		t.MovedFrom = t.Part
-		if err := ld.lab.Parts[i].add(t); err != nil {
+		if err := ld.addTest(ld.lab.Parts[i], t); err != nil {
 			return &Error{t.Pos, err.Error()}
 		}
 	}
@@ -168,15 +177,6 @@ func (ld *loader) removeEmptiedParts() error {
 		}
 		ld.lab.Parts = slices.DeleteFunc(ld.lab.Parts, func(other *Part) bool { return other == p })
 	}
-	return nil
-}
-
-func (p *Part) add(t *Test) error {
-	if slices.ContainsFunc(p.Tests, func(o *Test) bool { return o.Name == t.Name }) {
-		return fmt.Errorf("part %s has two tests named %s", p.Name, t.Name)
-	}
-	t.Part = p
-	p.Tests = append(p.Tests, t)
 	return nil
 }
 
@@ -206,11 +206,14 @@ func (ld *loader) checkNames() error {
 // for each range of course years.
 func (ld *loader) assignPoints() error {
 	l := ld.lab
-	existing := make(map[string]bool)
+	existing := make(map[string]*Test)
 	for _, p := range l.Parts {
 		for _, t := range p.Tests {
-			existing[t.Names()[0]] = true
+			existing[t.Names()[0]] = t
 		}
+	}
+	if !ld.legacy {
+		ld.resolveReplacedNames(existing)
 	}
 
 	l.periods = splitIntoPeriods(l.Parts)
@@ -236,37 +239,24 @@ func (ld *loader) assignPoints() error {
 
 func (ld *loader) isDropped(name string) bool { return slices.Contains(ld.drop, name) }
 
-// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. `existing` is the set of all tests in any
-// course year, as "part/test".
-func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
-	// namesOf returns the names by which `drop` and `points` can refer to t. If t replaces a test that still exists in
-	// another course year, that test's name works too.
-	namesOf := func(t *Test) []string {
-		removed := func(name string) bool { return !existing[name] }
-		return append(t.Names(), slices.DeleteFunc(slices.Clone(t.Replaces), removed)...)
-	}
-
-	declared := len(p.Tests)
-	p.Tests = slices.DeleteFunc(p.Tests, func(t *Test) bool { return slices.ContainsFunc(namesOf(t), ld.isDropped) })
-	changed := len(p.Tests) < declared
-
+// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. `existing` maps "part/test" to the tests of
+// all course years.
+func (ld *loader) applyOverrides(p *Part, existing map[string]*Test) {
+	var kept []*Test
+	changed := false
 	sum := 0.0
 	for _, t := range p.Tests {
-		for _, name := range slices.Backward(namesOf(t)) {
-			if n, set := ld.points[name]; set {
-				t.Points = n
-				changed = true
-			}
+		points, set, dropped := ld.override(t, existing)
+		changed = changed || set || dropped
+		if set {
+			t.Points = points
 		}
-		// If t replaces a test that no longer exists, t also gets any points that the lab sets for the old name.
-		for _, old := range t.Replaces {
-			if !existing[old] {
-				t.Points += ld.points[old]
-				changed = changed || ld.points[old] > 0
-			}
+		if !dropped {
+			kept = append(kept, t)
+			sum += t.Points
 		}
-		sum += t.Points
 	}
+	p.Tests = kept
 	if changed {
 		p.Points = sum
 	}
@@ -330,6 +320,9 @@ type loader struct {
 	moves     []move
 	part      *Part // the most recently declared part, to which new tests are added
 	scenario  bool  // loading a scenario file instead of a lab
+
+	legacy            bool // the lab's folder contains replaced.LegacyFile
+	differsFromLegacy bool // the lab may have other tests or points than it would have with that file
 }
 
 // load returns the global variables of a file. It executes each file only once.

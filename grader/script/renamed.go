@@ -49,10 +49,10 @@ func (t *textValue) unpackDict(d *starlark.Dict) error {
 	return nil
 }
 
-// Renamed finds the outdated function and argument names in the lab's files, and returns a hint with the current name
-// for each.
+// Renamed finds the outdated names of functions, arguments and tests in the lab's files, and returns a hint with the
+// current name for each.
 func (l *Lab) Renamed() []i18n.Text {
-	var hints []i18n.Text
+	hints := slices.Clone(l.nameNotes)
 	l.visitCalls(func(at string, call *syntax.CallExpr) {
 		function, ok := call.Fn.(*syntax.Ident)
 		if !ok {

@@ -239,7 +239,8 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 			in.Attempts = append(in.Attempts, member)
 		}
 		keys := map[string]string{hash: r.Key}
-		log = log.Add(ledger.Entry{Input: in, Results: &ledger.Results{Spec: current.Results.Spec, Keys: keys}}, time.Time{})
+		results := &ledger.Results{Spec: current.Results.Spec, Keys: keys, NamesByYear: true}
+		log = log.Add(ledger.Entry{Input: in, Results: results}, time.Time{})
 	}
 	return log.Save(dir)
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
@@ -45,22 +44,36 @@ func ErrNoLab(dir string) error {
 // OpenCourse reads a course file, which contains an instructor's settings, and opens the lab. The flag --lab takes
 // precedence over the lab in the course file. If the file name is "", OpenCourse returns the default settings.
 func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
-	course := &batch.Course{}
-	if file != "" {
-		var err error
-		course, err = batch.ReadCourse(file)
-		if err != nil {
-			return nil, nil, err
-		}
+	course, err := c.ReadCourse(file)
+	if err != nil {
+		return nil, nil, err
 	}
-
 	lab, err := c.OpenCourseLab(file, course)
 	if err != nil {
 		return nil, nil, err
 	}
 
-	c.NoteOnce(slices.Concat(course.Renamed, lab.Renamed())...)
+	c.NoteOnce(lab.Renamed()...)
 	return course, lab, nil
+}
+
+// ReadCourse is like OpenCourse, but doesn't open the lab.
+func (c *Session) ReadCourse(file string) (*batch.Course, error) {
+	if file == "" {
+		return &batch.Course{}, nil
+	}
+	course, err := batch.ReadCourse(file)
+	if err == nil {
+		c.NoteOnce(course.Renamed...)
+	}
+	return course, err
+}
+
+// ValidateCourse checks the names in a course file, and prints a note for each outdated name.
+func (c *Session) ValidateCourse(course *batch.Course, file string, lab *grader.Lab) error {
+	err := course.Validate(file, lab)
+	c.NoteOnce(course.Renamed...)
+	return err
 }
 
 // ReadLimited reads a regular file, and fails if its size in bytes exceeds the limit. errFormat is the message for a

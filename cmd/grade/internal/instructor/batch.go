@@ -31,12 +31,12 @@ import (
 // batchFlags holds the flags of grade batch.
 type batchFlags struct {
 	bookFlags
-	shard, cache, regrade string
-	explain, erase        string
-	workers               int
-	player, onlyThese     bool
-	remove, withdraw      []string
-	queue                 queueFlags
+	shard, cache      string
+	explain, erase    string
+	workers           int
+	player, onlyThese bool
+	remove, withdraw  []string
+	queue             queueFlags
 }
 
 func (c *Commands) BatchCommand() *cobra.Command {
@@ -57,15 +57,7 @@ Each submission runs in its own process with limits on time and memory. Every st
 gets points, or the reason why there are none.
 
 The results folder keeps every attempt, table and course file, so later commands need
-only the new files. If a batch is interrupted, run the same command again to continue.
-
-attempts.csv in that folder lists every attempt, and inputs.csv every file. To withdraw
-a file, name it with --withdraw. To correct a roster, edit it and pass it again.
-The course file can correct the time, the team or the part of a single attempt.
-
-Results are kept even if the lab, the course file or the version of grade changes. New
-submissions are graded with the same tests. To grade everyone again, add --regrade. It
-shows which grades would change. To use the new grades, run it with --regrade=accept.`,
+only the new files. If a batch is interrupted, run the same command again to continue.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
@@ -76,23 +68,13 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 每份提交在单独的进程里运行，时间和内存都有限制。每个学生都会得到分数，或者没有分数的原因。
 
 结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
-命令就会继续。
-
-该文件夹里的 attempts.csv 列出所有提交，inputs.csv 列出所有文件。要撤回文件，请用 --withdraw。
-要更正学生名单，修改后再给出一次即可。单次提交的时间、小组和计入的部分可以在课程文件里更正。
-
-即使实验、课程文件或 grade 后来有变化，已有的结果也会保留，新的提交使用相同的测试。要重新为
-所有人评分，请加上 --regrade，它会列出哪些成绩会改变。要采用新成绩，请用 --regrade=accept。`),
+命令就会继续。`),
 		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --out results/
   grade batch roster.csv --course grade.toml --out results/
-  grade batch submissions/ --shard 2/8 --out shard2/   grade one eighth
-  grade batch merge --out results/ shard1/ shard2/ ... combine all shards
-  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`,
+  grade batch --out results/ --explain ada`,
 			`  grade batch submissions.zip gradebook.csv --out results/
   grade batch roster.csv --course grade.toml --out results/
-  grade batch submissions/ --shard 2/8 --out shard2/   只评八分之一
-  grade batch merge --out results/ shard1/ shard2/ ... 合并所有分片
-  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
+  grade batch --out results/ --explain ada`),
 		Args: func(cmd *cobra.Command, args []string) error {
 			// Catch a likely mistake: without the equals sign, "--regrade accept" is parsed as --regrade followed by a
 			// file named accept.
@@ -506,7 +488,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	} else if n := len(book.Missing); n > 0 {
 		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
 	}
-	c.Print("Open %s\n", "请打开 %s\n", filepath.Join(store.Dir(), "report.html"))
+	c.printNextSteps(store.Dir(), book)
 	return exit
 }
 

@@ -6,7 +6,9 @@ package instructor
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,11 +21,13 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/grader/script"
 )
 
 // bookFlags are the flags of the commands that write a grade book.
 type bookFlags struct {
 	out, course, formats string
+	regrade              string // always "" for grade batch merge
 	replace, confirm     []string
 }
 
@@ -66,8 +70,34 @@ func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	if err != nil {
 		return nil, err
 	}
-	r.course, r.lab, err = c.OpenCourse(f.course)
+	r.course, err = c.ReadCourse(f.course)
+	if err != nil {
+		return nil, err
+	}
+	r.lab, err = c.openLabFor(r, f)
 	return r, err
+}
+
+// openLabFor opens the lab that --lab or r.course names. Only a new class and a regrade need that lab, so other commands
+// fall back to the results folder's copy if it no longer loads.
+func (c *Commands) openLabFor(r *resultsFolder, f *bookFlags) (*grader.Lab, error) {
+	m, manifestErr := r.store.Manifest()
+	usesStoredLab := manifestErr == nil && f.regrade == ""
+	lab, err := c.OpenCourseLab(f.course, r.course)
+	if err == nil && (!usesStoredLab || lab.Hash == m.LabHash) {
+		c.NoteOnce(lab.Renamed()...)
+	}
+
+	var mistake *script.Error
+	if usesStoredLab && errors.As(err, &mistake) {
+		if stored, err := r.store.Lab(m.LabHash); err == nil {
+			c.NoteOnce(i18n.Sprintf(
+				"The results folder uses its own copy of the lab. Before a regrade, correct the original: %s: %s",
+				"结果文件夹使用自己保存的实验副本。重新评分之前，请先改正原来的实验：%s：%s", mistake.Pos, cli.Printable(mistake.Msg)))
+			return stored, nil
+		}
+	}
+	return lab, err
 }
 
 // lockResults creates the results folder if necessary, and locks it. It waits while another command holds the lock.
@@ -93,7 +123,7 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 			return err
 		}
 		if c.Lab == "" && r.course.Lab != "" {
-			r.lab, err = c.OpenCourseLab("", r.course)
+			r.lab, err = c.openLabFor(r, f)
 			if err != nil {
 				return err
 			}
@@ -188,4 +218,26 @@ func (c *Commands) printUnresolved(book *batch.GradeBook) {
 		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(strings.Join(words, " ")))
 	}
 	fmt.Fprintln(c.Stdout)
+}
+
+// printNextSteps ends a batch with the files in the results folder `dir` that the instructor should open and upload.
+func (c *Commands) printNextSteps(dir string, book *batch.GradeBook) {
+	printIfWritten := func(name, en, zh string) {
+		if slices.Contains(book.Files, name) {
+			c.Print(en, zh, cli.Printable(filepath.Join(dir, name)))
+		}
+	}
+
+	printIfWritten("report.html", "Open %s\n", "请打开 %s\n")
+	printIfWritten("unresolved.txt", "Check %s\n", "请检查 %s\n")
+	for _, u := range book.Uploads {
+		printIfWritten(u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
+	}
+	for _, system := range lms.FeedbackSystems {
+		printIfWritten("feedback-"+strings.ToLower(string(system))+".zip", "Upload the feedback: %s\n", "上传反馈：%s\n")
+	}
+	if len(book.Uploads) == 0 {
+		printIfWritten("grades.csv", "Grades: %s\n", "成绩：%s\n")
+		printIfWritten("students/*/feedback.txt", "Feedback: %s\n", "反馈：%s\n")
+	}
 }

@@ -67,7 +67,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if err != nil {
 		return err
 	}
-	if err := course.Validate(content.Course, lab); err != nil {
+	if err := c.ValidateCourse(course, content.Course, lab); err != nil {
 		return err
 	}
 

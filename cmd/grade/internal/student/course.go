@@ -14,26 +14,40 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 	"github.com/raftlab/raftlab/labs"
 )
 
 // readCourse reads the instructor's course file, and applies three of its settings: the lab, the year of the MIT
 // course, and whether services run on the reference Raft. The flags --lab and --edition take precedence over the file.
 func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
-	course, lab, err := c.OpenCourse(file)
+	course, _, err := c.OpenCourse(file)
 	if err != nil {
 		return nil, err
 	}
 	c.Lab = cmp.Or(c.Lab, course.Lab, labs.Names[0])
-	if err := c.validateCourse(course, file, lab); err != nil {
-		return nil, err
-	}
-
 	g.edition = cmp.Or(g.edition, course.Profile)
 	if course.Raft.IsReference() {
 		g.raft = string(course.Raft)
 	}
 	return course, nil
+}
+
+// checkCourse validates the course file for g.lab. If the file lacks the course year, and needs it for a name such as
+// 4A, it gets the year of the student's code. So the name means the same as on the command line.
+func (c *Commands) checkCourse(g *grading, course *batch.Course, file string) error {
+	err := c.validateCourse(course, file, g.lab)
+	if err == nil || course.Profile != "" {
+		return err
+	}
+
+	src := g.source
+	src.Folder = course.Folder
+	course.Profile = g.edition
+	if year, _ := courselabs.Recognize(g.lab, src); isCourseYear(year) {
+		course.Profile = year.Name
+	}
+	return c.validateCourse(course, file, g.lab)
 }
 
 // applyCourseSpec applies the parts, seeds and limits from the course file to g. Parts and seeds from the command line

@@ -20,11 +20,11 @@ import (
 // autograder's warnings, so with --json or --format a missing test is an error, except in a bundled lab.
 func (c *Commands) validateCourse(course *batch.Course, file string, lab *grader.Lab) error {
 	if isBuiltinLab(c.Lab) || (c.writesForProgram() && filepath.Base(c.Lab) != bundledLabDir) {
-		return course.Validate(file, lab)
+		return c.ValidateCourse(course, file, lab)
 	}
 
 	rest, missing := withoutRemovedTests(course, lab)
-	if err := rest.Validate(file, lab); err != nil {
+	if err := c.ValidateCourse(&rest, file, lab); err != nil {
 		return err
 	}
 	if len(missing) > 0 {
@@ -37,7 +37,9 @@ func (c *Commands) validateCourse(course *batch.Course, file string, lab *grader
 // withoutRemovedTests returns a copy of course without the names that feedback.hidden covers and the lab lacks. It also
 // returns the entries of feedback.hidden that it left out.
 func withoutRemovedTests(course *batch.Course, lab *grader.Lab) (rest batch.Course, missing []string) {
-	removed := func(name string) bool { return mayHide(course.Feedback.Hidden, name) && !hasMatch(lab, name) }
+	removed := func(name string) bool {
+		return mayHide(course.Feedback.Hidden, name) && !hasMatch(lab, course.Profile, name)
+	}
 	present := func(names []string) []string { return slices.DeleteFunc(slices.Clone(names), removed) }
 
 	rest = *course
@@ -78,8 +80,8 @@ func mayHide(hidden []string, name string) bool {
 }
 
 // hasMatch reports whether a name or pattern from a course file matches a part or a test of the lab.
-func hasMatch(lab *grader.Lab, pattern string) bool {
-	var course batch.Course
+func hasMatch(lab *grader.Lab, year, pattern string) bool {
+	course := batch.Course{Profile: year}
 	course.Feedback.Hidden = []string{pattern}
 	return course.Validate("", lab) == nil
 }

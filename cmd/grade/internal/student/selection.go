@@ -47,6 +47,9 @@ func (c *Commands) readSelection(g *grading, courseFile string, args []string) e
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
+	if err := c.checkCourse(g, course, courseFile); err != nil {
+		return err
+	}
 	return c.applyCourseSpec(g, course)
 }
 

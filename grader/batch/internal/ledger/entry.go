@@ -287,4 +287,7 @@ type Results struct {
 	Keys map[string]string `json:"keys,omitempty"` // the key of each stored result, by submission hash
 	// Regrade means that these results take precedence over earlier results for the same submissions.
 	Regrade bool `json:"regrade,omitempty"`
+	// NamesByYear means that a name such as 4A in the course file selects only the parts of the course's year. The
+	// releases up to 0.9 didn't set it.
+	NamesByYear bool `json:"namesByYear,omitempty"`
 }

@@ -365,3 +365,15 @@ func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	}
 	return spec, keys
 }
+
+// HasLegacyNames reports whether the class was graded without Results.NamesByYear. The latest regrade decides, or else
+// the first batch, so that adding a submission changes no other grade.
+func (l Log) HasLegacyNames() bool {
+	var deciding *Results
+	for _, e := range l {
+		if e.Results != nil && (deciding == nil || e.Results.Regrade) {
+			deciding = e.Results
+		}
+	}
+	return deciding != nil && !deciding.NamesByYear
+}

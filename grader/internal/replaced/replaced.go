@@ -1,0 +1,58 @@
+// Package replaced defines the meaning of a replaced test's name, which is the same in labs and in course files: the
+// name stands for the test's successor. For example, leases/sweep replaces leases/walk, so dropping leases/walk drops
+// the sweep.
+package replaced
+
+import (
+	"io/fs"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Points returns the points that an instructor's overrides give to a test, and whether they name the test at all.
+// Points under one of the test's own names take precedence. Otherwise the points of the replaced tests are added up.
+func Points(overrides map[string]float64, own, replaced []string) (points float64, ok bool) {
+	for _, name := range own {
+		if n, set := overrides[name]; set {
+			return n, true
+		}
+	}
+
+	for _, name := range replaced {
+		n, set := overrides[name]
+		points += n
+		ok = ok || set
+	}
+	return points, ok
+}
+
+// Note tells an instructor that a setting, such as "tests.drop", names the replaced test `old`.
+func Note(setting, old, successor string) i18n.Text {
+	return i18n.Sprintf(
+		"%s: %s was replaced by %s, so the setting applies to that test. The total may have changed: check it with grade list",
+		"%s：%s 已被 %s 取代，所以这项设置作用于后者。总分可能有变化，请用 grade list 检查", setting, old, successor)
+}
+
+// LegacyFile marks a stored lab that keeps the rule of the releases up to 0.9. Under that rule, a removed test's name
+// drops nothing, and its points are added to the successor's own points.
+const LegacyFile = "legacy-replaces"
+
+// WithLegacyRule returns a copy of a lab's files that includes LegacyFile. The mark is a file, so that it reaches the
+// grading processes together with the lab.
+func WithLegacyRule(files fs.FS) (fs.FS, error) {
+	archive := txtar.Archive{Files: []txtar.File{{Name: LegacyFile}}}
+	err := fs.WalkDir(files, ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() || name == LegacyFile {
+			return err
+		}
+		data, err := fs.ReadFile(files, name)
+		archive.Files = append(archive.Files, txtar.File{Name: name, Data: data})
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return txtar.FS(&archive)
+}

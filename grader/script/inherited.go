@@ -1,0 +1,103 @@
+package script
+
+// This file keeps an instructor's lab working when a release adds or replaces the built-in tests that the lab loads.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/replaced"
+)
+
+// inheritedFrom returns the built-in lab whose file declares t, or "" if t is one of the lab's own tests.
+func (ld *loader) inheritedFrom(t *Test) string {
+	file, _, _ := strings.Cut(t.Pos, ":")
+	return ld.labOfFile[file]
+}
+
+// addTest adds t to a part. If an inherited test and one of the lab's own tests have the same name, the lab's test keeps
+// it. The inherited test is renamed instead of removed, because it may replace tests that the lab relies on.
+func (ld *loader) addTest(p *Part, t *Test) error {
+	find := func(name string) int {
+		return slices.IndexFunc(p.Tests, func(other *Test) bool { return other.Name == name })
+	}
+
+	if i := find(t.Name); i >= 0 {
+		own, inherited := t, p.Tests[i]
+		if ld.inheritedFrom(own) != "" {
+			own, inherited = inherited, own
+		}
+		newName := ld.inheritedFrom(inherited) + "_" + inherited.Name
+		if ld.inheritedFrom(own) != "" || ld.inheritedFrom(inherited) == "" || find(newName) >= 0 {
+			return fmt.Errorf("part %s has two tests named %s", p.Name, t.Name)
+		}
+
+		inherited.Name = newName
+		ld.lab.nameNotes = append(ld.lab.nameNotes, i18n.Sprintf(
+			"%s: %s/%s is this lab's own test, so the built-in test of that name is called %[2]s/%[4]s here",
+			"%s：%s/%s 是本实验自己的测试，所以同名的内置测试在这里叫作 %[2]s/%[4]s", own.Pos, p.Name, own.Name, newName))
+	}
+
+	t.Part = p
+	p.Tests = append(p.Tests, t)
+	return nil
+}
+
+// resolveReplacedNames prepares Test.Replaces for lab(drop = ..., points = ...), and adds a note for each replaced test
+// that these arguments name. `existing` maps "part/test" to the tests of all course years.
+func (ld *loader) resolveReplacedNames(existing map[string]*Test) {
+	hasPoints := func(name string) bool {
+		_, set := ld.points[name]
+		return set
+	}
+
+	for _, p := range ld.lab.Parts {
+		for _, t := range p.Tests {
+			// A lab may bring a replaced test back, or happen to use its name. The name then means only the lab's test.
+			isOwnTest := func(old string) bool { return existing[old] != nil && ld.inheritedFrom(existing[old]) == "" }
+			if ld.inheritedFrom(t) != "" && slices.ContainsFunc(t.Replaces, isOwnTest) {
+				t.Replaces = slices.DeleteFunc(t.Replaces, isOwnTest)
+				ld.differsFromLegacy = true
+			}
+
+			for i, old := range t.Replaces {
+				// A test that other course years still have needs a note only if its points are added to another's.
+				isAdded := hasPoints(old) && slices.ContainsFunc(t.Replaces[:i], hasPoints)
+				if isAdded || (existing[old] == nil && (hasPoints(old) || ld.isDropped(old))) {
+					ld.lab.nameNotes = append(ld.lab.nameNotes, replaced.Note("lab.star", old, t.Names()[0]))
+					ld.differsFromLegacy = true
+				}
+			}
+		}
+	}
+}
+
+// override returns the effect of lab(drop = ..., points = ...) on t. `set` is false if t keeps its declared points.
+func (ld *loader) override(t *Test, existing map[string]*Test) (points float64, set, dropped bool) {
+	if ld.legacy {
+		return ld.legacyOverride(t, existing)
+	}
+	points, set = replaced.Points(ld.points, t.Names(), t.Replaces)
+	return points, set, slices.ContainsFunc(slices.Concat(t.Names(), t.Replaces), ld.isDropped)
+}
+
+// legacyOverride is like override, but follows the rule that replaced.LegacyFile describes.
+func (ld *loader) legacyOverride(t *Test, existing map[string]*Test) (points float64, set, dropped bool) {
+	names := t.Names()
+	added := 0.0
+	for _, old := range t.Replaces {
+		if existing[old] != nil {
+			names = append(names, old)
+		} else {
+			added += ld.points[old]
+		}
+	}
+
+	points, set = replaced.Points(ld.points, names, nil)
+	if !set {
+		points = t.Points
+	}
+	return points + added, set || added > 0, slices.ContainsFunc(names, ld.isDropped)
+}
