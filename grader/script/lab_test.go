@@ -108,7 +108,7 @@ func TestLabErrors(t *testing.T) {
 }
 
 // An instructor's lab may still name built-in tests that have since been removed, and must load anyway. Here,
-// votes_of_old_terms replaced the tests late_votes and stale_votes, so it receives the points assigned to them.
+// votes_of_old_terms replaced the tests late_votes and stale_votes, so their names stand for it.
 func TestRemovedTestsKeepTheirNames(t *testing.T) {
 	load := func(more string) *script.Test {
 		files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = ["raft/election.star"]` + more + `)`)}}
@@ -121,16 +121,14 @@ func TestRemovedTestsKeepTheirNames(t *testing.T) {
 				return x
 			}
 		}
-		t.Fatal("votes_of_old_terms is missing")
 		return nil
 	}
 
-	share := load("").Points
-	if got := load(`, drop = ["election/late_votes"]`).Points; got != share {
-		t.Errorf("got %g points, expected %g: the test that was dropped is gone already", got, share)
+	if load(`, drop = ["election/late_votes"]`) != nil {
+		t.Error("votes_of_old_terms was not dropped")
 	}
-	if got := load(`, points = {"election/late_votes": 5, "election/stale_votes": 0}`).Points; got != share+5 {
-		t.Errorf("got %g points, expected %g", got, share+5)
+	if got := load(`, points = {"election/late_votes": 5, "election/stale_votes": 2}`).Points; got != 7 {
+		t.Errorf("got %g points, expected 7", got)
 	}
 }
 
