@@ -100,7 +100,7 @@ func (c *Course) resolvePart(lab *grader.Lab, use nameUse) []string {
 	parts := partsNamed(lab, name, cmp.Or(years...))
 	for _, year := range years {
 		if !slices.Equal(parts, partsNamed(lab, name, year)) {
-			c.names.ambiguous = cmp.Or(c.names.ambiguous, c.ambiguousNameError(lab, use, years[0], year))
+			c.names.ambiguous = cmp.Or(c.names.ambiguous, c.ambiguousNameError(lab, use, years))
 		}
 	}
 	if c.Profile != "" && !slices.Contains(years, c.Profile) {
@@ -145,18 +145,22 @@ func partsNamed(lab *grader.Lab, name, year string) (parts []string) {
 	return parts
 }
 
-// ambiguousNameError returns the error for a name that selects different parts in the course years a and b.
-func (c *Course) ambiguousNameError(lab *grader.Lab, use nameUse, a, b string) *CourseError {
-	meaning := func(year string) string { return strings.Join(partsNamed(lab, use.part(), year), ", ") }
-	remedy := i18n.Sprintf("Set your course year at the top of the file, such as edition = %q",
-		"请在文件开头设置课程年份，例如 edition = %q", a)
+// ambiguousNameError returns the error for a name that selects different parts in the given course years.
+func (c *Course) ambiguousNameError(lab *grader.Lab, use nameUse, years []string) *CourseError {
+	var meanings []i18n.Text
+	for _, year := range years {
+		parts := strings.Join(partsNamed(lab, use.part(), year), " + ")
+		meanings = append(meanings, i18n.Sprintf("%s in %s", "在 %[2]s 指 %[1]s", parts, year))
+	}
+
+	remedy := i18n.New(`Write edition = "YEAR" at the top of the file, with one of these years`,
+		`请在文件开头写上 edition = "YEAR"，YEAR 是上述年份之一`)
 	if c.Profile != "" {
 		remedy = i18n.Sprintf("Your edition %s has no such part, so write the part's name as in grade list",
 			"你设置的 edition（%s）没有这个部分，请改用 grade list 里的名称", c.Profile)
 	}
 	return &CourseError{Key: use.setting, Msg: i18n.Sprintf(
-		"%s is ambiguous: it means %s in %s, but %s in %s. %v", "%[1]s 有歧义：在 %[3]s 指 %[2]s，在 %[5]s 却指 %[4]s。%[6]v",
-		use.part(), meaning(a), a, meaning(b), b, remedy)}
+		"%s is ambiguous: it means %v. %v", "%s 有歧义：%v。%v", use.part(), i18n.Join(meanings, comma), remedy)}
 }
 
 // resolveReplaced returns the replaced tests that match one of the patterns, and adds a note for each. A pattern for a

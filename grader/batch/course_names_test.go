@@ -130,7 +130,7 @@ func TestNamesOutsideTheCourseYear(t *testing.T) {
 	lab := mustOpenLab(t, "kvraft")
 	for text, want := range map[string]string{
 		`parts = ["4A"]`:                          "parts: 4A is ambiguous: it means rsm in",
-		`points.4B = 3`:                           "such as edition =",
+		`points.4B = 3`:                           "Write edition =",
 		`tests.drop = ["4B/walk"]`:                "tests.drop: 4B is ambiguous",
 		"edition = '6.824-2022'\nparts = ['4A']":  "6.824-2022 has no such part",
 		`parts = ["3A"]`:                          "[service] []",
@@ -160,6 +160,7 @@ func TestStoredClassWithMisreadNames(t *testing.T) {
 		{"parts", "parts = ['4A']", "'rsm', 'service'", "ada (71.5/71.5 → 17.5/17.5)", 71.5, 17.5},
 		{"points", "points = {4A = 20, 4B = 40, 4C = 40}", "", "ada (120/120 → 100/100)", 120, 100},
 		{"deadlines", late, "", "ada (28.5/100 → 82.5/100)", 28.5, 82.5},
+		{"future deadlines", "due = 2027-01-01T00:00:00Z\ndeadlines.4A = 2026-12-01T00:00:00Z", "", "Later submissions may", 100, 100},
 		{"unaffected", "parts = ['4A', '4B', '4C']", "'4A', '4B', '4C'", "", 100, 100},
 	} {
 		t.Run(x.name, func(t *testing.T) {
@@ -184,6 +185,9 @@ func TestStoredClassWithMisreadNames(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+				if regrade == AcceptRegrade && (len(b.Changes) > 0) != (x.before != x.after) {
+					t.Errorf("the regrade lists the changes %v", b.Changes)
+				}
 				return b.Students[0].Final, i18n.Join(b.Unresolved, comma).En
 			}
 
@@ -198,6 +202,25 @@ func TestStoredClassWithMisreadNames(t *testing.T) {
 				t.Errorf("the regrade gives %g, want %g. Notes: %s", final, x.after, notes)
 			}
 		})
+	}
+}
+
+func TestNewMaximumIsAChangedGrade(t *testing.T) {
+	book := &GradeBook{Students: []*Grade{{Final: 17.5, Max: 71.5}}}
+	past := book.asPastBook()
+	book.Students[0].Max = 17.5
+	if changes := book.changesSince(past); len(changes) != 1 {
+		t.Errorf("got the changes %v, want one", changes)
+	}
+}
+
+func TestMergeKeepsTheMeaningOfNames(t *testing.T) {
+	for _, legacy := range []bool{false, true} {
+		own := &ledger.Entry{Results: &ledger.Results{NamesByYear: !legacy}}
+		merged := &ledger.Entry{From: []string{"other"}, Results: &ledger.Results{NamesByYear: legacy, Regrade: true}}
+		if got := (ledger.Log{merged, own, merged}).HasLegacyNames(); got != legacy {
+			t.Errorf("got %t, want %t", got, legacy)
+		}
 	}
 }
 

@@ -49,6 +49,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 	var imported ledger.Log
 	spec := old.spec
 	first := s.dir
+	firstIsLegacy := old.log.HasLegacyNames()
 	empty := len(old.log) == 0
 	home := absolutePath(s.dir)
 	knownPath := old.log.Paths(home)
@@ -64,9 +65,16 @@ func Merge(s *Store, dirs []string) (int, error) {
 		if spec == nil {
 			spec = other.spec
 			first = dir
+			firstIsLegacy = other.log.HasLegacyNames()
 		}
 		a, b := spec.settings(), other.spec.settings()
 		b.Rules = a.Rules // each result keeps its rules for points, and review.checkRules warns if they differ
+		if !slices.Equal(a.Parts, b.Parts) && firstIsLegacy && !other.log.HasLegacyNames() {
+			return 0, i18n.Errorf(
+				"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %[1]s --regrade=accept",
+				"%s 评分的部分与 %s 不同，当初的版本可能误解了这些部分的名称。请先重新评分：grade batch --out %[1]s --regrade=accept",
+				first, dir)
+		}
 		if a.Key("") != b.Key("") {
 			return 0, i18n.Errorf(
 				"%s was graded differently from the other folders. Differences: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",

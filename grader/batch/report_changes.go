@@ -47,6 +47,7 @@ type pastGrade struct {
 	Verdict    Verdict     `json:"verdict"`
 	Submitted  time.Time   `json:"submitted,omitzero"`
 	Points     float64     `json:"points"`
+	Max        float64     `json:"max,omitempty"` // 0 if it is unknown
 	Final      float64     `json:"final"`
 	Steps      []i18n.Text `json:"steps,omitempty"`
 }
@@ -98,7 +99,7 @@ func (b *GradeBook) asPastBook() *pastBook {
 	for _, g := range b.Students {
 		p.Students = append(p.Students, pastGrade{
 			ID: g.ID, Key: g.Key, Submission: g.Submission, Verdict: g.Verdict,
-			Submitted: g.Submitted, Points: g.Points, Final: g.Final, Steps: g.Steps,
+			Submitted: g.Submitted, Points: g.Points, Max: g.Max, Final: g.Final, Steps: g.Steps,
 		})
 	}
 	return p
@@ -115,7 +116,8 @@ func (p *pastBook) gradesByID() map[string]*pastGrade {
 	return all
 }
 
-// changesSince lists the students whose final points differ from their points in p. It returns nil only if p is nil.
+// changesSince lists the students whose final points differ from their points in p, or are now out of another maximum.
+// It returns nil only if p is nil.
 func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 	if p == nil {
 		return nil
@@ -133,6 +135,11 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 			list = append(list, Change{Student: g.ID, After: g.Final, New: true, Reason: g.changeReason(&pastGrade{})})
 		case was.Final != g.Final:
 			list = append(list, Change{Student: g.ID, Before: was.Final, After: g.Final, Reason: g.changeReason(was)})
+		case was.Max != g.Max && was.Max > 0 && g.Final > 0:
+			// An upload scales the points to the assignment's maximum, so the uploaded grade changes.
+			why := i18n.Sprintf("now out of %s points instead of %s", "满分现在是 %s，而不是 %s",
+				twoDecimals(g.Max), twoDecimals(was.Max))
+			list = append(list, Change{Student: g.ID, Before: was.Final, After: g.Final, Reason: why})
 		}
 		delete(before, g.ID)
 	}

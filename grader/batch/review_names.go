@@ -11,11 +11,12 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// checkLegacyNames lists the students whose grades differ if the course file's names are read as in a new class.
-func (r *review) checkLegacyNames(lab *grader.Lab) {
+// checkLegacyNames lists the students whose grades differ if the course file's names are read as in a new class. It
+// returns the misread names.
+func (r *review) checkLegacyNames(lab *grader.Lab) (misread []string) {
 	stored := r.folder.course
 	if !stored.names.legacy {
-		return
+		return nil
 	}
 
 	records := make(map[string]*Record)
@@ -34,36 +35,43 @@ func (r *review) checkLegacyNames(lab *grader.Lab) {
 	if err := course.names.ambiguous; err != nil {
 		r.addUnresolved(i18n.Sprintf("All grades may be wrong: %v, and add --regrade",
 			"所有成绩都可能有误：%v，并加上 --regrade", err.Message()))
-		return
+		return nil
 	}
 
-	var misread []string
+	affectsLaterWork := false
 	for _, use := range course.nameUses() {
-		differs := func(name string) bool {
-			return !slices.Contains(stored.ownNames(use.name), name) || !slices.Contains(course.ownNames(use.name), name)
+		if slices.Equal(stored.resolvePart(lab, use), course.resolvePart(lab, use)) {
+			// A pattern may now match a replaced test too, but that doesn't make the earlier grades wrong.
+			course.names.own[use.name] = stored.ownNames(use.name)
+			continue
 		}
-		if slices.ContainsFunc(slices.Concat(stored.ownNames(use.name), course.ownNames(use.name)), differs) {
-			misread = append(misread, use.name)
-		}
+		misread = append(misread, use.name)
+		affectsLaterWork = affectsLaterWork || use.setting != "parts"
 	}
 	if misread == nil {
-		return
+		return nil
 	}
 	slices.Sort(misread)
+	misread = slices.Compact(misread)
 
+	// The note can't be confirmed, or a "--confirm all" for another note would hide it.
+	cause := i18n.Sprintf("the release that graded this class took %s in the course file for the parts of several years",
+		"当初评分的版本把课程文件里的 %s 同时当成了多个年份的部分", strings.Join(misread, ", "))
 	corrected := r.withCourse(course, lab)
-	r.noteAssumption("legacy-names", i18n.Sprintf(
-		"Wrong grades, because the release that graded this class selected the wrong tests for %s in the course file",
-		"这些成绩有误，因为当初评分的版本为课程文件里的 %s 选错了测试", strings.Join(slices.Compact(misread), ", ")),
-		remedy,
-		func(g *Grade) string {
-			right := corrected.gradeOf(g.student)
-			if g.Verdict == Ungraded || (right.Final == g.Final && right.Max == g.Max) {
-				return ""
-			}
-			format := func(g *Grade) string { return twoDecimals(g.Final) + "/" + twoDecimals(g.Max) }
-			return format(g) + " → " + format(right)
-		})
+	notes := len(r.Unresolved)
+	r.noteStudents(i18n.Sprintf("Wrong grades, because %v", "这些成绩有误，因为%v", cause), remedy, func(g *Grade) string {
+		right := corrected.gradeOf(g.student)
+		if g.Verdict == Ungraded || (right.Final == g.Final && right.Max == g.Max) {
+			return ""
+		}
+		format := func(g *Grade) string { return twoDecimals(g.Final) + "/" + twoDecimals(g.Max) }
+		return format(g) + " → " + format(right)
+	})
+	if len(r.Unresolved) == notes && affectsLaterWork {
+		r.addUnresolved(i18n.Sprintf("Later submissions may get wrong grades, because %v. %v",
+			"之后的提交可能得到错误的成绩，因为%v。%v", cause, remedy))
+	}
+	return misread
 }
 
 // withCourse returns a grade book without students that scores b's results with another course. Unlike an edit of the

@@ -36,7 +36,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
 	r.checkRules()
-	r.checkLegacyNames(f.lab)
+	misread := r.checkLegacyNames(f.lab)
 
 	graded := slices.DeleteFunc(slices.Clone(f.lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
@@ -48,7 +48,9 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 		coursefile.NoEffect("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
-			return r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
+			// A setting with a misread name is correct, and must not be deleted.
+			isMisread := slices.ContainsFunc(misread, func(name string) bool { return strings.HasSuffix(key, "."+name) })
+			return isMisread || r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
 		})
 		r.noteFinding(finding)
 	}
@@ -269,9 +271,11 @@ func (r *review) checkReferenceRaft() {
 				`或去掉 raft = "reference" 并加上 --regrade`),
 		func(g *Grade) string {
 			var labels []string
-			for _, a := range f.candidates(g.student) {
+			attempts := f.candidates(g.student)
+			for i, a := range attempts {
 				_, record := f.entry(g.student, a)
-				if record.Verdict == NoBuild && record.Spec.Raft.IsReference() && !f.setsPoints(g) {
+				matters := (g.partsOf(a) != nil || i == len(attempts)-1) && g.Final < g.Max && !f.setsPoints(g)
+				if matters && record.Verdict == NoBuild && record.Spec.Raft.IsReference() {
 					labels = append(labels, a.Label)
 				}
 			}

@@ -114,12 +114,8 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
-	o.Course = o.Course.resolve(b.lab, b.keepResults && b.old.log.HasLegacyNames())
-	if err := o.Course.validateNames(o.CourseFile, b.lab); err != nil {
+	if err := b.resolveCourse(); err != nil {
 		return nil, err
-	}
-	for _, note := range o.Course.names.notes {
-		b.notify(note)
 	}
 	// Copy detection will need the code that students started from. If that code can't be read, fail now instead of
 	// after hours of grading.

@@ -73,6 +73,29 @@ func (b *batchRun) openResults() error {
 	return nil
 }
 
+// resolveCourse replaces Options.Course with a copy whose names are resolved in b.lab, and validates it.
+func (b *batchRun) resolveCourse() error {
+	o := b.o
+	// A folder in which nothing ran has no grades to keep, but it must still open.
+	onlyOpens := b.old.spec != nil && o.Regrade == KeepResults && o.Course.stored != nil
+	o.Course = o.Course.resolve(b.lab, (b.keepResults || onlyOpens) && b.old.log.HasLegacyNames())
+
+	err := o.Course.validateNames(o.CourseFile, b.lab)
+	var mistake *CourseError
+	if errors.As(err, &mistake) && o.Course.stored != nil {
+		mistake.File = o.Course.stored.Source
+		mistake.Msg = mistake.Msg.Add(i18n.New(". Pass the corrected file with --course", "。请用 --course 给出改正后的文件"))
+	}
+	if err != nil {
+		return err
+	}
+
+	for _, note := range o.Course.names.notes {
+		b.notify(note)
+	}
+	return nil
+}
+
 // anyResult returns the result of a submission that ran, or nil.
 func (f *folder) anyResult() *grader.Result {
 	for _, submission := range slices.Sorted(maps.Keys(f.recordKeys)) {

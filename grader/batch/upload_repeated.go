@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -42,13 +43,17 @@ func (u *uploader) withoutRepeatedRows(b lmsBook) lmsBook {
 		chosen := i
 		var grades []string
 		for _, k := range rows[p.Number] {
-			if cell := trial.Changes[k]; cell.Outcome != lms.New && !slices.Contains(grades, cell.Old) {
+			cell := trial.Changes[k]
+			if n, ok := table.Number(cell.Old); ok {
+				cell.Old = formatNumber(n) // 40.00 is 40
+			}
+			if cell.Outcome != lms.New && !slices.Contains(grades, cell.Old) {
 				chosen = k
 				grades = append(grades, cell.Old)
 			}
 		}
-		keep[chosen] = len(grades) <= 1
-		if len(grades) > 1 {
+		keep[chosen] = len(grades) <= 1 || u.replaceAll || u.selected[b.students[i]]
+		if !keep[chosen] {
 			u.addUnresolved(i18n.Sprintf(
 				"The upload leaves out %s, who has several rows with different grades in the grade book (%s). Export the grade book again, and pass it",
 				"上传文件不含 %s，因为该学生在成绩册里有多行，而且成绩不同（%s）。请重新导出成绩册并给出", p.Name, strings.Join(grades, ", ")))

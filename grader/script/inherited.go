@@ -66,7 +66,11 @@ func (ld *loader) resolveReplacedNames(existing map[string]*Test) {
 				// A test that other course years still have needs a note only if its points are added to another's.
 				isAdded := hasPoints(old) && slices.ContainsFunc(t.Replaces[:i], hasPoints)
 				if isAdded || (existing[old] == nil && (hasPoints(old) || ld.isDropped(old))) {
-					ld.lab.nameNotes = append(ld.lab.nameNotes, replaced.Note("lab.star", old, t.Names()[0]))
+					setting := "lab.star: points"
+					if ld.isDropped(old) {
+						setting = "lab.star: drop"
+					}
+					ld.lab.nameNotes = append(ld.lab.nameNotes, replaced.Note(setting, old, t.Names()[0]))
 					ld.differsFromLegacy = true
 				}
 			}

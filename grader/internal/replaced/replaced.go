@@ -5,6 +5,7 @@ package replaced
 
 import (
 	"io/fs"
+	"strings"
 
 	"golang.org/x/tools/txtar"
 
@@ -30,9 +31,12 @@ func Points(overrides map[string]float64, own, replaced []string) (points float6
 
 // Note tells an instructor that a setting, such as "tests.drop", names the replaced test `old`.
 func Note(setting, old, successor string) i18n.Text {
-	return i18n.Sprintf(
-		"%s: %s was replaced by %s, so the setting applies to that test. The total may have changed: check it with grade list",
-		"%s：%s 已被 %s 取代，所以这项设置作用于后者。总分可能有变化，请用 grade list 检查", setting, old, successor)
+	note := i18n.Sprintf("%s: %s was replaced by %s, and now stands for that test",
+		"%s：%s 已被 %s 取代，现在指后者", setting, old, successor)
+	if strings.HasSuffix(setting, "points") || strings.HasSuffix(setting, "drop") {
+		note = note.Add(i18n.New(". Check that the total is still right", "。请检查总分是否仍然正确"))
+	}
+	return note
 }
 
 // LegacyFile marks a stored lab that keeps the rule of the releases up to 0.9. Under that rule, a removed test's name

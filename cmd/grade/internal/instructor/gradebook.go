@@ -88,12 +88,13 @@ func (c *Commands) openLabFor(r *resultsFolder, f *bookFlags) (*grader.Lab, erro
 		c.NoteOnce(lab.Renamed()...)
 	}
 
-	var mistake *script.Error
-	if usesStoredLab && errors.As(err, &mistake) {
-		if stored, err := r.store.Lab(m.LabHash); err == nil {
+	isBroken := errors.As(err, new(*script.Error))
+	isGone := errors.As(err, new(*batch.CourseError))
+	if usesStoredLab && (isBroken || isGone) {
+		if stored, storedErr := r.store.Lab(m.LabHash); storedErr == nil {
 			c.NoteOnce(i18n.Sprintf(
-				"The results folder uses its own copy of the lab. Before a regrade, correct the original: %s: %s",
-				"结果文件夹使用自己保存的实验副本。重新评分之前，请先改正原来的实验：%s：%s", mistake.Pos, cli.Printable(mistake.Msg)))
+				"The results folder uses its own copy of the lab. Before a regrade, correct this: %s",
+				"结果文件夹使用自己保存的实验副本。重新评分之前，请先改正：%s", cli.Printable(i18n.Message(err).In(c.Lang))))
 			return stored, nil
 		}
 	}

@@ -366,14 +366,18 @@ func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	return spec, keys
 }
 
-// HasLegacyNames reports whether the class was graded without Results.NamesByYear. The latest regrade decides, or else
-// the first batch, so that adding a submission changes no other grade.
+// HasLegacyNames reports whether the class was graded without Results.NamesByYear. The folder's own latest batch
+// decides, so that a merge changes none of its grades. Without such a batch, all merged folders must lack the field.
 func (l Log) HasLegacyNames() bool {
-	var deciding *Results
-	for _, e := range l {
-		if e.Results != nil && (deciding == nil || e.Results.Regrade) {
-			deciding = e.Results
+	legacy := true
+	for _, e := range slices.Backward(l) {
+		switch {
+		case e.Results == nil:
+		case e.From == nil:
+			return !e.Results.NamesByYear
+		case e.Results.NamesByYear:
+			legacy = false
 		}
 	}
-	return deciding != nil && !deciding.NamesByYear
+	return legacy
 }
