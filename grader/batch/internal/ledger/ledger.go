@@ -365,3 +365,19 @@ func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	}
 	return spec, keys
 }
+
+// HasLegacyNames reports whether the class was graded without Results.NamesByYear. The folder's own latest batch
+// decides, so that a merge changes none of its grades. Without such a batch, all merged folders must lack the field.
+func (l Log) HasLegacyNames() bool {
+	legacy := true
+	for _, e := range slices.Backward(l) {
+		switch {
+		case e.Results == nil:
+		case e.From == nil:
+			return !e.Results.NamesByYear
+		case e.Results.NamesByYear:
+			legacy = false
+		}
+	}
+	return legacy
+}
