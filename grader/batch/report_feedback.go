@@ -265,6 +265,9 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				t.Status = grader.Passed
 				t.Failure = nil
 				t.Races = nil
+				if g.hideLines {
+					t = *t.WithoutLines()
+				}
 			} else {
 				t = *tg.result
 			}

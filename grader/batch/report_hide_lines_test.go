@@ -39,6 +39,28 @@ func TestCourseWithholdsLines(t *testing.T) {
 	}
 }
 
+// A failed test with full marks still shows the advice from its passing runs.
+func TestFullMarksWithholdLines(t *testing.T) {
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, err := ParseCourse("course.toml", []byte("feedback.hide_lines = true\ntests.full_marks = ['election/*']"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := &grader.Cause{Lines: []diagnosis.Line{{File: "raft.go", Line: 7}}}
+	runs := []grader.RunResult{{Status: grader.Passed, Harmless: []grader.HarmlessViolation{{Cause: found}}}}
+	res := &grader.Result{Parts: []grader.PartResult{{Name: "election", Tests: []grader.TestResult{
+		{Part: "election", Name: lab.Parts[0].Tests[0].Name, Status: grader.Failed, Runs: runs},
+	}}}}
+
+	shown, _ := c.Apply(lab, res, time.Time{})
+	if got := shown.Parts[0].Tests[0].Runs[0].Harmless[0].Cause; got != nil {
+		t.Errorf("the advice has the cause %+v", got)
+	}
+}
+
 // WithoutLines must remove each remark in Failure.Evidence that reveals a source line. Current results also list these
 // remarks in EvidenceWithLines, so their wording doesn't matter. Older results lack that field, so their remarks are
 // recognized by their text.
