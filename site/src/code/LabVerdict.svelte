@@ -130,9 +130,12 @@
     {@const count = m.testsPass(tests.filter((t) => t.status === 'passed').length, tests.length)}
     {@const changed = testChanges.fixed + testChanges.broke > 0}
     {@const better = testChanges.fixed > 0 && testChanges.broke === 0}
+    {@const ungraded = result.status === 'not graded'}
+    {@const hasPoints = result.max > 0 && !ungraded}
     {@const notes = [
+      ungraded && m.notGraded,
       changed && count,
-      expanded && result.max > 0 && m.points(formatPoints(result.points), formatPoints(result.max)),
+      expanded && hasPoints && m.points(formatPoints(result.points), formatPoints(result.max)),
       warningCount > 0 && m.warnings(warningCount),
       result.raft === 'reference' && m.onCore,
       graded && 'files' in graded.subject && graded.version !== version && m.stale,
@@ -140,7 +143,7 @@
     <div
       class="card verdict"
       class:passed={result.status === 'passed'}
-      class:wrong={result.status !== 'passed' && !better}
+      class:wrong={result.status === 'failed' && !better}
       data-status={result.status}
     >
       <div class="head">

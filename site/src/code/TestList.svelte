@@ -47,7 +47,7 @@
     done: number;
     /** The index in `runs` of the test's first run. */
     firstRun: number;
-    /** The index in `runs` of the test's first failed run, or -1 if there is none. */
+    /** The index in `runs` of the test's first run that failed or has no verdict, or -1 if there is none. */
     failedRun: number;
     /** The test's result, or undefined until the whole grading ends. */
     result: TestResult | undefined;
@@ -80,12 +80,20 @@
       if (outcome) row.done++;
       // A test can pass despite a failed run, if another test already lost points for the same mistake.
       const mayFail = row.result?.status !== 'passed';
-      if (outcome && outcome.run.status !== 'passed' && mayFail && row.failedRun < 0) row.failedRun = i;
+      if (!outcome || outcome.run.status === 'passed' || !mayFail) return;
+
+      // If some runs failed and others have no verdict, the test's result decides which kind is shown.
+      const matchesResult =
+        !row.result || (row.result.status === 'not graded') === (outcome.run.status === 'not graded');
+      if (matchesResult && row.failedRun < 0) row.failedRun = i;
     });
     return list;
   });
-  const statusOf = (r: Row): 'passed' | 'failed' | 'running' =>
-    r.failedRun >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
+  function statusOf(r: Row): 'passed' | 'failed' | 'ungraded' | 'running' {
+    if (r.failedRun < 0) return r.done === r.total ? 'passed' : 'running';
+    return outcomes[r.failedRun]?.run.status === 'not graded' ? 'ungraded' : 'failed';
+  }
+  const marks = $derived({ passed: m.testPassed, failed: m.testFailed, ungraded: m.notGraded });
 
   /**
    * The index of the failed run to explain while the other tests are still running, or -1. It is the first failed run,
@@ -139,11 +147,7 @@
       {@const status = statusOf(row)}
       <li data-test={row.name} data-status={status}>
         <span class="mark {status}">
-          {status === 'failed'
-            ? m.testFailed
-            : status === 'passed'
-              ? m.testPassed
-              : `${row.done}/${row.total}`}
+          {status === 'running' ? `${row.done}/${row.total}` : marks[status]}
         </span>
         {#if status !== 'running'}
           <button
@@ -162,7 +166,8 @@
         {/if}
         <span class="title">{row.title}</span>
         {#if row.result?.max}
-          <span>{m.pointsPart(formatPoints(row.result.points), formatPoints(row.result.max))}</span>
+          {@const points = status === 'ungraded' ? '?' : formatPoints(row.result.points)}
+          <span>{m.pointsPart(points, formatPoints(row.result.max))}</span>
         {/if}
       </li>
     {/each}

@@ -14,6 +14,8 @@ export function countTestChanges(
 ): { fixed: number; broke: number } {
   const change = { fixed: 0, broke: 0 };
   for (const { part, name, status } of result.parts.flatMap((p) => p.tests)) {
+    if (status === 'not graded') continue;
+
     const key = JSON.stringify([lab, raft, seed, seeds, scenario, part, name]);
     const passes = status === 'passed';
     if (passed.get(key) === !passes) change[passes ? 'fixed' : 'broke']++;

@@ -23,3 +23,11 @@ test('each test is compared with its last run on the same seeds', () => {
     );
   }
 });
+
+test('a test without a verdict neither breaks nor gets fixed', () => {
+  const earlier = new Map<string, boolean>();
+  for (const status of ['passed', 'not graded', 'passed']) {
+    const result = { parts: [{ tests: [{ name: 'a', status }] }] } as Result;
+    assert.deepEqual(countTestChanges(earlier, {}, result), { fixed: 0, broke: 0 }, status);
+  }
+});
