@@ -14,7 +14,7 @@ import (
 
 // score converts the test results in a record to the course's points. It applies no caps or penalties.
 func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
-	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, hideLines: c.Feedback.HideLines}
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: c, hideLines: c.Feedback.HideLines}
 	results := make(map[string]*grader.TestResult)
 	if r.Result != nil {
 		g.Hash = r.Result.Hash
@@ -37,6 +37,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		}
 	}
 	g.withholdDetails()
+	g.withholdIfIncomplete()
 
 	g.Points = round(g.Points)
 	g.Max = round(g.Max)
@@ -146,7 +147,8 @@ func asPassed(t *grader.TestResult) *grader.TestResult {
 	passed.Status = grader.Passed
 	passed.Runs = slices.DeleteFunc(slices.Clone(t.Runs), func(r grader.RunResult) bool { return r.Status == grader.Failed })
 	if t.Failure != nil {
-		passed.Waived = t.WithoutLines().Failure
+		passed.Waived = t.Failure
+		passed.WaivedRuns = slices.DeleteFunc(slices.Clone(t.Runs), func(r grader.RunResult) bool { return r.Status != grader.Failed })
 		passed.Failure = nil
 	}
 	return &passed
@@ -158,7 +160,15 @@ func asFailed(t *grader.TestResult) *grader.TestResult {
 	failed.Status = grader.Failed
 	failed.Failure = cmp.Or(t.Failure, t.Waived)
 	failed.Waived = nil
+	failed.WaivedRuns = nil
 	failed.SameMistakeAs = ""
+
+	failed.Runs = slices.Clone(t.Runs)
+	for i, run := range failed.Runs {
+		if k := slices.IndexFunc(t.WaivedRuns, func(r grader.RunResult) bool { return r.Seed == run.Seed }); k >= 0 {
+			failed.Runs[i] = t.WaivedRuns[k]
+		}
+	}
 	return &failed
 }
 
@@ -190,6 +200,7 @@ func withoutWaiver(t *grader.TestResult) *grader.TestResult {
 	plain.Mistake = ""
 	plain.SameMistakeAs = ""
 	plain.Waived = nil
+	plain.WaivedRuns = nil
 	return &plain
 }
 

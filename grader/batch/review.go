@@ -50,6 +50,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkImports()
 	r.checkReferenceRaft()
 	r.checkMachine()
+	r.checkIncomplete()
 	r.checkAttempts()
 	r.checkTimes()
 	r.checkClones()

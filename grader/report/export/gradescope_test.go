@@ -24,6 +24,9 @@ func TestGradescopeHeading(t *testing.T) {
 		{"does not build\n\nx.go:1", Sheet{State: Rejected, Verdict: "does not build", Why: "x.go:1"}},
 	} {
 		c.s.Points, c.s.Max = 14, 20
+		if c.s.LateDays == 0 {
+			c.s.Final = c.s.Points
+		}
 		if got := c.s.heading(); got != c.want {
 			t.Errorf("%q, expected %q", got, c.want)
 		}
