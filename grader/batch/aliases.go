@@ -23,7 +23,7 @@ type (
 	ResourceUsage = confine.ResourceUsage
 	// Function describes a function in a student's code, for detecting plagiarism.
 	Function = similar.Function
-	// Similar is a group of students whose programs are too similar to be independent.
+	// Similar is a group of students who are connected by matching code.
 	Similar = similar.Similar
 	// SimilarPair lists the similarities between the programs of two students.
 	SimilarPair = similar.SimilarPair

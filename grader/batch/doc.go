@@ -108,7 +108,9 @@
 //
 //	report.go                 drives the writing of all files
 //	report_changes.go         explains grades and their changes
-//	report_copies.go          reports programs that look copied
+//	report_copies.go          reports matching code
+//	report_copies_attempts.go chooses the attempts to compare
+//	report_copies_given.go    collects the code that students were given
 //	report_feedback.go        writes each student's feedback
 //	report_formats.go         writes the class report, JUnit, Gradescope and other formats
 //	report_interview.go       prepares questions for oral exams

@@ -46,9 +46,9 @@ type GradeBook struct {
 	// folder.
 	Changes []Change `json:"-"`
 
-	folder  *folder                   // nil in a grade book that was read from JSON
-	labOf   func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
-	similar []Similar                 // groups of suspected copies; set by Report
+	folder    *folder                   // nil in a grade book that was read from JSON
+	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
+	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
 }
 
 // listFile adds a name to b.Files, unless it is already there.

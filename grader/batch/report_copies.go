@@ -1,188 +1,189 @@
 package batch
 
-// This file reports programs that look copied. It runs the comparison of package similar, and also exports the code
-// for JPlag, an external plagiarism detector.
+// This file reports matching code. It runs the comparison of package similar, and also exports the code for JPlag, an
+// external plagiarism detector. Only similar.txt and similar.json name the students, because the other reports and
+// the command's output get projected, published or logged.
 
 import (
+	"bufio"
+	"cmp"
+	"encoding/json"
+	"fmt"
 	"io"
-	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
-	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
-	"github.com/raftlab/raftlab/grader/batch/internal/intake"
-	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/labs"
 )
 
-// givenCode returns the Go files that students started from, which do not count as copied.
-func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
-	var given fs.FS
-	if c.givenFiles != nil {
-		given = c.givenFiles.FS()
-	} else if c.Given != "" {
-		given = os.DirFS(c.Given)
-	} else if skeleton, err := labs.Skeleton(lab.Starter()); err == nil {
-		given = skeleton
-	} else {
-		return nil, nil // the lab has no skeleton
-	}
-
-	var files []submission.SourceFile
-	err := fs.WalkDir(given, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || path.Ext(name) != ".go" {
-			return err
-		}
-		data, err := fs.ReadFile(given, name)
-		files = append(files, submission.SourceFile{Path: name, Data: data})
-		return err
-	})
-	if err != nil {
-		return nil, i18n.Errorf("cannot read given = %q: %v", "无法读取 given = %q：%v", c.Given, intake.Cause(err))
-	}
-	return files, nil
-}
-
-// writeJPlag writes the students' code as JPlag expects it: a folder for each student in jplag/submissions, and the
-// code that students started from in jplag/base. Tests and the lab's framework are left out, because they are the same
-// for everyone.
-func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error {
-	dir := filepath.Join(s.dir, "jplag")
-	if err := os.RemoveAll(dir); err != nil {
-		return err
-	}
-
-	write := func(name string, data []byte) error {
-		name = filepath.Join(dir, filepath.FromSlash(name))
-		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-			return err
-		}
-		return os.WriteFile(name, data, 0o666)
-	}
-	for _, f := range given {
-		if err := write("base/"+f.Path, f.Data); err != nil {
-			return err
-		}
-	}
-
-	for _, g := range onePerTeam(grades) {
-		if len(g.record.Functions) == 0 {
-			continue // the submission did not compile, or has no functions to compare
-		}
-		code, err := s.Submission(g.Submission)
-		if err != nil {
-			return err
-		}
-		for _, name := range intake.Names(code) {
-			inFile := func(f Function) bool { return f.File == name }
-			if filepath.IsLocal(name) && slices.ContainsFunc(g.record.Functions, inFile) {
-				if err := write("submissions/"+g.ID+"/"+name, intake.Contents(code, name)); err != nil {
-					return err
-				}
-			}
-		}
-	}
-	return nil
-}
-
-// maxShownPairs is the number of pairs that the class report shows for one group of similar programs.
-const maxShownPairs = 10
-
-// detectCopies sets b.similar, and writes similar.json and the code for JPlag.
+// detectCopies writes similar.txt, similar.json and the code for JPlag, and sets b.copyNotes.
 func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
+	textFile := filepath.Join(s.dir, "similar.txt")
+	jsonFile := filepath.Join(s.dir, "similar.json")
+	if err := cmp.Or(s.dropLegacyNotes(), os.RemoveAll(filepath.Join(s.dir, "jplag"))); err != nil {
+		return err
+	}
 	// With a single student, there is nothing to compare. Return before reading the students' starting code, because
 	// Gradescope grades one student at a time and lacks that folder.
 	if len(b.Students) < 2 {
-		return nil
+		return cmp.Or(disk.Remove(jsonFile), disk.Remove(textFile))
 	}
 
 	given, err := c.givenCode(lab)
 	if err != nil {
 		return err
 	}
-	b.similar = findCopies(b.Students, similar.FunctionsOf(given))
-	if err := disk.Create(filepath.Join(s.dir, "similar.json"), b.writeSimilar); err != nil {
+	for _, f := range given {
+		if err := s.writeJPlag("base", f.Path, f.Data); err != nil {
+			return err
+		}
+	}
+	r := newWorkReader(b.folder, lab, parseGiven(given))
+	works, err := r.readAll(b.Students)
+	if err != nil {
 		return err
 	}
 
-	// The class report shows only the first pairs of each group. For the other pairs, free the lists of matching
-	// functions, which use a lot of memory in a large group.
-	for _, group := range b.similar {
-		for i := maxShownPairs; i < len(group.Pairs); i++ {
-			group.Pairs[i].Functions = nil
-		}
+	groups, undecided := similar.Find(works, c.starter(lab, works))
+	if len(groups) > 0 {
+		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
+			"Pairs of programs with matching code: %d. similar.txt has the names and the lines",
+			"代码有雷同的程序：%d 对。姓名和代码行见 similar.txt", len(pairsOf(groups))))
+	}
+	if undecided {
+		b.copyNotes = append(b.copyNotes, undecidedNote())
 	}
 
-	b.listFile("similar.json")
-	b.listFile("jplag/")
-	return s.writeJPlag(b.Students, given)
+	for _, name := range []string{"similar.txt", "similar.json", "jplag/"} {
+		b.listFile(name)
+	}
+	return cmp.Or(
+		disk.Create(textFile, func(w io.Writer) error { return b.writeSimilarText(w, groups, undecided) }),
+		disk.Create(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, groups) }))
 }
 
-// onePerTeam leaves out all but one member of each team, so that no submission is compared with itself.
-func onePerTeam(grades []*Grade) (all []*Grade) {
-	type work struct {
-		team       *roster.Student // the first member, who stands for the team
-		submission string
-	}
-
-	seen := make(map[work]bool)
-	for _, g := range grades {
-		if g.attempt == nil || len(g.attempt.Team) < 2 {
-			all = append(all, g)
-		} else if w := (work{g.attempt.Team[0], g.Submission}); !seen[w] {
-			all = append(all, g)
-			seen[w] = true
-		}
-	}
-	return all
+func undecidedNote() i18n.Text {
+	return i18n.New(
+		"Most or all programs share a lot of code. It may be starter code, so it was not checked for copies. "+
+			"To check it, set given in the course file to the folder that students started from",
+		"多数或全部程序有大量相同的代码。这可能是起始代码，所以没有查重。"+
+			"如需检查，请在课程文件里把 given 设为起始代码所在的文件夹")
 }
 
-func findCopies(grades []*Grade, given []Function) []Similar {
-	var all []similar.Work
-	for _, g := range onePerTeam(grades) {
-		all = append(all, similar.Work{Student: g.ID, Functions: g.record.Functions, Result: g.record.Result})
+// dropLegacyNotes removes the notes from grades.previous.json if they come from a release without similar.txt. Such a
+// release named the students with similar programs in a note.
+func (s *Store) dropLegacyNotes() error {
+	_, noText := os.Stat(filepath.Join(s.dir, "similar.txt"))
+	_, noJSON := os.Stat(filepath.Join(s.dir, "similar.json"))
+	if noText == nil || noJSON != nil {
+		return nil
 	}
-	return similar.Find(all, given)
+
+	name := filepath.Join(s.dir, "grades.previous.json")
+	var book map[string]json.RawMessage
+	if data, err := os.ReadFile(name); err != nil || json.Unmarshal(data, &book) != nil || book["notes"] == nil {
+		return nil
+	}
+	delete(book, "notes")
+	return disk.Write(name, indentedJSON(book))
 }
 
-// writeSimilar writes the groups of similar programs in the format of similar.json.
-func (b *GradeBook) writeSimilar(w io.Writer) error {
+// writeJPlag writes a source file into a subfolder of jplag.
+func (s *Store) writeJPlag(dir, name string, data []byte) error {
+	if !filepath.IsLocal(name) {
+		return nil
+	}
+	name = filepath.Join(s.dir, "jplag", filepath.FromSlash(dir), filepath.FromSlash(name))
+	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
+		return err
+	}
+	return os.WriteFile(name, data, 0o666)
+}
+
+func pairsOf(groups []Similar) (pairs []SimilarPair) {
+	for _, g := range groups {
+		pairs = append(pairs, g.Pairs...)
+	}
+	return pairs
+}
+
+func writeSimilarJSON(w io.Writer, groups []Similar) error {
 	type group struct {
 		Students []string `json:"students"`
 		Pairs    []any    `json:"pairs"`
 	}
-	groups := []group{}
-	pairs := []SimilarPair{}
-	for _, g := range b.similar {
-		groups = append(groups, group{g.Students, make([]any, len(g.Pairs))})
-		pairs = append(pairs, g.Pairs...)
+	frames := []group{}
+	for _, g := range groups {
+		frames = append(frames, group{g.Students, make([]any, len(g.Pairs))})
 	}
 	// The pairs are nested four levels deep in the JSON.
-	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
+	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": frames}, 4, pairsOf(groups))
 }
 
-// noteCopies adds a note that names the students with similar programs. It is called after report.html is written.
-// That file has a whole section about these students, and so doesn't need the note.
-func (b *GradeBook) noteCopies(past *pastBook) {
-	var groups []string
-	for _, group := range b.similar {
-		var names []string
-		for _, g := range b.Students {
-			if slices.Contains(group.Students, g.ID) {
-				names = append(names, formatStudents(g.student))
-			}
-		}
-		groups = append(groups, "["+joinFirstTen(names)+"]")
+// maxShownPassages is the number of passages that similar.txt lists for a pair.
+const maxShownPassages = 20
+
+func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, undecided bool) error {
+	w := bufio.NewWriter(out)
+	line := func(t i18n.Text) { fmt.Fprintln(w, t.In(cmp.Or(b.folder.course.Feedback.Lang, "en"))) }
+	if len(groups) == 0 {
+		line(i18n.New("No matching code was found.", "没有发现雷同的代码。"))
+	} else {
+		line(i18n.New(
+			"Keep this file private. A match doesn't show who wrote the code or why it matches, so read both sides and\n"+
+				"talk to the students. Percentages refer to the compared code of the smaller program.",
+			"请勿公开这个文件。代码雷同并不说明是谁写的，也不说明雷同的原因，所以请先阅读双方的代码，再和学生谈一谈。\n"+
+				"百分比以较小的程序中参与比较的代码为基数。"))
+	}
+	if undecided {
+		line(undecidedNote())
 	}
 
-	if groups != nil {
-		b.noteOnce(i18n.Sprintf("Similar programs, which may be copies: %s. report.html has the evidence",
-			"相似的程序，可能是抄袭：%s。证据见 report.html", joinFirstTen(groups)), past)
+	grades := make(map[string]*Grade)
+	for _, g := range b.Students {
+		grades[g.ID] = g
+	}
+	names := func(ids []string) string {
+		var all []string
+		for _, id := range ids {
+			if g := grades[id]; g != nil && g.displayName() != id {
+				id = g.displayName() + " [" + id + "]"
+			}
+			all = append(all, id)
+		}
+		return strings.Join(all, "; ")
+	}
+
+	for i, group := range groups {
+		line(i18n.Sprintf("\nGroup %d: %s", "\n第 %d 组：%s", i+1, names(group.Students)))
+		for _, p := range group.Pairs {
+			line(i18n.Verbatim("\n").Add(p.Evidence()))
+			line(i18n.Sprintf("  left:  %s, submissions/%s.zip", "  左：%s，submissions/%s.zip",
+				names(p.Authors[0]), p.Submissions[0]))
+			line(i18n.Sprintf("  right: %s, submissions/%s.zip", "  右：%s，submissions/%s.zip",
+				names(p.Authors[1]), p.Submissions[1]))
+			for _, both := range p.Passages[:min(len(p.Passages), maxShownPassages)] {
+				fmt.Fprintf(w, "    %-54s  %s\n", formatPassage(both[0]), formatPassage(both[1]))
+			}
+			if n := len(p.Passages) - maxShownPassages; n > 0 {
+				line(i18n.Sprintf("    and %d more in similar.json", "    还有 %d 处，见 similar.json", n))
+			}
+		}
+	}
+	return w.Flush()
+}
+
+func formatPassage(p similar.Passage) string {
+	return fmt.Sprintf("%s:%d-%d %s", p.File, p.Line, p.EndLine, p.Function)
+}
+
+// noteCopies adds the notes of the comparison. It is called after report.html is written, which must not have them.
+func (b *GradeBook) noteCopies(past *pastBook) {
+	for _, note := range b.copyNotes {
+		b.noteOnce(note, past)
 	}
 }

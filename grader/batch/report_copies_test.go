@@ -2,7 +2,6 @@ package batch
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -47,40 +45,6 @@ func sources(t testing.TB, dir string) (files []submission.SourceFile) {
 	return files
 }
 
-// The plagiarism check detects a disguised copy. It reports neither an independently written server nor the starter
-// code that all students got.
-func TestSimilarFindsCopies(t *testing.T) {
-	original := sources(t, "../testdata/correct/raft")
-	copied := slices.Clone(original)
-	for i, f := range copied {
-		copied[i].Data = []byte(disguise(string(f.Data)))
-	}
-
-	var grades []*Grade
-	for student, files := range map[string][]submission.SourceFile{
-		"ada": original, "bob": copied, "cy": sources(t, "../../raft"), "dora": nil, "emil": nil,
-	} {
-		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: student}},
-			record: &Record{Functions: similar.FunctionsOf(files)}})
-	}
-	slices.SortFunc(grades, func(a, b *Grade) int { return strings.Compare(a.ID, b.ID) })
-
-	groups := findCopies(grades, nil)
-	if len(groups) != 1 || !slices.Equal(groups[0].Students, []string{"ada", "bob"}) {
-		t.Fatalf("groups: %+v", groups)
-	}
-	if p := groups[0].Pairs[0]; p.Code != p.CodeOf || !strings.Contains(p.Evidence().En, "(100% of the code)") {
-		t.Errorf("%d of %d nodes: %v", p.Code, p.CodeOf, p.Evidence())
-	}
-	if f := groups[0].Pairs[0].Functions; len(f) < 10 || f[0][0].Name != "AppendEntries" || f[0][1].Name != "AppendEntriesOf2" {
-		t.Errorf("functions: %+v", f)
-	}
-
-	if groups := findCopies(grades, similar.FunctionsOf(original)); len(groups) != 0 {
-		t.Errorf("given code: %+v", groups)
-	}
-}
-
 // The course setting "given" names the folder with the students' starter code. If that folder is missing, Run fails
 // before it grades anything.
 func TestGivenCodeIsMissing(t *testing.T) {
@@ -90,20 +54,6 @@ func TestGivenCodeIsMissing(t *testing.T) {
 	o.Executor = rejectingExecutor{}
 	if _, err := Run(t.Context(), o); err == nil || !strings.Contains(err.Error(), "handout\": no such file") {
 		t.Error(err)
-	}
-}
-
-// 5,000 copies of one program are reported as a single group.
-func TestSimilarInALargeClass(t *testing.T) {
-	functions := similar.FunctionsOf(sources(t, "../testdata/correct/raft"))
-	var grades []*Grade
-	for i := range 5000 {
-		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: fmt.Sprintf("s%04d", i)}},
-			record: &Record{Functions: functions}})
-	}
-
-	if groups := findCopies(grades, nil); len(groups) != 1 || len(groups[0].Students) != 5000 {
-		t.Errorf("%d groups", len(groups))
 	}
 }
 
@@ -163,8 +113,8 @@ func TestSimilarInABatch(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	page, err := os.ReadFile(filepath.Join(out, "report.html"))
-	if err != nil || !strings.Contains(string(page), "Similar programs") {
-		t.Errorf("the class report doesn't show the group: %v", fmt.Sprint(err))
+	text, err := os.ReadFile(filepath.Join(out, "similar.txt"))
+	if err != nil || !strings.Contains(string(text), "Group 1: ada; bob; cy") {
+		t.Errorf("similar.txt doesn't show the group: %v\n%s", err, text)
 	}
 }

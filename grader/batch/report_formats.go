@@ -217,21 +217,6 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	for _, n := range b.Notes {
 		class.Notes = append(class.Notes, n.In(v.lang))
 	}
-	for _, group := range b.similar {
-		var students, evidence []string
-		for _, id := range group.Students {
-			students = append(students, names[id])
-		}
-		for _, p := range group.Pairs[:min(maxShownPairs, len(group.Pairs))] {
-			p.Students = [2]string{names[p.Students[0]], names[p.Students[1]]}
-			evidence = append(evidence, p.Evidence().In(v.lang))
-		}
-		if n := len(group.Pairs) - maxShownPairs; n > 0 {
-			evidence = append(evidence, i18n.Sprintf("%d more pairs are in similar.json.",
-				"还有 %d 对，见 similar.json。", n).In(v.lang))
-		}
-		class.AddSimilar(students, evidence)
-	}
 
 	writeClass := func(w *bytes.Buffer) error { return export.WriteClass(w, class) }
 	if err := s.writeOrRemove(b, "report.html", "", true, writeClass); err != nil {

@@ -166,7 +166,7 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 }
 
 // grade builds and tests the submission and explains its failures. It also stores the data for the HTML replays in
-// `reply`. For plagiarism detection, it lists the student's functions in `rec`.
+// `reply`. It lists the student's functions in `rec`.
 func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
 	spec := grader.Spec{
 		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,

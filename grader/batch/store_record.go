@@ -41,7 +41,7 @@ type Record struct {
 	// MachineDependent reports that the grading ended early in a way that can depend on the machine, for example at a
 	// limit on time or memory. Without evidence against the code, the verdict is then Ungraded.
 	MachineDependent bool `json:"machineDependent,omitempty"`
-	// Functions describes the functions in the student's code, for copy detection.
+	// Functions describes the functions in the student's code. Those of the lab's main package come first.
 	Functions []Function `json:"functions,omitempty"`
 }
 

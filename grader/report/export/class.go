@@ -60,14 +60,14 @@ type Mistake struct {
 	example string // the mistake in the first student's run
 }
 
-// Similar is a group of students whose programs have too much in common to be independent.
+// Similar is a group of students whose programs have matching code.
 type Similar struct {
 	Students []Row
 	Evidence []string
 }
 
 // AddSimilar records that the students with the given IDs have similar programs. Each item of evidence describes a
-// similarity.
+// similarity. The report then names these students, so it must stay private. Package batch doesn't call AddSimilar.
 func (c *Class) AddSimilar(students, evidence []string) {
 	s := Similar{Evidence: evidence}
 	for _, r := range c.Students {
@@ -308,7 +308,7 @@ var classEnglish = classTexts{
 	Better: "Better", Worse: "Worse",
 	Student: "Student", Points: "Points", Reason: "Reason", All: "All students",
 	Interview: "Questions", Similar: "Similar programs",
-	SimilarWhy: "These programs have a common origin. Names, comments and the order of functions don't count. " +
+	SimilarWhy: "These programs have matching code. Names, comments and the order of functions don't count. " +
 		"It doesn't say who wrote the code, or whether working together was allowed, so talk to the students first. " +
 		"Copies that were rewritten are not found.",
 }
@@ -320,7 +320,7 @@ var classChinese = classTexts{
 	Tests: "测试", Test: "测试", Passed: "通过", Changes: "与上次批次相比", Better: "提高", Worse: "下降",
 	Student: "学生", Points: "分数", Reason: "原因", All: "全部学生",
 	Interview: "面谈题目", Similar: "相似的程序",
-	SimilarWhy: "这些程序有共同的来源。比较时不看命名、注释和函数的顺序。这并不说明代码是谁写的，也不说明是否允许合作，" +
+	SimilarWhy: "这些程序有雷同的代码。比较时不看命名、注释和函数的顺序。这并不说明代码是谁写的，也不说明是否允许合作，" +
 		"所以请先和学生谈一谈。重写过的抄袭无法发现。",
 }
 

@@ -1,13 +1,13 @@
 package similar
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
-	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"io"
+	"reflect"
 
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -40,39 +40,49 @@ func FunctionsOf(files []submission.SourceFile) []Function {
 			if !ok || fn.Body == nil {
 				continue
 			}
-			h := sha256.New()
-			if size := writeShape(h, fn.Body); size >= minFunction {
-				list = append(list, Function{Name: fn.Name.Name, File: f.Path, Line: fset.Position(fn.Pos()).Line,
-					Size: size, Shape: hex.EncodeToString(h.Sum(nil)[:8])})
+			if function := describe(fset, fn); function.Size >= minFunction {
+				list = append(list, function)
 			}
 		}
 	}
 	return list
 }
 
+// minFunction is the size of the smallest function that FunctionsOf lists, in syntax nodes.
+const minFunction = 40
+
+func describe(fset *token.FileSet, fn *ast.FuncDecl) Function {
+	var shape bytes.Buffer
+	size := writeShape(&shape, fn.Body)
+	sum := sha256.Sum256(shape.Bytes())
+	at := fset.PositionFor(fn.Pos(), false)
+	return Function{Name: fn.Name.Name, File: at.Filename, Line: at.Line, Size: size, Shape: hex.EncodeToString(sum[:8])}
+}
+
 // writeShape writes the node types and operators of a syntax tree to w, and returns the number of nodes. It skips
 // logging statements.
-func writeShape(w io.Writer, root ast.Node) (nodes int) {
+func writeShape(w *bytes.Buffer, root ast.Node) (nodes int) {
 	ast.Inspect(root, func(n ast.Node) bool {
 		if s, ok := n.(*ast.ExprStmt); ok && isLog(s) {
 			return false
 		}
 		if n == nil {
-			io.WriteString(w, ")")
+			w.WriteString(")")
 			return true
 		}
 
 		nodes++
-		fmt.Fprintf(w, "(%T", n)
+		w.WriteString("(")
+		w.WriteString(reflect.TypeOf(n).String())
 		switch n := n.(type) {
 		case *ast.BinaryExpr:
-			io.WriteString(w, n.Op.String())
+			w.WriteString(n.Op.String())
 		case *ast.UnaryExpr:
-			io.WriteString(w, n.Op.String())
+			w.WriteString(n.Op.String())
 		case *ast.AssignStmt:
-			io.WriteString(w, n.Tok.String())
+			w.WriteString(n.Tok.String())
 		case *ast.BranchStmt:
-			io.WriteString(w, n.Tok.String())
+			w.WriteString(n.Tok.String())
 		}
 		return true
 	})
@@ -82,9 +92,10 @@ func writeShape(w io.Writer, root ast.Node) (nodes int) {
 // isLog reports whether a statement looks like logging: a call with a string literal as an argument.
 func isLog(s *ast.ExprStmt) bool {
 	call, ok := s.X.(*ast.CallExpr)
-	if !ok {
-		return false
-	}
+	return ok && hasStringArgument(call)
+}
+
+func hasStringArgument(call *ast.CallExpr) bool {
 	for _, a := range call.Args {
 		if lit, ok := a.(*ast.BasicLit); ok && lit.Kind == token.STRING {
 			return true

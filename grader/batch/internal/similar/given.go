@@ -1,0 +1,60 @@
+package similar
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// Given is the code that students received, which [Read] leaves out. The zero value has no code.
+type Given struct {
+	code     Code
+	tutorial map[string]bool // the names of the tutorial's functions
+}
+
+// Add adds the files to the given code.
+func (g *Given) Add(files []submission.SourceFile) {
+	for _, f := range files {
+		g.code.addFile(parseFile(f.Path, f.Data))
+	}
+	g.code.compact()
+}
+
+// SetTutorial names the finished program of the guided steps. They dictate each function down to a few lines, so
+// independent answers match each other even where they differ from our solution. In a program that follows the
+// tutorial, its functions are therefore left out by name.
+func (g *Given) SetTutorial(files []submission.SourceFile) {
+	g.tutorial = make(map[string]bool)
+	for _, f := range files {
+		_, file := parseFile(f.Path, f.Data)
+		addFunctionNames(g.tutorial, file)
+	}
+}
+
+func addFunctionNames(names map[string]bool, file *ast.File) {
+	for _, d := range file.Decls {
+		if fn, ok := d.(*ast.FuncDecl); ok {
+			names[fn.Name.Name] = true
+		}
+	}
+}
+
+// minTutorialShare is the share of the tutorial's function names from which a program counts as following it. Other
+// Rafts have about a third of them, such as Start and persist.
+const minTutorialShare = 0.6
+
+// removeFrom removes the given code from c, which declares functions with the given names.
+func (g *Given) removeFrom(c *Code, names map[string]bool) {
+	c.windows = c.without(c.windows, g.code.has)
+
+	found := 0
+	for name := range g.tutorial {
+		if names[name] {
+			found++
+		}
+	}
+	if float64(found) >= minTutorialShare*float64(len(g.tutorial)) {
+		c.windows = slices.DeleteFunc(c.windows, func(w window) bool { return g.tutorial[c.functions[w.function].Name] })
+	}
+}
