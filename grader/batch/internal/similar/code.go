@@ -10,7 +10,7 @@ import (
 	"slices"
 )
 
-// windowSize is the number of consecutive nodes in a window, which is about four lines of code.
+// windowSize is the number of consecutive nodes in a window, which is a few lines of code.
 const windowSize = 16
 
 // hashBits is the length of a window's hash. It leaves room for the index of a program in the same uint64.

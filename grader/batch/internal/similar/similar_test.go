@@ -75,7 +75,7 @@ func TestFind(t *testing.T) {
 		{"one student rewrote starter code", "abcdefgh abcdefgh abcd....", Unknown, "note"},
 		{"a third student lacks the code", "sabcd sabcd s....", Unknown, "[0 1]"},
 		{"an undeclared handout", times("abcdefgh. ", 10), Skeleton, "note"},
-		{"a copy beside a handout", "abcdwxyz abcdwxyz " + times("abcd.... ", 8), Unknown, "[0 1]note"},
+		{"a copy and a handout", "abcdwxyz abcdwxyz " + times("abcd.... ", 8), Unknown, "[0 1]note"},
 		{"a ring is the majority", times("abcd. ", 6) + "..... .....", Unknown, "[0 1 2 3 4 5]"},
 		{"a ring of ten", times("abcd. ", 10) + times("..... ", 10), Unknown, "[0 1 2 3 4 5 6 7 8 9]"},
 		{"idioms", times("abcd...... ", 10) + times("..... ", 20), Declared, "nothing"},
