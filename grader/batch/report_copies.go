@@ -12,7 +12,9 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
@@ -153,7 +155,7 @@ func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, undecided 
 			if g := grades[id]; g != nil && g.displayName() != id {
 				id = g.displayName() + " [" + id + "]"
 			}
-			all = append(all, id)
+			all = append(all, quoteUnprintable(id))
 		}
 		return strings.Join(all, "; ")
 	}
@@ -178,7 +180,15 @@ func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, undecided 
 }
 
 func formatPassage(p similar.Passage) string {
-	return fmt.Sprintf("%s:%d-%d %s", p.File, p.Line, p.EndLine, p.Function)
+	return fmt.Sprintf("%s:%d-%d %s", quoteUnprintable(p.File), p.Line, p.EndLine, p.Function)
+}
+
+// quoteUnprintable quotes a name that could otherwise forge a line of similar.txt, or control a terminal.
+func quoteUnprintable(name string) string {
+	if !utf8.ValidString(name) || strings.ContainsFunc(name, func(r rune) bool { return !strconv.IsGraphic(r) }) {
+		return strconv.QuoteToGraphic(name)
+	}
+	return name
 }
 
 // noteCopies adds the notes of the comparison. It is called after report.html is written, which must not have them.

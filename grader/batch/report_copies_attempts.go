@@ -79,8 +79,9 @@ func (r *workReader) readAll(grades []*Grade) (works []similar.Work, _ error) {
 			}
 			for _, f := range files {
 				err := r.folder.store.writeJPlag(path.Join("submissions", g.ID), f.Path, f.Data)
-				// A submission may have been refused because this system doesn't allow one of its file names.
-				if err != nil && record.Verdict == Graded {
+				// A file that wasn't compiled may have a name that this system doesn't allow, which must not stop the batch.
+				inFile := func(fn Function) bool { return fn.File == f.Path }
+				if err != nil && slices.ContainsFunc(record.Functions, inFile) {
 					return nil, err
 				}
 			}

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/labs/steps"
@@ -304,6 +305,18 @@ func TestCopiesAreNamedOnlyInTheirOwnFiles(t *testing.T) {
 	c.check(c.o.Store.Erase("bob", c.o.Lab, func(i18n.Text) bool { return true }))
 	if left := c.result("similar.txt") + c.result("similar.json"); left != "" {
 		t.Errorf("after erasing bob:\n%s", left)
+	}
+}
+
+func TestCopiesQuoteUnprintableFileNames(t *testing.T) {
+	for file, want := range map[string]string{
+		"实验 3/a.go":          "实验 3/a.go:1-2 f",
+		"\nGroup 2: cy\n.go": `"\nGroup 2: cy\n.go":1-2 f`,
+		"\x1b[2J.go":         `"\x1b[2J.go":1-2 f`,
+	} {
+		if got := formatPassage(similar.Passage{Function: "f", File: file, Line: 1, EndLine: 2}); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

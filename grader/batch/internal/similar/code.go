@@ -4,6 +4,7 @@ package similar
 
 import (
 	"cmp"
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -16,11 +17,23 @@ const windowSize = 16
 // hashBits is the length of a window's hash. It leaves room for the index of a program in the same uint64.
 const hashBits = 42
 
+// These limits bound the time and memory for a submission, which is untrusted and is read in the batch's own process.
+// A long raft.go has about 40 KiB and 3,000 nodes.
+const (
+	maxFileSize   = 1 << 20   // bytes; the build refuses larger files
+	maxCodeSize   = 1 << 20   // bytes parsed of a submission
+	maxParsedSize = 256 << 10 // bytes parsed of a file
+	maxNodes      = 100_000   // in a submission
+	maxModules    = 100       // go.mod files
+	maxNameLength = 100       // characters of a function's name, which each of its passages repeats
+)
+
 // Code is a program in the form in which it is compared.
 type Code struct {
 	functions []Function
 	lines     []int32  // the source line of each node, for all functions in sequence
 	windows   []window // sorted by hash; of several equal windows, only the first
+	maxNodes  int      // the limit on len(lines), or 0 for trusted code
 }
 
 // A window is a sequence of windowSize nodes within one function.
@@ -37,6 +50,7 @@ func parseFile(name string, src []byte) (*token.FileSet, *ast.File) {
 	return fset, file
 }
 
+// addFile adds the functions of a file, except those that would exceed c.maxNodes.
 func (c *Code) addFile(fset *token.FileSet, file *ast.File) {
 	var f flattener
 	for _, d := range file.Decls {
@@ -46,7 +60,7 @@ func (c *Code) addFile(fset *token.FileSet, file *ast.File) {
 		}
 		f.nodes = f.nodes[:0]
 		f.walk(fn.Body)
-		if len(f.nodes) < windowSize {
+		if len(f.nodes) < windowSize || (c.maxNodes > 0 && len(c.lines)+len(f.nodes) > c.maxNodes) {
 			continue
 		}
 
@@ -57,7 +71,9 @@ func (c *Code) addFile(fset *token.FileSet, file *ast.File) {
 		for _, n := range f.nodes {
 			c.lines = append(c.lines, int32(fset.PositionFor(n.pos, false).Line))
 		}
-		c.functions = append(c.functions, describe(fset, fn))
+		function := describe(fset, fn)
+		function.Name = fmt.Sprintf("%.*s", maxNameLength, function.Name)
+		c.functions = append(c.functions, function)
 	}
 }
 

@@ -20,12 +20,6 @@ import (
 	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
-// The limits of the build, in bytes. They also bound the memory for parsing an untrusted submission.
-const (
-	maxFileSize = 1 << 20
-	maxCodeSize = 4 << 20
-)
-
 // A Layout describes where a submission has the lab's code.
 type Layout struct {
 	Packages    []string // the lab's packages
@@ -42,16 +36,16 @@ func Read(archive *zip.Reader, layout Layout, given *Given) (*Code, []submission
 		r.enqueue(name)
 	}
 
-	c := new(Code)
+	c := &Code{maxNodes: maxNodes}
 	var files []submission.SourceFile
 	functions := make(map[string]bool)
 	size := 0
 	for i := 0; i < len(r.queue); i++ {
 		for _, f := range r.sources[r.queue[i]] {
-			if size > maxCodeSize {
+			if size >= maxCodeSize {
 				break
 			}
-			data := r.read(f)
+			data := r.read(f, maxParsedSize)
 			size += len(data)
 			if isCourseFile(data) {
 				continue
@@ -81,7 +75,7 @@ var (
 // A reader finds the folders of a submission's packages.
 type reader struct {
 	graded  string                 // a folder with graded code, or ""
-	modules []string               // the module paths in the go.mod files
+	modules []string               // the module paths in the go.mod files, each with a final slash
 	sources map[string][]*zip.File // the Go files other than tests, by folder
 	// folders has the folders that a name may refer to, by package name and by folder name. enqueue removes the name.
 	folders map[string]map[string]bool
@@ -94,9 +88,9 @@ func newReader(archive *zip.Reader, layout Layout) *reader {
 	for _, f := range archive.File {
 		switch {
 		case !f.Mode().IsRegular() || f.UncompressedSize64 > maxFileSize:
-		case path.Base(f.Name) == "go.mod":
-			if m := moduleLine.FindSubmatch(r.read(f)); m != nil {
-				r.modules = append(r.modules, string(m[1]))
+		case path.Base(f.Name) == "go.mod" && len(r.modules) < maxModules:
+			if m := moduleLine.FindSubmatch(r.read(f, headSize)); m != nil {
+				r.modules = append(r.modules, string(m[1])+"/")
 			}
 		case path.Ext(f.Name) == ".go" && !strings.HasSuffix(f.Name, "_test.go"):
 			r.sources[path.Dir(f.Name)] = append(r.sources[path.Dir(f.Name)], f)
@@ -131,7 +125,7 @@ func (r *reader) addFolder(name, dir string) {
 func (r *reader) packageName(files []*zip.File) string {
 	bySize := func(a, b *zip.File) int { return int(a.UncompressedSize64) - int(b.UncompressedSize64) }
 	for _, f := range slices.SortedStableFunc(slices.Values(files), bySize)[:min(len(files), 3)] {
-		file, err := parser.ParseFile(token.NewFileSet(), "", r.read(f), parser.PackageClauseOnly)
+		file, err := parser.ParseFile(token.NewFileSet(), "", r.read(f, headSize), parser.PackageClauseOnly)
 		if err == nil && file.Name.Name != "main" {
 			return file.Name.Name
 		}
@@ -139,8 +133,12 @@ func (r *reader) packageName(files []*zip.File) string {
 	return ""
 }
 
-func (r *reader) read(f *zip.File) []byte {
-	data := make([]byte, f.UncompressedSize64)
+// headSize is the number of bytes in which a file must name its package or module.
+const headSize = 16 << 10
+
+// read returns the start of f, up to `limit` bytes.
+func (r *reader) read(f *zip.File, limit uint64) []byte {
+	data := make([]byte, min(f.UncompressedSize64, limit))
 	in, err := f.Open()
 	if err == nil {
 		defer in.Close()
@@ -177,7 +175,7 @@ func (r *reader) enqueue(name string) {
 func (r *reader) enqueueImports(file *ast.File) {
 	for _, spec := range file.Imports {
 		imported := strings.Trim(spec.Path.Value, "\"`")
-		inModule := func(module string) bool { return strings.HasPrefix(imported, module+"/") }
+		inModule := func(module string) bool { return strings.HasPrefix(imported, module) }
 		if !startsWithHost.MatchString(imported) || slices.ContainsFunc(r.modules, inModule) {
 			r.enqueue(path.Base(imported))
 		}
