@@ -5,7 +5,6 @@ package similar
 
 import (
 	"archive/zip"
-	"bytes"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -47,12 +46,15 @@ func Read(archive *zip.Reader, layout Layout, given *Given) (*Code, []submission
 			}
 			data := r.read(f, maxParsedSize)
 			size += len(data)
-			if isCourseFile(data) {
+			if isHarness(data) {
 				continue
 			}
 
 			fset, file := parseFile(f.Name, data)
 			if layout.OnReference && file.Name.Name == "raft" {
+				continue
+			}
+			if empty := removeCourseCode(file); empty {
 				continue
 			}
 			files = append(files, submission.SourceFile{Path: f.Name, Data: data})
@@ -69,6 +71,7 @@ func Read(archive *zip.Reader, layout Layout, given *Given) (*Code, []submission
 
 var (
 	moduleLine     = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
+	serverType     = regexp.MustCompile(`\ntype (Raft|RSM|KVServer|ShardKV|ShardCtrler) `)
 	startsWithHost = regexp.MustCompile(`^[^/]+\.[a-z]+/`) // matches "github.com/x", but not "6.5840/raft"
 )
 
@@ -189,22 +192,49 @@ func isCoursePackage(name string) bool {
 	}, name)
 }
 
-// isCourseFile reports whether MIT's course hands out a file complete or nearly so. Students rename and edit these
-// files, so it goes by the types that they declare. The files are long, so it parses only their imports.
-func isCourseFile(src []byte) bool {
+// isHarness reports whether a file belongs to a course's package or to its tests. The build never compiles a file that
+// imports testing, but it may still have the server of a refused submission. Test harnesses are long, so isHarness
+// parses only the imports.
+func isHarness(src []byte) bool {
 	file, _ := parser.ParseFile(token.NewFileSet(), "", src, parser.ImportsOnly|parser.SkipObjectResolution)
-	found := isCoursePackage(file.Name.Name) ||
-		slices.ContainsFunc(file.Imports, func(s *ast.ImportSpec) bool { return s.Path.Value == `"testing"` })
+	isTesting := func(s *ast.ImportSpec) bool { return s.Path.Value == `"testing"` }
+	return (isCoursePackage(file.Name.Name) || slices.ContainsFunc(file.Imports, isTesting)) && !serverType.Match(src)
+}
 
-	for _, declaration := range bytes.Split(src, []byte("\ntype "))[1:] {
-		switch name, _, _ := bytes.Cut(declaration, []byte(" ")); string(name) {
-		case "Raft", "RSM", "KVServer", "ShardKV", "ShardCtrler":
-			return false // the student's server is in this file
-		case "Persister", "rfsrv", "rsmSrv", "Rfproxy", "RSMproxy":
-			found = true
-		case "Clerk":
-			found = found || slices.Contains([]string{"shardctrler", "shardmaster", "shardkv"}, file.Name.Name)
-		}
+// isCourseType reports whether MIT's course hands out a type of the given package complete or nearly so.
+func isCourseType(pkg, name string) bool {
+	if name == "Clerk" {
+		return slices.Contains([]string{"shardctrler", "shardmaster", "shardkv"}, pkg)
 	}
-	return found
+	return slices.Contains([]string{"Persister", "rfsrv", "rsmSrv", "Rfproxy", "RSMproxy"}, name)
+}
+
+// removeCourseCode removes MIT's code from a file such as persister.go, and reports whether nothing is left. Students
+// rename and edit these files, so it goes by the types that they declare. Methods of other types stay, or else one
+// empty declaration would hide a whole file.
+func removeCourseCode(file *ast.File) (empty bool) {
+	declaresCourseType := false
+	ast.Inspect(file, func(n ast.Node) bool {
+		if spec, ok := n.(*ast.TypeSpec); ok && isCourseType(file.Name.Name, spec.Name.Name) {
+			declaresCourseType = true
+		}
+		_, isFunction := n.(*ast.FuncDecl)
+		return !isFunction
+	})
+	if !declaresCourseType {
+		return false
+	}
+
+	file.Decls = slices.DeleteFunc(file.Decls, func(d ast.Decl) bool {
+		fn, ok := d.(*ast.FuncDecl)
+		if !ok || fn.Recv.NumFields() == 0 {
+			return true
+		}
+		receiver := fn.Recv.List[0].Type
+		if pointer, ok := receiver.(*ast.StarExpr); ok {
+			receiver = pointer.X
+		}
+		return isCourseType(file.Name.Name, nameOf(receiver))
+	})
+	return len(file.Decls) == 0
 }

@@ -48,3 +48,16 @@ func TestHugeCodeIsLeftOut(t *testing.T) {
 		t.Errorf("functions: %v", c.functions)
 	}
 }
+
+func TestACourseTypeHidesOnlyItsOwnMethods(t *testing.T) {
+	for _, src := range []string{
+		"/*\ntype Persister struct{}\n*/\n",
+		"type rfsrv struct{}\n",
+		"type Raft struct{}\ntype Persister struct{}\n" + function("(p *Persister) Save", 10),
+	} {
+		c := readRaft(t, src+function("(rf *Raft) Start", 10))
+		if len(c.functions) != 1 || c.functions[0].Name != "Start" {
+			t.Errorf("%s: functions %v", src, c.functions)
+		}
+	}
+}

@@ -41,7 +41,7 @@ func (f *flattener) Visit(n ast.Node) ast.Visitor {
 	case ast.Stmt:
 		descend = f.statement(n)
 	case *ast.ValueSpec:
-		if len(n.Values) > 0 && n.Names[0].Name != "_" {
+		if len(n.Values) > 0 && (n.Names[0].Name != "_" || hasFuncLit(n)) {
 			f.add(token.ASSIGN, n.Pos())
 			for _, name := range n.Names {
 				f.walk(name)
@@ -109,7 +109,7 @@ func (f *flattener) statement(s ast.Stmt) (descend bool) {
 func (f *flattener) assignment(s *ast.AssignStmt) (descend bool) {
 	switch {
 	case len(s.Lhs) == 1 && nameOf(s.Lhs[0]) == "_":
-		return false
+		return hasFuncLit(s)
 	case s.Tok == token.ADD_ASSIGN:
 		f.update(s.Lhs[0], token.ADD, s.Rhs[0])
 		return false
@@ -278,7 +278,7 @@ func nameOf(e ast.Expr) string {
 // isRoutine reports whether e is a call that logs or locks. Such calls are in everyone's code, and are easy to add.
 func isRoutine(e ast.Expr) bool {
 	call, ok := e.(*ast.CallExpr)
-	if !ok {
+	if !ok || hasFuncLit(call) {
 		return false
 	}
 	switch name := strings.ToLower(nameOf(call.Fun)); name {
@@ -287,4 +287,15 @@ func isRoutine(e ast.Expr) bool {
 	default:
 		return strings.Contains(name, "print") || hasStringArgument(call)
 	}
+}
+
+// hasFuncLit reports whether n contains a function literal. Such a statement is never ignored, because it may wrap the
+// whole body of a function, as in rf.locked("vote", func() { ... }).
+func hasFuncLit(n ast.Node) (found bool) {
+	ast.Inspect(n, func(n ast.Node) bool {
+		_, isFuncLit := n.(*ast.FuncLit)
+		found = found || isFuncLit
+		return !found
+	})
+	return found
 }

@@ -30,6 +30,9 @@ func TestDisguisesKeepTheNodes(t *testing.T) {
 		{"f()", `mu.Lock(); defer mu.Unlock(); if verbose { log("x") }; _ = x; if false { g() }; f()`, true},
 		{"return a.x > b", "return a.x < b", false},
 		{"x++", "x--", false},
+		{`locked("f", func() { x++ })`, `locked("f", func() { x-- })`, false},
+		{"_ = try(func() { x++ })", "_ = try(func() { x-- })", false},
+		{"var _ = try(func() { x++ })", "var _ = try(func() { x-- })", false},
 		{"f()", "go f()", false},
 		{"f()", "if x { f() }", false},
 	} {
@@ -56,7 +59,9 @@ for i := 0; i < 1; i++ { if !a { defer g() } else { go h(T{a: b[1:]}) } }; selec
 		f.Add(src[:i] + src[i+1:])
 	}
 	f.Fuzz(func(t *testing.T, src string) {
-		isCourseFile([]byte(src))
-		new(Code).addFile(parseFile("f.go", []byte(src)))
+		isHarness([]byte(src))
+		fset, file := parseFile("f.go", []byte(src))
+		removeCourseCode(file)
+		new(Code).addFile(fset, file)
 	})
 }
