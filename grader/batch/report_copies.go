@@ -53,8 +53,8 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	groups, undecided := similar.Find(works, c.starter(lab, works))
 	if len(groups) > 0 {
 		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
-			"Pairs of programs with matching code: %d. similar.txt has the names and the lines",
-			"代码有雷同的程序：%d 对。姓名和代码行见 similar.txt", len(pairsOf(groups))))
+			"Groups of students with matching code: %d. similar.txt has the names and the lines",
+			"代码有雷同的学生：%d 组。姓名和代码行见 similar.txt", len(groups)))
 	}
 	if undecided {
 		b.copyNotes = append(b.copyNotes, undecidedNote())
@@ -132,14 +132,17 @@ const maxShownPassages = 20
 func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, undecided bool) error {
 	w := bufio.NewWriter(out)
 	line := func(t i18n.Text) { fmt.Fprintln(w, t.In(cmp.Or(b.folder.course.Feedback.Lang, "en"))) }
-	if len(groups) == 0 {
-		line(i18n.New("No matching code was found.", "没有发现雷同的代码。"))
-	} else {
+	if len(groups) > 0 {
 		line(i18n.New(
 			"Keep this file private. A match doesn't show who wrote the code or why it matches, so read both sides and\n"+
 				"talk to the students. Percentages refer to the compared code of the smaller program.",
 			"请勿公开这个文件。代码雷同并不说明是谁写的，也不说明雷同的原因，所以请先阅读双方的代码，再和学生谈一谈。\n"+
 				"百分比以较小的程序中参与比较的代码为基数。"))
+		line(i18n.New(
+			"If you handed out the matching code, put it into a folder, and set given in the course file to that folder.",
+			"如果雷同的代码是你发给学生的，请把它放进一个文件夹，并在课程文件里把 given 设为该文件夹。"))
+	} else if !undecided {
+		line(i18n.New("No matching code was found.", "没有发现雷同的代码。"))
 	}
 	if undecided {
 		line(undecidedNote())

@@ -202,6 +202,9 @@ func TestCopiesInASmallClassGetANote(t *testing.T) {
 	if !slices.Contains(c.book.Notes, undecidedNote()) {
 		t.Errorf("notes: %v", c.book.Notes)
 	}
+	if text := c.result("similar.txt"); text != undecidedNote().En+"\n" {
+		t.Errorf("similar.txt must have only the note:\n%s", text)
+	}
 	c.o.Course.Given = pollingRaft
 	c.expect("[ada bob]")
 }
