@@ -5,6 +5,7 @@ package similar
 
 import (
 	"archive/zip"
+	"bytes"
 	"go/ast"
 	"go/parser"
 	"go/token"
@@ -71,7 +72,6 @@ func Read(archive *zip.Reader, layout Layout, given *Given) (*Code, []submission
 
 var (
 	moduleLine     = regexp.MustCompile(`(?m)^module\s+"?([^\s"]+)`)
-	serverType     = regexp.MustCompile(`\ntype (Raft|RSM|KVServer|ShardKV|ShardCtrler) `)
 	startsWithHost = regexp.MustCompile(`^[^/]+\.[a-z]+/`) // matches "github.com/x", but not "6.5840/raft"
 )
 
@@ -192,13 +192,18 @@ func isCoursePackage(name string) bool {
 	}, name)
 }
 
+// serverTypes are the types that students implement.
+var serverTypes = []string{"Raft", "RSM", "KVServer", "ShardKV", "ShardCtrler"}
+
 // isHarness reports whether a file belongs to a course's package or to its tests. The build never compiles a file that
 // imports testing, but it may still have the server of a refused submission. Test harnesses are long, so isHarness
 // parses only the imports.
 func isHarness(src []byte) bool {
 	file, _ := parser.ParseFile(token.NewFileSet(), "", src, parser.ImportsOnly|parser.SkipObjectResolution)
 	isTesting := func(s *ast.ImportSpec) bool { return s.Path.Value == `"testing"` }
-	return (isCoursePackage(file.Name.Name) || slices.ContainsFunc(file.Imports, isTesting)) && !serverType.Match(src)
+	isDeclared := func(name string) bool { return bytes.Contains(src, []byte("\ntype "+name+" ")) }
+	return (isCoursePackage(file.Name.Name) || slices.ContainsFunc(file.Imports, isTesting)) &&
+		!slices.ContainsFunc(serverTypes, isDeclared)
 }
 
 // isCourseType reports whether MIT's course hands out a type of the given package complete or nearly so.
@@ -210,13 +215,15 @@ func isCourseType(pkg, name string) bool {
 }
 
 // removeCourseCode removes MIT's code from a file such as persister.go, and reports whether nothing is left. Students
-// rename and edit these files, so it goes by the types that they declare. Methods of other types stay, or else one
-// empty declaration would hide a whole file.
+// rename and edit these files, so it goes by the types that they declare. The methods of the server and of other
+// files' types stay, or else one empty declaration would hide a whole file.
 func removeCourseCode(file *ast.File) (empty bool) {
 	declaresCourseType := false
+	declared := make(map[string]bool)
 	ast.Inspect(file, func(n ast.Node) bool {
-		if spec, ok := n.(*ast.TypeSpec); ok && isCourseType(file.Name.Name, spec.Name.Name) {
-			declaresCourseType = true
+		if spec, ok := n.(*ast.TypeSpec); ok {
+			declared[spec.Name.Name] = true
+			declaresCourseType = declaresCourseType || isCourseType(file.Name.Name, spec.Name.Name)
 		}
 		_, isFunction := n.(*ast.FuncDecl)
 		return !isFunction
@@ -234,7 +241,7 @@ func removeCourseCode(file *ast.File) (empty bool) {
 		if pointer, ok := receiver.(*ast.StarExpr); ok {
 			receiver = pointer.X
 		}
-		return isCourseType(file.Name.Name, nameOf(receiver))
+		return declared[nameOf(receiver)] && !slices.Contains(serverTypes, nameOf(receiver))
 	})
 	return len(file.Decls) == 0
 }

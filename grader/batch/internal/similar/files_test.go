@@ -49,10 +49,11 @@ func TestHugeCodeIsLeftOut(t *testing.T) {
 	}
 }
 
-func TestACourseTypeHidesOnlyItsOwnMethods(t *testing.T) {
+func TestACourseTypeDoesNotHideTheServer(t *testing.T) {
 	for _, src := range []string{
 		"/*\ntype Persister struct{}\n*/\n",
 		"type rfsrv struct{}\n",
+		"type Rfproxy struct{}\ntype helper struct{}\n" + function("(h helper) Check", 10),
 		"type Raft struct{}\ntype Persister struct{}\n" + function("(p *Persister) Save", 10),
 	} {
 		c := readRaft(t, src+function("(rf *Raft) Start", 10))
