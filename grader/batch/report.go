@@ -75,7 +75,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	if err := s.writeFiles(b, lab, v, formats); err != nil {
 		return nil, err
 	}
-	b.noteCopies(past)
+	b.noteCopies()
 
 	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
 	// the next command then still lists the changes.

@@ -195,8 +195,7 @@ func quoteUnprintable(name string) string {
 }
 
 // noteCopies adds the notes of the comparison. It is called after report.html is written, which must not have them.
-func (b *GradeBook) noteCopies(past *pastBook) {
-	for _, note := range b.copyNotes {
-		b.noteOnce(note, past)
-	}
+// Every batch shows them, because their text stays the same when other students match.
+func (b *GradeBook) noteCopies() {
+	b.Notes = append(b.Notes, b.copyNotes...)
 }

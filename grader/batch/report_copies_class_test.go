@@ -323,6 +323,20 @@ func TestCopiesQuoteUnprintableFileNames(t *testing.T) {
 	}
 }
 
+func TestCopiesAreNotedWhenAGroupGrows(t *testing.T) {
+	c := newCopiesClass(t, "", "")
+	c.submit("1/ada", correctRaft)
+	c.submit("1/bob", correctRaft)
+	c.submit("1/cy", actorRaft)
+	c.expect("[ada bob]", "1")
+
+	c.submit("2/dan", correctRaft)
+	c.expect("[ada bob dan]", "2")
+	if note := c.book.copyNotes[0]; !slices.Contains(c.book.Notes, note) || slices.Contains(c.book.Repeated, note) {
+		t.Errorf("notes: %v, repeated: %v", c.book.Notes, c.book.Repeated)
+	}
+}
+
 func TestCopiesBaseHasOnlyTheLabsSkeleton(t *testing.T) {
 	for lab, want := range map[string]bool{"kv": true, "kvsrv": false, "kvraft": false} {
 		c := newCopiesClass(t, lab, "")
