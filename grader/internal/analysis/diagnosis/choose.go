@@ -78,7 +78,7 @@ func (r *replay) isLongAgo(at int) bool { return r.End-r.Time(at) > stallWindow 
 func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
-	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, symptom, found) })
+	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, symptom) })
 
 	topics := topicsOf(symptom.Property, r.endsWithLeader())
 	if f := bestFinding(linked, topics); f != nil {
@@ -95,39 +95,65 @@ func (r *replay) isHarmless(f *finding) bool {
 	return f.rule.isStall() && r.isLongAgo(f.at)
 }
 
-// isLinked reports whether the mistake f plausibly led to the failure that `symptom` describes. The parameter `all`
-// lists the run's findings in chronological order.
-func (r *replay) isLinked(f *finding, symptom Symptom, all []*finding) bool {
-	switch {
+// isLinked reports whether the mistake f can have led to the failure that `symptom` describes. A program usually repeats
+// its mistake many times before one of them does damage.
+func (r *replay) isLinked(f *finding, symptom Symptom) bool {
+	switch broken := symptom.Property; {
 	case f.rule.isStall():
 		return true
-	case symptom.Property == check.TermMonotonicity, symptom.Property == check.DurableTerm:
+	case broken == check.TermMonotonicity, broken == check.DurableTerm:
 		return f.server == symptom.Server
+	case broken == check.ElectionSafety:
+		// If the trace is cut off, the term of the violation is unknown.
+		return !r.Full && slices.ContainsFunc(r.servers, func(s *server) bool {
+			return (s.id == symptom.Server || symptom.Server < 0) && r.affectsElection(f, s.ledTerm)
+		})
 	case f.rule.needsSecondLeader:
-		return symptom.Property == check.ElectionSafety && (f.term == 0 || r.hasTwoLeaders(f.term))
-	case check.KindOf(symptom.Property) == check.Safety, f.isHarmless != nil:
-		return true
+		return false
+	case broken == check.ApplyOrder:
+		// Another server can disturb the order only by sending a wrong snapshot.
+		return f.server == symptom.Server || symptom.Server < 0 || f.rule == wrongSnapshot
+	case check.KindOf(broken) == check.Safety:
+		return r.affectsEntry(f, r.violatedIndex)
 	}
 
-	// A forbidden action can block progress only if it keeps happening. So the same mistake must also occur near the
-	// end of the run.
-	for _, last := range slices.Backward(all) {
-		if last.rule == f.rule {
-			return !r.isLongAgo(last.at)
-		}
-	}
-	return false
+	// A forbidden action can block progress only if its damage lasts, or if it still happens near the end of the run.
+	return f.isHarmless != nil || !r.isLongAgo(f.at)
 }
 
-// hasTwoLeaders reports whether more than one server claimed to be leader, or won the election, in the given term.
-func (r *replay) hasTwoLeaders(term int64) bool {
-	leaders := 0
-	for _, s := range r.servers {
-		if s.claimedTerms[term] || r.isElected(s, term) {
-			leaders++
-		}
+// affectsElection reports whether the mistake f can have given a term a wrong leader. It must concern that term, and
+// its server must lead the term or vote twice in it.
+func (r *replay) affectsElection(f *finding, term int64) bool {
+	s := r.servers[f.server]
+	takesPart := s.claimedTerms[term] || s.actedTerms[term] || s.votedTwice(term) || f.rule == secondVote
+	return takesPart && f.term <= term && term <= max(f.term, f.lostTerm)
+}
+
+// affectsEntry reports whether the mistake f can have damaged the entry at an index, which is 0 if it is unknown. It
+// can't if it concerns only lower indexes, or a term before any entry with that index was created.
+func (r *replay) affectsEntry(f *finding, index int64) bool {
+	// A wrong snapshot can shift all later entries.
+	if index == 0 || r.Term == "" || !r.SameIndexes || r.renumbers || f.topics&snapshots != 0 {
+		return true
 	}
-	return leaders > 1
+	return (f.lastIndex == 0 || index <= f.lastIndex) && r.oldestTermAt(index) <= max(f.term, f.lostTerm)
+}
+
+// oldestTermAt returns the lowest term of all known entries with the given index, or 0 if there are none.
+func (r *replay) oldestTermAt(index int64) int64 {
+	known := []int64{r.committed[index]}
+	for _, leader := range r.leaderships {
+		known = append(known, leader.log[index])
+	}
+	for _, s := range r.servers {
+		known = append(known, s.log.Term(index))
+	}
+
+	known = slices.DeleteFunc(known, func(term int64) bool { return term <= 0 })
+	if len(known) == 0 {
+		return 0
+	}
+	return slices.Min(known)
 }
 
 // bestFinding tries the topics (categories of mistakes) in order, and returns a finding of the first topic that has

@@ -56,6 +56,7 @@ type server struct {
 	snapshotIndex int64          // the last index that the saved snapshot covers
 	sentTerm      int64          // the highest term that the server sent in a message, capped at its real term
 	reportedTerm  int64          // the term that GetState last returned
+	ledTerm       int64          // the term in which the server last called itself leader, or sent a leader's RPC
 }
 
 // An incarnation is the part of a server's model that is reset when the server crashes.

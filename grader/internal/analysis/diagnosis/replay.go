@@ -51,6 +51,10 @@ type replay struct {
 	stateType    string                // the type name of that nested struct, or ""
 	renumbers    bool                  // whether the indexes on applyCh differ from the indexes in the log
 
+	// violatedIndex is the index in the message on applyCh, or in the result of Start, that ended the run. It is 0 if
+	// the run ended in another way.
+	violatedIndex int64
+
 	// unreadable is set once a message could not be interpreted. Such a message may have acknowledged entries.
 	unreadable bool
 	// unreadableVotes is set once a message that could not be interpreted may have carried a vote. That is possible
@@ -205,6 +209,9 @@ func (r *replay) handleRecord(s *server, rec *sim.Record) {
 
 	r.skipRules = s.trackLongPause(rec, r.Marks[r.now].Goroutine)
 	if c := r.starts.Watch(rec, r.now); c != nil {
+		if r.ViolatedAfter(r.now) {
+			r.violatedIndex = c.Index
+		}
 		checkRules(r, s, c, func(x *rule) condition[*start] { return x.onCommand })
 	}
 
@@ -258,6 +265,7 @@ func (r *replay) handleStatus(s *server, status *sim.Status) {
 	s.reportedTerm = c.term
 	if status.Role == sim.Leader {
 		s.claimedTerms[c.term] = true
+		s.ledTerm = c.term
 		checkRules(r, s, c, func(x *rule) condition[claim] { return x.onLeaderClaim })
 	}
 }
@@ -286,6 +294,9 @@ func (r *replay) handleApply(s *server, rec *sim.Record) {
 	m := applyMsg{Record: rec, index: int64(rec.Index), command: roles.CommandNumber(rec.Data)}
 	m.differs = rec.Kind == sim.RecApply && s.log.Has(m.index) && s.log.Command(m.index) != m.command
 	if r.ViolatedAfter(r.now) {
+		if rec.Kind == sim.RecApply {
+			r.violatedIndex = m.index
+		}
 		checkRules(r, s, m, func(x *rule) condition[applyMsg] { return x.onFailedApply })
 	} else if m.differs {
 		// The message was valid, so the program must number the commands differently on applyCh and in its log.
@@ -331,6 +342,7 @@ func (r *replay) handleRequestSent(s *server, c *call) {
 		r.handleUnreadable(s, c)
 	case !c.asksForVote():
 		s.actedTerms[c.term()] = true
+		s.ledTerm = c.term()
 		r.updateLeadership(s, r.stateAt(s.id, r.now))
 		if r.leadershipOf(s, c.term()) != nil {
 			s.recordCommitNotice(c)

@@ -102,10 +102,15 @@ type finding struct {
 	topics  topic // the kinds of failures that this finding can explain; at least rule.topics
 	server  int
 	at      int   // the position of the mistake in the execution trace
-	term    int64 // the server's term, or 0 if it is unknown
+	term    int64 // the term that the mistake concerns, usually the server's own, or 0 if it is unknown
 	message i18n.Text
 	format  string // the message's English format string, or "" if package observer wrote the message
 	lines   lineFinder
+
+	// lostTerm is the server's previous term if it has gone back to `term`. The mistake concerns all terms in between.
+	lostTerm int64
+	// lastIndex is the highest log index that the mistake can affect, or 0 if there is no such limit.
+	lastIndex int64
 
 	// isHarmless is called at the end of the run, and reports whether the mistake had no lasting effect. If it is nil,
 	// an action that Raft forbids always counts as harmful, and a lack of progress only near the end of the run.
@@ -125,6 +130,18 @@ type stuckLink struct{ server, peer int }
 // withLink records the two servers between which no progress is made, and returns f.
 func (f *finding) withLink(server, peer int) *finding {
 	f.link = &stuckLink{server, peer}
+	return f
+}
+
+// inTerm records the term that the mistake concerns, and returns f.
+func (f *finding) inTerm(term int64) *finding {
+	f.term = term
+	return f
+}
+
+// upTo records the highest log index that the mistake can affect, and returns f.
+func (f *finding) upTo(index int64) *finding {
+	f.lastIndex = index
 	return f
 }
 

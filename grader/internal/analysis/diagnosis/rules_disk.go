@@ -55,6 +55,7 @@ var termLost = &rule{
 		if s.term < s.sentTerm {
 			wasSaved := c.saved.term >= s.sentTerm
 			f := r.reportLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.sentTerm), wasSaved, nil)
+			f.term, f.lostTerm = s.term, s.sentTerm
 			if !wasSaved {
 				f.latentRule = termUnsaved
 			}
@@ -94,7 +95,7 @@ var voteLost = &rule{
 		if given := s.votes[term]; len(given) > 0 && vote == int64(given[0].From) && s.vote != vote {
 			what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
 			wasSaved := c.saved.term == term && c.saved.vote == vote
-			r.reportLoss(s, c, r.Vote, what, wasSaved, nil).isHarmless = func() bool { return !s.votedTwice(term) }
+			r.reportLoss(s, c, r.Vote, what, wasSaved, nil).inTerm(term).isHarmless = func() bool { return !s.votedTwice(term) }
 		}
 	},
 }
@@ -151,6 +152,7 @@ var entryLost = &rule{
 		}
 		wasSaved := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
 		f := r.reportLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
+		f.term, f.lastIndex = c.old.term, l.index
 		f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)
 		if !wasSaved {
 			f.latentRule = entryUnsaved

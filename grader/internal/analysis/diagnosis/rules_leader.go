@@ -59,7 +59,7 @@ var wrongRequest = &rule{
 		if r.SameIndexes && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
 			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
-				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit())
+				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit()).upTo(c.commit())
 		}
 
 		if c.namesEntry() {
@@ -175,7 +175,7 @@ var matchTooHigh = &rule{
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
 					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
 					s.term, nameOf(r.Match), m.index, m.peer,
-				).isHarmless = func() bool {
+				).upTo(m.index).isHarmless = func() bool {
 					// Another goroutine may reset matchIndex right after the election.
 					return m.isHarmless() || r.Version(s.id, r.Match, r.afterPause(at)).Element(m.peer) < m.index
 				}
@@ -183,7 +183,7 @@ var matchTooHigh = &rule{
 				r.report(s, r.Version(s.id, r.Match, at).At, r.blameMatchIndex(s, m.peer, m.reply),
 					"Server %d records that server %d has entry %d, but server %[2]d has confirmed %[4]v.",
 					"服务器 %d 记下服务器 %d 已有条目 %d，但服务器 %[2]d %[4]v。", m.peer, m.index, confirmedText(m.confirmed),
-				).isHarmless = m.isHarmless
+				).upTo(m.index).isHarmless = m.isHarmless
 			}
 		}
 	},
@@ -206,7 +206,7 @@ var oldReply = &rule{
 				r.report(s, at, func() []Line { return r.showReplyChecks(m.reply, at) },
 					"Server %d leads term %d. After a reply to a request of term %d, it records that server %d has entry %d.",
 					"服务器 %d 是任期 %d 的领导者。它收到任期 %d 的请求的回复后，就记下服务器 %d 已有条目 %d。",
-					s.term, m.reply.term(), m.peer, m.index).isHarmless = m.isHarmless
+					s.term, m.reply.term(), m.peer, m.index).upTo(m.index).isHarmless = m.isHarmless
 			}
 		}
 	},
@@ -241,12 +241,12 @@ var leaderCommit = &rule{
 		switch {
 		case r.lacksMajority(s, leader, i):
 			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
-				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).isHarmless = r.harmlessIfKept(i, term)
+				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
 			r.report(s, at, wrote,
 				"Server %d commits entry %d of term %d before a majority has confirmed any entry of its own term %d.",
 				"服务器 %d 提交了任期 %[3]d 的条目 %[2]d，但多数派还没有确认它自己任期 %[4]d 的任何条目。", i, term, s.term,
-			).isHarmless = r.harmlessIfKept(i, term)
+			).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 		}
 	},
 }
@@ -283,7 +283,8 @@ var followerCommit = &rule{
 		}
 		r.report(s, s.at, lines,
 			"Server %d, a follower, commits its entry %d of term %d, which no leader has committed.%v",
-			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request).isHarmless = r.harmlessIfKept(i, term)
+			"跟随者服务器 %d 提交了自己任期 %[3]d 的条目 %[2]d，但没有领导者提交过它。%[4]v", i, term, request,
+		).upTo(i).isHarmless = r.harmlessIfKept(i, term)
 	},
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.commit > max(c.old.commit, c.saved.commit) && r.hasUncommitted(s, s.commit) {
@@ -324,6 +325,6 @@ var appliedEarly = &rule{
 				lines = r.blameWrite(s, r.Named.Match, peer)
 			}
 		}
-		r.reportText(s, r.now, r.blameEarlyApply(s, w.index, lines), w.What)
+		r.reportText(s, r.now, r.blameEarlyApply(s, w.index, lines), w.What).upTo(w.index)
 	},
 }

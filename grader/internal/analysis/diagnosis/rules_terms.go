@@ -17,8 +17,9 @@ var termFalls = &rule{
 	name: "term-falls", topics: terms, hint: hintTerms, canRecur: true,
 	onChange: func(r ruleContext, s *server, old state) {
 		if s.term < old.term {
-			r.report(s, s.at, r.blameWrite(s, r.Term, allElements),
-				"Server %d lowers its term from %d to %d.", "服务器 %d 把任期从 %d 降到了 %d。", old.term, s.term)
+			r.report(s, r.Version(s.id, r.Term, s.at).At, r.blameWrite(s, r.Term, allElements),
+				"Server %d lowers its term from %d to %d.", "服务器 %d 把任期从 %d 降到了 %d。", old.term, s.term,
+			).inTerm(s.term).lostTerm = old.term
 		}
 	},
 }
@@ -192,7 +193,7 @@ var notLeader = &rule{
 			r.report(s, r.now, r.blameRequestTerm(c, s.links[c.To].lastReturned),
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
-			).isHarmless = func() bool { return s.claimedTerms[c.term()] }
+			).inTerm(c.term()).isHarmless = func() bool { return s.claimedTerms[c.term()] }
 		}
 	},
 	onCommand: func(r ruleContext, s *server, c *start) {

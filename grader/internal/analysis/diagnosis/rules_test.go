@@ -3,6 +3,7 @@ package diagnosis
 import (
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -526,6 +527,63 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
 		if got == nil || got.Rule != c.rule.name || got.Kind != either(c.sure, kindWrong, kindUnrelated) {
 			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
+func TestCauseIsTheStepThatLedToTheViolation(t *testing.T) {
+	countOldVote := func(s *script, n, voter int, term int64) {
+		vote := s.handle(s.send(n, voter, s.becomeCandidate(n, term-1)), votesFor(n, term-1), true)
+		s.becomeCandidate(n, term)
+		s.deliver(vote)
+		s.becomeLeader(n)
+	}
+	lowerTerm := func(s *script, n int, term int64) { s.set(n, func(v *variables) { v.term = term }) }
+
+	for name, c := range map[string]struct {
+		play    func(*script)
+		symptom Symptom
+		want    string // the beginning of the cause's sentence
+	}{
+		"the same mistake in an earlier election": {func(s *script) {
+			countOldVote(s, 2, 1, 3)
+			countOldVote(s, 1, 2, 7)
+			s.elect(0, 2, 7)
+		}, Symptom{check.ElectionSafety, 0}, "Server 1 gets server 2's vote for term 6 in term 7."},
+		"a lower term that erases a vote": {func(s *script) {
+			lowerTerm(s, 2, 0)
+			s.elect(0, 2, 5)
+			lowerTerm(s, 2, 4)
+			s.elect(1, 2, 5)
+		}, Symptom{check.ElectionSafety, 1}, "Server 2 lowers its term from 5 to 4."},
+		"a mistake before the entry's term": {func(s *script) {
+			lowerTerm(s, 2, 0)
+			s.elect(1, 0, 2)
+			s.start(1, 0)
+			s.commit(1, 1)
+			s.apply(1, 1, commandAt(1, 2))
+			s.violate()
+		}, Symptom{check.CommitWithoutMajority, 1}, "Server 1 commits entry 1,"},
+		"a mistake at a lower index": {func(s *script) {
+			s.start(0, 0)
+			s.commit(0, 1)
+			s.replicate(0, 1)
+			s.apply(0, 1, commandAt(1, 1))
+			s.start(0, 0)
+			s.commit(0, 2)
+			s.apply(0, 2, commandAt(2, 1))
+			s.violate()
+		}, Symptom{check.CommitWithoutMajority, 0}, "Server 0 commits entry 2,"},
+		"the same mistake long before a stall": {func(s *script) {
+			lowerTerm(s, 2, 0)
+			s.wait(6000)
+			s.elect(0, 1, 5)
+			lowerTerm(s, 1, 4)
+		}, Symptom{check.LeaderStability, -1}, "Server 1 lowers its term from 5 to 4."},
+	} {
+		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
+		if got == nil || got.Kind != kindWrong || !strings.HasPrefix(got.What.En, c.want) {
+			t.Errorf("%s: got %+v, want %q", name, got, c.want)
 		}
 	}
 }

@@ -105,7 +105,7 @@ var voteForOldLog = &rule{
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
-		r.reportText(s, r.now, r.blameLogComparison(w.call), w.What).isHarmless = r.harmlessIfUnelected(w.call)
+		r.reportText(s, r.now, r.blameLogComparison(w.call), w.What).inTerm(w.call.term()).isHarmless = r.harmlessIfUnelected(w.call)
 	},
 }
 
@@ -137,7 +137,9 @@ var voteUnsaved = &rule{
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Vote, at), r.showReply(w.call)...) }
-		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term()) }
+		r.reportText(s, at, lines, w.What).inTerm(w.call.term()).isHarmless = func() bool {
+			return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term())
+		}
 	},
 }
 
@@ -165,8 +167,7 @@ var secondVote = &rule{
 			term = w.call.term()
 		}
 
-		f := r.reportText(s, r.now, r.blameWrite(s, v, allElements), w.What)
-		f.term = term
+		f := r.reportText(s, r.now, r.blameWrite(s, v, allElements), w.What).inTerm(term)
 		if !s.votedTwice(term) {
 			return
 		}
