@@ -555,7 +555,7 @@ type Failure struct {
 // "heading" of the mark. Each row has "time", "server" (the node's ID), "who" and "what". These keys of a row are absent
 // where they don't apply:
 //
-//   - "mark": the contradiction that the row shows; at most one row has it
+//   - "mark": the wrong step that the row shows; at most one row has it
 //   - "details": further sentences
 //   - "lines": the student's code, each with "file", "line", "function" and, in one row, "text" and "values"
 //   - "omitted": the number of rows that were left out before this one

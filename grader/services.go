@@ -77,7 +77,8 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if diagnosis.IsSilentRaft(f.Cause) {
 		f.KeyHistory = nil // Raft's messages explain more
 	}
-	if c, h := f.Cause, f.KeyHistory; c != nil && !c.What.IsZero() && c.Lines != nil && h != nil && h.Heading.IsZero() {
+	c, h := f.Cause, f.KeyHistory
+	if c != nil && !c.What.IsZero() && c.Lines != nil && h != nil && h.Heading.IsZero() && !diagnosis.IsFromHistory(c) {
 		// The cause quotes the code that matters, and a history without a mark would only distract from it.
 		for i, row := range h.Rows {
 			h.Rows[i].Lines = slices.DeleteFunc(row.Lines, func(l keyhistory.Line) bool { return l.Text != "" })

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// writeKeyHistory writes the contradiction and the few rows that show it.
+// writeKeyHistory writes the few rows of a history that matter most.
 func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
 	short := grader.KeyHistory{Heading: h.Heading}
 	for _, row := range h.Rows {
@@ -29,7 +29,7 @@ func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
 	r.writeWholeKeyHistory(&short, false)
 }
 
-// writeWholeKeyHistory writes the contradiction, and a table with the time, the actor and the event.
+// writeWholeKeyHistory writes the wrong step, if any, and a table with the time, the actor and the event.
 func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 	r.printf("\n")
 	timeWidth, whoWidth := 0, 0

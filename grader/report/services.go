@@ -37,11 +37,11 @@ func markedRow(f *grader.Failure) *keyhistory.Row {
 // hasSentence reports whether f's cause describes the mistake, and doesn't only list source lines.
 func hasSentence(f *grader.Failure) bool { return f.Cause != nil && !f.Cause.What.IsZero() }
 
-// causeBesideHistory returns the part of f's cause that the marked row of its key history doesn't cover, or nil.
+// causeBesideHistory returns the part of f's cause that its key history doesn't cover, or nil.
 func causeBesideHistory(f *grader.Failure) *grader.Cause {
 	row := markedRow(f)
 	switch {
-	case row != nil && diagnosis.IsMark(f.Cause):
+	case f.KeyHistory != nil && diagnosis.IsFromHistory(f.Cause):
 		return nil
 	case row == nil || f.Cause == nil || hasSentence(f):
 		return f.Cause

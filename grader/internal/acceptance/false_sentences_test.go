@@ -34,7 +34,7 @@ func TestRestoreIsNotBlamedForALaterOverwrite(t *testing.T) {
 		run: "kvraft snapshots/recover", function: "StartKVServer", wantText: "initialize the state before you restore it",
 		files: fromProgram("constructor-overwrites-restore"),
 	}.check(t).Failure.Cause
-	if c.Lines[0].Text != "kv.data = map[string]entry{}" || diagnosis.IsMark(c) {
+	if c.Lines[0].Text != "kv.data = map[string]entry{}" || diagnosis.IsFromHistory(c) {
 		t.Errorf("the report doesn't begin with the overwrite: %+v", c.Lines)
 	}
 }

@@ -27,6 +27,7 @@ type Cause struct {
 	//   - "stall": the place where the run stops making progress
 	//   - "stop": the place where the program stops, for example with a panic
 	//   - "answer": the source of a service's wrong result
+	//   - "damage": the place where a service loses or repeats a write, possibly because of a mistake elsewhere
 	//   - "unwritten": code that the run needs and the program lacks
 	//   - "harmless": a forbidden action in a run that passed
 	//   - "waste": an action that wastes messages in a run that passed
@@ -67,6 +68,7 @@ const (
 	kindStall     = "stall"
 	kindStop      = "stop"
 	kindAnswer    = "answer"
+	kindDamage    = "damage"
 	kindHarmless  = "harmless"
 	kindWaste     = "waste"
 	kindUnwritten = "unwritten"
@@ -78,6 +80,7 @@ var titles = map[string]i18n.Text{
 	kindStall:     i18n.New("Where progress stops", "停滞之处"),
 	kindStop:      i18n.New("Where it stops", "停止之处"),
 	kindAnswer:    i18n.New("Where the answer comes from", "回复的来源"),
+	kindDamage:    i18n.New("Where the damage shows", "后果显现之处"),
 	kindHarmless:  i18n.New("A wrong step that caused no failure", "一个没有造成后果的错误步骤"),
 	kindWaste:     i18n.New("A wasteful step", "一个造成浪费的步骤"),
 	kindUnwritten: i18n.New("The test needs code that is missing", "测试需要的代码还没有写"),

@@ -2,8 +2,8 @@
 //
 // The symptom of a bug often appears seconds after the mistake. For example, a server doesn't save its vote, restarts,
 // votes again, and only then does a term get two leaders. A [Cause] therefore names the first wrong step, that is, the
-// first action that Raft forbids. Here it is the reply that granted the unsaved vote. A diagnosis only explains a
-// failure: no verdict may depend on it.
+// first action that Raft forbids and that can have led to this failure. Here it is the reply that granted the unsaved
+// vote in that term. A diagnosis only explains a failure: no verdict may depend on it.
 //
 // A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
 // package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables. The
@@ -63,8 +63,8 @@
 //
 //  1. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
 //     seconds. The reference Raft never counts as stuck.
-//  2. The service does something forbidden: a clerk returns without a reply, the history has a forbidden step, or an
-//     Append is applied twice.
+//  2. The service does something forbidden: a clerk returns without a reply, or the history has a wrong step. A lost
+//     or repeated write only counts as damage, because the mistake may be elsewhere.
 //  3. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without waiting
 //     for its entry. A correct service may do that too, so only the operations in the failure are examined.
 //  4. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.

@@ -1,18 +1,16 @@
 package diagnosis
 
-// This file turns the marked row in the history of a failing key into a cause. Package keyhistory finds the row.
+// This file turns the mistake in the history of a failing key into a cause. Package keyhistory finds the mistake.
 
 import (
-	"go/ast"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// markRules has one rule for each kind of mark.
+// markRules has one rule for each kind of mistake.
 var markRules = []*rule{
 	markRule("not-restored", keyhistory.NotRestored, i18n.New(
 		"Server %d has saved a snapshot, but its service goes on without restoring it, and so lacks that state.",
@@ -63,7 +61,7 @@ var hintOldRequests = i18n.New(
 		"one that you have, and ignore it if it is older.",
 	"请求和日志条目可能迟到或重复。应用时要把它的配置编号与已有的编号比较，更旧的就忽略。")
 
-// markRule returns the rule for a kind of mark. `what` is a format with the number of the server or client.
+// markRule returns the rule for a kind of mistake. `what` is a format with the number of the server or client.
 func markRule(name string, kind keyhistory.MistakeKind, what, hint i18n.Text) *rule {
 	return &rule{name: name, hint: hint, checkService: func(r serviceContext) *finding {
 		m := r.symptom.Mistake
@@ -76,8 +74,8 @@ func markRule(name string, kind keyhistory.MistakeKind, what, hint i18n.Text) *r
 			number -= r.symptom.Servers
 		}
 		lines := r.show(i18n.Text{}, m.Code...)
-		if kind == keyhistory.WrongRestore {
-			lines = append(r.showOverwrite(m), lines...)
+		if m.Overwrites {
+			lines = append(r.show(i18n.New("overwrites what was restored", "覆盖了恢复出的内容"), m.Code[0]), lines...)
 		}
 		f := r.newFinding(m.At, i18n.Sprintf(what.En, what.Zh, number), lines)
 		f.server = m.Node
@@ -85,36 +83,9 @@ func markRule(name string, kind keyhistory.MistakeKind, what, hint i18n.Text) *r
 	}}
 }
 
-// showOverwrite returns the line with which a starting server replaces a field that it has just restored, if there is
-// one. The code that restores the field is then not at fault.
-func (r *serviceRun) showOverwrite(m *keyhistory.Mistake) []Line {
-	if len(m.Code) == 0 || m.Code[0] > m.At {
-		return nil
-	}
-
-	restore := r.Statement(m.Code[0])
-	at := r.Last(m.Node, m.Code[0], m.At, func(s *statement) bool {
-		return s.Function != restore.Function && slices.ContainsFunc(restore.Names, func(name string) bool {
-			return name[0] == '.' && assignsEmpty(s, name)
-		})
-	})
-	return r.show(i18n.New("overwrites what was restored", "覆盖了恢复出的内容"), at)
-}
-
-// assignsEmpty reports whether s assigns a new, empty value to the named variable, as in kv.data = make(...).
-func assignsEmpty(s *statement, name string) bool {
-	switch value := s.Assigns(name).(type) {
-	case *ast.CompositeLit:
-		return value.Elts == nil
-	case *ast.CallExpr:
-		return exectrace.Callee(value) == "make"
-	}
-	return false
-}
-
-// IsMark reports whether a cause is the marked row in the history of a key, and that row shows the same lines. c may be
+// IsFromHistory reports whether a cause is a row in the history of a key, and that row shows the same lines. c may be
 // nil.
-func IsMark(c *Cause) bool {
+func IsFromHistory(c *Cause) bool {
 	// Only a line that the row lacks has a label.
 	hasLabel := func(l Line) bool { return !l.Role.IsZero() }
 	return c != nil && slices.Contains(markRules, ruleNamed(c.Rule)) && !slices.ContainsFunc(c.Lines, hasLabel)

@@ -104,13 +104,21 @@ var noReply = &rule{
 			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
 			unanswered := o.tries != nil && !o.gotReply
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
-			if unanswered && claimsResult && !o.isLockOp() {
+			if unanswered && claimsResult && !o.isLockOp() && r.affectsSuspects(o) {
 				return r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
 			}
 		}
 		return nil
 	},
+}
+
+// affectsSuspects reports whether o is involved in the failure, or is an earlier write to the failing key. If the
+// failure names no operations, any operation counts.
+func (r *serviceRun) affectsSuspects(o *clientOp) bool {
+	return r.suspects == nil || slices.ContainsFunc(r.suspects, func(suspect *clientOp) bool {
+		return o == suspect || (o.name != "Get" && o.key == suspect.key && o.begin < suspect.end)
+	})
 }
 
 // appliedTwice describes an Append that a server applies a second time.

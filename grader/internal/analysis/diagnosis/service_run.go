@@ -58,6 +58,8 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 			if s.Property == check.ClientProgress {
 				cause.setKind(kindStall)
 			}
+		case slices.Contains(markRules, rule) && run.symptom.Mistake.Kind.IsDamage():
+			cause.setKind(kindDamage)
 		case s.Property == check.ClientProgress && !(slices.Contains(markRules, rule) && s.Groups > 1):
 			// In a sharded service, a mark is about the stuck shard.
 			cause.setKind(kindUnrelated)

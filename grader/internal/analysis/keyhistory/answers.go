@@ -1,6 +1,6 @@
 package keyhistory
 
-// This file finds the contradictions behind a wrong answer: a value that is never stored, or that is left behind.
+// This file finds the facts behind a wrong answer: a value that is never stored, or that is left behind.
 
 import (
 	"slices"
@@ -94,8 +94,8 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 	}
 
 	if push := lastRequest(to, end.at); push != nil && push.at > holder.at && carries(push.call.request, value) {
-		return &finding{row: push, related: []*row{gain, end}, reason: i18n.Sprintf(
-			"Group %d receives %s but doesn't store it.", "组 %d 收到了 %s，却没有保存。", to, quote(value))}
+		// The group may be right to refuse, as when the request is early or outdated. So its code is not quoted.
+		return &finding{row: b.failedRow(), related: []*row{push, gain, end}}
 	}
 	if gain == nil || lastRequest(from, gain.at) == nil {
 		return nil

@@ -13,19 +13,22 @@ import (
 
 // The numbers of rows that a report is filled up to.
 const (
-	markedRows   = 3 // in a short report with a mark
-	unmarkedRows = 6 // in a short report without one
+	focusedRows  = 3 // in a short report with a sentence about one row
+	plainRows    = 6 // in a short report without one
 	detailedRows = 40
 )
 
-var contradictionHeading = i18n.New("The contradiction", "矛盾之处")
+// failedRow returns the row of the failing operation or, if that has no key, of the last operation. It may be nil.
+func (b *builder) failedRow() *row {
+	return b.lastRow(func(r *row) bool {
+		return r.operation != nil && b.failed != nil && (r.operation == b.failed || !b.failed.hasKey)
+	})
+}
 
-// finish returns the history with a mark for f, which may be nil.
+// finish returns the history around the row of f. If f is nil, that is the row of the failing operation.
 func (b *builder) finish(f *finding) *History {
 	if f == nil {
-		f = &finding{row: b.lastRow(func(r *row) bool {
-			return r.operation != nil && b.failed != nil && (r.operation == b.failed || !b.failed.hasKey)
-		})}
+		f = &finding{row: b.failedRow()}
 	}
 	if f.row == nil {
 		return nil
@@ -34,11 +37,6 @@ func (b *builder) finish(f *finding) *History {
 		f.row.call = b.findRequestFor(f.row)
 	}
 	f.row.code = b.findCode(f.row)
-	if loss := b.findRestartLoss(f.row, f.row.code); loss != nil && !f.row.isRestart && f.kind == Unknown && b.leftover == nil {
-		f = loss
-	} else if loss != nil && !f.row.isRestart {
-		f.related = append(f.related, loss.row)
-	}
 	for _, r := range b.rows {
 		r.essential = r.operation != nil && (r.operation == b.failed || (f.reason.IsZero() && b.isSuspect(r.operation)))
 	}
@@ -56,10 +54,8 @@ func (b *builder) finish(f *finding) *History {
 	b.describeChanges()
 
 	h := &History{Title: b.title(), Rows: b.format(f)}
-	if at := seconds(b.Time(f.row.at)); f.kind != Unknown {
-		h.Heading = i18n.Sprintf("First wrong step, at %s", "第一个错误步骤（%s）", at)
-	} else if !f.reason.IsZero() {
-		h.Heading = contradictionHeading
+	if f.kind.IsWrongStep() {
+		h.Heading = i18n.Sprintf("First wrong step, at %s", "第一个错误步骤（%s）", seconds(b.Time(f.row.at)))
 	}
 	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
@@ -193,9 +189,9 @@ func (b *builder) choose(focus *row, n int) []*row {
 
 // format converts the rows. It quotes the code of f's row, and gives each other row the place of one statement.
 func (b *builder) format(f *finding) (rows []Row) {
-	short, detailed := b.choose(f.row, markedRows), b.choose(f.row, detailedRows)
+	short, detailed := b.choose(f.row, focusedRows), b.choose(f.row, detailedRows)
 	if f.reason.IsZero() {
-		short = b.choose(f.row, unmarkedRows)
+		short = b.choose(f.row, plainRows)
 	}
 
 	omitted := 0
@@ -211,7 +207,12 @@ func (b *builder) format(f *finding) (rows []Row) {
 		}
 		omitted = 0
 		if r == f.row {
-			out.Mark, out.Lines = capitalize(f.reason), b.quoteCode(r)
+			out.Lines = b.quoteCode(r)
+			if f.kind.IsWrongStep() {
+				out.Mark = capitalize(f.reason)
+			} else if !f.reason.IsZero() {
+				out.Details = append(out.Details, capitalize(f.reason))
+			}
 		} else if r.operation != nil && r.operation.end >= 0 {
 			out.Details = nil // the reply would repeat the result
 		} else if len(r.code) > 0 {

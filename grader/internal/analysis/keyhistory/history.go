@@ -7,18 +7,21 @@
 //  1. Index the trace by operations, RPCs and applied entries (run.go).
 //  2. Find the variables that belong to the key or its shard (variables.go).
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
-//  4. Mark the first row that no correct service shows (restores.go and marks.go). If there is none, mark the row that
-//     contradicts the failing operation (contradictions.go and answers.go), or that keeps too much (size.go).
-//  5. Choose the rows to show (choose.go), and quote the marked row's code (code.go) with its values (conditions.go).
+//  4. Find the first row that no correct service shows, and that can cause the failure (restores.go and marks.go). If
+//     there is none, find the row that conflicts with the failing operation (facts.go and answers.go), or that keeps too
+//     much (size.go).
+//  5. Choose the rows to show (choose.go), and quote that row's code (code.go) with its values (conditions.go).
 //
 // A snapshot that is too large, or a wrong result of the controller until 2024, has no key and gets just a few rows.
 //
-// A false mark sends a student to correct code. So each check prefers to miss a mistake.
+// A false mark sends a student to correct code. So only a wrong step gets a mark ([MistakeKind.IsWrongStep]), and each
+// check prefers to miss a mistake. TestVerdicts in package acceptance fails if a mark is far from the planted bug.
 //
 // A position, usually named `at`, is an index into the trace's Marks. The position -1 means "none".
 package keyhistory
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -46,7 +49,7 @@ type Row struct {
 	Server int       `json:"server"` // the node on which the event first happened
 	Who    i18n.Text `json:"who"`    // such as "group 1" or "client 0"
 	What   i18n.Text `json:"what"`
-	// Mark states the contradiction that this row shows. At most one row has a Mark.
+	// Mark describes the wrong step that this row shows. At most one row has a Mark.
 	Mark    i18n.Text   `json:"mark,omitzero"`
 	Details []i18n.Text `json:"details,omitempty"`
 	Lines   []Line      `json:"lines,omitempty"`
@@ -61,7 +64,7 @@ type Line struct {
 	File     string `json:"file"`
 	Line     int    `json:"line"`
 	Function string `json:"function"`
-	// Text is the code. Only the marked row has it or, without a mark, the row of the failing operation.
+	// Text is the code. Only the lines of one row have it, which is the marked row if there is one.
 	Text string `json:"text,omitempty"`
 	// Values tells how a condition turned out, as in "true: request's Num=5, Config.Num=6".
 	Values i18n.Text `json:"values,omitzero"`
@@ -70,12 +73,15 @@ type Line struct {
 // Place returns the file and the line, such as kv/server.go:42.
 func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
 
-// A Mistake is the event in the marked row of a History.
+// A Mistake is an event that no correct service shows.
 type Mistake struct {
 	Kind MistakeKind
 	Node int   // the server or client that is responsible
 	At   int   // the position of the event
 	Code []int // the positions of the responsible statements, the most relevant first
+
+	// For WrongRestore: whether Code begins with a statement that overwrites the restored state.
+	Overwrites bool
 
 	// For AppliedTwice: the position at which the Append begins, and the field with the values.
 	Operation int
@@ -98,6 +104,13 @@ const (
 	AppliedTwice                      // a server applies one Append a second time
 )
 
+// IsWrongStep reports whether the code behind such an event must be wrong.
+func (k MistakeKind) IsWrongStep() bool { return k != Unknown && !k.IsDamage() }
+
+// IsDamage reports whether correct code can produce such an event after a mistake elsewhere. For example, a group is
+// right to delete a shard that the new owner has confirmed too early, and to apply an Append that has a new number.
+func (k MistakeKind) IsDamage() bool { return k == LastCopy || k == LateWrite || k == AppliedTwice }
+
 // A Failure describes the run to explain. Nodes with an ID of at least Servers are clients.
 type Failure struct {
 	Servers, Groups int // if there are several groups, the first one is the controller or its store
@@ -108,7 +121,7 @@ type Failure struct {
 	Decode          func(message []byte) []payload.Value
 }
 
-// Build returns the history of the key that a failure is about, and the mistake in its marked row. Either may be nil.
+// Build returns the history of the key that a failure is about, and the first mistake in it. Either may be nil.
 // There is no history if the failure is about a lock, or if the trace ends too early.
 func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	r := newRun(t, f)
@@ -129,16 +142,18 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	b.addOperations()
 	b.sortRows()
 
-	marked, mistake := b.findFirstMistake()
+	focus, mistake := b.findFirstMistake()
 	switch {
 	case f.Property == check.LogSize:
 		return b.finish(b.describeLeftover()), nil
 	case t.Full || r.failed == nil:
 		return nil, mistake
-	case marked == nil:
-		marked, mistake = b.findContradiction(), b.findAnswerSource()
+	case mistake == nil:
+		focus, mistake = cmp.Or(b.findFact(), focus), b.findAnswerSource()
+	case f.Property == check.ClientProgress && !r.isSharded():
+		focus.kind = Unknown // without shards, nothing links the state of a key to a stall
 	}
-	return b.finish(marked), mistake
+	return b.finish(focus), mistake
 }
 
 // A builder collects the rows of a history.

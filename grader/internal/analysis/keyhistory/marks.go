@@ -1,6 +1,6 @@
 package keyhistory
 
-// This file finds the rows that no correct service shows. Only the first one is marked, because the later ones are
+// This file finds the rows that no correct service shows. Only the first one counts, because the later ones are
 // usually its consequences.
 
 import (
@@ -11,25 +11,28 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A finding is a row that deserves a mark.
+// A finding is a row to build the history around.
 type finding struct {
 	kind    MistakeKind // Unknown if the row may be right by itself
-	row     *row        // may be a new row, which is shown only if it gets the mark
+	row     *row        // may be a new row, which is shown only if the finding is chosen
 	reason  i18n.Text
 	related []*row // the other rows that the reason refers to; may contain nil
 }
 
-// findFirstMistake returns the earliest row that no correct service shows, or nil.
+// findFirstMistake returns the earliest row that no correct service shows and that can cause the failure, or nil.
+// If a value is lost in a move, it returns the rows of that move without a Mistake.
 func (b *builder) findFirstMistake() (*finding, *Mistake) {
 	findings := slices.Concat(b.findWrongRestores(), b.findLoneChanges())
 	if b.isSharded() {
 		findings = slices.Concat(findings, b.findFallingNumbers(), b.findOlderConfigs(), b.findLateWrites(), b.findLostValue())
 	}
+	findings = slices.DeleteFunc(findings, func(f finding) bool { return !b.canCause(f.kind, f.row.at) })
 	if findings == nil {
 		return b.findRepeatedAppend()
 	}
@@ -45,7 +48,28 @@ func (b *builder) findFirstMistake() (*finding, *Mistake) {
 			return move, nil
 		}
 	}
-	return &f, &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
+
+	m := &Mistake{Kind: f.kind, Node: f.row.node, At: f.row.at, Code: f.row.code}
+	if overwrite := b.findOverwrite(m); overwrite >= 0 {
+		m.Code, m.Overwrites = slices.Insert(m.Code, 0, overwrite), true
+		f.row.code = m.Code
+	}
+	return &f, m
+}
+
+// canCause reports whether a mistake at the given position can have caused the failure.
+func (r *run) canCause(kind MistakeKind, at int) bool {
+	if o := r.failed; o != nil && o.end >= 0 && o.end < at {
+		return false // the trace goes on after the wrong answer
+	}
+
+	switch r.failure.Property {
+	case check.ExactlyOnce:
+		return kind != LastCopy && kind != LateWrite // they lose a write, but don't repeat one
+	case check.ClientProgress:
+		return kind != AppliedTwice && kind != LateWrite // they only change the key's value
+	}
+	return true
 }
 
 // findRepeatedAppend finds the first change that applies an Append although its text is in the value already.
@@ -60,7 +84,7 @@ func (b *builder) findRepeatedAppend() (*finding, *Mistake) {
 			// Other writes could produce the same text.
 			isAppend := func(o *operation) bool { return o.key == b.key && o.value == added && o.method() == "Append" }
 			writers := b.countWriters(added, func(text, value string) bool { return strings.Contains(value, text) })
-			if i := slices.IndexFunc(b.operations, isAppend); i >= 0 && writers == 1 {
+			if i := slices.IndexFunc(b.operations, isAppend); i >= 0 && writers == 1 && b.canCause(AppliedTwice, r.at) {
 				return b.describeRepetition(r, v, b.operations[i])
 			}
 		}
@@ -80,6 +104,9 @@ func (b *builder) describeRepetition(r *row, v *variable, o *operation) (*findin
 		r.details = append(r.details, i18n.Sprintf("server %d has the first one from a snapshot, since %s",
 			"服务器 %d 的第一份来自快照（%s）", r.node, seconds(b.Time(got.at))))
 		r.code = b.findSnapshotCode(r.node, r.at, nil)
+	} else if b.isReplay(r, o) {
+		r.details = append(r.details, i18n.Sprintf("server %d restarted at %s, and is replaying its log",
+			"服务器 %d 在 %s 重启，正在重放日志", r.node, seconds(b.Time(b.lifeAt(r.node, r.at).begin))))
 	}
 
 	code := b.findCode(r)
@@ -219,12 +246,22 @@ func (b *builder) writes() (rows []*row) {
 	seen := map[string]bool{"": true}
 	for _, r := range b.changes {
 		text := r.change.stored()
-		if !seen[text] && b.countWriters(text, strings.HasSuffix) > 0 {
+		writes := func(o *operation) bool {
+			return o.key == b.key && o.value != "" && strings.HasSuffix(text, o.value) && !b.isReplay(r, o)
+		}
+		if !seen[text] && slices.ContainsFunc(b.operations, writes) {
 			rows = append(rows, r)
 		}
 		seen[text] = true
 	}
 	return rows
+}
+
+// isReplay reports whether the server of a row has restarted since an operation returned. If the row applies that
+// operation, the server is only catching up with the log.
+func (b *builder) isReplay(r *row, o *operation) bool {
+	life := b.lifeAt(r.node, r.at)
+	return life != nil && o.end >= 0 && o.end < life.begin
 }
 
 // countWriters returns the number of operations that write a value to the key for which match(text, value) is true.

@@ -243,7 +243,7 @@ func (s *scope) listControllerCalls() *History {
 	slices.SortFunc(changes, func(x, y *operation) int { return x.end - y.end })
 
 	h := &History{Title: i18n.New("The last calls that change the configuration", "最后几次修改配置的调用")}
-	for _, o := range changes[max(0, len(changes)-markedRows):] {
+	for _, o := range changes[max(0, len(changes)-focusedRows):] {
 		r := Row{Time: s.Time(o.end), Server: o.node, Who: s.nameOf(o.node), What: i18n.Sprintf(
 			"%s returns (called at %s)", "%s 返回（%s 调用）", shorten(o.text, maxCall), seconds(s.Time(o.begin)))}
 		if c := s.lastAnswer(o); c != nil {

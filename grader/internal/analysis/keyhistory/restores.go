@@ -270,6 +270,32 @@ func (c *restoreChecker) describeWrong(r *restore, to int) *finding {
 	return f
 }
 
+// findOverwrite returns the statement with which a starting server replaces a field that it has just restored, or -1.
+// The code that restores the field is then not at fault.
+func (r *run) findOverwrite(m *Mistake) int {
+	if m.Kind != WrongRestore || len(m.Code) == 0 || m.Code[0] > m.At {
+		return -1
+	}
+
+	restore := r.Statement(m.Code[0])
+	return r.Last(m.Node, m.Code[0], m.At, func(s *statement) bool {
+		return s.Function != restore.Function && slices.ContainsFunc(restore.Names, func(name string) bool {
+			return name[0] == '.' && assignsEmpty(s, name)
+		})
+	})
+}
+
+// assignsEmpty reports whether s assigns a new, empty value to the named variable, as in kv.data = make(...).
+func assignsEmpty(s *statement, name string) bool {
+	switch value := s.Assigns(name).(type) {
+	case *ast.CompositeLit:
+		return value.Elts == nil
+	case *ast.CallExpr:
+		return exectrace.Callee(value) == "make"
+	}
+	return false
+}
+
 // findSnapshotCode returns the statement with which a server has last restored a snapshot before `to`, and the one that
 // encodes snapshots. It prefers statements that name one of the given fields, and then any field of the key or shard.
 func (b *builder) findSnapshotCode(server, to int, wrongFields []string) []int {

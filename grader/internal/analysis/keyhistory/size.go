@@ -52,11 +52,11 @@ func (r *run) describeLargeSnapshot() (h *History) {
 			most = v.MinEntries()
 			l := r.lineAt(at)
 			l.Text = shorten(withoutComment(r.Text(l.File, l.Line)), maxCode)
-			h = &History{Title: i18n.New("The snapshot", "快照"), Heading: contradictionHeading, Rows: []Row{{
+			h = &History{Title: i18n.New("The snapshot", "快照"), Rows: []Row{{
 				Time: saved.T, Server: server, Who: r.serverName(server), Lines: []Line{l},
 				What: i18n.Sprintf("has a snapshot of %d bytes", "快照有 %d 字节", len(saved.More)),
-				Mark: i18n.Sprintf("%s holds at least %d entries, far more than there are keys and clients.",
-					"%s 中至少有 %d 项，远多于键和客户端的个数。", shorten(p.String(), maxCall), most),
+				Details: []i18n.Text{i18n.Sprintf("%s holds at least %d entries, far more than there are keys and clients.",
+					"%s 中至少有 %d 项，远多于键和客户端的个数。", shorten(p.String(), maxCall), most)},
 			}}}
 			return true
 		})
@@ -107,7 +107,7 @@ func (r *run) findLeftover() (largest *leftover) {
 	return largest
 }
 
-// describeLeftover marks the last request about the shard to the group that keeps it, or else that group's last change.
+// describeLeftover picks the last request about the shard to the group that keeps it, or else that group's last change.
 func (b *builder) describeLeftover() *finding {
 	l, config := b.leftover, b.newestConfig()
 	change := b.lastChangeIn(l.server, len(b.Marks))

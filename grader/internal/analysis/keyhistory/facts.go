@@ -1,21 +1,18 @@
 package keyhistory
 
-// This file finds the row that contradicts the failing operation, for a history in which no step is wrong by itself. A
-// correct service may have such a row for a moment, so each sentence only states facts, and the row is no Mistake.
+// This file finds the row that conflicts with the failing operation, for a history in which no step is wrong by itself.
+// A correct service may have such a row for a moment, so each sentence only states facts, and the row gets no mark.
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// findContradiction returns the most specific contradiction, or nil. Causes come before their usual consequences.
-func (b *builder) findContradiction() *finding {
+// findFact returns the most specific fact about the failure, or nil. Causes come before their usual consequences.
+func (b *builder) findFact() *finding {
 	checks := []func() *finding{b.findRivalMove, b.findEarlyPublication}
 	switch {
 	case b.failed.end < 0:
@@ -216,9 +213,7 @@ func (b *builder) findRefusal() *finding {
 			given, o.method(), b.formatMessage(c.reply))}
 		f.related = []*row{b.lastChangeIn(server, r.at), b.lastRow(func(r *row) bool { return b.goesTo(r, owner) })}
 		r.details = append(r.details, b.describeState(server, c.answered))
-		if request := f.related[1]; request != nil && b.layout.Since2025 {
-			f.row = request // it should have left the group serving the shard
-		} else if change := f.related[0]; change != nil && b.staysAlone(change) {
+		if change := f.related[0]; change != nil && b.staysAlone(change) {
 			f.row, change.code = change, b.findOrigin(change.change)
 		} else if !b.layout.Since2025 && !b.hasConfig(server, config.Num) {
 			r.code = append(b.findDecision(c), b.findPolling(server)...)
@@ -249,49 +244,6 @@ func (b *builder) findOldState() *finding {
 			"%v lacks the change that server %d applied at %s, and has applied no log entry since %s.",
 			"%v 缺少服务器 %d 在 %s 应用的修改，而且从 %s 起没有应用过任何日志条目。",
 			b.serverName(server), last.node, seconds(b.Time(last.at)), seconds(b.Time(entry.end)))}
-	}
-	return b.findRestartLoss(r, b.findDecision(r.call))
-}
-
-// findRestartLoss checks whether the conditions of a row read other values than the group had before a restart,
-// although it has changed nothing since. It returns a finding with a new row for that restart, or nil.
-func (b *builder) findRestartLoss(r *row, code []int) *finding {
-	for _, at := range code {
-		server, until := b.nodeAt(at), at
-		last := b.lastChangeIn(server, at)
-		if !decides(b.Statement(at)) || last == nil || b.lifeAt(server, at).begin < last.at {
-			continue
-		}
-		if r.change == nil && r.call != nil {
-			until = max(at, r.call.answered) // the server may catch up before it answers
-		}
-
-		boot := b.lifeAt(server, at).begin
-		before := min(boot, b.lifeAt(last.node, last.at).end)
-		lost := b.valuesFor(b.Statement(at), b.wholeStateAt(last.node, before), r.call)
-		now := b.valuesFor(b.Statement(at), b.wholeStateAt(server, until), r.call)
-		maps.DeleteFunc(lost, func(path string, v *exectrace.Value) bool {
-			// Entries for other keys may have changed a map's length, or raised a number that all keys share.
-			grew := b.variables[path] == nil && cmp.Or(now[path], present).Number >= cmp.Or(v, present).Number
-			return grew || strings.HasPrefix(path, "len(") || equal(v, now[path]) || (isZero(v) && v != present && now[path] == nil)
-		})
-		if len(lost) == 0 || b.lastChangeIn(server, until) != last {
-			continue
-		}
-
-		restart := &row{at: boot, node: server, who: b.nameOf(server), isRestart: true, call: r.call, what: i18n.Sprintf(
-			"server %d restarts; before, server %d had %v", "服务器 %d 重启；此前服务器 %d 有 %v",
-			server, last.node, i18n.Join(b.formatValues(lost), comma))}
-		restart.code = append(b.findSnapshotCode(server, at, nil), at)
-		reason := i18n.Sprintf("%v restarts, and then decides with another state than its group had before.",
-			"%v 重启后，做判断所用的状态与它所在的组此前的状态不同。", b.serverName(server))
-		applies := func(t *turn) bool { return t.hasCommand && boot < t.end && t.begin < until }
-		if b.entries[server] != nil && !slices.ContainsFunc(b.entries[server], applies) {
-			restart.code = []int{at}
-			reason = i18n.Sprintf("%v answers from an old state: it has applied no log entry since its restart.",
-				"%v 用旧状态作答：它重启之后还没有应用过任何日志条目。", b.serverName(server))
-		}
-		return &finding{row: restart, related: []*row{last, r}, reason: reason}
 	}
 	return nil
 }
