@@ -49,8 +49,8 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`─ Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
 			`sleeps|took too long`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
-			`adds it to the value a second time.*Fetch\{.*Last:\{\}.*▶ .*Data\["\d"\] `,
-			`snapshot`},
+			`Fetch\{.*Last:\{\}.*Data\["\d"\] .*adds it to the value a second time`,
+			`snapshot|▶`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()

@@ -12,6 +12,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -19,7 +21,10 @@ import (
 // maxHistoryLines is the length above which a history no longer fits on a screen, in a terminal of 120 columns.
 const maxHistoryLines = 22
 
-// onlyFacts stands for a mark that states a contradiction, but blames no step.
+// markedRules lists the rules whose row gets a mark.
+var markedRules = []string{"not-restored", "wrong-restore", "one-replica", "number-goes-back", "older-config"}
+
+// onlyFacts stands for a history that explains a failure without any cause.
 const onlyFacts = "facts"
 
 func TestHistoryShowsTheMistake(t *testing.T) {
@@ -28,7 +33,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		program   string // the name of a fixture, or of a file in testdata/cases
 		lab, test string
 		seed      uint64
-		rule      string   // the rule of the marked row, onlyFacts, or "" if no row may be marked
+		rule      string   // the rule of the cause, onlyFacts, or "" if the history does not explain the failure
 		want      []string // regular expressions for the report, in the order of their appearance
 	}{
 		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 1, "wrong-restore", []string{
@@ -36,7 +41,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
 		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 1, "last-copy", []string{
-			`Group 100 removes the last copy`, `→ group 100 Arrive.*?\(in lead\)`, `▶ .* group 100 +Old\[\d\]\[\d\] removed`,
+			`→ group 100 Arrive.*?\(in lead\)`, `group 100 +Old\[\d\]\[\d\] removed`, `Group 100 removes the last copy`,
 		}},
 		{"bugs-shardkv/old-controllers-obeyed", "shardkv", "fencing/replaced", 1, "number-goes-back", []string{
 			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `▶ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,
@@ -46,10 +51,13 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`▶ .* restarts from the snapshot`, `in Restore .*?kv.shards\[i\].Data = saved\[i\].Data`,
 		}},
 		{"bugs-shardkv/deleted-when-sent", "shardkv", "shards/unreliable", 1, "last-copy", []string{
-			`but the reply does not arrive`, `▶ .*Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
+			`but the reply does not arrive`, `Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
 		}},
 		{"history-install-drops-data", "shardkv", "shards/second_group", 1, onlyFacts, []string{
-			`Group 2 receives .*? but doesn't store it`, `▶ .*?Move\{Step:"install"`, `in move`, `group 1 .* removed`,
+			`→ group 2 Move\{Step:"install".*? with "`, `len\(shards\[\d+\].Data\)=0`,
+		}},
+		{"history-shard-shared-with-log", "shardkv", "shards/crashes", 1, "applied-twice", []string{
+			`is replaying its log`, `a second time`,
 		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
 			`Only server \d+ changes`, `▶ .*?Data\[`, `in Do .*?\*reply = kv.client\(args\)`,
@@ -63,7 +71,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		}},
 		{"history-old-shard-refused", "shardkv", "shards/snapshot", 1, onlyFacts, []string{
 			`sends \d+ equal Fetch requests`,
-			`▶ .*?in Fetch .*?// false: request's Num=\d.*?Before.Num=\d`,
+			`in Fetch .*?// false: request's Num=\d.*?Before.Num=\d`,
 		}},
 		{"history-shard-copied-by-library", "shardkv", "shards/one_clerk", 1, "late-write", []string{
 			`still writes to it`,
@@ -74,8 +82,8 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`in move .*?8\*time.Second \{ // true`,
 		}},
 		{"bugs-shardkv/lost-race-not-noticed", "shardkv", "fencing/sweep_rival", 1, onlyFacts, []string{
+			`a retry, so this means ErrMaybe`,
 			`Two configurations have the number`,
-			`▶ .*?a retry, so this means ErrMaybe`,
 			`in ChangeConfigTo`,
 		}},
 		{"bugs-shardkv/controller-gives-up", "shardkv", "recovery/group_down", 1, onlyFacts, []string{
@@ -88,15 +96,15 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		}},
 		{"bugs-shardkv/any-group-answers-reads", "shardkv", "shards/delete", 1, onlyFacts, []string{
 			`lacks the key's latest value`,
-			`▶ .*?in get`,
+			`in get`,
 		}},
 		{"bugs-shardkv/old-shards-kept", "shardkv", "challenges/delete", 1, onlyFacts, []string{
 			`group 10\d still holds its data in Old\[`,
-			`▶ .*?in Arrive`,
+			`in Arrive`,
 		}},
 		{"bugs-kv/table-not-in-snapshot", "kv", "snapshots/done_before", 1, "applied-twice", []string{
-			`a second time`,
 			`from a snapshot`,
+			`a second time`,
 			`len\(clients\)=0`,
 			`in restore`,
 			`in snapshot`,
@@ -134,20 +142,40 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 				rest = rest[at[1]:]
 			}
 
-			if got, want := strings.Count(text, "▶"), min(1, len(c.rule)); got != want {
+			want := 0
+			if slices.Contains(markedRules, c.rule) {
+				want = 1
+			}
+			if got := strings.Count(text, "▶"); got != want {
 				t.Fatalf("%d rows are marked, want %d", got, want)
 			}
 			if c.rule != "" {
-				checkMarkedHistory(t, &result, c.rule)
+				checkHistory(t, &result, c.rule)
 			}
 		})
 	}
 }
 
-// The entry that this deposed leader applies is another client's, so its code doesn't belong to the marked Append.
+// The entry that this deposed leader applies is another client's, so its code doesn't belong to the lost Append.
 func TestHistoryQuotesNoForeignEntry(t *testing.T) {
 	t.Parallel()
-	checkText(t, briefFailure(t, "bugs-kv/reply-by-index-alone", "kv", "faults/sweep"), `no server has stored`, `!▶.* in change`)
+	checkText(t, briefFailure(t, "bugs-kv/reply-by-index-alone", "kv", "faults/sweep"), `no server has stored`, `!no server has stored.*, in change`)
+}
+
+// Two controllers make different changes with one number. Much later, a group rightly refuses to install a shard.
+func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
+	t.Parallel()
+	lab := labNamed(t, "shardkv").Files()
+	files := overlaySkeleton(t, lab, fixtureOrCase(t, "history-rival-compares-numbers"))
+	p := setup{Dir: ".", Files: files, Lab: lab}.mustBuild(t)
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^fencing/rivals$"), FailFast: true}))
+	if failed == nil {
+		t.Fatal("the test passes")
+	}
+	findCauses(t, p, *failed)
+
+	checkText(t, briefReport(failed, "en"), `Two configurations have the number.*\.Num != new\.Num`,
+		`!▶|First wrong step`, `!shardgrp/server.go:\d+, in move`)
 }
 
 func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
@@ -156,10 +184,15 @@ func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
 		`without calling Start.* History of key`, `!History of key.*│`)
 }
 
-func checkMarkedHistory(t *testing.T, result *grader.TestResult, rule string) {
+func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 	f := result.Failure
 	if (rule == onlyFacts) != (f.Cause == nil) || (f.Cause != nil && f.Cause.Rule != rule) {
 		t.Errorf("got the cause %+v, want the rule %s", f.Cause, rule)
+	}
+
+	marked := slices.Contains(markedRules, rule)
+	if f.KeyHistory.Heading.IsZero() == marked || (f.Cause != nil && diagnosis.IsWrongStep(f.Cause) != marked) {
+		t.Errorf("got the heading %q and the cause %+v, want a first wrong step: %t", f.KeyHistory.Heading.En, f.Cause, marked)
 	}
 
 	for lang, replaced := range map[string]string{"en": "What happened", "zh": "事情经过"} {
@@ -248,7 +281,9 @@ func checkNoMark(t *testing.T, p *grader.Program, result grader.TestResult, oper
 		return 0
 	}
 	for _, row := range f.KeyHistory.Rows {
-		if !row.Mark.IsZero() {
+		// Apart from a finding's sentence, a row's details are phrases.
+		hasSentence := slices.ContainsFunc(row.Details, func(d i18n.Text) bool { return strings.HasSuffix(d.En, ".") })
+		if !row.Mark.IsZero() || hasSentence {
 			t.Errorf("%s/%s: %s\n%s", result.Part, result.Name, row.Mark, briefReport(&result, "en"))
 		}
 	}
