@@ -87,6 +87,17 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 	}
 }
 
+// This program wins several elections with old votes, but only the last of them gives a term two leaders.
+func TestWrongStepIsInTheTermWithTwoLeaders(t *testing.T) {
+	t.Parallel()
+	text := briefFailure(t, "bugs/old-votes-counted", "raft", "election/.*")
+	m := regexp.MustCompile(`term (\d+) has two leaders: server (\d) and server (\d)`).FindStringSubmatch(text)
+	if m == nil {
+		t.Fatalf("want two leaders:\n%s", text)
+	}
+	checkText(t, text, fmt.Sprintf(`First wrong step, at \S+ s Server [%s%s] gets .* in term %s\. It then`, m[2], m[3], m[1]))
+}
+
 // A correct key/value service runs on a Raft that stops making progress. The report must blame Raft, and must not
 // point at any source line.
 func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
@@ -153,7 +164,7 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 }
 
 // lineStats counts how often the report points at the source line in which we planted a bug. It covers only safety and
-// liveness failures.
+// liveness failures, and not the labs kvsrv and kvraft.
 type lineStats struct{ raft, services tally }
 
 // A tally counts the examined bugs, and the bugs whose report names the right line.
@@ -182,7 +193,7 @@ func (n *tally) print(of string) {
 // "file:line" if it does, and otherwise "elsewhere" or "no line". For a failure that lineStats doesn't cover, such as
 // a panic, it returns "" without running the diagnosis.
 func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
-	if f.base == nil || f.onReference || failed == nil || failed.Failure == nil {
+	if f.base == nil || f.onReference || f.lab == "kvraft" || failed == nil || failed.Failure == nil {
 		return ""
 	}
 	if kind := failed.Failure.Kind; kind != check.Safety && kind != check.Liveness {
@@ -201,7 +212,7 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 		return "no line"
 	}
 	line := f.findLineNearBug(t, cause)
-	if line != "elsewhere" {
+	if line != verdicts.Elsewhere {
 		count.found.Add(1)
 	}
 	return line
@@ -216,14 +227,18 @@ func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
 
 	for _, line := range cause.Lines {
 		t.Logf("%s: %s %s // %s", cause.Rule, line.Place(), line.Text, line.Role)
-		correct, err1 := fs.ReadFile(f.base(t), line.File)
-		wrong, err2 := fs.ReadFile(f.files(t), line.File)
-		if err := errors.Join(err1, err2); err != nil {
-			t.Fatal(err)
-		}
-		if verdicts.Near(string(correct), string(wrong), line.Line) {
+		if f.isNearBug(t, line.File, line.Line) {
 			return line.Place()
 		}
 	}
-	return "elsewhere"
+	return verdicts.Elsewhere
+}
+
+func (f fixture) isNearBug(t *testing.T, file string, line int) bool {
+	correct, err1 := fs.ReadFile(f.base(t), file)
+	wrong, err2 := fs.ReadFile(f.files(t), file)
+	if err := errors.Join(err1, err2); err != nil {
+		t.Fatal(err)
+	}
+	return verdicts.Near(string(correct), string(wrong), line)
 }

@@ -341,7 +341,10 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		}
 		name := "bugs-kvraft/" + b.year + "-" + strings.ReplaceAll(b.name, " ", "-")
 		bug := &corpus.Bug{Part: b.part, Properties: b.properties}
-		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, expectedProperties: b.properties})
+		list = append(list, fixture{
+			name: name, lab: "kvraft", files: files, bug: bug, expectedProperties: b.properties,
+			base: checkout("kvraft" + b.year),
+		})
 	}
 
 	for _, b := range []struct{ name, part, old, new string }{

@@ -91,6 +91,7 @@ func TestVerdicts(t *testing.T) {
 				f.checkUnwritten(t, found)
 				got = f.judgeBug(t, p, found)
 				got.Line, got.Rule = f.judgeCause(t, p, found, lines)
+				got.Mark = f.judgeMark(t, found)
 				shrinks.add(t, p, found)
 			}
 
@@ -100,7 +101,7 @@ func TestVerdicts(t *testing.T) {
 				err = table.Update(got, ideal)
 			case exact:
 				err = table.Check(got, ideal)
-			case got.Result != table.Row(f.name).Result:
+			case got.Result != table.Row(f.name).Result, got.Mark == verdicts.Elsewhere:
 				_, err = table.Accept(got, ideal)
 			}
 			if err != nil {
@@ -327,7 +328,7 @@ func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	}
 }
 
-// judgeBug returns a planted bug's row for verdicts.txt, without the fields Line and Rule. The parameter `found` is
+// judgeBug returns a planted bug's row for verdicts.txt, without the cause and the mark. The parameter `found` is
 // the test that detected the bug, or nil. If the bug lists expected properties, the violated property must be one of
 // them.
 func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestResult) verdicts.Row {
@@ -381,6 +382,32 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	}
 	checkCauses(t, p, found, evident, cause)
 	return line, cause.Rule
+}
+
+// judgeMark returns the source line at which the history of a failing key has its mark, as in verdicts.Row.Mark.
+func (f fixture) judgeMark(t *testing.T, found *grader.TestResult) string {
+	if found == nil || found.Failure == nil || found.Failure.KeyHistory == nil {
+		return ""
+	}
+
+	for _, row := range found.Failure.KeyHistory.Rows {
+		switch {
+		case row.Mark.IsZero():
+			continue
+		case row.Lines == nil:
+			return "no line"
+		case f.base == nil:
+			t.Fatalf("the fixture needs a base, so that this mark can be checked: %s", row.Mark)
+		}
+		for _, line := range row.Lines {
+			t.Logf("marked: %s %s", line.Place(), line.Text)
+			if f.isNearBug(t, line.File, line.Line) {
+				return line.Place()
+			}
+		}
+		return verdicts.Elsewhere
+	}
+	return ""
 }
 
 // shrinkStats contains statistics for the flag -shrink, which reduces each failing run to a small scenario. It counts

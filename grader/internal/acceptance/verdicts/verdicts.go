@@ -21,6 +21,9 @@ const (
 	Rejected Result = "rejected" // the program is not graded
 )
 
+// Elsewhere is the Line or Mark of a Row if all reported lines are far from the planted bug.
+const Elsewhere = "elsewhere"
+
 // A Row records how the grader judged one test program. It is one line of testdata/verdicts.txt.
 type Row struct {
 	Program string
@@ -34,6 +37,8 @@ type Row struct {
 	Line string
 	// Rule is the name of the diagnosis rule that found the cause, or "" if the report names no cause.
 	Rule string
+	// Mark records where the marked row of a key's history points, in the same way as Line. It is "" without a mark.
+	Mark string
 	// Reason is a handwritten justification for an exception, such as a bug that no test finds.
 	Reason string
 }
@@ -46,6 +51,9 @@ func (r Row) String() string {
 	}
 	if cause != "" {
 		line += " @ " + strings.TrimSpace(cause)
+	}
+	if r.Mark != "" {
+		line += " ▶ " + r.Mark
 	}
 	if r.Reason != "" {
 		line += "  # " + r.Reason
@@ -77,6 +85,7 @@ func Parse(text string) (*Table, error) {
 	t := &Table{rows: make(map[string]Row)}
 	for i, line := range strings.Split(text, "\n") {
 		row, reason, _ := strings.Cut(line, "#")
+		row, mark, _ := strings.Cut(row, "▶")
 		row, cause, _ := strings.Cut(row, "@")
 		named, rule, _ := strings.Cut(cause, "(")
 		words := strings.Fields(row)
@@ -100,6 +109,7 @@ func Parse(text string) (*Table, error) {
 			Program: words[0], Result: Result(words[1]), Detail: strings.Join(words[2:], " "),
 			Line:   strings.TrimSpace(named),
 			Rule:   strings.TrimSuffix(strings.TrimSpace(rule), ")"),
+			Mark:   strings.TrimSpace(mark),
 			Reason: strings.TrimSpace(reason),
 		}
 	}
@@ -134,8 +144,11 @@ func (t *Table) Row(program string) Row {
 // parameter `ideal` is the result that the program should get, such as Fails for a program with a bug.
 //
 // Any other result is an error, unless it is a known exception: the current row has that same result, and a Reason.
-// For the result Fails, the two rows must also have the same Detail.
+// For the result Fails, the two rows must also have the same Detail. A mark on correct code is always an error.
 func (t *Table) Accept(got Row, ideal Result) (Row, error) {
+	if got.Mark == Elsewhere {
+		return t.Row(got.Program), fmt.Errorf("the history marks correct code. Fix package keyhistory:\n%v", got)
+	}
 	if got.Result == ideal {
 		return got, nil
 	}
