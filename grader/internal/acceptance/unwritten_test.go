@@ -125,7 +125,10 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 	said := f.Message.En + " " + f.Conclusion.En
 	if f.Cause == nil && f.KeyHistory != nil {
 		for _, row := range f.KeyHistory.Rows {
-			said += row.Mark.En
+			said += " " + row.What.En + " " + row.Mark.En
+			for _, detail := range row.Details {
+				said += " " + detail.En
+			}
 		}
 	}
 	if len(f.Hints) > 0 {
@@ -316,7 +319,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 			"Raft delivers the entry, but Submit never gets the result.*before it has registered", fromProgram("submit-registers-late")},
 		{"Submit gives up", "kvraft rsm/leader_partition reference", "", "In all other cases it keeps waiting",
 			fromProgram("rsm-gives-up-early")},
-		{"shard arrives empty", "shardkv shards/group_crashes reference", "", "receives .* but doesn't store it",
+		{"shard arrives empty", "shardkv shards/group_crashes reference", "", `→ group \d+ Move\{Step:"install"[^→]* with "`,
 			fromProgram("bugs-shardkv/shards-arrive-empty")},
 		{"clerk keeps its configuration", "shardkv shards/join_leave reference", "", "Somebody waits",
 			fromProgram("bugs-shardkv/clerk-keeps-its-configuration")},
