@@ -41,7 +41,8 @@ func hasSentence(f *grader.Failure) bool { return f.Cause != nil && !f.Cause.Wha
 func causeBesideHistory(f *grader.Failure) *grader.Cause {
 	row := markedRow(f)
 	switch {
-	case f.KeyHistory != nil && diagnosis.IsFromHistory(f.Cause):
+	case diagnosis.IsFromHistory(f.Cause) && (row != nil || diagnosis.IsDamage(f.Cause)):
+		// The rule alone doesn't decide, because the history in a stored result may lack the cause's row.
 		return nil
 	case row == nil || f.Cause == nil || hasSentence(f):
 		return f.Cause

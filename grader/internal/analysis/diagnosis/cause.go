@@ -101,6 +101,9 @@ func (c *Cause) setKind(kind string) {
 // failure.
 func IsWrongStep(c *Cause) bool { return c.Kind == kindWrong || isWrongStepWithoutKind(c) }
 
+// IsDamage reports whether a cause is a place where a service loses or repeats a write.
+func IsDamage(c *Cause) bool { return c.Kind == kindDamage }
+
 // IsStall reports whether a cause is a place where the run gets stuck.
 func IsStall(c *Cause) bool { return c.Kind == kindStall }
 

@@ -24,7 +24,7 @@ type ServiceSymptom struct {
 	History         []check.Operation
 	Servers, Groups int
 	OnReference     bool // the service runs on the reference Raft
-	// Mistake is the marked row in the history of the failing key, or nil.
+	// Mistake is the first mistake in the history of the failing key, or nil.
 	Mistake *keyhistory.Mistake
 }
 
