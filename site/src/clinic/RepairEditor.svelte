@@ -57,9 +57,7 @@
     source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
     write: (_, text) => {
       stored.write(text);
-      errorText = '';
-      version++;
-      check.reset();
+      markChanged();
     },
     run: () => void runTest(),
     showError: (text) => (errorText = text),
@@ -73,6 +71,18 @@
   const verdictIsCurrent = $derived(grading.graded?.version === version);
   /** The proposed fix that the editor's code matches exactly, if any. Its explanation appears with the verdict. */
   const matchingFix = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
+
+  function markChanged(): void {
+    errorText = '';
+    version++;
+    check.reset();
+  }
+
+  function showStoredCode(): void {
+    markChanged();
+    workbench.showFile(file, code);
+    workbench.checker.schedule();
+  }
 
   /** Returns the buggy function with its wrong lines replaced by `text`. */
   function withFix(text: string): string {
@@ -145,7 +155,12 @@
     <button type="button" class="btn aside" onclick={() => replaceCode(buggyCode, 'reset')}>
       {m.reset}
     </button>
-    <RepairVersions {lang} repair={stored} onreplace={(text) => workbench.editor.replace(text)} />
+    <RepairVersions
+      {lang}
+      repair={stored}
+      onrestore={(text) => workbench.editor.replace(text)}
+      onload={showStoredCode}
+    />
   {/snippet}
   {#snippet notices()}
     {#if stored.hasUnsavedEdits}

@@ -109,8 +109,8 @@ export class ExamState {
   /** Replaces a differing exercise's code in the copy with its current code. The rest of the copy stays as it is. */
   takeOver(exercise: Exercise): void {
     const { drafts, workbench } = this.page;
-    drafts.write(exercise.file, takenOver(exercise, drafts.whole, drafts.files));
     workbench.showFile(exercise.file);
+    workbench.editor.replace(takenOver(exercise, drafts.whole, drafts.files));
     workbench.checker.schedule(0);
   }
 

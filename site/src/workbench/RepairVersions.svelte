@@ -9,14 +9,17 @@
   interface Props {
     lang: Lang;
     repair: StoredRepair;
-    /** Puts a text into the editor. */
-    onreplace: (code: string) => void;
+    /** Puts a version's text into the editor. */
+    onrestore: (code: string) => void;
+    /** Called after the repair has changed to the text that another tab stored. */
+    onload: () => void;
   }
-  let { lang, repair, onreplace }: Props = $props();
+  let { lang, repair, onrestore, onload }: Props = $props();
 
   function sync(): void {
+    const before = repair.code;
     repair.sync();
-    onreplace(repair.code);
+    if (repair.code !== before) onload();
   }
 </script>
 
@@ -33,5 +36,5 @@
   {lang}
   current={repair.snapshot}
   titleOf={(test) => test}
-  onrestore={(files) => onreplace(files[REPAIR_FILE]!)}
+  onrestore={(files) => onrestore(files[REPAIR_FILE]!)}
 />

@@ -26,7 +26,13 @@ import {
 import { type Diagnostic, lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
 import { diff, unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, type Extension, type StateEffect } from '@codemirror/state';
+import {
+  type ChangeSet,
+  Compartment,
+  EditorState,
+  type Extension,
+  type StateEffect,
+} from '@codemirror/state';
 import {
   drawSelection,
   EditorView,
@@ -189,6 +195,16 @@ export function mountDiff(
   return () => view.destroy();
 }
 
+/** Returns the changes that lead to `text`. They cover only the ranges that differ, so the cursor keeps its place. */
+function changesTo(state: EditorState, text: string): ChangeSet {
+  // The editor's lines always end in "\n". An imported file's "\r\n" is not a change.
+  const target = state.toText(text).toString();
+  const pieces = diff(state.doc.toString(), target, { scanLimit: 500 });
+  return state.changes(
+    pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: target.slice(p.fromB, p.toB) })),
+  );
+}
+
 /** Returns the quick fixes that apply to a problem. */
 export const fixesOf = (p: Problem, fixes: readonly Fix[]): Fix[] =>
   fixes.filter((f) => f.file === p.file && f.line === p.line && f.col === p.col);
@@ -317,16 +333,26 @@ export class Editor {
     this.view.dispatch({ effects: this.themeCompartment.reconfigure(colorTheme()) });
   }
 
-  /** Opens a file. Its undo history is restored, unless the text changed while another file was open. */
+  /**
+   * Opens a file, with its earlier selection and scroll position.
+   *
+   * If the text has changed outside the editor, a new undo history starts. For example, a lab page shows the skeleton
+   * until the stored code has loaded. Undoing that change would overwrite the learner's work.
+   */
   show(path: string, text: string): void {
-    if (path === this.path) this.replace(text);
     if (this.path) this.states.set(this.path, { state: this.view.state, scroll: this.view.scrollSnapshot() });
 
     this.path = path;
     const saved = this.states.get(path);
-    if (saved?.state.doc.toString() === text) {
-      this.view.setState(saved.state);
-      this.view.dispatch({ effects: saved.scroll });
+    if (saved) {
+      const changes = changesTo(saved.state, text);
+      const selection = saved.state.selection.map(changes);
+      this.view.setState(
+        changes.empty
+          ? saved.state
+          : EditorState.create({ doc: text, selection, extensions: this.extensions(path) }),
+      );
+      this.view.dispatch({ effects: saved.scroll.map(changes) ?? [] });
     } else {
       this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(path) }));
       this.view.scrollDOM.scrollTop = 0;
@@ -364,17 +390,10 @@ export class Editor {
     });
   }
 
-  /** Replaces the text of the open file, as a single undoable change. */
+  /** Replaces the text of the open file, as a single undoable change. For text from the storage, use `show`. */
   replace(text: string): void {
-    const old = this.view.state.doc.toString();
-    if (old === text) return;
-
-    // Replace only the ranges that differ, so that the cursor keeps its position.
-    const pieces = diff(old, text, { scanLimit: 500 });
-    this.view.dispatch({
-      changes: pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: text.slice(p.fromB, p.toB) })),
-      annotations: isolateHistory.of('full'),
-    });
+    const changes = changesTo(this.view.state, text);
+    if (!changes.empty) this.view.dispatch({ changes, annotations: isolateHistory.of('full') });
   }
 
   /** Returns the word at a UTF-16 offset, or '' if there is none. */
