@@ -140,6 +140,15 @@ const keepCursorVisible = ViewPlugin.define((view) => {
 });
 
 /**
+ * On a phone, the toolbar sticks to the bottom of the screen, where it would cover the cursor. EditorView.scrollMargins
+ * is unsuitable, because CodeMirror hides the completions and tooltips of the lines inside such a margin.
+ */
+const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection'], () => ({
+  x: 5,
+  y: matchMedia('(max-width: 36rem)').matches ? 57 : 5,
+}));
+
+/**
  * When the page jumps to a line while the editor isn't focused, this handler scrolls only the editor. By default, the
  * whole page would scroll too, and on a phone it would move away from the task or the cluster.
  */
@@ -274,8 +283,7 @@ export class Editor {
       EditorState.tabSize.of(2),
       keepCursorVisible,
       scrollEditorOnly,
-      // On a phone, the toolbar sticks to the bottom of the screen, where it would cover the cursor.
-      EditorView.scrollMargins.of((view) => ({ bottom: Math.min(52, view.dom.clientHeight / 2) })),
+      keepCursorAboveToolbar,
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
