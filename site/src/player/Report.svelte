@@ -198,9 +198,10 @@
                     </td>
                     <td>
                       {#each a.applied as p (p.record)}
+                        {@const isMisplaced = a.answer !== null && p.index !== a.answer.index}
                         <button
                           type="button"
-                          class:bad={p.index !== a.answer?.index}
+                          class:bad={isMisplaced}
                           class:future={p.t > time}
                           onclick={() => player?.goToRecord(p.record)}
                         >

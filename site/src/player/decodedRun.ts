@@ -38,7 +38,9 @@ export interface Proposal {
   record: number;
   t: number;
   node: number;
+  /** The command for display. It may be shortened, so compare `key` instead. */
   command: string;
+  key: string;
   /** The result of Start, or null if the server refused the command or didn't answer. */
   answer: { t: number; index: number; term: number } | null;
   refused: boolean;
@@ -77,6 +79,19 @@ export function lastIndexBefore(list: readonly number[], at: number): number {
 
 const utf8 = new TextDecoder();
 
+/** Identifies an encoded command. It is binary, so decoding it as UTF-8 would make 1001 and 1002 equal. */
+const commandKey = (command: Uint8Array): string => command.join();
+
+/** Returns the proposal that put a command at an index, given all proposals of that command so far. */
+function findOrigin(attempts: Proposal[], index: number): Proposal | undefined {
+  return (
+    attempts.findLast((p) => p.answer?.index === index) ??
+    // A server may save the entry and crash before Start returns.
+    attempts.find((p) => !p.answer && !p.refused) ??
+    attempts.findLast((p) => p.answer)
+  );
+}
+
 /** The fields of a student's message that determine its icon. */
 export interface MessageSummary {
   term: number;
@@ -101,8 +116,8 @@ export class DecodedRun {
   private decoded: Plain[][] = [];
   /** All proposals, keyed by request ID. */
   private requests = new Map<number, Proposal>();
-  /** The accepted proposals, keyed by their encoded command. */
-  private commands = new Map<string, Proposal>();
+  /** The proposals of each command, keyed by commandKey. A test may submit a command several times. */
+  private commands = new Map<string, Proposal[]>();
   /** The numbers of the Save records, keyed by node. */
   private saves = new Map<number, number[]>();
   /** The numbers of the Print and Note records, keyed by node. */
@@ -153,10 +168,10 @@ export class DecodedRun {
     const at = records.push(r) - 1;
     this.decoded.push(values);
 
-    const push = (map: Map<number, number[]>, node: number, at: number): void => {
-      const list = map.get(node);
-      if (list) list.push(at);
-      else map.set(node, [at]);
+    const push = <K, V>(map: Map<K, V[]>, key: K, value: V): void => {
+      const list = map.get(key);
+      if (list) list.push(value);
+      else map.set(key, [value]);
     };
 
     switch (r.kind) {
@@ -178,26 +193,28 @@ export class DecodedRun {
           t: r.t,
           node: r.node,
           command: this.formatPayload(at) || command,
+          key: commandKey(r.data),
           answer: null,
           refused: false,
           applied: [],
         };
         requests.set(r.id, proposal);
+        push(commands, proposal.key, proposal);
         this.proposals.push(proposal);
         break;
       }
       case Kind.Respond: {
         const proposal = requests.get(r.id);
         if (!proposal) break;
-        if (r.flag) {
-          proposal.answer = { t: r.t, index: r.index, term: r.term };
-          commands.set(utf8.decode(records[proposal.record]!.data), proposal);
-        } else proposal.refused = true;
+        if (r.flag) proposal.answer = { t: r.t, index: r.index, term: r.term };
+        else proposal.refused = true;
         break;
       }
-      case Kind.Apply:
-        commands.get(utf8.decode(r.data))?.applied.push({ node: r.node, t: r.t, record: at, index: r.index });
+      case Kind.Apply: {
+        const origin = findOrigin(commands.get(commandKey(r.data)) ?? [], r.index);
+        origin?.applied.push({ node: r.node, t: r.t, record: at, index: r.index });
         break;
+      }
     }
   }
 

@@ -90,8 +90,8 @@ function findStart(model: Model, property: string, at: number): Proposal | undef
   if (property !== 'Agreement') return undefined;
 
   // A test submits its command again and again while it waits.
-  const attempts = accepted.filter((p) => p.command === last!.command);
-  if (attempts.some((p) => p.applied.length > 0)) return undefined;
+  const attempts = accepted.filter((p) => p.key === last!.key);
+  if (model.run?.proposals.some((p) => p.key === last?.key && p.applied.length > 0)) return undefined;
   return attempts.find((p) => t - p.t >= OVERDUE_NS);
 }
 

@@ -762,6 +762,16 @@ export class Model {
         }
         break;
       }
+      case Kind.Apply:
+        // The trace of a student's Raft has no commit indexes, so the first application of an index stands for its
+        // commit. The run of a service follows the clients' operations instead.
+        if (!this.graded || this.hasInferredState || this.clients > 0) break;
+        // The violation stays the last stop, even if the same step applies more entries.
+        if (r.index > this.highestCommit && this.head.violations === 0) {
+          this.highestCommit = r.index;
+          this.addMark('committed', r);
+        }
+        break;
       case Kind.Violation:
         this.addMark('broken', r);
         break;

@@ -8,6 +8,7 @@
 // Values named "ms" are real time. All other times are virtual ns. A parameter `at` is the number of records played so
 // far.
 
+import type { Proposal } from './decodedRun.ts';
 import { describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
 import { findPartitions } from './layout.ts';
 import type { PlayerMessages } from './messages.ts';
@@ -24,19 +25,47 @@ const MAX_SKIP_MS = 600;
 /** A running cluster counts as idle if it is simulated this far ahead without reaching a key event. */
 export const LOOKAHEAD_NS = 1.5e9;
 
-/**
- * Returns the key events of a run. These are the model's marks, except that simultaneous network changes, such as the
- * cuts of one partition, count as a single event.
- */
+/** Returns the key events of a run. These are the model's marks, without routine requests and repetitions. */
 export function keyEventsOf(model: Model): Mark[] {
+  const refusals = findRoutineRefusals(model);
+  // With 'dump', the grader only reads the stacks of a stalled server.
+  const isRoutine = (k: Mark): boolean =>
+    k.kind === 'request' && model.graded && (refusals.has(k.at) || model.record(k.at)!.name === 'dump');
+
   const keyEvents: Mark[] = [];
   for (const k of model.marks) {
+    if (isRoutine(k) && !k.differs) continue;
     const last = keyEvents.at(-1);
-    if (last && last.kind === 'network' && k.kind === 'network' && last.t === k.t)
-      keyEvents[keyEvents.length - 1] = k;
+    if (last && isSameEvent(model, last, k)) keyEvents[keyEvents.length - 1] = k;
     else keyEvents.push(k);
   }
   return keyEvents;
+}
+
+/**
+ * Returns the record numbers of the refused calls of Start with which a test searches for the leader.
+ *
+ * In the live cluster, the learner may also send a command to a follower, and must then see the refusal. There, a
+ * search is recognized by offering one command several times at the same instant.
+ */
+function findRoutineRefusals(model: Model): Set<number> {
+  const proposals = model.run?.proposals ?? [];
+  const isSearch = (p: Proposal, i: number): boolean =>
+    !model.hasInferredState ||
+    [proposals[i - 1], proposals[i + 1]].some((q) => q?.t === p.t && q.key === p.key);
+  return new Set(proposals.filter((p, i) => p.refused && isSearch(p, i)).map((p) => p.record));
+}
+
+/** Reports whether two consecutive marks are parts of one event, which the second mark then represents. */
+function isSameEvent(model: Model, first: Mark, second: Mark): boolean {
+  if (first.t !== second.t) return false;
+  // A partition cuts many links.
+  if (first.kind === 'network') return second.kind === 'network';
+  if (first.node !== second.node) return false;
+  // A new leader often announces its election in its output.
+  if (first.kind === 'note') return second.kind === 'elected';
+  // One commit may cover many entries.
+  return [first, second].every((k) => k.kind === 'committed' && model.record(k.at)!.kind === Kind.Apply);
 }
 
 /**
@@ -69,7 +98,7 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
     if (!s.cut.includes(1)) return { what: m.healed, why: '' };
   }
 
-  if (keyEvent.kind === 'committed') {
+  if (keyEvent.kind === 'committed' && r.kind === Kind.Observe) {
     const n = model.stateAfter(keyEvent.at + 1).nodes[r.node]!;
     const entry = n.log[n.commit - n.base - 1];
     if (entry && (entry.data.length > 0 || !model.graded))

@@ -238,3 +238,13 @@ test('the Chinese report fits a phone, keeps every client in view, and is access
   assert.deepEqual(errors, []);
   await page.close();
 });
+
+test('the replay of a correct Raft marks no command in red', async () => {
+  views.write('correct', `${root}grader/testdata/correct`, '--run', 'agreement/steady_load');
+  const { page } = await views.open('correct');
+  const commands = page.locator('section:has(> .frame)', { hasText: 'history' });
+  await commands.getByRole('checkbox').check();
+  assert.ok((await commands.locator('td:last-child button').count()) > 0);
+  assert.deepEqual(await commands.locator('.bad').allInnerTexts(), []);
+  await page.close();
+});

@@ -10,6 +10,7 @@ import { failureSpotlight, findLogEvidence } from '../../src/player/failureSpotl
 import { visibleLegendItems } from '../../src/player/legendItems.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model, type NodeState, newNode } from '../../src/player/model.ts';
+import { eventCaption, keyEventsOf } from '../../src/player/playback.ts';
 import { commandText, describeLog, isLit, layOutLog } from '../../src/player/stageLog.ts';
 import { decodeTrace, Kind } from '../../src/player/trace.ts';
 import { Variables } from '../../src/player/variables.ts';
@@ -164,4 +165,28 @@ test('dividing nine servers twice leaves three parts, and the client with the se
     (from, to) => from < 3 !== to < 3,
   );
   assert.equal(parts.join('/'), '3,4,5/0,1,2/6,7,8,9');
+});
+
+test('each case’s replay goes straight to its first leader, and ends at the violation', () => {
+  for (const file of readdirSync(RUNS)) {
+    const { model } = openCase(file);
+    const stops = keyEventsOf(model);
+    assert.equal(stops.find((k) => k.kind !== 'network')!.kind, 'elected', file);
+    assert.equal(stops.at(-1)!.kind, 'broken', file);
+    for (const { record, refused } of model.run!.proposals)
+      assert.equal(
+        stops.some((k) => k.at === record),
+        !refused,
+        `${file}: record ${record}`,
+      );
+  }
+});
+
+test('the replay of Figure 8 stops at the wrong commit', () => {
+  const { model } = openCase('20-figure-eight.run');
+  const commits = keyEventsOf(model).filter((k) => k.kind === 'committed');
+  assert.deepEqual(
+    commits.map((k) => eventCaption(m, model, k).what),
+    ['S2 applies entry 1: 1001', 'S2 applies entry 2: 1002'],
+  );
 });
