@@ -21,6 +21,7 @@ export const collections = {
       parts: z.array(section),
       background: z.array(section),
       reference: z.array(section),
+      skeletonHashes: z.array(z.number()),
       skeleton: z.record(z.string(), z.string()),
     }),
   }),

@@ -5,7 +5,7 @@
   // This is the main component of this folder. The editor, the compiler and the grader come from ../workbench.
   //
   // - project.svelte.ts holds the learner's files. All labs share one folder, because the service labs build on the
-  //   learner's Raft. labFiles.ts tells the labs' files apart, and ../storage saves them.
+  //   learner's Raft. ../storage tells the labs' files apart, and saves them.
   // - LabTabs adds, renames and removes files.
   // - LabVerdict shows the test results, using TestList and TestFailure.
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
@@ -18,6 +18,7 @@
   import { ProgressStore } from '../lesson/progress.ts';
   import { saveBackup } from '../lesson/saveBackup.ts';
   import { sameFiles } from '../storage/files.ts';
+  import { changedLabs, importLabs, nestKvlock, resetLab } from '../storage/labBorders.ts';
   import { type Reason, saveVersion } from '../storage/versions.ts';
   import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
@@ -33,7 +34,6 @@
     LAB_PARTS,
     LAB_TITLES,
     MAIN_FILES,
-    nestKvlock,
     PART_TITLES,
     type Packages,
     partOfPage,
@@ -48,7 +48,7 @@
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
   import LabTabs, { type Notice } from './LabTabs.svelte';
   import LabVerdict from './LabVerdict.svelte';
-  import { pathForImport, resetLab } from './labFiles.ts';
+  import { pathForImport, placeLooseFiles, tabsOf } from './labFiles.ts';
   import NameInput, { type NameRequest } from './NameInput.svelte';
   import { Project } from './project.svelte.ts';
 
@@ -67,12 +67,15 @@
     skeleton: Files;
     /** If this page's lab builds on Raft, the skeleton files that the lab adds to `skeleton`. */
     labSkeleton: Files;
+    /** The hashes of the Go files in the skeletons of all labs. */
+    skeletonHashes: number[];
     /** The Go packages that students write, by lab name. */
     packages: Packages;
     /** The URL of the Go toolchain's licences. */
     licences: string;
   }
-  let { lang, pageLab, part, title, skeleton, labSkeleton, packages, licences }: Props = $props();
+  let { lang, pageLab, part, title, skeleton, labSkeleton, skeletonHashes, packages, licences }: Props =
+    $props();
   const m = $derived(codeMessages(lang));
 
   // svelte-ignore state_referenced_locally
@@ -137,6 +140,8 @@
   const labs = $derived(availableLabs(project.files, packages));
   /** The lab to grade: the selected lab if the folder contains its packages, and otherwise Raft. */
   const labName = $derived(labs.includes(chosenLab) ? chosenLab : 'raft');
+  /** The lab that the tabs and the versions are about. The page's lab can be restored even if its files are gone. */
+  const editedLab = $derived(labName === 'raft' && !labs.includes(pageLab) ? pageLab : labName);
   /** The Raft that services run on: "submitted" for the learner's own, or "reference" for the grader's. */
   let raft = $state(savedRaft());
   /** The learner's choice of Raft if the graded lab is a service on top of Raft. For other labs, it is ''. */
@@ -447,7 +452,7 @@
 
   function startOver(): void {
     const ownSkeleton = pageLab === 'raft' ? skeleton : labSkeleton;
-    void changeFolder('reset', (files) => resetLab(files, pageLab, ownSkeleton, packages), m.resetDone);
+    void changeFolder('reset', (files) => resetLab(files, pageLab, ownSkeleton), m.resetDone);
   }
 
   async function backUp(): Promise<void> {
@@ -457,9 +462,20 @@
     await saveBackup(lang, isUntouched ? {} : { labs: project.files });
   }
 
+  async function importZip(zip: Files): Promise<void> {
+    let titles: string[] = [];
+    const change = (files: Files): Files => {
+      const merged = importLabs(files, placeLooseFiles(files, zip, pageLab), skeletonHashes);
+      titles = changedLabs(files, merged).map((name) => LAB_TITLES[name]![lang]);
+      return merged;
+    };
+    if ((await changeFolder('import', change, m.importedNoLab)) && titles.length > 0)
+      notice = { text: m.imported(titles) };
+  }
+
   /**
-   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the whole folder,
-   * and Go files are added to the packages that they declare.
+   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the labs that it
+   * contains, and Go files are added to the packages that they declare.
    */
   async function importFiles(list: Iterable<File>): Promise<void> {
     const picked = [...list];
@@ -475,9 +491,7 @@
 
       if (single && first.name.endsWith('.zip')) {
         if (first.size > 64 << 20) throw new FolderError('too-large');
-        const files = fromZip(new Uint8Array(await first.arrayBuffer()));
-        await changeFolder('import', () => files, m.imported(Object.keys(files).length));
-        return;
+        return await importZip(fromZip(new Uint8Array(await first.arrayBuffer())));
       }
 
       const goFiles: Files = {};
@@ -640,6 +654,7 @@
     bind:this={tabs}
     {project}
     {workbench}
+    paths={tabsOf(project.files, project.fileNames(), editedLab, packages)}
     {changeFolder}
     onopen={showFile}
     onask={(request) => (nameRequest = request)}
@@ -665,6 +680,7 @@
   <Versions
     {lang}
     current={project.snapshot}
+    lab={editedLab}
     titleOf={titleOfRun}
     onrestore={(files) => showFolder(files, versionMessages(lang).restored)}
   />

@@ -24,13 +24,15 @@
   interface Props {
     project: Project;
     workbench: Workbench;
+    /** The files that always have a tab. */
+    paths: string[];
     /** Saves the files as a version, and then changes them. Returns false if the learner cancels. */
     changeFolder: (reason: Reason, change: (files: Files) => Files, text: string) => Promise<boolean>;
     onopen: (path: string) => void;
     onask: (request: NameRequest) => void;
     onnotice: (notice: Notice | undefined) => void;
   }
-  let { project, workbench, changeFolder, onopen, onask, onnotice }: Props = $props();
+  let { project, workbench, paths, changeFolder, onopen, onask, onnotice }: Props = $props();
 
   const m = $derived(codeMessages(workbench.host.lang));
 
@@ -106,8 +108,8 @@
 
 <FileTabs
   {workbench}
-  files={project.fileNames().filter((name) => !isProvidedFile(name))}
-  others={project.fileNames().filter(isProvidedFile)}
+  files={paths}
+  others={project.fileNames().filter((name) => !paths.includes(name))}
   {onopen}
   onrename={renameFile}
   onremove={removeFile}

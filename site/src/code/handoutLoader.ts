@@ -3,7 +3,8 @@ import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';
 import { readRepositoryFile, resolveLinks } from '../manual/documents.ts';
 import { filterFiles } from '../storage/files.ts';
-import { handoutOf, LAB_PARTS, nestKvlock, partOfPage } from '../workbench/labs.ts';
+import { hashText, nestKvlock } from '../storage/labBorders.ts';
+import { handoutOf, LAB_PARTS, partOfPage } from '../workbench/labs.ts';
 import { parseTxtar } from '../workbench/txtar.ts';
 
 /** A section of a handout, which starts with a "## " heading. */
@@ -21,6 +22,7 @@ export function handoutLoader(): Loader {
     name: 'raftlab-handout',
     async load({ store, parseData, renderMarkdown, config }) {
       store.clear();
+      const skeletonHashes = hashSkeletons();
       for (const lab of Object.keys(LAB_PARTS)) {
         for (const lang of ['en', 'zh'] as const) {
           const file = `labs/${handoutOf(lab)}/handout/${lang}.md`;
@@ -36,7 +38,7 @@ export function handoutLoader(): Loader {
           }
 
           const id = `${lab}-${lang}`;
-          const data = { ...groupSections(sections, lab, file), skeleton: readSkeleton(lab) };
+          const data = { ...groupSections(sections, lab, file), skeleton: readSkeleton(lab), skeletonHashes };
           store.set({ id, data: await parseData({ id, data }) });
         }
       }
@@ -76,4 +78,10 @@ export function readSkeleton(lab: string): Files {
   // The learner's folder already has a README.
   const added = nestKvlock(filterFiles(files, (path) => !path.startsWith('README')));
   return labBelow === 'raft' ? added : { ...readSkeleton(labBelow), ...added };
+}
+
+/** Returns the hashes of the Go files in the skeletons of all labs. */
+export function hashSkeletons(): number[] {
+  const files: Files = Object.assign({}, ...Object.keys(LAB_PARTS).map(readSkeleton));
+  return Object.values(filterFiles(files, (path) => path.endsWith('.go'))).map(hashText);
 }

@@ -1,12 +1,9 @@
-// Decides which files of the learner's folder belong to which lab, and where new files go.
+// Decides where new files go in the learner's folder, and which files get a tab.
 import type { Files } from '../grader/api.ts';
 import { filterFiles } from '../storage/files.ts';
-import { isValidPath } from '../workbench/folder.ts';
-import { availableLabs, importsKvtest, isKvlockFile, nestKvlock, type Packages } from '../workbench/labs.ts';
-
-/** Returns the name in a Go file's package clause, without the suffix "_test". */
-const packageOf = (code: string): string | undefined =>
-  /^\s*package\s+(\w+?)(?:_test)?\b/.exec(code.replace(/\/\/.*|\/\*[\s\S]*?\*\//g, ' '))?.[1];
+import { dirOf, importsKvtest, isKvlockFile, labOf, packageOf } from '../storage/labBorders.ts';
+import { isProvidedFile, isValidPath } from '../workbench/folder.ts';
+import type { Packages } from '../workbench/labs.ts';
 
 /**
  * Returns the folder that contains a package, such as "raft/" or, in an MIT checkout, "src/raft1/". The top folder is
@@ -37,23 +34,32 @@ export function pathForImport(files: Files, name: string, code: string, fallback
 }
 
 /**
- * Returns the folder with one lab's packages reset to the skeleton. Other files of the skeleton are added if they are
- * missing. Existing ones, such as go.mod, are reset only if the folder has no other lab that could depend on them.
+ * Moves the Go files at the top of an imported zip into their packages' folders, where the other labs import them.
+ * A zip of the folder kv has such files, because unpacking removes the enclosing folder. A zip with a go.mod is a whole
+ * module, and keeps its layout.
  */
-export function resetLab(files: Files, lab: string, skeleton: Files, packages: Packages): Files {
-  const folder = folderOf(files, lab);
-  const isOwn = (path: string): boolean => {
-    if (isKvlockFile(files, path)) return lab === 'kvlock';
-    if (lab === 'shardkv' && /^(shardctrler|shardgrp|shardcfg|rsm)\//.test(path)) return true;
-    return path.startsWith(`${lab}/`) || (folder ? path.startsWith(folder) : /^[^/]+\.go$/.test(path));
-  };
-  const others = nestKvlock(filterFiles(files, (path) => !isOwn(path)));
+export function placeLooseFiles(files: Files, zip: Files, fallback: string): Files {
+  if ('go.mod' in zip) return zip;
 
-  const isOnlyLab = availableLabs(files, packages).every((name) => name === lab);
-  return isOnlyLab ? { ...others, ...skeleton } : { ...skeleton, ...others };
+  const place = (path: string, text: string): string => {
+    if (path.includes('/') || !labOf(zip, path)) return path;
+    const target = pathForImport(files, path, text, fallback);
+    // If the zip has that folder too, the loose file is only a stray copy.
+    return Object.keys(zip).some((other) => dirOf(other) === dirOf(target)) ? path : target;
+  };
+  return Object.fromEntries(Object.entries(zip).map(([path, text]) => [place(path, text), text]));
 }
 
-const dirOf = (path: string): string => path.replace(/[^/]+$/, '');
+/** Selects the paths that get a tab: first a lab's files, then shared files, and then the labs that it builds on. */
+export function tabsOf(files: Files, paths: string[], lab: string, packages: Packages): string[] {
+  // The package rpc is shared, but only by the labs that follow MIT's course.
+  const isUnused = (path: string): boolean => path.startsWith('rpc/') && ['raft', 'kv', 'lock'].includes(lab);
+  const editable = paths.filter((path) => !isProvidedFile(path) && !isUnused(path));
+  const owners = editable.map((path) => labOf(files, path));
+  return [lab, undefined, ...packages[lab]!.slice(1)].flatMap((owner) =>
+    editable.filter((_, i) => owners[i] === owner),
+  );
+}
 
 /** Completes a name that the learner typed. By default, it names a Go file in the folder of the file `sibling`. */
 export function pathBeside(sibling: string, name: string): string {

@@ -11,7 +11,7 @@
   import { saveBackup } from './saveBackup.ts';
   import { lessonState } from './state.svelte.ts';
 
-  let { lang }: { lang: Lang } = $props();
+  let { lang, skeletonHashes }: { lang: Lang; skeletonHashes: number[] } = $props();
 
   const m = $derived(backupMessages(lang));
   let ready = $state(false);
@@ -46,7 +46,7 @@
 
   async function adopt({ progress, code }: Backup): Promise<void> {
     const sentences = [m.imported(lessonState.mergeProgress(progress))];
-    const replaced = await adoptCode(code);
+    const replaced = await adoptCode(code, skeletonHashes);
     if (code.labs || code.drafts.length > 0 || Object.keys(code.repairs).length > 0)
       sentences.push(m.withCode);
     if (code.drafts.length > 0) sentences.push(m.draftsStay);

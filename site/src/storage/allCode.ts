@@ -2,6 +2,7 @@
 import type { Files } from '../grader/api.ts';
 import { parseDraft, readActiveIndex, readDrafts, writeActiveIndex, writeDraft } from './draftStore.ts';
 import { isFiles, isObject, sameFiles } from './files.ts';
+import { importLabs } from './labBorders.ts';
 import { CHANNEL, ConflictError, labSnapshot, load, save } from './labFolder.ts';
 import { readRepairs, repairSnapshot, writeRepair } from './repairs.ts';
 import { type Snapshot, saveBeforeReplacing } from './versions.ts';
@@ -66,8 +67,8 @@ export async function collectCode(): Promise<{ code: AllCode; isComplete: boolea
  * Makes a backup's code the current code, and reports whether it replaced any. Replaced code becomes a version first.
  * If the storage is unusable, this function throws. Nothing is lost then, and calling it again adds the rest.
  */
-export async function adoptCode(code: AllCode): Promise<boolean> {
-  let replaced = code.labs !== null && (await adoptLabs(code.labs));
+export async function adoptCode(code: AllCode, skeletonHashes: readonly number[] = []): Promise<boolean> {
+  let replaced = code.labs !== null && (await adoptLabs(code.labs, skeletonHashes));
   if (code.drafts.length > 0) adoptDrafts(code);
   for (const [name, text] of Object.entries(code.repairs)) {
     const old = readRepairs()[name];
@@ -89,8 +90,9 @@ async function keep(current: () => Snapshot): Promise<void> {
     throw new Error(`cannot save a version of ${current().scope}`);
 }
 
-async function adoptLabs(files: Files): Promise<boolean> {
+async function adoptLabs(imported: Files, skeletonHashes: readonly number[]): Promise<boolean> {
   const old = await load();
+  const files = importLabs(old?.files ?? {}, imported, skeletonHashes);
   if (old && sameFiles(old.files, files)) return false;
   if (old) await keep(() => labSnapshot(old.files));
 
@@ -101,7 +103,7 @@ async function adoptLabs(files: Files): Promise<boolean> {
     channel.close();
   } catch (e) {
     // A lab page saved in the meantime, so its edits need a version too.
-    if (e instanceof ConflictError) return adoptLabs(files);
+    if (e instanceof ConflictError) return adoptLabs(imported, skeletonHashes);
     throw e;
   }
   return old !== undefined;

@@ -3,17 +3,21 @@
   // current code, and restores it. It doesn't depend on the page's layout.
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import { changedFiles, filterFiles } from '../storage/files.ts';
+  import { changedFiles } from '../storage/files.ts';
+  import { labsIn, restoreLab } from '../storage/labBorders.ts';
   import { listVersions, readVersion, type Snapshot, type Version } from '../storage/versions.ts';
   import FileDiff from './FileDiff.svelte';
   import { isProvidedFile } from './folder.ts';
   import { keepOrAsk } from './keepVersion.ts';
+  import { LAB_TITLES } from './labs.ts';
   import VersionList from './VersionList.svelte';
   import { versionMessages } from './versionMessages.ts';
 
   interface Props {
     lang: Lang;
     current: Snapshot;
+    /** On a lab page, the lab to compare and restore. Its versions contain the other labs too. */
+    lab?: string;
     /** Returns the title for the subject of a run, such as "Elect a leader" for "election". */
     titleOf: (subject: string) => string;
     /** Adds the code that the page would provide, so that it doesn't look like the learner's change. */
@@ -21,7 +25,7 @@
     /** Replaces the current code, which is already saved as a version. */
     onrestore: (files: Files) => void;
   }
-  let { lang, current, titleOf, prepare = (files) => files, onrestore }: Props = $props();
+  let { lang, current, lab, titleOf, prepare = (files) => files, onrestore }: Props = $props();
 
   /** The number of files whose changes are unfolded at first. An import can change hundreds. */
   const UNFOLDED_FILES = 4;
@@ -36,10 +40,17 @@
   /** The selected version's files, once they are loaded. */
   let files = $state.raw<Files>();
 
-  /** The paths of the changed files, with the learner's own files first. */
-  const changed = $derived(
-    files ? changedFiles(files, current.files).sort((a, b) => +isProvidedFile(a) - +isProvidedFile(b)) : [],
-  );
+  /** Returns the code after restoring a version. */
+  const withVersion = (version: Files): Files => (lab ? restoreLab(current.files, lab, version) : version);
+
+  /** Returns the paths of the files that differ from the current code, with the learner's own files first. */
+  const changesSince = (old: Files | undefined): string[] =>
+    old ? changedFiles(old, current.files).sort((a, b) => +isProvidedFile(a) - +isProvidedFile(b)) : [];
+
+  const restored = $derived(files && withVersion(files));
+  const changed = $derived(changesSince(restored));
+  /** The changed files that restoring the lab leaves alone. */
+  const changedElsewhere = $derived(changesSince(files).filter((name) => !changed.includes(name)));
 
   async function open(): Promise<void> {
     versions = undefined;
@@ -68,10 +79,10 @@
     unreadable = !stored;
   }
 
-  /** Restores the selected version's files whose paths match. */
-  async function restore(matches: (name: string) => boolean): Promise<void> {
+  /** Saves the current code, and replaces it with the files that `merge` makes of the selected version. */
+  async function restore(merge: (version: Files) => Files): Promise<void> {
     if (isRestoring) return;
-    const restored = filterFiles(files!, matches);
+    const version = files!;
     const { scope } = selected!;
 
     isRestoring = true;
@@ -81,10 +92,23 @@
 
     dialog?.close();
     // The browser's Back button can switch from an exam to an exercise behind the dialog.
-    if (scope === current.scope)
-      onrestore({ ...filterFiles(current.files, (name) => !matches(name)), ...restored });
+    if (scope === current.scope) onrestore(merge(version));
   }
 </script>
+
+{#snippet diff(name: string, before: string | undefined, unfolded: boolean)}
+  {@const isOnlyChange = changed.length === 1 && changed[0] === name}
+  <FileDiff
+    {lang}
+    {name}
+    {before}
+    after={current.files[name]}
+    open={unfolded}
+    onrestore={before === undefined || isOnlyChange
+      ? undefined
+      : () => restore(() => ({ ...current.files, [name]: before }))}
+  />
+{/snippet}
 
 <svelte:window onhashchange={() => dialog?.close()} />
 
@@ -105,29 +129,35 @@
       <section aria-label={m.changes}>
         {#if !files}
           <p>{unreadable ? m.unreadable : m.loading}</p>
+        {:else if lab && !labsIn(files).includes(lab)}
+          <p>{m.withoutLab}</p>
         {:else if changed.length === 0}
-          <p>{m.same}</p>
+          <p>{changedElsewhere.length > 0 ? m.sameLab : m.same}</p>
         {:else}
           <p class="legend"><b>{m.changes}</b> <del>{m.onlyThen}</del> <ins>{m.onlyNow}</ins></p>
           {#each changed as name, i (name)}
-            <FileDiff
-              {lang}
-              {name}
-              before={files[name]}
-              after={current.files[name]}
-              open={i < UNFOLDED_FILES}
-              onrestore={changed.length > 1 && name in files ? () => restore((n) => n === name) : undefined}
-            />
+            {@render diff(name, restored?.[name], i < UNFOLDED_FILES)}
           {/each}
+        {/if}
+        {#if changedElsewhere.length > 0}
+          <details class="others" open={changed.length === 0}>
+            <summary>{m.otherLabs}</summary>
+            {#each changedElsewhere as name (name)}
+              {@render diff(name, files?.[name], false)}
+            {/each}
+            <button type="button" class="btn" onclick={() => restore((version) => version)}>
+              {m.restoreAll}
+            </button>
+          </details>
         {/if}
       </section>
       <div class="bottom">
-        <span>{m.safe}</span>
+        <span>{lab ? m.onlyLab(LAB_TITLES[lab]![lang]) : m.safe}</span>
         <button
           type="button"
           class="btn main"
           disabled={changed.length === 0}
-          onclick={() => restore(() => true)}
+          onclick={() => restore(withVersion)}
         >
           {m.restore}
         </button>
@@ -194,6 +224,16 @@
     flex-wrap: wrap;
     gap: 0.2rem 0.6rem;
     align-items: baseline;
+  }
+  .others {
+    margin-block-start: 1.25rem;
+  }
+  .others > summary {
+    padding-block: 0.25rem;
+    cursor: pointer;
+  }
+  .others > .btn {
+    margin-block-start: 0.75rem;
   }
   del,
   ins {

@@ -1,6 +1,7 @@
 // Lists the titles, parts and Go packages of the labs, and detects which labs a learner's folder implements.
 
 import type { Files, Text } from '../grader/api.ts';
+import { folderName, isKvlockFile } from '../storage/labBorders.ts';
 
 export const LAB_TITLES: Record<string, Text> = {
   raft: { en: 'Raft', zh: 'Raft' },
@@ -67,35 +68,6 @@ export const MAIN_FILES: Record<string, string> = {
   kvlock: 'kvsrv/lock/lock.go',
   shardkv: 'shardctrler/shardctrler.go',
 };
-
-/** Returns the name of a file's folder. A trailing number, as in MIT's kvraft1, is ignored. */
-const folderName = (path: string): string => /([^/]+?)\d*\/[^/]+$/.exec(path)?.[1] ?? '';
-
-/** Reports whether Go code imports kvtest, which the package lock does in the lab kvlock but not in the lab lock. */
-export const importsKvtest = (code: string): boolean => /\/kvtest\d*"/.test(code);
-
-/**
- * Reports whether a file is part of the lock of the lab kvlock. The lab lock has a package lock too, and on the website
- * all labs share one folder. So kvlock's is in kvsrv/lock, as in MIT's course. In a folder from `grade init`, it is in
- * lock.
- */
-export function isKvlockFile(files: Files, path: string): boolean {
-  if (folderName(path) !== 'lock') return false;
-
-  const folder = path.replace(/[^/]+$/, '');
-  if (/kvsrv\d*\/lock\/$/.test(folder)) return true;
-  return Object.entries(files).some(([name, code]) => name.startsWith(folder) && importsKvtest(code));
-}
-
-/** Returns the files with kvlock's lock moved from lock to kvsrv/lock, unless that folder exists already. */
-export function nestKvlock(files: Files): Files {
-  if (Object.keys(files).some((path) => path.startsWith('kvsrv/lock/'))) return files;
-
-  const moves = (path: string): boolean => path.startsWith('lock/') && isKvlockFile(files, path);
-  return Object.fromEntries(
-    Object.entries(files).map(([path, text]) => [moves(path) ? `kvsrv/${path}` : path, text]),
-  );
-}
 
 /** The Go packages that students write, by lab name. The lab's main package comes first in each list. */
 export type Packages = Record<string, string[]>;

@@ -24,8 +24,9 @@ const en = {
   notBegun: (lab: string) => `Your folder has no files for this lab yet: ${lab}.`,
   begin: 'Begin with its skeleton',
   begun: (lab: string) => `Added the skeleton: ${lab}. Your existing files are unchanged.`,
-  imported: (n: number) =>
-    `Your files were replaced by the ${n} files in the zip. See “Versions” for your earlier code.`,
+  imported: (labs: string[]) =>
+    `Imported from the zip: ${labs.join(', ')}. Other labs are unchanged. See “Versions” for your earlier code.`,
+  importedNoLab: 'The zip was opened, but it has no new code for any lab.',
   opened: (n: number) => (n === 1 ? 'One file was opened.' : `${n} files were opened.`),
   file: 'File',
   menu: 'Files and settings',
@@ -193,7 +194,8 @@ const zh: CodeMessages = {
   notBegun: (lab) => `你的文件夹里还没有这个实验：${lab}。`,
   begin: '从它的骨架开始',
   begun: (lab) => `骨架已加入：${lab}。你原有的文件没有变。`,
-  imported: (n) => `你的文件已换成压缩包里的 ${n} 个文件。之前的代码见“版本”。`,
+  imported: (labs) => `已从压缩包导入：${labs.join('、')}。其他实验没有变。之前的代码见“版本”。`,
+  importedNoLab: '压缩包已打开，但其中没有任何实验的新代码。',
   opened: (n) => `已打开 ${n} 个文件。`,
   file: '文件',
   menu: '文件和设置',

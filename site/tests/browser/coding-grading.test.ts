@@ -243,7 +243,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     'put-version-ignored',
     'bugs-kv',
   );
-  // Import only the service, without a Raft. The correct server's go.mod lets the website use its precompiled copy of
+  // Import a service, but no working Raft. The correct server's go.mod lets the website use its precompiled copy of
   // the kit (the Go packages that the lab provides).
   await importFiles(page, { ...service.files, 'go.mod': correct['go.mod']! });
   await selectLab(page, 'kv');

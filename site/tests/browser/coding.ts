@@ -101,7 +101,7 @@ async function waitForIncrement(
   );
 }
 
-/** Replaces the learner's files by uploading a zip, which avoids reloading the page and the compiler. */
+/** Replaces a lab's files by uploading a zip, which avoids reloading the page and the compiler. */
 export async function importFiles(page: Page, files: Record<string, string>): Promise<void> {
   const zip = { name: 'raft.zip', mimeType: 'application/zip', buffer: Buffer.from(toZip(files)) };
   await waitForIncrement(page, 'version', () => page.locator('input[type=file]').setInputFiles(zip));

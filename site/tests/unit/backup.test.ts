@@ -103,3 +103,10 @@ test('a repair that another tab edits during an import stays as a version', asyn
   const [version] = await listVersions('clinic/x');
   assert.deepEqual(await readVersion(version!.id), { [REPAIR_FILE]: 'mine, edited' });
 });
+
+test('a backup keeps the labs that it doesn’t contain', async () => {
+  fakeBrowser();
+  await save({ files: { 'raft/log.go': 'mine', 'kv/server.go': 'mine' }, revision: 0 });
+  await adoptCode(codeOf('theirs'));
+  assert.deepEqual((await load())!.files, { 'raft/raft.go': 'theirs', 'kv/server.go': 'mine' });
+});

@@ -1,18 +1,27 @@
 // Tests the list of the lab pages, and that all labs can share one folder.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readSkeleton } from '../../src/code/handoutLoader.ts';
-import { pathForImport, resetLab } from '../../src/code/labFiles.ts';
+import { hashSkeletons, readSkeleton } from '../../src/code/handoutLoader.ts';
+import { pathForImport, placeLooseFiles, tabsOf } from '../../src/code/labFiles.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { listMessages } from '../../src/home/listMessages.ts';
 import { LAB_LESSONS } from '../../src/lesson/labLessons.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { DOCUMENTS, readRepositoryFile } from '../../src/manual/documents.ts';
+import { changedFiles, filterFiles } from '../../src/storage/files.ts';
+import {
+  changedLabs,
+  importLabs,
+  labOf,
+  nestKvlock,
+  resetLab,
+  restoreLab,
+} from '../../src/storage/labBorders.ts';
+import { stripTopFolder } from '../../src/workbench/folder.ts';
 import {
   availableLabs,
   LAB_PARTS,
   MAIN_FILES,
-  nestKvlock,
   PART_TITLES,
   pageOfPart,
   readPackages,
@@ -65,7 +74,7 @@ test('starting over resets only the packages of the open lab', () => {
     kvlock: ['kvsrv/lock'],
     shardkv: ['rsm', 'shardcfg', 'shardctrler', 'shardgrp', 'shardkv'],
   })) {
-    const reset = resetLab(edited, lab, readSkeleton(lab), packages);
+    const reset = resetLab(edited, lab, readSkeleton(lab));
     const changed = Object.keys(edited).filter((path) => reset[path] !== edited[path]);
     assert.deepEqual(new Set(changed.map((path) => path.replace(/\/[^/]+$/, ''))), new Set(want));
   }
@@ -75,4 +84,79 @@ test('a dropped lock.go replaces the lock of the lab that it was written for', (
   for (const path of ['lock/lock.go', 'kvsrv/lock/lock.go'])
     for (const openLab of ['lock', 'kvlock'])
       assert.equal(pathForImport(allSkeletons, 'lock.go', allSkeletons[path]!, openLab), path);
+});
+
+const marked = (files: Files, mark: string): Files =>
+  Object.fromEntries(Object.entries(files).map(([path, text]) => [path, `${text}// ${mark}`]));
+const mine = marked(allSkeletons, 'mine');
+const older = marked(allSkeletons, 'older');
+const only = (files: Files, lab: string): Files => filterFiles(files, (path) => labOf(files, path) === lab);
+const hashes = hashSkeletons();
+
+test('each lab owns the packages that its definition lists, also in other layouts', () => {
+  for (const [lab, names] of Object.entries(packages))
+    for (const name of names.filter((n) => n === lab || !(n in packages)))
+      assert.equal(labOf({ [`${lab}/a.go`]: '' }, `${name}/a.go`), lab, name);
+
+  for (const [path, text, lab] of [
+    ['src/raft1/raft.go', '', 'raft'],
+    ['src/kvraft1/rsm/rsm.go', '', 'kvraft'],
+    ['src/kvsrv1/lock/lock.go', '', 'kvlock'],
+    ['raft/raft.go.other.txt', '', 'raft'],
+    ['consensus/node.go', 'package raft', 'raft'],
+    ['vendor/example.org/raft/raft.go', 'package raft', undefined],
+    ['util/log.go', 'package util', undefined],
+  ] as const)
+    assert.equal(labOf({ [path]: text }, path), lab, path);
+});
+
+test('restoring or importing a lab replaces all of its files, and no others', () => {
+  for (const lab of labs) {
+    const files = { ...mine, [MAIN_FILES[lab]!.replace('.go', '2.go')]: '' };
+    const want = { ...mine, ...only(older, lab) };
+    assert.deepEqual(restoreLab(files, lab, older), want, lab);
+    assert.deepEqual(restoreLab(files, lab, only(older, lab)), want, lab);
+    assert.deepEqual(importLabs(files, only(older, lab), hashes), want, lab);
+    assert.deepEqual(changedLabs(files, want), [lab]);
+  }
+  assert.deepEqual(restoreLab(mine, 'kv', only(older, 'raft')), mine);
+});
+
+test('a folder with one lab is replaced as a whole', () => {
+  const checkout = { 'src/go.mod': 'module 6.5840', 'src/raft1/raft.go': 'package raft' };
+  assert.deepEqual(importLabs(readSkeleton('raft'), checkout, hashes), checkout);
+  assert.deepEqual(restoreLab(checkout, 'raft', readSkeleton('raft')), readSkeleton('raft'));
+});
+
+test('an imported skeleton replaces no work, but begins a missing lab', () => {
+  const imported = { ...allSkeletons, ...only(older, 'kv') };
+  const changed = changedFiles(mine, importLabs(mine, imported, hashes));
+  assert.deepEqual(
+    changed.filter((path) => path.endsWith('.go')),
+    Object.keys(only(older, 'kv')).sort(),
+  );
+  assert.deepEqual(importLabs(only(mine, 'raft'), imported, hashes), { ...imported, ...only(mine, 'raft') });
+});
+
+test('importing one lock keeps the other, although both are in a folder named lock', () => {
+  const kvlock = marked(parseTxtar(readRepositoryFile('labs/kvlock/skeleton.txtar')), 'kvlock');
+  for (const files of [importLabs(mine, kvlock, hashes), importLabs(kvlock, only(mine, 'lock'), hashes)]) {
+    assert.equal(files['lock/lock.go'], mine['lock/lock.go']);
+    assert.equal(files['kvsrv/lock/lock.go'], kvlock['lock/lock.go']);
+  }
+});
+
+test('a zip of one package returns to that package’s folder', () => {
+  assert.deepEqual(placeLooseFiles(mine, stripTopFolder(only(older, 'kv')), 'raft'), only(older, 'kv'));
+  for (const other of ['go.mod', 'raft/raft.go']) {
+    const zip = { 'raft.go': 'package raft', [other]: '' };
+    assert.deepEqual(placeLooseFiles(mine, zip, 'raft'), zip);
+  }
+});
+
+test('the tabs begin with the open lab, and omit unrelated labs', () => {
+  const files = { 'notes.txt': '', ...mine };
+  const tabs = (lab: string): string[] => tabsOf(files, Object.keys(files), lab, packages);
+  assert.deepEqual(tabs('raft'), ['raft/raft.go', 'notes.txt']);
+  assert.deepEqual(tabs('kv'), ['kv/server.go', 'kv/client.go', 'notes.txt', 'raft/raft.go']);
 });

@@ -2,8 +2,9 @@
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { pathForImport, resetLab } from '../../src/code/labFiles.ts';
+import { pathForImport } from '../../src/code/labFiles.ts';
 import type { Files } from '../../src/grader/api.ts';
+import { resetLab } from '../../src/storage/labBorders.ts';
 import { load, save } from '../../src/storage/labFolder.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 
@@ -72,7 +73,6 @@ test('if IndexedDB stays full, an edit survives even a tab that ends without an 
 });
 
 test('a reset replaces only its own lab’s package', () => {
-  const packages = { raft: ['raft'], kv: ['kv', 'raft'], lock: ['lock', 'kv', 'raft'] };
   const skeleton = { 'go.mod': 'new', 'raft/a.go': 'new', 'kv/a.go': 'new', 'lock/a.go': 'new' };
   const files = {
     'go.mod': 'mine',
@@ -81,17 +81,14 @@ test('a reset replaces only its own lab’s package', () => {
     'kv/a.go': 'package raft',
     'lock/a.go': 'mine',
   };
-  for (const lab of Object.keys(packages))
-    assert.deepEqual(resetLab({ ...files, [`${lab}/b.go`]: 'mine' }, lab, skeleton, packages), {
+  for (const lab of ['raft', 'kv', 'lock'])
+    assert.deepEqual(resetLab({ ...files, [`${lab}/b.go`]: 'mine' }, lab, skeleton), {
       ...files,
       [`${lab}/a.go`]: 'new',
     });
 
   for (const path of ['raft.go', 'src/raft1/raft.go'])
-    assert.deepEqual(
-      resetLab({ 'go.mod': 'mine', [path]: 'package raft' }, 'raft', skeleton, packages),
-      skeleton,
-    );
+    assert.deepEqual(resetLab({ 'go.mod': 'mine', [path]: 'package raft' }, 'raft', skeleton), skeleton);
 });
 
 test('an imported file goes into the package that it declares', () => {
@@ -120,4 +117,16 @@ test('on a full disk, each reload opens the latest edit, without copies of earli
     project.close();
   }
   assert.equal(browser.texts.size, 0);
+});
+
+test('a tab that recovered another tab’s backup doesn’t delete that tab’s newer backup', async (t) => {
+  fakeBrowser().quota = 0;
+  const first = await openTab(t);
+  await edit(first, 'raft.go', 'older work');
+  const second = await openTab(t);
+  await edit(first, 'raft.go', 'newer work');
+  await edit(second, 'log.go', 'other work');
+
+  const texts = Object.values((await load())!.files);
+  for (const text of ['newer work', 'other work']) assert.ok(texts.includes(text), `${text} in ${texts}`);
 });
