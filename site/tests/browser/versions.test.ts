@@ -75,7 +75,11 @@ test('a reset, a zip and a restore can each be taken back after a reload', async
     ['Before a restore', zip],
     ['Before starting over', written],
   ] as const) {
-    await restore(page, title);
+    await press(page, 'Versions');
+    await page.getByRole('radio', { name: title }).first().check();
+    await page.getByText('Changes to other labs').click();
+    await press(page, 'Restore all labs');
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
     assert.deepEqual(await downloadFiles(page), files, title);
   }
 
