@@ -14,6 +14,7 @@ import {
   waitForSave,
 } from './coding.ts';
 import { downloadFiles, editorShows, openProfile, press, typeLine } from './learner.ts';
+import { PHONE } from './pages.ts';
 import { exercisePage } from './steps.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
@@ -138,3 +139,23 @@ test('Tab accepts a completion, and Format fixes the imports', async (t) => {
   await page.keyboard.press('Tab');
   assert.match((await downloadFiles(page))['raft/x.go']!, /^\n\tpackage/);
 });
+
+for (const viewport of [{ width: 1366, height: 657 }, PHONE])
+  test(`completions are visible at the end of a file, at a width of ${viewport.width}`, async (t) => {
+    const site = await openSite({ serviceWorkers: 'block', viewport });
+    t.after(() => site.close());
+    await stallRequests(site, COMPILER);
+    const { page } = await site.open('code/election/');
+    await page.locator('.coding[data-ready=yes] .cm-content').press('ControlOrMeta+End');
+    await page.keyboard.insertText('\nfunc (rf *Raft) campaign() {\n\t\n}');
+    await page.keyboard.press('ArrowUp');
+    await page.keyboard.type('rf.pe');
+
+    // The error for the half-typed name shrinks the editor.
+    await page.locator('.result').getByText('rf.pe').first().waitFor();
+    await page.waitForFunction(() => {
+      const choice = document.querySelector('.cm-tooltip-autocomplete li');
+      const box = choice?.getBoundingClientRect();
+      return box && choice!.contains(document.elementFromPoint(box.x + 20, box.y + box.height / 2));
+    });
+  });

@@ -1,5 +1,6 @@
 // Helpers for the tests of the learner's stored code. They work on all coding pages.
 import type { TestContext } from 'node:test';
+import type { EditorView } from '@codemirror/view';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import type { Files } from '../../src/grader/api.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
@@ -23,6 +24,15 @@ export async function typeLine(page: Page, text: string): Promise<void> {
 
 export const editorShows = (page: Page, text: string): Promise<void> =>
   page.locator('.editor .cm-content', { hasText: text }).waitFor();
+
+/** Returns the whole text of the open file. The editor renders only the lines that are in view. */
+export const editorText = (page: Page): Promise<string> =>
+  page
+    .locator('.editor .cm-content')
+    .evaluate((e: HTMLElement & { cmTile: { view: EditorView } }) => e.cmTile.view.state.doc.toString());
+
+export const undo = (page: Page): Promise<void> =>
+  page.locator('.editor .cm-content').press('ControlOrMeta+z');
 
 export const press = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();

@@ -2,8 +2,18 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
-import { clickMenuItem, waitForSave } from './coding.ts';
-import { downloadFiles, editorShows, fillStorage, openProfile, typeLine } from './learner.ts';
+import { diagnose } from './clinic.ts';
+import { clickMenuItem, importFiles, waitForSave } from './coding.ts';
+import {
+  downloadFiles,
+  editorShows,
+  editorText,
+  fillStorage,
+  openProfile,
+  press,
+  typeLine,
+  undo,
+} from './learner.ts';
 import { exercisePage } from './steps.ts';
 
 async function clearStorage(page: Page): Promise<void> {
@@ -13,6 +23,70 @@ async function clearStorage(page: Page): Promise<void> {
     storageTypes: 'all',
   });
 }
+
+test('undo after a reload takes back only the new edits', async (t) => {
+  const { page } = await (await openProfile(t)).open('code/election/');
+  await typeLine(page, '// an hour of work');
+  const written = await editorText(page);
+  await page.reload();
+  await typeLine(page, '// a typo');
+  await undo(page);
+  await undo(page);
+  assert.equal(await editorText(page), written);
+});
+
+for (const path of ['code/election/', 'steps/', 'clinic/04-forgotten-vote/'])
+  test(`on ${path}, another tab’s edit keeps the cursor, and can’t be undone`, async (t) => {
+    const site = await openProfile(t);
+    const isClinic = path.startsWith('clinic');
+    const { page } = await (isClinic ? diagnose(site, 'en', '04-forgotten-vote') : site.open(path));
+    await typeLine(page, '// ac');
+    for (let i = 0; i < 2; i++) await page.keyboard.press('ArrowLeft');
+    if (path.startsWith('code')) await waitForSave(page);
+
+    const { page: other } = await site.open(path);
+    if (isClinic) await press(other, 'Show the code');
+    await typeLine(other, '// other tab');
+    await editorShows(page, '// other tab');
+
+    await undo(page);
+    await page.keyboard.insertText('b');
+    assert.match(await editorText(page), /\/\/ other tab\n\/\/ abc\n/);
+  });
+
+test('opening a file with Windows line endings doesn’t change it', async (t) => {
+  const { page } = await (await openProfile(t)).open('code/election/');
+  const files = { 'raft/raft.go': 'package raft\r\n\r\n// mine\r\n' };
+  await importFiles(page, files);
+  await page.getByRole('tab', { name: 'raft.go' }).click();
+  assert.deepEqual(await downloadFiles(page), files);
+});
+
+test('restoring or importing an old Raft keeps the key/value service', async (t) => {
+  const site = await openProfile(t);
+  const { page } = await site.open('code/election/');
+  await typeLine(page, '// my first Raft');
+  const first = await downloadFiles(page);
+  await clickMenuItem(page, 'Start over');
+  await page.getByText('were reset').waitFor();
+  await page.goto(`${site.url}code/service/`);
+  await typeLine(page, '// my service');
+  const expected = { ...(await downloadFiles(page)), ...first };
+
+  await page.goto(`${site.url}code/election/`);
+  await waitForSave(page);
+  assert.deepEqual(await page.locator('.bar [role=tab]').allInnerTexts(), ['raft.go']);
+  await press(page, 'Versions');
+  assert.equal(await page.locator('dialog summary').first().innerText(), 'raft/raft.go');
+  await press(page, 'Restore this version');
+  await page.getByText('The version was restored').waitFor();
+  assert.deepEqual(await downloadFiles(page), expected);
+
+  await typeLine(page, '// a mistake');
+  await importFiles(page, first);
+  await page.getByText('Imported from the zip: Raft.').waitFor();
+  assert.deepEqual(await downloadFiles(page), expected);
+});
 
 test('starting over in the Raft lab or the lock lab keeps the key/value service', async (t) => {
   const site = await openProfile(t);

@@ -36,6 +36,16 @@ test('many runs push out old versions, but not the last pass of a part, or anoth
   assert.deepEqual(await ids('steps'), ['b', 'a']);
 });
 
+test('a pass in one draft doesn’t push out another draft’s last pass', async () => {
+  fakeBrowser();
+  for (const [id, draft] of Object.entries({ other: 0, older: 1, newer: 1 }))
+    await saveVersion({ ...code(MAX_TOTAL_SIZE / 2), scope: 'steps', draft }, 'run', {
+      id,
+      passes: ['vote'],
+    });
+  assert.deepEqual(await ids('steps'), ['newer', 'other']);
+});
+
 test('large versions stay within the total size', async () => {
   fakeBrowser();
   await work(4, MAX_TOTAL_SIZE / 4);

@@ -1,0 +1,207 @@
+// A seeded random test of the lab pages, with the real editor and storage. A learner types, undoes, reloads, changes
+// parts and labs, starts over, restores versions, and imports zips and backups.
+//
+// Each edit adds a unique mark to a lab's main file, and the test predicts the marks of every lab. So it also notices
+// if an action changes another lab. A mark that an action has replaced must be in a version.
+//
+// SEEDS=1-50 runs more seeds, and SEEDS=21 only one. tests/unit/storage.test.ts covers two tabs and a failing storage.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { readSkeleton } from '../../src/code/handoutLoader.ts';
+import type { Files } from '../../src/grader/api.ts';
+import { encodeBackup } from '../../src/lesson/backup.ts';
+import { emptyProgress } from '../../src/lesson/progress.ts';
+import { noCode } from '../../src/storage/allCode.ts';
+import type { SavedFolder } from '../../src/storage/labFolder.ts';
+import type { Version } from '../../src/storage/versions.ts';
+import { LAB_PARTS, MAIN_FILES } from '../../src/workbench/labs.ts';
+import { clickMenuItem, importFiles, waitForSave } from './coding.ts';
+import { editorText, openProfile, press, typeLine, undo } from './learner.ts';
+
+const STEPS = 40;
+const LABS = Object.keys(LAB_PARTS);
+
+const marksIn = (text = ''): string[] => text.match(/<\d+>/g) ?? [];
+
+/** Returns all values of an IndexedDB store, ordered by key. */
+const readStore = <T>(page: Page, database: string, store: string): Promise<T[]> =>
+  page.evaluate(
+    async ([name, storeName]) => {
+      // Opening a missing database would create it without its stores.
+      if (!(await indexedDB.databases()).some((d) => d.name === name)) return [];
+      const resultOf = <R>(request: IDBRequest<R>): Promise<R> =>
+        new Promise((done, fail) => {
+          request.onsuccess = () => done(request.result);
+          request.onerror = () => fail(request.error);
+        });
+      const db = await resultOf(indexedDB.open(name));
+      return resultOf(db.transaction(storeName).objectStore(storeName).getAll()).finally(() => db.close());
+    },
+    [database, store] as const,
+  );
+
+/** Returns the files of each version, newest first. */
+async function readVersions(page: Page): Promise<Files[]> {
+  const versions = await readStore<Version>(page, 'raftlab-versions', 'versions');
+  const files = await readStore<Files>(page, 'raftlab-versions', 'files');
+  return [...versions.keys()].sort((a, b) => versions[b]!.time - versions[a]!.time).map((i) => files[i]!);
+}
+
+class Learner {
+  readonly log: string[] = [];
+  private readonly page: Page;
+  private readonly url: string;
+  private state: number;
+  private lab = 'raft';
+  /** The marks that each lab's main file must have, newest first. */
+  private readonly marks: Record<string, string[]> = Object.fromEntries(LABS.map((lab) => [lab, []]));
+  /** The marks that must be in a version. */
+  private readonly replaced: string[] = [];
+  /** The number of edits that undo can take back. */
+  private undoable = 0;
+
+  constructor(seed: number, page: Page, url: string) {
+    this.state = Math.imul(seed, 0x9e3779b9);
+    this.page = page;
+    this.url = url;
+  }
+
+  private pick<T>(items: readonly T[]): T {
+    this.state = (Math.imul(this.state, 1664525) + 1013904223) >>> 0;
+    return items[Math.floor((this.state / 2 ** 32) * items.length)]!;
+  }
+
+  /** Prefers Raft, as learners do. */
+  private pickLab(): string {
+    return this.pick(['raft', this.pick(LABS)]);
+  }
+
+  private newMark(): string {
+    return `<${this.log.length}>`;
+  }
+
+  private expectReplaced(lab: string, marks: string[]): void {
+    if (lab === this.lab && marks.join() !== this.marks[lab]!.join()) this.undoable = 0;
+    this.replaced.push(...this.marks[lab]!);
+    this.marks[lab] = marks;
+  }
+
+  /** Returns a folder with new work on one lab, and the skeletons of the labs below it. */
+  private workElsewhere(): Files {
+    const lab = this.pickLab();
+    const files = { ...readSkeleton('raft'), ...readSkeleton(lab) };
+    const main = MAIN_FILES[lab]!;
+    this.expectReplaced(lab, [this.newMark()]);
+    return { ...files, [main]: `// ${this.newMark()}\n${files[main]}` };
+  }
+
+  private async open(lab: string): Promise<void> {
+    await this.page.goto(`${this.url}code/${this.pick(LAB_PARTS[lab]!)}/`);
+    this.lab = lab;
+    this.undoable = 0;
+  }
+
+  private readonly actions: Record<string, (page: Page) => Promise<void>> = {
+    type: async (page) => {
+      await typeLine(page, `// ${this.newMark()}`);
+      this.marks[this.lab]!.unshift(this.newMark());
+      this.undoable++;
+    },
+    undo: async (page) => {
+      await undo(page);
+      if (this.undoable === 0) return;
+      this.marks[this.lab]!.shift();
+      this.undoable--;
+    },
+    reload: async (page) => {
+      await page.reload();
+      this.undoable = 0;
+    },
+    changePart: () => this.open(this.lab),
+    changeLab: () => this.open(this.pickLab()),
+    startOver: async (page) => {
+      const before = await page.locator('.coding').getAttribute('data-version');
+      await clickMenuItem(page, 'Start over');
+      await page.locator(`.coding:not([data-version="${before}"])`).waitFor();
+      this.expectReplaced(this.lab, []);
+    },
+    restore: async (page) => {
+      const texts = (await readVersions(page)).map((files) => files[MAIN_FILES[this.lab]!]);
+      const current = await editorText(page);
+      const index = this.pick([...texts.keys()].filter((i) => texts[i] && texts[i] !== current));
+      if (index === undefined) return;
+
+      await press(page, 'Versions');
+      await page.getByRole('dialog').getByRole('radio').nth(index).check();
+      await press(page, 'Restore this version');
+      await page.getByRole('dialog').waitFor({ state: 'detached' });
+      this.expectReplaced(this.lab, marksIn(texts[index]));
+    },
+    importZip: (page) => importFiles(page, this.workElsewhere()),
+    openBackup: async (page) => {
+      const code = { ...noCode(), labs: this.workElsewhere() };
+      const buffer = Buffer.from(encodeBackup({ progress: emptyProgress(), code }));
+      await page.goto(`${this.url}lessons/`);
+      await page
+        .locator('[data-keep][data-ready] input')
+        .setInputFiles({ name: 'backup.json', mimeType: 'application/json', buffer });
+      await page.getByText('The file was imported').waitFor();
+      await this.open(this.lab);
+    },
+  };
+
+  private async checkStorage(): Promise<void> {
+    await waitForSave(this.page);
+    const [folder] = await readStore<SavedFolder>(this.page, 'raftlab-code', 'folders');
+    for (const lab of LABS)
+      assert.deepEqual(
+        marksIn(folder?.files[MAIN_FILES[lab]!]),
+        this.marks[lab],
+        `the stored code of ${lab} is wrong`,
+      );
+
+    const kept = marksIn(JSON.stringify(await readVersions(this.page)));
+    for (const mark of this.replaced) assert.ok(kept.includes(mark), `no version has ${mark}`);
+  }
+
+  async work(): Promise<void> {
+    const names = [
+      ...Object.keys(this.actions),
+      'type',
+      'type',
+      'type',
+      'undo',
+      'undo',
+      'restore',
+      'changeLab',
+    ];
+    await this.checkStorage();
+    for (let i = 1; i <= STEPS; i++) {
+      const name = this.pick(names);
+      this.log.push(`${i} ${name} in ${this.lab}`);
+      await this.actions[name]!(this.page);
+
+      // After a keystroke, the next action doesn't wait for the automatic save.
+      if (name !== 'type' && name !== 'undo') await this.checkStorage();
+      assert.deepEqual(
+        marksIn(await editorText(this.page)),
+        this.marks[this.lab],
+        'the editor’s code is wrong',
+      );
+    }
+    await this.checkStorage();
+  }
+}
+
+const [first = 1, last = first] = (process.env['SEEDS'] ?? '1-3').split('-').map(Number);
+for (let seed = first; seed <= last; seed++)
+  test(`seed ${seed}: each lab has the learner’s latest code, and replaced code is in a version`, async (t) => {
+    const site = await openProfile(t);
+    const { page } = await site.open('code/election/');
+    const learner = new Learner(seed, page, site.url);
+    await learner.work().catch((e: unknown) => {
+      t.diagnostic(learner.log.join(', '));
+      throw e;
+    });
+  });
