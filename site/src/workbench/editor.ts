@@ -145,7 +145,7 @@ const keepCursorVisible = ViewPlugin.define((view) => {
  */
 const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection'], () => ({
   x: 5,
-  y: matchMedia('(max-width: 36rem)').matches ? 57 : 5,
+  y: matchMedia('(max-width: 36rem)').matches ? 64 : 5,
 }));
 
 /**
