@@ -148,6 +148,9 @@
             <button type="button" class="btn" onclick={() => restore((version) => version)}>
               {m.restoreAll}
             </button>
+            {#if changedElsewhere.some((name) => files?.[name] === undefined)}
+              {m.removesNewFiles}
+            {/if}
           </details>
         {/if}
       </section>
@@ -233,7 +236,7 @@
     cursor: pointer;
   }
   .others > .btn {
-    margin-block-start: 0.75rem;
+    margin: 0.75rem 0.5rem 0 0;
   }
   del,
   ins {
