@@ -211,7 +211,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       const page = await openWithStorage({ folders: {} });
       await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
-      await page.locator('.told', { hasText: 'files in the zip' }).waitFor();
+      await page.locator('.told', { hasText: 'from the zip' }).waitFor();
       assert.deepEqual(await downloadFiles(page), readSavedZip(`${release}/lab.zip`));
     });
 
