@@ -18,7 +18,7 @@
   import { ProgressStore } from '../lesson/progress.ts';
   import { saveBackup } from '../lesson/saveBackup.ts';
   import { sameFiles } from '../storage/files.ts';
-  import { changedLabs, importLabs, nestKvlock, resetLab } from '../storage/labBorders.ts';
+  import { changedLabs, importLabs, mixesModules, nestKvlock, resetLab } from '../storage/labBorders.ts';
   import { type Reason, saveVersion } from '../storage/versions.ts';
   import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
@@ -463,14 +463,14 @@
   }
 
   async function importZip(zip: Files): Promise<void> {
-    let titles: string[] = [];
-    const change = (files: Files): Files => {
-      const merged = importLabs(files, placeLooseFiles(files, zip, pageLab), skeletonHashes);
-      titles = changedLabs(files, merged).map((name) => LAB_TITLES[name]![lang]);
-      return merged;
-    };
-    if ((await changeFolder('import', change, m.importedNoLab)) && titles.length > 0)
-      notice = { text: m.imported(titles) };
+    await project.refresh();
+    if (!(await keepOrAsk(() => project.snapshot, 'import', lang))) return;
+
+    const { files } = project;
+    const merged = importLabs(files, placeLooseFiles(files, zip, pageLab), skeletonHashes);
+    const titles = changedLabs(files, merged).map((name) => LAB_TITLES[name]![lang]);
+    const summary = titles.length > 0 ? m.imported(titles) : m.importedNoLab;
+    showFolder(merged, mixesModules(files, zip) ? m.importedOtherModule : summary);
   }
 
   /**

@@ -38,7 +38,7 @@ export const importsKvtest = (code: string): boolean => /\/kvtest\d*"/.test(code
 export function isKvlockFile(files: Files, path: string): boolean {
   if (folderName(path) !== 'lock') return false;
 
-  const folder = path.replace(/[^/]+$/, '');
+  const folder = dirOf(path);
   if (/kvsrv\d*\/lock\/$/.test(folder)) return true;
   return Object.entries(files).some(([name, code]) => name.startsWith(folder) && importsKvtest(code));
 }
@@ -93,6 +93,7 @@ function replaceLabs(files: Files, source: Files, labs: string[]): Files {
   const added = filesOf(source, labs);
 
   const usesLockFolder = (side: Files): boolean => Object.keys(side).some((path) => path.startsWith('lock/'));
+  // The labs lock and kvlock would overwrite each other's files.
   if (usesLockFolder(kept) && usesLockFolder(added)) return { ...nestKvlock(kept), ...nestKvlock(added) };
   return { ...kept, ...added };
 }
@@ -129,15 +130,36 @@ export function hashText(text: string): number {
  * that they may need.
  *
  * An untouched skeleton replaces no work. For example, a folder from `grade init --lab kv` includes Raft's skeleton,
- * and a backup includes the skeleton of each lab that the learner has looked at.
+ * and a backup includes the skeleton of each lab that the learner has looked at. Tests and notes that the learner
+ * wrote next to such a skeleton are still imported.
  */
 export function importLabs(files: Files, imported: Files, skeletonHashes: readonly number[]): Files {
-  const isWork = (path: string): boolean => !skeletonHashes.includes(hashText(imported[path]!));
-  const written = labsIn(imported, Object.keys(imported).filter(isWork));
+  // Git on Windows changes the line endings even of untouched files.
+  const workIn = (folder: Files): Files =>
+    filterFiles(folder, (path) => !skeletonHashes.includes(hashText(folder[path]!.replaceAll('\r\n', '\n'))));
+
+  const written = labsIn(imported, Object.keys(workIn(imported)));
   const kept = labsIn(files).filter((lab) => !written.includes(lab));
   if (kept.length === 0) return imported;
 
   const replaced = labsIn(imported).filter((lab) => !kept.includes(lab));
-  const shared = filterFiles(sharedFiles(imported), (path) => isWork(path) || !(path in files));
-  return { ...replaceLabs(files, imported, replaced), ...shared };
+  const merged = { ...sharedFiles(imported), ...replaceLabs(files, imported, replaced) };
+
+  const rest = filterFiles(imported, (path) => !replaced.includes(labOf(imported, path) ?? ''));
+  const isKvlockNested = Object.keys(merged).some((path) => path.startsWith('kvsrv/lock/'));
+  return { ...merged, ...workIn(isKvlockNested ? nestKvlock(rest) : rest) };
+}
+
+/**
+ * Reports whether an import brings a Go module with another name or location, and lacks some of the folder's labs.
+ * Those labs then still import the packages of the old module.
+ */
+export function mixesModules(files: Files, imported: Files): boolean {
+  const moduleName = (goMod = ''): string | undefined => /^module\s+(\S+)/m.exec(goMod)?.[1];
+  const goMods = Object.keys(imported).filter((path) => /(^|\/)go\.mod$/.test(path));
+  const isSameModule = (path: string): boolean => moduleName(imported[path]) === moduleName(files[path]);
+  if (goMods.length === 0 || goMods.some(isSameModule)) return false;
+
+  const importedLabs = labsIn(imported);
+  return labsIn(files).some((lab) => !importedLabs.includes(lab));
 }

@@ -27,6 +27,8 @@ const en = {
   imported: (labs: string[]) =>
     `Imported from the zip: ${labs.join(', ')}. Other labs are unchanged. See “Versions” for your earlier code.`,
   importedNoLab: 'The zip was opened, but it has no new code for any lab.',
+  importedOtherModule:
+    'The zip was imported. It is a different Go module, so your other labs may no longer build. To go back, choose “Restore all labs” under “Versions”.',
   opened: (n: number) => (n === 1 ? 'One file was opened.' : `${n} files were opened.`),
   file: 'File',
   menu: 'Files and settings',
@@ -196,6 +198,8 @@ const zh: CodeMessages = {
   begun: (lab) => `骨架已加入：${lab}。你原有的文件没有变。`,
   imported: (labs) => `已从压缩包导入：${labs.join('、')}。其他实验没有变。之前的代码见“版本”。`,
   importedNoLab: '压缩包已打开，但其中没有任何实验的新代码。',
+  importedOtherModule:
+    '压缩包已导入。它是另一个 Go 模块，你的其他实验可能无法再编译。如需撤回，请在“版本”中选择“恢复所有实验”。',
   opened: (n) => `已打开 ${n} 个文件。`,
   file: '文件',
   menu: '文件和设置',

@@ -30,7 +30,7 @@ const en = {
   withoutLab: 'This version has no code for this lab.',
   otherLabs: 'Changes to other labs and shared files',
   restoreAll: 'Restore all labs',
-  removesNewFiles: 'This also removes the new files.',
+  removesNewFiles: 'This also removes the files that you added after this version.',
   onlyLab: (lab: string) =>
     `Only this lab is restored: ${lab}. Your current code is saved as a version first.`,
   added: 'new file',
@@ -73,7 +73,7 @@ const zh: typeof en = {
   withoutLab: '这个版本里没有这个实验的代码。',
   otherLabs: '其他实验和共用文件的改动',
   restoreAll: '恢复所有实验',
-  removesNewFiles: '这也会删除新文件。',
+  removesNewFiles: '这也会删除在这个版本之后添加的文件。',
   onlyLab: (lab) => `只恢复这个实验：${lab}。当前代码会先存为一个版本。`,
   added: '新文件',
   removed: '已删除',

@@ -13,6 +13,7 @@ import {
   changedLabs,
   importLabs,
   labOf,
+  mixesModules,
   nestKvlock,
   resetLab,
   restoreLab,
@@ -159,4 +160,29 @@ test('the tabs begin with the open lab, and omit unrelated labs', () => {
   const tabs = (lab: string): string[] => tabsOf(files, Object.keys(files), lab, packages);
   assert.deepEqual(tabs('raft'), ['raft/raft.go', 'notes.txt']);
   assert.deepEqual(tabs('kv'), ['kv/server.go', 'kv/client.go', 'notes.txt', 'raft/raft.go']);
+});
+
+test('tests and notes next to an untouched skeleton are imported', () => {
+  const written = { 'raft/raft_test.go': 'package raft', 'raft/notes.md': 'mine', 'kvraft/plan.txt': 'mine' };
+  const imported = { ...allSkeletons, ...written };
+  assert.deepEqual(importLabs(readSkeleton('raft'), imported, hashes), imported);
+
+  const kvlock = parseTxtar(readRepositoryFile('labs/kvlock/skeleton.txtar'));
+  const files = importLabs(mine, { ...kvlock, 'lock/lock_test.go': 'package lock' }, hashes);
+  assert.equal(files['kvsrv/lock/lock_test.go'], 'package lock');
+  assert.deepEqual(only(files, 'lock'), only(mine, 'lock'));
+});
+
+test('a skeleton with Windows line endings replaces no work', () => {
+  const imported = { 'raft/raft.go': allSkeletons['raft/raft.go']!.replaceAll('\n', '\r\n') };
+  assert.deepEqual(importLabs(mine, imported, hashes), mine);
+});
+
+test('an import mixes modules if it renames or moves the module of the remaining labs', () => {
+  const raft = only(older, 'raft');
+  assert.ok(mixesModules(mine, { ...raft, 'go.mod': 'module other' }));
+  assert.ok(mixesModules(mine, { 'src/raft/raft.go': '', 'src/go.mod': mine['go.mod']! }));
+  assert.ok(!mixesModules(mine, raft));
+  assert.ok(!mixesModules(mine, { ...raft, 'go.mod': older['go.mod']! }));
+  assert.ok(!mixesModules(mine, { ...older, 'go.mod': 'module other' }));
 });
