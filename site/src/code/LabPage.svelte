@@ -215,10 +215,10 @@
 
   /**
    * Applies the edits of a quick fix or a rename. The editor's undo covers only the open file, so if the edits change
-   * another file, the files are first saved as a version.
+   * another file, the files are first saved as a version. The edits' offsets refer to `source`.
    */
-  function editFiles(edits: readonly Edit[]): void {
-    const files = { ...project.files };
+  function editFiles(edits: readonly Edit[], source: Files = project.files): void {
+    const files = { ...source };
     const changed = new Set(edits.map((e) => e.file));
     for (const f of changed)
       files[f] = applyEdits(
@@ -229,7 +229,10 @@
     const changesOthers = changed.size > 1 || !changed.has(project.activeFile);
     if (changesOthers) void saveVersion(project.snapshot, 'edit');
     project.replace(files);
-    workbench.editor.applyEdits(edits.filter((e) => e.file === project.activeFile));
+    workbench.editor.applyEdits(
+      edits.filter((e) => e.file === project.activeFile),
+      source[project.activeFile]!,
+    );
     if (changesOthers) notice = { text: m.changed(changed.size) };
     checker.schedule(0);
   }
@@ -247,7 +250,9 @@
 
   /** Renames an identifier, or returns the reason why it can't. */
   async function rename(at: number, name: string): Promise<string | undefined> {
-    const { version, files, activeFile } = project;
+    const { version, activeFile } = project;
+    // The offset counts in the editor's text, which lacks the "\r" of a file from Windows.
+    const files = { ...project.files, [activeFile]: workbench.editor.text };
     const { edits, problem } = await workerPool!.query(
       'rename',
       files,
@@ -259,7 +264,7 @@
     if (version !== project.version) return undefined;
     if (!edits) return problem[lang];
 
-    editFiles(edits);
+    editFiles(edits, files);
     return undefined;
   }
 

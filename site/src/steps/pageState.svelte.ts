@@ -367,7 +367,10 @@ export class ExercisePageState {
     if (!file) return;
 
     this.workbench.showFile(file);
-    this.workbench.editor.applyEdits(edits.filter((e) => e.file === file));
+    this.workbench.editor.applyEdits(
+      edits.filter((e) => e.file === file),
+      this.drafts.files[file]!,
+    );
   }
 
   private goTo(file: string, line: number, focus: boolean): void {

@@ -410,10 +410,18 @@ export class Editor {
     return word ? this.view.state.sliceDoc(word.from, word.to) : '';
   }
 
-  /** Applies edits to the open file, as a single undoable change. */
-  applyEdits(edits: readonly Edit[]): void {
+  /**
+   * Applies edits to the open file, as a single undoable change. Their offsets refer to `source`, whose lines may end
+   * in "\r\n", unlike the editor's.
+   */
+  applyEdits(edits: readonly Edit[], source: string): void {
+    const position = (offset: number): number => this.view.state.toText(source.slice(0, offset)).length;
     this.view.dispatch({
-      changes: toEditorChanges(this.view.state.doc.toString(), edits),
+      changes: toEditorChanges(source, edits).map((c) => ({
+        ...c,
+        from: position(c.from),
+        to: position(c.to),
+      })),
       annotations: isolateHistory.of('full'),
     });
   }

@@ -314,7 +314,7 @@ export class Workbench {
 
     const found = await this.downloads.workerPool?.query(
       'define',
-      host.source().files,
+      { ...host.source().files, [activeFile]: editor.text },
       activeFile,
       toUtf8Offset(editor.text, at),
     );

@@ -6,6 +6,7 @@ import { openSite } from './browser.ts';
 import {
   COMPILER,
   clickMenuItem,
+  importFiles,
   openCoding,
   openFile,
   readFolder,
@@ -13,7 +14,7 @@ import {
   stallRequests,
   waitForSave,
 } from './coding.ts';
-import { downloadFiles, editorShows, openProfile, press, typeLine } from './learner.ts';
+import { downloadFiles, editorShows, editorText, openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 import { exercisePage } from './steps.ts';
 
@@ -159,3 +160,30 @@ for (const viewport of [{ width: 1366, height: 657 }, PHONE])
       return box && choice!.contains(document.elementFromPoint(box.x + 20, box.y + box.height / 2));
     });
   });
+
+test('a quick fix and a rename edit the right place in a file with Windows line endings', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block' });
+  t.after(() => site.close());
+  await stallRequests(site, COMPILER);
+  const { page } = await openCoding(site, 'code/election/', correct);
+  await page.locator('.coding[data-ready=yes]').waitFor();
+  const head = `${'// a comment\n'.repeat(8)}package raft\n\n`;
+  const open = async (code: string): Promise<void> => {
+    await importFiles(page, { ...correct, 'raft/x.go': (head + code).replaceAll('\n', '\r\n') });
+    await tab(page, 'x.go').click();
+  };
+
+  await open('var _ = strings.ToUpper\n');
+  await press(page, 'Import strings');
+  await editorShows(page, '"strings"');
+  assert.match(
+    await editorText(page),
+    /\npackage raft\s+import[\s(]+"strings"[\s)]+var _ = strings.ToUpper\n$/,
+  );
+
+  await open('var before = 1\nvar _ = before');
+  for (const key of ['ControlOrMeta+End', 'ArrowLeft', 'F2']) await page.locator('.cm-content').press(key);
+  await enterName(page, 'renamed');
+  await editorShows(page, 'renamed');
+  assert.equal(await editorText(page), `${head}var renamed = 1\nvar _ = renamed`);
+});
