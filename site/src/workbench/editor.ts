@@ -26,7 +26,13 @@ import {
 import { type Diagnostic, lintGutter, lintKeymap, setDiagnostics } from '@codemirror/lint';
 import { diff, unifiedMergeView } from '@codemirror/merge';
 import { highlightSelectionMatches, searchKeymap } from '@codemirror/search';
-import { Compartment, EditorState, type Extension, type StateEffect } from '@codemirror/state';
+import {
+  type ChangeSet,
+  Compartment,
+  EditorState,
+  type Extension,
+  type StateEffect,
+} from '@codemirror/state';
 import {
   drawSelection,
   EditorView,
@@ -134,6 +140,15 @@ const keepCursorVisible = ViewPlugin.define((view) => {
 });
 
 /**
+ * On a phone, the toolbar sticks to the bottom of the screen, where it would cover the cursor. EditorView.scrollMargins
+ * is unsuitable, because CodeMirror hides the completions and tooltips of the lines inside such a margin.
+ */
+const keepCursorAboveToolbar = EditorView.cursorScrollMargin.compute(['selection'], () => ({
+  x: 5,
+  y: matchMedia('(max-width: 36rem)').matches ? 64 : 5,
+}));
+
+/**
  * When the page jumps to a line while the editor isn't focused, this handler scrolls only the editor. By default, the
  * whole page would scroll too, and on a phone it would move away from the task or the cluster.
  */
@@ -187,6 +202,16 @@ export function mountDiff(
     ],
   });
   return () => view.destroy();
+}
+
+/** Returns the changes that lead to `text`. They cover only the ranges that differ, so the cursor keeps its place. */
+function changesTo(state: EditorState, text: string): ChangeSet {
+  // The editor's lines always end in "\n". An imported file's "\r\n" is not a change.
+  const target = state.toText(text).toString();
+  const pieces = diff(state.doc.toString(), target, { scanLimit: 500 });
+  return state.changes(
+    pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: target.slice(p.fromB, p.toB) })),
+  );
 }
 
 /** Returns the quick fixes that apply to a problem. */
@@ -258,8 +283,7 @@ export class Editor {
       EditorState.tabSize.of(2),
       keepCursorVisible,
       scrollEditorOnly,
-      // On a phone, the toolbar sticks to the bottom of the screen, where it would cover the cursor.
-      EditorView.scrollMargins.of((view) => ({ bottom: Math.min(52, view.dom.clientHeight / 2) })),
+      keepCursorAboveToolbar,
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
@@ -317,16 +341,26 @@ export class Editor {
     this.view.dispatch({ effects: this.themeCompartment.reconfigure(colorTheme()) });
   }
 
-  /** Opens a file. Its undo history is restored, unless the text changed while another file was open. */
+  /**
+   * Opens a file, with its earlier selection and scroll position.
+   *
+   * If the text has changed outside the editor, a new undo history starts. For example, a lab page shows the skeleton
+   * until the stored code has loaded. Undoing that change would overwrite the learner's work.
+   */
   show(path: string, text: string): void {
-    if (path === this.path) this.replace(text);
     if (this.path) this.states.set(this.path, { state: this.view.state, scroll: this.view.scrollSnapshot() });
 
     this.path = path;
     const saved = this.states.get(path);
-    if (saved?.state.doc.toString() === text) {
-      this.view.setState(saved.state);
-      this.view.dispatch({ effects: saved.scroll });
+    if (saved) {
+      const changes = changesTo(saved.state, text);
+      const selection = saved.state.selection.map(changes);
+      this.view.setState(
+        changes.empty
+          ? saved.state
+          : EditorState.create({ doc: text, selection, extensions: this.extensions(path) }),
+      );
+      this.view.dispatch({ effects: saved.scroll.map(changes) ?? [] });
     } else {
       this.view.setState(EditorState.create({ doc: text, extensions: this.extensions(path) }));
       this.view.scrollDOM.scrollTop = 0;
@@ -364,17 +398,10 @@ export class Editor {
     });
   }
 
-  /** Replaces the text of the open file, as a single undoable change. */
+  /** Replaces the text of the open file, as a single undoable change. For text from the storage, use `show`. */
   replace(text: string): void {
-    const old = this.view.state.doc.toString();
-    if (old === text) return;
-
-    // Replace only the ranges that differ, so that the cursor keeps its position.
-    const pieces = diff(old, text, { scanLimit: 500 });
-    this.view.dispatch({
-      changes: pieces.map((p) => ({ from: p.fromA, to: p.toA, insert: text.slice(p.fromB, p.toB) })),
-      annotations: isolateHistory.of('full'),
-    });
+    const changes = changesTo(this.view.state, text);
+    if (!changes.empty) this.view.dispatch({ changes, annotations: isolateHistory.of('full') });
   }
 
   /** Returns the word at a UTF-16 offset, or '' if there is none. */
@@ -383,10 +410,18 @@ export class Editor {
     return word ? this.view.state.sliceDoc(word.from, word.to) : '';
   }
 
-  /** Applies edits to the open file, as a single undoable change. */
-  applyEdits(edits: readonly Edit[]): void {
+  /**
+   * Applies edits to the open file, as a single undoable change. Their offsets refer to `source`, whose lines may end
+   * in "\r\n", unlike the editor's.
+   */
+  applyEdits(edits: readonly Edit[], source: string): void {
+    const position = (offset: number): number => this.view.state.toText(source.slice(0, offset)).length;
     this.view.dispatch({
-      changes: toEditorChanges(this.view.state.doc.toString(), edits),
+      changes: toEditorChanges(source, edits).map((c) => ({
+        ...c,
+        from: position(c.from),
+        to: position(c.to),
+      })),
       annotations: isolateHistory.of('full'),
     });
   }
