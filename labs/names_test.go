@@ -22,6 +22,8 @@ var otherMeanings = map[string]string{
 	"cmd/grade/internal/student/lab.go":                       "names of earlier releases",
 	"grader/batch/course.go":                                  "the key raft of the course file",
 	"grader/batch/course_renamed.go":                          "names of earlier releases",
+	"grader/batch/internal/similar/files.go":                  "the packages raft and shardkv",
+	"grader/batch/internal/similar/nodes.go":                  "the method Lock",
 	"grader/build/selftest.go":                                "package raft",
 	"grader/corpus/corpus.go":                                 "the planted bugs, which are for tests of these labs",
 	"grader/legacy.go":                                        "a key of an earlier release",
