@@ -80,7 +80,15 @@ func Check(t *submission.Tree, lib types.Importer, goVersion string) ([]Finding,
 		return cmp.Or(strings.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line), cmp.Compare(a.Col, b.Col),
 			strings.Compare(a.Check, b.Check), strings.Compare(a.Message.En, b.Message.En))
 	})
-	return slices.Compact(found), nil
+
+	// A line can make one mistake twice, as in go func() { send(i, args[i]) }().
+	seen := make(map[Finding]bool)
+	return slices.DeleteFunc(found, func(f Finding) bool {
+		f.Col = 0
+		isRepeated := seen[f]
+		seen[f] = true
+		return isRepeated
+	}), nil
 }
 
 // checkPackage returns the findings in one package. It drops findings that a grade:ignore comment suppresses, and

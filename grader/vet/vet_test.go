@@ -262,3 +262,12 @@ func TestChecksAreExplainedInBothLanguages(t *testing.T) {
 		t.Error("a check that does not exist is explained")
 	}
 }
+
+func TestALineHasEachFindingOnce(t *testing.T) {
+	lib, version := library(t)
+	const sender = "func (rf *Raft) sender() {"
+	const twice = "func (rf *Raft) spin() { for !rf.killed() {}; for !rf.killed() {} }\n\n"
+	if found, err := check(t, lib, version, editCorrectServer(t, sender, twice+sender)); err != nil || len(found) != 1 {
+		t.Errorf("got %v, %v, want one finding", found, err)
+	}
+}

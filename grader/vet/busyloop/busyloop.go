@@ -62,7 +62,8 @@ func run(pass *analysis.Pass) (any, error) {
 
 	for _, f := range funcs {
 		rpc.InspectImmediate(f.Body, func(n ast.Node) {
-			if stmt, ok := n.(*ast.ForStmt); ok && !c.canEndItself(stmt) && c.newLoop(stmt).canSpin(f.CFG) {
+			if stmt, ok := n.(*ast.ForStmt); ok && !c.isLeftover(f, stmt) && !c.canEndItself(stmt) &&
+				c.newLoop(stmt).canSpin(f.CFG) {
 				finding.Report(pass, stmt.Pos(), i18n.New(
 					"this loop can run without ever waiting: "+
 						"make every iteration sleep, or wait for a channel or a condition",
@@ -71,6 +72,19 @@ func run(pass *analysis.Pass) (any, error) {
 		})
 	}
 	return nil, nil
+}
+
+// isLeftover reports whether a loop is the empty ticker of MIT's skeleton, in a program that never starts it.
+func (c *checker) isLeftover(f *lock.Func, loop *ast.ForStmt) bool {
+	if len(loop.Body.List) > 0 || f.Obj == nil || f.Obj.Name() != "ticker" {
+		return false
+	}
+	for _, used := range c.pass.TypesInfo.Uses {
+		if used == f.Obj {
+			return false
+		}
+	}
+	return true
 }
 
 // summarize fills c.waitingFuncs and c.assignments. A function's entries depend on the functions that it calls, so

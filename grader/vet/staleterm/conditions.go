@@ -2,7 +2,7 @@ package staleterm
 
 // The check staleterm reports code that changes the server's state after an RPC without first comparing terms. This
 // file recognizes the patterns involved: comparisons of terms, fields of the server's state, and changes that are safe
-// in any term. Any name that contains "term" is taken to be a Raft term.
+// in any term. Any name that contains "term" is taken to be a Raft term, and so is a copy of a term.
 //
 // In all functions here, the parameter reply is the student's variable that holds the RPC's reply, or nil if that
 // variable is unknown.
@@ -53,16 +53,16 @@ func (c *checker) isTermComparison(b *ast.BinaryExpr, reply types.Object) bool {
 	return false
 }
 
-// isTerm reports whether e has "term" in its name, and is not a part of the RPC's reply.
+// isTerm reports whether e has "term" in its name or is a copy of a term, and is not a part of the RPC's reply.
 func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 	if reply != nil && c.rootVariable(e) == reply {
 		return false
 	}
 	switch e := ast.Unparen(e).(type) {
 	case *ast.Ident:
-		return isTermName(e.Name)
+		return isTermName(e.Name) || c.termCopies[c.pass.TypesInfo.ObjectOf(e)]
 	case *ast.SelectorExpr:
-		return isTermName(e.Sel.Name)
+		return isTermName(e.Sel.Name) || c.termCopies[c.pass.TypesInfo.ObjectOf(e.Sel)]
 	case *ast.CallExpr: // such as rf.getTerm() or rf.term.Load()
 		return isTermName(types.ExprString(e))
 	}

@@ -33,6 +33,8 @@ type checker struct {
 	functions map[*types.Func]*ast.FuncDecl
 	// okVariables contains the variables that are assigned an RPC's boolean result, as in ok := peer.Call(...).
 	okVariables map[types.Object]bool
+	// termCopies contains the variables, parameters and fields that receive a term, as in t := rf.currentTerm.
+	termCopies map[types.Object]bool
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -41,6 +43,7 @@ func run(pass *analysis.Pass) (any, error) {
 		calls:       pass.ResultOf[rpc.Analyzer].(*rpc.Calls),
 		functions:   make(map[*types.Func]*ast.FuncDecl),
 		okVariables: make(map[types.Object]bool),
+		termCopies:  make(map[types.Object]bool),
 	}
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
@@ -61,6 +64,8 @@ func run(pass *analysis.Pass) (any, error) {
 			c.functions[f.Obj] = f.Decl
 		}
 	}
+
+	c.findTermCopies()
 
 	for _, f := range funcs {
 		call := c.firstRPC(f.Body)

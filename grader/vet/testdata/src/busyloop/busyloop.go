@@ -174,3 +174,18 @@ func (rf *Raft) oneRoleSpins() {
 		}
 	}
 }
+
+// Nothing starts the skeleton's ticker.
+func (rf *Raft) ticker() {
+	for rf.killed() == false {
+	}
+}
+
+type started struct{}
+
+func (s started) start() { go s.ticker() }
+
+func (started) ticker() {
+	for { // want `this loop can run without ever waiting`
+	}
+}

@@ -188,3 +188,40 @@ func (rf *Raft) savesFirst(ps *Persister, peer int, args *Args) {
 		rf.matchIndex[peer] = args.Prev
 	}
 }
+
+// A copy of the term is a term, whatever its name.
+func (rf *Raft) copies(peer int) {
+	t, votes := rf.term, 1
+	go func() {
+		var r Reply
+		if rf.send(peer, &Args{Term: t}, &r) && rf.term == t {
+			rf.leader = votes > 1
+		}
+	}()
+	go func(mine int) {
+		var r Reply
+		if rf.send(peer, &Args{Term: mine}, &r) && rf.term == mine {
+			rf.leader = true
+		}
+	}(t)
+	go rf.copyInParameter(peer, t)
+}
+
+func (rf *Raft) GetState() (int, bool) { return rf.term, rf.leader }
+
+func (rf *Raft) copyInParameter(peer, then int) {
+	var r Reply
+	rf.send(peer, &Args{Term: then}, &r)
+	if now, _ := rf.GetState(); now == then {
+		rf.matchIndex[peer]++
+	}
+}
+
+func (rf *Raft) copyOfTheReply(peer int, args *Args) {
+	var r Reply
+	rf.send(peer, args, &r)
+	if t := r.Term; t > rf.term {
+		return
+	}
+	rf.matchIndex[peer]++ // want `rf.matchIndex is changed after the RPC`
+}
