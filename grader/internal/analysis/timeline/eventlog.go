@@ -160,7 +160,7 @@ func (e *event) isLogged() bool {
 // applied in the very last event gets a separate row, because that event may have violated the property.
 func (tl *Timeline) mergeRows(events []event, at []int) []row {
 	var rows []row
-	applied := 0 // commands in the last row
+	var merged []*event // the events in the last row
 	for k, i := range at {
 		e := &events[i]
 		if k > 0 {
@@ -170,21 +170,42 @@ func (tl *Timeline) mergeRows(events []event, at []int) []row {
 			appliesNext := e.kind == sim.RecApply && e.node == prev.node && e.index == prev.index+1
 			switch {
 			case same && (e.kind == sim.RecCut || e.kind == sim.RecHeal):
-				r.What = r.What.Add(i18n.Verbatim(", " + tl.formatLink(e)))
+				merged = append(merged, e)
+				r.What = tl.describeLinks(merged)
 				continue
 			case same && appliesNext && i != at[len(at)-1]:
-				applied++
+				merged = append(merged, e)
 				r.What = i18n.Sprintf(
 					"applies %d commands up to index %d",
-					"应用 %d 条命令，直到索引 %d", applied, int64(e.index))
+					"应用 %d 条命令，直到索引 %d", len(merged), int64(e.index))
 				continue
 			}
 		}
 
-		applied = 1
+		merged = []*event{e}
 		rows = append(rows, row{tl.logRow(e), i})
 	}
 	return rows
+}
+
+// maxLinks is the number of links that a row lists. It is enough to cut off one of seven servers.
+const maxLinks = 12
+
+// describeLinks describes links that were all cut, or all restored, at the same time.
+func (tl *Timeline) describeLinks(links []*event) i18n.Text {
+	text := tl.describe(links[0])
+	for _, node := range []int{links[0].node, links[0].peer} {
+		isElsewhere := func(e *event) bool { return e.node != node && e.peer != node }
+		if len(links) > maxLinks && !slices.ContainsFunc(links, isElsewhere) {
+			return i18n.Sprintf("%v, and %d more links of %s", "%[1]v，以及 %[3]s 的另外 %[2]d 条链路",
+				text, len(links)-1, check.ShortName(node, tl.servers))
+		}
+	}
+
+	for _, e := range links[1:] {
+		text = text.Add(i18n.Verbatim(", " + tl.formatLink(e)))
+	}
+	return text
 }
 
 // formatLink returns the ends of a link, such as S1→C0.
