@@ -49,8 +49,8 @@ func Explain(parts []ShownPart) (notes []i18n.Text) {
 	}
 	if raised != nil {
 		notes = append(notes, i18n.Sprintf(
-			"A part earns at least three quarters of what MIT's tests alone would earn, which adds %v.",
-			"每个部分至少得到只按 MIT 的测试计分时的四分之三，因此 %v。", i18n.Join(raised, comma)))
+			"A part earns at least three quarters of what it would earn without its extra tests, which adds %v.",
+			"每个部分至少得到不计额外测试时得分的四分之三，因此 %v。", i18n.Join(raised, comma)))
 	}
 	return notes
 }
