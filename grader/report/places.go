@@ -6,9 +6,9 @@ package report
 
 import (
 	"io/fs"
-	"regexp"
 	"slices"
-	"strings"
+
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // A localFolder is an Options.Code that is on the reader's disk.
@@ -25,27 +25,13 @@ func withoutLocalPaths(code fs.FS) fs.FS {
 	return struct{ fs.FS }{code}
 }
 
-// wordsBeforeLine matches text that ends in a Go file's name and the first digit of a line number. It matches color
-// codes separately, so that their letters don't become a part of a name.
-var wordsBeforeLine = regexp.MustCompile(`\x1b\[[\d;]*m|[\pL\pN_./+@ -]+\.go:\d`)
-
 // withLocalPaths replaces the file of each place in s with its path from the current folder.
 func (r *Report) withLocalPaths(s string) string {
 	folder, ok := r.opts.Code.(localFolder)
 	if !ok {
 		return s
 	}
-
-	return wordsBeforeLine.ReplaceAllStringFunc(s, func(match string) string {
-		words, line, isPlace := strings.Cut(match, ":")
-		// A folder's name can contain spaces, so drop one word after another until the rest names a file.
-		for name := words; isPlace; _, name, isPlace = strings.Cut(name, " ") {
-			if local := folder.LocalPath(name); local != "" {
-				return strings.TrimSuffix(words, name) + sanitize(local) + ":" + line
-			}
-		}
-		return match
-	})
+	return wording.WithLocalPaths(s, func(name string) string { return sanitize(folder.LocalPath(name)) })
 }
 
 // width returns the number of columns that s takes when the report prints it.

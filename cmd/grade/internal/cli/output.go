@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // Tr formats the English text en or the Chinese text zh, depending on the session's language.
@@ -42,6 +43,16 @@ func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 		}
 	}
 	return o
+}
+
+// WithLocalPaths returns s with places that open from the current folder, as in a report. After "grade debug mylab",
+// raft/raft.go:42 becomes mylab/raft/raft.go:42.
+func (c *Session) WithLocalPaths(s string) string {
+	if c.CodeDir == "" {
+		return s
+	}
+	code := localCode{c.Code, c.CodeDir}
+	return wording.WithLocalPaths(s, func(name string) string { return Printable(code.LocalPath(name)) })
 }
 
 // HumanOutput returns the writer for human-readable text: standard output, or io.Discard with --json.

@@ -146,7 +146,7 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do [
 
 	interactive := term.IsTerminal(int(os.Stdin.Fd()))
 	if interactive {
-		fmt.Fprint(c.Stdout, d.Open())
+		fmt.Fprint(c.Stdout, c.WithLocalPaths(d.Open()))
 	} else {
 		c.openForScript(d, rec)
 	}
@@ -174,7 +174,7 @@ func (c *Commands) answerAtCause(d *debug.Debugger, commands []string, status io
 		note := c.askToWaitLater(status)
 		out, quit, err := d.Answer(line)
 		note.Stop()
-		fmt.Fprint(c.Stdout, out)
+		fmt.Fprint(c.Stdout, c.WithLocalPaths(out))
 		if quit || err != nil {
 			return err
 		}
@@ -189,7 +189,8 @@ const slowCommand = 2 * time.Second
 // writer.
 func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
 	defer c.askToWaitLater(status).Stop()
-	return d.Do(line)
+	out, quit = d.Do(line)
+	return c.WithLocalPaths(out), quit
 }
 
 // askToWaitLater prints "Please wait" after slowCommand, unless the returned timer is stopped.
@@ -210,10 +211,11 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 		f := rec.Test.Failure
 		c.Print("%v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
 			"%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s",
-			cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
+			cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), c.WithLocalPaths(here))
 	} else {
 		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
-			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())
+			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s",
+			len(rec.Steps), c.WithLocalPaths(d.Here()))
 	}
 }
 
