@@ -106,3 +106,30 @@ func TestReleasedNamesOfShardTestsWorkInEveryYear(t *testing.T) {
 		}
 	}
 }
+
+// A report names a failed course test as "go test" does. Only shardkv's suffixes need the course's test files.
+func TestCourseTestsHaveMITsNames(t *testing.T) {
+	for _, list := range readMITLists(t) {
+		if list.unsupported != "" {
+			continue
+		}
+		lab := mustOpen(t, list.lab)
+		edition := submission.Edition{Name: list.edition, Number: "3"}
+		if list.edition == "6.5840-2023" {
+			edition.Number = "2"
+		}
+
+		for _, edition.TestsByFile = range [][][]string{nil, {list.names}} {
+			p := NewProgram(lab, edition, nil)
+			for _, want := range list.names {
+				got := p.mitName(selectedBy(p, want)[0])
+				if list.lab == "shardkv" && edition.TestsByFile == nil {
+					want = strings.TrimSuffix(partSuffix.ReplaceAllString(want, ""), "_")
+				}
+				if got != want {
+					t.Errorf("%s of %s: got %s, want %s", list.lab, list.edition, got, want)
+				}
+			}
+		}
+	}
+}

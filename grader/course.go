@@ -141,6 +141,34 @@ func (p *Program) courseTests() map[*script.Test]bool {
 	return byEdition
 }
 
+// mitName returns the name under which "go test" runs the counterpart of t in the student's course, or "" if the lab
+// doesn't name the counterpart.
+func (p *Program) mitName(t *script.Test) string {
+	names := t.CourseNamesIn(p.edition.Name)
+	if len(names) == 0 {
+		return ""
+	}
+
+	inFiles := slices.Concat(p.edition.TestsByFile...)
+	for _, name := range names {
+		if slices.Contains(inFiles, name) {
+			return name
+		}
+	}
+
+	// Without the course's test files, the year decides. But the tests of a service with several groups have irregular
+	// suffixes, or none. Their bare names, which come last, also work with "go test -run".
+	hasGroups := slices.ContainsFunc(p.lab.Parts, func(part *script.Part) bool {
+		return slices.ContainsFunc(part.Tests, func(t *script.Test) bool { return t.Groups() > 1 })
+	})
+	for _, name := range names {
+		if !hasGroups && strings.HasSuffix(name, courseName(t.Part, &p.edition)) {
+			return name
+		}
+	}
+	return names[len(names)-1]
+}
+
 // partSuffix matches the part at the end of an MIT test's name, such as "3B" in TestBackup3B.
 var partSuffix = regexp.MustCompile(`\d[A-D]$`)
 

@@ -40,7 +40,7 @@ func (p *Program) newFailure(
 	messages := p.messages()
 	f := &Failure{
 		Kind: check.KindOf(v.Property), Property: string(v.Property), Section: h.Section, Seed: seed,
-		Time: v.Time, Server: v.Server, Message: withRound(v.Message, out.RoundText),
+		Time: v.Time, Server: v.Server, Message: withRound(v.Message, out.RoundText), Round: out.Round,
 		Expected: v.Expected, Found: v.Found, Logs: v.Logs, History: v.History,
 		Test: out.Line, Source: out.Source, Events: events.Log(v, messages),
 		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
@@ -235,6 +235,16 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 		hints = append(hints, p.rpcLocationHint(x)...)
 	}
 	f.Hints = p.lab.limitHints(hints)
+	f.GeneralHints = p.lab.hasGeneralHints(f)
+}
+
+// hasGeneralHints reports whether f's first hint fits every failure of its kind.
+func (l *Lab) hasGeneralHints(f *Failure) bool {
+	if len(f.Hints) == 0 {
+		return false
+	}
+	defaults := l.hints[string(f.explainedProperty())]
+	return (defaults.General && slices.Contains(defaults.Hints, f.Hints[0])) || diagnosis.IsGeneralHint(f.Hints[0], f.Cause)
 }
 
 // rpcLocationHint returns a hint that points to the caller or the handler of the RPC in the explanation. It returns
@@ -321,5 +331,6 @@ func (l *Lab) addTestHints(t *TestResult) {
 	}
 	if slices.ContainsFunc(t.failingRun().Budgets, exceeded) {
 		f.Hints = l.limitHints(slices.Concat(own, f.Hints))
+		f.GeneralHints = false
 	}
 }

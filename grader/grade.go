@@ -205,6 +205,9 @@ func (p *Program) scorePart(pl *plan, index int, outcomes []*Outcome, part *Part
 		if len(inCourse) > 0 {
 			res.InCourse = new(inCourse[t.Test])
 		}
+		if inCourse[t.Test] {
+			res.MITName = p.mitName(t.Test)
+		}
 		part.Tests = append(part.Tests, *res)
 	}
 	return nil

@@ -220,6 +220,8 @@ type Hint struct {
 	Kind    string      `json:"kind"`
 	Meaning i18n.Text   `json:"meaning"`
 	Hints   []i18n.Text `json:"hints"` // in the order in which they are revealed
+	// General is set if so many different mistakes violate the property that Hints can't point to any of them.
+	General bool `json:"general,omitempty"`
 }
 
 // readHints reads the hints of the lab in the folder `files`. It merges in the hints of the labs listed in `extends`,

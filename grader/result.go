@@ -276,6 +276,10 @@ type TestResult struct {
 	// tests.
 	InCourse *bool `json:"inCourse,omitempty"`
 
+	// MITName is the name of the corresponding test in the student's course, such as "TestBackup3B". It is absent unless
+	// InCourse is true. Older versions of the grader didn't write it.
+	MITName string `json:"mitName,omitempty"`
+
 	// Failure describes the first failing run or, with the setting enforce_advice, the remark that failed the test. It
 	// is absent unless the test failed or was not graded. In the second case, its Kind is "engine".
 	Failure *Failure `json:"failure,omitempty"`
@@ -453,6 +457,10 @@ type Failure struct {
 	// Message describes the violation. In a test with rounds, it ends with a description of the failing round.
 	Message i18n.Text `json:"message"`
 
+	// Round is the number of the failing round, from 1, in a test that tries one fault per round. It is absent if the
+	// run failed outside of a round.
+	Round int `json:"round,omitempty"`
+
 	// Expected is the behavior or value that the test required. It is absent if Message is enough.
 	Expected i18n.Text `json:"expected,omitzero"`
 
@@ -528,6 +536,10 @@ type Failure struct {
 	// Hints suggests where to look for the bug, in the order in which reports reveal the hints. It is absent if the
 	// lab gives no hints for this failure.
 	Hints []i18n.Text `json:"hints,omitempty"`
+
+	// GeneralHints is true if the first hint fits every failure of this kind, and is absent otherwise. A short report
+	// then shows hints only if the student asks for more than one.
+	GeneralHints bool `json:"generalHints,omitempty"`
 
 	// Replay is the shell command that repeats the run. It is absent if the failure was read from a trace file.
 	Replay string `json:"replay,omitempty"`

@@ -22,7 +22,7 @@ import (
 // isStall reports whether the run failed by making no progress. It returns false if the reason is known to be a
 // deadlock, or an action that Raft forbids.
 func isStall(f *grader.Failure) bool {
-	return len(f.Activity) > 0 && !hasWrongStep(f) && f.Property != string(check.NoDeadlock)
+	return len(f.Activity) > 0 && !f.Cause.IsProven() && f.Property != string(check.NoDeadlock)
 }
 
 func hasPaths(f *grader.Failure) bool {
@@ -114,20 +114,18 @@ func (r *Report) writeWaits(f *grader.Failure) {
 	}
 }
 
-// writeDebugCommand suggests a shell command that asks the debugger one question, such as `grade debug --do "paths S1"
-// ...`. pathsShown is true if the report already showed the failure's code paths.
+// debugCommand returns a shell command that asks the debugger one question, such as `grade debug --do "paths S1"
+// ...`, or "" if the debugger would add nothing to the detailed report.
 //
 // The command must work in sh, fish, PowerShell and cmd.exe. Double quotes are the only quoting that they share, and
 // they have no common way to continue a line, so the command is never wrapped.
-func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
-	query := suggestQuery(t.Failure, pathsShown)
+func (r *Report) debugCommand(t *grader.TestResult) string {
+	query := suggestQuery(t.Failure)
 	run := debugArguments(r.replayCommand(t))
 	if query == "" || run == "" {
-		return
+		return ""
 	}
-
-	label := r.localize(i18n.New("Next:", "下一步："))
-	r.printf("  %s %s\n", r.style.dim(label), r.style.command(`grade debug --do "`+query+`" `+run))
+	return `grade debug --do "` + query + `" ` + run
 }
 
 // debugArguments turns the command that repeats a run into the arguments with which "grade debug" selects the run. It
@@ -148,13 +146,13 @@ var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
 
 // suggestQuery returns the debugger command that is most useful for f, such as "when S1.votedFor". It returns "" if
 // the debugger would add nothing to the report.
-func suggestQuery(f *grader.Failure, pathsShown bool) string {
+func suggestQuery(f *grader.Failure) string {
 	name := func(node int) string { return check.ShortName(node, f.Servers) }
 	switch c := f.Cause; {
 	case f.Unfinished || f.Time == 0:
 		return ""
 	case isStall(f):
-		if node := chooseNodeToInspect(f, pathsShown); node >= 0 {
+		if node := chooseNodeToInspect(f); node >= 0 {
 			return "paths " + name(node)
 		}
 	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
@@ -171,9 +169,8 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 }
 
 // chooseNodeToInspect returns the node that the student should inspect next when a run stopped making progress. That is
-// the most suspicious node whose code paths the report didn't show in full, or -1 if there is none. pathsShown is true
-// if the report showed the code paths in f.
-func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
+// the most suspicious node whose code paths the report didn't show in full, or -1 if there is none.
+func chooseNodeToInspect(f *grader.Failure) int {
 	first := f.Activity[0]
 	last := f.Activity[len(f.Activity)-1]
 
@@ -183,7 +180,7 @@ func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 		// leader. The follower can only refuse requests until its leader makes progress.
 		suspects = append(suspects, last.Node)
 	}
-	if !pathsShown || len(first.Paths) == 0 {
+	if len(first.Paths) == 0 {
 		suspects = append(suspects, first.Node)
 	}
 
@@ -202,7 +199,7 @@ func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 
 	for _, node := range suspects {
 		isComplete := func(a grader.Activity) bool { return a.Node == node && len(a.Paths) > 0 && a.MorePaths == 0 }
-		if !pathsShown || !slices.ContainsFunc(f.Activity, isComplete) {
+		if !slices.ContainsFunc(f.Activity, isComplete) {
 			return node
 		}
 	}

@@ -32,10 +32,10 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 		if strings.Contains(out, "if stuck") != fits || strings.Contains(out, "\x1b") {
 			t.Errorf("%d lines: want paths %v, and no escape sequence:\n%s", lines, fits, out)
 		}
-		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(out, `grade debug --do "paths S2" --run`) {
+		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(renderDetails(res), `grade debug --do "paths S2" --run`) {
 			t.Errorf("%d lines: want the waits and the command:\n%s", lines, out)
 		}
-		if out := renderUnwrapped(report.Options{HideSeeds: true}, res); strings.Contains(out, "grade debug") {
+		if out := renderUnwrapped(report.Options{HideSeeds: true}, onlyFirstFailure(res)); strings.Contains(out, "grade debug") {
 			t.Errorf("the command gives a hidden seed away:\n%s", out)
 		}
 	}
@@ -56,6 +56,23 @@ func TestABackgroundLineIsNeverWhereProgressStops(t *testing.T) {
 	}
 }
 
+// renderDetails returns the report that the command after "More details" prints.
+func renderDetails(res *grader.Result) string {
+	return renderUnwrapped(report.Options{}, onlyFirstFailure(res))
+}
+
+func TestAReportSuggestsOneCommand(t *testing.T) {
+	for want, out := range map[string]string{
+		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 2)),
+		"Next: grade debug":         renderDetails(withTests(1, 2)),
+		"Reproduce grade --run":     renderDetails(withTests(0, 0)),
+	} {
+		if !strings.Contains(out, want) || strings.Count(out, "--seed ") != 1 {
+			t.Errorf("want only %q in:\n%s", want, out)
+		}
+	}
+}
+
 func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", `x"; date; "$.term`: "paths", "": "paths"} {
 		res := sampleResult()
@@ -63,7 +80,7 @@ func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 			Server: 1, Variable: variable, Lines: []diagnosis.Line{{File: "raft/a.go", Line: 1}},
 		}
 
-		out := renderUnwrapped(report.Options{}, res)
+		out := renderDetails(res)
 		want := `grade debug --do "` + question + `" --run`
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s in:\n%s", want, out)
@@ -78,7 +95,7 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 	// Server 6 is a stuck follower, node 9 is a client, and server 8 is the leader.
 	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
 
-	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, `--do "paths S8"`) {
+	if out := renderDetails(res); !strings.Contains(out, `--do "paths S8"`) {
 		t.Errorf("want the paths of server 8 as the next step:\n%s", out)
 	}
 }
@@ -112,7 +129,7 @@ func TestNextCommandAddsToTheReport(t *testing.T) {
 		f := report.FixFirst(res).Failure
 		f.Cause, f.Servers, f.Activity = &grader.Cause{Kind: "stall"}, 3, c.activity
 
-		_, command, _ := strings.Cut(renderUnwrapped(report.Options{}, res), `grade debug --do "`)
+		_, command, _ := strings.Cut(renderDetails(res), `grade debug --do "`)
 		if got, _, _ := strings.Cut(command, `"`); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
@@ -128,7 +145,7 @@ func TestNextCommandWorksInEveryShell(t *testing.T) {
 	failed.Failure.Cause = &grader.Cause{Server: 1, Variable: "votedFor", Lines: []diagnosis.Line{{File: "a.go", Line: 1}}}
 
 	var out strings.Builder
-	report.New(&out, report.Options{Width: 60}).Brief(failed)
+	report.New(&out, report.Options{Width: 60}).Failure(failed)
 	if !portable.MatchString(out.String()) {
 		t.Errorf("want %s in:\n%s", portable, out.String())
 	}

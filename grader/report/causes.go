@@ -77,7 +77,7 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 		note := r.localize(l.Role)
 		// The lines that replace a panic's stack must name its functions. So must those of a service, whose sentences
 		// don't tell whether a line is in a handler, the applier or a clerk.
-		replacesStack := f.Property == string(check.NoPanic) && !hasWrongStep(f)
+		replacesStack := f.Property == string(check.NoPanic) && !f.Cause.IsProven()
 		if l.Function != "" && !f.Unfinished && (replacesStack || (d.compact && !strings.Contains(note, l.Function))) {
 			note = strings.TrimLeft(note+fmt.Sprintf(r.msg.inFrame, sanitize(l.Function)), ",， ")
 		}
@@ -165,7 +165,7 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	for _, t := range tests {
 		f := t.Failure
 		isPanic := f.Property == string(check.NoPanic)
-		if isPanic && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
+		if isPanic && f.Cause.IsProven() && f.Code != "" && f.Code != Place(f) {
 			r.writeText("    ", sanitize(fmt.Sprintf(r.msg.panicAfter, fullName(t), f.Code)), r.style.plain)
 			return
 		}

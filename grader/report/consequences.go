@@ -6,13 +6,12 @@ package report
 import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // moveCausesBeforeFaults reorders the groups of failing tests in place. If a failure may explain a panic or a deadlock
 // in the same part of the lab, it moves ahead of that panic or deadlock. The exception is a panic or deadlock that is
 // due to unwritten code.
-func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResult {
+func moveCausesBeforeFaults(groups [][]*grader.TestResult) {
 	for i := range groups {
 		if next := groups[i][0]; !next.Failure.Unfinished {
 			moveToFront(groups[i:], func(g []*grader.TestResult) bool {
@@ -20,23 +19,17 @@ func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResul
 			})
 		}
 	}
-	return groups
 }
 
 // outranks reports whether the student should fix f before the failure `fault`, such as a panic or a deadlock. It
 // needs no evidence that connects the two failures: breaking a rule of Raft can lead to a panic, and a safety
-// violation is more serious than a deadlock.
+// violation is more serious than a deadlock, unless only the deadlock has a proven cause.
 func outranks(f, fault *grader.Failure) bool {
 	switch {
 	case fault.Kind != check.Fault || f.Kind == check.Fault:
 		return false
 	case fault.Property == string(check.NoDeadlock):
-		return f.Kind == check.Safety
+		return f.Kind == check.Safety && (f.Cause.IsProven() || !fault.Cause.IsProven())
 	}
-	return !hasWrongStep(fault) && (hasWrongStep(f) || (f.Kind == check.Safety && f.Cause != nil))
-}
-
-// hasWrongStep reports whether the analysis traced f to a server's action that Raft forbids.
-func hasWrongStep(f *grader.Failure) bool {
-	return f.Cause != nil && diagnosis.IsWrongStep(f.Cause)
+	return !fault.Cause.IsProven() && (f.Cause.IsProven() || (f.Kind == check.Safety && f.Cause != nil))
 }

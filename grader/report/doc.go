@@ -12,11 +12,11 @@
 // every failure.
 //
 // An explanation begins with what went wrong, and continues with the cause and the student's code. The name of the
-// violated property and the suggested commands come last.
+// violated property and the suggested command come last.
 //
 // The symptom of a bug often appears seconds after the mistake, so a report points to the first wrong step, which is
 // the first time that a server did something that Raft forbids. Hints that name a likely cause can mislead students. A
-// report therefore relies on the events of the run, and the grade command shows only one hint by default.
+// report therefore relies on the events of the run, and the grade command shows at most one hint by default.
 //
 // # Untrusted text
 //

@@ -13,14 +13,17 @@ import (
 )
 
 // Tally returns two counts of passed tests as text: one for the tests that the MIT course also has, and one for
-// raftlab's extra tests. The counts are omitted if the code is not a checkout of MIT's repository. Each of
-// res.PointNotes follows on a separate line. The counts are also omitted if tests were skipped.
+// raftlab's extra tests. The counts are omitted if the code is not a checkout of MIT's repository, or if tests were
+// skipped. MIT's names of the failed tests and each of res.PointNotes follow on separate lines.
 //
 // Students read the first count as a prediction of "go test". If that can't build, Tally says so instead.
 func Tally(res *grader.Result, lang string) string {
 	lines := []string{countCourseTests(res, lang)}
 	if warning := goTestWarning(res); lines[0] != "" && !warning.IsZero() {
 		lines = append(lines, sanitize(warning.In(lang)))
+	}
+	if failed := nameFailedCourseTests(res, lang); failed != "" {
+		lines = append(lines, failed)
 	}
 	for _, note := range res.PointNotes {
 		lines = append(lines, sanitize(note.In(lang)))
@@ -69,6 +72,37 @@ func countCourseTests(res *grader.Result, lang string) string {
 	}
 	return strings.TrimSpace(b.String())
 }
+
+// Limits for the list of failed course tests. An unfinished lab fails dozens of them.
+const (
+	maxCourseTests      = 10
+	maxTestsWithOurName = 3
+)
+
+// nameFailedCourseTests returns a line such as "Failed course tests: TestBackup3B (agreement/backup)". It returns "" if
+// MIT's name is known for none of the failed tests.
+func nameFailedCourseTests(res *grader.Result, lang string) string {
+	failed := slices.DeleteFunc(failingTests(res), func(t *grader.TestResult) bool { return !isInCourse(t) })
+	if !slices.ContainsFunc(failed, func(t *grader.TestResult) bool { return t.MITName != "" }) {
+		return ""
+	}
+
+	m := messagesIn(lang)
+	var names []string
+	for _, t := range failed {
+		switch {
+		case t.MITName == "":
+			names = append(names, fullName(t))
+		case len(failed) <= maxTestsWithOurName:
+			names = append(names, t.MITName+fmt.Sprintf(m.inParentheses, fullName(t)))
+		default:
+			names = append(names, t.MITName)
+		}
+	}
+	return sanitize(fmt.Sprintf(m.failedCourseTests, m.joinAtMost(maxCourseTests, names)))
+}
+
+func isInCourse(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }
 
 // writeTally writes the text that Tally returns, unless it is empty.
 func (r *Report) writeTally(res *grader.Result) {

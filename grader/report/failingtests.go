@@ -105,8 +105,19 @@ func (r *Report) writeFailureList(res *grader.Result, l failureList, d detail) {
 	for _, tests := range groups[1 : 1+d.others] {
 		r.writeGroup(res, tests, r.describeFailureAndPlace(tests[0]))
 	}
+	r.writeEarlyCause(groups[:1+d.others])
 	if rest := slices.Concat(groups[1+d.others:]...); len(rest) > 0 {
 		r.writeLabeled(r.msg.others, r.joinNames(res, rest, nil))
+	}
+}
+
+// writeEarlyCause repeats the cause that was shown during the grading, unless one of the described groups has it. That
+// failure was examined alone, so the final search with its shared budget may not have found the cause again.
+func (r *Report) writeEarlyCause(described [][]*grader.TestResult) {
+	t := r.opts.Early
+	hasSamePlace := func(tests []*grader.TestResult) bool { return Place(tests[0].Failure) == Place(t.Failure) }
+	if t != nil && hasLines(t.Failure) && !slices.ContainsFunc(described, hasSamePlace) {
+		r.writeLabeled(sanitize(fullName(t)), r.describeFailureAndPlace(t))
 	}
 }
 

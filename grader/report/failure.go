@@ -27,7 +27,11 @@ const (
 )
 
 // Failure writes a test's failure in detail. A verbose report has everything that is known about it.
-func (r *Report) Failure(t *grader.TestResult) {
+func (r *Report) Failure(t *grader.TestResult) { r.writeFailure(t, true) }
+
+// writeFailure implements Failure. needsReplay is false if the reader has just run this test alone, and so knows how to
+// repeat it. The debugger's command then replaces the command that repeats the run.
+func (r *Report) writeFailure(t *grader.TestResult, needsReplay bool) {
 	f := r.withRelevantEvents(t.Failure)
 	r.writeFailureHeading(t)
 	if r.opts.Verbose {
@@ -62,11 +66,14 @@ func (r *Report) Failure(t *grader.TestResult) {
 
 	r.printf("\n")
 	r.writeProperty(f)
-	if again := r.replayCommand(t); again != "" {
+	next := r.debugCommand(t)
+	if again := r.replayCommand(t); again != "" && (needsReplay || next == "") {
 		r.printf("  %s\n", r.style.bold(r.msg.reproduce))
 		r.printf("    %s\n", r.style.command(again))
 	}
-	r.writeDebugCommand(t, true)
+	if next != "" {
+		r.printf("  %s %s\n", r.style.dim(r.localize(i18n.New("Next:", "下一步："))), r.style.command(next))
+	}
 }
 
 func (r *Report) writeEvidence(f *grader.Failure) {
@@ -80,11 +87,17 @@ func (r *Report) writeEvidence(f *grader.Failure) {
 	}
 }
 
+// headingMargin is the number of columns that a failure's heading needs for its rules and the kind of the failure.
+const headingMargin = 16
+
 // writeFailureHeading writes the name of the test, and the failure's message as the heading.
 func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	f := t.Failure
 	kind, style := r.describeKind(f.Kind)
 	head := " " + fullName(t) + " "
+	if both := head + "(" + sanitize(t.MITName) + ") "; t.MITName != "" && width(both)+headingMargin <= r.opts.Width {
+		head = both
+	}
 	tail := ""
 	if r.opts.Verbose {
 		tail = " " + kind + " "
@@ -494,7 +507,8 @@ func (r *Report) writeExcerpt(pos string) {
 // shows the next hint.
 func (r *Report) writeHints(f *grader.Failure) {
 	n := min(max(r.opts.Hints, 0), len(f.Hints))
-	if n == 0 {
+	askedForHints := r.opts.Hints > 1 || r.opts.Verbose
+	if n == 0 || (f.GeneralHints && !askedForHints) {
 		return
 	}
 

@@ -1,6 +1,6 @@
 package report
 
-// This file groups failing tests by cause, and decides which failure the student should fix first.
+// This file groups failing tests by cause.
 
 import (
 	"cmp"
@@ -10,7 +10,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/internal/wording"
 )
 
@@ -20,7 +19,6 @@ import (
 // The groups are in the order in which to fix them. They are sorted by part, because later parts build on earlier
 // ones. Within a part, safety violations come first, because they often explain a panic or a timeout.
 func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind, reason string)) [][]T {
-	urgency := []check.Kind{check.Safety, check.Fault, check.Liveness, check.Budget, check.Engine}
 	var groups [][]T
 	index := make(map[string]int) // maps a reason to its index in groups
 	parts := make(map[string]int) // numbers the parts in order of appearance
@@ -82,68 +80,10 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
 
-	// A failure that points to the student's code is a better starting point. Move such a failure to the front of each
-	// group. Afterward, move such a group to the front, if it belongs to the lab's first failing part.
-	hasPlace := func(t *grader.TestResult) bool { return pointsToCode(t.Failure) }
-	for _, g := range groups {
-		if g[0].Failure.Unfinished {
-			// A failure due to unwritten code tells the student what to write, even without a source position.
-			continue
-		}
-		moveToFront(g, func(t *grader.TestResult) bool { return !isServiceOverworked(t.Failure) })
-		moveToFront(g, hasPlace)
-		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) {
-			// A safety violation shows the mistake more directly than a later panic does.
-			moveToFront(g, func(t *grader.TestResult) bool {
-				return hasPlace(t) && t.Part == g[0].Part && t.Failure.Kind == check.Safety
-			})
-		}
+	if len(groups) > 0 {
+		ranking{failing}.sort(groups)
 	}
-	moveToFront(groups, func(g []*grader.TestResult) bool { return hasPlace(g[0]) && g[0].Part == failing[0].Part })
-
-	// A stalled service keeps retrying, which can use up the work budget of another test, even in an earlier part.
-	if len(groups) > 0 && isServiceOverworked(groups[0][0].Failure) {
-		moveToFront(groups, func(g []*grader.TestResult) bool { return symptom(g[0].Failure) == string(check.ClientProgress) })
-	}
-
-	// In the first part that fails, missing code matters more than anything else.
-	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
-	moveToFront(groups, unfinished)
-
-	// A failure with fewer client operations is easier to understand, so it should come first in its group. To keep
-	// the order chosen above, sort only g[:n], the leading tests that have the same Part and the same hasPlace as
-	// g[0].
-	for _, g := range groups {
-		n := 1
-		for n < len(g) && g[n].Part == g[0].Part && hasPlace(g[n]) == hasPlace(g[0]) {
-			n++
-		}
-		slices.SortStableFunc(g[:n], func(a, b *grader.TestResult) int {
-			return cmp.Compare(len(a.Failure.History), len(b.Failure.History))
-		})
-	}
-
-	return moveCausesBeforeFaults(groups)
-}
-
-// pointsToCode reports whether the explanation of f tells the student where to look. The line at which a service ran out
-// of work doesn't count, because it is usually in a correct Raft.
-func pointsToCode(f *grader.Failure) bool {
-	return !isServiceOverworked(f) && (Place(f) != "" || f.KeyHistory != nil || diagnosis.IsSilentRaft(f.Cause))
-}
-
-// isServiceOverworked reports whether a service used up its work budget, although it lacks no code.
-func isServiceOverworked(f *grader.Failure) bool {
-	return isInService(f) && f.Property == string(check.Work) && !f.Unfinished
-}
-
-// moveToFront finds the first element for which the function ok returns true, and moves it to the front of the list.
-func moveToFront[T any](list []T, ok func(T) bool) {
-	if i := slices.IndexFunc(list, ok); i > 0 {
-		first := list[i]
-		copy(list[1:], list[:i])
-		list[0] = first
-	}
+	return groups
 }
 
 // Place returns the most relevant position in the student's code for a failure, such as "raft/raft.go:42". It returns
@@ -188,9 +128,10 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 }
 
 // TestNames joins up to three test names and counts the rest, as in "a, b, c and 2 more".
-func TestNames(names []string, lang string) string {
-	const most = 3
-	m := messagesIn(lang)
+func TestNames(names []string, lang string) string { return messagesIn(lang).joinAtMost(3, names) }
+
+// joinAtMost joins the first names of a list, and counts the rest.
+func (m *messages) joinAtMost(most int, names []string) string {
 	s := strings.Join(names[:min(most, len(names))], m.comma)
 	if more := len(names) - most; more > 0 {
 		s = fmt.Sprintf(m.andMore, s, more)

@@ -84,6 +84,7 @@ type messages struct {
 	counts                     string // args: failed tests, total tests, counts by kind of failure
 	courseTests, extraTests    string // args: passed tests, total tests
 	courseTestsBroken          string // args: the position of the first error
+	failedCourseTests          string // args: list of test names
 	goTestHead                 string
 	moreGoTestProblems         string
 	stopped                    string // args: tests that ran, total tests
@@ -215,6 +216,7 @@ var english = messages{
 	partsDone:        "Done: %s. Next: %s.",
 
 	courseTestsBroken:  "Your course's tests can't run: go test won't build (%s). ",
+	failedCourseTests:  "Failed course tests: %s",
 	goTestHead:         "go test won't build (costs no points here)",
 	moreGoTestProblems: "Run go test to see the other errors.",
 
@@ -330,6 +332,7 @@ var chinese = messages{
 	partsDone:        "已完成：%s。下一部分：%s。",
 
 	courseTestsBroken:  "你的课程的测试无法运行：go test 无法编译（%s）。",
+	failedCourseTests:  "未通过的课程测试：%s",
 	goTestHead:         "go test 无法编译（在这里不扣分）",
 	moreGoTestProblems: "其他错误请运行 go test 查看。",
 

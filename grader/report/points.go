@@ -37,8 +37,9 @@ func (r *Report) Result(res *grader.Result) {
 	}
 
 	for _, t := range slices.Concat(groups...) {
-		r.Failure(t)
+		r.writeFailure(t, r.opts.Verbose || isStored(res))
 	}
+	r.writeEarlyCause(groups)
 	if r.opts.Budgets || r.opts.Verbose {
 		r.writeBudgets(res)
 	}

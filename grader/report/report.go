@@ -22,7 +22,7 @@ type Options struct {
 	Verbose bool // show all failures in full
 	Budgets bool // add a table of the tests' limits, such as RPC counts, and the measured values
 	State   bool // show all variables of the servers, not only the most relevant ones
-	Hints   int  // how many hints to show
+	Hints   int  // how many hints to show; see also grader.Failure.GeneralHints
 
 	// WholeParts means that the user selected whole parts of the lab, not individual tests. Only then may the report
 	// say that a passing part is done, or that the first test of a part failed.
@@ -31,6 +31,9 @@ type Options struct {
 	// report then explains First instead of the test that [FixFirst] chooses. The caller must make sure that both
 	// tests fail for the same cause.
 	First *grader.TestResult
+	// Early, if not nil, is a failing test whose cause was shown while the grading ran. If the report wouldn't describe
+	// that cause, it gets an additional row. Nothing else depends on Early.
+	Early *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool

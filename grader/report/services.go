@@ -89,7 +89,6 @@ func (r *Report) serviceDetail(f *grader.Failure) detail {
 	d.variables = r.opts.State || (d.variables && f.Cause == nil && d.events == 0)
 	repeatsEvents := len(f.History) > 0 && d.events > 0
 	d.difference = d.difference && needsDifference(f) && !messageHasFound(f) && !repeatsEvents && f.StuckOperation == 0
-	d.debugCommand = !d.keyHistory && !hasSentence(f) && len(f.History) == 0
 	return d
 }
 
@@ -101,8 +100,8 @@ func (r *Report) writeServiceSummary(res *grader.Result, list failureList) {
 	r.writeSummaryAt(res, list, d)
 }
 
-// writeServiceFailures names all failing tests. It describes one more cause, and lists the remaining tests under the
-// checks that they failed.
+// writeServiceFailures names all failing tests. It describes one more failure and the proven causes, and lists the
+// remaining tests under the checks that they failed.
 func (r *Report) writeServiceFailures(res *grader.Result, l failureList) {
 	r.writeFailureCount(res)
 	names := func(tests []*grader.TestResult) string {
@@ -112,11 +111,18 @@ func (r *Report) writeServiceFailures(res *grader.Result, l failureList) {
 		r.writeLabeled(strings.TrimSpace(r.msg.similar), names(similar))
 	}
 
-	rest := slices.Concat(l.groups[1:]...)
-	if len(rest) > 0 {
-		r.writeLabeled(sanitize(fullName(rest[0])), r.describeFailureAndPlace(rest[0]))
-		rest = rest[1:]
+	described := slices.Clone(l.groups[:1])
+	var rest []*grader.TestResult
+	for i, tests := range l.groups[1:] {
+		if i > 0 && (!tests[0].Failure.Cause.IsProven() || len(described) > maxOtherCauses) {
+			rest = append(rest, tests...)
+			continue
+		}
+		described = append(described, tests)
+		r.writeGroup(res, tests, r.describeFailureAndPlace(tests[0]))
 	}
+	r.writeEarlyCause(described)
+
 	byProperty := func(t *grader.TestResult) (string, check.Kind, string) { return "", t.Failure.Kind, t.Failure.Property }
 	for _, tests := range GroupFailures(rest, byProperty) {
 		r.writeLabeled(r.msg.property+r.localize(propertyname.Of(tests[0].Failure.Property)), names(tests))

@@ -73,3 +73,17 @@ func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 		t.Errorf("the extra test is missing:\n%s", out)
 	}
 }
+
+func TestAServicesListKeepsSimilarTestsTogether(t *testing.T) {
+	out := renderUnwrapped(report.Options{}, failingService(check.StaleRead, check.ClientProgress, check.ClientProgress))
+	if !strings.Contains(out, "part0/test1 symptom 1. Similar: test2") {
+		t.Errorf("want one row for both stalls:\n%s", out)
+	}
+}
+
+func TestAServicesListDescribesProvenCauses(t *testing.T) {
+	out := renderUnwrapped(report.Options{}, withTraits("wrong", "wrong", "answer", "wrong"))
+	if !strings.Contains(out, "(raft/a.go:4)") || strings.Contains(out, "a.go:3") {
+		t.Errorf("want the lines of the proven causes only:\n%s", out)
+	}
+}

@@ -42,19 +42,18 @@ const maxOtherCauses = 3
 // A detail value selects the optional sections of a summary. The failure's message and cause, the command that repeats
 // the run, and the points are always shown.
 type detail struct {
-	similar      bool // name all tests of each cause, and not only the first one
-	variables    bool // show the servers' variables
-	advice       bool // show the remarks that cost no points
-	difference   bool // show the expected and the actual outcome
-	prints       bool // show the program's output
-	evidence     bool // show the first item of Failure.Evidence
-	stack        bool // show the stack of a panic, or of the lock holder in a deadlock
-	paths        bool // show the statements that stuck nodes execute
-	waits        bool // show where the goroutines of stuck nodes are blocked
-	keyHistory   bool // show the history of the failing key, which replaces the timeline
-	debugCommand bool // suggest a debugger command
-	roles        bool // annotate each source line of the cause, even if that takes an extra line
-	compact      bool // use a service's shorter layout, with fewer headings and no table of points
+	similar    bool // name all tests of each cause, and not only the first one
+	variables  bool // show the servers' variables
+	advice     bool // show the remarks that cost no points
+	difference bool // show the expected and the actual outcome
+	prints     bool // show the program's output
+	evidence   bool // show the first item of Failure.Evidence
+	stack      bool // show the stack of a panic, or of the lock holder in a deadlock
+	paths      bool // show the statements that stuck nodes execute
+	waits      bool // show where the goroutines of stuck nodes are blocked
+	keyHistory bool // show the history of the failing key, which replaces the timeline
+	roles      bool // annotate each source line of the cause, even if that takes an extra line
+	compact    bool // use a service's shorter layout, with fewer headings and no table of points
 
 	events int // the number of timeline events to show from Failure.Steps
 	hints  int // the number of hints to show
@@ -161,7 +160,7 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
 		roles: true, events: len(f.Steps), hints: r.opts.Hints,
-		paths: needsPaths(f), waits: true, debugCommand: true,
+		paths: needsPaths(f), waits: true,
 	}
 	if f.Cause != nil {
 		d.lines = len(f.Cause.Lines)
@@ -180,7 +179,7 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 // one cause. The report explains the first cause, and omits details until it fits on a screen.
 //
 // Some sections are added afterwards and may exceed the screen: a key's history, a stack trace, the blocked goroutines
-// after a deadlock or a violation of Raft's rules, the debugger command, the names of similar tests, and the sections
+// after a deadlock or a violation of Raft's rules, the names of similar tests and of course tests, and the sections
 // that the student requested with options.
 func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult) {
 	if first := r.opts.First; first != nil {
@@ -207,7 +206,6 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 
 	d := draft.fullDetail(f)
 	d.stack = false
-	d.debugCommand = false
 	d.waits = false
 	d.keyHistory = false
 	d.variables = d.variables && !hasLines(f) && !f.Unfinished
@@ -221,7 +219,6 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	// the timeline.
 	withPaths := d.withRoomForPaths(f)
 	withPaths.waits = true
-	withPaths.debugCommand = true
 	withPaths.hints = min(d.hints, 1)
 	if d.paths && draft.shorten(res, list, &withPaths, listCuts(&withPaths, f), screenLines+extraLinesForPaths) {
 		d = withPaths
@@ -232,7 +229,6 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 
 	d.keyHistory = f.KeyHistory != nil && !d.paths
 	d.stack = true
-	d.debugCommand = true
 	d.waits = true
 	d.similar = true
 	d.variables = d.variables || r.opts.State
@@ -268,10 +264,14 @@ func (r *Report) shortenWithEvents(res *grader.Result, list failureList, d *deta
 // shorten calls the functions in `cuts`, each of which removes some detail from d, until the summary fits into the
 // given number of lines. It reports whether the summary fits in the end.
 func (r *Report) shorten(res *grader.Result, list failureList, d *detail, cuts []func(), lines int) bool {
+	if names := nameFailedCourseTests(res, r.opts.Lang); names != "" {
+		lines += len(r.wrap(names, r.opts.Width-2)) // the names must not displace the explanation
+	}
 	fits := func() bool {
 		var b strings.Builder
 		draft := *r
 		draft.w = &b
+		draft.opts.Early = nil // it varies between gradings, and the sections must not
 		draft.writeSummaryAt(res, list, *d)
 		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
 	}
@@ -399,6 +399,7 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 		// Hints were dropped to save space. Remove them from f too, or writeHints would suggest a value of --hints
 		// that the student already used.
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
+		f.GeneralHints = false // the student asked for hints
 	}
 	fewer.writeHints(f)
 
@@ -410,8 +411,5 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	}
 	if again := r.replayCommand(t); again != "" {
 		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
-	}
-	if d.debugCommand {
-		r.writeDebugCommand(t, d.paths)
 	}
 }

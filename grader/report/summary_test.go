@@ -156,3 +156,31 @@ func TestStoppedGradingShowsNoTotals(t *testing.T) {
 		t.Errorf("want the number of tests that ran, and no count of the course's tests:\n%s", out)
 	}
 }
+
+func TestGeneralHintsAreShownOnRequest(t *testing.T) {
+	res := withTests(0, 0)
+	report.FixFirst(res).Failure.GeneralHints = true
+	for i, o := range []report.Options{{Hints: 1}, {Hints: 2}, {Hints: 1, Verbose: true}} {
+		if out := renderUnwrapped(o, res); strings.Contains(out, "Hint 1") != (i > 0) {
+			t.Errorf("with %+v:\n%s", o, out)
+		}
+	}
+}
+
+func TestTallyNamesTheFailedCourseTests(t *testing.T) {
+	for failed, want := range map[int]string{
+		0:  "",
+		2:  "T0 (part0/test0), T1 (part0/test1)",
+		4:  "T0, T1, T2, T3",
+		12: "T0, T1, T2, T3, T4, T5, T6, T7, T8, T9 and 2 more",
+	} {
+		res := withTests(make([]int, failed+1)...) // the last one is an extra test
+		for i := range failed {
+			test := &res.Parts[0].Tests[i]
+			test.InCourse, test.MITName = new(true), fmt.Sprint("T", i)
+		}
+		if _, got, _ := strings.Cut(report.Tally(res, "en"), "Failed course tests: "); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -1,10 +1,12 @@
 package explain
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -31,19 +33,47 @@ func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) erro
 		return err
 	}
 
+	delete(unexamined, shown.Failure)
+
+	// One trace of a service can use up the budget. If it proved nothing, give the other failures a budget of their own.
+	if best := report.FixFirst(res).Failure; p.Lab().Service.Model != "" && !best.Cause.IsProven() && !best.Unfinished {
+		rest := unexplained(res, shown)
+		for _, t := range rest {
+			*t.Failure = copyOf(new(unexamined[t.Failure]))
+		}
+		if err := grader.FindCauses(ctx, p, &grader.Result{Parts: []grader.PartResult{{Tests: rest}}}); err != nil {
+			return err
+		}
+	}
+
 	for range maxSearchesAlone {
-		delete(unexamined, shown.Failure)
 		shown = report.FixFirst(res)
 		original, ok := unexamined[shown.Failure]
 		if !ok {
 			break
 		}
 		*shown.Failure = original
+		delete(unexamined, shown.Failure)
 		if err := grader.FindCauses(ctx, p, Alone(shown)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// unexplained returns the safety violations in res that have neither a cause nor a history, except for `examined`. Those
+// that fail soonest come first, because they are the cheapest to trace. A stall's trace is long, and rarely proves a cause.
+func unexplained(res *grader.Result, examined *grader.TestResult) (tests []grader.TestResult) {
+	for _, part := range res.Parts {
+		for _, t := range part.Tests {
+			f := t.Failure
+			if f != nil && f != examined.Failure && f.Kind == check.Safety && f.Cause == nil && f.KeyHistory == nil {
+				tests = append(tests, t)
+			}
+		}
+	}
+	slices.SortStableFunc(tests, func(a, b grader.TestResult) int { return cmp.Compare(a.Failure.Time, b.Failure.Time) })
+	return tests
 }
 
 // copyOf returns a copy of f that the search for f's cause leaves unchanged.

@@ -11,7 +11,6 @@ package explain
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
@@ -72,8 +71,9 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 
 	// A lab that shows no hints gets no extra evidence either.
 	if p.Lab().Lab.Hints != 0 {
-		// A short report shows only the first piece of evidence, so the most specific one comes first.
-		f.Evidence = slices.Concat(compareRafts(ctx, t, o), f.Evidence)
+		if p.Lab().Service.Model != "" {
+			compareRafts(ctx, t, o)
+		}
 		addMatchingFinding(f, o.Vet)
 	}
 

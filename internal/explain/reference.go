@@ -18,75 +18,93 @@ const (
 	maxReferenceFuel  = 40_000_000
 )
 
-// compareRafts repeats a failed test with the student's service on the reference Raft. It returns one sentence that
-// tells the student which layer to check first. It returns nil if the service cannot be built that way, or if the
-// comparison is unnecessary or inconclusive.
-func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.Text {
-	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) || showsWrongStep(t) {
-		return nil
+// compareRafts repeats a failed test with the student's service on the reference Raft, and adds a sentence about the
+// outcome to the failure's evidence. It adds nothing if the service cannot be built that way.
+func compareRafts(ctx context.Context, t *grader.TestResult, o Options) {
+	if o.OnReference == nil || !mayBeRaftOrService(t.Failure) {
+		return
 	}
 
 	p, err := o.OnReference()
 	if err != nil {
-		return nil
+		return
 	}
 	defer p.Close()
 	p, err = o.withSavedLab(p)
 	if err != nil {
-		return nil
+		return
 	}
 
-	f := t.Failure
 	passed := 0
 	for fuel := uint64(0); passed < maxReferenceSeeds && fuel < maxReferenceFuel; passed++ {
-		seed := f.Seed + uint64(passed)
+		seed := t.Failure.Seed + uint64(passed)
 		out, err := p.Run(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: seed})
 		if err != nil || out.Run.Status == grader.NotGraded {
-			return nil
+			return
 		}
 		if out.Failure != nil {
-			return []i18n.Text{i18n.Sprintf(
-				"This test also fails on the reference Raft (%s), so check the service first.",
-				"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", out.Failure.Property)}
+			noteFailureOnReference(t, out.Failure.Property)
+			return
 		}
 		fuel += out.Run.Fuel
 	}
+	notePassOnReference(t, passed)
+}
 
-	// All runs passed, but that doesn't prove the service correct: the reference Raft has different timing, so a rare
-	// bug may not show. Blame the student's Raft only if it was also stuck in the original failing run.
-	if !isRaftSilent(f) {
-		return nil
+// noteFailureOnReference sends the student to the service, unless the failing run itself shows where to look.
+func noteFailureOnReference(t *grader.TestResult, property string) {
+	f := t.Failure
+	if f.Cause.IsProven() || f.Kind == check.Fault || raftBrokeRule(t) {
+		return
 	}
-	return []i18n.Text{i18n.Sprintf(
-		"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
-		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", passed)}
+
+	// A short report shows only the first piece of evidence.
+	f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, i18n.Sprintf(
+		"This test also fails on the reference Raft (%s), so check the service first.",
+		"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", property))
+}
+
+// notePassOnReference warns that the service may be correct. The warning is key evidence, so that the student reads it
+// before any line of the service.
+func notePassOnReference(t *grader.TestResult, runs int) {
+	// The runs don't prove the service correct: the reference Raft has different timing, so a rare bug may not show.
+	note := i18n.Sprintf(
+		"On the reference Raft, your service passes this test in %d of %[1]d runs. The mistake may be in your Raft, "+
+			"or depend on timing. If the Raft lab passes, check the service.",
+		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次。错误可能在你的 Raft 中，也可能与时序有关。如果 Raft 实验能通过，请检查服务。", runs)
+	f := t.Failure
+	if isRaftSilent(f) || raftBrokeRule(t) {
+		note = i18n.Sprintf(
+			"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
+			"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", runs)
+	}
+	f.Evidence = append(slices.Clip(f.Evidence), note)
+	f.KeyEvidence = append(slices.Clip(f.KeyEvidence), note)
 }
 
 func isRaftSilent(f *grader.Failure) bool { return f.Cause != nil && f.Cause.Rule == "raft-silent" }
 
-// serviceRules lists the diagnosis rules that prove a bug in the service. A bug in Raft alone cannot trigger these
-// rules.
-var serviceRules = []string{
-	"no-reply", "not-restored", "wrong-restore", "applied-twice", "missing-maybe", "clerk-result", "refusal-returned",
-	"result-missed", "last-copy", "late-write", "number-goes-back", "older-config", "one-replica",
-}
-
-// showsWrongStep reports whether the grader already saw Raft or the service take a forbidden step in the failing run.
-// That is better evidence than runs on the reference Raft, which have different timing.
-func showsWrongStep(t *grader.TestResult) bool {
+// raftBrokeRule reports whether the student's Raft took a forbidden step before t failed.
+func raftBrokeRule(t *grader.TestResult) bool {
 	f := t.Failure
-	inService := f.Cause != nil && slices.Contains(serviceRules, f.Cause.Rule)
-	return inService || slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool {
+	return slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool {
 		return r.Seed == f.Seed && len(r.WrongSteps) > 0 && r.WrongSteps[0].Time <= f.Time
 	})
 }
 
-// mayBeRaftOrService reports whether a bug in either Raft or the service could explain the failure.
+// mayBeRaftOrService reports whether a bug in either Raft or the service could explain a failure in a service's lab.
+//
+// A server's wrong step doesn't rule Raft out. For example, a correct service goes back to an older configuration if
+// Raft delivers an outdated snapshot. But nothing that Raft does excuses a clerk's wrong step.
 func mayBeRaftOrService(f *grader.Failure) bool {
-	if isRaftSilent(f) {
-		return true // also in a test of package rsm, which has no clients
+	hasRaft := f.Servers != 1
+	isInClerk := f.Cause.IsProven() && f.Servers > 0 && f.Cause.Server >= f.Servers
+	if !hasRaft || isInClerk || f.Unfinished {
+		return false
 	}
-	return f.Servers > 1 && !f.Unfinished && slices.Contains([]check.Property{
+	return f.StuckOperation != 0 || slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,
+		check.MutualExclusion, check.FencingToken, check.ShardAssignment, check.CommitWithoutMajority, check.Agreement,
+		check.LogSize, check.NoPanic, check.NoDeadlock,
 	}, check.Property(f.Property))
 }

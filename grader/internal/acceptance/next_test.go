@@ -9,12 +9,29 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
 )
 
 var nextCommand = regexp.MustCompile(`Next: grade debug --do "([^"]+)" --run (\w+)/(\w+) --seed 1 `)
 
 // maxAnswerLines is the length up to which the answer of a "Next" command counts as readable.
 const maxAnswerLines = 55
+
+// briefWithNext returns the short explanation of a failure, followed by the "Next" command of the detailed one.
+func briefWithNext(t *testing.T, program, lab, test string) string {
+	t.Helper()
+	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + test + "$"), FailFast: true}))
+	if failed == nil {
+		t.Fatalf("%s passes %s", program, test)
+	}
+	findCauses(t, p, *failed)
+
+	var brief, details strings.Builder
+	report.New(&brief, report.Options{}).Brief(failed)
+	report.New(&details, report.Options{}).Failure(failed)
+	return brief.String() + nextCommand.FindString(details.String())
+}
 
 func TestNextLeadsToTheFault(t *testing.T) {
 	t.Parallel()
@@ -43,7 +60,7 @@ func TestNextLeadsToTheFault(t *testing.T) {
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			report := briefFailure(t, c.program, c.lab, c.test)
+			report := briefWithNext(t, c.program, c.lab, c.test)
 			checkText(t, report, c.report...)
 			if c.answer == nil {
 				return
@@ -90,7 +107,7 @@ func TestStuckLockShowsTheClient(t *testing.T) {
 // This server answers each request too, but with a wrong result. The report has no room for its Put.
 func TestStuckLockKeepsItsServer(t *testing.T) {
 	t.Parallel()
-	checkText(t, briefFailure(t, "put-never-creates-a-key", "kvlock", "mutex/one"),
+	checkText(t, briefWithNext(t, "put-never-creates-a-key", "kvlock", "mutex/one"),
 		`What client 0 does .* --do "paths S0"`)
 
 	_, do := openDebugger(t, "put-never-creates-a-key", "kvlock", "mutex", "one")

@@ -1,6 +1,8 @@
 package acceptance
 
 import (
+	"io/fs"
+	"os"
 	"regexp"
 	"strings"
 	"testing"
@@ -76,5 +78,62 @@ func TestMoreDetailsHasTheReportsCause(t *testing.T) {
 	first.Failure = &grader.Failure{Kind: "safety", Property: "Election Safety", Seed: 1, Time: first.Runs[0].Virtual}
 	if together, alone := shown(first), shown(); together != alone {
 		t.Errorf("the report has\n%s\nbut the test alone has\n%s", together, alone)
+	}
+}
+
+func TestServiceReportsClaimOnlyWhatIsProven(t *testing.T) {
+	t.Parallel()
+	rivals := func(t *testing.T) fs.FS {
+		return overlaySkeleton(t, labNamed(t, "shardkv").Files(), fixtureOrCase(t, "history-rival-compares-numbers"))
+	}
+	onBrokenRaft := func(t *testing.T) fs.FS {
+		return overlay(t, programNamed(t, "bugs/append-not-saved"), os.DirFS("testdata/correct-kv"))
+	}
+	twoMistakes := checkout("kvraft2025").with(
+		`case !ok && r.Version > 0:\s+.*\s+case e.Version`, "case ok && e.Version",
+		`PersistBytes\(\)\*3 > rsm.maxraftstate\*2`, "PersistBytes() > rsm.maxraftstate*20")
+
+	for _, c := range []struct {
+		name, lab, tests string
+		files            source
+		compares         bool     // whether to repeat the failure on the reference Raft
+		want             []string // patterns for checkText
+	}{
+		{"a round before a random run", "shardkv", "fencing/(rivals|sweep_rival)$", rivals, false, []string{
+			`^── fencing/sweep_rival`, `shardctrler.go:\d+`, `!▶|Hint`,
+		}},
+		{"a replay is no retry", "shardkv", "shards/crashes$", fromProgram("history-shard-shared-with-log"), false, []string{
+			`!A retry can|removes the last copy`,
+		}},
+		{"a course test and an extra test", "kvraft", "service/answers|rsm_snapshots/snapshot$", twoMistakes, false, []string{
+			`Failed course tests: TestSnapshot4C \(rsm_snapshots/snapshot\)`, `!Hint`,
+		}},
+		{"a correct service on a broken Raft", "kv", "faults/", onBrokenRaft, true, []string{
+			`On the reference Raft, your service passes this test .*your Raft`, `!\.go:.*On the reference Raft`,
+		}},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			s := setup{Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files()}
+			p := s.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), Seeds: 1})
+			if res.Status != grader.Failed {
+				t.Fatal("no test fails")
+			}
+
+			o := explain.Options{Causes: true}
+			if c.compares {
+				s.OnReference = true
+				o.OnReference = func() (*grader.Program, error) { return s.build(t) }
+			}
+			if err := explain.Failures(t.Context(), p, res, o); err != nil {
+				t.Fatal(err)
+			}
+
+			var shown strings.Builder
+			report.New(&shown, report.Options{Hints: 1, Width: 100}).Result(res)
+			t.Log(&shown)
+			checkText(t, shown.String(), c.want...)
+		})
 	}
 }

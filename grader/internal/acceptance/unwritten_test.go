@@ -321,7 +321,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 			fromProgram("rsm-gives-up-early")},
 		{"shard arrives empty", "shardkv shards/group_crashes reference", "", `→ group \d+ Move\{Step:"install"[^→]* with "`,
 			fromProgram("bugs-shardkv/shards-arrive-empty")},
-		{"clerk keeps its configuration", "shardkv shards/join_leave reference", "", "Somebody waits",
+		{"clerk keeps its configuration", "shardkv shards/join_leave reference", "", "which group should serve",
 			fromProgram("bugs-shardkv/clerk-keeps-its-configuration")},
 		{"ErrMaybe in a lock", "kvlock loss/one", "Acquire", "ErrMaybe. Read the key again",
 			fromProgram("bugs-kvlock/own-name-not-recognized")},

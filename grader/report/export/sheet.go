@@ -134,6 +134,8 @@ type Test struct {
 	// WrongStep describes the server's mistake that caused the failure. It is empty if the grader can't describe one.
 	WrongStep string
 
+	result *grader.TestResult // nil unless TestOf made the Test
+
 	// localProperty is Property in the sheet's language. Property stays English, because programs read it.
 	localProperty string
 	topic         topic // groups the failures of a class
@@ -176,7 +178,24 @@ func (s *Sheet) failures() [][]*Test {
 			failing = append(failing, t)
 		}
 	}
-	return report.GroupFailures(failing, func(t *Test) (string, check.Kind, string) { return t.Part, t.Kind, t.Cause })
+	groups := report.GroupFailures(failing, func(t *Test) (string, check.Kind, string) { return t.Part, t.Kind, t.Cause })
+
+	// Begin with the same failure as the report in a terminal.
+	var results []grader.TestResult
+	for _, t := range failing {
+		if t.result != nil {
+			results = append(results, *t.result)
+		}
+	}
+	first := report.FixFirst(&grader.Result{Parts: []grader.PartResult{{Tests: results}}})
+	isFirst := func(t *Test) bool { return first != nil && t.Part == first.Part && t.Name == first.Name }
+	for i, tests := range groups {
+		if k := slices.IndexFunc(tests, isFirst); k >= 0 {
+			tests = slices.Concat(tests[k:k+1], tests[:k], tests[k+1:])
+			return slices.Concat([][]*Test{tests}, groups[:i], groups[i+1:])
+		}
+	}
+	return groups
 }
 
 // Of returns the Sheet of a result. o controls how failures are explained.
@@ -261,6 +280,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
 	x.topic = topicOf(f, o.Lang)
+	x.result = t
 	for _, h := range f.Hints {
 		x.Hints = append(x.Hints, h.In(o.Lang))
 	}

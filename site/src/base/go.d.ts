@@ -174,6 +174,7 @@ export interface Failure {
   server: number;
   servers?: number;
   message: Text;
+  round?: number;
   expected?: Text;
   found?: Text;
   logs?: LogComparison;
@@ -193,6 +194,7 @@ export interface Failure {
   pointOfNoReturn?: PointOfNoReturn;
   prints?: Print[];
   hints?: Text[];
+  generalHints?: boolean;
   replay?: string;
   evidence?: Text[];
   keyEvidence?: Text[];
@@ -372,6 +374,7 @@ export interface TestResult {
   runs: RunResult[];
   skippedRuns?: number;
   inCourse?: boolean;
+  mitName?: string;
   failure?: Failure;
   mistake?: string;
   sameMistakeAs?: string;

@@ -2,7 +2,8 @@ package student
 
 // This file explains one failure while the remaining tests are still running, so that the student can start on the bug
 // sooner. That early explanation is called the first cause. Which test fails first depends on how the workers are
-// scheduled and on the last grading, so the first cause never affects the result or the final report.
+// scheduled and on the last grading, so the first cause never affects the result, or the failure that the final report
+// explains. That report only makes sure to mention it.
 
 import (
 	"context"
@@ -58,6 +59,7 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 			if isStalledService(t) || findCauseLines(ctx, p, t) {
 				// The student may now interrupt the grading to fix the bug, so don't wait for the result.
 				g.rememberFailures(explain.Alone(t))
+				g.firstCause = t
 				g.showCause(t)
 				return
 			}

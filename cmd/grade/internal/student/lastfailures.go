@@ -1,7 +1,7 @@
 package student
 
 // This file remembers which runs failed in a folder. The next grading starts with them, so that a bug that is still
-// there shows at once. The order of the runs changes neither the result nor the final report.
+// there shows at once. The order of the runs changes neither the result nor the failure to fix first.
 
 import (
 	"crypto/sha256"

@@ -53,6 +53,7 @@ func (c *Commands) showResult(
 		run = c.StartQuietly()
 	}
 
+	searchBegan := time.Now()
 	err = g.findWarnings(ctx, p, res, run)
 	run.Stop()
 	switch {
@@ -67,6 +68,11 @@ func (c *Commands) showResult(
 		out.Result(withElapsed(shown, time.Since(c.Started)))
 	}
 	out.RaceNote(shown)
+
+	// The report's time can't include a search that follows it. Scripts read the last line, so tell only a terminal.
+	if took := time.Since(searchBegan); later && took >= time.Second && !c.JSON && cli.IsTerminal(c.Stderr) {
+		c.Note("  The search for data races took another %.1f s.\n", "  查找数据竞争又用了 %.1f s。\n", took.Seconds())
+	}
 	return shown, hidden, nil
 }
 

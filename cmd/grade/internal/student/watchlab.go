@@ -50,6 +50,7 @@ func (s *labWatch) prepare(
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
 			r.explainable = r.res
+			r.firstCause = g.firstCause
 			r.err = g.explain(ctx, r.program, r.res, o, run)
 			r.defersWarnings = g.defersWarnings(r.res, verbose) // whether to show the report before finding data races
 		}
@@ -177,7 +178,8 @@ func (s *labWatch) nextPart() string {
 // hasHint reports whether the last failure has a hint that isn't shown yet.
 func (s *labWatch) hasHint() bool {
 	t := s.last.testToFix()
-	return t != nil && s.f.show.Hints+s.last.extraHints < len(t.Failure.Hints)
+	asked := s.f.show.Hints + s.last.extraHints
+	return t != nil && (asked < len(t.Failure.Hints) || (asked == 1 && t.Failure.GeneralHints))
 }
 
 // page returns the screen's content: the last result and the available keys. If a grading is in progress and has

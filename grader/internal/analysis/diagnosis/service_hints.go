@@ -53,6 +53,14 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	}
 }
 
+// IsGeneralHint reports whether the first hint for a failure with the cause c says nothing about this particular run. c
+// may be nil.
+func IsGeneralHint(hint i18n.Text, c *Cause) bool {
+	// The hint for damage names only its most common reason. For example, an Append also takes effect twice without any
+	// retry, if the service changes a log entry and replays it.
+	return (c != nil && IsDamage(c)) || hint == hintSameCommands || slices.Contains(faultHints[check.NoPanic], hint)
+}
+
 // clerkFrame matches a method of a clerk in a stack.
 var clerkFrame = regexp.MustCompile(`\bClerk\)?\.`)
 

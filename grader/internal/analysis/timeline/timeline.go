@@ -17,6 +17,9 @@
 // come first when that test fails by exceeding a limit. Hints that depend on the events of a run are in advice.go;
 // start reading at [Timeline.Explain]. Each statement that an explanation makes about a run also needs a check in
 // grader/internal/acceptance/statements_test.go.
+//
+// If a property has too many causes for any hint to point to one, set "general" in its entry. A short report then shows
+// its hints only on request.
 package timeline
 
 import (
