@@ -17,7 +17,7 @@ import (
 
 func TestTheProblemComesFirstAndThePropertyLast(t *testing.T) {
 	order := regexp.MustCompile(`── part0/test0 ─+ (safety ── )?symptom 0 .*raft/a.go:7.* Hint 1 .* ` +
-		`Failed check: State Machine Safety, §5.4.3 of the Raft paper (More details:|Reproduce) grade --run`)
+		`Failed check: State Machine Safety, §5.4.3 of the Raft paper ((More details:|Reproduce) grade --run|Next: grade debug)`)
 	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
 		for _, res := range []*grader.Result{withTests(7), withTests(7, 7)} {
 			if out := renderUnwrapped(o, res); !order.MatchString(out) {
@@ -159,7 +159,8 @@ func TestPathsAppearIfTheTestNamesTheirServer(t *testing.T) {
 		res := withTests(0, 0)
 		f := res.Parts[0].Tests[0].Failure
 		f.Kind, f.Property, f.Server = check.Liveness, string(c.property), c.server
-		res.Parts[0].Tests[1].Failure.Property = f.Property // both fail in the same way, so the report explains f
+		other := res.Parts[0].Tests[1].Failure
+		other.Kind, other.Property = f.Kind, f.Property // both fail in the same way, so the report explains f
 		fired := activity.SourceLine{File: "raft/a.go", Line: 3, Text: "case <-timeout:"}
 		f.Activity = []grader.Activity{{Node: 2, Paths: []activity.Path{{Count: 1, Lines: []activity.SourceLine{fired}}}}}
 		if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, fired.Text) != c.want {
