@@ -361,7 +361,9 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 				}
 			}
 			for _, text := range texts {
-				if aboutRaft.MatchString(text.En) {
+				// A rare mistake can pass on the reference Raft. The report then has to name both layers.
+				namesBoth := strings.HasSuffix(text.En, "If the Raft lab passes, check the service.")
+				if aboutRaft.MatchString(text.En) && !namesBoth {
 					t.Errorf("this points at Raft: %s", text.En)
 				}
 			}
