@@ -35,7 +35,7 @@ func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) erro
 
 	delete(unexamined, shown.Failure)
 
-	// One trace of a service can use up the budget. If it proved nothing, give the other failures a budget of their own.
+	// One trace of a service can use up the budget. If it proved nothing, give the other failures a second budget.
 	if best := report.FixFirst(res).Failure; p.Lab().Service.Model != "" && !best.Cause.IsProven() && !best.Unfinished {
 		rest := unexplained(res, shown)
 		for _, t := range rest {
