@@ -5,6 +5,7 @@ package staleterm
 import (
 	"go/ast"
 	"go/types"
+	"slices"
 )
 
 // findTermCopies fills c.termCopies. A copy can be copied again, so it repeats until nothing changes.
@@ -16,17 +17,25 @@ func (c *checker) findTermCopies() {
 			replies[reply] = true
 		}
 	}
-	record := func(to types.Object, from ast.Expr) {
-		if to != nil && (c.isTerm(from, nil) || isGetState(from)) && !replies[c.rootVariable(from)] {
-			c.termCopies[to] = true
+	isOtherValue := func(e ast.Expr) bool { return replies[c.rootVariable(e)] || !(c.isTerm(e, nil) || isGetState(e)) }
+
+	values := make(map[types.Object][]ast.Expr) // without constants, which can be the initial value of a copy
+	for _, f := range c.pass.Files {
+		for n := range ast.Preorder(f) {
+			c.visitCopies(n, func(to types.Object, from ast.Expr) {
+				if to != nil && c.pass.TypesInfo.Types[from].Value == nil {
+					values[to] = append(values[to], from)
+				}
+			})
 		}
 	}
 
+	// A copy receives nothing but terms. The parameters of a helper such as max may also receive indexes.
 	for known := -1; known < len(c.termCopies); {
 		known = len(c.termCopies)
-		for _, f := range c.pass.Files {
-			for n := range ast.Preorder(f) {
-				c.visitCopies(n, record)
+		for to, from := range values {
+			if !slices.ContainsFunc(from, isOtherValue) {
+				c.termCopies[to] = true
 			}
 		}
 	}

@@ -33,7 +33,7 @@ type checker struct {
 	functions map[*types.Func]*ast.FuncDecl
 	// okVariables contains the variables that are assigned an RPC's boolean result, as in ok := peer.Call(...).
 	okVariables map[types.Object]bool
-	// termCopies contains the variables, parameters and fields that receive a term, as in t := rf.currentTerm.
+	// termCopies contains the variables, parameters and fields that receive only terms, as in t := rf.currentTerm.
 	termCopies map[types.Object]bool
 }
 

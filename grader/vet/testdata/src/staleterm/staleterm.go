@@ -225,3 +225,30 @@ func (rf *Raft) copyOfTheReply(peer int, args *Args) {
 	}
 	rf.matchIndex[peer]++ // want `rf.matchIndex is changed after the RPC`
 }
+
+func larger(a, b int) int {
+	if a > b {
+		return a
+	}
+	return b
+}
+
+func (rf *Raft) isBehind(t int) bool { return t > rf.term }
+
+func (rf *Raft) receive(args *Args) {
+	if rf.isBehind(args.Term) {
+		rf.term = larger(rf.term, args.Term)
+	}
+}
+
+// These helpers compare terms for receive, but not here.
+func (rf *Raft) sharedHelpers(peer int, args *Args) {
+	var r Reply
+	rf.send(peer, args, &r)
+	theirs := r.Term
+	if rf.isBehind(theirs) {
+		return
+	}
+	match := larger(rf.matchIndex[peer], args.Prev)
+	rf.matchIndex[peer] = match // want `rf.matchIndex is changed after the RPC`
+}
