@@ -299,7 +299,8 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 		shown, _ := g.visibleResult(false)
 		notes := shown.PointNotes
 		shown.PointNotes = nil // each note gets a separate line
-		if tally := i18n.New(report.Tally(shown, "en"), report.Tally(shown, "zh")); tally.En != "" {
+		tallyIn := func(lang string) string { return strings.ReplaceAll(report.Tally(shown, lang), "\n", "\n  ") }
+		if tally := i18n.New(tallyIn("en"), tallyIn("zh")); tally.En != "" {
 			lines = append(lines, i18n.Verbatim("  ").Add(tally))
 		}
 		for _, note := range notes {
