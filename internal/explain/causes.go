@@ -2,7 +2,6 @@ package explain
 
 import (
 	"cmp"
-	"context"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -13,12 +12,12 @@ import (
 // maxSearchesAlone limits how many failures findCauses examines a second time.
 const maxSearchesAlone = 2
 
-// findCauses adds causes to the failures in res.
+// findCauses adds causes to the failures in res. `search` is grader.FindCauses for the graded program.
 //
 // Only the first failure gets a full search, and the others share the rest of a budget. If the report then prefers one
 // of those, it is examined again on its own. That way, the report names the same cause as its command "More details",
 // which runs that test alone.
-func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) error {
+func findCauses(res *grader.Result, isService bool, search func(*grader.Result) error) error {
 	unexamined := map[*grader.Failure]grader.Failure{}
 	for _, part := range res.Parts {
 		for _, t := range part.Tests {
@@ -29,19 +28,20 @@ func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) erro
 	}
 
 	shown := report.FixFirst(res)
-	if err := grader.FindCauses(ctx, p, moveShownFailureFirst(res)); err != nil || shown == nil {
+	if err := search(moveShownFailureFirst(res)); err != nil || shown == nil {
 		return err
 	}
 
 	delete(unexamined, shown.Failure)
 
 	// One trace of a service can use up the budget. If it proved nothing, give the other failures a second budget.
-	if best := report.FixFirst(res).Failure; p.Lab().Service.Model != "" && !best.Cause.IsProven() && !best.Unfinished {
-		rest := unexplained(res, shown)
+	best := report.FixFirst(res).Failure
+	if rest := unexplained(res, shown); isService && len(rest) > 0 && !best.Cause.IsProven() && !best.Unfinished {
 		for _, t := range rest {
 			*t.Failure = copyOf(new(unexamined[t.Failure]))
 		}
-		if err := grader.FindCauses(ctx, p, &grader.Result{Parts: []grader.PartResult{{Tests: rest}}}); err != nil {
+		delete(unexamined, rest[0].Failure)
+		if err := search(&grader.Result{Parts: []grader.PartResult{{Tests: rest}}}); err != nil {
 			return err
 		}
 	}
@@ -54,7 +54,7 @@ func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) erro
 		}
 		*shown.Failure = original
 		delete(unexamined, shown.Failure)
-		if err := grader.FindCauses(ctx, p, Alone(shown)); err != nil {
+		if err := search(Alone(shown)); err != nil {
 			return err
 		}
 	}

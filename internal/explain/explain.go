@@ -47,8 +47,10 @@ type Options struct {
 
 // Failures adds explanations to the failures in res, which is the result of grading the program p.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
+	isService := p.Lab().Service.Model != ""
 	if o.Causes {
-		if err := findCauses(ctx, p, res); err != nil {
+		search := func(tests *grader.Result) error { return grader.FindCauses(ctx, p, tests) }
+		if err := findCauses(res, isService, search); err != nil {
 			return err
 		}
 	}
@@ -71,7 +73,10 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 
 	// A lab that shows no hints gets no extra evidence either.
 	if p.Lab().Lab.Hints != 0 {
-		if p.Lab().Service.Model != "" {
+		switch {
+		case isService && o.Batch != nil:
+			suggestComparison(res)
+		case isService:
 			compareRafts(ctx, t, o)
 		}
 		addMatchingFinding(f, o.Vet)

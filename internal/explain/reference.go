@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
 )
 
 // This file helps to decide whether a failure of a service, such as a key/value store, comes from the service or from
@@ -78,6 +79,27 @@ func notePassOnReference(t *grader.TestResult, runs int) {
 			"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
 			"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", runs)
 	}
+	addKeyEvidence(f, note)
+}
+
+// suggestComparison warns that Raft may be at fault, in each failure that quotes code. It replaces compareRafts in a
+// batch, where a second build could exceed a submission's resource limits, and so cost it the verdict.
+func suggestComparison(res *grader.Result) {
+	if res.Raft.IsReference() {
+		return
+	}
+	for _, part := range res.Parts {
+		for _, t := range part.Tests {
+			if f := t.Failure; f != nil && mayBeRaftOrService(f) && (report.Place(f) != "" || f.KeyHistory != nil) {
+				addKeyEvidence(f, i18n.New(
+					"The mistake may be in your service or in your Raft. To test the service alone, use --raft reference.",
+					"错误可能在你的服务中，也可能在你的 Raft 中。要单独测试服务，请使用 --raft reference。"))
+			}
+		}
+	}
+}
+
+func addKeyEvidence(f *grader.Failure, note i18n.Text) {
 	f.Evidence = append(slices.Clip(f.Evidence), note)
 	f.KeyEvidence = append(slices.Clip(f.KeyEvidence), note)
 }
@@ -102,7 +124,7 @@ func mayBeRaftOrService(f *grader.Failure) bool {
 	if !hasRaft || isInClerk || f.Unfinished {
 		return false
 	}
-	return f.StuckOperation != 0 || slices.Contains([]check.Property{
+	return isRaftSilent(f) || f.StuckOperation != 0 || slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,
 		check.MutualExclusion, check.FencingToken, check.ShardAssignment, check.CommitWithoutMajority, check.Agreement,
 		check.LogSize, check.NoPanic, check.NoDeadlock,

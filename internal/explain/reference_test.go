@@ -1,0 +1,31 @@
+package explain
+
+import (
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+)
+
+func TestBatchNamesBothLayers(t *testing.T) {
+	for _, c := range []struct {
+		name    string
+		raft    grader.Raft
+		servers int
+		code    string
+		notes   int
+	}{
+		{"the student's Raft", "", 3, "kv/server.go:7", 1},
+		{"no quoted code", "", 3, "", 0},
+		{"the reference Raft", grader.ReferenceRaft, 3, "kv/server.go:7", 0},
+		{"no Raft", "", 1, "kv/server.go:7", 0},
+	} {
+		f := &grader.Failure{Property: string(check.NoPanic), Servers: c.servers, Code: c.code}
+		res := Alone(&grader.TestResult{Failure: f})
+		res.Raft = c.raft
+		suggestComparison(res)
+		if len(f.KeyEvidence) != c.notes {
+			t.Errorf("%s: got %v, want %d notes", c.name, f.KeyEvidence, c.notes)
+		}
+	}
+}
