@@ -1,22 +1,23 @@
 package explain
 
 import (
-	"context"
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
 // maxSearchesAlone limits how many failures findCauses examines a second time.
 const maxSearchesAlone = 2
 
-// findCauses adds causes to the failures in res.
+// findCauses adds causes to the failures in res. `search` is grader.FindCauses for the graded program.
 //
 // Only the first failure gets a full search, and the others share the rest of a budget. If the report then prefers one
 // of those, it is examined again on its own. That way, the report names the same cause as its command "More details",
 // which runs that test alone.
-func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) error {
+func findCauses(res *grader.Result, isService bool, search func(*grader.Result) error) error {
 	unexamined := map[*grader.Failure]grader.Failure{}
 	for _, part := range res.Parts {
 		for _, t := range part.Tests {
@@ -27,23 +28,52 @@ func findCauses(ctx context.Context, p *grader.Program, res *grader.Result) erro
 	}
 
 	shown := report.FixFirst(res)
-	if err := grader.FindCauses(ctx, p, moveShownFailureFirst(res)); err != nil || shown == nil {
+	if err := search(moveShownFailureFirst(res)); err != nil || shown == nil {
 		return err
 	}
 
+	delete(unexamined, shown.Failure)
+
+	// One trace of a service can use up the budget. If it proved nothing, give the other failures a second budget.
+	best := report.FixFirst(res).Failure
+	if rest := unexplained(res, shown); isService && len(rest) > 0 && !best.Cause.IsProven() && !best.Unfinished {
+		for _, t := range rest {
+			*t.Failure = copyOf(new(unexamined[t.Failure]))
+		}
+		delete(unexamined, rest[0].Failure)
+		if err := search(&grader.Result{Parts: []grader.PartResult{{Tests: rest}}}); err != nil {
+			return err
+		}
+	}
+
 	for range maxSearchesAlone {
-		delete(unexamined, shown.Failure)
 		shown = report.FixFirst(res)
 		original, ok := unexamined[shown.Failure]
 		if !ok {
 			break
 		}
 		*shown.Failure = original
-		if err := grader.FindCauses(ctx, p, Alone(shown)); err != nil {
+		delete(unexamined, shown.Failure)
+		if err := search(Alone(shown)); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// unexplained returns the safety violations in res that have neither a cause nor a history, except for `examined`. Those
+// that fail soonest come first, because they are the cheapest to trace. A stall's trace is long, and rarely proves a cause.
+func unexplained(res *grader.Result, examined *grader.TestResult) (tests []grader.TestResult) {
+	for _, part := range res.Parts {
+		for _, t := range part.Tests {
+			f := t.Failure
+			if f != nil && f != examined.Failure && f.Kind == check.Safety && f.Cause == nil && f.KeyHistory == nil {
+				tests = append(tests, t)
+			}
+		}
+	}
+	slices.SortStableFunc(tests, func(a, b grader.TestResult) int { return cmp.Compare(a.Failure.Time, b.Failure.Time) })
+	return tests
 }
 
 // copyOf returns a copy of f that the search for f's cause leaves unchanged.

@@ -11,7 +11,6 @@ package explain
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
@@ -48,8 +47,10 @@ type Options struct {
 
 // Failures adds explanations to the failures in res, which is the result of grading the program p.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
+	isService := p.Lab().Service.Model != ""
 	if o.Causes {
-		if err := findCauses(ctx, p, res); err != nil {
+		search := func(tests *grader.Result) error { return grader.FindCauses(ctx, p, tests) }
+		if err := findCauses(res, isService, search); err != nil {
 			return err
 		}
 	}
@@ -72,8 +73,12 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 
 	// A lab that shows no hints gets no extra evidence either.
 	if p.Lab().Lab.Hints != 0 {
-		// A short report shows only the first piece of evidence, so the most specific one comes first.
-		f.Evidence = slices.Concat(compareRafts(ctx, t, o), f.Evidence)
+		switch {
+		case isService && o.Batch != nil:
+			suggestComparison(res)
+		case isService:
+			compareRafts(ctx, t, o)
+		}
 		addMatchingFinding(f, o.Vet)
 	}
 

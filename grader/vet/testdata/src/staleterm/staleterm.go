@@ -188,3 +188,67 @@ func (rf *Raft) savesFirst(ps *Persister, peer int, args *Args) {
 		rf.matchIndex[peer] = args.Prev
 	}
 }
+
+// A copy of the term is a term, whatever its name.
+func (rf *Raft) copies(peer int) {
+	t, votes := rf.term, 1
+	go func() {
+		var r Reply
+		if rf.send(peer, &Args{Term: t}, &r) && rf.term == t {
+			rf.leader = votes > 1
+		}
+	}()
+	go func(mine int) {
+		var r Reply
+		if rf.send(peer, &Args{Term: mine}, &r) && rf.term == mine {
+			rf.leader = true
+		}
+	}(t)
+	go rf.copyInParameter(peer, t)
+}
+
+func (rf *Raft) GetState() (int, bool) { return rf.term, rf.leader }
+
+func (rf *Raft) copyInParameter(peer, then int) {
+	var r Reply
+	rf.send(peer, &Args{Term: then}, &r)
+	if now, _ := rf.GetState(); now == then {
+		rf.matchIndex[peer]++
+	}
+}
+
+func (rf *Raft) copyOfTheReply(peer int, args *Args) {
+	var r Reply
+	rf.send(peer, args, &r)
+	if t := r.Term; t > rf.term {
+		return
+	}
+	rf.matchIndex[peer]++ // want `rf.matchIndex is changed after the RPC`
+}
+
+func larger(a, b int) int {
+	if a > b {
+		return a
+	}
+	return b
+}
+
+func (rf *Raft) isBehind(t int) bool { return t > rf.term }
+
+func (rf *Raft) receive(args *Args) {
+	if rf.isBehind(args.Term) {
+		rf.term = larger(rf.term, args.Term)
+	}
+}
+
+// These helpers compare terms for receive, but not here.
+func (rf *Raft) sharedHelpers(peer int, args *Args) {
+	var r Reply
+	rf.send(peer, args, &r)
+	theirs := r.Term
+	if rf.isBehind(theirs) {
+		return
+	}
+	match := larger(rf.matchIndex[peer], args.Prev)
+	rf.matchIndex[peer] = match // want `rf.matchIndex is changed after the RPC`
+}
