@@ -53,6 +53,7 @@ type plantedRace struct {
 	//
 	//	variable       the variable that the report must name
 	//	first, second  substrings of the two racing source lines; "|" separates alternatives
+	//	advice         optional: a substring of the advice
 	//	lab            the lab, unless it is the Raft lab
 	//	base           optional: the solution to edit, as a name for writeBase
 	header map[string]string
@@ -107,7 +108,7 @@ func (r plantedRace) matches(found grader.Race) bool {
 			return false
 		}
 	}
-	return found.Variable == r.header["variable"]
+	return found.Variable == r.header["variable"] && strings.Contains(found.Advice.En, r.header["advice"])
 }
 
 func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {

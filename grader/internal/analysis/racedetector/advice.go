@@ -5,10 +5,12 @@ package racedetector
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courseyear"
 )
 
 // Title returns a heading for the race.
@@ -95,6 +97,18 @@ func (a Access) formatSentence() i18n.Text {
 // inMake reports whether the access happens in a constructor, such as Make or MakeClerk.
 func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
 
+// inRaft reports whether package raft makes the access, directly or through another package.
+func (a Access) inRaft() bool {
+	return slices.ContainsFunc(a.Stack, func(p Place) bool {
+		return courseyear.IsFolderOf(path.Base(path.Dir(p.File)), "raft")
+	})
+}
+
+// encodesForRaft reports whether Raft reads the memory in order to save or send it.
+func (a Access) encodesForRaft() bool {
+	return !a.Write && (a.InCall() || a.In == inCodec) && a.inRaft()
+}
+
 // fixRank helps to decide which of a race's two accesses to blame. The one with the lower rank more likely needs the
 // fix.
 func (a Access) fixRank() int {
@@ -114,6 +128,17 @@ func (a Access) fixRank() int {
 // advise puts the access that more likely needs a fix first in r.Accesses, and sets r.Advice. `element` is true if the
 // race is on an element of a slice or a map.
 func (r *Race) advise(element bool) {
+	// No lock helps here, and Raft can't copy a command whose type it doesn't know. So the service has to change.
+	for i, a := range r.Accesses {
+		if other := r.Accesses[1-i]; a.Write && !a.inRaft() && other.encodesForRaft() {
+			r.Accesses = [2]Access{a, other}
+			r.Advice = i18n.New(
+				"Your service shares this memory with Raft, so copy it before you store or change it. A map, a slice or a pointer in a command still belongs to Raft's log after the command is applied.",
+				"你的服务与 Raft 共用这块内存，请先复制，再保存或修改。命令被应用之后，其中的 map、切片或指针仍然属于 Raft 的日志。")
+			return
+		}
+	}
+
 	slices.SortStableFunc(r.Accesses[:], func(a, b Access) int {
 		return cmp.Or(cmp.Compare(a.fixRank(), b.fixRank()), a.At.Compare(b.At))
 	})
