@@ -9,9 +9,9 @@
 #     new ones. While one is stalled but connected, the others and the clerks may wait for it.
 
 load("kv/answers.star", "let_first_server_lead")
-load("kv/sweep.star", "ABANDON", "CLERK_FAULTS", "CUT", "DELAY", "DELAY_AND_LOSE", "DROP", "DROP_REPLY", "LOSE", "LOSE_REPLY", "STALL", "event", "fault", "only_if", "operation", "run_until", "sweep")
+load("kv/sweep.star", "ABANDON", "CLERK_FAULTS", "CUT", "DELAY", "DELAY_AND_LOSE", "DROP", "DROP_REPLY", "LOSE", "LOSE_REPLY", "STALL", "event", "fault", "only_if", "operation", "run_until", "start_task", "sweep", "wait_for")
 load("sweep_state.star", "ADMIN", "CLERK", "attempt", "begin", "change_by", "check_keys", "expect_done", "fill_log", "move_key", "next_op", "observe_config", "opposite", "plan", "prepare", "probe", "read", "recover_and_check", "take_over", "update", "wait_for_leaders", "write")
-load("work.star", "GROUP", "PATIENCE", "SETTLE", "group", "replace_controller", "start", "steady", "stop")
+load("work.star", "GROUP", "PATIENCE", "SETTLE", "gid", "group", "replace_controller", "start", "steady", "stop")
 
 OUTAGE = 40 * s
 AFTER_OUTAGE = 2 * OUTAGE + PATIENCE # A client that doubles its pauses can sleep through a second such period.
@@ -210,6 +210,31 @@ def sweep_late(c): # Catches a group that obeys a late request of the current co
     finish = lambda: take_over(c, w, [next_op(w)])
     finishes = event(text("another controller tries to finish the change", "另一个控制器试图完成这次变更"), finish)
     sweep(c, for_each_op(lambda op: new_change(c, w, victim, op)), [DELAY], [finishes], lambda: recover_and_check(c, w))
+    c.round(lambda: return_after_shutdown(c, w, victim))
+
+def return_after_shutdown(c, w, victim):
+    """Gives advice if a replaced controller keeps asking a group that has left. MIT's tests rarely notice that."""
+    c.describe_round(text(
+        "A controller is cut off during a Leave. It comes back after another one has finished the change.",
+        "控制器在 Leave 途中断开。另一个控制器完成这次变更之后，它才回来。",
+    ))
+    come_back = stall(c, new_change(c, w, victim, "Leave", servers = group(2), within = FOREVER), CUT)
+
+    # The successor may wait for the first controller, or leave the change to it. Then the group is still needed.
+    successor = start_task(c, lambda: take_over(c, w, ["Leave"]))
+    if not wait_for(c, successor, 10 * s) or gid(2) in observe_config(c, w).groups:
+        return
+
+    stop(c, 2)
+    c.expect(
+        wait_for(c, start_task(c, come_back), 20 * s),
+        "Client Progress",
+        text(
+            "ChangeConfigTo has not returned 20 s after another controller finished its Leave, and the group was shut down. If a group doesn't answer, call Query, and give up if the change is over",
+            "另一个控制器完成了这次 Leave，该组也已关闭，20 秒后 ChangeConfigTo 仍未返回。如果某个组没有回复，请调用 Query；变更已经结束就放弃",
+        ),
+        harm = False,
+    )
 
 def sweep_moved_back(c, w, victim, op, fault, late_reader = None):
     moves_back = event(MOVES_BACK, lambda: take_over(c, w, [op, opposite(op)], late_reader))
