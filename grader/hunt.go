@@ -143,6 +143,9 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 	if err != nil {
 		return nil, err
 	}
+	if variant.killAt != 0 {
+		return nil, ErrNoScript // a scenario's crashes don't call Kill
+	}
 
 	// Repeat the run and log the test script's actions, such as crashes. Shrinking starts from scenarios that replay
 	// this log.
@@ -285,7 +288,8 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		failed := make([]bool, schedulesPerTime)
 		err := inParallel(o.workers(), schedulesPerTime, func(k int) error {
 			out := p.runTest(t, script.RunConfig{
-				Seed: r.Seed, NoHolds: variant.noPauses, OnlyRound: variant.onlyRound, Factory: p.factories(ctx)(),
+				Seed: r.Seed, NoHolds: variant.noPauses, OnlyRound: variant.onlyRound, KillAt: variant.killAt,
+				Factory:   p.factories(ctx)(),
 				Reseed:    &script.Reseed{At: at, Seed: sim.NewRNG(r.Seed, 500+uint64(k)).Uint64()},
 				Cancelled: func() bool { return ctx.Err() != nil },
 			})

@@ -10,6 +10,8 @@ package grader
 //   - A run may fail for a violation that the tester of MIT's course cannot see. It is then repeated without such
 //     checks (coursetester.go).
 //   - A run may fail in one of its test's many rounds. That round is then repeated alone (rounds.go).
+//   - A passing run may have crashed a server whose Kill then blocked or led to a panic. The run is then repeated, and
+//     ends with that call of Kill (script/crashkill.go).
 
 import (
 	"cmp"
@@ -69,6 +71,7 @@ type Outcome struct {
 
 	failedCheck    tester.Check    // the check that found the violation, or "" if all of the course's testers have it
 	failedRound    int             // the number of the test's round in which the run failed, or 0
+	suspectKill    int             // copy of script.Outcome.KillAt
 	roundText      i18n.Text       // copy of script.Outcome.RoundText
 	tolerated      []tester.Check  // copy of runOptions.tolerate
 	targetedStep   *WrongStep      // the forbidden action after which the grader injected a fault, or nil
@@ -112,6 +115,7 @@ type runOptions struct {
 	targetedFault *script.Strike // fault to inject right after an action that Raft forbids, or nil
 	noPauses      bool           // ignore the test's requests to pause goroutines
 	onlyRound     int            // skip all of the test's rounds except this one; 0 skips none
+	killAt        int            // end the run with a call of Kill at this crash; 0 runs the whole test
 
 	tolerate []tester.Check // checks whose violations don't end the run
 
@@ -128,14 +132,31 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 	return o
 }
 
-// run returns the outcome of a test with one seed. If the first simulation passes, it may be repeated in two ways:
+// run returns the outcome of a test with one seed.
+func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
+	// Any other failure comes first, so that a saved failure replays whether or not Kill is faulty too.
+	out, err := p.runWholeTest(ctx, t, seed, o)
+	if err != nil || out.Failure != nil || out.suspectKill == 0 {
+		return out, err
+	}
+
+	o = o.forRepeat(out)
+	o.killAt = out.suspectKill
+	killed, err := p.runOnce(ctx, t, seed, o)
+	if err != nil || killed.Failure != nil {
+		return killed, err
+	}
+	return out, nil
+}
+
+// runWholeTest is like run, but ignores Kill at crashes. If the first simulation passes, it may be repeated in two ways:
 //
 //   - without goroutine pauses, if a violation was ignored because the pauses might have caused it
 //   - with an extra fault, such as a restart, right after a server did something that Raft forbids
 //
 // If a repetition fails, its outcome is returned instead. A failure that needs no extra fault is then passed to
 // settleFailure.
-func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
+func (p *Program) runWholeTest(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	out, err := p.runToFailure(ctx, t, seed, o)
 	if err != nil {
 		return nil, err
@@ -216,7 +237,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 
 	out := p.runTest(t, o.adjustConfig(script.RunConfig{
 		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.targetedFault, NoHolds: o.noPauses,
-		OnlyRound: o.onlyRound, Tolerate: o.tolerate, Reference: p.kind == "core",
+		OnlyRound: o.onlyRound, KillAt: o.killAt, Tolerate: o.tolerate, Reference: p.kind == "core",
 		Cancelled: func() bool { return ctx.Err() != nil },
 	}))
 
@@ -233,7 +254,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	}
 
 	res := &Outcome{
-		strict: o.strict, needsStrict: out.Earlier, tolerated: o.tolerate,
+		strict: o.strict, needsStrict: out.Earlier, tolerated: o.tolerate, suspectKill: out.KillAt,
 		messageSchema: p.messageSchema(), Deadlines: out.Deadlines, roundText: out.RoundText,
 		Run: RunResult{
 			Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),

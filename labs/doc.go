@@ -47,8 +47,7 @@
 //   - agreement/payload also checks that one of four leaders lasts for a second. MIT's test never retries a command,
 //     so it often fails if leaders don't last.
 //   - persistence/staged and persistence/two_crash end by calling Kill on one server, in the course year 2025. In a
-//     checkout until 2025, every course test ends by calling Kill on all servers. MIT's tests also call it at each
-//     crash.
+//     checkout until 2025, every course test calls Kill at each crash, and on all servers at its end.
 //   - persistence/churn and persistence/unreliable_churn end by restarting all servers, because our 4 rounds often
 //     crash no server, unlike MIT's 20.
 //   - compaction/basic and the compaction/install tests write 2,000 more bytes, and check that snapshots shorten the
@@ -77,8 +76,8 @@
 //     write 8,000 more bytes at the end, and check again.
 //   - If an extra election causes ErrMaybe or a timeout, the test accepts that. MIT's test can fail.
 //   - In TestOnePartition, the network is reliable after the partition heals. MIT's loses messages since 2025.
-//   - Until 2025, every course test ends by calling Kill. In 2025, rsm/shutdown, rsm/restart_submit and our extra
-//     test rsm/crash call it while Submits are waiting. MIT calls it at each shutdown.
+//   - Until 2025, every course test calls Kill at each crash and at its end. In 2025, rsm/shutdown,
+//     rsm/restart_submit and our extra test rsm/crash also check that waiting Submits return.
 //   - TestShutdown adds a restart and one write after the shutdown.
 //
 // Other details match MIT's tests. The saved state takes almost as many bytes as with gob. Until 2024, each clerk gets

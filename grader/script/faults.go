@@ -144,7 +144,7 @@ func (r *runner) mPostpone(a call) (starlark.Value, error) {
 func (r *runner) mCrash(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
-		r.cluster.Crash(n)
+		err = r.crash(n)
 		r.shutdown.racesWithStart = r.shutdown.racesWithStart || len(r.threads) > 1
 	}
 	return starlark.None, err
@@ -153,7 +153,9 @@ func (r *runner) mCrash(a call) (starlark.Value, error) {
 func (r *runner) mRestart(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
-		r.cluster.Crash(n)
+		err = r.crash(n)
+	}
+	if err == nil {
 		r.boot(n)
 	}
 	return starlark.None, err

@@ -45,8 +45,10 @@ type RunConfig struct {
 	Strike *Strike
 	// NoHolds disables the long pauses of goroutines, even if the test asks for them.
 	NoHolds bool
-	// NoKill omits the calls of Kill at the end of the test, for a caller that makes them itself.
+	// NoKill omits the calls of Kill at crashes and at the end of the test, for a caller that makes them itself.
 	NoKill bool
+	// KillAt, if not 0, ends the run with a call of Kill at one of the test's crashes. It comes from Outcome.KillAt.
+	KillAt int
 	// OnlyRound, if not 0, skips all calls of c.round except the one with this number. The first call has number 1.
 	OnlyRound int
 	// AllowRollback lets a server apply a snapshot that is older than the state of its service. It takes effect only
@@ -137,6 +139,9 @@ type Outcome struct {
 	Strikes []Strike
 	// Struck is the server's forbidden action that triggered the fault in RunConfig.Strike, or nil.
 	Struck *observer.WrongStep
+	// KillAt is the number of the first crash at which Kill seemed to block or to cause a panic, or 0. That doesn't fail
+	// this run. A repetition with RunConfig.KillAt decides.
+	KillAt int
 
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.
 	Err error
@@ -214,6 +219,7 @@ type runner struct {
 	requests       sentRequests
 	rounds         roundState
 	shutdown       shutdownState
+	crashKill      crashKillState
 
 	rng     *sim.RNG // for the test's random choices and the order of its threads
 	threads []*thread
@@ -331,6 +337,7 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 		acceptedStarts: map[startResult]bool{},
 		rounds:         roundState{only: options.OnlyRound},
 		shutdown:       shutdownState{disabled: options.NoKill},
+		crashKill:      crashKillState{endAt: options.KillAt},
 	}
 	r.pauses = pauseState{disabled: options.NoHolds, ownPanic: options.OwnPanic}
 
@@ -404,7 +411,7 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 
 	// If the lab limits the size of Raft's log and the test has passed so far, check the size as if the test ended
 	// with a call of c.short_log.
-	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.faultPlan.due {
+	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.isCutShort() {
 		r.emitLine(t.Pos)
 		shortLog, _ := (&clusterValue{r}).Attr("short_log")
 		r.loop(r.spawn("short_log", shortLog.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
@@ -426,9 +433,11 @@ func (r *runner) stopThreads() {
 	r.threads = nil
 }
 
-// hasEnded reports whether the test's threads must stop. They stop after a violation, or when it is time to inject the
-// fault in RunConfig.Strike.
-func (r *runner) hasEnded() bool { return r.endedByViolation() || r.faultPlan.due }
+// hasEnded reports whether the test's threads must stop. They stop after a violation, or when the test is cut short.
+func (r *runner) hasEnded() bool { return r.endedByViolation() || r.isCutShort() }
+
+// isCutShort reports whether it is time for the fault in RunConfig.Strike or RunConfig.KillAt.
+func (r *runner) isCutShort() bool { return r.faultPlan.due || r.crashKill.due }
 
 // loop alternates between the test's threads and the simulation, until the main thread returns or the run ends.
 func (r *runner) loop(main *thread, cancelled func() bool) {
@@ -513,7 +522,7 @@ func (r *runner) resume(th *thread) {
 
 	// A thread is expected to end with an error after a violation, or when the test is stopped to inject a fault. Any
 	// other error is a mistake in the lab's script.
-	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.faultPlan.due {
+	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.isCutShort() {
 		r.outcome.Err = labError(r.test.Pos, th.err)
 	}
 }
@@ -657,7 +666,11 @@ func (r *runner) finish() {
 		r.checker.Report(v)
 	}
 
-	if r.needsShutdown() {
+	switch {
+	case !r.needsShutdown():
+	case r.crashKill.due:
+		r.endWithKill()
+	default:
 		r.shutDown()
 	}
 

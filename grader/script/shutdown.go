@@ -40,12 +40,15 @@ func (w untilShutdown) Watch(rec *sim.Record) {
 		w.watcher.Watch(rec)
 	case rec.Kind == sim.RecFault:
 		w.state.faulted = true
-		endedByKill := w.state.killing && (rec.Name == sim.FaultPanic || rec.Name == sim.FaultExit)
+		endedByKill := w.state.killing && endsTester(rec.Name)
 		if endedByKill || rec.Name == sim.FaultEngine { // a cancelled run must not count as passed
 			w.watcher.Watch(rec)
 		}
 	}
 }
+
+// endsTester reports whether a server's fault, such as sim.FaultPanic, would end the process of MIT's tester.
+func endsTester(fault string) bool { return fault == sim.FaultPanic || fault == sim.FaultExit }
 
 // needsShutdown reports whether the test has passed so far, and should end with calls of Kill.
 func (r *runner) needsShutdown() bool {
@@ -65,13 +68,7 @@ func (r *runner) shutDown() {
 
 	r.shutdown.killing = true
 	if n, blocked := r.firstBlocked(wire.KillAndRespond); blocked {
-		_ = r.violate(&check.Violation{
-			Property: check.KillStops, Server: n, Peer: -1,
-			Message: i18n.Sprintf(
-				"Kill on server %d has not returned after %d s", "服务器 %d 上的 Kill 在 %d 秒后仍未返回", n, stallTimeout/sim.Second),
-			Expected: i18n.New("Kill returns, because the course's tester waits for it", "Kill 必须返回，因为课程的测试程序会等待它"),
-			Found:    i18n.New("it is still running", "它还在运行"),
-		})
+		r.reportBlockedKill(n)
 		return
 	}
 
@@ -81,6 +78,16 @@ func (r *runner) shutDown() {
 		return
 	}
 	r.tryStartAfterKill()
+}
+
+func (r *runner) reportBlockedKill(n int) {
+	_ = r.violate(&check.Violation{
+		Property: check.KillStops, Server: n, Peer: -1,
+		Message: i18n.Sprintf(
+			"Kill on server %d has not returned after %d s", "服务器 %d 上的 Kill 在 %d 秒后仍未返回", n, stallTimeout/sim.Second),
+		Expected: i18n.New("Kill returns, because the course's tester waits for it", "Kill 必须返回，因为课程的测试程序会等待它"),
+		Found:    i18n.New("it is still running", "它还在运行"),
+	})
 }
 
 // tryStartAfterKill gives advice if Start doesn't work on a killed server. It never fails the test, because MIT's tester
@@ -117,9 +124,14 @@ func (r *runner) firstBlocked(variant uint64) (server int, found bool) {
 
 // runShutdown advances the simulation by d, but stops as soon as *done is set or a program ends.
 func (r *runner) runShutdown(d sim.Time, done *bool) {
-	end := r.cluster.Now() + d
-	r.cluster.At(end, func() {})
-	for !*done && !r.shutdown.faulted && r.cluster.Next() <= end {
-		r.cluster.Step()
+	advance(r.cluster, d, func() bool { return *done || r.shutdown.faulted })
+}
+
+// advance runs c for the duration d, or until done returns true.
+func advance(c *sim.Cluster, d sim.Time, done func() bool) {
+	end := c.Now() + d
+	c.At(end, func() {})
+	for !done() && c.Next() <= end {
+		c.Step()
 	}
 }

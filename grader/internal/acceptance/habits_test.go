@@ -4,6 +4,7 @@ package acceptance
 
 import (
 	"bytes"
+	"errors"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
@@ -28,7 +30,10 @@ func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
 		{"commits-with-the-next-command", "", "agreement/(rejoin|no_majority)", check.Agreement, "within 2 s"},
 		{"kill-never-returns", "", "election/initial|persistence/(staged|two_crash)", check.NoDeadlock, "Kill on server"},
 		{"kill-closes-twice", "", "election/initial", check.NoPanic, "after the test called Kill"},
-		{"spins-after-kill", "", "election/initial", "", ""},
+		{"kill-closes-a-handlers-channel", "", "compaction/all_crash", check.NoPanic, "called Kill to crash server"},
+		{"kill-waits-for-a-commit", "", "persistence/figure8", check.KillStops, "called Kill to crash server"},
+		{"kill-waits-for-its-goroutines", "", "persistence/(figure8|churn)|compaction/all_crash", "", ""},
+		{"spins-after-kill", "", "election/initial|persistence/all_restart", "", ""},
 		{"start-blocks-after-kill", "", "persistence/churn", "", "Start blocks"},
 		{"make-sends-on-applych", "", "compaction/(init|all_crash)", check.NoDeadlock, "Make has not returned"},
 		{"saved-lastapplied-in-2026", "", "persistence/(all_restart|staged|two_crash)", "", ""},
@@ -120,6 +125,62 @@ func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
 	small, err := grader.Shrink(t.Context(), loaded, saved, grader.Options{})
 	if err != nil || small.Test.Failure == nil {
 		t.Errorf("want a failing scenario, got %+v and the error %v", small, err)
+	}
+}
+
+func TestAFailureOfKillAtACrashReplays(t *testing.T) {
+	t.Parallel()
+	p, failed := gradeTest(t, fromCase("kill-closes-a-handlers-channel"), "", "compaction/all_crash")
+	saved, err := p.Reproducer(failed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, _, err := grader.Replay(t.Context(), p, saved)
+	if err != nil || again.Runs[0].Hash != saved.Hash {
+		t.Errorf("the replay differs from the saved run, with the error %v", err)
+	}
+	if _, err := grader.Shrink(t.Context(), p, saved, grader.Options{}); !errors.Is(err, grader.ErrNoScript) {
+		t.Errorf("Shrink returned %v, want ErrNoScript", err)
+	}
+}
+
+func TestKillAtACrashChangesNeitherTheScheduleNorTheBudget(t *testing.T) {
+	t.Parallel()
+	// The wrapper hides the method Detach, so these servers crash without Kill.
+	wrap := func(factory sim.Factory) sim.Factory {
+		return func(node, incarnation int, seed uint64) sim.Server {
+			return struct{ sim.Server }{factory(node, incarnation, seed)}
+		}
+	}
+	for _, name := range []string{"kill-waits-for-its-goroutines", "spins-after-kill"} {
+		p := setup{Dir: writeCase(t, name)}.mustBuild(t)
+		run := grader.Run{Part: "persistence", Test: "figure8", Seed: 2}
+		with, err := p.Run(t.Context(), run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		without, err := p.WithServers(wrap).Run(t.Context(), run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if with.Run.Hash != without.Run.Hash || with.Run.Fuel != without.Run.Fuel {
+			t.Errorf("%s: got %+v with Kill, and %+v without", name, with.Run, without.Run)
+		}
+	}
+}
+
+// MIT's tests shut down a group that has left, but hardly ever while a replaced controller still needs it.
+func TestAControllerThatAsksADepartedGroupGetsAdvice(t *testing.T) {
+	t.Parallel()
+	for want, files := range []source{correctShards2025, fromCase("controller-asks-a-departed-group")} {
+		p := setup{Dir: ".", Files: files(t), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
+		out, err := p.Run(t.Context(), grader.Run{Part: "fencing", Test: "sweep_late", Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if out.Failure != nil || len(out.Run.Harmless) != want {
+			t.Errorf("got the failure %+v and the advice %+v, want a pass with %d remarks", out.Failure, out.Run.Harmless, want)
+		}
 	}
 }
 

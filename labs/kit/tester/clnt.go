@@ -8,7 +8,7 @@ type Tgid int
 // GRP0 is the first group.
 const GRP0 = Tgid(0)
 
-// IService is a service that a server's constructor returns. A simulated crash does not call its Kill.
+// IService is a service that a server's constructor returns. A simulated crash may not call its Kill.
 type IService interface {
 	Kill()
 }

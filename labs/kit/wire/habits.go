@@ -12,7 +12,7 @@ const (
 	AllowsLongLog                      // Raft may ignore Snapshot until its log nears the size limit
 	SnapshotsEarly                     // snapshots are taken at the indexes 9, 19, ... instead of 10, 20, ...
 	ReadsAfterMake                     // nobody reads the apply channel until Make returns
-	Kills                              // the test ends with a call of Kill on each server
+	Kills                              // the test calls Kill at each crash, and on each server at its end
 	CourseWorkloads                    // commands have MIT's sizes, and are retried only where MIT retries them
 )
 

@@ -20,16 +20,16 @@
 //   - Start: six tests of part B submit a command once, and wait 2 s. Commands in part D take 16 bytes.
 //   - Snapshot: it is called at the indexes 9, 19 and so on. In 2021, its data is the last command. Since 2022, it is
 //     the index and the list of all commands, which outgrows the limit for the saved state.
-//   - Kill: until 2025, the tester waits for it, and the server's goroutines live on. A client of the churn tests may
-//     call Start just afterwards.
+//   - Kill: until 2025, the tester calls it at each crash and at the end, and waits for it. The server's goroutines
+//     live on. A client of the churn tests may call Start just afterwards.
 //   - labgob.Register: until 2025, all servers share one process, and so one registry.
 //
 // The kit and package submission cover the rest. applyCh has no buffer, and its reader calls Snapshot. That reader asks
 // CondInstallSnapshot in 2021 and 2022. No RPC arrives before Make returns. In 2025, a killed server may still send.
 //
-// Three differences remain. We call Kill only at the end of a test, and not at each crash, because a goroutine that
-// spins after Kill would use up the run's budget. We call GetState after every event, and not twice a second. And
-// servers share no package variables except counters.
+// Three differences remain. We watch a killed server for only 500 ms after Kill has returned, and ignore what it sends
+// on applyCh. We call GetState after every event, and not twice a second. And servers share no package variables except
+// counters.
 package tester
 
 import (

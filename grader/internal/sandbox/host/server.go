@@ -42,6 +42,15 @@ func (s *server) Close() {
 	}
 }
 
+// detachedFuel is the budget of a server after Detach. It is small, because many programs spin after Kill.
+const detachedFuel = 500_000
+
+// Detach gives the server its own budget and counters, so that its further steps can't affect its simulation.
+func (s *server) Detach() {
+	s.runFuel = new(int64(detachedFuel))
+	s.counters.Shared = new(*s.counters.Shared)
+}
+
 // Step implements sim.Server.
 func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	switch ev.Kind {
