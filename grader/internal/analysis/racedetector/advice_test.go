@@ -24,7 +24,7 @@ func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
 		"Use Lock where you write it":                  {Access{Write: true, Locks: reader}, Access{Locks: reader}, false},
 		"only after all sends have ended":              {Access{Write: true, onChannel: true}, Access{onChannel: true}, false},
 		"Close the channel in only one place":          {Access{Write: true, onChannel: true}, Access{Write: true, onChannel: true, Locks: locked.Locks}, false},
-		"copy it before": {locked, Access{In: inCall, Stack: []Place{{File: "src/raft1/raft.go"}}}, true},
+		"copy it before":                               {locked, Access{In: inCall, Stack: []Place{{File: "src/raft1/raft.go"}}}, true},
 		"Different locks":                              {locked, Access{Locks: []Lock{{Name: "kv.mu"}}}, false},
 	} {
 		// Mark the access that needs a fix with line 1, and list it second. Race.advise must move it to the front.
