@@ -4,7 +4,7 @@ package script
 // Persister with a copy, calls Kill, and waits for it to return. It keeps reading applyCh. The server's goroutines live
 // on: their calls fail, and messages that labrpc has already let through still arrive.
 //
-// None of this can reach the other servers, so the killed server runs in a simulation of its own, and the test's
+// None of this can reach the other servers, so the killed server runs in a separate simulation, and the test's
 // schedule doesn't depend on it. If Kill blocks or leads to a panic there, the grader repeats the run with
 // RunConfig.KillAt. That run ends with the same call of Kill, now with a trace, and decides the verdict.
 
