@@ -397,6 +397,10 @@ type RunResult struct {
 	// the repetition if it fails too.
 	OnlyRound int `json:"onlyRound,omitempty"`
 
+	// KillAt is the number of the crash at which this run ended with a call of Kill, counted from 1, and is absent in
+	// ordinary runs. The grader reports such a run if Kill blocks or leads to a panic.
+	KillAt int `json:"killAt,omitempty"`
+
 	// Causes points to the source lines behind the remarks about a passing run: code that did something listed in
 	// WrongSteps, or that wastes messages. It is absent unless [FindCauses] found such lines.
 	Causes []Cause `json:"causes,omitempty"`

@@ -128,6 +128,7 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 	o.targetedFault = before.Run.Strike
 	o.noPauses = before.Run.NoHolds
 	o.onlyRound = before.Run.OnlyRound
+	o.killAt = before.Run.KillAt
 	o.tolerate = before.tolerated
 	return o
 }
@@ -262,7 +263,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 			RPCs: out.RPCs, Bytes: out.Bytes, Applied: out.Applied,
 			Fuel: uint64(max(0, fuel())), Output: events.Printed(), Budgets: out.Budgets, Undecided: out.Undecided,
 			Undeclared: out.Undeclared, WrongSteps: out.WrongSteps, NoHolds: o.noPauses, OnlyRound: o.onlyRound,
-			Printed: out.Printed,
+			KillAt: o.killAt, Printed: out.Printed,
 		},
 	}
 	if out.Excused != nil {
@@ -406,6 +407,7 @@ func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint
 	}
 	return runOptions{
 		targetedFault: out.Run.Strike, noPauses: out.Run.NoHolds, onlyRound: out.Run.OnlyRound, tolerate: out.tolerated,
+		killAt: out.Run.KillAt,
 	}, nil
 }
 

@@ -160,12 +160,12 @@ func (p *Program) watch(
 ) {
 	w := &watcher{see: see, enough: enough}
 	config := script.RunConfig{
-		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, OnlyRound: run.OnlyRound,
+		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, OnlyRound: run.OnlyRound, KillAt: run.KillAt,
 		Factory: factory, Watch: []sim.Watcher{w},
 		Cancelled: func() bool { return enough() || ctx.Err() != nil },
 	}
-	// A run that passed may have continued past violations that the course's tester cannot see.
-	if run.Status == Passed {
+	// A run that passed, or failed only for Kill, may have continued past violations that the course's tester cannot see.
+	if run.Status == Passed || run.KillAt != 0 {
 		config.Tolerate = p.unseenChecks(t)
 	}
 	p.runTest(t, config)

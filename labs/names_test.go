@@ -33,6 +33,7 @@ var otherMeanings = map[string]string{
 	"grader/internal/analysis/diagnosis/unwritten_service.go": "package kvsrv",
 	"grader/internal/analysis/diagnosis/service_hints.go":     "package raft",
 	"grader/internal/analysis/exectrace/state_reader.go":      "package raft",
+	"grader/internal/analysis/racedetector/advice.go":         "package raft",
 	"grader/internal/source/globals/globals.go":               "package raft",
 	"grader/internal/protocol/history/history.go":             "models",
 	"grader/internal/acceptance/rename/load.go":               "package raft",

@@ -128,9 +128,12 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 			continue
 		}
 
-		s.Sandbox.Failure.Cause, err = findCause(t.Context(), lab, src, r, build.Options{})
+		graded, err := runWithCause(t.Context(), lab, src, r, build.Options{})
 		if err != nil {
 			t.Fatal(err)
+		}
+		if graded.Failure != nil {
+			s.Sandbox.Failure.Cause = graded.Failure.Cause
 		}
 
 		// Build the native program and run it, which sets s.Native.

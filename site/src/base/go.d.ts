@@ -319,6 +319,7 @@ export interface RunResult {
   excused?: string;
   noHolds?: boolean;
   onlyRound?: number;
+  killAt?: number;
   causes?: Cause[];
 }
 
