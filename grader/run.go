@@ -396,7 +396,8 @@ func (o *Outcome) confirmsWrongStep() bool {
 }
 
 // decisiveVariant runs a test to find out which simulation decides its outcome: the plain one, a repetition with an
-// extra fault, without goroutine pauses, or of a single round. It returns the options that select this simulation.
+// extra fault, without goroutine pauses, of a single round, or up to a call of Kill. It returns the options that select
+// this simulation.
 func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint64) (runOptions, error) {
 	if t.Scenario != nil {
 		return runOptions{}, nil

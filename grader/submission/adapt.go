@@ -17,6 +17,8 @@ type adaptedCode struct {
 	additions []*file
 	// hasCounters is set if the code uses package variables as counters, which the simulated nodes must share.
 	hasCounters bool
+	// wrapsGob is set if imports of encoding/gob were redirected to a wrapper around labgob.
+	wrapsGob bool
 }
 
 // adapt finds the student's changes to Persister, ApplyMsg and the lab's support packages. It returns an error if a
@@ -29,6 +31,7 @@ func adapt(c *checker) (*adaptedCode, error) {
 	}
 	a.testerPersister = c.findTesterPersister()
 	a.additions = c.findAdditions(a.testerPersister)
+	a.wrapsGob = c.redirectGob()
 	if err := c.err(); err != nil {
 		return nil, err
 	}

@@ -81,6 +81,7 @@ type checker struct {
 	harnessFiles    []*file              // the skipped harness files in the package layout.main
 
 	kvtest, rpc string // import paths of MIT's packages kvtest and rpc; "" if not imported
+	gobImports  []gobImport
 	skipped     []Skipped
 
 	fileCount      int   // number of the student's Go files read so far, for Limits.Files

@@ -80,7 +80,10 @@
 // module.
 //
 // In 2016 and 2017, ApplyMsg has the fields Index and UseSnapshot. A message counts as a command unless UseSnapshot is
-// set. These years also use encoding/gob, which is redirected to labgob so that RPCs know the registered types.
+// set.
+//
+// Code may mix encoding/gob and labgob, because the former is redirected to the latter. That doesn't work if a
+// third-party module, or a helper that the student added to labgob, imports encoding/gob too.
 //
 // Through 2024, package raft declares Persister and ApplyMsg itself, and a generated file in that package connects
 // them to the grader. The student's persister.go is compiled, and a call of any method that writes its fields counts

@@ -85,8 +85,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		replace(c.kitPath("sync"))
 	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
-	case imp == "encoding/gob" && c.layout.year.PlainGob && p.module == nil:
-		replace(c.kitPath("gob"))
+	case imp == "encoding/gob":
+		c.gobImports = append(c.gobImports, gobImport{p, f, spec})
 	case std:
 	case own:
 		c.checkStudentImport(p, f, spec, imp)

@@ -18,11 +18,6 @@ import (
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
-// gobText is the template of a package that offers the API of encoding/gob on top of labgob.
-//
-//go:embed glue/gob.txt
-var gobText string
-
 // addKit copies the kit's packages to the paths that the student's code imports, and
 // generates package main.
 func (t *Tree) addKit() error {
@@ -83,13 +78,11 @@ func (t *Tree) addKit() error {
 		return err
 	}
 	t.addKVTest()
+	if t.code.wrapsGob {
+		t.addGobWrapper()
+	}
 
 	l := t.code.layout
-	if l.year.PlainGob {
-		// Code from this course year registers its types with encoding/gob, but the kit encodes RPCs with labgob. So
-		// checkImport redirected the imports of encoding/gob to a wrapper around labgob. Add that wrapper.
-		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
-	}
 	switch {
 	case l.onReference:
 		return t.addReferenceRaft()

@@ -5,6 +5,8 @@ package acceptance
 import (
 	"bytes"
 	"errors"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -27,6 +29,7 @@ func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
 		{"snapshot-inside-the-raft-state", "", installs + "|compaction/basic", check.LogSize, "a copy of the snapshot"},
 		{"type-registered-in-persist", "", "compaction/(init|all_crash|installed)", "", ""},
 		{"kv-registers-late", "kvraft", "snapshots/recover", "", ""},
+		{"kv-mixes-gob-and-labgob", "kvraft", "snapshots/recover", "", ""},
 		{"commits-with-the-next-command", "", "agreement/(rejoin|no_majority)", check.Agreement, "within 2 s"},
 		{"kill-never-returns", "", "election/initial|persistence/(staged|two_crash)", check.NoDeadlock, "Kill on server"},
 		{"kill-closes-twice", "", "election/initial", check.NoPanic, "after the test called Kill"},
@@ -196,4 +199,20 @@ func TestAHuntAcceptsCodeThatReliesOnTheTester(t *testing.T) {
 			t.Errorf("%s fails this scenario:\n%s", name, res.Found.Script)
 		}
 	}
+}
+
+// The replacement for encoding/gob imports labgob, so labgob can't import it in turn.
+func TestAHelperInLabgobMayUseGob(t *testing.T) {
+	t.Parallel()
+	root := writeBase(t, "y2024")
+	for name, text := range map[string]string{
+		"src/labgob/plain.go": "package labgob\nimport \"encoding/gob\"\nfunc Plain() *gob.Encoder { return nil }",
+		"src/raft/plain.go":   `package raft; import ("encoding/gob"; "6.5840/labgob"); var _ *gob.Encoder = labgob.Plain()`,
+	} {
+		file := filepath.Join(root, filepath.FromSlash(name))
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, []byte(text), 0o666)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	setup{Dir: root}.mustBuild(t)
 }
