@@ -2,7 +2,7 @@ package script
 
 // This file calls Kill at a crash, as MIT's tester does until 2025. That tester disconnects the server, replaces its
 // Persister with a copy, calls Kill, and waits for it to return. It keeps reading applyCh. The server's goroutines live
-// on: their calls fail, and messages that labrpc has already let through still arrive.
+// on: their calls fail, and requests that labrpc has already let through still arrive.
 //
 // None of this can reach the other servers, so the killed server runs in a separate simulation, and the test's
 // schedule doesn't depend on it. If Kill blocks or leads to a panic there, the grader repeats the run with

@@ -8,7 +8,7 @@ import (
 )
 
 // LeaveAlone continues the simulation with only node n, which must be running. All other nodes stop without a record.
-// Messages that are on their way to n still arrive. Every call of n without such a reply fails within 100 ms.
+// Requests that are on their way to n still arrive. Replies don't, and every call of n fails within 100 ms.
 func (c *Cluster) LeaveAlone(n int) {
 	for i := range c.nodes {
 		if i != n {
@@ -22,7 +22,7 @@ func (c *Cluster) LeaveAlone(n int) {
 	c.cfg.CutNotice = [2]Time{Millisecond, 100 * Millisecond}
 	c.Reseed(nd.seed + uint64(c.now))
 
-	// Each call counts one copy that is lost below, and one for each reply that is still in flight.
+	// Each call counts one copy, which is lost below.
 	calls := map[uint64]*pendingCall{}
 	for id, call := range nd.calls {
 		calls[id] = &pendingCall{to: call.to, method: call.method, copies: 1}
@@ -32,12 +32,9 @@ func (c *Cluster) LeaveAlone(n int) {
 	scheduled := c.q.sorted()
 	c.q = queue{}
 	for _, it := range scheduled {
-		if it.node != n || (it.kind != qMessage && it.kind != qTimer) {
-			continue
-		}
-		c.q.push(it)
-		if call := c.findPendingCall(n, it.incarnation, it.msg.Call); call != nil && it.msg.Kind == MsgReply {
-			call.copies++
+		isRequest := it.kind == qMessage && it.msg.Kind != MsgReply
+		if it.node == n && (isRequest || it.kind == qTimer) {
+			c.q.push(it)
 		}
 	}
 	for _, id := range slices.Sorted(maps.Keys(calls)) {

@@ -36,6 +36,7 @@ func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
 		{"kill-closes-a-handlers-channel", "", "compaction/all_crash", check.NoPanic, "called Kill to crash server"},
 		{"kill-waits-for-a-commit", "", "persistence/figure8", check.KillStops, "called Kill to crash server"},
 		{"kill-waits-for-its-goroutines", "", "persistence/(figure8|churn)|compaction/all_crash", "", ""},
+		{"kill-expects-no-reply", "", "persistence/(churn|unreliable_churn)", "", ""},
 		{"spins-after-kill", "", "election/initial|persistence/all_restart", "", ""},
 		{"start-blocks-after-kill", "", "persistence/churn", "", "Start blocks"},
 		{"make-sends-on-applych", "", "compaction/(init|all_crash)", check.NoDeadlock, "Make has not returned"},
