@@ -2,7 +2,7 @@ package submission
 
 // This file redirects encoding/gob to labgob. MIT's labgob wraps encoding/gob, so students can mix the two: one decodes
 // what the other has encoded, and knows the types that the other has registered. Our labgob has its own format and
-// registry, so the student's code gets a wrapper around it in place of encoding/gob.
+// registry, so the student's code gets a wrapper around it instead of encoding/gob.
 
 import (
 	_ "embed"
