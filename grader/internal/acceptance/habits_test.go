@@ -4,6 +4,9 @@ package acceptance
 
 import (
 	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -11,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
@@ -25,10 +29,15 @@ func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
 		{"snapshot-inside-the-raft-state", "", installs + "|compaction/basic", check.LogSize, "a copy of the snapshot"},
 		{"type-registered-in-persist", "", "compaction/(init|all_crash|installed)", "", ""},
 		{"kv-registers-late", "kvraft", "snapshots/recover", "", ""},
+		{"kv-mixes-gob-and-labgob", "kvraft", "snapshots/recover", "", ""},
 		{"commits-with-the-next-command", "", "agreement/(rejoin|no_majority)", check.Agreement, "within 2 s"},
 		{"kill-never-returns", "", "election/initial|persistence/(staged|two_crash)", check.NoDeadlock, "Kill on server"},
 		{"kill-closes-twice", "", "election/initial", check.NoPanic, "after the test called Kill"},
-		{"spins-after-kill", "", "election/initial", "", ""},
+		{"kill-closes-a-handlers-channel", "", "compaction/all_crash", check.NoPanic, "called Kill to crash server"},
+		{"kill-waits-for-a-commit", "", "persistence/figure8", check.KillStops, "called Kill to crash server"},
+		{"kill-waits-for-its-goroutines", "", "persistence/(figure8|churn)|compaction/all_crash", "", ""},
+		{"kill-expects-no-reply", "", "persistence/(churn|unreliable_churn)", "", ""},
+		{"spins-after-kill", "", "election/initial|persistence/all_restart", "", ""},
 		{"start-blocks-after-kill", "", "persistence/churn", "", "Start blocks"},
 		{"make-sends-on-applych", "", "compaction/(init|all_crash)", check.NoDeadlock, "Make has not returned"},
 		{"saved-lastapplied-in-2026", "", "persistence/(all_restart|staged|two_crash)", "", ""},
@@ -123,6 +132,62 @@ func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
 	}
 }
 
+func TestAFailureOfKillAtACrashReplays(t *testing.T) {
+	t.Parallel()
+	p, failed := gradeTest(t, fromCase("kill-closes-a-handlers-channel"), "", "compaction/all_crash")
+	saved, err := p.Reproducer(failed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	again, _, err := grader.Replay(t.Context(), p, saved)
+	if err != nil || again.Runs[0].Hash != saved.Hash {
+		t.Errorf("the replay differs from the saved run, with the error %v", err)
+	}
+	if _, err := grader.Shrink(t.Context(), p, saved, grader.Options{}); !errors.Is(err, grader.ErrNoScript) {
+		t.Errorf("Shrink returned %v, want ErrNoScript", err)
+	}
+}
+
+func TestKillAtACrashChangesNeitherTheScheduleNorTheBudget(t *testing.T) {
+	t.Parallel()
+	// The wrapper hides the method Detach, so these servers crash without Kill.
+	wrap := func(factory sim.Factory) sim.Factory {
+		return func(node, incarnation int, seed uint64) sim.Server {
+			return struct{ sim.Server }{factory(node, incarnation, seed)}
+		}
+	}
+	for _, name := range []string{"kill-waits-for-its-goroutines", "spins-after-kill"} {
+		p := setup{Dir: writeCase(t, name)}.mustBuild(t)
+		run := grader.Run{Part: "persistence", Test: "figure8", Seed: 2}
+		with, err := p.Run(t.Context(), run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		without, err := p.WithServers(wrap).Run(t.Context(), run)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if with.Run.Hash != without.Run.Hash || with.Run.Fuel != without.Run.Fuel {
+			t.Errorf("%s: got %+v with Kill, and %+v without", name, with.Run, without.Run)
+		}
+	}
+}
+
+// MIT's tests shut down a group that has left, but hardly ever while a replaced controller still needs it.
+func TestAControllerThatAsksADepartedGroupGetsAdvice(t *testing.T) {
+	t.Parallel()
+	for want, files := range []source{correctShards2025, fromCase("controller-asks-a-departed-group")} {
+		p := setup{Dir: ".", Files: files(t), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
+		out, err := p.Run(t.Context(), grader.Run{Part: "fencing", Test: "sweep_late", Seed: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if out.Failure != nil || len(out.Run.Harmless) != want {
+			t.Errorf("got the failure %+v and the advice %+v, want a pass with %d remarks", out.Failure, out.Run.Harmless, want)
+		}
+	}
+}
+
 func TestAHuntAcceptsCodeThatReliesOnTheTester(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"raft-reads-the-snapshot", "type-registered-in-persist"} {
@@ -135,4 +200,20 @@ func TestAHuntAcceptsCodeThatReliesOnTheTester(t *testing.T) {
 			t.Errorf("%s fails this scenario:\n%s", name, res.Found.Script)
 		}
 	}
+}
+
+// The replacement for encoding/gob imports labgob, so labgob can't import it in turn.
+func TestAHelperInLabgobMayUseGob(t *testing.T) {
+	t.Parallel()
+	root := writeBase(t, "y2024")
+	for name, text := range map[string]string{
+		"src/labgob/plain.go": "package labgob\nimport \"encoding/gob\"\nfunc Plain() *gob.Encoder { return nil }",
+		"src/raft/plain.go":   `package raft; import ("encoding/gob"; "6.5840/labgob"); var _ *gob.Encoder = labgob.Plain()`,
+	} {
+		file := filepath.Join(root, filepath.FromSlash(name))
+		if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, []byte(text), 0o666)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	setup{Dir: root}.mustBuild(t)
 }
