@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -135,6 +136,11 @@ func TestSavedFailuresAndScenariosKeepTheHabits(t *testing.T) {
 func TestAFailureOfKillAtACrashReplays(t *testing.T) {
 	t.Parallel()
 	p, failed := gradeTest(t, fromCase("kill-closes-a-handlers-channel"), "", "compaction/all_crash")
+	isKill := func(e grader.TimelineEvent) bool { return e.What.En == "the test calls Kill" }
+	if !slices.ContainsFunc(failed.Failure.Events, isKill) {
+		t.Errorf("the event log has no row for Kill: %+v", failed.Failure.Events)
+	}
+
 	saved, err := p.Reproducer(failed)
 	if err != nil {
 		t.Fatal(err)

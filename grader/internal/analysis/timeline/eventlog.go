@@ -239,7 +239,9 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 			return i18n.New("its service reads applyCh again", "其服务恢复读取 applyCh")
 		case request.Snapshot:
 			return i18n.Sprintf("its service calls Snapshot(%d)", "其服务调用 Snapshot(%d)", int64(e.index))
-		case request.Start, request.Dump, request.Kill, request.BeginHolds, request.EndHolds: // these have no row
+		case request.Kill:
+			return i18n.New("the test calls Kill", "测试调用 Kill")
+		case request.Start, request.Dump, request.BeginHolds, request.EndHolds: // these have no row
 		}
 	case sim.RecRespond:
 		return i18n.Sprintf(

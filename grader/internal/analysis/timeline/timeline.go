@@ -162,7 +162,11 @@ func (tl *Timeline) Watch(r *sim.Record) {
 			}
 			n.applyPaused = paused
 		case request.Snapshot:
-		case request.Dump, request.Kill, request.BeginHolds, request.EndHolds:
+		case request.Kill:
+			if r.Index != wire.KillAndRespond {
+				return
+			}
+		case request.Dump, request.BeginHolds, request.EndHolds:
 			return
 		default:
 			return
