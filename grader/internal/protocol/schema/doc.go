@@ -41,7 +41,7 @@
 //   - the purpose of each method, from the contents and the effects of its requests (learn.go);
 //   - the fields for terms and indexes, from their values (values.go);
 //   - the field of a reply that means yes, by replaying a server's events with one field changed (answers.go);
-//   - whether the vote is saved as a plain number (state.go).
+//   - whether the vote is saved as a plain number, and the log as a plain list (state.go).
 //
 // Experiments learn little from a buggy program that can't elect a leader, so the names that students usually choose
 // explain the remaining methods and fields (names.go). Names alone would not be enough either: they can make a

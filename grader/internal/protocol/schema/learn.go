@@ -84,6 +84,7 @@ func Learn(factory sim.Factory) (v *Schema) {
 	}
 
 	l.voteHidden = hidesVote(plain)
+	l.savedLog = l.learnLogFormat(plain)
 	l.limitations = l.findLimitations(plain)
 	return l.Schema
 }

@@ -82,7 +82,7 @@ func (l *learner) findLimitation(method string) i18n.Text {
 // schemaAfterPanic returns the fallback schema for when Learn panics. It recognizes message fields only by their usual
 // names, such as PrevLogIndex, and tells the student about the panic.
 func schemaAfterPanic(reason any) *Schema {
-	return &Schema{limitations: []i18n.Text{i18n.Sprintf(
+	return &Schema{savedLog: logFormat{unusual: true}, limitations: []i18n.Text{i18n.Sprintf(
 		"A bug in raftlab stopped the experiments on the messages (%s), so we read them only by their names.",
 		"raftlab 的一个缺陷中断了对消息的实验（%s），所以我们只按名称来理解消息。", fmt.Sprint(reason))}}
 }

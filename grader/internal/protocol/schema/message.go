@@ -65,6 +65,24 @@ type Request struct {
 // NamesEntry reports whether both Index and LogTerm are known.
 func (q *Request) NamesEntry() bool { return q.Index.Known() && q.LogTerm.Known() }
 
+// StartIndex returns q.Index in the numbering of Start. It is unknown if the two differ by no fixed offset, as in a
+// program that hides no-op entries from its service.
+func (q *Request) StartIndex() Number { return q.renumber(q.Index, indexField) }
+
+// StartCommit is like StartIndex, for q.Commit.
+func (q *Request) StartCommit() Number { return q.renumber(q.Commit, commitField) }
+
+func (q *Request) renumber(n Number, m meaning) Number {
+	if q.Kind == Unknown || q.rpc == nil {
+		return Number{}
+	}
+	offset, fixed := q.rpc.offsets[m]
+	if !fixed {
+		return Number{}
+	}
+	return Number{n.name, n.value + offset}
+}
+
 // End returns the index of the last entry that the request covers: q.Index plus the number of entries. The result
 // keeps the field name of q.Index, such as "PrevLogIndex".
 func (q *Request) End() Number {

@@ -21,6 +21,7 @@ type Schema struct {
 	namesMislead   bool   // a method or field doesn't do what its name suggests, so all names are ignored
 	voteHidden     bool   // the saved state may encode the vote as something other than a plain number
 	trusting       bool   // true only in the schema Trusting
+	savedLog       logFormat
 	limitations    []i18n.Text
 	err            error
 }
@@ -29,6 +30,9 @@ type Schema struct {
 type rpc struct {
 	kind           Kind
 	request, reply meanings // the field meanings that experiments found
+	// offsets holds, for indexField and commitField, the number to add to the field to get an index as Start returns it.
+	// A field is absent unless the experiments found a fixed offset.
+	offsets map[meaning]int64
 
 	// verified is true if the experiments saw requests of this method take effect, for example by replicating a
 	// command. Request fields with an unknown meaning are then ignored, except for the fields in requiredValues.

@@ -6,6 +6,8 @@ import "slices"
 type State struct {
 	Entries []Entry
 	Opaque  bool // some data could not be decoded, so Entries may be incomplete
+	// IsLog is true if Entries is exactly the log, in order and with its terms. The first element may be a placeholder.
+	IsLog bool
 
 	numbers    []Field // the values outside of the log; it is unknown which are the term and the vote
 	voteHidden bool    // the program may encode the vote as something other than a plain number
@@ -18,7 +20,17 @@ func (v *Schema) State(data []byte) State {
 	if flat == nil {
 		return State{Opaque: true}
 	}
-	return State{Entries: flat.Items, Opaque: hasData(flat), numbers: flat.Numbers, voteHidden: v.voteHidden}
+	s := State{Entries: flat.Items, Opaque: hasData(flat), numbers: flat.Numbers, voteHidden: v.voteHidden}
+	s.IsLog = !s.Opaque && v.savedLog.fits(s)
+	return s
+}
+
+// MayHaveTerm reports whether one of the saved numbers equals the term.
+func (s *State) MayHaveTerm(term int64) bool { return s.contains(term) }
+
+// LacksTerm reports whether the saved term is certainly lower than the given one.
+func (s *State) LacksTerm(term int64) bool {
+	return s.isPlain() && !slices.ContainsFunc(s.numbers, func(f Field) bool { return f.Value >= term })
 }
 
 // LacksVote reports whether the saved state certainly contains no vote for the given candidate in the given term. It
@@ -119,4 +131,71 @@ func isVoteReadable(states []savedVote) bool {
 		}
 	}
 	return hasTerm && (hasVote || !hasRoom)
+}
+
+// A logFormat describes how a program saves its log. The zero value stands for a plain list.
+type logFormat struct {
+	unusual bool // the saved entries are not simply the commands in order
+	// lengths has an element for each saved number that grows with the log, such as lastLogIndex. It maps the number's
+	// position to its difference from the list's length. A program may truncate its log by lowering only that number.
+	lengths map[int]int64
+}
+
+// fits reports whether the saved list of entries is exactly the log.
+func (f logFormat) fits(s State) bool {
+	for i, difference := range f.lengths {
+		if !s.hasLength(i, difference) {
+			return false
+		}
+	}
+	return !f.unusual
+}
+
+func (s *State) hasLength(i int, difference int64) bool {
+	return i < len(s.numbers) && s.numbers[i].Value == int64(len(s.Entries))+difference
+}
+
+// learnLogFormat inspects the states that leaders had saved when they sent entries. The RPCs must come from experiments
+// without snapshots.
+func (l *learner) learnLogFormat(all []*exchange) logFormat {
+	var states []State
+	sizes := map[int]bool{}
+	for _, e := range all {
+		if e.kind != Append {
+			continue
+		}
+		s := l.State(e.sent.after.saved)
+		if !e.listsCommands(s.Entries) {
+			return logFormat{unusual: true}
+		}
+		states = append(states, s)
+		sizes[len(s.Entries)] = true
+	}
+	if len(sizes) < minValues {
+		return logFormat{unusual: true}
+	}
+
+	format := logFormat{lengths: map[int]int64{}}
+	last := states[len(states)-1]
+	for i, n := range last.numbers {
+		difference := n.Value - int64(len(last.Entries))
+		if !slices.ContainsFunc(states, func(s State) bool { return !s.hasLength(i, difference) }) {
+			format.lengths[i] = difference
+		}
+	}
+	return format
+}
+
+// listsCommands reports whether the entries are the experiment's commands from index 1 on, each with a term, after an
+// optional placeholder.
+func (x *experiment) listsCommands(entries []Entry) bool {
+	if len(entries) > 0 && x.commands[entries[0].Command] == nil {
+		entries = entries[1:]
+	}
+	for i, e := range entries {
+		if p := x.commands[e.Command]; p == nil || p.index != int64(i+1) || p.term != e.Term {
+			return false
+		}
+	}
+	return true
 }

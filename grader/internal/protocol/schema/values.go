@@ -50,26 +50,45 @@ func (ev *evidence) addServer(fields []Field, server *recordedServer) {
 // count only once. The result is 0 if fewer than minValues distinct values match.
 func agreement(samples []sample, name string) (best float64) {
 	for convention := range samples[0].want {
-		pairs := map[[2]int64]bool{} // the set of {actual, expected}
-		right := 0
-		for _, s := range samples {
-			i := slices.IndexFunc(s.fields, func(f Field) bool { return f.Name == name })
-			if i < 0 {
-				return 0
-			}
-			pairs[[2]int64{s.fields[i].Value, s.want[convention]}] = true
-		}
-
-		for pair := range pairs {
-			if pair[0] == pair[1] {
-				right++
-			}
-		}
-		if right >= minValues {
-			best = max(best, float64(right)/float64(len(pairs)))
-		}
+		best = max(best, agreementUnder(convention, samples, name))
 	}
 	return best
+}
+
+// agreementUnder is like agreement, for a single convention.
+func agreementUnder(convention int, samples []sample, name string) float64 {
+	pairs := map[[2]int64]bool{} // the set of {actual, expected}
+	for _, s := range samples {
+		i := slices.IndexFunc(s.fields, func(f Field) bool { return f.Name == name })
+		if i < 0 {
+			return 0
+		}
+		pairs[[2]int64{s.fields[i].Value, s.want[convention]}] = true
+	}
+
+	right := 0
+	for pair := range pairs {
+		if pair[0] == pair[1] {
+			right++
+		}
+	}
+	if right < minValues {
+		return 0
+	}
+	return float64(right) / float64(len(pairs))
+}
+
+// offsets returns the value for rpc.offsets. The first two conventions of addIndex have the offsets 0 and 1.
+func (ev *evidence) offsets(learned meanings) map[meaning]int64 {
+	found := map[meaning]int64{}
+	for _, m := range []meaning{indexField, commitField} {
+		for offset := range 2 {
+			if agreementUnder(offset, ev[m], learned[m]) >= minAgreement {
+				found[m] = int64(offset)
+			}
+		}
+	}
+	return found
 }
 
 // A match says that a field's values fit a meaning, such as "the sender's term".
@@ -161,6 +180,7 @@ func (l *learner) learnRequest(r *rpc, all []*exchange) {
 	}
 
 	r.request = l.assignMeanings(&ev, guessRequestField)
+	r.offsets = ev.offsets(r.request)
 	if r.kind != Append {
 		return
 	}
