@@ -177,6 +177,10 @@ var effectOf = map[observer.Rule]string{
 	observer.VoteUnsaved:   "reply",
 	observer.SecondVote:    "reply",
 	observer.VoteForOldLog: "reply",
+	observer.TailKept:      "save",
+	observer.NoMatch:       "reply",
+	observer.WrongRequest:  "send",
+	observer.WrongCommit:   "send",
 	earlyCommit:            "apply",
 }
 

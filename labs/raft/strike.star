@@ -1,7 +1,7 @@
 # Targeted faults turn a wrong step (an action that Raft forbids, such as granting an unsaved vote) into a visible
 # failure. The notes at the end of this file explain when the functions run, and their parameter `step`.
 
-load("aim.star", "elect", "go_on_alone", "strike", "under_load")
+load("aim.star", "elect", "go_on_alone", "next_scene", "propose", "strike", "under_load")
 load("work.star", "others")
 
 def open_links(c):
@@ -56,7 +56,7 @@ def let_old_log_win(c, step):
     go_on_alone(c, [step.peer, step.server] + others(c, step.peer, step.server)[:c.majority - 2])
 
 def use_old_term(c, step):
-    """A server's term decreased. Resends old requests to it, and continues with it and its most outdated peers."""
+    """A server may accept an old term. Resends old requests to it, and continues with it and its most outdated peers."""
     x = step.server
     behind = sorted(others(c, x), key = lambda i: (c.term(i), c.last_applied(i)))[:c.majority - 1]
     open_links(c)
@@ -75,12 +75,37 @@ def let_other_log_win(c, step):
             break
     go_on_alone(c, rest)
 
-on_wrong_step(lose_entry, ["entry-dropped", "applied-early"])
+def vote_with_stale_tail(c, step):
+    """A server kept entries after a conflict. Makes such a log end in an old term, so that it votes for a shorter one."""
+    x = next_scene(c)[0]
+    rest = others(c, x)
+    c.calm(rest)
+    for _ in range(6): # Only x gets these entries.
+        propose(c, x)
+    go_on_alone(c, rest)
+
+    # A bare majority commits an entry, which replaces one of the stale entries of x.
+    leader = c.wait_leader(among = rest, within = 20 * s)
+    followers = others(c, x, leader)
+    c.calm([leader, x] + followers[:c.majority - 2])
+    index = propose(c, leader)
+    c.wait_until(lambda: c.last_applied(x) >= index, within = 2 * s)
+    go_on_alone(c, [x] + followers[1 - c.majority:])
+
+def spread_log(c, step):
+    """A log or a request was wrong. Lets its server lead if it can, and makes all servers apply their entries."""
+    c.calm()
+    elect(c, step.server, within = 2 * s)
+    next_scene(c)
+
+on_wrong_step(lose_entry, ["entry-dropped", "applied-early", "no-match", "wrong-commit"])
+on_wrong_step(vote_with_stale_tail, ["tail-kept"])
+on_wrong_step(spread_log, ["no-match", "wrong-entry", "wrong-request"])
 on_wrong_step(lose_memory, ["entry-dropped", "applied-early", "entry-unsaved", "log-gap"], crash = True)
 on_wrong_step(rely_on_server, ["entry-dropped", "entry-unsaved"], restart = True)
 on_wrong_step(let_both_win, ["second-vote"])
 on_wrong_step(let_old_log_win, ["vote-for-old-log"])
-on_wrong_step(use_old_term, ["term-back"])
+on_wrong_step(use_old_term, ["term-back", "old-request"])
 on_wrong_step(let_other_log_win, ["early-commit"])
 
 # Only the tests named "walk" get this fault. Otherwise, an unsaved vote would fail every test that has an election.
@@ -100,5 +125,7 @@ on_wrong_step(ask_again, ["vote-unsaved", "vote-forgotten"], crash = True, test 
 # These helpers come from aim.star:
 #   elect        lets only the given server ask for votes, and reports whether it wins
 #   go_on_alone  makes the given majority commit a command while the other servers are cut off
+#   next_scene   ends all faults, makes all servers apply a command, and returns them with the leader first
+#   propose      starts a command, and returns its index
 #   strike       lets an entry commit, and then continues with a majority that lacks the entry
 #   under_load   replicates commands to a bare majority while messages are reordered, and checks that none is lost

@@ -38,7 +38,7 @@ type causeSentence struct {
 }
 
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
-	clientSentences, evidentSentences)
+	clientSentences, evidentSentences, observerSentences)
 
 // rulesWithoutSentence lists the diagnosis rules that claim nothing about the run, and so need no entry in
 // causeSentences. Most of them only point at source lines. The rule "unwritten" describes the code, and

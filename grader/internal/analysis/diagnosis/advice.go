@@ -34,11 +34,17 @@ func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, ste
 // blameStep replays the whole execution trace. It returns a function that finds the source lines behind the forbidden
 // action `step`, or nil.
 func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
-	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
+	r.observer.OnWrongStep = func(seen observer.WrongStep, e observer.Evidence) {
 		n := len(r.findings)
-		r.handleWrongStep(seen, index)
-		if seen == step && lines == nil {
+		r.handleWrongStep(seen, e)
+		if seen != step || lines != nil {
+			return
+		}
+		if ruleNamed(string(step.Rule)).onWrongStep != nil {
 			lines = r.blameFor(step, r.findings[:n], r.findings[n:])
+		}
+		if at := r.now; lines == nil {
+			lines = func() []Line { return r.showObserved(step, e, at) }
 		}
 	}
 	r.play()

@@ -198,6 +198,9 @@ func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, sympt
 
 	c.Others = r.findOthers(c, f)
 	c.Variable = r.variableIn(c)
+	if f.rule == matchTooHigh || f.rule == oldReply {
+		c.Variable = string(r.Match.List()) // the sentence is about this variable, whatever else the lines read
+	}
 	return c
 }
 

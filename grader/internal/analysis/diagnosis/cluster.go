@@ -80,13 +80,14 @@ type incarnation struct {
 	// writerRanAt is the index of the writer's last statement in the execution trace.
 	writerRanAt int
 
-	links       []link // by peer ID
-	lastRequest *call  // the last request that arrived
-	heartbeat   *call  // the last answered request from the current leader
-	lastRefused *call  // the last refused request, not counting those from the current leader
-	oldVote     *call  // the last vote that arrived after the server had moved on to a later term
-	lastVote    *call  // the last vote request that got a reply
-	winningVote *call  // the last vote that completed a majority
+	links       []link  // by peer ID
+	lastRequest *call   // the last request that arrived
+	snapshots   []*call // the InstallSnapshot requests that arrived
+	heartbeat   *call   // the last answered request from the current leader
+	lastRefused *call   // the last refused request, not counting those from the current leader
+	oldVote     *call   // the last vote that arrived after the server had moved on to a later term
+	lastVote    *call   // the last vote request that got a reply
+	winningVote *call   // the last vote that completed a majority
 
 	servicePaused bool  // whether the test has stopped reading applyCh
 	applied       int64 // the last index sent on applyCh; initially the index of the saved snapshot

@@ -127,6 +127,14 @@ var (
 		"After a refusal, the leader lowers nextIndex. Each request, even a heartbeat, brings the entries from "+
 			"there on, or the snapshot if they are gone (§5.3, §7).",
 		"请求被拒绝后，领导者要减小 nextIndex。每个请求（包括心跳）都带上从那里开始的条目；如果条目已被压缩，就发送快照（§5.3、§7）。")
+	hintInsideSnapshot = i18n.New(
+		"A snapshot holds only committed entries, so it matches the leader's log. Skip the entries that it covers and "+
+			"accept the rest, or make the leader continue after the snapshot (§7).",
+		"快照里只有已提交的条目，所以一定与领导者的日志一致。可以跳过快照已包含的条目并接受其余条目，也可以让领导者从快照之后继续发送（§7）。")
+	hintAppliedSnapshot = i18n.New(
+		"InstallSnapshot can arrive when the server has already committed those entries, even if its own snapshot is "+
+			"older. Such a snapshot must not reach the service (Figure 13, rule 6).",
+		"InstallSnapshot 到达时，服务器可能已经提交了其中的条目，即使它自己的快照更旧。这样的快照不能再交给服务（图 13 第 6 条）。")
 	hintSnapshotReply = i18n.New(
 		"When a follower has answered a snapshot, it needs the entries after it. The leader raises matchIndex and "+
 			"nextIndex, and the follower's log continues from the snapshot's last index and term (§7).",

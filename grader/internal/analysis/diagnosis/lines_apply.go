@@ -78,6 +78,16 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	return slices.Concat(lines, r.showApply(sends), r.showField(at, "CommandIndex"))
 }
 
+// showSnapshotGuard returns the first line, up to trace position `at`, at which the handler of c read the snapshot's index.
+func (r *replay) showSnapshotGuard(c *call, at int) []Line {
+	field := c.request.Index.Name()
+	first := r.findNext(c.To, c.Arrived, func(s *statement) bool { return s.Uses(field) })
+	if first > at {
+		return nil
+	}
+	return r.show(roleUses(variable(field)), first)
+}
+
 // showStuckCall returns the source lines that show how far a blocked call of Make or Start got. `called` is the index
 // in the execution trace at which the call began.
 func (r *replay) showStuckCall(s *server, function string, called int) []Line {

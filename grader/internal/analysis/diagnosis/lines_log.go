@@ -109,6 +109,11 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 	}
 }
 
+// showBackUpHint returns the line at which the receiver of c told its leader where to continue, if there is one.
+func (r *replay) showBackUpHint(c *call) []Line {
+	return slices.DeleteFunc(r.blameNextIndex(c)(), func(l Line) bool { return l.Server != c.To })
+}
+
 // handlesOwnReply reports whether the goroutine that sent request c also processes the reply. That is assumed if,
 // after the reply arrives, the goroutine evaluates a condition and hands nothing to another goroutine. The search ends
 // at the index `last` of the execution trace.

@@ -136,7 +136,7 @@ func (r *replay) play() {
 			r.finishChange(s, at)
 		case exectrace.Recorded:
 			r.handleRecord(s, r.Record(at))
-			r.observer.Watch(r.Record(at))
+			r.observer.WatchAt(r.Record(at), at)
 			r.skipRules = false
 		}
 	}
@@ -318,6 +318,9 @@ func (r *replay) handleMessage(s *server, c *call) {
 		r.handleRequestSent(s, c)
 	case r.now == c.Arrived:
 		s.lastRequest = c
+		if c.request.Kind == schema.Snapshot {
+			s.snapshots = append(s.snapshots, c)
+		}
 	case !c.Readable():
 		r.handleUnreadable(s, c)
 	case r.now == c.Answered && c.Arrived > s.boot:
@@ -427,8 +430,8 @@ func (r *replay) handleReplyReceived(s *server, c *call) {
 
 // handleWrongStep is called when package observer detects an action that Raft forbids. It passes the action to the
 // diagnosis rule named step.Rule.
-func (r *replay) handleWrongStep(step observer.WrongStep, index int64) {
-	w := wrongStep{step, index, newCall(r.calls.Of(r.Record(r.now).ID))}
+func (r *replay) handleWrongStep(step observer.WrongStep, e observer.Evidence) {
+	w := wrongStep{step, e.Index, newCall(r.calls.Of(r.Record(r.now).ID))}
 	checkRules(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
 		if x.name != string(step.Rule) {
 			return nil

@@ -27,6 +27,8 @@ type rule struct {
 	// canRecur is set if a program can contain the mistake in several places, because every RPC handler or caller must
 	// avoid it separately.
 	canRecur bool
+	// despitePause is set if the rule also examines a goroutine that was paused for seconds (see replay.skipRules).
+	despitePause bool
 
 	// While the execution trace is replayed, each callback below is called when its event happens on a server. Any of
 	// them may be nil.
@@ -58,7 +60,7 @@ type condition[T any] func(r ruleContext, s *server, event T)
 // event, such as onSave.
 func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition[T]) {
 	for _, rule := range r.rules {
-		if evaluate := hook(rule); evaluate != nil && !r.skipRules {
+		if evaluate := hook(rule); evaluate != nil && (!r.skipRules || rule.despitePause) {
 			evaluate(ruleContext{r, rule}, s, event)
 		}
 	}
@@ -68,7 +70,7 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 // event, the earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
-	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
+	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
 	followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote, voteForOldLog, applyOrder,
 	wrongCommand, startResult, termUnsaved,
 }

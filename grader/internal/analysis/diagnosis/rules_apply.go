@@ -97,14 +97,33 @@ var applyOrder = &rule{
 		switch {
 		case m.isWrongSnapshot(): // the rule wrongSnapshot reports this case
 		case m.Kind == sim.RecApplySnapshot && m.index < s.applied:
-			r.report(s, at, order,
+			f := r.report(s, at, order,
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied)
+			if c := r.findOutdatedSnapshot(s, m.index); c != nil {
+				f.lines = func() []Line { return append(r.showSnapshotGuard(c, at), order()...) }
+				f.hint = hintAppliedSnapshot
+			}
 		case r.isOutOfOrder(s, m):
 			r.report(s, at, order, "Server %d sends index %d on applyCh, but the next index must be %d.",
 				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1)
 		}
 	},
+}
+
+// findOutdatedSnapshot returns the last request that brought s the snapshot up to an index, if s had already committed
+// that index whenever the snapshot arrived. Otherwise it returns nil.
+func (r *replay) findOutdatedSnapshot(s *server, index int64) (last *call) {
+	for _, c := range s.snapshots {
+		if !c.request.Index.Is(index) {
+			continue
+		}
+		if r.Number(s.id, r.Named.Commit, c.Arrived) < index {
+			return nil
+		}
+		last = c
+	}
+	return last
 }
 
 // wrongCommand detects a message on applyCh that has the expected index but the wrong command.

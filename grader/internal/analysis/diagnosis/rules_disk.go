@@ -67,7 +67,7 @@ var termLost = &rule{
 // this rule alone never explains a failure. But once termLost has explained one, this rule finds the other places that
 // forget to save the term.
 var termUnsaved = &rule{
-	name: "term-unsaved", hint: hintSave,
+	name: string(observer.TermUnsaved), hint: hintSave,
 	onTermSent: func(r ruleContext, s *server, term int64) {
 		at := r.now
 		saved := int64(0)
@@ -209,7 +209,7 @@ var oldSnapshot = &rule{
 
 // wrongSnapshot detects a snapshot whose index is lost in a restart, or whose data doesn't belong to its index.
 var wrongSnapshot = &rule{
-	name: "wrong-snapshot", topics: snapshots, hint: hintSaveSnapshot,
+	name: string(observer.WrongSnapshot), topics: snapshots, hint: hintSaveSnapshot,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if l := r.findLoss(s, c); l != nil && l.snapshot {
 			what := i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", c.old.log.Base)

@@ -26,7 +26,7 @@ import (
 // wrongRequest detects a request that misstates the sender's log or commit index. A leader may build a request long
 // before sending it, so the request is compared with all entries that the leader had during its term.
 var wrongRequest = &rule{
-	name: "wrong-request", topics: logs, hint: hintRequest, vetChecks: []string{"sharedlog"},
+	name: string(observer.WrongRequest), topics: logs, hint: hintRequest, vetChecks: []string{"sharedlog"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
 		last, term, known := r.lastEntry(s.state)
 		if !known || !c.namesEntry() || r.leaderships[c.term()] != nil {

@@ -17,7 +17,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
-	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
 // entryDropped detects a server that removes an entry although the entry matches the leader's log. That is a mistake
@@ -51,9 +50,18 @@ var entryDropped = &rule{
 	},
 }
 
+// tailKept detects a follower that overwrites a conflicting entry, and keeps the entries after it.
+var tailKept = &rule{
+	name: string(observer.TailKept), topics: logs, hint: hintStore,
+	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
+		at := r.now
+		r.reportText(s, at, func() []Line { return r.showLogWrite(s, at) }, w.What)
+	},
+}
+
 // wrongEntry detects a server that stores a wrong entry in its log, or acknowledges an entry without storing it.
 var wrongEntry = &rule{
-	name: "wrong-entry", topics: logs, hint: hintStore,
+	name: string(observer.WrongEntry), topics: logs, hint: hintStore,
 	onChange: func(r ruleContext, s *server, old state) {
 		if !r.logsKnown(s, old) {
 			return
@@ -170,7 +178,7 @@ func (r *replay) isOnlyWriter(c *call) bool {
 
 // noMatch detects a follower that accepts AppendEntries although its log doesn't match at prevLogIndex.
 var noMatch = &rule{
-	name: "no-match", topics: logs, hint: hintMatch,
+	name: string(observer.NoMatch), topics: logs, hint: hintMatch,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.confirmsAll(c) || !r.acceptsMismatch(c) {
 			return
@@ -178,13 +186,8 @@ var noMatch = &rule{
 
 		q := c.request
 		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
-		r.report(s, c.Arrived, func() []Line {
-			tests := func(n schema.Number) []Line { return r.showTests(s.id, c.Arrived, c.Answered, n.Name()) }
-			// Show the conditions that test prevLogTerm and prevLogIndex. Also show the lines that decided the reply,
-			// because a handler may leave the comparison to a helper. Repeated lines are removed later.
-			return slices.Concat(firstLines(2, tests(q.LogTerm)), firstLines(1, r.showReply(c)),
-				firstLines(1, tests(q.Index)), r.showReply(c))
-		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
+		r.report(s, c.Arrived, func() []Line { return r.showConsistencyCheck(c) },
+			"Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
 		).isHarmless = func() bool { return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c)) }
 	},
@@ -207,7 +210,7 @@ func (r *replay) wasReliedOn(c *call) bool {
 
 // leaderRefused detects a follower that refuses AppendEntries although its log matches at prevLogIndex.
 var leaderRefused = &rule{
-	name: "leader-refused", topics: stuck | unstable, hint: hintMatch, minCount: 3,
+	name: string(observer.LeaderRefused), topics: stuck | unstable, hint: hintMatch, minCount: 3,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.appendsFromLeader(c) || !c.Refused() {
 			return

@@ -78,6 +78,18 @@ var sameRequest = &rule{
 			return
 		}
 
+		// Going further back can't help if the follower has compacted the previous entry.
+		if base := r.stateAt(c.To, c.Arrived).log.Base; c.isAppend() && c.namesEntry() && 0 < base && c.index() < base {
+			lines := func() []Line { return append(firstLines(1, r.showReply(c)), r.showBackUpHint(c)...) }
+			f := r.report(r.servers[c.To], c.Answered, lines,
+				"Server %d keeps refusing server %d's %s with %s %d, an index that its own snapshot already covers.",
+				"服务器 %d 一再拒绝服务器 %d 发来的 %[4]s 为 %[5]d 的 %[3]s，而它自己的快照已经包含了该索引。",
+				s.id, c.Method, c.request.Index.Name(), c.index()).withLink(c.To, s.id)
+			f.isHarmless = r.harmlessIfProgress(s, c)
+			f.hint = hintInsideSnapshot
+			return
+		}
+
 		f := r.report(s, r.now, r.blameNextIndex(c),
 			"Server %d sends %s with %s %d again and again, and server %d refuses it each time.",
 			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。",

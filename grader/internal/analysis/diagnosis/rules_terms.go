@@ -10,7 +10,11 @@ package diagnosis
 // r.Term and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
 // c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+)
 
 // termFalls detects a server whose current term decreases.
 var termFalls = &rule{
@@ -57,7 +61,7 @@ var stepsDown = &rule{
 
 // oldRequest detects a server that accepts AppendEntries from an earlier term.
 var oldRequest = &rule{
-	name: "old-request", topics: votes | leaderless, hint: hintTerms, canRecur: true,
+	name: string(observer.OldRequest), topics: votes | leaderless, hint: hintTerms, canRecur: true,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if r.acceptsOldTerm(c) {
 			r.report(s, r.now, r.blameTermComparison(c),
@@ -79,7 +83,7 @@ func (r *replay) acceptsOldTerm(c *call) bool { return r.hasOldTerm(c) && c.isAp
 // termIgnored detects a server that doesn't adopt a higher term, or that doesn't send its own term to an outdated
 // leader.
 var termIgnored = &rule{
-	name: "term-ignored", topics: leaderless | unstable | stuck, hint: hintTerms, minCount: 3, canRecur: true,
+	name: string(observer.TermIgnored), topics: leaderless | unstable | stuck, hint: hintTerms, minCount: 3, canRecur: true,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		// A server may ignore a candidate's term while it hears from a leader (§6).
 		if r.Term == "" || c.asksForVote() || r.acceptsOldTerm(c) {
@@ -103,10 +107,8 @@ var termIgnored = &rule{
 			return
 		}
 		if c.term() == s.term && c.Reply().Term.Above(s.term) {
-			r.report(s, c.Returned, func() []Line {
-				tests := r.showTests(s.id, c.Returned, r.replyHandlingEnd(c), c.Reply().Term.Name(), c.Reply().AnswerName)
-				return append(tests, r.show(roleSends, r.findSend(c))...)
-			}, "Server %d gets a reply to %s with term %d, but it stays in term %d.",
+			r.report(s, c.Returned, func() []Line { return r.showReplyTermHandling(c) },
+				"Server %d gets a reply to %s with term %d, but it stays in term %d.",
 				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term)
 		}
 	},
@@ -185,7 +187,7 @@ var oldVote = &rule{
 
 // notLeader detects a server that sends a leader's RPCs or accepts a command in a term that it did not win.
 var notLeader = &rule{
-	name: "not-leader", topics: votes, hint: hintStillLeader, canRecur: true,
+	name: "not-leader", topics: votes, hint: hintStillLeader, canRecur: true, despitePause: true,
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		if r.isUnelected(s, c.term()) {
 			// If GetState also reports the server as leader, this finding is dropped, because the rule notElected
@@ -204,7 +206,7 @@ var notLeader = &rule{
 		if located {
 			term = log.Term(i)
 		}
-		if term < c.Term || !r.isUnelected(s, term) || s.claimedTerms[term] {
+		if r.skipRules || term < c.Term || !r.isUnelected(s, term) || s.claimedTerms[term] {
 			return
 		}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // either returns its second argument if isWrong is true, and its third argument otherwise.
@@ -245,6 +246,16 @@ var ruleCases = []struct {
 	{wrongEntry, "Server 2 confirms server 0's entry 1, but it has not put that entry into its log.", func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.call(0, 2, appendArgs{Term: 1, Entries: entries(1, 1)}, nil, wrong)
+	}},
+	{tailKept, "Server 0 replaces its entry 1 with one of term 2, but it keeps the next entry, which has term 1.", func(s *script, wrong bool) {
+		s.start(0, 0)
+		s.start(0, 0)
+		s.elect(1, 2, 2)
+		s.start(1, 0)
+		s.call(1, 0, appendArgs{Term: 2, Entries: entries(1, 2)}, func(v *variables) {
+			votesFor(-1, 2)(v)
+			v.log = either(wrong, []int64{2, 1}, []int64{2})
+		}, true)
 	}},
 	{noMatch, "Server 2 accepts server 0's AppendEntries, although it lacks the previous entry, number 1 of term 1.", func(s *script, wrong bool) {
 		s.start(0, 0)
@@ -619,5 +630,17 @@ func TestDamagedRunsCauseNoPanic(t *testing.T) {
 				Find(rec.Trace(), roles.Infer([]*exectrace.Trace{rec.Trace()}, nil), nil, Symptom{p, 0})
 			}
 		}
+	}
+}
+
+// A goroutine may be paused between checking its role and building a request. Its term is then wrong however old it is.
+func TestRequestInAnotherLeadersTermIsFoundAfterALongPause(t *testing.T) {
+	s := afterElection(func(s *script) {
+		s.add(sim.Record{Kind: sim.RecNote, Node: 0, Name: wire.NoteHold})
+		s.elect(1, 2, 2)
+		s.send(0, 2, appendArgs{Term: 2})
+	})
+	if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), notLeader); len(said) != 1 {
+		t.Errorf("got %q", said)
 	}
 }

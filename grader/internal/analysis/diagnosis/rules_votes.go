@@ -111,7 +111,7 @@ var voteForOldLog = &rule{
 
 // voteRefused detects a server that refuses a vote that it should grant.
 var voteRefused = &rule{
-	name: "vote-refused", topics: leaderless, hint: hintGrant, minCount: 2,
+	name: string(observer.VoteRefused), topics: leaderless, hint: hintGrant, minCount: 2,
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		b := r.compareLogs(c)
 		if b == nil || b.older || !c.Refused() {

@@ -44,7 +44,7 @@ var summaries = []struct{ rules, en, zh string }{
 	{"entry-lost entry-unsaved", "The log isn't saved in time, or isn't restored", "日志没有及时持久化，或没有恢复"},
 	{"no-match", "AppendEntries is accepted although the logs don't match", "日志不匹配却接受了 AppendEntries"},
 	{"leader-refused", "AppendEntries is refused although the logs match", "日志匹配却拒绝了 AppendEntries"},
-	{"wrong-entry", "A server stores the wrong log entries", "服务器存入了错误的日志条目"},
+	{"wrong-entry tail-kept", "A server stores the wrong log entries", "服务器存入了错误的日志条目"},
 	{"wrong-request", "A request misstates the sender's log", "请求与发送者的日志不符"},
 	{"match-too-high", "matchIndex exceeds what the follower acknowledged", "matchIndex 超过了跟随者确认的位置"},
 	{"not-sent", "A leader doesn't send the entries that a follower lacks", "领导者没有发送跟随者缺少的条目"},

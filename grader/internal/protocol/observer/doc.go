@@ -1,6 +1,15 @@
 // Package observer detects wrong steps in a run. A wrong step is an action that Raft forbids, such as granting a vote
 // without saving it. An [Observer] finds wrong steps by comparing the servers' messages with their saved state.
 //
+// # The rules
+//
+// docs/lab-authors/properties.md lists each rule of Figures 2 and 13 with its check. calls.go passes each request and
+// reply to the checks of terms (terms.go), votes (votes.go), a sender's claims (requests.go) and a follower's answers
+// (follower.go). Each save is checked for lost entries (entries.go) and for the order of its log (log.go).
+//
+// A check reports only what no valid design does. GetState may lag behind a server's term, a save may lag behind its
+// log, and handlers may run in any order. So most checks skip a moment at which one of these could matter.
+//
 // # Targeted fault injection
 //
 // A wrong step alone costs no points, because some designs make up for it. Only a violation, as defined by package

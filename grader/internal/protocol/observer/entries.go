@@ -20,6 +20,8 @@ type entry struct {
 	starts      int    // number of accepted or pending calls of Start with this command
 	disks       uint64 // bit n is set if the saved log of server n contains the entry
 	appliedIn   int64  // the highest term of any server when the entry was first applied, or 0 before that
+	// placed is set once a saved log has the entry with that index and term, which rules out a wrong result of Start.
+	placed bool
 }
 
 // hasUniqueIndex reports whether Start accepted the command exactly once and returned its index. Only then does the
@@ -33,6 +35,7 @@ type disk struct {
 	saves    int      // number of saves so far
 	entries  []*entry // the saved entries whose commands were passed to Start, in order
 	snapshot int64    // the last index that the snapshot covers, or 0
+	log      savedLog
 }
 
 // lastEntry returns the last entry, or nil.
@@ -53,11 +56,17 @@ func (o *Observer) handleStartCall(r *sim.Record) {
 }
 
 func (o *Observer) handleStartResult(r *sim.Record) {
-	switch e := o.starts[r.ID]; {
+	e := o.starts[r.ID]
+	if e != nil {
+		o.servers[r.Node].pendingStarts--
+	}
+
+	switch {
 	case e == nil:
 	case r.Flag: // Start returned isLeader = true
 		e.index = int64(r.Index)
 		e.term = int64(r.Term)
+		o.handleNewEntry(r.Node, e)
 	default:
 		e.starts--
 	}
@@ -116,6 +125,8 @@ func (o *Observer) handleSave(r *sim.Record) {
 		o.checkDropped(n, &old)
 	}
 	o.checkVoteKept(n, &old)
+	o.checkSnapshotTerm(n, &old)
+	o.checkSavedLog(n, &old)
 }
 
 // checkGap looks for a gap between the saved snapshot and the saved log of server n. For example, the snapshot ends at

@@ -23,12 +23,36 @@ const (
 	VoteForgotten Rule = "vote-forgotten"   // a save clears the vote without changing the term
 	SecondVote    Rule = "second-vote"      // a server votes for two candidates in one term
 	VoteForOldLog Rule = "vote-for-old-log" // a server votes for a candidate whose log is less up-to-date
+
+	OldRequest  Rule = "old-request"  // a server accepts a request of an earlier term
+	TermHidden  Rule = "term-hidden"  // the reply to a request of an earlier term lacks the current term
+	TermIgnored Rule = "term-ignored" // a server doesn't adopt the higher term of a request or a reply
+	TermUnsaved Rule = "term-unsaved" // a server follows a leader in a term that isn't on disk
+
+	OwnVoteUnsaved Rule = "own-vote-unsaved" // a server leads with a vote for itself that isn't on disk
+	VoteRefused    Rule = "vote-refused"     // a server with a free vote refuses an up-to-date candidate
+
+	NoMatch       Rule = "no-match"       // a follower accepts AppendEntries without having the previous entry
+	LeaderRefused Rule = "leader-refused" // a follower refuses entries that continue its log
+	TailKept      Rule = "tail-kept"      // a save replaces an entry, but keeps the next one
+	WrongEntry    Rule = "wrong-entry"    // a saved entry has the wrong index or term
+	WrongRequest  Rule = "wrong-request"  // a request misstates the sender's log
+	WrongCommit   Rule = "wrong-commit"   // leaderCommit covers an entry that no majority has saved
+
+	WrongSnapshot   Rule = "wrong-snapshot"   // the data in InstallSnapshot belongs to another index
+	ConflictKept    Rule = "conflict-kept"    // a save keeps a log that conflicts with the new snapshot
+	SnapshotUnsaved Rule = "snapshot-unsaved" // a follower keeps working from a snapshot that isn't on disk
 )
 
 // Rules lists the kinds of forbidden action that a well-timed fault, such as a crash, can turn into a violation.
 var Rules = []Rule{
 	EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog,
+	OldRequest, NoMatch, TailKept, WrongEntry, WrongRequest, WrongCommit,
 }
+
+// delayRules lists the kinds of forbidden action that only cost time. They are reported only for runs that pass, so
+// that they don't distract from the cause of a failure.
+var delayRules = []Rule{TermHidden, TermIgnored, VoteRefused, LeaderRefused, SnapshotUnsaved}
 
 // A WrongStep is an action of a server that Raft forbids, such as granting a vote without saving it.
 type WrongStep struct {
@@ -38,18 +62,24 @@ type WrongStep struct {
 	What   i18n.Text `json:"what"` // a description in one sentence
 }
 
+// Evidence tells where a wrong step showed, so that its source lines can be found.
+type Evidence struct {
+	Index int64        // the log index of the affected entry, or 0
+	Call  *schema.Call // the RPC that was built or handled wrongly, or nil
+	Field string       // the name of the request's wrong field, or ""
+}
+
 // An Observer watches one Raft group during one run, and detects the actions that Raft forbids. It is a sim.Watcher.
 type Observer struct {
-	// OnWrongStep, if not nil, is called for every forbidden action. index is the log index of the affected entry, or
-	// 0.
-	OnWrongStep func(step WrongStep, index int64)
-	// OnTarget, if not nil, is also called for every forbidden action. It gets the details needed to inject a fault
+	// OnWrongStep, if not nil, is called for every forbidden action.
+	OnWrongStep func(WrongStep, Evidence)
+	// OnTarget, if not nil, is also called for the kinds in Rules. It gets the details needed to inject a fault
 	// that exploits the action.
 	OnTarget func(Target)
 
 	schema  *schema.Schema
 	calls   *schema.Calls
-	records int // number of simulator events so far
+	records int // the position of the current simulator event
 
 	now      sim.Time
 	peer     int // the Peer of the current simulator event
@@ -62,6 +92,14 @@ type Observer struct {
 	applied      map[int64]*entry  // applied entries, by log index
 	anySave      bool              // at least one server saved its state
 	logsReadable bool              // a known command was found in a saved state, so the disk format can be decoded
+	// hiddenEntries is set once a log may contain entries that the Observer can't number, such as no-ops.
+	hiddenEntries bool
+	// checksHeartbeats is set once a follower has refused a heartbeat that doesn't match its log, and acceptsHeartbeats
+	// once it has accepted one. Other designs ignore prevLogIndex in a heartbeat, and the answer to it.
+	checksHeartbeats, acceptsHeartbeats bool
+	// leaseBound is the shortest time after a leader's request at which a follower has granted a vote. If the program
+	// has leases, they are no longer than that.
+	leaseBound sim.Time
 
 	steps        []WrongStep // the first forbidden action of each kind
 	pendingRisks []pendingRisk
@@ -87,6 +125,8 @@ type server struct {
 	// possibleDoubleVote is set if the server was a candidate and also voted for a rival in the same term. That is
 	// reported as a mistake only if the server then needs its own vote to win.
 	possibleDoubleVote *doubleVote
+
+	incarnation
 }
 
 // longestPause is an upper bound on how late GetState can report a change. The delay arises because the simulation
@@ -113,6 +153,7 @@ func New(servers int, messages *schema.Schema) *Observer {
 	o := &Observer{
 		schema: messages, calls: schema.NewCalls(messages), servers: make([]server, servers), leaders: map[int64]int{},
 		entries: map[schema.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},
+		leaseBound: longestLease,
 	}
 	for n := range o.servers {
 		o.servers[n].votes = map[int64]vote{}
@@ -124,26 +165,41 @@ func New(servers int, messages *schema.Schema) *Observer {
 // TimerKept, which always comes last.
 func (o *Observer) WrongSteps() []WrongStep {
 	if o.stopped {
-		return o.steps
+		var steps []WrongStep
+		for _, s := range o.steps {
+			if !slices.Contains(delayRules, s.Rule) {
+				steps = append(steps, s)
+			}
+		}
+		return steps
 	}
 	return slices.Concat(o.steps, o.timers.wrongSteps())
 }
 
-// reportWrongStep records that server n did something that Raft forbids, and calls the callbacks. e is the affected
-// log entry, or nil.
+// reportWrongStep is like report, and also offers the step to the running test as a Risk. e is the affected log entry,
+// or nil. Risks steer tests, so saved failures replay only as long as the same steps are Risks.
 func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 	o.addPendingRisk(n, e)
+	o.report(rule, n, e, Evidence{Index: cmp.Or(e, new(entry)).index}, what)
+}
 
+// report records that server n did something that Raft forbids, and calls the callbacks. e is the log entry that could
+// now be lost, or nil.
+func (o *Observer) report(rule Rule, n int, e *entry, evidence Evidence, what i18n.Text) {
 	step := WrongStep{Rule: rule, Time: o.now, Server: n, What: what}
 	if o.OnWrongStep != nil {
-		o.OnWrongStep(step, cmp.Or(e, new(entry)).index)
+		o.OnWrongStep(step, evidence)
 	}
-	if o.OnTarget != nil {
+	if o.OnTarget != nil && slices.Contains(Rules, rule) {
 		o.OnTarget(o.newTarget(step, e))
 	}
-	if !slices.ContainsFunc(o.steps, func(s WrongStep) bool { return s.Rule == rule }) {
+	if !o.hasReported(rule) {
 		o.steps = append(o.steps, step)
 	}
+}
+
+func (o *Observer) hasReported(rule Rule) bool {
+	return slices.ContainsFunc(o.steps, func(s WrongStep) bool { return s.Rule == rule })
 }
 
 // Stop makes the Observer ignore the rest of the run. Call it at a violation, because later events cannot be the cause
@@ -151,7 +207,10 @@ func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 func (o *Observer) Stop() { o.stopped = true }
 
 // Watch implements sim.Watcher.
-func (o *Observer) Watch(r *sim.Record) {
+func (o *Observer) Watch(r *sim.Record) { o.WatchAt(r, o.records+1) }
+
+// WatchAt is like Watch for a caller that numbers the events itself. Evidence.Call then holds the caller's positions.
+func (o *Observer) WatchAt(r *sim.Record, at int) {
 	amongServers := r.Node >= 0 && r.Node < len(o.servers) && r.Peer < len(o.servers)
 	if o.stopped || !amongServers || len(o.messages) >= maxMessages {
 		return
@@ -159,26 +218,20 @@ func (o *Observer) Watch(r *sim.Record) {
 
 	o.now = r.T
 	o.peer = r.Peer
-	o.records++
+	o.records = at
 
 	s := &o.servers[r.Node]
 	switch r.Kind {
 	case sim.RecBoot:
 		// The server may have saved a new term right before it crashed, too late for GetState to report it.
 		s.leads = false
+		s.incarnation = incarnation{leaderSeenAt: r.T}
 		s.possibleTerm = max(s.possibleTerm, s.term+1)
 		s.possibleTermUntil = r.T + longestPause
 	case sim.RecObserve:
-		if term := int64(r.Status.Term); term != s.term {
-			s.term = term
-			s.termSince = r.T
-		}
-		s.leads = r.Status.Role == sim.Leader
-		if s.leads {
-			o.leaders[s.term] = r.Node
-			o.checkNewLeader(r.Node)
-		}
+		o.handleStatus(r, s)
 	case sim.RecRequest:
+		s.handleTestCall(r)
 		if request.Start.Is(r.Name) {
 			o.handleStartCall(r)
 		}
@@ -189,14 +242,41 @@ func (o *Observer) Watch(r *sim.Record) {
 	case sim.RecWriteAhead:
 		s.disk.saves++
 		s.disk.Opaque = true
+		s.disk.IsLog = false
+		s.disk.log = savedLog{}
 	case sim.RecSend:
 		o.handleSend(r, s)
 	case sim.RecReceive:
 		o.handleReceive(r, s)
 	case sim.RecApply:
+		s.appliedAt = r.T
+		s.lastCommand = int64(r.Index)
 		o.handleApply(r)
+	case sim.RecApplySnapshot:
+		s.appliedAt = r.T
+		s.lastSnapshot = int64(r.Index)
 	}
 	o.watchTimers(r)
+}
+
+// handleStatus records a result of GetState.
+func (o *Observer) handleStatus(r *sim.Record, s *server) {
+	s.observed = true
+	if s.leads {
+		s.leaderSeenAt = r.T
+	}
+	if term := int64(r.Status.Term); term != s.term {
+		s.term = term
+		s.termSince = r.T
+	}
+	if s.higher != nil && s.higher.term <= s.term {
+		s.higher = nil
+	}
+	s.leads = r.Status.Role == sim.Leader
+	if s.leads {
+		o.leaders[s.term] = r.Node
+		o.checkNewLeader(r.Node)
+	}
 }
 
 // termIsAtMost reports whether the term of server n is certainly at most `term`. It returns false if n recently
@@ -214,7 +294,7 @@ func (o *Observer) message(id uint64) *message {
 	return &o.messages[id]
 }
 
-// handleSend records a message from server s. It checks replies that grant a vote or confirm entries.
+// handleSend records a message from server s, and checks it.
 func (o *Observer) handleSend(r *sim.Record, s *server) {
 	for uint64(len(o.messages)) <= min(r.ID, maxMessages) {
 		o.messages = append(o.messages, message{})
@@ -226,11 +306,11 @@ func (o *Observer) handleSend(r *sim.Record, s *server) {
 	}
 
 	switch c := o.calls.Watch(r, o.records); {
-	case c == nil:
-	case c.Granted():
-		o.checkGrantedVote(c)
-	case c.Confirmed():
-		o.checkConfirmation(c)
+	case c == nil || c.To < 0:
+	case c.Answered == 0:
+		o.checkRequest(c)
+	default:
+		o.checkReply(c)
 	}
 }
 
@@ -244,7 +324,13 @@ func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	}
 
 	term := m.term
-	if c := o.calls.Watch(r, o.records); c != nil {
+	if c := o.calls.Watch(r, o.records); c != nil && c.To >= 0 {
+		if c.Returned > 0 {
+			o.noteReplyTerm(c)
+		} else {
+			o.handleArrival(c)
+		}
+
 		term = adoptableTerm(c).Or(term)
 		switch q := c.Request(); {
 		case c.Returned > 0: // the message is a reply

@@ -163,3 +163,47 @@ func (o *Observer) checkVoteKept(n int, old *disk) {
 			"服务器 %d 在任期 %[3]d 投票给了服务器 %[2]d，现在保存该任期时却去掉了这一票。", n, v.candidate, s.term))
 	}
 }
+
+// checkOwnVoteSaved checks that the sender of a leader's request has saved the vote for itself. A candidate may delay
+// that save until it has won.
+func (o *Observer) checkOwnVoteSaved(c *schema.Call) {
+	n := c.From
+	s := &o.servers[n]
+	if !s.leads || !c.Request().Term.Is(s.term) || s.highestHeard > s.term || !o.termIsAtMost(n, s.term) {
+		return
+	}
+
+	// After one of these steps, the same mistake would be reported twice.
+	explained := o.hasReported(VoteForgotten) || o.hasReported(VoteUnsaved) || o.hasReported(SecondVote)
+	v, voted := s.votes[s.term]
+	if voted && v.candidate == n && !explained && s.disk.LacksVote(s.term, n) && o.neededOwnVote(n, s.term) {
+		o.report(OwnVoteUnsaved, n, nil, Evidence{Call: c}, i18n.Sprintf(
+			"Server %d leads term %d, but it has not saved its vote for itself.",
+			"服务器 %d 是任期 %d 的领导者，却还没有保存投给自己的一票。", n, s.term))
+	}
+}
+
+// checkRefusedVote checks that a server had a reason to refuse a vote.
+func (o *Observer) checkRefusedVote(c *schema.Call, a arrival) {
+	n := c.To
+	s := &o.servers[n]
+	q := c.Request()
+	term := q.Term.Or(0)
+
+	// The vote is free if this request brought the server into its term. The disk shows that the server didn't campaign
+	// at the same moment.
+	entered := a.firstOfTerm && a.term < term && c.Reply().Term.Is(term) && o.termIsAtMost(n, term)
+	free := entered && s.disk.MayHaveTerm(term) && s.disk.LacksVote(term, n)
+	if !free || !a.log.known || !o.message(c.ID).election || a.leaderSilence < o.leaseBound {
+		return
+	}
+
+	last := a.log.last()
+	lastTerm := o.termAt(a.log, last)
+	upToDate := q.LogTerm.Above(lastTerm) || (q.LogTerm.Is(lastTerm) && q.StartIndex().Above(last-1))
+	if lastTerm > 0 && upToDate {
+		o.reportLog(VoteRefused, n, Evidence{Call: c}, i18n.Sprintf(
+			"Server %d refuses server %d its vote in term %d, although the vote is free and the candidate's log is up to date.",
+			"服务器 %d 在任期 %[3]d 拒绝投票给服务器 %[2]d，尽管它还没有投票，而且候选人的日志足够新。", n, c.From, term))
+	}
+}

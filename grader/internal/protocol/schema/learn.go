@@ -32,6 +32,8 @@ type learner struct {
 	factory   sim.Factory
 	exchanges map[string][]*exchange // the observed RPCs, by method name
 	successes []success              // the observed elections and commits
+
+	requestEvidence map[*rpc]*evidence
 }
 
 // Learn finds out by experiment what the messages of a program mean. The result depends only on the program.
@@ -48,7 +50,7 @@ func Learn(factory sim.Factory) (v *Schema) {
 
 	v = &Schema{rpcs: map[string]*rpc{}}
 	factory = reportEngineFaults(factory, &v.err)
-	l := &learner{Schema: v, factory: factory, exchanges: map[string][]*exchange{}}
+	l := &learner{Schema: v, factory: factory, exchanges: map[string][]*exchange{}, requestEvidence: map[*rpc]*evidence{}}
 
 	var plain []*exchange // the RPCs of the experiments without snapshots
 	for seed := uint64(1); seed <= maxAttempts && len(l.successes) < 2*minValues; seed++ {
@@ -83,6 +85,7 @@ func Learn(factory sim.Factory) (v *Schema) {
 		}
 	}
 
+	l.learnOffsets()
 	l.voteHidden = hidesVote(plain)
 	l.savedLog = l.learnLogFormat(plain)
 	l.limitations = l.findLimitations(plain)

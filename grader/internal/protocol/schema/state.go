@@ -193,7 +193,7 @@ func (x *experiment) listsCommands(entries []Entry) bool {
 		entries = entries[1:]
 	}
 	for i, e := range entries {
-		if p := x.commands[e.Command]; p == nil || p.index != int64(i+1) || p.term != e.Term {
+		if p := x.commands[e.Command]; p == nil || p.index != int64(i+1) || e.Term <= 0 {
 			return false
 		}
 	}

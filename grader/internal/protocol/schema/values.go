@@ -78,17 +78,52 @@ func agreementUnder(convention int, samples []sample, name string) float64 {
 	return float64(right) / float64(len(pairs))
 }
 
-// offsets returns the value for rpc.offsets. The first two conventions of addIndex have the offsets 0 and 1.
-func (ev *evidence) offsets(learned meanings) map[meaning]int64 {
-	found := map[meaning]int64{}
-	for _, m := range []meaning{indexField, commitField} {
-		for offset := range 2 {
-			if agreementUnder(offset, ev[m], learned[m]) >= minAgreement {
-				found[m] = int64(offset)
+// learnOffsets sets the offsets of each method. The first two conventions of addIndex have the offsets 0 and 1.
+func (l *learner) learnOffsets() {
+	countsLikeStart := false
+	for r, ev := range l.requestEvidence {
+		r.offsets = map[meaning]int64{}
+		for _, m := range []meaning{indexField, commitField} {
+			for offset := range 2 {
+				if agreementUnder(offset, ev[m], r.request[m]) >= minAgreement {
+					r.offsets[m] = int64(offset)
+					countsLikeStart = countsLikeStart || (r.kind == Append && m == indexField && offset == 0)
+				}
 			}
 		}
 	}
-	return found
+	if !countsLikeStart {
+		return
+	}
+
+	// A field that a bug usually fills wrongly is known only by its name. It counts like prevLogIndex, unless its values
+	// suggest a convention of its own, such as the log's length in place of its last index.
+	for r, ev := range l.requestEvidence {
+		named := l.fillFromNames(r.request, ev[senderField][0].fields, guessRequestField)
+		if r.request[commitField] == "" && agreementUnder(0, ev[commitField], named[commitField]) > 0 {
+			r.offsets[commitField] = 0
+		}
+		if name := named[indexField]; r.request[indexField] == "" && containsAny(name, "last") && isErratic(ev[indexField], name) {
+			r.offsets[indexField] = 0
+		}
+	}
+}
+
+// isErratic reports whether the named field differs from its expected value in a way that no convention explains: by
+// varying amounts, or by being more than one too low.
+func isErratic(samples []sample, name string) bool {
+	differences := map[int64]bool{}
+	for _, s := range samples {
+		if i := slices.IndexFunc(s.fields, func(f Field) bool { return f.Name == name }); i >= 0 {
+			differences[s.fields[i].Value-s.want[0]] = true
+		}
+	}
+	for d := range differences {
+		if d < -1 {
+			return true
+		}
+	}
+	return len(differences) >= minValues
 }
 
 // A match says that a field's values fit a meaning, such as "the sender's term".
@@ -180,7 +215,7 @@ func (l *learner) learnRequest(r *rpc, all []*exchange) {
 	}
 
 	r.request = l.assignMeanings(&ev, guessRequestField)
-	r.offsets = ev.offsets(r.request)
+	l.requestEvidence[r] = &ev
 	if r.kind != Append {
 		return
 	}
