@@ -77,6 +77,7 @@ def let_other_log_win(c, step):
 
 def vote_with_stale_tail(c, step):
     """A server kept entries after a conflict. Makes such a log end in an old term, so that it votes for a shorter one."""
+    open_links(c)
     x = next_scene(c)[0]
     rest = others(c, x)
     c.calm(rest)

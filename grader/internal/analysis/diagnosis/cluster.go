@@ -82,7 +82,7 @@ type incarnation struct {
 
 	links       []link  // by peer ID
 	lastRequest *call   // the last request that arrived
-	snapshots   []*call // the InstallSnapshot requests that arrived
+	snapshots   []*call // the InstallSnapshot requests that haven't reached the service
 	heartbeat   *call   // the last answered request from the current leader
 	lastRefused *call   // the last refused request, not counting those from the current leader
 	oldVote     *call   // the last vote that arrived after the server had moved on to a later term

@@ -303,6 +303,9 @@ func (r *replay) handleApply(s *server, rec *sim.Record) {
 		r.renumbers = true
 	}
 
+	if rec.Kind == sim.RecApplySnapshot {
+		s.snapshots = slices.DeleteFunc(s.snapshots, func(c *call) bool { return c.request.Index.Is(m.index) })
+	}
 	s.applied = m.index
 	s.appliedAt = r.now
 	s.command = m.command
