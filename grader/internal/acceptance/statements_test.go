@@ -60,6 +60,10 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 			}
 			return
 		}
+		if f.Cause != nil && text == f.Cause.What.En {
+			checkCauses(t, p, failed, f.Cause) // causeSentences has the patterns for causes
+			return
+		}
 		wrong = append(wrong, fmt.Sprintf("no rule checks %q", text))
 	}
 
