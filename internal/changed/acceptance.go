@@ -40,6 +40,11 @@ var acceptanceTable = []acceptanceRow{
 	{"grader/lab.go grader/script/declare.go grader/script/lab.go grader/script/load.go", "kv_skeleton newlab"},
 	{"grader/internal/sandbox labs/kit", "counters gc schedule work"},
 	{"grader/check grader/internal/protocol/observer", "inferences"},
+	{
+		`grader/internal/protocol/observer grader/internal/protocol/schema grader/internal/analysis/diagnosis
+		grader/testdata/rules.txtar`,
+		"paper_rules",
+	},
 	{"grader/internal/protocol/schema grader/internal/protocol/payload", "renamed schema"},
 	{
 		"grader/script/clerks.go grader/script/client.go grader/script/kvraft.go grader/internal/protocol/history",
