@@ -146,6 +146,17 @@ var courseBugs = []courseBug{
 	}
 `,
 	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
+	{"2024", "a server starts each request only once", []string{
+		"src/kvraft/server.go", "\tapplied int\n", "\tstarted sync.Map\n\tapplied int\n",
+		"src/kvraft/server.go", "\tindex, term, leader := kv.rf.Start(*args)\n", `	if _, started := kv.started.Load(*args); started {
+		kv.mu.Unlock()
+		reply.Err = ErrWrongLeader
+		return
+	}
+	index, term, leader := kv.rf.Start(*args)
+`,
+		"src/kvraft/server.go", "\tkv.waiting[index] = w\n", "\tkv.waiting[index] = w\n\tkv.started.Store(*args, true)\n",
+	}, "service", []check.Property{"Client Progress"}},
 	{"2024", "silent clients are forgotten", []string{
 		"src/kvraft/server.go", "\tapplied int\n", "\tseen    map[int64]time.Time\n\tapplied int\n",
 		"src/kvraft/server.go", "\tkv.restore(persister.", "\tkv.seen = make(map[int64]time.Time)\n\tkv.restore(persister.",
