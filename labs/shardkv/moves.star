@@ -2,6 +2,7 @@
 # catches moves that get stuck or lose data.
 
 load("kv/busy.star", "BUSY_LIMIT", "cut_between", "find_leader", "restart_all", "under_load")
+load("kv/comeback.star", "depose")
 load("kv/sweep.star", "start_task", "wait_for")
 load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "steady", "toggle")
 
@@ -13,6 +14,10 @@ LATE = 1500 * ms # Within this delay, most services send a message again, and fi
 def kind_of(message):
     return (message.method, message.reply)
 
+def describe_kind(kind):
+    method, is_reply = kind
+    return text("reply to %s", "%s 的回复", method) if is_reply else text("request %s", "%s 请求", method)
+
 def is_follower(c, node): # The first GROUP nodes store the configurations, and the nodes from c.servers on are clients.
     return node >= GROUP and node < c.servers and c.leader(among = [node]) == None
 
@@ -21,14 +26,21 @@ def next_messages(c, within): # Since 2025 (c.versions), the controller on clien
     a, b = ([c.client(0)], range(c.servers)) if c.versions else (group(1), group(2))
     return [m for m in c.wait_messages(a, b, within) if not is_follower(c, m.source) and not is_follower(c, m.target)]
 
+def wait_for_kind(c, kind):
+    """Returns the next message of this kind while it is in flight, or None after 2 s."""
+    end = c.now + 2 * s
+    while c.now < end:
+        for message in next_messages(c, end - c.now):
+            if kind_of(message) == kind:
+                return message
+    return None
+
 def lose(c, message):
     c.intercept(message.source, message.target, "drop")
 
 def cut_off(c, leader):
     """Cuts a leader off from its followers until they elect a new leader. Clients and other groups still reach it."""
-    followers = [i for i in group(leader // GROUP) if i != leader]
-    cut_between(c, [leader], followers)
-    find_leader(c, followers)
+    depose(c, group(leader // GROUP), leader)
     c.restart(leader) # End the RPCs that wait at the old leader. MIT lets them wait until the next command.
     c.heal()
 
@@ -124,17 +136,11 @@ def faults_during_handover(c):
         for key in moving:
             c.get(0, key)
 
-    def wait_for_message(kind):
-        end = c.now + 2 * s
-        while c.now < end:
-            if kind in [kind_of(m) for m in next_messages(c, end - c.now)]:
-                return
-
     def restart_groups(kind):
         key = c.pick(moving)
         c.get(outdated, key)
         change = c.spawn(toggle, c, 2, 0)
-        wait_for_message(kind)
+        wait_for_kind(c, kind)
 
         # The move stands still until a clerk with the old configuration, and then a new clerk, have tried to write.
         cut_between(c, group(1), group(2))
@@ -190,9 +196,8 @@ def faults_during_handover(c):
         visit()
 
     kinds = {kind_of(m): True for m in watch(c, observed_move)}
-    for method, is_reply in kinds.keys()[:MOST_RESTARTS]:
-        message = text("reply to %s", "%s 的回复", method) if is_reply else text("request %s", "%s 请求", method)
+    for kind in kinds.keys()[:MOST_RESTARTS]:
         c.round(play, text("The test waits for a move's first %s, and restarts both groups. Clerks then try to write.",
-            "测试等待分片移动中的第一个 %s，然后重启两个组。随后多个 clerk 试图写入。", message), restart_groups, (method, is_reply))
+            "测试等待分片移动中的第一个 %s，然后重启两个组。随后多个 clerk 试图写入。", describe_kind(kind)), restart_groups, kind)
     c.round(play, text("The controller's servers restart right after a change.", "变更之后，控制器的服务器立即重启。"), restart_controller)
     c.round(deliver_late)
