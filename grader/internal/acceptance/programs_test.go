@@ -274,7 +274,24 @@ func bugsOf(t *testing.T, set string) []corpus.Bug {
 			bugNamed(t, "commits-old-term"),
 		}
 	}
-	return bugsIn(t, set)
+
+	bugs := bugsIn(t, set)
+	if set == "bugs-in/shardkv-push" {
+		for _, b := range bugsIn(t, "bugs-shardkv") {
+			if slices.Contains(bugsOfBothShardDesigns, b.Name) {
+				bugs = append(bugs, b)
+			}
+		}
+	}
+	return bugs
+}
+
+// bugsOfBothShardDesigns names the bugs in testdata/bugs-shardkv that are also planted in the design that pushes its
+// shards. They affect moves, but edit code that both designs share.
+var bugsOfBothShardDesigns = []string{
+	"configuration-not-in-the-log", "configuration-proposed-once", "configurations-skipped",
+	"duplicates-table-stays-behind", "lost-shards-not-in-snapshot", "nothing-served-during-a-change",
+	"served-before-the-data-came", "shard-checked-on-arrival-only", "two-groups-serve",
 }
 
 // plantedBugs returns a fixture for each bug in testdata, for each of the courseBugs, and for the bugs defined below.
