@@ -19,6 +19,7 @@ DELETION = 100 * ms # After a move, most services delete the old shards in this 
 SILENCE = 5 * s # An operation waits this long before the test tries to wake up the groups.
 LIMIT = SILENCE + 20 * s # for an operation
 OUTAGE = 500 * ms # enough for a group that polls every 100 ms to advance by several configurations
+MOST_ROUNDS = 5 # per run, because each poll makes the controller's log longer, and later rounds more expensive
 LAST_START = 15 * s # No round starts later, so that a slow service stays within the CPU budget of a run.
 
 # Configurations.
@@ -325,7 +326,7 @@ def aimed_rounds(c, messages):
     ]
 
 def groups_drift_apart(c):
-    """Observes one move, and then plays the rounds in a random order."""
+    """Observes one move, and then plays the first of the aimed rounds and a random sample of the others."""
     joins(c, 1)
     known = fill(c, client = READER)
 
@@ -334,7 +335,7 @@ def groups_drift_apart(c):
         check(c, known, WRITER)
 
     rounds = aimed_rounds(c, watch(c, first_move)) + [(None, lagging_group, c.rand(1, 2))]
-    for round in c.shuffle(rounds):
+    for round in rounds[:1] + c.shuffle(rounds[1:])[:MOST_ROUNDS - 1]:
         if c.now < LAST_START:
             play(c, *round)
 
