@@ -316,8 +316,10 @@ def aimed_rounds(c, messages):
     late_method, _ = late_reply
     return [
         (None, one_way_outage, c.pick(replies)),
+
+        # The giver's last message usually confirms the shards, and the taker's first one carries them.
+        (2, inherited_steps, [to_giver[-1], to_taker[0]]),
         (1, silent_restart, c.pick(receivers.keys())), # Group 2 joins, so that requests can wake up both groups.
-        (2, inherited_steps, [c.pick(to_giver), c.pick(to_taker)]),
         (1, lost_step, c.pick(to_giver)),
         (2, lost_step, c.pick(to_taker)),
 
@@ -326,7 +328,7 @@ def aimed_rounds(c, messages):
     ]
 
 def groups_drift_apart(c):
-    """Observes one move, and then plays the first of the aimed rounds and a random sample of the others."""
+    """Observes one move, and then plays the first two aimed rounds and a random sample of the others."""
     joins(c, 1)
     known = fill(c, client = READER)
 
@@ -335,7 +337,7 @@ def groups_drift_apart(c):
         check(c, known, WRITER)
 
     rounds = aimed_rounds(c, watch(c, first_move)) + [(None, lagging_group, c.rand(1, 2))]
-    for round in rounds[:1] + c.shuffle(rounds[1:])[:MOST_ROUNDS - 1]:
+    for round in rounds[:2] + c.shuffle(rounds[2:])[:MOST_ROUNDS - 2]:
         if c.now < LAST_START:
             play(c, *round)
 
