@@ -108,6 +108,7 @@ func (t *tracer) recordRun(
 	}
 	rec := exectrace.NewRecorder(t.code, nodes, e.until, e.limit)
 	records := sim.NewRecorder(false)
+	rec.Log = t.service
 	rec.Only = e.only
 	rec.Stacks = e.stacks
 

@@ -1,7 +1,7 @@
 // Package exectrace records an execution trace of a simulated run: the statements that each goroutine executes, the
 // changes to each server's variables, and the simulator's records in between. The symptom of a bug often appears
 // seconds after its cause, so the grader repeats a failed run with this package and then searches the trace for the
-// cause. The package knows nothing about Raft.
+// cause. Of Raft, the package knows only Start and ApplyMsg.
 //
 // Tracing needs no second build. Package instrument inserts a probe, which is a call to the host, before each basic
 // block of the compiled WebAssembly module. [Code] parses the student's source and maps each block to its [Statement]
@@ -11,7 +11,7 @@
 // Variables are read directly from the module's memory, with the help of the type descriptors that the Go compiler
 // stores there. No extra code runs in the server, so tracing doesn't change the run. For Raft, the trace follows the
 // fields of the server struct ([Variable]). For a service, it follows everything that is reachable from the server
-// instead ([State]).
+// instead ([State]), and the commands that pass between the service and its Raft ([Log]).
 //
 // # Limits
 //

@@ -19,6 +19,8 @@ type Recorder struct {
 	// Service makes the Recorder trace the whole state of a service instead of the server's Variables. Trace.States
 	// returns the result.
 	Service bool
+	// Log makes the Recorder fill Trace.Log. The traced code must be that of a service, without its Raft.
+	Log bool
 	// Only, if not nil, restricts the trace to the listed nodes and the messages sent to them.
 	Only []int
 	// Stacks requests the stacks of all goroutines at the end of the trace. They are not collected if the cost limit
@@ -40,8 +42,12 @@ type Recorder struct {
 	// saves, and may crash the server between two of them. So each effect has a placeholder of kind Recorded in this
 	// list. The marks before a placeholder move to the trace only when the effect really happens.
 	pending         []Mark
-	writes          []write // the values for the pending marks of kind Wrote
+	writes          []write        // the values for the pending marks of kind Wrote
+	updates         []func(*Trace) // for the pending marks of kind updated
 	lastGoroutineID int32
+
+	lastRan  map[int32]int       // by goroutine: the position of its last statement
+	arriving map[int32]*Delivery // by goroutine: a delivery that gets the position of its next statement
 }
 
 type write struct {
@@ -64,7 +70,10 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 		history: map[variableKey][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
 		isText: map[Variable]bool{},
 	}
-	return &Recorder{trace: t, until: until, limit: limit, running: map[int]sim.Server{}}
+	return &Recorder{
+		trace: t, until: until, limit: limit, running: map[int]sim.Server{},
+		lastRan: map[int32]int{}, arriving: map[int32]*Delivery{},
+	}
 }
 
 // Cost estimates the work spent on tracing so far. One unit is roughly the time that it takes to trace one basic
@@ -85,6 +94,7 @@ func (r *Recorder) Trace() *Trace { return &r.trace }
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := &tracedServer{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
+		s.log = newLogWatcher()
 		s.Server.(host.Probed).SetProbe(s.probe)
 		r.running[node] = s.Server
 		return s
@@ -185,6 +195,13 @@ func (r *Recorder) flush() (goroutine int32) {
 		case Recorded:
 			r.pending = r.pending[i+1:]
 			return m.Goroutine
+		case updated:
+			r.updates[m.index](t)
+			continue
+		case Ran:
+			if r.Log {
+				r.noteStatement(m.Goroutine)
+			}
 		case Wrote:
 			w := r.writes[m.index]
 			key := variableKey{int(m.Server), w.name}
@@ -195,6 +212,7 @@ func (r *Recorder) flush() (goroutine int32) {
 
 	r.pending = r.pending[:0]
 	r.writes = r.writes[:0]
+	r.updates = r.updates[:0]
 	return 0
 }
 
@@ -208,6 +226,7 @@ type tracedServer struct {
 	address    uint64  // address of the server struct
 	cells      []*cell // the location and latest value of each traced variable
 	state      stateWatcher
+	log        logWatcher
 	goroutines map[uint32]int32 // maps the address of a goroutine to its ID
 	goroutine  int32            // ID of the goroutine that hit the last probe
 	cellsStale bool             // the student's code ran after the cells were last read
@@ -231,7 +250,11 @@ func (s *tracedServer) mark(kind Kind, index int32) {
 // gets no second entry.
 func (s *tracedServer) markBlock(block int) {
 	for i, statement := range s.r.trace.blocks[block] {
-		if n := len(s.r.pending); n > 0 {
+		n := len(s.r.pending)
+		for n > 0 && s.r.pending[n-1].Kind == updated {
+			n--
+		}
+		if n > 0 {
 			last := s.r.pending[n-1]
 			if last.Kind == Ran && last.Goroutine == s.goroutine && last.index == statement.number {
 				continue
@@ -252,9 +275,14 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 		return
 	}
 
+	m := memory{from}
+	if instrument.ProbeStart <= number && number < instrument.ProbeBlock {
+		s.watchCall(m, number, goroutine, uint64(sp))
+		return
+	}
+
 	// Look for changed variables before updating s.goroutine. Any change was made by the previous basic block, and
 	// must be attributed to the goroutine that ran that block.
-	m := memory{from}
 	r := s.r
 	if r.Service {
 		s.watchState(m, number, sp)
@@ -275,9 +303,13 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	case number == instrument.ProbeExit:
 		r.trace.Exited[s.goroutine] = true
 		delete(s.goroutines, goroutine)
+		s.log.forget(goroutine)
 	case number == instrument.ProbeServer && !r.Service:
 		s.findCells(m, uint64(sp)+wordSize)
 	case 0 <= block && block < len(r.trace.blocks):
+		if r.Log {
+			s.resume(m, goroutine)
+		}
 		s.markBlock(block)
 		s.cellsStale = true
 		r.spend(1 + len(r.trace.blocks[block])/4)

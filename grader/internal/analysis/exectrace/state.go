@@ -7,6 +7,7 @@ import (
 	"go/ast"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
@@ -58,12 +59,23 @@ func (s *Statement) MayChangeState() bool {
 	return s.Stores() || s.Call("Unmarshal", "Copy", "copy", "DeleteFunc", "Insert", "Store") != nil
 }
 
+// MayChange reports whether the statement may change the value at a path. An assignment to other fields doesn't, but one
+// through a local variable may, as in *s = shard{}.
+func (s *Statement) MayChange(p Path) bool {
+	reaches := func(a assignment) bool {
+		field, isField := strings.CutPrefix(a.name, ".")
+		return !isField || slices.ContainsFunc(p, func(step Step) bool { return step.Name == field })
+	}
+	return s.MayChangeState() && (s.assignments == nil || slices.ContainsFunc(s.assignments, reaches))
+}
+
 // A stateWatcher follows a server's state until the server crashes.
 type stateWatcher struct {
 	roots     [][2]uint64 // the type and the address of each value with RPC handlers
 	types     map[uint64]*goType
 	last      *Value // the state at the last reading
 	readsLeft int    // how many of the next calls of watchState must read the state
+	readings  int    // how often the state has been read
 }
 
 // watchState reads the server's state if it may have changed. It is called at each probe (a callback inserted into the
@@ -104,6 +116,7 @@ const visitsPerCost = 12
 // readState reads the server's state, and records it if it differs from the last reading.
 func (s *tracedServer) readState(m memory, boot bool) {
 	w := &s.state
+	w.readings++
 	r := stateReader{memory: m, types: w.types}
 	b := builder{old: w.last}
 	for i, root := range w.roots {

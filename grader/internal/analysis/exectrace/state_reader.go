@@ -19,6 +19,7 @@ import (
 
 // Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. There are more in memory.go.
 const (
+	pointerBytes  = 8  // in any type: the size of the prefix that can hold pointers
 	arrayLength   = 64 // in an array type: the length
 	mapGroupSpan  = 80 // in a map type: the group size, followed by the slot size, the element offset and the flags
 	indirectKey   = 4  // flag: slots hold pointers to the keys
@@ -181,7 +182,11 @@ func (r *stateReader) readInterface(g *goType, at uint64, old *Value, depth int)
 	switch dynamic := r.typeAt(t); {
 	case dynamic.kind == reflect.Pointer:
 		return r.readTarget(dynamic.elem, r.word(at+wordSize), old, depth)
-	case dynamic.size > wordSize: // a smaller value may be stored in the interface itself
+	case t == 0:
+	case dynamic.size == wordSize && r.word(t+pointerBytes) == wordSize:
+		// A value that consists of one pointer is stored in the interface itself.
+		return r.read(t, at+wordSize, old, depth+1)
+	default:
 		return r.readTarget(t, r.word(at+wordSize), old, depth)
 	}
 	return nil
@@ -205,7 +210,7 @@ func (r *stateReader) readList(t, at, n uint64, old *Value, depth int) *Value {
 // readMap reads all entries of a map. Go stores them in groups of eight slots. A small map points directly to its only
 // group, and a large map points to a directory of tables with several groups each.
 func (r *stateReader) readMap(g *goType, at uint64, old *Value, depth int) *Value {
-	b := builder{old: old}
+	b := builder{old: old, address: at}
 	n := r.word(at)
 	if n == 0 {
 		return b.finish(Map)
@@ -278,9 +283,10 @@ func (r *stateReader) readKey(t, at uint64, likely Step, depth int) Step {
 
 // A builder collects the parts of a struct, list or map. It copies nothing as long as they equal the old parts.
 type builder struct {
-	old   *Value
-	same  int    // the number of leading parts that equal those of old
-	parts []Part // all parts so far; nil until one differs
+	old     *Value
+	address uint64 // of a map
+	same    int    // the number of leading parts that equal those of old
+	parts   []Part // all parts so far; nil until one differs
 	// byStep indexes the old parts. It is needed once the entries of a map appear in another order.
 	byStep map[Step]*Value
 }
@@ -320,10 +326,10 @@ func (b *builder) add(step Step, v *Value) {
 
 func (b *builder) finish(kind ValueKind) *Value {
 	if b.parts != nil || b.old == nil {
-		return &Value{Kind: kind, Parts: b.parts}
+		return &Value{Kind: kind, Parts: b.parts, Address: b.address}
 	}
-	if b.old.Kind == kind && b.same == len(b.old.Parts) {
+	if b.old.Kind == kind && b.same == len(b.old.Parts) && b.old.Address == b.address {
 		return b.old
 	}
-	return &Value{Kind: kind, Parts: b.old.Parts[:b.same]}
+	return &Value{Kind: kind, Parts: b.old.Parts[:b.same], Address: b.address}
 }

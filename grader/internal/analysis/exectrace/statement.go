@@ -36,9 +36,9 @@ type assignment struct {
 }
 
 var (
-	printFuncName = regexp.MustCompile(`(?i)print|debug|^(info|trace|warn|log)f?$`)
-	exitFuncName  = regexp.MustCompile(`(?i)^(fatal|panic)(f|ln)?$`)
-	storeFuncName = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
+	printFuncName  = regexp.MustCompile(`(?i)print|debug|^(info|trace|warn|log)f?$`)
+	effectFuncName = regexp.MustCompile(`^((?i:(fatal|panic)(f|ln)?)|Put|TestAndSet|Append)$`)
+	storeFuncName  = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
 )
 
 // newStatement returns the Statement for n, and the syntax of the statements in n's body.
@@ -91,8 +91,9 @@ func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 	s.Names = Names(s.parts...)
 	s.Inspect(s.analyzeNode)
 
-	// A call such as log.Fatalf looks like a print, but it also ends the program.
-	if s.Calls != nil && exitFuncName.MatchString(Callee(s.Calls[0])) {
+	// A call such as log.Fatalf looks like a print, but it also ends the program. And a lock may format the value that
+	// it writes, as in ck.Put(key, fmt.Sprint(token), version).
+	if s.Calls != nil && effectFuncName.MatchString(Callee(s.Calls[0])) {
 		s.isNoise = false
 	}
 	return s, inner
@@ -241,6 +242,15 @@ func (c *Code) ReceivesFrom(s *Statement, element string) (found bool) {
 		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW && matches(u.X) {
 			found = true
 		}
+	})
+	return found
+}
+
+// Sends reports whether s sends on a channel, possibly in a case of a select statement.
+func (s *Statement) Sends() (found bool) {
+	s.Inspect(func(n ast.Node) {
+		_, ok := n.(*ast.SendStmt)
+		found = found || ok
 	})
 	return found
 }

@@ -28,6 +28,9 @@ type Trace struct {
 	// Operations holds the simulator's records for the calls and returns of the clients' operations.
 	Operations []sim.Record
 
+	// Log is empty unless Recorder.Log was set.
+	Log Log
+
 	// Stacks holds a goroutine dump for each node that is running when the trace ends. It is empty unless
 	// Recorder.Stacks was set.
 	Stacks map[int]string
@@ -58,7 +61,7 @@ type Mark struct {
 	RunsInParent bool
 
 	Goroutine int32 // an ID that is unique within the run
-	index     int32 // into Code.Statements, Trace.records or Recorder.writes, depending on Kind
+	index     int32 // into Code.Statements, Trace.records, Recorder.writes or Recorder.updates, depending on Kind
 }
 
 // Kind is the type of a Mark.
@@ -70,6 +73,7 @@ const (
 	Wrote                // a variable changed
 	Recorded             // the simulator emitted a record, for example for a message or a save
 	Idle                 // the server finished handling an event
+	updated              // a pending update of Trace.Log; never in Trace.Marks
 )
 
 type record struct {

@@ -3,6 +3,7 @@ package exectrace
 // This file defines the tree that holds the state of a service, and compares two such trees.
 
 import (
+	"go/token"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,6 +16,9 @@ type Value struct {
 	Number int64  // for a Number or Bool; see also MinEntries
 	Text   string // for a Text
 	Parts  []Part // for a Struct, List or Map; a map's entries are in no particular order
+
+	// Address identifies a Map in the memory of its server. It is 0 for a nil map.
+	Address uint64
 }
 
 // ValueKind is the type of a Value.
@@ -173,4 +177,51 @@ func compare(p Path, before, after *Value, visit func(Path, *Value, *Value) bool
 			compare(append(p, part.Step), part.Value, nil, visit)
 		}
 	}
+}
+
+// A Difference is a scalar in which two values differ. It is nil in a value that lacks it.
+type Difference struct {
+	Path          Path
+	Before, After *Value
+}
+
+// Differences lists the scalars in which two values differ, sorted by path. Like gob, it doesn't tell a zero from an
+// absent value. It skips the parts that are Unread in either value.
+func Differences(before, after *Value) (list []Difference) {
+	content := func(v *Value) (int64, string) {
+		if !v.IsScalar() {
+			return 0, ""
+		}
+		return v.Number, v.Text
+	}
+	Compare(before, after, func(p Path, a, b *Value) bool {
+		oldNumber, oldText := content(a)
+		if number, text := content(b); number != oldNumber || text != oldText {
+			list = append(list, Difference{slices.Clone(p), a, b})
+		}
+		return a == nil || a.Kind != Unread
+	})
+	slices.SortFunc(list, func(a, b Difference) int {
+		return slices.CompareFunc(a.Path, b.Path, func(x, y Step) int { return strings.Compare(x.Name, y.Name) })
+	})
+	return list
+}
+
+// IsExported reports whether all fields in the path are exported, so that an encoder sees the value.
+func (p Path) IsExported() bool {
+	return !slices.ContainsFunc(p, func(s Step) bool {
+		return (s.Kind == Field || s.Kind == Embedded) && !token.IsExported(s.Name)
+	})
+}
+
+// At returns the part of v that a path leads to, or nil. v may be nil.
+func (v *Value) At(p Path) *Value {
+	for _, step := range p {
+		i := slices.IndexFunc(v.parts(), func(part Part) bool { return part.Step == step })
+		if i < 0 {
+			return nil
+		}
+		v = v.Parts[i].Value
+	}
+	return v
 }

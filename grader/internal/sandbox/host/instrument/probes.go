@@ -17,15 +17,20 @@ import (
 
 // Each probe passes one of these numbers to the host, to say what is happening.
 const (
-	ProbeEffect = iota // the kit is about to report an effect, such as a message or a save
-	ProbeIdle          // no goroutine can run
-	ProbeExit          // the goroutine ends
-	ProbeServer        // the kit registers a server's RPC methods; the server is an interface value at SP+8
-	ProbeBlock         // ProbeBlock+i means that Block i is about to run
+	ProbeEffect  = iota // the kit is about to report an effect, such as a message or a save
+	ProbeIdle           // no goroutine can run
+	ProbeExit           // the goroutine ends
+	ProbeServer         // the kit registers a server's RPC methods; the server is an interface value at SP+8
+	ProbeStart          // Raft's Start is called, unless its blocks have probes; the command is an interface value at SP+16
+	ProbeSend           // a goroutine begins to send on a channel
+	ProbeReceive        // a goroutine begins to receive from a channel
+	ProbeSelect         // a goroutine begins a select statement
+	ProbeBlock          // ProbeBlock+i means that Block i is about to run
 )
 
 const (
 	serverHook      = kitGuest + "remoteMethods" // name suffix of the function that gets ProbeServer
+	startHook       = ".__Raft_.Start"           // name suffix of (*Raft).Start in a module
 	goroutineGlobal = 2                          // index of the global in which Go keeps the current goroutine
 )
 
@@ -47,7 +52,7 @@ type blockProber struct {
 
 // Probes inserts a probe (a call to the host) before each basic block of a WebAssembly module. It returns the new
 // module and the list of these blocks. Only source files for which wanted(file) is true are covered. Probes also adds
-// ProbeEffect, ProbeIdle, ProbeExit and ProbeServer. The new module must then be passed to the function [Module].
+// the probes whose numbers are below ProbeBlock. The new module must then be passed to the function [Module].
 func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error) {
 	m, err := parse(wasm)
 	if err != nil {
@@ -81,6 +86,14 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 			return p.probeEntry(src, ProbeServer)
 		case known && len(first) > 0 && wanted(first[0].File):
 			return p.probeBlocks(src, i, table.lines(f, maxAddresses))
+		case strings.HasSuffix(name, startHook):
+			return p.probeEntry(src, ProbeStart)
+		case name == goruntime.Chansend:
+			return p.probeEntry(src, ProbeSend)
+		case name == goruntime.Chanrecv:
+			return p.probeEntry(src, ProbeReceive)
+		case name == goruntime.Select:
+			return p.probeEntry(src, ProbeSelect)
 		}
 		return src
 	})
