@@ -130,7 +130,9 @@ func (s *scope) findWrite(v *version) int {
 	}
 
 	// The statement may write through a pointer, as in *s = shard{}. If a helper decodes, its caller names the target.
-	last := s.find(ran, (*statement).MayChangeState)
+	last := s.find(ran, func(st *statement) bool {
+		return slices.ContainsFunc(v.changed, func(x *variable) bool { return st.MayChange(x.path) })
+	})
 	if last >= 0 && decodes(s.Statement(last)) {
 		if caller := s.findCaller(last); caller >= 0 && s.Statement(caller).Uses(fields...) {
 			return caller

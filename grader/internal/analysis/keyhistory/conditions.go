@@ -55,14 +55,23 @@ func (r *run) resolve(n ast.Node, s *statement) (o operand) {
 	case *ast.CallExpr:
 		o.ofReceiver = r.resolve(e.Fun, s).ofReceiver
 	case *ast.Ident:
-		for _, earlier := range slices.Backward(r.Statements) {
-			if value := earlier.Assigns(e.Name); value != nil && earlier.Function == s.Function && value.End() < e.Pos() {
-				return r.resolve(value, earlier)
-			}
+		if value, earlier := r.findDefinition(e, s); value != nil {
+			return r.resolve(value, earlier)
 		}
 		o.ofReceiver = s.Function.Recv != nil && slices.Contains(exectrace.Names(s.Function.Recv), e.Name)
 	}
 	return o
+}
+
+// findDefinition returns the last value that the source assigns to a local variable above its use in s, and the
+// statement that does so. Both are nil if there is none.
+func (r *run) findDefinition(use *ast.Ident, s *statement) (ast.Expr, *statement) {
+	for _, earlier := range slices.Backward(r.Statements) {
+		if value := earlier.Assigns(use.Name); value != nil && earlier.Function == s.Function && value.End() < use.Pos() {
+			return value, earlier
+		}
+	}
+	return nil, nil
 }
 
 // valuesFor returns the parts of a server's state that a statement names, by their paths. Of a map or list, it takes the
@@ -190,6 +199,9 @@ func contains(n ast.Node, s *statement) bool {
 // describeCondition returns a text such as "true: request's Num=5, Config.Num=6" for the statement at a position.
 func (s *scope) describeCondition(at int, c *call) (text i18n.Text) {
 	st := s.Statement(at)
+	if decodes(st) || encodes(st) {
+		return text // the condition only checks for an error, and the values would read as its reason
+	}
 	for outer := st.Parent; outer != nil; outer = outer.Parent {
 		isLoop := (is[*ast.RangeStmt](outer) || is[*ast.ForStmt](outer)) && s.storesKeys(s.nodeAt(at))
 		if isLoop && slices.ContainsFunc(st.Names, func(name string) bool { return outer.Assigns(name) != nil }) {

@@ -7,12 +7,12 @@
 //  1. Index the trace by operations, RPCs and applied entries (run.go).
 //  2. Find the variables that belong to the key or its shard (variables.go).
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
-//  4. Find the first row that no correct service shows, and that can cause the failure (restores.go and marks.go). If
-//     there is none, find the row that conflicts with the failing operation (facts.go and answers.go), or that keeps too
-//     much (size.go).
+//  4. Find the first row that no correct service shows, and that can cause the failure (marks.go, restores.go and
+//     encoded.go). If there is none, find the row that conflicts with the failing operation (facts.go and answers.go),
+//     or that keeps too much (size.go).
 //  5. Choose the rows to show (choose.go), and quote that row's code (code.go) with its values (conditions.go).
 //
-// A snapshot that is too large, or a wrong result of the controller until 2024, has no key and gets just a few rows.
+// Too much memory, too large a snapshot, or a wrong result of the controller until 2024 has no key, and gets a few rows.
 //
 // A false mark sends a student to correct code. So only a wrong step gets a mark ([MistakeKind.IsWrongStep]), and each
 // check prefers to miss a mistake. TestVerdicts in package acceptance fails if a mark is far from the planted bug.
@@ -127,6 +127,8 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	r := newRun(t, f)
 	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
 	switch {
+	case f.Property == check.Memory:
+		return s.describeGrowth(), nil
 	case !r.isSharded() && f.Property == check.LogSize:
 		return r.describeLargeSnapshot(), nil
 	case !r.isSharded() && f.Property == check.ShardAssignment:

@@ -28,12 +28,16 @@ type finding struct {
 // findFirstMistake returns the earliest row that no correct service shows and that can cause the failure, or nil.
 // If a value is lost in a move, it returns the rows of that move without a Mistake.
 func (b *builder) findFirstMistake() (*finding, *Mistake) {
-	findings := slices.Concat(b.findWrongRestores(), b.findLoneChanges())
+	findings := slices.Concat(b.findWrongRestores((*restoreChecker).check), b.findLoneChanges())
 	if b.isSharded() {
 		findings = slices.Concat(findings, b.findFallingNumbers(), b.findOlderConfigs(), b.findLateWrites(), b.findLostValue())
 	}
-	findings = slices.DeleteFunc(findings, func(f finding) bool { return !b.canCause(f.kind, f.row.at) })
-	if findings == nil {
+	isUnrelated := func(f finding) bool { return !b.canCause(f.kind, f.row.at) }
+	findings = slices.DeleteFunc(findings, isUnrelated)
+	if !slices.ContainsFunc(findings, func(f finding) bool { return f.kind.IsWrongStep() }) {
+		findings = slices.DeleteFunc(append(findings, b.findWrongRestores((*restoreChecker).checkEncodedFields)...), isUnrelated)
+	}
+	if len(findings) == 0 {
 		return b.findRepeatedAppend()
 	}
 
@@ -412,17 +416,8 @@ func (b *builder) mayKeepUnseen(c *change) bool {
 	return b.find(b.statementsBetween(c.turn.goroutine, c.turn.begin, c.turn.end), func(s *statement) bool {
 		// Package rsm passes on the result of every DoOp, and knows nothing about shards.
 		inRSM := first != nil && first.Call("DoOp") != nil && b.fileOf(s) == b.fileOf(first)
-		return !inRSM && (sends(s) || is[*ast.GoStmt](s) || s.Call("Store", "LoadOrStore") != nil)
+		return !inRSM && (s.Sends() || is[*ast.GoStmt](s) || s.Call("Store", "LoadOrStore") != nil)
 	}) >= 0
-}
-
-// sends reports whether s sends on a channel, possibly in a case of a select statement.
-func sends(s *statement) (found bool) {
-	s.Inspect(func(n ast.Node) {
-		_, ok := n.(*ast.SendStmt)
-		found = found || ok
-	})
-	return found
 }
 
 // keepsElsewhere reports whether any server has a removed value in a variable whose connection with the shard is

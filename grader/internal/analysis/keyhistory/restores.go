@@ -32,22 +32,24 @@ type restore struct {
 // restoreChecker finds the wrong restores in one group.
 type restoreChecker struct {
 	*builder
-	group     int
-	snapshots map[string]*snapshot // by their bytes
-	saved     map[*variable]bool   // the variables that a snapshot has to include
+	group       int
+	snapshots   map[string]*snapshot // by their bytes
+	saved       map[*variable]bool   // the variables that a snapshot has to include
+	read, local map[string]bool      // the results of readFields and localPatterns
 }
 
-// findWrongRestores returns a finding for each restore that leaves the server in a wrong state.
-func (b *builder) findWrongRestores() (findings []finding) {
-	saved := b.replicatedVariables()
+// findWrongRestores returns the findings of `check` for all restores.
+func (b *builder) findWrongRestores(check func(*restoreChecker, *restore) *finding) (findings []finding) {
+	read, local := b.readFields(), b.localPatterns()
+	saved := b.replicatedVariables(read)
 	for group := range b.failure.Groups {
 		if !b.storesKeys(group * b.groupSize()) {
 			continue
 		}
-		c := restoreChecker{builder: b, group: group, snapshots: map[string]*snapshot{}, saved: saved}
+		c := restoreChecker{builder: b, group: group, snapshots: map[string]*snapshot{}, saved: saved, read: read, local: local}
 		c.findSnapshots()
 		for _, r := range c.listRestores() {
-			if f := c.check(r); f != nil {
+			if f := check(&c, r); f != nil {
 				findings = append(findings, *f)
 			}
 		}
@@ -55,10 +57,8 @@ func (b *builder) findWrongRestores() (findings []finding) {
 	return findings
 }
 
-// replicatedVariables returns the variables that only the applier changes, and that the code reads. A correct snapshot
-// may lack all others, such as a leader's flag for a request in flight, or a counter for debugging. It also leaves
-// out the variables that can't be compared.
-func (s *scope) replicatedVariables() map[*variable]bool {
+// readFields returns the names of the fields that the code reads, other than to print or to count.
+func (s *scope) readFields() map[string]bool {
 	read := map[string]bool{}
 	for _, st := range s.Statements {
 		if st.Prints() {
@@ -71,7 +71,13 @@ func (s *scope) replicatedVariables() map[*variable]bool {
 			}
 		}
 	}
+	return read
+}
 
+// replicatedVariables returns the variables that only the applier changes, and that the code reads. A correct snapshot
+// may lack all others, such as a leader's flag for a request in flight, or a counter for debugging. It also leaves
+// out the variables that can't be compared.
+func (s *scope) replicatedVariables(read map[string]bool) map[*variable]bool {
 	replicated := map[*variable]bool{}
 	for _, v := range s.variables {
 		replicated[v] = v.byApplier && !v.byOthers && read[v.path.LastField()] && !v.isPiece() && !s.isUnread(v)
@@ -148,7 +154,7 @@ func (c *restoreChecker) listRestores() (list []*restore) {
 	return list
 }
 
-// check returns a finding if a restore goes wrong, or nil.
+// check returns a finding if a restore gets a variable of the key or the shard wrong, or nil.
 func (c *restoreChecker) check(r *restore) *finding {
 	// A server that is not starting may have the state already. Replicas often make equal snapshots.
 	hadState := !r.atBoot && c.matches(c.stateAt(r.server, r.begin), r.snapshot, r.begin)
@@ -361,12 +367,16 @@ func (c *restoreChecker) describe(r *restore, at int, kind MistakeKind) (f *find
 	if first := c.versionsIn(r.server, r.begin, r.end); r.atBoot && len(first) > 0 {
 		f.row.at = first[0].at // after the row for the group's restart
 	}
-	f.row.details = []i18n.Text{
-		i18n.Sprintf("when it was made: %v", "生成快照时：%v", c.formatState(then, wrong)),
-		i18n.Sprintf("now: %v", "现在：%v", c.formatState(now, wrong)),
-	}
+	f.row.details = c.formatRestore(then, now, wrong)
 	for _, v := range wrong {
 		fields = append(fields, v.path.LastField())
 	}
 	return f, fields
+}
+
+func (c *restoreChecker) formatRestore(then, now state, wrong []*variable) []i18n.Text {
+	return []i18n.Text{
+		i18n.Sprintf("when it was made: %v", "生成快照时：%v", c.formatState(then, wrong)),
+		i18n.Sprintf("now: %v", "现在：%v", c.formatState(now, wrong)),
+	}
 }

@@ -317,7 +317,9 @@ func (r *run) roleOf(s *exectrace.Statement) statementRole {
 	}
 }
 
-func encodes(s *exectrace.Statement) bool { return s.Call("Encode", "encode", "Marshal") != nil }
+var encoderNames = []string{"Encode", "encode", "Marshal"}
+
+func encodes(s *exectrace.Statement) bool { return s.Call(encoderNames...) != nil }
 func decodes(s *exectrace.Statement) bool { return s.Call("Decode", "Unmarshal") != nil }
 
 func (r *run) indexTurns() {

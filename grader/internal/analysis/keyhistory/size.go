@@ -1,9 +1,10 @@
 package keyhistory
 
-// This file explains why a service saves too much. It finds the variable with the most unneeded data, such as the
+// This file explains why a service keeps too much. It finds the variable with the most unneeded data, such as the
 // values of shards that have moved to another group.
 
 import (
+	"cmp"
 	"go/ast"
 	"maps"
 	"slices"
@@ -62,6 +63,55 @@ func (r *run) describeLargeSnapshot() (h *History) {
 		})
 	}
 	return h
+}
+
+// describeGrowth names the map, list or text that grows most often, if that is far more often than there are keys.
+// Otherwise it returns nil: the memory may be in goroutines or in global variables, which the trace lacks.
+func (s *scope) describeGrowth() *History {
+	keys := map[string]bool{}
+	for _, o := range s.operations {
+		keys[o.key] = true
+	}
+	size := func(v *exectrace.Value) int {
+		if v.IsScalar() {
+			return len(v.Text)
+		}
+		return v.MinEntries()
+	}
+
+	growth := map[string]int{} // by path: how many more times it has grown than shrunk
+	last := map[string]*version{}
+	for _, st := range s.states {
+		exectrace.Compare(st.Previous, st.Value, func(p exectrace.Path, before, after *exectrace.Value) bool {
+			if change := cmp.Compare(size(after), size(before)); change != 0 && st.Server == 0 {
+				growth[p.String()] += change
+				if change > 0 {
+					last[p.String()] = &version{at: st.At, changed: []*variable{{path: slices.Clone(p)}}}
+				}
+			}
+			return true
+		})
+	}
+
+	name, most := "", 10*(len(keys)+1)
+	for _, path := range slices.Sorted(maps.Keys(growth)) {
+		if growth[path] > most {
+			name, most = path, growth[path]
+		}
+	}
+	if name == "" {
+		return nil
+	}
+
+	r := Row{Time: s.Time(last[name].at), Who: s.serverName(0), What: i18n.Sprintf(
+		"%s has grown %d times by now, far more often than there are keys",
+		"%s 到此时已增长 %d 次，远多于键的个数", shorten(name, maxCall), most)}
+	if at := s.findWrite(last[name]); at >= 0 {
+		l := s.lineAt(at)
+		l.Text = shorten(withoutComment(s.Text(l.File, l.Line)), maxCode)
+		r.Lines = []Line{l}
+	}
+	return &History{Title: i18n.New("The server's memory", "服务器的内存"), Rows: []Row{r}}
 }
 
 // A leftover describes the values that one variable of a server holds for the shards of other groups.
