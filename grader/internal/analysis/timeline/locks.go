@@ -4,6 +4,9 @@ package timeline
 
 import (
 	"bytes"
+	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -16,12 +19,15 @@ const maxLockOperations = 3
 func (x *explainer) explainLock(first, second operation) {
 	lock := bytes.TrimPrefix(x.events[first.invoked].data, []byte("Acquire"))
 	shown := []operation{first}
+	writes := func(o operation) bool { return slices.ContainsFunc(x.triesOf(o), x.isAcceptedWrite) }
 	for _, o := range x.operations() {
 		call := &x.events[o.invoked]
 		if call.name != "release" || !bytes.HasSuffix(call.data, lock) || o.invoked > second.returned {
 			continue
 		}
-		if max(o.invoked, o.returned) > first.returned || x.isPending(o) {
+		// A Release that changes nothing would only distract. But the messages may not reveal which ones do.
+		inTime := max(o.invoked, o.returned) > first.returned || x.isPending(o)
+		if inTime && (writes(o) || !writes(first)) {
 			shown = append(shown, o)
 		}
 	}
@@ -31,6 +37,9 @@ func (x *explainer) explainLock(first, second operation) {
 	for _, o := range shown[max(0, len(shown)-maxLockOperations):] {
 		x.addInvoke(o)
 		tries := prefer(x.triesOf(o), func(c exchange) bool { return c.arrived >= 0 })
+		if o != second {
+			tries = prefer(tries, x.isAcceptedWrite)
+		}
 		if n := len(tries); n > 1 && o == second {
 			x.addOutcome(tries[n-2])
 			x.addExchange(tries[n-1])
@@ -38,6 +47,8 @@ func (x *explainer) explainLock(first, second operation) {
 			x.addSend(tries[n-1].sent)
 		}
 	}
+
+	x.addLockWrites(first, second, lock)
 
 	holder, rival := &x.events[first.returned], &x.events[second.returned]
 	x.addRow(first.returned, "%v gets the lock", "%v 得到锁", x.node(holder.node))
@@ -50,4 +61,42 @@ func (x *explainer) explainLock(first, second operation) {
 		x.addSummary(rival.node, "the clock of %v differs from that of %v by %+d ms", "%v 的时钟与%v 的相差 %+d ms",
 			x.node(rival.node), x.node(holder.node), int(ahead/sim.Millisecond))
 	}
+}
+
+// writeName matches the method or the fields of a request that writes a key.
+var writeName = regexp.MustCompile(`(?i)\b(put|testandset|append)\b`)
+
+// addLockWrites shows the successful writes of all clients of a lock, from the one with which `first` took it until
+// `second` returns. `lock` is the end of the operations' texts, such as ("l").
+func (x *explainer) addLockWrites(first, second operation, lock []byte) {
+	const maxWrites = 4
+	var writes []exchange
+	from := first.returned
+	for _, o := range x.operations() {
+		if !bytes.HasSuffix(x.events[o.invoked].data, lock) || (0 <= o.returned && o.returned < first.invoked) {
+			continue
+		}
+		seen := map[string]bool{}
+		for _, c := range x.triesOf(o) {
+			if call := &x.events[c.sent]; c.replied < second.returned && !seen[string(call.data)] && x.isAcceptedWrite(c) {
+				seen[string(call.data)] = true
+				writes = append(writes, c)
+				if o == first {
+					from = c.replied
+				}
+			}
+		}
+	}
+
+	writes = slices.DeleteFunc(writes, func(c exchange) bool { return c.replied < from })
+	slices.SortFunc(writes, func(a, b exchange) int { return a.replied - b.replied })
+	for _, c := range writes[:min(maxWrites, len(writes))] {
+		x.addSend(c.sent)
+	}
+}
+
+func (x *explainer) isAcceptedWrite(c exchange) bool {
+	call := &x.events[c.sent]
+	return c.replied >= 0 && writeName.MatchString(call.name+" "+x.messageText(call)) &&
+		strings.Contains(x.messageText(&x.events[c.replied]), `"OK"`)
 }

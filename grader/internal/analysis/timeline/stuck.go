@@ -4,6 +4,7 @@ package timeline
 // nodes run (package activity).
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -49,8 +50,7 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 		return stuck
 	}
 
-	latest := x.events[tries[len(tries)-1].sent].t
-	tries = prefer(tries, func(c exchange) bool { return x.events[c.sent].t >= latest-stallWindow })
+	tries = x.recentTries(tries)
 	tries = prefer(tries, func(c exchange) bool { return x.groupOf(x.events[c.sent].peer) > 0 })
 	tries = prefer(tries, x.reachesLeader)
 
@@ -67,6 +67,23 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 		stuck.Leader = x.finalLeader(group)
 	}
 	return stuck
+}
+
+// recentTries returns the RPCs that show where a client is stuck now: those of the last stallWindow, and those to a
+// current leader in the client's last rounds over the servers. A single RPC to the leader can outlast the window, if
+// its handler waits for a timeout.
+func (x *explainer) recentTries(tries []exchange) (recent []exchange) {
+	last := tries[len(tries)-1]
+	lastRounds := len(tries) - 2*cmp.Or(x.GroupSize, x.servers)
+	for i, c := range tries {
+		call := &x.events[c.sent]
+		// If the last RPC has no reply, the client waits for that server, whatever its role.
+		awaitsLeader := last.replied >= 0 && i >= lastRounds && x.reachesLeader(c) && x.nodes[call.peer].leads
+		if awaitsLeader || call.t >= x.events[last.sent].t-stallWindow {
+			recent = append(recent, c)
+		}
+	}
+	return recent
 }
 
 // lacksResult reports whether a server failed to answer a client's RPC with the result of a Get or a Put. A reply such as
