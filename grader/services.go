@@ -58,31 +58,38 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 			"服务器的状态变得太大，无法跟踪，因此没有显示键的历史。"))
 	}
 
-	symptom := diagnosis.ServiceSymptom{
-		Property: f.explainedProperty(), History: f.History, Servers: test.Servers, Groups: test.Groups(),
-		OnReference: t.program.edition.OnReference,
-	}
+	symptom := t.serviceSymptom(f, test)
 	// If Raft breaks its rules, even a correct service has rows that would be marked.
 	isEarlier := func(step observer.WrongStep) bool { return step.Time <= f.Time }
-	if !slices.ContainsFunc(result.failingRun().WrongSteps, isEarlier) {
+	symptom.RaftErred = slices.ContainsFunc(result.failingRun().WrongSteps, isEarlier)
+	if !symptom.RaftErred {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			Property: symptom.Property, Decode: t.program.messages().Values,
+			Property: symptom.Property, Decode: symptom.Decode,
 		})
 	}
 
-	if diagnosis.ExplainsService(symptom.Property) || symptom.Mistake != nil {
-		t.program.fillFailure(f, nil, diagnosis.FindInService(trace, symptom))
+	t.program.fillFailure(f, nil, diagnosis.FindInService(trace, symptom))
+	if diagnosis.BreaksLaw(f.Cause) && f.KeyHistory != nil && !f.KeyHistory.Heading.IsZero() {
+		f.KeyHistory = nil // a report has only one first wrong step
 	}
 	if diagnosis.IsSilentRaft(f.Cause) {
 		f.KeyHistory = nil // Raft's messages explain more
 	}
 	c, h := f.Cause, f.KeyHistory
-	if c != nil && !c.What.IsZero() && c.Lines != nil && h != nil && h.Heading.IsZero() && !diagnosis.IsFromHistory(c) {
+	isComplete := diagnosis.BreaksLaw(c) || (c != nil && !c.What.IsZero() && c.Lines != nil)
+	if isComplete && h != nil && h.Heading.IsZero() && !diagnosis.IsFromHistory(c) {
 		// The cause quotes the code that matters, and a history without a mark would only distract from it.
 		for i, row := range h.Rows {
 			h.Rows[i].Lines = slices.DeleteFunc(row.Lines, func(l keyhistory.Line) bool { return l.Text != "" })
 		}
+	}
+}
+
+func (t *tracer) serviceSymptom(f *Failure, test *script.Test) diagnosis.ServiceSymptom {
+	return diagnosis.ServiceSymptom{
+		Property: f.explainedProperty(), History: f.History, Servers: test.Servers, Groups: test.Groups(),
+		OnReference: t.program.edition.OnReference, Decode: t.program.messages().Values,
 	}
 }
 

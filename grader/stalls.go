@@ -111,8 +111,7 @@ func (t *tracer) addStuckHandler(f *Failure, test *script.Test, trace *exectrace
 	if f.Activity == nil || trace.Full || f.isDeadlock() || (f.Cause != nil && !f.Cause.What.IsZero()) {
 		return
 	}
-	s := diagnosis.ServiceSymptom{Servers: test.Servers, Groups: test.Groups(), OnReference: t.program.edition.OnReference}
-	if c := diagnosis.FindStuckHandler(trace, f.Activity[0], s); c != nil {
+	if c := diagnosis.FindStuckHandler(trace, f.Activity[0], t.serviceSymptom(f, test)); c != nil {
 		t.program.fillFailure(f, nil, c)
 	}
 }

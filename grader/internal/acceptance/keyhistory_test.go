@@ -56,9 +56,6 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		{"history-install-drops-data", "shardkv", "shards/second_group", 1, onlyFacts, []string{
 			`→ group 2 Move\{Step:"install".*? with "`, `len\(shards\[\d+\].Data\)=0`,
 		}},
-		{"history-shard-shared-with-log", "shardkv", "shards/crashes", 1, "applied-twice", []string{
-			`is replaying its log`, `a second time`,
-		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
 			`Only server \d+ changes`, `▶ .*?Data\[`, `in Do .*?\*reply = kv.client\(args\)`,
 		}},
@@ -108,6 +105,12 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`len\(clients\)=0`,
 			`in restore`,
 			`in snapshot`,
+		}},
+		{"bugs-kv/table-not-restored", "kv", "snapshots/done_before", 1, "wrong-restore", []string{
+			`when it was made: clients\[`, `in restore .*?kv.data, kv.applied = data, applied`,
+		}},
+		{"bugs-kvsrv/last-puts-are-kept", "kvsrv", "basic/memory", 1, onlyFacts, []string{
+			`last has grown \d+ times`, `in Put .*?kv.last\[`,
 		}},
 		{"snapshot-keeps-all-replies", "kvraft", "snapshots/size", 1, onlyFacts, []string{
 			`replies holds at least \d+ entries`, `in snapshot .*?e.Encode\(kv.replies\)`,
@@ -176,6 +179,11 @@ func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
 
 	checkText(t, briefReport(failed, "en"), `Two configurations have the number.*\.Num != new\.Num`,
 		`!▶|First wrong step`, `!shardgrp/server.go:\d+, in move`)
+	for _, row := range failed.Failure.KeyHistory.Rows {
+		if strings.HasPrefix(row.What.En, "shards[") && row.Lines != nil && !strings.HasPrefix(row.Lines[0].File, "shardgrp/") {
+			t.Errorf("the write %q is attributed to %s", row.What.En, row.Lines[0].Function)
+		}
+	}
 }
 
 func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {

@@ -107,7 +107,7 @@ func (c *claim) receivedReplies(o *clientCall) (replies []*rpcMessage) {
 	return replies
 }
 
-// requireHandler requires that c.server got a request from a client, or a call of Submit, for which `match` is true.
+// requireHandler requires that c.server got a request for its service, or a call of Submit, for which `match` is true.
 // `end` is the event in which the server answers, or nil if it never does.
 func (c *claim) requireHandler(what string, match func(begin, end *runEvent) bool) {
 	for _, e := range c.eventsOf(c.server, sim.RecRequest) {
@@ -117,7 +117,7 @@ func (c *claim) requireHandler(what string, match func(begin, end *runEvent) boo
 	}
 	sends := filter(c.eventsOf(c.server, sim.RecSend), func(e *runEvent) bool { return sim.MsgKind(e.Term) == sim.MsgReply })
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
-		return e.Peer >= c.servers && match(e, findFirst(sends, func(reply *runEvent) bool { return reply.Call == e.ID }))
+		return !strings.HasPrefix(e.Name, "Raft.") && match(e, findFirst(sends, func(reply *runEvent) bool { return reply.Call == e.ID }))
 	}), "the server has a request that %s", what)
 }
 
@@ -232,13 +232,14 @@ var clientSentences = []causeSentence{
 			c.requireWaitingLeader()
 			c.require(c.isDeposed(c.time, c.end), "it stops being the leader")
 		}},
-	{"foreign-result", "Server # stops being the leader while NAME waits, and then NAME still returns a result.",
+	{"foreign-result", "Server # stops being the leader while NAME waits, and then NAME still returns a result. " +
+		"Raft has delivered other entries, but not its command.",
 		func(c *claim, _ int, _, _ string) {
 			c.requireHandler("outlasts its leadership", func(begin, end *runEvent) bool {
 				return end != nil && end.T == c.time && c.isDeposed(begin.T, end.T)
 			})
 		}},
-	{"foreign-result", "On server #, NAME is woken before Raft delivers its entry, so it returns another result than its own.",
+	{"foreign-result", "On server #, NAME is woken by the entry of another request, so it returns another result than its own.",
 		func(c *claim, _ int, _ string) {
 			c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
 		}},
@@ -284,13 +285,56 @@ var clientSentences = []causeSentence{
 			})
 			c.require(arrival.ID != reply.request.ID || before == arrival, "the request adds nothing to the saved log")
 		}},
-	{"not-awaited", "Server # calls Start, and answers client #'s NAME before Raft has delivered anything more.",
-		func(c *claim, _, client int, name string) {
-			reply := c.requireReplyToClient(client, name)
-			c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecSave), func(e *runEvent) bool {
-				return reply.requestArrival() <= e.T && e.position < reply.position
-			}), "the server saves its log before it answers")
+	{"not-awaited", "Server # calls Start for a request, and NAME reports success although Raft has not delivered that command.",
+		func(c *claim, _ int, _ string) {
+			c.requireHandler("it answers at that time", func(_, end *runEvent) bool { return end != nil && end.T == c.time })
 		}},
+	{"result-missed", "Server # calls Start in NAME, and Raft delivers the entry, but NAME waits on and gives up. " +
+		"Each retry ends in the same way.",
+		func(c *claim, _ int, _, _ string) {
+			c.require(c.leadsAt(c.time), "the server is the leader")
+			c.requireHandler("it answers late", func(begin, end *runEvent) bool {
+				return begin.T <= c.time && end != nil && end.T >= c.time+50*sim.Millisecond
+			})
+		}},
+	{"applier-stops", "On server #, the goroutine that reads applyCh ends, so the server applies nothing more.",
+		(*claim).requireLastLife},
+	{"applier-stops", "On server #, the goroutine that reads applyCh blocks for good, so the server applies nothing more.",
+		(*claim).requireLastLife},
+	{"commands-differ", "On server #, Raft delivers another command at an index than it did before on server #.",
+		(*claim).requireTwoServers},
+	{"entry-shared", "Server # stores a map of a log entry without copying it, so later writes change the entry in Raft's log. " +
+		"Afterwards, Raft delivers the changed entry on server #.", (*claim).requireTwoServers},
+	{"lock-freed", "Client #'s NAME overwrites the value with which client # holds the lock. Client # then gets the lock too.",
+		func(c *claim, client int, method string, holder, rival int) {
+			c.requireOperation(client, "", "sends a request at that time", func(o *clientCall) bool {
+				return (o.name == "release") == (method == "Release") &&
+					slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.T == c.time })
+			})
+			c.requireOperation(holder, "Acquire", "has returned", func(o *clientCall) bool { return o.end != nil })
+			c.require(client != holder, "another client holds the lock")
+			c.requireOperation(rival, "Acquire", "returns later", func(o *clientCall) bool { return o.end != nil && o.end.T > c.time })
+		}},
+	{"version-ignored", "Server # answers OK to two different Puts for version # of the lock's key.",
+		func(c *claim, _, version int) {
+			accepted := filter(c.messages, func(m *rpcMessage) bool {
+				return m.request != nil && m.request.method == "Put" && m.request.number("Version") == version &&
+					m.field("Err").Text == `"OK"`
+			})
+			c.require(len(accepted) > 1, "it accepts two such Puts")
+		}},
+}
+
+// requireTwoServers requires that a server handles an event at the time of the claim, and that `other` is a server.
+func (c *claim) requireTwoServers(server, other int) {
+	c.requireStep(server)
+	c.require(other < c.servers, "server %d exists", other)
+}
+
+// requireLastLife requires that a server handles an event at the time of the claim, and never crashes afterwards.
+func (c *claim) requireLastLife(server int) {
+	c.requireStep(server)
+	c.require(!slices.ContainsFunc(c.eventsOf(server, sim.RecCrash), func(e *runEvent) bool { return e.T > c.time }), "it keeps running")
 }
 
 // requireSavedSnapshot requires that a server has saved a snapshot by the time of the claim.

@@ -29,6 +29,9 @@ var (
 	roleChannelSend = i18n.New("sends on a channel", "向 channel 发送")
 	roleReleases    = i18n.New("the last Release before it", "此前最后一次 Release")
 	roleMakes       = i18n.New("makes the lock", "创建锁")
+	roleReplaces    = i18n.New("overwrites the holder's value", "覆盖持有者的值")
+	roleProposes    = i18n.New("adds the entry", "加入条目")
+	roleStillWaits  = i18n.New("still waits", "仍在等待")
 )
 
 // findInOperation searches the statements that the client ran during operation o for the last one that `ok` accepts.
@@ -144,8 +147,7 @@ func (r *serviceRun) showRelease(o *clientOp) []Line {
 	return nil
 }
 
-// showAcquire returns the lines that let an Acquire succeed, followed by the previous Release and the creation of the
-// lock.
+// showAcquire returns the lines that let an Acquire succeed.
 func (r *serviceRun) showAcquire(o *clientOp) []Line {
 	end := r.findInOperation(o, anything)
 	if end < 0 {
@@ -168,7 +170,7 @@ func (r *serviceRun) showAcquire(o *clientOp) []Line {
 		// to the first one in the source anyway.
 		lines = []Line{lines[0], lines[len(lines)-1]}
 	}
-	return slices.Concat(lines, r.showRelease(o), r.showMakeLock(o))
+	return lines
 }
 
 // showMakeLock returns the return statement of MakeLock, where a client's lock gets its key and its ID.
@@ -183,7 +185,7 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, len(r.Marks), o.includes))
 	if o.isLockOp() {
 		reads := r.show(i18n.New("reads the lock", "读取锁"), r.findInOperation(o, calling("Get")))
-		return slices.Concat(decision, r.showRelease(o), reads, r.showMakeLock(o))
+		return slices.Concat(r.showHelperDecision(o), decision, r.showRelease(o), reads, r.showMakeLock(o))
 	}
 
 	if n := len(o.tries); n > 0 && o.tries[n-1].returned < 0 && r.isLongAgo(o.tries[n-1].sent) {

@@ -16,11 +16,15 @@ import (
 // serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
 var serviceWrongSteps = slices.Concat([]*rule{noReply}, markRules)
 
-// serviceRules lists all rules for services, in the order in which they are tried. The last seven rules look for
+// serviceLaws lists the rules that check a law of a replicated service or of a lock. Each reports only a violation that
+// can cause the failure, so its finding is a wrong step even in a stall.
+var serviceLaws = []*rule{commandsDiffer, applierStops, entryShared, foreignResult, notAwaited, versionIgnored, lockFreed}
+
+// serviceRules lists all rules for services, in the order in which they are tried. The rules in the last list look for
 // behavior that a correct service can show too, so they examine only the client operations that are involved in the
 // failure.
-var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
-	[]*rule{sameNumbers, notStarted, notAwaited, foreignResult, lockTaken, answerSource, clientWaits})
+var serviceRules = slices.Concat(serviceLaws, []*rule{raftSilent}, serviceWrongSteps,
+	[]*rule{sameNumbers, notStarted, lockTaken, answerSource, clientWaits})
 
 // A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
 type serviceContext struct {
@@ -166,27 +170,45 @@ var sameNumbers = &rule{
 		}
 
 		for _, o := range r.suspects {
-			if o.tries == nil || o.isLockOp() {
+			other := r.findTwin(o)
+			if other == nil || len(o.tries[0].numbers()) != 2 {
 				continue
 			}
 
 			c := o.tries[0]
 			numbers := c.numbers()
-			for _, other := range r.operations {
-				sentEarlier := other != o && other.begin < o.end && other.tries != nil
-				sameNumbers := sentEarlier && len(numbers) == 2 && slices.Equal(numbers, other.tries[0].numbers())
-				if sameNumbers && other.name+o.name != "GetGet" {
-					return r.newFinding(c.sent,
-						i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
-							"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
-							o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
-						firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)),
-						firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)), r.showField(c.sent, numbers[1].Name))
-				}
-			}
+			return r.newFinding(c.sent,
+				i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
+					"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
+					o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
+				firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)),
+				firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)), r.showField(c.sent, numbers[1].Name))
 		}
 		return nil
 	},
+}
+
+// findTwin returns another operation that began before o returned, and whose request has the same numbers, or nil.
+func (r *serviceRun) findTwin(o *clientOp) *clientOp {
+	numbersOf := func(o *clientOp) []payload.Number {
+		for _, c := range o.tries {
+			if r.symptom.Groups == 1 || r.groupOf(c.Peer) > 0 { // group 0 only has the configuration
+				return c.numbers()
+			}
+		}
+		return nil
+	}
+
+	numbers := numbersOf(o)
+	if len(numbers) < 2 || o.isLockOp() {
+		return nil
+	}
+	for _, other := range r.operations {
+		if other != o && other.begin < o.end && other.name+o.name != "GetGet" && slices.Equal(numbers, numbersOf(other)) {
+			return other
+		}
+	}
+	return nil
 }
 
 var hintThroughLog = i18n.New(
@@ -213,39 +235,9 @@ var notStarted = &rule{
 	},
 }
 
-// notAwaited detects a server that passes a request to Raft, but answers before Raft applies it.
-var notAwaited = &rule{
-	name: "not-awaited",
-	hint: hintThroughLog,
-	checkService: func(r serviceContext) *finding {
-		for _, o := range r.suspects {
-			c := o.answeredTry()
-			inRaft := c != nil && !o.isLockOp() && r.wasAccepted(c)
-			if inRaft && r.isApplierIdle(c.Peer, c.arrived, c.answered) {
-				return r.newFinding(c.answered,
-					i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
-						"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回复了客户端 %d 的 %s。", c.Peer, o.client, o.name),
-					r.showReplySource(c))
-			}
-		}
-		return nil
-	},
-}
-
 // The remaining rules supply only source lines, because the failure's own message already describes the problem.
 // answerSource and clientWaits skip sharded services. In those, a result usually goes wrong when a shard moves, far
 // from the lines that handle the request.
-
-// lockTaken applies if the failure involves a call of a lock's Acquire. It shows the lines that let the call succeed.
-var lockTaken = &rule{
-	name: "lock-taken",
-	checkService: func(r serviceContext) *finding {
-		if r.suspects == nil || r.suspects[0].name != "Acquire" {
-			return nil
-		}
-		return r.newFinding(r.suspects[0].end, i18n.Text{}, r.showAcquire(r.suspects[0]))
-	},
-}
 
 // answerSource shows the lines with which a server computed the wrong result.
 var answerSource = &rule{

@@ -8,11 +8,14 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"strings"
+	"sync"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -24,12 +27,19 @@ type ServiceSymptom struct {
 	History         []check.Operation
 	Servers, Groups int
 	OnReference     bool // the service runs on the reference Raft
+	RaftErred       bool // Raft broke one of its rules before the failure
+	Decode          func(message []byte) []payload.Value
 	// Mistake is the first mistake in the history of the failing key, or nil.
 	Mistake *keyhistory.Mistake
 }
 
-// ExplainsService reports whether FindInService has rules for a property.
+// ExplainsService reports whether a service's execution trace can explain a violated property.
 func ExplainsService(broken check.Property) bool {
+	return isAboutOperations(broken) || broken == check.Memory
+}
+
+// isAboutOperations reports whether a property is violated by an operation on a key or on a lock.
+func isAboutOperations(broken check.Property) bool {
 	return slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.MutualExclusion,
 		check.FencingToken, check.ClientProgress, check.CommitWithoutMajority,
@@ -40,41 +50,60 @@ func ExplainsService(broken check.Property) bool {
 // must include the clients' statements and the service's states, but not Raft's statements.
 func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	run := newServiceRun(t, s)
-	if s.Mistake == nil && len(run.operations) == 0 {
+	switch {
+	case s.Property == check.Memory:
+		return nil
+	case s.Property == check.LogSize:
+		return run.explainBy(applierStops)
+	case s.Mistake != nil:
+	case !isAboutOperations(s.Property):
+		return run.explainBy(serviceLaws...)
+	case len(run.operations) == 0:
 		run.symptom.Mistake = run.findSkippedSnapshot()
 	}
-	for _, rule := range serviceRules {
-		f := rule.checkService(serviceContext{run, rule})
+	return run.explainBy(serviceRules...)
+}
+
+// explainBy returns the cause that the first matching rule finds, or nil.
+func (r *serviceRun) explainBy(rules ...*rule) *Cause {
+	for _, rule := range rules {
+		f := rule.checkService(serviceContext{r, rule})
 		if f == nil {
 			continue
 		}
 
-		cause := newCause(rule, kindAnswer, t.Time(f.at), f.server)
+		cause := newCause(rule, r.kindOf(rule), r.Time(f.at), f.server)
 		cause.What = f.message
-		// The rules in serviceWrongSteps detect behavior that no correct service shows. But if the run failed for lack
-		// of progress, that behavior may be unrelated to the failure.
-		switch {
-		case !slices.Contains(serviceWrongSteps, rule):
-			if s.Property == check.ClientProgress {
-				cause.setKind(kindStall)
-			}
-		case slices.Contains(markRules, rule) && run.symptom.Mistake.Kind.IsDamage():
-			cause.setKind(kindDamage)
-		case s.Property == check.ClientProgress && !(slices.Contains(markRules, rule) && s.Groups > 1):
-			// In a sharded service, a mark is about the stuck shard.
-			cause.setKind(kindUnrelated)
-		default:
-			cause.setKind(kindWrong)
-		}
-
 		cause.addLines(f.lines())
-		cause.addPrints(t.Prints)
+		cause.addPrints(r.Prints)
 		if cause.Lines != nil || !cause.What.IsZero() {
 			return cause
 		}
 	}
 	return nil
 }
+
+// kindOf returns the Cause.Kind for a finding of a rule.
+func (r *serviceRun) kindOf(rule *rule) string {
+	stalled, isMark := r.symptom.Property == check.ClientProgress, slices.Contains(markRules, rule)
+	switch isWrong := slices.Contains(serviceWrongSteps, rule); {
+	case slices.Contains(serviceLaws, rule):
+		return kindWrong
+	case !isWrong && stalled:
+		return kindStall
+	case !isWrong:
+		return kindAnswer
+	case isMark && r.symptom.Mistake.Kind.IsDamage():
+		return kindDamage
+	case stalled && !(isMark && r.symptom.Groups > 1):
+		// Nothing links the step to the stall. In a sharded service, a mark is about the stuck shard.
+		return kindUnrelated
+	}
+	return kindWrong
+}
+
+// BreaksLaw reports whether a cause is the violation of a law of a service. c may be nil.
+func BreaksLaw(c *Cause) bool { return c != nil && slices.Contains(serviceLaws, ruleNamed(c.Rule)) }
 
 // A serviceRun is the execution trace of a service, indexed by client operation.
 type serviceRun struct {
@@ -83,6 +112,17 @@ type serviceRun struct {
 	operations []*clientOp
 	// suspects lists the operations that are involved in the failure, the most recently returned first.
 	suspects []*clientOp
+
+	tries       []*try                     // all RPCs except Raft's, in order
+	answers     map[int]*try               // by the trace position of the reply
+	scalars     map[string][]payload.Field // caches scalarsIn
+	usualStatus string                     // see findUsualStatus
+
+	proposals   []*proposal            // in order
+	proposed    map[string][]*proposal // by content
+	entries     []*logEntry            // in the order of their first deliveries
+	leads       map[int]uint64         // by server: the term that it leads at the end, or 0
+	falseAnswer func() *falseAnswer    // caches findFalseAnswer
 }
 
 // A clientOp is one operation of a client, such as a call of Put or of a lock's Acquire.
@@ -96,9 +136,10 @@ type clientOp struct {
 	gotReply     bool // whether any reply arrived during the operation, even for an earlier operation
 }
 
-// A try is one RPC that a client sent for an operation. Each retry is another try.
+// A try is one RPC to a service. Each retry is another try.
 type try struct {
-	*sim.Record // the request
+	*sim.Record           // the request
+	operation   *clientOp // nil if a server or a controller sent it
 	// The indexes in the execution trace at which the request was sent and arrived, and at which the reply was sent
 	// and arrived. Each is -1 if the event never happened.
 	sent, arrived, answered, returned int
@@ -112,11 +153,28 @@ var operationNames = map[string]string{
 
 func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	r := &serviceRun{replay: newReplay(t, new(roles.Roles), nil, nil), symptom: s}
+	r.answers, r.scalars = map[int]*try{}, map[string][]payload.Field{}
+	r.indexOperations()
+	r.indexProposals()
+	r.indexEntries()
+	r.usualStatus = r.findUsualStatus()
+	r.falseAnswer = sync.OnceValue(r.findFalseAnswer)
+
+	for _, o := range r.operations {
+		if r.isSuspect(o) {
+			r.suspects = append(r.suspects, o)
+		}
+	}
+	slices.SortFunc(r.suspects, func(a, b *clientOp) int { return b.end - a.end })
+	return r
+}
+
+func (r *serviceRun) indexOperations() {
 	current := map[int]*clientOp{}     // the running operation, by node ID
 	requests := map[uint64]*clientOp{} // by the ID of the record that started the operation
 	tries := map[uint64]*try{}         // by the message ID of the request or the reply
-	for at := range t.Marks {
-		rec := t.Record(at)
+	for at := range r.Marks {
+		rec := r.Record(at)
 		if rec == nil {
 			continue
 		}
@@ -128,11 +186,11 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 		case rec.Kind == sim.RecCrash:
 			r.servers[rec.Node].crashes = append(r.servers[rec.Node].crashes, at)
 			delete(current, rec.Node)
-		case rec.Kind == sim.RecRequest && rec.Node >= s.Servers && operationNames[rec.Name] != "":
+		case rec.Kind == sim.RecRequest && rec.Node >= r.symptom.Servers && operationNames[rec.Name] != "":
 			texts, _ := wire.ParseTexts(rec.Data)
 			texts = append(texts, "", "")
 			o = &clientOp{
-				node: rec.Node, client: rec.Node - s.Servers, name: operationNames[rec.Name], key: texts[0],
+				node: rec.Node, client: rec.Node - r.symptom.Servers, name: operationNames[rec.Name], key: texts[0],
 				value: texts[1], begin: at, end: -1,
 			}
 			r.operations = append(r.operations, o)
@@ -142,32 +200,29 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 			o.result, _ = wire.ParseTexts(rec.Data)
 			o.end = at
 			delete(current, rec.Node)
-		case rec.Kind == sim.RecSend && !reply && o != nil:
-			tries[rec.ID] = &try{Record: rec, sent: at, arrived: -1, answered: -1, returned: -1}
-			o.tries = append(o.tries, tries[rec.ID])
+		case rec.Kind == sim.RecSend && !reply && (o != nil || r.groupOf(rec.Node) != r.groupOf(rec.Peer)):
+			tries[rec.ID] = &try{Record: rec, operation: o, sent: at, arrived: -1, answered: -1, returned: -1}
+			r.tries = append(r.tries, tries[rec.ID])
+			if o != nil {
+				o.tries = append(o.tries, tries[rec.ID])
+			}
 		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
 			rpc = tries[rec.Call]
 			if rpc.answered < 0 {
 				rpc.answered = at
-				tries[rec.ID] = rpc
+				tries[rec.ID], r.answers[at] = rpc, rpc
 			}
 		case rec.Kind == sim.RecReceive && rpc != nil && rpc.ID == rec.ID && rpc.arrived < 0:
 			rpc.arrived = at
-		case rec.Kind == sim.RecReceive && o != nil:
-			o.gotReply = true
-			if rpc != nil && rpc.returned < 0 {
+		case rec.Kind == sim.RecReceive:
+			if o != nil {
+				o.gotReply = true
+			}
+			if rpc != nil && rpc.ID != rec.ID && rpc.returned < 0 {
 				rpc.returned = at
 			}
 		}
 	}
-
-	for _, o := range r.operations {
-		if r.isSuspect(o) {
-			r.suspects = append(r.suspects, o)
-		}
-	}
-	slices.SortFunc(r.suspects, func(a, b *clientOp) int { return b.end - a.end })
-	return r
 }
 
 // isSuspect reports whether operation o is involved in the failure.
@@ -226,3 +281,34 @@ func (r *serviceRun) isApplierIdle(server, from, to int) bool {
 
 // usesRaft reports whether the service calls Start anywhere.
 func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }
+
+// hasOtherWrongStep reports whether Raft or the key's history has a wrong step. After that, even correct code can break a
+// law.
+func (r *serviceRun) hasOtherWrongStep() bool {
+	m := r.symptom.Mistake
+	return r.symptom.RaftErred || (m != nil && m.Kind.IsWrongStep())
+}
+
+// failedAt returns the trace position after which nothing can have caused the failure.
+func (r *serviceRun) failedAt() int {
+	if r.suspects == nil || len(r.suspects) < len(r.symptom.History) {
+		return len(r.Marks)
+	}
+	return r.suspects[0].end
+}
+
+// failedKey returns the key with a wrong result, if there is one.
+func (r *serviceRun) failedKey() (key string, ok bool) {
+	if r.suspects != nil {
+		return r.suspects[0].key, true
+	}
+	// The trace may end before the operations of the failure, which look like Get("k").
+	for _, h := range r.symptom.History {
+		_, arguments, _ := strings.Cut(h.Operation, "(")
+		if quoted, err := strconv.QuotedPrefix(arguments); err == nil {
+			key, err = strconv.Unquote(quoted)
+			return key, err == nil
+		}
+	}
+	return "", false
+}
