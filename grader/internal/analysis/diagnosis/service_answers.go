@@ -46,8 +46,7 @@ var foreignResult = &rule{
 		switch {
 		case a.early && deposed && last != nil && last.At > a.start:
 			return r.newFinding(a.answered, i18n.Sprintf(
-				"Server %d stops being the leader while %s waits, and then %[2]s still returns a result. "+
-					"Raft has delivered other entries, but not its command.",
+				"Server %d stops being the leader while %s waits, and then %[2]s still returns a result. Raft has delivered other entries, but not its command.",
 				"%[2]s 等待期间，服务器 %[1]d 不再是领导者，之后 %[2]s 却仍然返回了结果。Raft 交付了其他条目，但没有交付它的命令。",
 				a.server, name), r.showHandover(a))
 		case a.foreign != nil:

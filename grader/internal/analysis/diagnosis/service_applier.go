@@ -78,8 +78,7 @@ var entryShared = &rule{
 			if at, kept := r.findSharing(states, d, path); at >= 0 {
 				store := r.findStoreOf(at, kept)
 				return r.newFinding(at, i18n.Sprintf(
-					"Server %d stores a map of a log entry without copying it, so later writes change the entry in Raft's log. "+
-						"Afterwards, Raft delivers the changed entry on server %d.",
+					"Server %d stores a map of a log entry without copying it, so later writes change the entry in Raft's log. Afterwards, Raft delivers the changed entry on server %d.",
 					"服务器 %d 没有复制就存入了日志条目中的一个 map，于是之后的写入改变了 Raft 日志里的这个条目。后来 Raft 在服务器 %d 上交付了被改过的条目。",
 					r.Marks[at].Server, d.Server),
 					r.show(i18n.Sprintf("shares %s with entry %d", "使 %s 与条目 %d 共用", shortLine(kept.String()), d.Index), store))
