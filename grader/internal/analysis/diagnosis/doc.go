@@ -61,13 +61,16 @@
 // state, from which package keyhistory builds the history of the failing key. That history is the main explanation.
 // [FindInService] adds the first of the following causes that it finds:
 //
-//  1. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
+//  1. A law is broken in a way that can cause the failure. One index always delivers the same command. The goroutine
+//     that reads applyCh neither ends nor blocks for good. A handler that calls Start reports success only after its
+//     command was delivered. Only its holder frees a lock, and only one Put succeeds for each version of its key.
+//  2. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
 //     seconds. The reference Raft never counts as stuck.
-//  2. The service does something forbidden: a clerk returns without a reply, or the history has a wrong step. A lost
-//     or repeated write only counts as damage, because the mistake may be elsewhere.
-//  3. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without waiting
-//     for its entry. A correct service may do that too, so only the operations in the failure are examined.
-//  4. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.
+//  3. The service does something else that is forbidden: a clerk returns without a reply, or the history has a wrong
+//     step. A lost or repeated write only counts as damage, because the mistake may be elsewhere.
+//  4. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without calling
+//     Start. A correct service may do that too, so only the operations in the failure are examined.
+//  5. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.
 //
 // In a stall, [FindStuckHandler] then tells why a handler still waits. If a program's first failure needs a trace of
 // Raft, as a deadlock does, the grader records no trace of the service.
