@@ -257,6 +257,14 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 		}
 	}
 
+	// The server may call such methods too. They can call each other, so repeat until nothing is added.
+	for before := -1; len(kept) > before; {
+		before = len(kept)
+		for _, m := range missingMethods(p.files, kept, methods) {
+			keep(m)
+		}
+	}
+
 	// Add a reduced copy of each skipped file to p. The copy contains only the kept declarations.
 	for _, f := range skipped {
 		var decls []ast.Decl
@@ -294,6 +302,42 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 			}
 		}
 	}
+}
+
+// missingMethods returns the skipped methods that the types of the compiled files lack, and whose names the compiled
+// files or the kept helpers select. The map `skipped` is keyed by receiver type.
+func missingMethods(compiled []*file, kept map[*helper]bool, skipped map[string][]*helper) (called []*helper) {
+	type method struct{ receiver, name string }
+	exists := make(map[method]bool)
+	selected := make(map[string]bool)
+	visit := func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			selected[n.Sel.Name] = true
+		case *ast.FuncDecl:
+			if n.Recv != nil {
+				exists[method{receiverType(n), n.Name.Name}] = true
+			}
+		}
+		return true
+	}
+	for _, f := range compiled {
+		ast.Inspect(f.ast, visit)
+	}
+	for h := range kept {
+		ast.Inspect(h.decl, visit)
+	}
+
+	for _, f := range compiled {
+		for receiver := range f.ast.Scope.Objects {
+			for _, m := range skipped[receiver] {
+				if name := m.decl.(*ast.FuncDecl).Name.Name; selected[name] && !exists[method{receiver, name}] {
+					called = append(called, m)
+				}
+			}
+		}
+	}
+	return called
 }
 
 // helperClosure returns h and all helpers that h needs, directly or indirectly. ok is false if any of them depends on
