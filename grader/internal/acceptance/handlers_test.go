@@ -137,6 +137,32 @@ func TestABrokenLawIsTheFirstWrongStep(t *testing.T) {
 	}
 }
 
+func TestNoLawBlamesCodeForTheLayerBelow(t *testing.T) {
+	t.Parallel()
+	for _, c := range []diagnosisCase{
+		{name: "Start returns a wrong index", run: "kvraft service/basic",
+			files: checkout("kvraft2024").with(`func \(rf \*Raft\) Start\(`,
+				"${0}c interface{}) (int, int, bool) {\ni, term, ok := rf.add(c)\nreturn i + 100000, term, ok\n}\n\nfunc (rf *Raft) add(",
+				`d.Serial == args.Serial {\s*\*reply`, "false {\n*reply")}, // a retry goes through the log too
+		{name: "TestAndSet always sets", run: "lock leases/paused_holder",
+			files: fromProgram("bugs-kv/test-and-set-always-sets")},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			t.Parallel()
+			if cause := c.check(t).Failure.Cause; cause != nil && (diagnosis.BreaksLaw(cause) || cause.Rule == "result-missed") {
+				t.Errorf("got the cause %+v", cause)
+			}
+		})
+	}
+}
+
+func TestARestoreIsComparedWithACopiedField(t *testing.T) {
+	t.Parallel()
+	files := fromProgram("bugs-kv/table-not-restored").with(`e.Encode\(kv.clients\)`,
+		"table := map[int64]done{}\nfor id, c := range kv.clients {\ntable[id] = c\n}\ne.Encode(table)")
+	diagnosisCase{run: "kv snapshots/done_before", function: "restore", wantText: "gets another state", files: files}.check(t)
+}
+
 // The laws are checked only in failing runs, so the test pretends that each run has a wrong answer, and then a stall.
 // Neither failure names an operation, so the laws apply to all of them.
 func TestValidServicesBreakNoLaw(t *testing.T) {

@@ -199,8 +199,17 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 	isOver := !a.byLeader || a.deposed >= 0
 	readsOnly := strings.HasSuffix(c.Name, ".Query") || strings.HasSuffix(c.Name, ".Get")
 	askedAgain := slices.ContainsFunc(r.tries, func(t *try) bool { return t.sent > a.answered && r.repeats(c, t) })
-	return a.lost && isOver && !readsOnly && c.returned >= 0 && !askedAgain &&
-		(stalled || !hasKey || strings.Contains(a.content, "["+strconv.Quote(key)+"]"))
+	if !a.lost || !isOver || readsOnly || c.returned < 0 || askedAgain {
+		return false
+	}
+
+	stores := func(key string) bool { return strings.Contains(a.content, "["+strconv.Quote(key)+"]") }
+	if hasKey && !stalled {
+		return stores(key)
+	}
+	// Between groups, the loss of a command without data may be harmless. It may only delete an old copy of a shard.
+	fromGroup := c.Node < r.symptom.Servers
+	return !fromGroup || slices.ContainsFunc(r.operations, func(o *clientOp) bool { return stores(o.key) })
 }
 
 // findWaitEnd returns the handler's last statement in the function that calls Start, apart from its cleaning up.
@@ -237,7 +246,7 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 			return s.Tests && readsID && !s.Uses("OK") && s.Function == r.Statement(a.start).Function
 		})
 		if accepts > a.wakeup {
-			return slices.Concat(r.show(roleCondition, accepts), wakes, r.showEnclosingTest(a.wakeup))
+			return slices.Concat(r.show(i18n.New("accepts the result", "接受结果"), accepts), wakes, r.showEnclosingTest(a.wakeup))
 		}
 		return slices.Concat(wakes, r.showEnclosingTest(a.wakeup), r.showAction(end))
 	}
@@ -249,7 +258,8 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 	if waiter != handler || fills < a.start {
 		lines = append(r.showAction(end), r.showGuardAfterStart(a.proposal, end)...)
 	}
-	return slices.Concat(lines, r.show(roleReply, fills), r.showGuardAfterStart(a.proposal, fills), r.show(roleProposes, a.start))
+	starts := r.show(i18n.New("for context: proposes the command", "供参考：提议命令"), a.start)
+	return slices.Concat(lines, r.show(roleReply, fills), r.showGuardAfterStart(a.proposal, fills), starts)
 }
 
 // isReplyWrite reports whether s stores something through the second parameter of its function.
@@ -269,15 +279,15 @@ func (r *serviceRun) showGuardAfterStart(p *proposal, at int) []Line {
 	if !encloses && guard < r.StepEnd(p.start) {
 		return nil
 	}
-	return r.show(roleCondition, guard)
+	return r.show(roleLeadsThere, guard)
 }
 
 // showEnclosingTest returns the innermost "if" around a statement, even if the trace lacks it, or else its guard.
 func (r *serviceRun) showEnclosingTest(at int) []Line {
 	for outer := r.Statement(at).Parent; outer != nil; outer = outer.Parent {
 		if is[*ast.IfStmt](outer) {
-			return []Line{r.showPart(roleCondition, at, outer.Node.Pos())}
+			return []Line{r.showPart(roleLeadsThere, at, outer.Node.Pos())}
 		}
 	}
-	return r.show(roleCondition, r.findGuard(at))
+	return r.show(roleLeadsThere, r.findGuard(at))
 }

@@ -37,6 +37,11 @@ func (r *serviceRun) findRedeliveries() (list []redelivery) {
 	return list
 }
 
+// isOtherProposal reports whether both versions of an entry's command were passed to Start.
+func (r *serviceRun) isOtherProposal(d redelivery) bool {
+	return r.proposed[d.entry.content] != nil && r.proposed[contentOf(d.Command)] != nil
+}
+
 // commandsDiffer detects a Raft that delivers the commands of two different calls of Start at one index.
 var commandsDiffer = &rule{
 	name: "commands-differ",
@@ -46,11 +51,11 @@ var commandsDiffer = &rule{
 		"对同一个索引，Raft 在每台服务器上都必须交付同一条命令，重启之后也一样（§5.4.3）。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
 	checkService: func(r serviceContext) *finding {
 		for _, d := range r.findRedeliveries() {
-			bothProposed := r.proposed[d.entry.content] != nil && r.proposed[contentOf(d.Command)] != nil
-			outsideMaps := slices.ContainsFunc(d.differences, func(x exectrace.Difference) bool {
-				return mapAround(d.Command, x.Path) == nil
+			// The service itself can change a map or a slice in the log, for example by reusing the buffer of a batch.
+			inOwnField := slices.ContainsFunc(d.differences, func(x exectrace.Difference) bool {
+				return !slices.ContainsFunc(x.Path, func(s exectrace.Step) bool { return s.Kind == exectrace.Index || s.Kind == exectrace.Key })
 			})
-			if bothProposed && outsideMaps && !r.symptom.OnReference {
+			if r.isOtherProposal(d) && inOwnField && !r.symptom.OnReference {
 				return r.newFinding(d.At, i18n.Sprintf(
 					"On server %d, Raft delivers another command at an index than it did before on server %d.",
 					"在服务器 %d 上，Raft 在某个索引交付的命令，与此前在服务器 %d 上交付的不同。",
@@ -173,7 +178,7 @@ var applierStops = &rule{
 				continue
 			}
 			last := r.findLatest(d.At, len(r.Marks)-1)
-			if last < 0 || r.End-r.Time(last) < minApplierPause {
+			if last < 0 || r.End-r.Time(last) < minApplierPause || r.distrustsRaft() {
 				continue
 			}
 
@@ -203,12 +208,14 @@ func (r *serviceRun) needsApplier(server int) bool {
 	})
 }
 
-// runsSince reports whether a server has neither crashed since a trace position, nor been killed, nor is paused at the
-// end.
+// runsSince reports whether a server has neither crashed since a trace position nor been killed, and its Raft still
+// sends messages at the end. If Raft hangs, an applier may wait for a goroutine that has called it.
 func (r *serviceRun) runsSince(server, at int) bool {
 	crashed := slices.ContainsFunc(r.servers[server].crashes, func(crash int) bool { return crash > at })
 	killed := r.Last(server, r.bootOf(at), len(r.Marks), inFunction("Kill")) >= 0
-	sends := func(rec *sim.Record, _ int) bool { return rec.Node == server && rec.Kind == sim.RecSend }
+	sends := func(rec *sim.Record, _ int) bool {
+		return rec.Node == server && rec.Kind == sim.RecSend && r.groupOf(rec.Peer) == r.groupOf(server)
+	}
 	return !crashed && !killed && r.First(r.Since(r.End-sim.Second), sends) >= 0
 }
 
@@ -235,7 +242,7 @@ func (r *serviceRun) showExit(d *exectrace.Delivery, last int) []Line {
 	for s := r.Statement(last); s != nil && !s.Tests; s = s.Next() {
 		if is[*ast.ReturnStmt](s) || is[*ast.BranchStmt](s) {
 			exit := r.showPart(i18n.New("leaves the loop", "离开循环"), last, s.Node.Pos())
-			return append([]Line{exit}, r.show(roleCondition, r.findGuard(last))...)
+			return append([]Line{exit}, r.show(roleLeadsThere, r.findGuard(last))...)
 		}
 	}
 	return r.showLast(last)

@@ -69,7 +69,7 @@ func (r *serviceRun) explainWait(p *proposal) *Cause {
 	name := r.Statement(p.start).Function.Name.Name
 	starts, waits := r.show(roleProposes, p.start), r.show(roleStillWaits, r.findLatest(p.start, len(r.Marks)-1))
 	switch {
-	case r.missesResult(p):
+	case r.missesResult(p) && !r.distrustsRaft():
 		return r.stallAt(p, resultMissed, i18n.Sprintf(
 			"Server %d calls Start in %s, and Raft delivers the entry, but %[2]s never gets the result.",
 			"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 始终没有得到结果。", p.server, name), starts, r.showMissedResult(p), waits)
@@ -101,7 +101,7 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 		}
 		missed = append(missed, p)
 	}
-	if len(missed) < minRetries || r.symptom.Groups > 1 {
+	if len(missed) < minRetries || r.symptom.Groups > 1 || r.distrustsRaft() {
 		return nil
 	}
 

@@ -31,6 +31,7 @@ var (
 	roleMakes       = i18n.New("makes the lock", "创建锁")
 	roleReplaces    = i18n.New("overwrites the holder's value", "覆盖持有者的值")
 	roleProposes    = i18n.New("adds the entry", "加入条目")
+	roleLeadsThere  = i18n.New("the test on the way there", "途经的判断")
 	roleStillWaits  = i18n.New("still waits", "仍在等待")
 )
 

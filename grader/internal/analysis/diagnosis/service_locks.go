@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 )
 
 // A lockWrite is a lock's call of its clerk's Put, TestAndSet or Append.
@@ -125,18 +126,6 @@ func (r *serviceRun) methodOf(w *lockWrite) string {
 	return o.name
 }
 
-// isOrdered reports whether c.replacing certainly took effect after c.taking. A replicated service may apply a write
-// long before it answers a retry with OK.
-func (r *serviceRun) isOrdered(c *lockConflict) bool {
-	return !slices.ContainsFunc(c.replacing.tries, func(t *try) bool {
-		wasProposed := slices.ContainsFunc(r.proposals, func(p *proposal) bool {
-			return p.server == t.Peer && p.answered == t.answered && t.arrived < p.start &&
-				0 <= p.committed && p.committed < c.taking.done
-		})
-		return t.arrived >= 0 && wasProposed
-	})
-}
-
 // hasNamesake reports whether a client other than the holder has written the holder's value, or tried to.
 func (c *lockConflict) hasNamesake() bool {
 	return c.taking != nil && slices.ContainsFunc(c.writes, func(w *lockWrite) bool {
@@ -159,7 +148,8 @@ var versionIgnored = &rule{
 		used := map[[2]string]bool{}
 		for _, w := range c.writes {
 			t := r.answers[w.done]
-			if t == nil || r.Statement(w.call).Call("Put") == nil {
+			// With more than a key, a value and a version, a clerk's wrong ID can make a Put look like a retry.
+			if t == nil || r.Statement(w.call).Call("Put") == nil || len(r.scalarsIn(t.Record)) > 3 {
 				continue
 			}
 			put := [2]string{w.key, r.scalarIn(t.Record, "Version")}
@@ -183,13 +173,14 @@ var lockFreed = &rule{
 		"只有持有者才能释放锁。其他客户端随时可能得到锁，甚至就在同一次 Release 的两次尝试之间。所以只有键仍是本客户端自己的值，或者键还不存在时，这样的写入才可以成功。"),
 	checkService: func(r serviceContext) *finding {
 		c := r.findLockConflict()
-		if c == nil || c.replacing == nil || r.hasOtherWrongStep() || !r.isOrdered(c) {
+		if c == nil || c.replacing == nil || r.hasOtherWrongStep() {
 			return nil
 		}
 		w, method := c.replacing, r.methodOf(c.replacing)
-		// A correct Release frees the lock of a client with the same ID, and a clerk may change a request on its own.
-		byClerk := slices.ContainsFunc(c.writes, func(other *lockWrite) bool { return other != w && other.call == w.call })
-		if method == "Acquire" || w.operation.node == c.holder.node || byClerk || (method == "Release" && c.hasNamesake()) {
+		if method == "Acquire" || w.operation.node == c.holder.node || !r.aimsAtHolder(c) {
+			return nil
+		}
+		if method == "Release" && r.excusesRelease(c) {
 			return nil
 		}
 
@@ -200,8 +191,39 @@ var lockFreed = &rule{
 		return r.newFinding(w.tries[0].sent, i18n.Sprintf(
 			"Client %d's %s overwrites the value with which client %d holds the lock. Client %d then gets the lock too.",
 			"客户端 %d 的 %s 覆盖了客户端 %d 用来持有锁的值。随后客户端 %d 也得到了锁。",
-			w.operation.client, method, c.holder.client, c.rival.client), r.show(roleReplaces, w.call), r.show(roleCondition, guard))
+			w.operation.client, method, c.holder.client, c.rival.client), r.show(roleReplaces, w.call), r.show(roleLeadsThere, guard))
 	},
+}
+
+// aimsAtHolder reports whether the lock has read the holder's value, and then asks to replace just that value or its
+// version. Any other write may have succeeded only because the clerk or the server is faulty.
+func (r *serviceRun) aimsAtHolder(c *lockConflict) bool {
+	w, request := c.replacing, c.replacing.tries[0].Record
+	namesValue := slices.ContainsFunc(r.scalarsIn(request), func(f payload.Field) bool { return f.Value.Text == c.taking.value })
+	return w.value != c.taking.value && slices.ContainsFunc(w.operation.tries, func(read *try) bool {
+		if read.returned < 0 || read.returned > w.call {
+			return false
+		}
+		reply := r.Record(read.answered)
+		version := r.scalarIn(reply, "Version")
+		namesVersion := version != "" && version == r.scalarIn(request, "Version")
+		return r.scalarIn(reply, "Value") == c.taking.value && (namesValue || namesVersion)
+	})
+}
+
+// excusesRelease reports whether the Release that overwrites the holder's value may rightly take the lock for its own.
+func (r *serviceRun) excusesRelease(c *lockConflict) bool {
+	if c.hasNamesake() {
+		return true
+	}
+	if r.symptom.Servers > 1 {
+		return false // the lock on a replicated service has a lease, which can end at any time
+	}
+
+	// Without leases, Release may rely on Acquire, until the clerk says that one of its own writes may have worked.
+	w, inLock := c.replacing, r.inLockPackage()
+	saysMaybe := func(s *statement) bool { return s.Uses("ErrMaybe") && !s.Tests && !inLock(s) }
+	return r.Last(w.operation.node, w.operation.begin, w.call, saysMaybe) < 0
 }
 
 // lockTaken applies to any other failure that involves a call of Acquire. It supplies only source lines.
@@ -220,10 +242,8 @@ var lockTaken = &rule{
 		}
 
 		lines := append(r.showHelperDecision(o), r.showAcquire(o)...)
-		if w := c.replacing; w != nil && r.methodOf(w) == "Acquire" {
+		if w := c.replacing; w != nil {
 			lines = append(r.show(roleReplaces, w.call), lines...)
-		} else if w != nil {
-			lines = r.show(roleReplaces, w.call)
 		}
 		endsWithWrite := slices.ContainsFunc(c.writes, func(w *lockWrite) bool { return slices.Contains(w.tries, o.answeredTry()) })
 		// A client that returns without any write may have taken the holder's ID for its own.

@@ -130,6 +130,34 @@ func (r *serviceRun) indexEntries() {
 	}
 }
 
+// distrustsRaft reports whether Raft may have broken a promise on which a correct service relies.
+func (r *serviceRun) distrustsRaft() bool {
+	return !r.symptom.OnReference && (r.deliversOutOfOrder() || slices.ContainsFunc(r.proposals, r.hasWrongIndex) ||
+		slices.ContainsFunc(r.findRedeliveries(), r.isOtherProposal))
+}
+
+// deliversOutOfOrder reports whether a Raft repeats an index or goes back, other than after a restart.
+func (r *serviceRun) deliversOutOfOrder() bool {
+	last := map[int32]int64{} // by goroutine
+	for _, d := range r.Log.Deliveries {
+		if d.Command == nil {
+			continue
+		}
+		if before, ok := last[d.Goroutine]; ok && d.Index <= before {
+			return true
+		}
+		last[d.Goroutine] = d.Index
+	}
+	return false
+}
+
+// hasWrongIndex reports whether p's command arrives at an index that Start has not returned for it or for a copy.
+func (r *serviceRun) hasWrongIndex(p *proposal) bool {
+	return p.delivery != nil && !slices.ContainsFunc(r.proposed[p.content], func(q *proposal) bool {
+		return !q.Returned || q.Index == p.delivery.Index
+	})
+}
+
 // ledTerm returns the term that a server leads after the event rec, or 0. It led the term `before` until then.
 func ledTerm(rec *sim.Record, before uint64) uint64 {
 	switch {

@@ -286,7 +286,7 @@ func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, 
 // law.
 func (r *serviceRun) hasOtherWrongStep() bool {
 	m := r.symptom.Mistake
-	return r.symptom.RaftErred || (m != nil && m.Kind.IsWrongStep())
+	return r.symptom.RaftErred || (m != nil && m.Kind.IsWrongStep()) || r.distrustsRaft()
 }
 
 // failedAt returns the trace position after which nothing can have caused the failure.

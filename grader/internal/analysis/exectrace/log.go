@@ -23,6 +23,10 @@ type Start struct {
 	At       int      // the position of the goroutine's last statement before the call
 	Command  *Value   // nil if it can't be read
 	Channels []uint64 // the addresses of the channels from which the goroutine then tries to receive
+
+	Returned bool
+	Index    int64  // the first result
+	indexAt  uint64 // the distance of that result from the top of the stack
 }
 
 // A Delivery is a message that a service receives from applyCh.
@@ -122,6 +126,7 @@ func (s *tracedServer) markUpdate(update func(*Trace)) {
 
 func (s *tracedServer) beginStart(m memory, g uint32, command uint64) {
 	start := &Start{Command: s.readCommand(m, command)}
+	start.indexAt = m.word(uint64(g)+stackTop) - (command + 2*wordSize) // the results follow the arguments
 	s.log.starts[g] = start
 	s.afterStatement(g, func(log *Log, at int) {
 		start.At = at
@@ -200,10 +205,14 @@ func (w *logWatcher) messageFields(m memory, channel uint64) map[string]goField 
 	return fields
 }
 
-// resume is called before each basic block of the goroutine g. If g was receiving from applyCh, it records the message.
+// resume is called before each basic block of the goroutine g. It records what g has just got from Start or from applyCh.
 func (s *tracedServer) resume(m memory, g uint32) {
 	w := &s.log
 	w.inUse[g] = true
+	if start := w.starts[g]; start != nil && !start.Returned {
+		start.Returned, start.Index = true, int64(m.word(m.word(uint64(g)+stackTop)-start.indexAt))
+	}
+
 	for _, r := range w.receives[g] {
 		if r.onStack {
 			r.at = m.word(uint64(g)+stackTop) - r.at

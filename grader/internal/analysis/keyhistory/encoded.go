@@ -84,8 +84,15 @@ func (r *run) isAhead(snapshot *exectrace.Delivery) bool {
 }
 
 // encodedFields returns the names of the server's fields that the function at a position, or its caller, encodes as
-// they are: as in Encode(kv.clients), or in a literal such as Snapshot{Clients: kv.clients}.
+// they are: as in Encode(kv.clients), in a literal such as Snapshot{Clients: kv.clients}, or as a complete copy.
 func (r *run) encodedFields(at int) (fields []string) {
+	// A service may copy its fields, and apply more entries before it encodes the copies.
+	isCurrent := func(copies *statement) bool {
+		server := int(r.Marks[at].Server)
+		ran := r.Last(server, 0, at, func(s *statement) bool { return s == copies })
+		return ran >= 0 && r.Marks[ran].Goroutine == r.Marks[at].Goroutine && r.wholeStateAt(server, ran) == r.wholeStateAt(server, at)
+	}
+
 	var visit func(e ast.Expr, s *statement)
 	visit = func(e ast.Expr, s *statement) {
 		switch e := e.(type) {
@@ -102,8 +109,14 @@ func (r *run) encodedFields(at int) (fields []string) {
 				visit(element, s)
 			}
 		case *ast.Ident:
-			if value, earlier := r.findDefinition(e, s); value != nil && !is[*ast.RangeStmt](earlier) {
+			if value, earlier := r.findDefinition(e, s); value != nil && !is[*ast.RangeStmt](earlier) && isCurrent(earlier) {
 				visit(value, earlier)
+			}
+			for _, earlier := range r.Statements {
+				loop, ok := earlier.Node.(*ast.RangeStmt)
+				if ok && earlier.Function == s.Function && loop.End() < e.Pos() && copiesAll(loop, e.Name) && isCurrent(earlier) {
+					visit(loop.X, earlier)
+				}
 			}
 		}
 	}
@@ -121,6 +134,24 @@ func (r *run) encodedFields(at int) (fields []string) {
 		}
 	}
 	return fields
+}
+
+// copiesAll reports whether a loop has the form `for k, v := range x { target[k] = v }`. Any other loop may leave
+// something out on purpose.
+func copiesAll(loop *ast.RangeStmt, target string) bool {
+	if len(loop.Body.List) != 1 || loop.Value == nil {
+		return false
+	}
+	store, ok := loop.Body.List[0].(*ast.AssignStmt)
+	if !ok {
+		return false
+	}
+	element, ok := store.Lhs[0].(*ast.IndexExpr)
+	same := func(a, b ast.Expr) bool {
+		x, isName := a.(*ast.Ident)
+		return isName && slices.Equal(exectrace.Names(b), []string{x.Name})
+	}
+	return ok && same(element.X, ast.NewIdent(target)) && same(element.Index, loop.Key) && same(store.Rhs[0], loop.Value)
 }
 
 // mustRestore reports whether a correct restore gives the scalar at p the value that it has in the original state.
