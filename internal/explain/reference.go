@@ -74,7 +74,7 @@ func notePassOnReference(t *grader.TestResult, runs int) {
 			"or depend on timing. If the Raft lab passes, check the service.",
 		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次。错误可能在你的 Raft 中，也可能与时序有关。如果 Raft 实验能通过，请检查服务。", runs)
 	f := t.Failure
-	if isRaftSilent(f) || raftBrokeRule(t) {
+	if causeIsInRaft(f) || raftBrokeRule(t) {
 		note = i18n.Sprintf(
 			"On the reference Raft, your service passes this test in %d of %[1]d runs, so check your Raft first.",
 			"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", runs)
@@ -104,7 +104,10 @@ func addKeyEvidence(f *grader.Failure, note i18n.Text) {
 	f.KeyEvidence = append(slices.Clip(f.KeyEvidence), note)
 }
 
-func isRaftSilent(f *grader.Failure) bool { return f.Cause != nil && f.Cause.Rule == "raft-silent" }
+// causeIsInRaft reports whether Raft delivered nothing to the service, or different commands at one index.
+func causeIsInRaft(f *grader.Failure) bool {
+	return f.Cause != nil && (f.Cause.Rule == "raft-silent" || f.Cause.Rule == "commands-differ")
+}
 
 // raftBrokeRule reports whether the student's Raft took a forbidden step before t failed.
 func raftBrokeRule(t *grader.TestResult) bool {
@@ -124,7 +127,7 @@ func mayBeRaftOrService(f *grader.Failure) bool {
 	if !hasRaft || isInClerk || f.Unfinished {
 		return false
 	}
-	return isRaftSilent(f) || f.StuckOperation != 0 || slices.Contains([]check.Property{
+	return causeIsInRaft(f) || f.StuckOperation != 0 || slices.Contains([]check.Property{
 		check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead, check.ClientProgress,
 		check.MutualExclusion, check.FencingToken, check.ShardAssignment, check.CommitWithoutMajority, check.Agreement,
 		check.LogSize, check.NoPanic, check.NoDeadlock,

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -26,6 +27,16 @@ func TestBatchNamesBothLayers(t *testing.T) {
 		suggestComparison(res)
 		if len(f.KeyEvidence) != c.notes {
 			t.Errorf("%s: got %v, want %d notes", c.name, f.KeyEvidence, c.notes)
+		}
+	}
+}
+
+func TestRaftComesFirstOnlyIfTheCauseIsThere(t *testing.T) {
+	for rule, want := range map[string]bool{"raft-silent": true, "commands-differ": true, "not-awaited": false} {
+		f := &grader.Failure{Cause: &grader.Cause{Rule: rule}}
+		notePassOnReference(&grader.TestResult{Failure: f}, 3)
+		if note := f.KeyEvidence[0].En; strings.Contains(note, "check your Raft first") != want {
+			t.Errorf("%s: %s", rule, note)
 		}
 	}
 }
