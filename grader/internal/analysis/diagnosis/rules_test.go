@@ -644,3 +644,16 @@ func TestRequestInAnotherLeadersTermIsFoundAfterALongPause(t *testing.T) {
 		t.Errorf("got %q", said)
 	}
 }
+
+func TestMiscountSuggestsTheHistoryOfMatchIndex(t *testing.T) {
+	s := afterElection(func(s *script) {
+		s.start(0, 0)
+		s.set(0, func(v *variables) { v.match[2] = 1 })
+		s.commit(0, 1)
+	})
+	known := scriptRoles()
+	got := Find(s.Trace(), known, nil, Symptom{check.CommitWithoutMajority, 0})
+	if got == nil || got.Rule != matchTooHigh.name || got.Variable == "" || got.Variable != string(known.Match.List()) {
+		t.Errorf("got %+v", got)
+	}
+}
