@@ -31,6 +31,7 @@ type incarnation struct {
 	// oldSnapshots has an element for the index of each snapshot that arrived. It is the request if its term was
 	// outdated, and nil if the server had any right to install that snapshot.
 	oldSnapshots map[int64]*schema.Call
+	installedAt  sim.Time // when the server last saved a leader's snapshot
 
 	ledTerm int64    // the last term in which the server sent a leader's request
 	ledLog  savedLog // its log in that term

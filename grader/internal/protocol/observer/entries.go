@@ -125,7 +125,11 @@ func (o *Observer) handleSave(r *sim.Record) {
 		o.checkDropped(n, &old)
 	}
 	o.checkVoteKept(n, &old)
-	o.checkSnapshotTerm(n, &old)
+	// A server that has applied the snapshot's last entry may have taken that snapshot itself.
+	if s := &o.servers[n]; d.snapshot > max(old.snapshot, s.lastCommand) {
+		s.installedAt = o.now
+		o.checkSnapshotTerm(n)
+	}
 	o.checkSavedLog(n, &old)
 }
 

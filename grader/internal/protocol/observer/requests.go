@@ -13,10 +13,11 @@ import (
 // checkRequest checks a request at the moment at which it is sent.
 func (o *Observer) checkRequest(c *schema.Call) {
 	s := &o.servers[c.From]
-	q := c.Request()
-	if s.killed || c.From == c.To {
-		return
+	if s.killed || c.From == c.To || (o.hiddenEntries && !s.leads) {
+		return // no check applies, so don't decode a request that may never arrive
 	}
+
+	q := c.Request()
 	if q.Kind.FromLeader() {
 		o.checkOwnVoteSaved(c)
 	}
@@ -50,8 +51,14 @@ func (o *Observer) checkLastEntry(c *schema.Call, index int64) {
 	s := &o.servers[c.From]
 	log := s.settledLog()
 	q := c.Request()
+	campaignSince := o.now
+	if q.Term.Is(s.term) {
+		campaignSince = s.termSince
+	}
+
 	switch {
 	case log.last() == 0 || s.mayBeCut: // programs describe an empty log in many ways
+	case campaignSince-s.installedAt <= longestPause: // CondInstallSnapshot may have run after the request was built
 	case q.Term.Is(o.termAt(log, log.last())): // the server has just won, and has accepted a command
 	case index != log.last():
 		o.reportLog(WrongRequest, c.From, Evidence{Call: c, Field: q.Index.Name()}, i18n.Sprintf(

@@ -41,10 +41,9 @@ func (o *Observer) checkReplyTerm(c *schema.Call, a arrival) {
 
 	// A handler that took long may have given up waiting for the server's main loop.
 	mayDisregard := o.now-a.time > quickReply || (q.Kind == schema.Vote && a.leaderSilence < longestLease)
-	saysYes := c.Accepted() && c.Reply().AnswerName != "" && !c.Reply().Qualified
 	switch {
 	case term <= 0: // the request may not have been filled in
-	case term < a.term && saysYes && q.Kind != schema.Snapshot:
+	case term < a.term && c.SaysYes() && q.Kind != schema.Snapshot:
 		o.report(OldRequest, n, nil, Evidence{Call: c}, i18n.Sprintf(
 			"Server %d has reached term %d, but it accepts server %d's %s of term %d.",
 			"服务器 %d 已经进入任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。", n, a.term, c.From, c.Method, term))
@@ -52,7 +51,7 @@ func (o *Observer) checkReplyTerm(c *schema.Call, a arrival) {
 		o.report(TermHidden, n, nil, Evidence{Call: c}, i18n.Sprintf(
 			"Server %d has reached term %d, but its reply to an outdated %s says term %d.",
 			"服务器 %d 已经进入任期 %d，它对过期的 %s 的回复里却写着任期 %d。", n, a.term, c.Method, c.Reply().Term.Or(0)))
-	case mayDisregard && !saysYes, c.Reply().Term.Above(term - 1):
+	case mayDisregard && !c.SaysYes(), c.Reply().Term.Above(term - 1):
 	case term > s.term && !q.Chunk && (q.Kind != schema.Vote || o.message(c.ID).election):
 		o.expectTerm(n, term, c)
 	}
@@ -142,11 +141,9 @@ func (s *server) noteSnapshotTerm(c *schema.Call, a arrival) {
 
 // checkSnapshotTerm reports server n if it has just saved a snapshot that only an outdated leader has sent. The reply to
 // InstallSnapshot doesn't show whether the request was accepted.
-func (o *Observer) checkSnapshotTerm(n int, old *disk) {
+func (o *Observer) checkSnapshotTerm(n int) {
 	s := &o.servers[n]
-	index := s.disk.snapshot
-	// A server that has applied the entry may have taken the same snapshot itself.
-	if c := s.oldSnapshots[index]; c != nil && index > old.snapshot && index > s.lastCommand {
+	if c := s.oldSnapshots[s.disk.snapshot]; c != nil {
 		o.report(OldRequest, n, nil, Evidence{Call: c}, i18n.Sprintf(
 			"Server %d has reached term %d, but it installs the snapshot that server %d sent in term %d.",
 			"服务器 %d 已经进入任期 %d，却安装了服务器 %d 在任期 %d 发出的快照。", n, s.term, c.From, c.Request().Term.Or(0)))

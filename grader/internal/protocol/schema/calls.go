@@ -1,6 +1,7 @@
 package schema
 
 import (
+	"bytes"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
@@ -57,6 +58,10 @@ func (c *Call) Refused() bool { return c.Reply().Answer == No }
 // Confirmed: a granted pre-vote counts too, and so does a reply that might accept only some of the entries.
 func (c *Call) Accepted() bool { return c.Reply().Answer == Yes }
 
+// SaysYes reports whether the handler has explicitly accepted the whole request, whatever the reply's term. A value
+// such as Conflict = false doesn't count, because a handler that returns early leaves it behind too.
+func (c *Call) SaysYes() bool { return c.Accepted() && c.reply.yesIsTrue && !c.reply.Qualified }
+
 // Granted reports whether the reply grants a real vote, as opposed to a pre-vote.
 func (c *Call) Granted() bool { return c.isBinding() && c.Request().Kind == Vote }
 
@@ -80,6 +85,8 @@ type Calls struct {
 	// These maps cache decoded messages, because most short messages repeat earlier ones.
 	requests map[requestKey]*Request
 	replies  map[replyKey]*Reply
+	// lastLong is the last request that was too long for the map. A leader repeats it until its followers answer.
+	lastLong lazyRequest
 }
 
 type (
@@ -90,8 +97,8 @@ type (
 	}
 )
 
-// maxCachedSize is the size in bytes of the largest message that is cached. Longer messages carry log entries, and
-// rarely repeat.
+// maxCachedSize is the size in bytes of the largest message in the maps. Longer messages carry log entries, and
+// repeat only for a short time.
 const maxCachedSize = 256
 
 // NewCalls returns an empty Calls for one run. v describes how to decode the program's RPCs, and may be nil.
@@ -172,7 +179,10 @@ func (all *Calls) onReplySent(r *sim.Record, at int) *Call {
 
 func (all *Calls) readRequest(method string, body []byte) *Request {
 	if len(body) > maxCachedSize {
-		return all.schema.Request(method, body)
+		if method != all.lastLong.method || !bytes.Equal(body, all.lastLong.body) {
+			all.lastLong = lazyRequest{method: method, body: body, decoded: all.schema.Request(method, body)}
+		}
+		return all.lastLong.decoded
 	}
 	q := all.requests[requestKey{method, string(body)}]
 	if q == nil {

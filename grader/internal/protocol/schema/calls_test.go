@@ -79,3 +79,31 @@ func TestUnknownNumberProvesNothing(t *testing.T) {
 		t.Error("an unknown number is compared as 0")
 	}
 }
+
+// A handler that refuses an old term may set only the reply's term, and leave its other fields at their defaults.
+func TestDefaultAnswerIsNoExplicitYes(t *testing.T) {
+	body := mustEncode(struct {
+		Term, Retry       int
+		Success, Conflict bool
+	}{Term: 5, Retry: -1, Success: true})
+	for _, yes := range []Field{{Name: "Success", Value: 1, Bool: true}, {Name: "Conflict", Bool: true}, {Name: "Retry", Value: -1}} {
+		method := &rpc{kind: Append, yesValues: []Field{yes}, ignoredFields: []string{"Retry", "Success", "Conflict"}}
+		c := &Call{reply: namesOnly.Reply(&Request{Kind: Append, rpc: method}, body)}
+		if !c.Accepted() || c.SaysYes() != (yes.Name == "Success") {
+			t.Errorf("%s: got %+v", yes.Name, c.reply)
+		}
+	}
+}
+
+func TestRepeatedLongRequestIsDecodedOnce(t *testing.T) {
+	all := NewCalls(nil)
+	read := func(term int) *Request {
+		return all.readRequest("Raft.InstallSnapshot", mustEncode(struct {
+			Term int
+			Data []byte
+		}{term, make([]byte, maxCachedSize)}))
+	}
+	if first := read(1); read(1) != first || !read(2).Term.Is(2) {
+		t.Error("want the same Request only for the same bytes")
+	}
+}

@@ -114,4 +114,6 @@ type Reply struct {
 	// number of entries that the follower accepted.
 	Qualified bool
 	Others    []Field // the remaining numbers and bools, such as ConflictIndex
+
+	yesIsTrue bool // a Yes consists only of bools that are true, so it can't be a default
 }

@@ -79,6 +79,7 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 		yes = guessYesValues(others)
 	}
 	r.Answer, r.AnswerName = readAnswer(others, yes)
+	r.yesIsTrue = len(yes) > 0 && !slices.ContainsFunc(yes, func(f Field) bool { return !f.Bool || f.Value == 0 })
 	r.Others = slices.DeleteFunc(others, func(f Field) bool { return hasName(yes, f.Name) })
 
 	// mayLimit reports whether a field might mean that only a part of the request was accepted. An example is a count
