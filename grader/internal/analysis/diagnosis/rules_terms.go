@@ -78,7 +78,7 @@ func (r *replay) hasOldTerm(c *call) bool {
 	return r.Term != "" && c.term() < r.Number(c.To, r.Term, c.Arrived)
 }
 
-func (r *replay) acceptsOldTerm(c *call) bool { return r.hasOldTerm(c) && c.isAppend() && c.Accepted() }
+func (r *replay) acceptsOldTerm(c *call) bool { return r.hasOldTerm(c) && c.isAppend() && c.SaysYes() }
 
 // termIgnored detects a server that doesn't adopt a higher term, or that doesn't send its own term to an outdated
 // leader.
