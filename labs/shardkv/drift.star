@@ -3,7 +3,7 @@
 #
 # The rounds don't know whether shards are pulled or pushed. They aim at the kinds of messages of an observed move, and
 # require only that operations return with linearizable results. Group 2 joins and leaves. Group 1 always keeps some
-# shards, so clients can make its log grow. Each round ends with another move, because a group may be stuck although
+# shards, so clients can make its log grow. Each round has at least two moves, because a group may be stuck although
 # all keys can be read.
 
 load("kv/busy.star", "cut_between", "find_leader", "restart_all")
@@ -69,7 +69,8 @@ def finish(c, state, task):
     """Waits for an operation, at first while other clients are silent. All faults must have ended.
 
     MIT's tests accept a group that needs a request to commit the entries of earlier terms, and a deposed leader that
-    keeps an RPC until it applies that index. So a stall costs points only if it outlasts the cure for both.
+    keeps an RPC until it applies that index. So a stall costs points only if it outlasts writes to group 1.
+    Group 2 gets no such help, because it gains or loses all of its shards in each move.
     """
     if wait_for(c, task, 1 * s if state.deposed else SILENCE): # A deposed leader may wait, so it gets no advice.
         return
@@ -128,7 +129,7 @@ def withhold_reply(c, state):
 def one_way_outage(c, state, kind): # Catches a group that mishandles a retry from an earlier configuration.
     c.describe_round(text(
         "From a move's first %s on, the messages in that direction are lost for a while. Meanwhile, the test publishes more configurations.",
-        "从分片移动中的第一个 %s 起，该方向的消息在一段时间内全部丢失。与此同时，测试发布了更多配置。", describe_kind(kind)))
+        "从分片移动中的第一个 %s起，该方向的消息在一段时间内全部丢失。与此同时，测试发布了更多配置。", describe_kind(kind)))
 
     def cut(message):
         for a in group(message.source // GROUP):
@@ -184,7 +185,7 @@ def lagging_group(c, state, number): # Catches a group that mishandles a request
 def silent_restart(c, state, kind): # Catches a group that doesn't resume a move by itself.
     c.describe_round(text(
         "Both groups restart soon after a move's first %s, while no client works.",
-        "在分片移动中的第一个 %s 之后不久，两个组都重启，此时没有客户端在工作。", describe_kind(kind)))
+        "在分片移动中的第一个 %s之后不久，两个组都重启，此时没有客户端在工作。", describe_kind(kind)))
 
     def restart(message):
         c.sleep(c.pick([0, 10 * ms, SETTLE]))
@@ -242,7 +243,7 @@ def lose_step(c, state, old, senders, reaction):
 def lost_step(c, state, kind): # Catches a leader that confirms or remembers a step whose entry was never committed.
     c.describe_round(text(
         "A move's first %s reaches a leader of group %d that has just been replaced. The test then tries to get it elected again, without a restart.",
-        "分片移动中的第一个 %s 到达了组 %d 刚被取代的领导者。随后测试试图让它不经重启再次当选。", describe_kind(kind), gid(1)))
+        "分片移动中的第一个 %s到达了组 %d 刚被取代的领导者。随后测试试图让它不经重启再次当选。", describe_kind(kind), gid(1)))
     if move_until(c, state, kind, lambda message: c.block(group(2), group(1))):
         lose_step(c, state, find_leader(c, group(1)), group(2), 20 * ms)
     move(c, state)
@@ -259,7 +260,7 @@ def lost_configuration(c, state): # Catches a leader that proposes each configur
 def outdated_message(c, state, kind): # Catches a group that checks a shard's status, but not the configuration's number.
     c.describe_round(text(
         "A move's first %s is delayed, and group %d changes its leader. The message arrives when the shards move in that direction again.",
-        "分片移动中的第一个 %s 被延迟，组 %d 更换了领导者。这条消息在分片再次朝同一方向移动时才到达。", describe_kind(kind), gid(1)))
+        "分片移动中的第一个 %s被延迟，组 %d 更换了领导者。这条消息在分片再次朝同一方向移动时才到达。", describe_kind(kind), gid(1)))
     message = move_until(c, state, kind, lambda m: c.block(m.source, m.target, "reply" if m.reply else "call"))
     if not message:
         return visit(c, state)
@@ -321,7 +322,7 @@ def aimed_rounds(c, messages):
         (2, inherited_steps, [to_giver[-1], to_taker[0]]),
         (1, silent_restart, c.pick(receivers.keys())), # Group 2 joins, so that requests can wake up both groups.
         (1, lost_step, c.pick(to_giver)),
-        (2, lost_step, c.pick(to_taker)),
+        (2, lost_step, c.pick(3 * to_taker[:1] + to_taker)), # Prefer the step that can lose the shards.
 
         # Group 1 must be the caller, so that its next leader repeats the call.
         (receivers[late_reply], outdated_message, (late_method, c.chance(0.5))),

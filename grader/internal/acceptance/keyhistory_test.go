@@ -40,7 +40,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`▶ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
-		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 3, "last-copy", []string{
+		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 2, "last-copy", []string{
 			`→ group 101 Arrive.*?\(in lead\)`, `group 101 +Old\[\d\]\[\d\] removed`, `Group 101 removes the last copy`,
 		}},
 		{"bugs-shardkv/old-controllers-obeyed", "shardkv", "fencing/replaced", 1, "number-goes-back", []string{
