@@ -97,7 +97,7 @@ func (l *learner) learnOffsets() {
 	}
 
 	// A field that a bug usually fills wrongly is known only by its name. It counts like prevLogIndex, unless its values
-	// suggest another convention, such as the log's length in place of its last index.
+	// suggest another convention, such as the log's length instead of its last index.
 	for r, ev := range l.requestEvidence {
 		named := l.fillFromNames(r.request, ev[senderField][0].fields, guessRequestField)
 		if r.request[commitField] == "" && agreementUnder(0, ev[commitField], named[commitField]) > 0 {
