@@ -130,7 +130,7 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 // TestNames joins up to three test names and counts the rest, as in "a, b, c and 2 more".
 func TestNames(names []string, lang string) string { return messagesIn(lang).joinAtMost(3, names) }
 
-// joinAtMost joins the first names of a list, and counts the rest.
+// joinAtMost lists names up to a limit, followed by the number of names that it left out.
 func (m *messages) joinAtMost(most int, names []string) string {
 	s := strings.Join(names[:min(most, len(names))], m.comma)
 	if more := len(names) - most; more > 0 {

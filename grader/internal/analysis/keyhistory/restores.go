@@ -154,7 +154,7 @@ func (c *restoreChecker) listRestores() (list []*restore) {
 	return list
 }
 
-// check returns a finding if a restore gets a variable of the key or the shard wrong, or nil.
+// check returns a finding if restoring a snapshot gives the failing key or its shard a wrong value, and otherwise nil.
 func (c *restoreChecker) check(r *restore) *finding {
 	// A server that is not starting may have the state already. Replicas often make equal snapshots.
 	hadState := !r.atBoot && c.matches(c.stateAt(r.server, r.begin), r.snapshot, r.begin)
