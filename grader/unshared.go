@@ -41,9 +41,9 @@ func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 		Property: check.NoSharedVariable, Time: v.Time, Server: -1, Peer: -1, History: v.History,
 		Message: i18n.Sprintf(
 			"%v. That is a bug, unless the code takes IDs from %s. Your course's tests share such a package variable "+
-				"between all clerks. Here, each has its own copy, so its IDs would not be unique",
+				"between all clerks. Here, each has its own copy, so such IDs could collide",
 			"%v。除非代码用 %s 生成 ID，否则这就是一个错误。在课程的测试中，所有 clerk 共用这样的包级变量；"+
-				"在这里，每个 clerk 各有一份，所以由它生成的 ID 并不唯一", v.Message, strings.Join(names, ", ")),
+				"在这里，每个 clerk 各有一份，所以这样生成的 ID 可能重复", v.Message, strings.Join(names, ", ")),
 		Expected: i18n.New("IDs that are random, or come from an integer that the code only adds to",
 			"随机生成的 ID，或来自一个只做加法的整数变量的 ID"),
 	}
