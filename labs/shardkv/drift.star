@@ -21,6 +21,7 @@ LIMIT = SILENCE + 20 * s # for an operation
 OUTAGE = 500 * ms # enough for a group that polls every 100 ms to advance by several configurations
 MOST_ROUNDS = 5 # per run, because each poll makes the controller's log longer, and later rounds more expensive
 LAST_START = 15 * s # No round starts later, so that a slow service stays within the CPU budget of a run.
+LAST_SILENCE = 12 * s # No silence starts later, because it leads only to advice, and must not exhaust that budget.
 
 # Configurations.
 
@@ -72,7 +73,8 @@ def finish(c, state, task):
     keeps an RPC until it applies that index. So a stall costs points only if it outlasts writes to group 1.
     Group 2 gets no such help, because it gains or loses all of its shards in each move.
     """
-    if wait_for(c, task, 1 * s if state.deposed else SILENCE): # A deposed leader may wait, so it gets no advice.
+    silent = not state.deposed and c.now < LAST_SILENCE # A deposed leader may wait, so it gets no advice.
+    if wait_for(c, task, SILENCE if silent else 1 * s):
         return
 
     def keep_writing():
@@ -84,7 +86,7 @@ def finish(c, state, task):
     if state.deposed and not wait_for(c, task, 2 * s):
         restart_all(c, group(2)) # This ends the RPCs between the groups, but group 1 keeps its memory.
     writer.join()
-    c.expect(state.deposed, "Client Progress", harm = False, message = text(
+    c.expect(not silent, "Client Progress", harm = False, message = text(
         "an operation waited for %d s after all faults had ended, and returned only after another client had begun to write",
         "所有故障结束后，一个操作仍等待了 %d 秒，直到另一个客户端开始写入之后才返回", SILENCE // s))
 
