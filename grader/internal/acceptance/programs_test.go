@@ -229,6 +229,7 @@ func unfinishedServices() []fixture {
 	// This service has no protection against outdated or concurrent controllers.
 	noFencing := source(correctShards2025).with(
 		`if r\.Num < s\.Num \{`, "if false {",
+		`ck\.HasLeft != nil`, "false",
 		`sck\.Put\(changeTo\(next\.Num\), next\.String\(\), 0\)`,
 		"_, v, _ := sck.Get(changeTo(next.Num)); sck.Put(changeTo(next.Num), next.String(), v)",
 		`sck\.Put\(current, next\.String\(\), version\)`, "_, version, _ = sck.Get(current); $0")
