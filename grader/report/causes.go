@@ -154,7 +154,7 @@ func (r *Report) writeCausePrints(f *grader.Failure) bool {
 	if c == nil || len(c.Prints) == 0 {
 		return false
 	}
-	r.writeSection(fmt.Sprintf(r.msg.printedBy, r.nodeName(c.Server, f.Servers)), "")
+	r.writeOutputHeading(fmt.Sprintf(r.msg.printedBy, r.nodeName(c.Server, f.Servers)))
 	r.writeBlock(strings.Join(c.Prints, "\n"), len(c.Prints), true)
 	return true
 }

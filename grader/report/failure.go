@@ -15,8 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/propertyname"
-	"github.com/raftlab/raftlab/internal/wording"
+	"github.com/raftlab/raftlab/internal/opening"
 )
 
 // The maximum number of lines of a stack trace or of program output, unless the report is verbose.
@@ -61,7 +60,7 @@ func (r *Report) writeFailure(t *grader.TestResult, needsReplay bool) {
 	r.writeStack(f, causeLines(f))
 	r.writeOutput(f, maxOutputLines)
 
-	r.writeEvidence(f)
+	r.writeEvidence(opening.OtherEvidence(f)...)
 	r.writeHints(f)
 
 	r.printf("\n")
@@ -76,9 +75,7 @@ func (r *Report) writeFailure(t *grader.TestResult, needsReplay bool) {
 	}
 }
 
-func (r *Report) writeEvidence(f *grader.Failure) {
-	inHeading := func(e i18n.Text) bool { return slices.Contains(f.KeyEvidence, e) }
-	evidence := slices.DeleteFunc(slices.Clone(f.Evidence), inHeading)
+func (r *Report) writeEvidence(evidence ...i18n.Text) {
 	if len(evidence) > 0 {
 		r.writeSection(r.msg.evidence, "")
 	}
@@ -105,17 +102,11 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	fill := r.opts.Width - 2 - width(head) - width(tail) - 2
 	r.printf("\n%s%s%s%s%s\n", r.style.dim(strings.Repeat(r.glyph.rule, 2)), r.style.bold(head),
 		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
-	r.writeText("  ", r.localize(f.Message), style)
-	for _, e := range f.KeyEvidence {
-		r.writeText("  ", r.localize(e), r.style.plain)
-	}
 
-	switch {
-	case f.Kind == check.Engine:
-		r.writeText("  ", r.msg.engineMeans, r.style.plain)
-	case f.Property == string(check.NoSharedVariable):
-		// The program shares a package variable between nodes, which the sandbox doesn't support.
-		r.writeText("  ", r.msg.unprovenMeans, r.style.plain)
+	o := opening.Of(f)
+	r.writeText("  ", r.localize(o.Message), style)
+	for _, note := range o.Notes {
+		r.writeText("  ", r.localize(note), r.style.plain)
 	}
 }
 
@@ -123,18 +114,9 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 // as "No Panic" states the opposite of what happened. The label is neutral, because other names, such as "Stale Read",
 // state the mistake.
 func (r *Report) writeProperty(f *grader.Failure) {
-	if f.Kind == check.Engine {
-		return // the student's code failed no check
+	if name := opening.Of(f).Property; !name.IsZero() {
+		r.writeText("  ", r.msg.property+r.localize(name), r.style.dim)
 	}
-
-	name := r.localize(propertyname.Of(f.Property))
-	if wording.CitesPaper(f) {
-		name += fmt.Sprintf(r.msg.ofThePaper, f.Section)
-	}
-	if f.Property == string(check.Linearizability) {
-		name += fmt.Sprintf(r.msg.inParentheses, r.msg.linearizabilityMeans)
-	}
-	r.writeText("  ", r.msg.property+sanitize(name), r.style.dim)
 }
 
 // writeFailedRuns writes the seed, the time and the node of t's failure, and lists the failing seeds.
@@ -215,9 +197,20 @@ func (r *Report) writeCode(f *grader.Failure) {
 // writeOutput writes the last lines that the servers and clients printed.
 func (r *Report) writeOutput(f *grader.Failure, lines int) {
 	if out := r.formatPrints(f); out != "" {
-		r.writeSection(r.msg.output, "")
+		r.writeOutputHeading(r.msg.output)
 		r.writeBlock(out, lines, true)
 	}
+}
+
+// writeOutputHeading starts a section with the end of a program's output, and tells how to get the rest. That takes
+// repeating the run, which needs its seed.
+func (r *Report) writeOutputHeading(title string) {
+	note := r.localize(i18n.New(" (last lines; --prints shows all)", "（最后几行；--prints 显示全部）"))
+	if r.opts.HideSeeds || 2+width(title+note) > r.opts.Width {
+		r.writeSection(title, "")
+		return
+	}
+	r.printf("\n  %s%s\n", r.style.bold(title), r.style.dim(note))
 }
 
 // barWidth is the width, in characters, of the time axis on which writeHistory draws client operations.
@@ -254,7 +247,7 @@ func (r *Report) writeHistory(f *grader.Failure) {
 		}
 
 		style := r.style.plain
-		if i == r.lastOperationIndex(f) {
+		if i == opening.LastOperation(f) {
 			style = r.style.found
 		}
 		head := "    " + pad(r.expandNodeNames(o.Client), nameWidth) + "  " + pad(bar, barWidth) + "  "
@@ -273,18 +266,6 @@ func (r *Report) writeHistory(f *grader.Failure) {
 
 	r.printf("    %s\n",
 		r.style.dim(pad("", nameWidth)+"  "+pad(formatTime(from), barWidth-len(formatTime(to)))+formatTime(to)))
-}
-
-// lastOperationIndex returns the index in f.History of the operation that returned last. This operation contradicts
-// the earlier ones.
-func (r *Report) lastOperationIndex(f *grader.Failure) int {
-	last := 0
-	for i, o := range f.History {
-		if o.Return > f.History[last].Return {
-			last = i
-		}
-	}
-	return last
 }
 
 // writeTimeline writes the events that led to the failure and, if it is known, the time at which the failure became

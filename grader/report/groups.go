@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/opening"
 	"github.com/raftlab/raftlab/internal/wording"
 )
 
@@ -88,12 +89,7 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 
 // Place returns the most relevant position in the student's code for a failure, such as "raft/raft.go:42". It returns
 // "" if none is known.
-func Place(f *grader.Failure) string {
-	if f.Cause != nil && len(f.Cause.Lines) > 0 {
-		return f.Cause.Lines[0].Place()
-	}
-	return f.Code
-}
+func Place(f *grader.Failure) string { return opening.Place(f) }
 
 // Reason returns a key for grouping failures. Failures with the same cause have the same key. If the cause is unknown,
 // the key is the violated property.

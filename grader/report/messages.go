@@ -30,10 +30,9 @@ type messages struct {
 
 	// The name of each kind of failure, and notes on failures for which the student may not be responsible.
 	safety, liveness, budget, fault, engine string
-	engineMeans, unprovenMeans              string
 
 	// The line that names the violated property.
-	property, ofThePaper, linearizabilityMeans string
+	property string
 
 	// The list of failing tests.
 	testsFailed                     string // args: failed tests, total tests
@@ -150,11 +149,8 @@ var english = messages{
 	skippedRuns: "; %d more were skipped, because they can't change the result",
 
 	safety: "safety", liveness: "liveness", budget: "budget", fault: "fault", engine: "grader",
-	engineMeans:   "The grader failed, not your code.",
-	unprovenMeans: "This wrong answer may not be your fault.",
 
-	property: "Failed check: ", ofThePaper: ", %s of the Raft paper",
-	linearizabilityMeans: "clients must get the results that a single server would give",
+	property: "Failed check: ",
 
 	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first graded test, %s",
 	explainedAbove: "Explained above", similar: "Similar: ", others: "Other failures:",
@@ -270,11 +266,8 @@ var chinese = messages{
 	skippedRuns: "；其余 %d 次不影响结果，没有运行",
 
 	safety: "安全性", liveness: "活性", budget: "限额", fault: "故障", engine: "评分器",
-	engineMeans:   "评分器出错，不是你的代码有问题。",
-	unprovenMeans: "回复有误，但不一定是你的问题。",
 
-	property: "未通过的检查：", ofThePaper: "，见 Raft 论文 %s",
-	linearizabilityMeans: "客户端得到的结果必须像是只有一台服务器在回复",
+	property: "未通过的检查：",
 
 	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分参与评分的第一项测试 %s 也没有通过",
 	explainedAbove: "见上文", similar: "类似的失败：", others: "其他失败：",
@@ -343,7 +336,7 @@ var chinese = messages{
 	builtWith:     "由 %s 构建，模块 %s",
 	seedAndHashes: "种子 %d，测试 %s，全部运行 %s",
 
-	budgets: "限额", budgetName: "度量", used: "实际", limit: "上限", noBudgets: "没有测试度量限额",
+	budgets: "限额", budgetName: "度量", used: "实际", limit: "上限", noBudgets: "这些测试不涉及限额",
 
 	listHead: "实验 %s：%d 个部分，%d 项测试，共 %s 分",
 

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/opening"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -125,9 +126,9 @@ type runInfo struct {
 	Hash   string    `json:"hash"`
 	Grader string    `json:"grader"`
 	// Failure contains only the hints to show. MoreHints is the number of omitted hints.
-	Failure   *grader.Failure `json:"failure,omitempty"`
-	MoreHints int             `json:"moreHints,omitempty"`
-	Again     string          `json:"again,omitempty"` // the command that repeats the run
+	Failure   *opening.Failure `json:"failure,omitempty"`
+	MoreHints int              `json:"moreHints,omitempty"`
+	Again     string           `json:"again,omitempty"` // the command that repeats the run
 
 	Sources   map[string]string `json:"sources"` // the source code of the test, by file name
 	Variables *grader.Variables `json:"variables,omitempty"`
@@ -158,7 +159,7 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 		shown.Hints = f.Hints[:n]
 		info.MoreHints = len(f.Hints) - n
 		shown.Activity = diagnosis.MarkIdleWaits(f.Activity, f.Servers, f.Cause) // earlier releases stored no marks
-		info.Failure = &shown
+		info.Failure = opening.ForPage(&shown)
 	}
 
 	for i := range t.Records {

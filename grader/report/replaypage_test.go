@@ -140,7 +140,7 @@ func TestHTMLReplayContainsTheDecodedTrace(t *testing.T) {
 
 	want := *p.Test.Failure
 	want.Hints = want.Hints[:1]
-	if !reflect.DeepEqual(a.Failure, &want) {
+	if !reflect.DeepEqual(a.Failure.Failure, &want) || a.Failure.Opening.Message != want.Message {
 		t.Errorf("the failure is %+v, want %+v", a.Failure, want)
 	}
 	if a.MoreHints != 1 || a.Sources["election.star"] == "" {

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
+	"github.com/raftlab/raftlab/internal/opening"
 	"github.com/raftlab/raftlab/internal/propertyname"
 )
 
@@ -88,7 +89,7 @@ func (r *Report) serviceDetail(f *grader.Failure) detail {
 
 	d.variables = r.opts.State || (d.variables && f.Cause == nil && d.events == 0)
 	repeatsEvents := len(f.History) > 0 && d.events > 0
-	d.difference = d.difference && needsDifference(f) && !messageHasFound(f) && !repeatsEvents && f.StuckOperation == 0
+	d.difference = d.difference && opening.NeedsDifference(f) && !opening.MessageHasFound(f) && !repeatsEvents && f.StuckOperation == 0
 	return d
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/opening"
 )
 
 // screenLines is the target length of a summary, in lines.
@@ -47,7 +48,7 @@ type detail struct {
 	advice     bool // show the remarks that cost no points
 	difference bool // show the expected and the actual outcome
 	prints     bool // show the program's output
-	evidence   bool // show the first item of Failure.Evidence
+	evidence   bool // show the opening's observation
 	stack      bool // show the stack of a panic, or of the lock holder in a deadlock
 	paths      bool // show the statements that stuck nodes execute
 	waits      bool // show where the goroutines of stuck nodes are blocked
@@ -95,25 +96,13 @@ func needsPaths(f *grader.Failure) bool {
 	return isStall(f) && hasPaths(f) && knowsStuckNode
 }
 
-// needsDifference reports whether the summary should show f.Expected and f.Found. They add little once the cause is
-// known, unless they contain the clients' operations or the numbers of an exceeded budget.
-func needsDifference(f *grader.Failure) bool {
-	hasReason := f.Unfinished || (hasLines(f) && !f.Cause.What.IsZero())
-	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
-}
-
-// messageHasFound reports whether f's message already contains f.Found, as the message about an exceeded limit does.
-func messageHasFound(f *grader.Failure) bool {
-	return len(f.History) == 0 && !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En)
-}
-
 // listCuts returns functions that each remove some detail from d. The least important detail is removed first.
 // "Expected" and "Found" may be the only lines that explain the failure, so they stay unless they repeat other lines.
 func listCuts(d *detail, f *grader.Failure) []func() {
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
-		func() { d.difference = d.difference && !messageHasFound(f) },
+		func() { d.difference = d.difference && !opening.MessageHasFound(f) },
 		func() { d.hints = min(d.hints, 1) },
 		func() { d.prints = false },
 		func() { d.difference = d.difference && (len(f.History) == 0 || d.events == 0) }, // the events repeat the history
@@ -209,7 +198,7 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	d.waits = false
 	d.keyHistory = false
 	d.variables = d.variables && !hasLines(f) && !f.Unfinished
-	d.difference = d.difference && needsDifference(f)
+	d.difference = d.difference && opening.NeedsDifference(f)
 	d.others = min(list.relevant, maxOtherCauses)
 	if !needsEvents(f) {
 		d.events = 0
@@ -388,9 +377,9 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	if d.prints && !r.writeCausePrints(f) {
 		r.writeOutput(f, 4)
 	}
-	if d.evidence && !d.compact {
-		f.Evidence = f.Evidence[:min(1, len(f.Evidence))]
-		r.writeEvidence(f)
+	observation := opening.Of(f).Observation
+	if d.evidence && !d.compact && !observation.IsZero() {
+		r.writeEvidence(observation)
 	}
 
 	fewer := *r
@@ -406,8 +395,8 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	r.printf("\n")
 	if !d.compact {
 		r.writeProperty(f)
-	} else if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
-		r.writeText("  ", r.localize(f.Evidence[0]), r.style.plain)
+	} else if !observation.IsZero() {
+		r.writeText("  ", r.localize(observation), r.style.plain)
 	}
 	if again := r.replayCommand(t); again != "" {
 		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -21,6 +22,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 	"github.com/raftlab/raftlab/internal/advice"
+	"github.com/raftlab/raftlab/internal/opening"
+	"github.com/raftlab/raftlab/internal/propertyname"
 )
 
 const typesHead = `// What Go sends to the page, as JSON. Don't edit this file: go test ./grader/report -update writes it from
@@ -40,6 +43,9 @@ func TestPageTypes(t *testing.T) {
 	w := typeWriter{
 		names: map[reflect.Type]string{
 			reflect.TypeFor[runInfo]():              "RunInfo",
+			reflect.TypeFor[grader.Failure]():       "StoredFailure",
+			reflect.TypeFor[opening.Line]():         "OpeningLine",
+			reflect.TypeFor[opening.Label]():        "FailureLabel",
 			reflect.TypeFor[editor.Place]():         "CodePlace",
 			reflect.TypeFor[check.Operation]():      "ClientOperation",
 			reflect.TypeFor[diagnosis.Line]():       "CauseLine",
@@ -68,7 +74,7 @@ func TestPageTypes(t *testing.T) {
 
 	w.WriteString(typesHead)
 	for _, root := range []reflect.Type{
-		reflect.TypeFor[Decoded](), reflect.TypeFor[runInfo](), reflect.TypeFor[grader.Result](), reflect.TypeFor[grader.Run](), reflect.TypeFor[grader.Outcome](),
+		reflect.TypeFor[Decoded](), reflect.TypeFor[runInfo](), reflect.TypeFor[grader.Result](), reflect.TypeFor[grader.Run](), reflect.TypeFor[opening.Outcome](),
 		reflect.TypeFor[grader.HuntResult](), reflect.TypeFor[labList](), reflect.TypeFor[advice.Item](),
 		reflect.TypeFor[submission.Problem](), reflect.TypeFor[vet.Finding](), reflect.TypeFor[editor.Item](),
 		reflect.TypeFor[editor.Hover](), reflect.TypeFor[editor.Place](), reflect.TypeFor[editor.Fix](),
@@ -77,14 +83,27 @@ func TestPageTypes(t *testing.T) {
 		w.typeOf(root)
 	}
 
-	const file = "../../site/src/base/go.d.ts"
+	checkGenerated(t, "../../site/src/base/go.d.ts", w.String())
+}
+
+// The playground lists properties without loading the grader, so it has a generated copy of their Chinese names.
+func TestPagePropertyNames(t *testing.T) {
+	names, err := json.MarshalIndent(propertyname.InChinese(), "", "  ")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkGenerated(t, "../../site/src/playground/propertyNames.zh.json", string(names)+"\n")
+}
+
+func checkGenerated(t *testing.T, file, want string) {
+	t.Helper()
 	if flag.Lookup("update").Value.String() == "true" {
-		if err := os.WriteFile(file, []byte(w.String()), 0o666); err != nil {
+		if err := os.WriteFile(file, []byte(want), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if have, err := os.ReadFile(file); err != nil || string(have) != w.String() {
-		t.Errorf("%s differs from the Go types (%v): go test ./grader/report -update writes it", file, err)
+	if have, err := os.ReadFile(file); err != nil || string(have) != want {
+		t.Errorf("%s differs from the Go source (%v): go test ./grader/report -update writes it", file, err)
 	}
 }
 
@@ -112,7 +131,7 @@ func (w *typeWriter) typeOf(t reflect.Type) string {
 		name = cmp.Or(name, strings.ToUpper(t.Name()[:1])+t.Name()[1:])
 		if !w.done[name] {
 			w.done[name] = true
-			fields := w.fields(t)
+			fields := w.fields(t, t)
 			fmt.Fprintf(w, "\nexport interface %s {\n%s}\n", name, fields)
 		}
 		return name
@@ -140,10 +159,14 @@ func (w *typeWriter) typeOf(t reflect.Type) string {
 	return "unknown"
 }
 
-// fields returns the TypeScript declarations of a struct's fields, one per line.
-func (w *typeWriter) fields(t reflect.Type) string {
+// fields returns the TypeScript declarations of a struct's fields, one per line. The struct t is either `outer`, or
+// embedded in it.
+func (w *typeWriter) fields(t, outer reflect.Type) string {
 	var b strings.Builder
 	for f := range t.Fields() {
+		if visible, ok := outer.FieldByName(f.Name); ok && visible.Type != f.Type && visible.Tag == f.Tag {
+			continue // a field of the outer struct replaces f
+		}
 		name, options, _ := strings.Cut(f.Tag.Get("json"), ",")
 		switch {
 		case f.Anonymous && name == "":
@@ -151,7 +174,7 @@ func (w *typeWriter) fields(t reflect.Type) string {
 			if embedded.Kind() == reflect.Pointer {
 				embedded = embedded.Elem()
 			}
-			b.WriteString(w.fields(embedded))
+			b.WriteString(w.fields(embedded, outer))
 			continue
 		case !f.IsExported() || name == "-":
 			continue

@@ -66,7 +66,8 @@ var acceptanceTable = []acceptanceRow{
 	// Explaining a failure.
 	{
 		explainers + ` grader/cause.go grader/report grader/services.go grader/tracejobs.go grader/tracer.go
-		grader/internal/analysis/shards grader/internal/source/callgraph internal/advice internal/wording`,
+		grader/internal/analysis/shards grader/internal/source/callgraph internal/advice internal/opening
+		internal/wording`,
 		`advice backward_slice causes evidence explanations false_sentences keyhistory next order origins pauses
 		handlers sentences stalls state statements unfinished unwritten`,
 	},

@@ -35,7 +35,7 @@ const (
 var table = []tableRow{
 	// Documents.
 	{"docs/instructors/*/* .github", "test-cmd"},
-	{"docs/students labs/*/handout", "test-docs; test-browser FILES=links"},
+	{"docs/students docs/instructors labs/*/handout", "test-docs; test-browser FILES=links"},
 	{"docs *.md site/README.md grader/testdata/*.md LICENSE", "test-docs"},
 
 	// Tests and fixtures. The rest of grader/testdata, such as the correct solutions, is used by all kinds of tests,
@@ -59,6 +59,7 @@ var table = []tableRow{
 	{"labs grader/submission", engineTests + "; test-grader"},
 
 	// The command and the grader.
+	{"internal/opening", "test-tour; test-cmd; test-browser FILES=opening; " + ownTests},
 	{"cmd grader/report internal/advice internal/progress internal/wording", "test-tour; test-cmd; " + ownTests},
 	{"grader/latent.go grader/internal/score grader/batch/grade_points.go grader/batch/grade_tests.go", "test-batch; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},

@@ -59,10 +59,12 @@ func noteFailureOnReference(t *grader.TestResult, property string) {
 		return
 	}
 
-	// A short report shows only the first piece of evidence.
-	f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, i18n.Sprintf(
+	note := i18n.Sprintf(
 		"This test also fails on the reference Raft (%s), so check the service first.",
-		"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", property))
+		"在参考 Raft 上，你的服务也没有通过这个测试（%s），所以请先检查服务。", property)
+	// As the first piece of evidence, the note also replaces a weaker observation in a short report.
+	f.Evidence = slices.Insert(slices.Clip(f.Evidence), 0, note)
+	f.KeyEvidence = append(slices.Clip(f.KeyEvidence), note)
 }
 
 // notePassOnReference warns that the service may be correct. The warning is key evidence, so that the student reads it

@@ -1,4 +1,5 @@
-// Package propertyname translates the names of properties, for the event log, the reports and the commands.
+// Package propertyname translates the names of properties, for the event log, the reports, the commands and the
+// website.
 package propertyname
 
 import (
@@ -13,6 +14,15 @@ func Of(property string) i18n.Text {
 		return i18n.New(property, zh+"（"+property+"）")
 	}
 	return i18n.Verbatim(property)
+}
+
+// InChinese returns the Chinese result of [Of] for each built-in property.
+func InChinese() map[check.Property]string {
+	names := make(map[check.Property]string)
+	for property := range chineseNames {
+		names[property] = Of(string(property)).Zh
+	}
+	return names
 }
 
 var chineseNames = map[check.Property]string{
@@ -55,4 +65,6 @@ var chineseNames = map[check.Property]string{
 	check.Memory:                "内存",
 	check.NoExit:                "不得自行退出",
 	check.Output:                "输出",
+
+	"Fresh Reads": "读到的值不过时", // only the playground checks it
 }

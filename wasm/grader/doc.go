@@ -22,6 +22,7 @@
 //     module again only selects other tests.
 //  5. run() executes one run. Up to six web workers open the same module and divide the runs among themselves.
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
+//     For a service, compare() then repeats the test on the reference Raft. recording() returns a run for the player.
 //  6. result() combines the outcomes of all runs into the verdict.
 //  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().

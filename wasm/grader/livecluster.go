@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/opening"
 )
 
 // A liveRequest is one request to the live cluster.
@@ -130,5 +131,5 @@ func (a *app) replay(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return toJSON(res.Failure), nil
+	return toJSON(opening.ForPage(res.Failure)), nil
 }

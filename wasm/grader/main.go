@@ -29,7 +29,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
-	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/opening"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -87,6 +87,9 @@ func main() {
 		"analyze":  jsFunc(a.analyze),
 		"warn":     jsFunc(a.addWarnings),
 		"report":   jsFunc(a.writeReport),
+
+		"compare":   jsFunc(a.compare),
+		"recording": jsFunc(a.recording),
 	})
 	select {}
 }
@@ -500,7 +503,7 @@ func (a *app) run(args []js.Value) (any, error) {
 		return nil, err
 	}
 
-	v := map[string]any{"outcome": toJSON(out)}
+	v := map[string]any{"outcome": toJSON(opening.ForOutcome(out))}
 	if out.Failure != nil {
 		trace, err := out.Trace.Encode()
 		if err != nil {
@@ -509,27 +512,6 @@ func (a *app) run(args []js.Value) (any, error) {
 		v["trace"] = bytesToJS(trace)
 	}
 	return v, nil
-}
-
-// cause implements the JavaScript function cause(i, outcome). It analyzes the failure of run i and returns that
-// failure. If the analysis succeeds, the failure includes its cause: the first time that a server broke a rule of
-// Raft, and the responsible source lines.
-func (a *app) cause(args []js.Value) (any, error) {
-	r, err := a.runAt(args[0].Int())
-	if err != nil {
-		return nil, err
-	}
-	var out grader.Outcome
-	if err := json.Unmarshal([]byte(args[1].String()), &out); err != nil {
-		return nil, fmt.Errorf("the outcome: %w", err)
-	}
-
-	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
-	options := explain.Options{Causes: true, Vet: a.vetFindings}
-	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), options); err != nil {
-		return nil, err
-	}
-	return toJSON(out.Failure), nil
 }
 
 // result implements the JavaScript function result(outcomes). It combines the outcomes of all runs into the verdict.

@@ -7,6 +7,7 @@ import (
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/opening"
 	"github.com/raftlab/raftlab/internal/repair"
 )
 
@@ -21,5 +22,17 @@ func (a *app) judgeRepair(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return toJSON(verdict), nil
+
+	type failedTest struct {
+		*grader.TestResult
+		Failure *opening.Failure `json:"failure"`
+	}
+	var failed *failedTest
+	if t := verdict.Failed; t != nil {
+		failed = &failedTest{t, opening.ForPage(t.Failure)}
+	}
+	return toJSON(struct {
+		*repair.Verdict
+		Failed *failedTest `json:"failed,omitempty"`
+	}{verdict, failed}), nil
 }

@@ -165,6 +165,31 @@ export interface Print {
   text: string;
 }
 
+export interface OpeningLine {
+  file: string;
+  line: number;
+}
+
+export interface Opening {
+  message: Text;
+  notes?: Text[];
+  cause?: Cause;
+  proven?: boolean;
+  conclusion?: Text;
+  expected?: Text;
+  found?: Text;
+  observation?: Text;
+  line?: OpeningLine;
+  property?: Text;
+}
+
+export interface FailureLabel {
+  time: number;
+  node: number;
+  operation?: number;
+  lines: Text[];
+}
+
 export interface Failure {
   kind: 'safety' | 'liveness' | 'budget' | 'fault' | 'engine';
   property: string;
@@ -203,6 +228,9 @@ export interface Failure {
   unread?: Text[];
   stuckOperation?: number;
   stuckSince?: number;
+  opening: Opening;
+  moreEvidence?: Text[];
+  labels?: FailureLabel[];
 }
 
 export interface ShownEntry {
@@ -325,6 +353,46 @@ export interface RunResult {
   causes?: Cause[];
 }
 
+export interface StoredFailure {
+  kind: 'safety' | 'liveness' | 'budget' | 'fault' | 'engine';
+  property: string;
+  section: string;
+  seed: number;
+  time: number;
+  server: number;
+  servers?: number;
+  message: Text;
+  round?: number;
+  expected?: Text;
+  found?: Text;
+  logs?: LogComparison;
+  history?: ClientOperation[];
+  test?: string;
+  source?: string;
+  cause?: Cause;
+  activity?: Activity[];
+  code?: string;
+  stack?: string;
+  events?: TimelineEvent[];
+  steps?: TimelineEvent[];
+  keyHistory?: KeyHistory;
+  conclusion?: Text;
+  state?: StateRow[];
+  ended?: boolean;
+  pointOfNoReturn?: PointOfNoReturn;
+  prints?: Print[];
+  hints?: Text[];
+  generalHints?: boolean;
+  replay?: string;
+  evidence?: Text[];
+  keyEvidence?: Text[];
+  evidenceWithLines?: Text[];
+  unfinished?: boolean;
+  unread?: Text[];
+  stuckOperation?: number;
+  stuckSince?: number;
+}
+
 export interface RacePlace {
   file: string;
   line: number;
@@ -376,10 +444,10 @@ export interface TestResult {
   skippedRuns?: number;
   inCourse?: boolean;
   mitName?: string;
-  failure?: Failure;
+  failure?: StoredFailure;
   mistake?: string;
   sameMistakeAs?: string;
-  waived?: Failure;
+  waived?: StoredFailure;
   waivedRuns?: RunResult[];
   races?: Race[];
 }
@@ -460,9 +528,9 @@ export interface LatentMistake {
 
 export interface Outcome {
   run: RunResult;
-  failure?: Failure;
   work: Work;
   latent?: LatentMistake;
+  failure?: Failure;
 }
 
 export interface Counterexample {

@@ -1,0 +1,163 @@
+// Package opening chooses the sentences with which the explanation of a failure begins.
+//
+// The terminal's report, the website and the HTML replay each draw a failure in their own way, but they must agree on
+// what matters most. A page shows the whole [Opening] without a click, and may fold everything else.
+//
+// An Opening is derived from a failure and never stored. So it also exists for the results of earlier releases, and it
+// can't reveal a line that grader.TestResult.WithoutLines has removed.
+package opening
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/propertyname"
+	"github.com/raftlab/raftlab/internal/wording"
+)
+
+// An Opening is the beginning of a failure's explanation, in reading order. Only Message is always present.
+type Opening struct {
+	Message i18n.Text `json:"message"`
+	// Notes change how the rest should be read. Examples are an error from Decode, and a service's result on the
+	// reference Raft.
+	Notes []i18n.Text `json:"notes,omitempty"`
+
+	Cause *grader.Cause `json:"cause,omitempty"`
+	// Proven is set if Cause is a mistake that led to the failure. Otherwise, Cause is only a place to start looking.
+	Proven bool `json:"proven,omitempty"`
+	// Conclusion is the contradiction in the history of a key. Without one, it sums up the timeline, unless Cause does.
+	Conclusion i18n.Text `json:"conclusion,omitzero"`
+	// Expected and Found are set if they add to the sentences above.
+	Expected i18n.Text `json:"expected,omitzero"`
+	Found    i18n.Text `json:"found,omitzero"`
+	// Observation is the first piece of evidence, such as a finding of vet, unless that is among the Notes.
+	Observation i18n.Text `json:"observation,omitzero"`
+
+	// Line is the line that an editor should open.
+	Line *Line `json:"line,omitempty"`
+	// Property names the failed check. It is empty if the grader itself failed.
+	Property i18n.Text `json:"property,omitzero"`
+}
+
+// A Line is a position in the student's code.
+type Line struct {
+	File string `json:"file"`
+	Line int    `json:"line"`
+}
+
+// Of returns the opening of f.
+func Of(f *grader.Failure) Opening {
+	o := Opening{
+		Message: f.Message, Notes: notes(f), Cause: f.Cause, Proven: f.Cause.IsProven(), Conclusion: conclusion(f),
+		Line: parsePlace(Place(f)), Property: property(f),
+	}
+	if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
+		o.Observation = f.Evidence[0]
+	}
+
+	// The clients' operations and a panic's stack have their own sections.
+	hasSection := len(f.History) > 0 || f.StuckOperation != 0 || f.Kind == check.Fault
+	if NeedsDifference(f) && !MessageHasFound(f) && !hasSection {
+		o.Expected, o.Found = f.Expected, f.Found
+	}
+	return o
+}
+
+func notes(f *grader.Failure) []i18n.Text {
+	list := slices.Clone(f.KeyEvidence)
+	switch {
+	case f.Kind == check.Engine:
+		list = append(list, i18n.New("The grader failed, not your code.", "评分器出错，不是你的代码有问题。"))
+	case f.Property == string(check.NoSharedVariable):
+		// The program shares a package variable between nodes, which the sandbox doesn't support.
+		list = append(list, i18n.New("This wrong answer may not be your fault.", "回复有误，但不一定是你的问题。"))
+	}
+	return list
+}
+
+func conclusion(f *grader.Failure) i18n.Text {
+	if h := f.KeyHistory; h != nil {
+		for _, row := range h.Rows {
+			switch {
+			case row.Mark.IsZero():
+			case h.Heading.IsZero() || f.Cause.IsProven(): // a proven cause has the same heading
+				return row.Mark
+			default:
+				return i18n.Sprintf("%v: %v", "%v：%v", h.Heading, row.Mark)
+			}
+		}
+	}
+	if f.Cause != nil && !f.Cause.What.IsZero() {
+		return i18n.Text{}
+	}
+	return f.Conclusion
+}
+
+func property(f *grader.Failure) i18n.Text {
+	if f.Kind == check.Engine {
+		return i18n.Text{}
+	}
+
+	name := propertyname.Of(f.Property)
+	if wording.CitesPaper(f) {
+		name = name.Add(i18n.Sprintf(", %s of the Raft paper", "，见 Raft 论文 %s", f.Section))
+	}
+	if f.Property == string(check.Linearizability) {
+		name = name.Add(i18n.New(
+			" (clients must get the results that a single server would give)",
+			"（客户端得到的结果必须像是只有一台服务器在回复）"))
+	}
+	return name
+}
+
+// Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
+func Place(f *grader.Failure) string {
+	if f.Cause != nil && len(f.Cause.Lines) > 0 {
+		return f.Cause.Lines[0].Place()
+	}
+	return f.Code
+}
+
+func parsePlace(place string) *Line {
+	colon := strings.LastIndexByte(place, ':')
+	n, err := strconv.Atoi(place[colon+1:])
+	if colon < 1 || err != nil || n < 1 {
+		return nil
+	}
+	return &Line{place[:colon], n}
+}
+
+// NeedsDifference reports whether a short report should show f.Expected and f.Found. They add little once the cause is
+// known, unless they contain the clients' operations or the numbers of an exceeded budget.
+func NeedsDifference(f *grader.Failure) bool {
+	c := f.Cause
+	hasReason := f.Unfinished || (c != nil && len(c.Lines) > 0 && !c.What.IsZero())
+	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
+}
+
+// MessageHasFound reports whether f's message already contains f.Found, as the message about an exceeded limit does.
+func MessageHasFound(f *grader.Failure) bool {
+	return len(f.History) == 0 && !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En)
+}
+
+// OtherEvidence returns the evidence of f that is not among the notes of its opening.
+func OtherEvidence(f *grader.Failure) []i18n.Text {
+	isNote := func(e i18n.Text) bool { return slices.Contains(f.KeyEvidence, e) }
+	return slices.DeleteFunc(slices.Clone(f.Evidence), isNote)
+}
+
+// LastOperation returns the index in f.History of the operation that returned last. This operation contradicts the
+// earlier ones.
+func LastOperation(f *grader.Failure) int {
+	last := 0
+	for i, o := range f.History {
+		if o.Return > f.History[last].Return {
+			last = i
+		}
+	}
+	return last
+}
