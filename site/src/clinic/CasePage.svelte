@@ -16,10 +16,9 @@
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
   import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
+  import { asSentence } from '../player/format.ts';
   import { Model } from '../player/model.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
-  import { shortenServerNames } from '../player/serverNames.ts';
-  import { simplifyMessage } from '../player/simplifyMessage.ts';
   import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
@@ -108,7 +107,7 @@
     choices: [clinicCase.property, ...clinicCase.others].map((p) => ({
       text: properties[p]!,
       correct: p === clinicCase.property,
-      why: inBothLanguages(p === clinicCase.property ? message && simplifyMessage(message) : m.holds),
+      why: inBothLanguages(p === clinicCase.property ? message && asSentence(message) : m.holds),
     })),
   });
 
@@ -123,7 +122,7 @@
       id: `${name}-moment`,
       prompt: inBothLanguages(m.moment),
       choices: events.map((s, i) => ({
-        text: inBothLanguages(`${Math.round(s.time / 1e6)} ms: ${shortenServerNames(s.what[lang])}`),
+        text: inBothLanguages(`${Math.round(s.time / 1e6)} ms: ${s.what[lang]}`),
         correct: correctIndexes.includes(i),
         why: correctIndexes.includes(i) ? clinicCase.moment : inBothLanguages(m.allowed),
       })),

@@ -8,9 +8,10 @@
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import type { BriefFailure } from '../player/decodedRun.ts';
+  import FailureView from '../player/FailureView.svelte';
   import { bareFailure } from '../workbench/bareFailure.ts';
   import EditorPane from '../workbench/EditorPane.svelte';
-  import FailureView from '../workbench/FailureView.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import type { Panes } from '../workbench/panes.svelte.ts';
@@ -109,13 +110,16 @@
   }
 
   /** Keeps only the cause and the first hint of a failure, and gives the cause's lines the editor's file name. */
-  function inEditor(failure: Failure): Failure {
-    const { cause, hints } = failure;
+  function inEditor({ opening: { message, cause, proven = false }, hints }: Failure): BriefFailure {
     const lines = (cause?.lines ?? []).map((line) => ({ ...line, file: clinicCase.file }));
     return {
-      ...bareFailure(failure),
-      ...(cause && { cause: { ...cause, lines, others: [] } }),
-      ...(hints?.[0] && { conclusion: hints[0] }),
+      opening: {
+        message,
+        proven,
+        ...(cause && { cause: { ...cause, lines, others: [] } }),
+        ...(lines[0] && { line: lines[0] }),
+        ...(hints?.[0] && !cause?.what && { conclusion: hints[0] }),
+      },
     };
   }
 

@@ -1,14 +1,11 @@
 <script lang="ts">
-  // Shows one failed run on a lab page: the cause, the hints and, in the full report, a timeline of events.
+  // Shows one failed run on a lab page: the opening, the hints and, in the full report, a timeline of events.
   // Clicking an event moves the cluster's player to that event.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
-  import FailureTimeline from '../player/FailureTimeline.svelte';
-  import { playerMessages } from '../player/messages.ts';
-  import { shortenServerNamesDeep } from '../player/serverNames.ts';
-  import ViolatingOperations from '../player/ViolatingOperations.svelte';
-  import FailureView from '../workbench/FailureView.svelte';
+  import FailureEvidence from '../player/FailureEvidence.svelte';
+  import FailureView from '../player/FailureView.svelte';
   import { codeMessages } from '../workbench/messages.ts';
   import ShareRunButton from './ShareRunButton.svelte';
 
@@ -21,7 +18,7 @@
     failure: Failure;
     /** Resolves to `failure` with its cause filled in. Undefined if the search for the cause has not started. */
     withCause: Promise<Failure | undefined> | undefined;
-    /** Whether to show the timeline and all evidence, in addition to the cause and the hints. */
+    /** Whether to show the timeline and all evidence, in addition to the opening and the hints. */
     expanded: boolean;
     trace: Uint8Array | undefined;
     /** Opens a line in the editor. */
@@ -63,10 +60,8 @@
     void withCause?.then((f) => (explained = f ?? failure));
   });
 
-  /** The source position at which the failing server last changed a variable. */
-  const lastChangePosition = $derived.by(() => {
-    const main = model?.highlightAt(model.findLastChange(failure.server))?.main;
-    return main && `${main.file}:${main.from}`;
+  $effect(() => {
+    if (model) controller!.explanation = { of: failure, labels: explained?.labels };
   });
 </script>
 
@@ -74,34 +69,28 @@
   {lang}
   failure={explained ?? failure}
   searching={!explained}
-  {expanded}
   {ongo}
   {oncause}
   onmoment={model && ((t, server) => onmoment(model.findRecordAt(t, server)))}
-  lastChangeLine={explained && lastChangePosition}
-  run={model && run}
-  {footer}
-/>
+>
+  {#if expanded}
+    <FailureEvidence
+      {lang}
+      failure={explained ?? failure}
+      searching={!explained}
+      {ongo}
+      {model}
+      time={controller?.time ?? 0}
+      onrecord={onmoment}
+    />
+    <div>{@render footer()}</div>
+  {/if}
+</FailureView>
 {#if expanded && failure.replay}
   <p>
     <small>{m.replay}: <code>{failure.replay}</code></small>
   </p>
 {/if}
-
-{#snippet run()}
-  {@const { keyHistory, steps = [] } = shortenServerNamesDeep(explained ?? failure, lang)}
-  {#if !keyHistory}
-    <FailureTimeline
-      {lang}
-      {steps}
-      time={controller!.time}
-      ongo={(s) => onmoment(model!.findRecordAt(s.time, s.server))}
-    />
-  {/if}
-  {#if failure.history}
-    <ViolatingOperations m={playerMessages(lang)} history={failure.history} model={model!} ongo={onmoment} />
-  {/if}
-{/snippet}
 
 {#snippet footer()}
   <p class="actions">

@@ -11,11 +11,11 @@
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
   import { describeRecord } from '../player/describe.ts';
+  import { asSentence } from '../player/format.ts';
   import { playerMessages } from '../player/messages.ts';
   import type { ClusterState } from '../player/model.ts';
   import { reportMessages } from '../player/reportMessages.ts';
   import ServerDetails from '../player/ServerDetails.svelte';
-  import { shortenServerNames } from '../player/serverNames.ts';
   import { Kind } from '../player/trace.ts';
   import type { PickedItem } from '../player/view.ts';
   import InteractivePlayer from '../playground/InteractivePlayer.svelte';
@@ -393,7 +393,7 @@
     {#if problem}
       <p class="trouble">
         {#if failure?.time === problem.t}
-          {shortenServerNames(failure.message[lang])}
+          {asSentence(failure.message[lang])}
           {#if failure.property === 'Durable Term' && !hasRecord(Kind.Save)}
             <b>{m.needsDisk}</b>
           {/if}
@@ -427,6 +427,7 @@
     until={promptTime}
     customCaption={showsPrompt ? scenarioCaption : undefined}
     onact={onUserAction}
+    labels={controller.explanation?.of === test?.outcome.failure ? controller.explanation?.labels : undefined}
     locked={test !== undefined}
     view={model.violatingOperations.size > 0 ? 'clients' : 'logs'}
     panel={{ label: reportMessages(lang).servers, body }}

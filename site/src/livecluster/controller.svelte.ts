@@ -80,6 +80,8 @@ export interface ClusterRun {
 
 export class ClusterController {
   activeRun = $state.raw<ClusterRun>();
+  /** The labels for the stage of a failed test. They may arrive after its run, when the cause is found. */
+  explanation = $state.raw<{ of: Failure; labels: Failure['labels'] }>();
   /** For each piece of Raft state that the player draws, such as the log, the learner's variable that holds it. */
   meanings = $state.raw<Meaning[]>([]);
   /** The number of queued or running changes of `activeRun`. The player ignores input until all have finished. */
@@ -394,6 +396,7 @@ export class ClusterController {
     const engine = new ProgramEngine(this.worker, failure);
     await engine.startTest(test.index, from, end);
     engine.model.failedAt = failure?.time;
+    engine.model.stuckOperation = failure?.stuckOperation;
 
     // Simulate a failed test up to its failure. Simulate a test with several Raft groups to its end, because the
     // placement of the shards is known only from a complete run. Other tests are simulated during playback.

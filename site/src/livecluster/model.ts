@@ -86,17 +86,6 @@ export class ProgramModel extends Model {
     return -1;
   }
 
-  /**
-   * Returns the record index of the server's last step that changed a variable, or -1. A change counts only if its
-   * source line is known. If `server` is -1, any server matches.
-   */
-  findLastChange(server: number): number {
-    const found = this.records.findLastIndex(
-      (r: ProgramRecord) => (server < 0 || r.node === server) && r.step?.changes?.some((c) => c.line),
-    );
-    return found < 0 ? -1 : this.first + found;
-  }
-
   /** Marks record `at` on the timeline as the first difference from the previous run. */
   markDifference(at: number): void {
     const r = this.record(at);

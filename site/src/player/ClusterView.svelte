@@ -11,6 +11,7 @@
     resultText,
     serverCaption,
   } from './describe.ts';
+  import { operationCard } from './failureLabels.ts';
   import type { Point } from './geometry.ts';
   import { groupName, groupNumber } from './groups.ts';
   import { COMPACT_WIDTH, messagePath, positionPopover } from './layout.ts';
@@ -99,7 +100,9 @@
   const height = $derived(Math.round(containerRect?.height ?? 0));
   let svg: SVGSVGElement | undefined = $state();
   const servers = $derived(model.servers);
-  const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
+  const cards = $derived(
+    cluster.nodes.map((_, i) => [...model.card(i, cluster, t), ...operationCard(model, i, t)]),
+  );
 
   const stage = getStage();
   const narration = $derived(stage?.spotlight(cluster) ?? null);
@@ -164,6 +167,7 @@
     cards.map((card, i) => ({
       // A card's bar moves in every frame, but takes no extra room.
       card: card.map(({ label, value }) => ({ label, value })),
+      cardAbove: model.graded,
       dots: talliesOf(model, cluster, i).reduce((sum, tally) => sum + tally.of, 0),
       log: stageLogs[i]?.row,
       note: stageLogs[i]?.note ?? clientCaption(i),
@@ -255,8 +259,15 @@
   }
 
   function clientCaption(client: number): string {
+    // Once an operation of the violation has begun, its card matters more than any other operation.
+    if (model.violatingOperations.size > 0 && cards.some((card) => card.length > 0)) return '';
+    const stuck = cluster.operations.get(model.stuckOperation ?? -1);
+    if (stuck && stuck.client !== client) return '';
+
     const text = describeLastOperation(client);
-    return text.length <= layout.clientTextLength ? text : `${text.slice(0, layout.clientTextLength - 1)}…`;
+    // A test's operations have capitals and brackets, which are wider than the letters in the lessons.
+    const room = Math.floor(layout.clientTextLength * (model.graded ? 0.8 : 1));
+    return text.length <= room ? text : `${text.slice(0, room - 1)}…`;
   }
 
   /** The drag in progress. `from` is the node at which it started, or -1 if it started on the background. */

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The part of FailureDetails that shows the goroutines of a stuck server or client: the code paths that they
+  // The part of FailureEvidence that shows the goroutines of a stuck server or client: the code paths that they
   // executed, and the lines at which they are blocked at the end of the run.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The part of FailureDetails that shows what happened to a service's failing key and to its shard.
+  // The part of FailureEvidence that shows what happened to a service's failing key and to its shard.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
@@ -8,14 +8,12 @@
   interface Props {
     lang: Lang;
     history: NonNullable<Failure['keyHistory']>;
-    /** Whether the marked row needs its sentence, because the failure doesn't begin with it. */
-    explainsMark: boolean;
     /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;
     /** Renders a source position, given its file and line number. */
     sourceLink: Snippet<[string, number]>;
   }
-  let { lang, history, explainsMark, onmoment, sourceLink }: Props = $props();
+  let { lang, history, onmoment, sourceLink }: Props = $props();
   const texts = $derived(reportMessages(lang));
   let showsAll = $state(false);
   const hasMore = $derived(history.rows.some((row) => row.minor));
@@ -44,9 +42,6 @@
               <strong>▶</strong>
             {/if} <b>{row.who[lang]}</b> {row.what[lang]}
           </p>
-          {#if row.mark && explainsMark}
-            <p><strong>{row.mark[lang]}</strong></p>
-          {/if}
           {#each row.details ?? [] as detail (detail)}
             <p>{detail[lang]}</p>
           {/each}

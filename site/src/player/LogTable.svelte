@@ -225,8 +225,11 @@
   .gone {
     color: var(--rl-quiet-text);
   }
-  .down {
-    opacity: 0.55;
+  .down th {
+    text-decoration: line-through;
+  }
+  .down button {
+    filter: grayscale(1);
   }
   .pages {
     display: flex;

@@ -8,7 +8,8 @@
   //   add the contents of messages and variables.
   // - playback.ts paces the playback by key events, such as elections, because messages are too fast to see.
   // - ClusterView draws the cluster, PlaybackBar the caption and the timeline, and DetailsPanel the tabs.
-  // - StudentPlayer adds a tab with the state of a student's servers. Report and embed.ts form the HTML replay.
+  // - StudentPlayer adds a tab with the state of a student's servers.
+  // - Replay puts FailureView and FailureEvidence beside that player. Report and embed.ts form the HTML replay.
   //
   // Only this component advances the playback. Its children just draw the current position, which consists of a
   // virtual time (`time`) and a number of records (`at`). Both are needed, because many records share one time.
@@ -16,16 +17,19 @@
   // This folder may import only from ../base. Both folders are also bundled into grader/report/player/player.html.
   // That file is committed, so run `make player` after changing either folder.
   import { onMount, type Snippet, untrack } from 'svelte';
+  import type { FailureLabel } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import ClusterView from './ClusterView.svelte';
   import DeferredRender from './DeferredRender.svelte';
   import DetailsPanel from './DetailsPanel.svelte';
   import { describeRecord, messageText, nodeName } from './describe.ts';
+  import { locateLabels } from './failureLabels.ts';
   import { failureSpotlight, findLogEvidence } from './failureSpotlight.ts';
   import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import PlaybackBar from './PlaybackBar.svelte';
   import { eventCaption, keyEventsOf, nextEventIndex, Pacer } from './playback.ts';
+  import type { Spotlight } from './stage.ts';
   import { Role } from './trace.ts';
   import type { PanelTab, PickedItem } from './view.ts';
   import './tokens.css';
@@ -87,6 +91,8 @@
     fill?: boolean;
     /** Whether to show the details panel. */
     details?: boolean;
+    /** The grader's labels for the nodes that a failure is about. */
+    labels?: readonly FailureLabel[] | undefined;
   }
   let {
     model,
@@ -111,6 +117,7 @@
     view = $bindable('logs'),
     fill = false,
     details = true,
+    labels,
   }: Props = $props();
 
   // If the prop `panel` fills the first tab ('logs'), that tab shows the selected message's contents. Open the tab
@@ -207,9 +214,15 @@
     return keyEvents.findLast((k) => k.kind === 'broken' && k.at < at && k.t === latest?.t);
   });
   const evidence = $derived(litViolation && findLogEvidence(m, model, litViolation.at));
-  const failure = $derived(
-    evidence ? failureSpotlight(evidence, model, cluster, cluster.t >= litViolation!.t) : null,
-  );
+  const nodeLabels = $derived(locateLabels(model, labels ?? [], lang));
+  const failure = $derived.by((): Spotlight | null => {
+    const inLogs = evidence ? failureSpotlight(evidence, model, cluster, cluster.t >= litViolation!.t) : null;
+    // Each node gets only the most important label that is due.
+    const due = nodeLabels.filter((label) => label.time <= time);
+    const shown = due.filter((label) => label === due.find(({ node }) => node === label.node));
+    if (shown.length === 0) return inLogs;
+    return { messages: [], slots: inLogs?.slots ?? [], events: [...(inLogs?.events ?? []), ...shown] };
+  });
 
   /** The space that the cluster view reserves at its top for one row of tools, in px. */
   const INSET = 30;

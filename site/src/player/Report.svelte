@@ -2,18 +2,11 @@
   // The content of the HTML replay, the page that `grade view` writes for one run of a test. It shows the verdict, the
   // failure's details, the player, the test's source, and the commands that the test submitted.
   import type { Lang } from '../base/lang.ts';
-  import { locateCause } from './cause.ts';
   import type { DecodedRun, RunInfo } from './decodedRun.ts';
   import { formatMilliseconds, nodeName } from './describe.ts';
-  import FailureDetails from './FailureDetails.svelte';
-  import FailureTimeline from './FailureTimeline.svelte';
-  import { playerMessages } from './messages.ts';
   import type { Model } from './model.ts';
+  import Replay from './Replay.svelte';
   import { reportMessages } from './reportMessages.ts';
-  import StudentPlayer from './StudentPlayer.svelte';
-  import ViolatingOperations from './ViolatingOperations.svelte';
-  import { Variables } from './variables.ts';
-  import type { PanelTab } from './view.ts';
 
   interface Props {
     model: Model;
@@ -28,30 +21,12 @@
   // svelte-ignore state_referenced_locally
   let lang = $state(initialLang);
   const texts = $derived(reportMessages(lang));
-  const m = $derived(playerMessages(lang));
-  // svelte-ignore state_referenced_locally
-  const violation = model.marks.find((k) => k.kind === 'broken');
-  const failure = $derived(info.failure);
-  // svelte-ignore state_referenced_locally
-  const firstQuestion = info.questions?.[0];
-  // svelte-ignore state_referenced_locally
-  const cause = failure && locateCause(model, failure);
-
-  // Choose the initial playback position. In order of preference, it is the event that the first interview question
-  // asks about, the cause of the failure, or the violation.
-  let time = $state(firstQuestion?.time ?? cause?.time ?? violation?.t ?? 0);
-  let at = $state((firstQuestion?.record ?? cause?.record ?? violation?.at ?? -1) + 1);
-  // svelte-ignore state_referenced_locally
-  let view = $state<PanelTab>(firstQuestion ? 'logs' : failure?.history ? 'clients' : 'events');
-  // svelte-ignore state_referenced_locally
-  let selected = $state(cause?.server ?? failure?.server ?? -1);
-  let player: StudentPlayer | undefined = $state();
+  let time = $state(0);
+  let at = $state(0);
+  let player: Replay | undefined = $state();
   let copied = $state(false);
-  const variables = $derived(info.variables && new Variables(info.variables));
 
   $effect.pre(() => {
-    model.failedAt = failure?.time;
-    model.failureMessage = failure?.message[lang] ?? '';
     document.documentElement.lang = lang;
   });
 
@@ -139,91 +114,86 @@
     </section>
   {/if}
 
-  {#if failure}
-    <FailureDetails
-      {lang}
-      {failure}
-      run={runPlayer}
-      timeline={failure.steps ? timeline : undefined}
-      omitsHints={!!info.moreHints}
-      onmoment={(t, server) => player?.goToRecord(model.findRecordAt(t, server))}
-    />
-  {:else}
-    {@render runPlayer()}
-  {/if}
+  <Replay
+    bind:this={player}
+    {lang}
+    {model}
+    failure={info.failure}
+    variables={info.variables}
+    firstRecord={info.questions?.[0]?.record}
+    omitsHints={!!info.moreHints}
+    bind:time
+    bind:at
+  />
 
   <div class="below">
-    <section aria-label={texts.test}>
-      <h2>{texts.test}{testLine ? ` · ${testLine.file}:${testLine.line}` : ''}</h2>
+    <details class="test">
+      <summary>{texts.test}{testLine ? ` · ${testLine.file}:${testLine.line}` : ''}</summary>
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <pre
         class="source"
         tabindex="0"
       >{#each sourceExcerpt as l (l.n)}<span class:now={l.n === testLine?.line}><i>{String(l.n).padStart(4)}</i> {l.text}
 </span>{/each}</pre>
-    </section>
-    {#if run.proposals.length > 0 || model.history.length === 0}
+    </details>
+    {#if run.proposals.length > 0}
       <section aria-label={texts.history}>
         <h2>{texts.history}</h2>
-        {#if run.proposals.length === 0}
-          <p>{texts.noHistory}</p>
-        {:else}
-          <div class="frame">
-            <table>
-              <thead>
-                <tr>
-                  <th>ms</th>
-                  <th>{texts.command}</th>
-                  <th>{texts.asks}</th>
-                  <th>{texts.answer}</th>
-                  <th>{texts.appliedAt}</th>
+        <div class="frame">
+          <table>
+            <thead>
+              <tr>
+                <th>ms</th>
+                <th>{texts.command}</th>
+                <th>{texts.asks}</th>
+                <th>{texts.answer}</th>
+                <th>{texts.appliedAt}</th>
+              </tr>
+            </thead>
+            <tbody>
+              {#each visibleProposals as a (a.record)}
+                <tr class:future={a.t > time}>
+                  <td>
+                    <button type="button" onclick={() => player?.goToRecord(a.record)}>
+                      {formatMilliseconds(a.t)}
+                    </button>
+                  </td>
+                  <td><code>{a.command}</code></td>
+                  <td>{nodeName(model, a.node)}</td>
+                  <td>
+                    {a.answer
+                      ? texts.accepted(a.answer.index, a.answer.term)
+                      : a.refused
+                        ? texts.refused
+                        : texts.unanswered}
+                  </td>
+                  <td>
+                    {#each a.applied as p (p.record)}
+                      {@const isMisplaced = a.answer !== null && p.index !== a.answer.index}
+                      <button
+                        type="button"
+                        class:bad={isMisplaced}
+                        class:future={p.t > time}
+                        onclick={() => player?.goToRecord(p.record)}
+                      >
+                        {nodeName(model, p.node)} {formatMilliseconds(p.t)}{p.index !== a.answer?.index
+                          ? ` ${texts.otherIndex(p.index)}`
+                          : ''}
+                      </button>{' '}
+                    {/each}
+                  </td>
                 </tr>
-              </thead>
-              <tbody>
-                {#each visibleProposals as a (a.record)}
-                  <tr class:future={a.t > time}>
-                    <td>
-                      <button type="button" onclick={() => player?.goToRecord(a.record)}>
-                        {formatMilliseconds(a.t)}
-                      </button>
-                    </td>
-                    <td><code>{a.command}</code></td>
-                    <td>{nodeName(model, a.node)}</td>
-                    <td>
-                      {a.answer
-                        ? texts.accepted(a.answer.index, a.answer.term)
-                        : a.refused
-                          ? texts.refused
-                          : texts.unanswered}
-                    </td>
-                    <td>
-                      {#each a.applied as p (p.record)}
-                        {@const isMisplaced = a.answer !== null && p.index !== a.answer.index}
-                        <button
-                          type="button"
-                          class:bad={isMisplaced}
-                          class:future={p.t > time}
-                          onclick={() => player?.goToRecord(p.record)}
-                        >
-                          {nodeName(model, p.node)} {formatMilliseconds(p.t)}{p.index !== a.answer?.index
-                            ? ` ${texts.otherIndex(p.index)}`
-                            : ''}
-                        </button>{' '}
-                      {/each}
-                    </td>
-                  </tr>
-                {/each}
-              </tbody>
-            </table>
-          </div>
-          {#if run.proposals.length > visibleProposals.length || showAllProposals}
-            <p>
-              <label
-                ><input type="checkbox" bind:checked={showAllProposals}> {texts.all} ({run.proposals
-                  .length})</label
-              >
-            </p>
-          {/if}
+              {/each}
+            </tbody>
+          </table>
+        </div>
+        {#if run.proposals.length > visibleProposals.length || showAllProposals}
+          <p>
+            <label
+              ><input type="checkbox" bind:checked={showAllProposals}> {texts.all} ({run.proposals
+                .length})</label
+            >
+          </p>
         {/if}
       </section>
     {/if}
@@ -240,37 +210,6 @@
     </p>
   </footer>
 </div>
-
-{#snippet runPlayer()}
-  <StudentPlayer
-    bind:this={player}
-    {model}
-    {run}
-    {variables}
-    {lang}
-    bind:time
-    bind:at
-    bind:view
-    bind:selected
-  />
-  {#if failure?.history}
-    <ViolatingOperations
-      {m}
-      history={failure.history}
-      {model}
-      ongo={(record) => player?.goToRecord(record)}
-    />
-  {/if}
-{/snippet}
-
-{#snippet timeline()}
-  <FailureTimeline
-    {lang}
-    steps={failure!.steps!}
-    {time}
-    ongo={(s) => player?.goToRecord(model.findRecordAt(s.time, s.server))}
-  />
-{/snippet}
 
 <style>
   .report {
@@ -294,7 +233,12 @@
     font-size: 0.9rem;
     color: var(--quiet);
   }
-  h2 {
+  .test summary {
+    cursor: pointer;
+  }
+  h2,
+  .test summary {
+    font-weight: 700;
     font-size: 1rem;
     margin: 0.8rem 0 0.4rem;
   }
@@ -312,8 +256,7 @@
     display: flex;
     gap: 0.25rem;
   }
-  button,
-  .report :global(.actions button) {
+  button {
     font: inherit;
     font-size: 0.85rem;
     color: inherit;

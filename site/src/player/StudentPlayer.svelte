@@ -2,6 +2,7 @@
   // A Player for a recorded run of a student's code, used by the HTML replay, the lab pages and the bug clinic. Once
   // the run's payloads are decoded, the first tab shows ServerDetails instead of the log table.
   import type { Snippet } from 'svelte';
+  import type { FailureLabel } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import type { DecodedRun } from './decodedRun.ts';
   import type { ClusterState, Model } from './model.ts';
@@ -30,6 +31,8 @@
     details?: boolean;
     /** A toolbar that overlays the top of the cluster view. */
     tools?: Snippet;
+    /** The grader's labels for the nodes that a failure is about. */
+    labels?: readonly FailureLabel[] | undefined;
   }
   let {
     model,
@@ -43,6 +46,7 @@
     fill = false,
     details = $bindable(true),
     tools,
+    labels,
   }: Props = $props();
 
   let player: Player | undefined = $state();
@@ -68,6 +72,7 @@
       {fill}
       {details}
       {tools}
+      {labels}
       bind:time
       bind:at
       bind:view

@@ -1,6 +1,6 @@
 <script lang="ts">
   // The text of one event in a failure's timeline: a description, and below it the source lines involved and the
-  // variables that changed. FailureTimeline and FailureDetails use it.
+  // variables that changed. FailureTimeline and FailureEvidence use it.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
   import { reportMessages } from './reportMessages.ts';

@@ -1,10 +1,9 @@
-// This file finds the point in a failed run at which the HTML replay (Report.svelte) opens.
+// This file finds the point in a failed run at which Replay.svelte opens.
 
 import type { Failure } from './decodedRun.ts';
 import type { Model } from './model.ts';
 
 interface CauseLocation {
-  time: number;
   server: number;
   record: number;
 }
@@ -29,7 +28,7 @@ export function locateCause(model: Model, failure: Failure): CauseLocation | und
 
   for (let record = model.countAt(latest) - 1; record >= model.first; record--) {
     const r = model.record(record)!;
-    if (r.node === target.server) return { time: r.t, server: r.node, record };
+    if (r.node === target.server) return { server: r.node, record };
   }
   return undefined;
 }

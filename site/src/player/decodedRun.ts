@@ -4,10 +4,21 @@
 // - A struct lists its fields in `f`.
 // - A map lists its key/value pairs in `m`.
 // - A list has its length in `n`, and its last elements in `e`.
-import type { ClientOperation, Decoded, LogChange, Plain, RunInfo, ShardStep } from '../base/go.d.ts';
+import type {
+  ClientOperation,
+  Decoded,
+  Failure,
+  LogChange,
+  Plain,
+  RunInfo,
+  ShardStep,
+} from '../base/go.d.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
+
+/** The part of a failure that FailureView shows. */
+export type BriefFailure = Pick<Failure, 'opening' | 'hints' | 'unfinished'>;
 
 /**
  * Returns the client operations that demonstrate the violation, as listed in a trace's header. A trace is untrusted

@@ -1,10 +1,10 @@
 // This file turns the records of a trace into text for the captions, the event list and screen readers.
 
+import { asSentence } from './format.ts';
 import { describeShardMoves } from './groups.ts';
 import type { PlayerMessages } from './messages.ts';
 import type { Model, NodeState } from './model.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
-import { simplifyMessage } from './simplifyMessage.ts';
 import { isReply, Kind, Role, type TraceRecord } from './trace.ts';
 
 const utf8 = new TextDecoder('utf-8', { fatal: true });
@@ -200,7 +200,7 @@ export function violationText(
   const reason = model.graded
     ? model.failureMessage
     : m.broken[r.name]?.(name(r.node), name(r.peer), r.index, r.term);
-  return { what, why: reason ? simplifyMessage(reason) : '' };
+  return { what, why: reason ? asSentence(reason) : '' };
 }
 
 /** Returns a sentence that describes record r. `at` is the record's number. */
@@ -226,6 +226,7 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
     case Kind.CallFailed:
       return say.callFailed(n, peer, r.name);
     case Kind.Request:
+      if (model.graded && r.name === 'snapshot') return say.takeSnapshot(n, r.index);
       return r.name === 'start'
         ? say.propose(n, unquote(model.run?.formatPayload(at)) || formatBytes(r.data))
         : say.request(n, r.name, formatBytes(r.data));

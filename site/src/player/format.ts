@@ -31,3 +31,12 @@ export function messageLetter(method: string, entries: number): string {
   const name = method.slice(method.lastIndexOf('.') + 1);
   return (name[0] ?? '?').toUpperCase();
 }
+
+/** Formats a virtual time, given in ns, as seconds without the unit. */
+export const formatSeconds = (ns: number): string => (ns / 1e9).toFixed(3);
+
+/** Capitalizes and punctuates a message. The grader writes its messages like Go's errors. */
+export function asSentence(message: string): string {
+  const stop = /\p{Script=Han}/u.test(message) ? '。' : '.';
+  return message.charAt(0).toUpperCase() + message.slice(1) + (/[.。?？]$/.test(message) ? '' : stop);
+}

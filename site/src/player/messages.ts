@@ -198,7 +198,6 @@ const en = {
    */
   violated: (name: string) =>
     VIOLATION_HEADLINES[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
-  violatedProperty: 'Failed check: ',
   whichProperty: 'Which one?',
   brokenBanner: (headline: string, ms: number) => `${headline}, at ${ms} ms`,
   /** The names of the faults that stop a server, keyed by the kind of sim.Fault. */
@@ -209,15 +208,6 @@ const en = {
     work: 'too much computation',
     memory: 'out of memory',
     output: 'too much output',
-  } as Record<string, string>,
-  properties: {
-    'Election Safety': 'Election Safety',
-    'Leader Append-Only': 'Leader Append-Only',
-    'Log Matching': 'Log Matching',
-    'Leader Completeness': 'Leader Completeness',
-    'State Machine Safety': 'State Machine Safety',
-    'Vote Once': 'One vote per term',
-    'Fresh Reads': 'Fresh reads',
   } as Record<string, string>,
   /** The names of the kinds of events, keyed by MarkKind. */
   marks: {
@@ -282,6 +272,7 @@ const en = {
     tick: (n: string) => `${n}: a timer fires`,
     receive: (n: string, from: string, m: string) => `${n} receives ${m} from ${from}`,
     callFailed: (n: string, to: string, m: string) => `${n}: no answer from ${to} to ${m}`,
+    takeSnapshot: (n: string, index: number) => `The service gives ${n} a snapshot up to index ${index}`,
     request: (n: string, op: string, data: string) =>
       ({
         timeOut: `${n} is told to start an election`,
@@ -524,7 +515,6 @@ const zh: PlayerMessages = {
   waitsToCrash: '即将崩溃',
   window: '时间跨度',
   violated: (name) => VIOLATION_HEADLINES[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
-  violatedProperty: '未通过的检查：',
   whichProperty: '是哪一条？',
   brokenBanner: (headline, ms) => `${ms} 毫秒：${headline}`,
   faults: {
@@ -536,28 +526,6 @@ const zh: PlayerMessages = {
     output: '输出太多',
     deadlock: '死锁',
     exit: '自行退出',
-  },
-  properties: {
-    'Election Safety': '选举安全性（Election Safety）',
-    'Leader Append-Only': '领导者只追加（Leader Append-Only）',
-    'Log Matching': '日志匹配（Log Matching）',
-    'Leader Completeness': '领导者完整性（Leader Completeness）',
-    'State Machine Safety': '状态机安全性（State Machine Safety）',
-    'Commit Without Majority': '未过半就提交（Commit Without Majority）',
-    'Apply Order': '应用顺序（Apply Order）',
-    'Leader Elected': '选出领导者（Leader Elected）',
-    Agreement: '达成一致（Agreement）',
-    'Leader Stability': '领导者稳定性（Leader Stability）',
-    'Vote Once': '每个任期只投一票',
-    'Fresh Reads': '读到的值不过时（Fresh Reads）',
-    Linearizability: '线性一致性（Linearizability）',
-    'Exactly Once': '恰好一次（Exactly Once）',
-    'Lost Update': '丢失的更新（Lost Update）',
-    'Stale Read': '陈旧的读（Stale Read）',
-    'Mutual Exclusion': '互斥（Mutual Exclusion）',
-    'Fencing Token': '防护令牌（Fencing Token）',
-    'Client Progress': '客户端有进展（Client Progress）',
-    'Shard Assignment': '分片分配（Shard Assignment）',
   },
   marks: {
     elected: '选出领导者',
@@ -604,6 +572,7 @@ const zh: PlayerMessages = {
     tick: (n) => `${n}：定时器到期`,
     receive: (n, from, m) => `${n} 收到 ${from} 的 ${m}`,
     callFailed: (n, to, m) => `${n}：${to} 没有回复 ${m}`,
+    takeSnapshot: (n, index) => `服务把截至索引 ${index} 的快照交给 ${n}`,
     request: (n, op, data) =>
       ({
         timeOut: `让 ${n} 发起选举`,

@@ -452,6 +452,8 @@ export class Model {
    * for a deadlock.
    */
   failedAt: number | undefined;
+  /** The ID of the client operation whose timeout failed the test. */
+  stuckOperation: number | undefined;
   /**
    * Reports whether the caption of an event at time t may include the standard explanation, such as "A majority voted
    * for it" (PlayerMessages.why). The explanation can be wrong if the servers run a student's code, or if the

@@ -12,6 +12,8 @@ export interface NodeContents {
   log: LogRow | undefined;
   note: string;
   card: CardLine[];
+  /** Whether the card goes above the node. A row of clients has no room for wide cards between them. */
+  cardAbove?: boolean;
   /** The number of dots in the server's counts of votes or confirmations. */
   dots: number;
 }
@@ -50,7 +52,8 @@ export function placeLabels(
 ): Placement {
   const messages = spotlight?.messages ?? [];
   const placer = new Placer(layout, servers, contents, messages);
-  for (const [node, { card }] of contents.entries()) if (card.length > 0) placer.addCard(node, card);
+  for (const [node, { card, cardAbove = false }] of contents.entries())
+    if (card.length > 0) placer.addCard(node, card, cardAbove);
   for (const group of groupByLabel(messages, placer.scale < 1)) placer.addMessages(group);
   for (const { node, lines } of spotlight?.events ?? []) placer.addEvent(node, lines);
   return placer;
@@ -90,9 +93,11 @@ class Placer implements Placement {
     });
   }
 
-  addCard(node: number, lines: CardLine[]): void {
+  addCard(node: number, lines: CardLine[], above: boolean): void {
     const size = cardSize(lines, this.scale);
-    const box = findRoom(boxAround(this.nextTo(node, size), size.x, size.y), this.taken, this.view);
+    const { x, y } = this.layout.positions[node]!;
+    const centre = above ? { x, y: y - 28 - size.y / 2 } : this.nextTo(node, size);
+    const box = findRoom(boxAround(centre, size.x, size.y), this.taken, this.view);
     this.take(box);
     this.cards.push({ node, box });
     this.tie(box, node);

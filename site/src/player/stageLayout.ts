@@ -218,7 +218,11 @@ function placeServers(
 
 /** Estimates a text's width, counting Chinese characters as wide. Measuring it would force a layout in every frame. */
 export const textWidth = (text: string, fontSize: number): number =>
-  fontSize * [...text].reduce((sum, c) => sum + (c > '\u2100' ? 1 : /[ .,:il]/.test(c) ? 0.32 : 0.6), 0);
+  fontSize *
+  [...text].reduce(
+    (sum, c) => sum + (c > '\u2100' || c === '<' || c === '>' ? 1 : /[ .,:il]/.test(c) ? 0.32 : 0.6),
+    0,
+  );
 
 export const boxAround = ({ x, y }: Point, width: number, height: number): Box => ({
   x: x - width / 2,

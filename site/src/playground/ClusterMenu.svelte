@@ -2,16 +2,17 @@
   // The "⋯" menu in the toolbar of InteractivePlayer. It contains the less common controls for the whole cluster: the
   // settings, partitions and individual links, the status of the safety properties, and the user's past actions.
   import type { Snippet } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
   import type { LiveSession } from '../cluster/session.ts';
   import { formatMilliseconds, nodeName } from '../player/describe.ts';
-  import type { PlayerMessages } from '../player/messages.ts';
   import { Kind } from '../player/trace.ts';
   import { actionText, type PlaygroundMessages } from './messages.ts';
+  import chineseNames from './propertyNames.zh.json';
   import Settings from './Settings.svelte';
 
   interface Props {
     m: PlaygroundMessages;
-    pm: PlayerMessages;
+    lang: Lang;
     session: LiveSession;
     /** The cluster's settings at the playhead, by name. */
     settings: ReadonlyMap<string, string[]>;
@@ -28,7 +29,7 @@
     /** Extra content for the top of the menu. */
     menuItems?: Snippet | undefined;
   }
-  let { m, pm, session, settings, version, act, partition, onseek, menuItems }: Props = $props();
+  let { m, lang, session, settings, version, act, partition, onseek, menuItems }: Props = $props();
 
   // The inputs of the network section: the two ends of a link, and each node's side of a partition.
   let from = $state(0);
@@ -53,6 +54,8 @@
     'State Machine Safety',
     'Vote Once',
   ];
+  /** `make golden` copies the names from the Go package internal/propertyname. */
+  const propertyNames = $derived<Record<string, string>>(lang === 'zh' ? chineseNames : {});
   const properties = $derived([...SAFETY_PROPERTIES, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
   /** The time of each violated property's first violation, by property name. */
   const violationTimes = $derived.by(() => {
@@ -131,7 +134,7 @@
             {#each properties as p (p)}
               {@const violationTime = violationTimes.get(p)}
               <li class:bad={violationTime !== undefined}>
-                {violationTime === undefined ? '✓' : '✸'} {pm.properties[p] ?? p}:
+                {violationTime === undefined ? '✓' : '✸'} {propertyNames[p] ?? p}:
                 {violationTime === undefined ? m.holds : m.broke(formatMilliseconds(violationTime))}
               </li>
             {/each}

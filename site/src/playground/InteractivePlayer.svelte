@@ -5,11 +5,11 @@
   //
   // An action is a line of text such as "crash S1". It takes effect at the playhead, the virtual time on display.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
+  import type { FailureLabel } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import { ActionError, PanicError } from '../cluster/api.ts';
   import type { LiveSession, TimedAction } from '../cluster/session.ts';
   import { nodeName } from '../player/describe.ts';
-  import { playerMessages } from '../player/messages.ts';
   import Player from '../player/Player.svelte';
   import { getStage } from '../player/stage.ts';
   import type { PanelTab, PickedItem } from '../player/view.ts';
@@ -65,6 +65,8 @@
     menuItems?: Snippet | undefined;
     /** Called when the playhead moves, and after an action. `at` is the number of records up to the playhead. */
     onplayhead?: ((at: number, time: number) => void) | undefined;
+    /** The grader's labels for the nodes that a failure is about. */
+    labels?: readonly FailureLabel[] | undefined;
   }
   let {
     session,
@@ -90,10 +92,10 @@
     leadingTools,
     menuItems,
     onplayhead,
+    labels,
   }: Props = $props();
 
   const m = $derived(playgroundMessages(lang));
-  const pm = $derived(playerMessages(lang));
   const model = $derived(session.model);
 
   let player: Player | undefined = $state();
@@ -330,7 +332,7 @@
     {/if}
     <ClusterMenu
       {m}
-      {pm}
+      {lang}
       {session}
       {settings}
       {version}
@@ -381,6 +383,7 @@
     onpartition={minimalControls ? undefined : partition}
     actions={locked ? undefined : actions}
     {customCaption}
+    {labels}
     tools={minimalControls ? undefined : locked ? lockedTools : tools}
   />
 </div>

@@ -1,10 +1,10 @@
 <script lang="ts">
   // Describes the failure of a check with only the lines of the blamed exercise. Wrong log entries are drawn.
   import type { Lang } from '../base/lang.ts';
-  import type { Failure, Files } from '../grader/api.ts';
-  import { simplifyMessage } from '../player/simplifyMessage.ts';
-  import { bareFailure } from '../workbench/bareFailure.ts';
-  import FailureView from '../workbench/FailureView.svelte';
+  import type { Files } from '../grader/api.ts';
+  import type { BriefFailure } from '../player/decodedRun.ts';
+  import FailureView from '../player/FailureView.svelte';
+  import { asSentence } from '../player/format.ts';
   import type { Blame } from './blame.ts';
   import LogRows from './LogRows.svelte';
   import { exerciseMessages } from './messages.ts';
@@ -22,17 +22,16 @@
 
   const t = $derived(exerciseMessages(lang));
   const { failure, kind, lines, shared, exercise } = $derived(blamed);
-  const message = $derived(simplifyMessage((failure.logs?.event ?? failure.message)[lang]));
+  const message = $derived(asSentence((failure.logs?.event ?? failure.message)[lang]));
 
-  const shown = $derived.by((): Failure => {
+  const shown = $derived.by((): BriefFailure => {
     const intro = kind === 'wrong' || shared ? t.tried : '';
     const described = {
-      ...bareFailure(failure),
       message: { ...failure.message, [lang]: intro + (shared ? t.checkBoth(message, ...shared) : message) },
-      hints: offersHints ? (failure.hints ?? []) : [],
     };
+    const hints = offersHints ? (failure.hints ?? []) : [];
     // Without a faulty line, the cause may be about code that is correct.
-    if (!exercise || lines.length === 0) return described;
+    if (!exercise || lines.length === 0) return { opening: described, hints };
 
     const { file } = exercise;
     const { time, server } = failure;
@@ -44,7 +43,8 @@
     });
     // The cause has no title, because "First wrong step" would be mistaken for an exercise.
     const what = failure.cause?.what ?? blank;
-    return { ...described, cause: { rule: '', title: blank, what, time, server, lines: quoted } };
+    const cause = { rule: '', title: blank, what, time, server, lines: quoted };
+    return { opening: { ...described, cause, proven: kind === 'wrong' }, hints };
   });
 </script>
 

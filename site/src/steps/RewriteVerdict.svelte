@@ -2,8 +2,8 @@
   // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
   // card blames no exercise. It describes the failure of the lab's test, and links to the lines of its cause.
   import type { Lang } from '../base/lang.ts';
+  import FailureView from '../player/FailureView.svelte';
   import { bareFailure } from '../workbench/bareFailure.ts';
-  import FailureView from '../workbench/FailureView.svelte';
   import type { RewriteFailure } from './examState.svelte.ts';
   import { exerciseMessages } from './messages.ts';
 

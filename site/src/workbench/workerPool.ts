@@ -500,7 +500,27 @@ export class WorkerPool {
     outcome: string,
     isOutdated: () => boolean,
   ): Promise<Failure | undefined> {
-    const search = (): Promise<Failure> => this.grader(0).callJson<Failure>('cause', run, outcome);
+    type Analyzed = Failure & { needsReference?: true };
+    const failure = await this.analyzeRun<Analyzed>(program, isOutdated, 'cause', run, outcome);
+    if (!failure?.needsReference || isOutdated()) return failure;
+
+    // Running a failing service on the reference Raft shows which of the two to check first. Not every service builds
+    // that way.
+    const { files, lab = '' } = program.options;
+    const onReference = await this.builder.build(files!, lab, 'reference').catch(() => undefined);
+    const args = [run, outcome, JSON.stringify(failure), onReference?.wasm];
+    const compared = this.analyzeRun<Failure>(program, isOutdated, 'compare', ...args);
+    return (await compared.catch(() => undefined)) ?? failure;
+  }
+
+  /** Calls the grader's function `name` in worker 0, with the program loaded. */
+  private async analyzeRun<T>(
+    program: LoadedProgram,
+    isOutdated: () => boolean,
+    name: string,
+    ...args: unknown[]
+  ): Promise<T | undefined> {
+    const search = (): Promise<T> => this.grader(0).callJson<T>(name, ...args);
     if (this.graders[0]?.options === program.options) return search();
 
     // The worker has loaded another program, for example because an older grading resumed in the background. The

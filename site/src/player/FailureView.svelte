@@ -1,0 +1,199 @@
+<script lang="ts">
+  // A failure as every page shows it: its opening, and hints on request. Go chooses the opening (internal/opening),
+  // and this component draws all of it. A page may add FailureEvidence as a child.
+  import { type Snippet, tick, untrack } from 'svelte';
+  import type { Text } from '../base/go.d.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { BriefFailure } from './decodedRun.ts';
+  import { asSentence, formatSeconds } from './format.ts';
+  import LinkedText from './LinkedText.svelte';
+  import { reportMessages } from './reportMessages.ts';
+  import SourcePlace from './SourcePlace.svelte';
+
+  interface Props {
+    lang: Lang;
+    failure: BriefFailure;
+    /** Whether the search for the cause is still running. */
+    searching?: boolean;
+    /** Whether the flag --hints would add hints to this failure. */
+    omitsHints?: boolean;
+    /** Opens a line of the student's code. */
+    ongo?: ((file: string, line: number) => void) | undefined;
+    /** Called with the line to look at first, once that line is known. */
+    oncause?: (file: string, line: number) => void;
+    /** Moves the player to a server's event at the given time, in ns. */
+    onmoment?: ((time: number, server: number) => void) | undefined;
+    children?: Snippet;
+  }
+  let {
+    lang,
+    failure,
+    searching = false,
+    omitsHints = false,
+    ongo,
+    oncause,
+    onmoment,
+    children,
+  }: Props = $props();
+
+  const texts = $derived(reportMessages(lang));
+  const { opening, hints = [] } = $derived(failure);
+  /** A cause without source lines waits for the end of the search, which may find a better one. */
+  const cause = $derived(searching && !opening.cause?.lines ? undefined : opening.cause);
+
+  // Both are primitive values, so the editor moves only if the position changes.
+  const firstFile = $derived(opening.line?.file);
+  const firstLine = $derived(opening.line?.line);
+  $effect(() => {
+    if (firstFile && firstLine) untrack(() => oncause?.(firstFile, firstLine));
+  });
+
+  /**
+   * The number of visible hints. If the run failed because code is still missing, the first hint is visible from the
+   * start. That hint only names the code to write next, so it gives nothing away.
+   */
+  // svelte-ignore state_referenced_locally
+  let revealedHints = $state(failure.unfinished ? 1 : 0);
+  let view: HTMLElement;
+
+  /** The result pane is low, so the new hint may appear below its edge. */
+  async function revealHint(): Promise<void> {
+    revealedHints++;
+    await tick();
+    [...view.querySelectorAll('.hint')].at(-1)?.scrollIntoView({ block: 'nearest' });
+  }
+</script>
+
+<div class="failure" aria-busy={searching} bind:this={view}>
+  <h2>{asSentence(opening.message[lang])}</h2>
+  {#each opening.notes ?? [] as note, i (i)}
+    {@render sentence(note)}
+  {/each}
+  {#if cause}
+    {@const { title, time, server, what, lines = [], others = [] } = cause}
+    <div class="cause" class:proven={opening.proven}>
+      <p>
+        <strong>{title[lang]}</strong>
+        {#if onmoment && !failure.unfinished}
+          <button type="button" class="link" title={texts.showMoment} onclick={() => onmoment(time, server)}>
+            {formatSeconds(time)} s
+          </button>
+        {/if}
+        {what?.[lang]}
+      </p>
+      {#each lines as l (l)}
+        <p class="line" title={[l.text, l.role[lang]].filter(Boolean).join(' // ')}>
+          <SourcePlace file={l.file} line={l.line} {ongo} />
+          <code>{l.text}</code>
+          <span class="quiet">{l.role[lang]}</span>
+        </p>
+      {/each}
+      {#each others as other (other)}
+        {#each other.lines?.slice(0, 1) ?? [] as l (l)}
+          <p class="line" title={other.what?.[lang]}>
+            {texts.sameStep}
+            <SourcePlace file={l.file} line={l.line} {ongo} />
+          </p>
+        {/each}
+      {/each}
+    </div>
+  {/if}
+  {#if opening.line && !cause?.lines}
+    <p class="line">{texts.code} <SourcePlace {...opening.line} {ongo} /></p>
+  {/if}
+  {@render sentence(opening.conclusion)}
+  {#if !searching}
+    {@render sentence(opening.expected, texts.expected)}
+    {@render sentence(opening.found, texts.found)}
+    {@render sentence(opening.observation, texts.evidence)}
+  {/if}
+  {#each hints.slice(0, revealedHints) as hint, i (i)}
+    <p class="hint">
+      <strong>{texts.hint(i + 1)}.</strong>
+      <LinkedText text={hint[lang]} {ongo} />
+      {#if omitsHints && i === hints.length - 1}
+        <span class="quiet">{texts.moreHints(i + 2)}</span>
+      {/if}
+    </p>
+  {/each}
+  {#if opening.property}
+    <p class="property quiet">{texts.failedCheck}{opening.property[lang]}</p>
+  {/if}
+  <p class="actions">
+    {#if revealedHints < hints.length}
+      <button type="button" onclick={() => void revealHint()}>{texts.nextHint}</button>
+    {/if}
+    {#if searching}
+      <small class="quiet">{texts.searching}</small>
+    {/if}
+  </p>
+  {@render children?.()}
+</div>
+
+{#snippet sentence(text: Text | undefined, label = '')}
+  {#if text}
+    <p class="sentence">
+      <strong>{label}</strong>
+      <span><LinkedText text={text[lang]} {ongo} /></span>
+    </p>
+  {/if}
+{/snippet}
+
+<style>
+  h2 {
+    margin: 0 0 0.3rem;
+    color: var(--broken);
+    font-size: var(--s3);
+    line-height: 1.3;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+  }
+  p {
+    margin: 0.35rem 0;
+    overflow-wrap: anywhere;
+  }
+  .sentence > span {
+    white-space: pre-wrap;
+  }
+  .actions {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.3rem 0.8rem;
+    align-items: center;
+  }
+  /* Only a proven mistake is red. Any other cause is a place to start looking. */
+  .cause {
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px dotted var(--edge);
+  }
+  .cause.proven {
+    border-inline-start: 3px solid var(--broken);
+  }
+  .cause p {
+    margin: 0.1rem 0;
+  }
+  .line,
+  .property {
+    font-size: var(--s1);
+  }
+  .line > :global(*),
+  :is(.cause, .sentence) strong:not(:empty) {
+    margin-inline-end: 0.4rem;
+  }
+  .quiet {
+    color: var(--quiet);
+  }
+  .link {
+    padding: 0;
+    color: var(--ink);
+    background: none;
+    border: 0;
+    font-family: var(--mono);
+    text-decoration: underline;
+    cursor: pointer;
+  }
+  .hint {
+    padding: 0.35rem 0.6rem;
+    background: var(--now-soft);
+  }
+</style>

@@ -1,0 +1,180 @@
+<script lang="ts">
+  // A failure beside the player of its run, for the pages without an editor: the HTML replay and the checkout page.
+  // A lab page puts the same components into its panes. If the run passed, the player takes the whole width.
+  import { type Snippet, untrack } from 'svelte';
+  import type { VariablesInfo } from '../base/go.d.ts';
+  import type { Lang } from '../base/lang.ts';
+  import { locateCause } from './cause.ts';
+  import type { Failure } from './decodedRun.ts';
+  import FailureEvidence from './FailureEvidence.svelte';
+  import FailureView from './FailureView.svelte';
+  import type { Model } from './model.ts';
+  import StudentPlayer from './StudentPlayer.svelte';
+  import { Variables } from './variables.ts';
+  import type { PanelTab } from './view.ts';
+
+  interface Props {
+    lang: Lang;
+    failure: Failure | undefined;
+    /** The run's model. Until there is one, `placeholder` takes the place of the player. */
+    model: Model | undefined;
+    placeholder?: Snippet;
+    variables: VariablesInfo | undefined;
+    /** The record at which to open. The default is the cause of the failure, or else the violation. */
+    firstRecord?: number | undefined;
+    /** The playback position in virtual ns, and as the number of records played. */
+    time?: number;
+    at?: number;
+    /** The page's buttons, which follow the failure's opening. */
+    actions?: Snippet | undefined;
+    // FailureView describes the remaining props.
+    searching?: boolean;
+    omitsHints?: boolean;
+    ongo?: (file: string, line: number) => void;
+  }
+  let {
+    lang,
+    failure,
+    model,
+    placeholder,
+    variables,
+    firstRecord,
+    time = $bindable(0),
+    at = $bindable(0),
+    actions,
+    searching = false,
+    omitsHints = false,
+    ongo,
+  }: Props = $props();
+
+  let player: StudentPlayer | undefined = $state();
+  let stage: HTMLElement;
+  let view = $state<PanelTab>('logs');
+  let selected = $state(-1);
+  const decodedVariables = $derived(variables && new Variables(variables));
+
+  function open(run: Model): void {
+    run.failedAt = failure?.time;
+    run.stuckOperation = failure?.stuckOperation;
+    const cause = failure && locateCause(run, failure);
+    const record = firstRecord ?? cause?.record ?? run.marks.find((k) => k.kind === 'broken')?.at ?? -1;
+    time = run.record(record)?.t ?? 0;
+    at = record + 1;
+    selected = cause?.server ?? failure?.server ?? -1;
+    if (firstRecord === undefined) view = failure?.history ? 'clients' : 'events';
+  }
+  $effect.pre(() => {
+    if (model) untrack(() => open(model));
+  });
+
+  /** Shows the state just after the record with the given number. On a phone, that takes scrolling. */
+  export function goToRecord(record: number): void {
+    player?.goToRecord(record);
+    stage.querySelector('.scene')?.scrollIntoView({ block: 'nearest' });
+  }
+</script>
+
+<div class="replay not-content">
+  <div class="halves" class:failed={failure}>
+    <div class="explanation">
+      {#if failure}
+        <FailureView
+          {lang}
+          {failure}
+          {searching}
+          {omitsHints}
+          {ongo}
+          onmoment={model && ((t, server) => goToRecord(model.findRecordAt(t, server)))}
+        >
+          {@render actions?.()}
+          <FailureEvidence {lang} {failure} {searching} {ongo} {model} {time} onrecord={goToRecord} />
+        </FailureView>
+      {:else}
+        {@render actions?.()}
+      {/if}
+    </div>
+    <div class="playback" bind:this={stage}>
+      {#if model}
+        <StudentPlayer
+          bind:this={player}
+          {model}
+          run={model.run}
+          variables={decodedVariables}
+          labels={failure?.labels}
+          {lang}
+          bind:time
+          bind:at
+          bind:view
+          bind:selected
+        />
+      {:else}
+        <div class="placeholder" role="status">{@render placeholder?.()}</div>
+      {/if}
+    </div>
+  </div>
+</div>
+
+<style>
+  .replay {
+    --height: var(--stage-height, calc(100dvh - 6rem));
+    /* The playback bar takes the rest. */
+    --scene-height: min(var(--height) - 8rem, 36rem);
+    container-type: inline-size;
+    font-size: var(--s2);
+    line-height: 1.45;
+  }
+  .halves {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+    column-gap: 1.2rem;
+    align-items: start;
+  }
+  .placeholder {
+    display: grid;
+    gap: 0.5rem;
+    place-content: center;
+    min-block-size: var(--scene-height);
+    padding: 1rem;
+    background: var(--sunk);
+  }
+  .explanation :global(.failure > .actions button),
+  .placeholder :global(button) {
+    padding: 0.2rem 0.6rem;
+    color: inherit;
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+    font: inherit;
+    cursor: pointer;
+  }
+  /* The text scrolls on its own, so that the stage stays in view while the reader clicks through the events. */
+  @container (width >= 52rem) {
+    .failed {
+      grid-template-columns: minmax(0, 9fr) minmax(0, 11fr);
+    }
+    .failed .explanation {
+      position: sticky;
+      inset-block-start: var(--stage-top, 0.5rem);
+      max-block-size: var(--height);
+      overflow: auto;
+      padding-inline: 3px;
+      /* A shadow at the bottom edge shows that there is more to scroll to. */
+      background:
+        linear-gradient(transparent, var(--page) 40%) bottom / 100% 1.5rem no-repeat local,
+        linear-gradient(transparent, var(--line)) bottom / 100% 0.6rem no-repeat;
+    }
+  }
+  /* In a single column, the stage goes between the opening and the evidence. */
+  @container (width < 52rem) {
+    .halves {
+      --scene-height: 24rem;
+    }
+    .explanation,
+    .explanation > :global(.failure) {
+      display: contents;
+    }
+    .explanation :global(.evidence) {
+      order: 1;
+    }
+  }
+</style>

@@ -1,0 +1,29 @@
+<script lang="ts">
+  // A position in the student's code, such as raft/raft.go:12. It is a link if the page can show the code.
+  interface Props {
+    file: string;
+    line: number;
+    ongo: ((file: string, line: number) => void) | undefined;
+  }
+  let { file, line, ongo }: Props = $props();
+</script>
+
+{#if ongo}
+  <button type="button" class="link place" onclick={() => ongo(file, line)}>{file}:{line}</button>
+{:else}
+  <code class="place">{file}:{line}</code>
+{/if}
+
+<style>
+  button {
+    padding: 0;
+    color: var(--ink);
+    background: none;
+    border: 0;
+    font-family: var(--mono);
+    font-size: inherit;
+    text-align: start;
+    text-decoration: underline;
+    cursor: pointer;
+  }
+</style>

@@ -1,0 +1,61 @@
+// This file puts the grader's explanation of a failure on the stage: its labels (internal/opening), and the clients'
+// operations that show the violation.
+import type { FailureLabel } from '../base/go.d.ts';
+import type { Lang } from '../base/lang.ts';
+import { nodeName } from './describe.ts';
+import type { CardLine, Model } from './model.ts';
+import { isReply, Kind } from './trace.ts';
+
+/** A label that marks `node` from `time` on. */
+export interface NodeLabel {
+  time: number;
+  node: number;
+  lines: string[];
+}
+
+/** Finds the node of each label. A label is dropped if the trace doesn't tell its node. */
+export function locateLabels(model: Model, labels: readonly FailureLabel[], lang: Lang): NodeLabel[] {
+  return labels
+    .map(({ time, node, operation, lines }) => ({
+      time,
+      node: operation ? findAnsweringServer(model, operation) : node,
+      lines: lines.map((line) => line[lang]),
+    }))
+    .filter(({ node }) => node >= 0 && node < model.nodes);
+}
+
+/**
+ * Returns the server whose reply ended a client's operation, or -1 if that is uncertain. The reply must be the only
+ * message after the operation's last request, and arrive at the instant at which the operation returns.
+ */
+export function findAnsweringServer(model: Model, id: number): number {
+  const operation = model.history.find((o) => o.id === id);
+  if (!operation || operation.to === Infinity) return -1;
+
+  const { client, from, to, returned } = operation;
+  const records = model.records.slice(Math.max(0, from - model.first), to - model.first);
+  const own = records.filter((r) => r.node === client && (r.kind === Kind.Send || r.kind === Kind.Receive));
+  const [request, arrival] = own.slice(-2);
+  if (request?.kind !== Kind.Send || arrival?.kind !== Kind.Receive || arrival.t !== returned) return -1;
+
+  const reply = records.find((r) => r.kind === Kind.Send && r.id === arrival.id);
+  return reply && isReply(reply) && reply.call === request.id ? reply.node : -1;
+}
+
+/** Keeps the first `head` characters and the end, which is where an Append changes a value. */
+function shorten(text: string, length: number, head: number): string {
+  const characters = [...text];
+  if (characters.length <= length) return text;
+  return [...characters.slice(0, head), '…', ...characters.slice(head + 1 - length)].join('');
+}
+
+/** Returns a client's card at time t, which shows its latest two operations in the violation. */
+export function operationCard(model: Model, client: number, t: number): CardLine[] {
+  return [...model.violatingOperations.values()]
+    .filter((o) => o.client === nodeName(model, client) && o.call <= t)
+    .slice(-2)
+    .map((o) => ({
+      label: `${o.client}: ${shorten(o.operation, 24, 12)}`,
+      value: o.return >= 0 && o.return <= t ? `→ ${shorten(o.result, 20, 1)}` : '…',
+    }));
+}

@@ -1,0 +1,95 @@
+<script lang="ts">
+  // Explains and plays one run of a test, as `grade view` does, on a page without an editor. The failure's text appears
+  // at once. A separate worker then records the run, so that a long recording delays no grading.
+  import type { Snippet } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import type { CompiledProgram, Failure, Run, RunInfo } from '../grader/api.ts';
+  import type { GraderWorker } from '../grader/grader.ts';
+  import { DecodedRun } from '../player/decodedRun.ts';
+  import { Model } from '../player/model.ts';
+  import Replay from '../player/Replay.svelte';
+  import { reportMessages } from '../player/reportMessages.ts';
+  import { decodeTrace } from '../player/trace.ts';
+  import type { WorkerPool } from './workerPool.ts';
+
+  interface Props {
+    lang: Lang;
+    /** The run to show. To show another run, create the component again. */
+    run: Run;
+    /** The run's failure, or undefined if it passed. */
+    failure: Failure | undefined;
+    /** Resolves to `failure` with its cause filled in. Undefined if the search for the cause has not started. */
+    withCause: Promise<Failure | undefined> | undefined;
+    pool: WorkerPool;
+    /** The graded program, or undefined while its tests are still running. */
+    program: CompiledProgram | undefined;
+    /** Opens a line of the student's code. */
+    ongo: (file: string, line: number) => void;
+    /** The page's buttons, which follow the failure's opening. */
+    actions?: Snippet;
+  }
+  let { lang, run, failure, withCause, pool, program, ongo, actions }: Props = $props();
+  const texts = $derived(reportMessages(lang));
+
+  let explained = $state.raw<Failure>();
+  $effect(() => {
+    const search = withCause;
+    // The page may start a more thorough search. An earlier one must not replace its result.
+    void search?.then((f) => {
+      if (search === withCause || !explained) explained = f ?? explained ?? failure;
+    });
+  });
+  const searching = $derived(failure !== undefined && !explained);
+
+  interface Recording {
+    model: Model;
+    variables: RunInfo['variables'];
+  }
+  let recording = $state.raw<Recording>();
+  let error = $state('');
+
+  async function record(worker: GraderWorker, { options, wasm }: CompiledProgram): Promise<Recording> {
+    await worker.open(options, wasm);
+    const info = await worker.callJson<RunInfo & { trace: string }>('recording', JSON.stringify(run));
+    const { header, records } = decodeTrace(Uint8Array.from(atob(info.trace), (c) => c.charCodeAt(0)));
+    const model = Model.fromTrace(header, records, new DecodedRun(info, records), true, failure?.history);
+    return { model, variables: info.variables };
+  }
+
+  // The player opens at the cause, so the recording waits for it. Any result ends the worker, by rerunning this effect.
+  $effect(() => {
+    if (!program || searching || recording || error) return;
+
+    const worker = pool.createWorker();
+    let isWanted = true;
+    record(worker, program).then(
+      (recorded) => (recording = recorded),
+      (e: unknown) => {
+        if (isWanted) error = String(e);
+      },
+    );
+    return () => {
+      isWanted = false;
+      worker.client.terminate();
+    };
+  });
+</script>
+
+<Replay
+  {lang}
+  failure={explained ?? failure}
+  {searching}
+  model={recording?.model}
+  variables={recording?.variables}
+  {ongo}
+  {actions}
+>
+  {#snippet placeholder()}
+    {#if error}
+      {texts.notRecorded(error)}
+      <button type="button" onclick={() => (error = '')}>{texts.retry}</button>
+    {:else}
+      {program ? texts.recording : texts.replayFollows}
+    {/if}
+  {/snippet}
+</Replay>
