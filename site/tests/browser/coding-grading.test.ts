@@ -159,7 +159,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   assert.match(await failure.innerText(), /Election Safety/);
 
   // A click on an event in the failure's timeline moves the player to that event.
-  const crash = failure.locator('.chain button', { hasText: /S\d crashes/ });
+  const crash = failure.locator('.chain button', { hasText: /server \d crashes/ });
   await crash.click();
   assert.equal(await crash.getAttribute('aria-current'), 'step');
   const cluster = page.locator('.live');

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
-import { shortenServerNames } from '../../src/player/serverNames.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 import { openEmpty, type Site } from './browser.ts';
+import { assertOpeningVisible } from './opening.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -151,26 +151,21 @@ export async function runTests(page: Page): Promise<string> {
 }
 
 /**
- * Asserts that the page explains a failure with the same cause, source lines and hints as the grade command. `command`
+ * Asserts that the page explains a failure with the same opening, evidence and hints as the grade command. `command`
  * is the command's result for the same test.
  */
 export async function assertSameExplanation(page: Page, command: Result): Promise<void> {
-  const {
-    cause,
-    conclusion,
-    hints = [],
-    steps = [],
-    keyHistory,
-  } = command.parts.flatMap((p) => p.tests).find((t) => t.failure)!.failure!;
+  const failure = command.parts.flatMap((p) => p.tests).find((t) => t.failure)!.failure!;
+  const { cause, evidence = [], hints = [], steps = [], keyHistory } = failure;
+  await assertOpeningVisible(page, failure);
 
   const shown = page.locator('.failure[aria-busy=false]');
-  await shown.waitFor();
   const next = shown.getByRole('button', { name: 'Show a hint' });
   while ((await next.count()) > 0) await next.click();
 
   const text = (await shown.textContent())!;
-  for (const want of [cause?.title, conclusion, ...hints])
-    if (want) assert.ok(text.includes(shortenServerNames(want.en)), `${want.en} in ${text}`);
+  for (const want of [...evidence, ...hints])
+    if (want) assert.ok(text.includes(want.en), `${want.en} in ${text}`);
   // If the failure has the history of a key, the page shows it instead of the steps.
   const events = keyHistory
     ? keyHistory.rows.flatMap((row) => (row.lines ?? []).map((l) => `${l.file}:${l.line}`))

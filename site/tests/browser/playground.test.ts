@@ -7,7 +7,7 @@ import { after, afterEach, before, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { decodeLink, ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
 import { runNative } from '../unit/engine.ts';
-import { findOverflow } from './accessibility.ts';
+import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
 import { PHONE } from './pages.ts';
 import {
@@ -71,6 +71,7 @@ test('each action in a server’s menu works', async () => {
   await waitForStatus('write to disk');
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.waitForSelector(`[data-node="${lead}"].down`);
+  assert.deepEqual(await findAxeViolations(page, { where: 'tr.down' }), []);
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
   await waitForStatus('restart');
 

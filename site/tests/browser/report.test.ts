@@ -1,9 +1,11 @@
 // Tests the HTML replay that `grade view` writes for a failed run. It is opened from disk, without a network.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { Page } from 'playwright-core';
 import type { ClientOperation } from '../../src/player/decodedRun.ts';
 import { findAxeViolations } from './accessibility.ts';
 import { root } from './coding.ts';
+import { assertOpeningVisible, nodesLabelled } from './opening.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 
@@ -19,6 +21,47 @@ after(async () => {
   await views?.close();
 });
 
+/** Asserts that a laptop shows the cause, the stage and Play side by side, without scrolling. */
+async function assertFirstScreen(page: Page): Promise<void> {
+  await page.setViewportSize({ width: 1366, height: 657 });
+  const boxes = await Promise.all(
+    ['.cause', '.stage', '.play'].map((part) => page.locator(part).boundingBox()),
+  );
+  for (const box of boxes) assert.ok(box!.y >= 0 && box!.y + box!.height <= 657, JSON.stringify(boxes));
+  const [cause, stage] = boxes;
+  assert.ok(cause!.x + cause!.width <= stage!.x);
+}
+
+test('the first screen has the cause beside the stage, which marks the cause’s server', async () => {
+  const { page } = await views.open('election');
+  await assertFirstScreen(page);
+  const [, server] = /Server (\d)/.exec(await page.innerText('.cause.proven'))!;
+  assert.deepEqual(await nodesLabelled(page, /First wrong step/), [`S${server}`]);
+
+  await page.press('.raftlab-player', 'Home');
+  await page.locator('.label.about-event').waitFor({ state: 'detached' });
+  await page.close();
+});
+
+test('a service’s stage marks the server that answered, and labels only the clients that matter', async () => {
+  const failure = views.writeService('read-from-leaders-map', 'kv', 'faults/lossy');
+  const { page, errors } = await views.open('read-from-leaders-map');
+  await assertFirstScreen(page);
+  await assertOpeningVisible(page, failure);
+
+  assert.deepEqual(await nodesLabelled(page, /lacks "<\d\.\d+>"/), [`S${failure.cause!.server}`]);
+  assert.equal(
+    await page.locator('.state-card').count(),
+    new Set(failure.history!.map((o) => o.client)).size,
+  );
+  assert.equal((await page.locator('.client .say').allTextContents()).join(''), '');
+
+  await page.click('text=中文');
+  await assertOpeningVisible(page, failure, 'zh');
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
 test('the run opens at the cause, and ends with decoded messages, the disk, notes and the test', async () => {
   const { page, errors } = await views.open('election');
   const cause = Number.parseFloat(await page.innerText('.cause button')) * 1000;
@@ -30,10 +73,11 @@ test('the run opens at the cause, and ends with decoded messages, the disk, note
     .waitFor();
 
   const text = await page.innerText('.report');
-  assert.match(text, /Election Safety · §5\.2/);
-  assert.match(text, /Two servers could lead one term \(Election Safety\)\. \w+/);
+  assert.match(text, /Election Safety, §5\.2/);
+  assert.equal(text.split(await page.innerText('.failure > h2')).length, 2, 'the message appears once');
   assert.match(text, /sends Raft\.RequestVote \{Term: \d+, CandidateID: \d/);
   assert.match(text, /The test · election\.star:\d+/);
+  await page.click('.test summary');
   assert.match(await page.innerText('.source .now'), /c\.\w+/);
 
   await page.click('[data-view=logs]');
@@ -114,7 +158,7 @@ test('the report of a stall shows its key’s history and blocked goroutines wit
 
   await page.setViewportSize(PHONE);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
-  assert.deepEqual(await findAxeViolations(page, { where: '.columns' }), []);
+  assert.deepEqual(await findAxeViolations(page, { where: '.evidence' }), []);
   assert.deepEqual(errors, []);
   await page.close();
 });

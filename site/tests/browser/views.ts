@@ -2,7 +2,7 @@
 import { copyFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Page } from 'playwright-core';
-import type { Failure } from '../../src/grader/api.ts';
+import type { StoredFailure } from '../../src/grader/api.ts';
 import { Cli } from '../unit/graders.ts';
 import { openSite, type Site } from './browser.ts';
 import { readFolder, readTxtar, root, withPlantedBug } from './coding.ts';
@@ -44,7 +44,7 @@ export class Views {
    * Plants a bug in the correct key/value or lock service, and writes a replay named after the bug. Returns the
    * failure that `grade --json` reports.
    */
-  writeService(bug: string, lab: string, test: string): Failure {
+  writeService(bug: string, lab: string, test: string): StoredFailure {
     const service = {
       ...readFolder(`${root}grader/testdata/correct`),
       ...readFolder(`${root}grader/testdata/correct-kv`),

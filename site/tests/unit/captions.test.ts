@@ -38,7 +38,7 @@ test('a violation says what went wrong, with the whole reason', () => {
   // Each case has a language, the violated property, the failure's message, and the expected caption.
   for (const [lang, name, message, wanted] of [
     ['en', 'Leader Elected', 'no server sent an RPC', 'Leader election went wrong. No server sent an RPC.'],
-    ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. S0 waits for a lock.'],
+    ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. Server 0 waits for a lock.'],
     ['zh', 'Leader Elected', '', '领导者选举出了问题。'],
     ['en', 'Election Safety', '', 'Two servers could lead one term (Election Safety).'],
     ['zh', 'Leader Completeness', '', '已提交的条目可能丢失（领导者完整性）。'],
@@ -50,6 +50,12 @@ test('a violation says what went wrong, with the whole reason', () => {
     const record = { kind: Kind.Violation, name, node: -1, peer: -1 } as TraceRecord;
     assert.equal(describeRecord(playerMessages(lang), model, record, 0), wanted);
   }
+});
+
+test('a test’s call of Snapshot shows its index, and not its bytes', () => {
+  const record = { kind: Kind.Request, name: 'snapshot', node: 1, peer: -1, index: 9 } as TraceRecord;
+  const caption = describeRecord(playerMessages('en'), new Model(3, 0, undefined, true), record, 0);
+  assert.equal(caption, 'The service gives S1 a snapshot up to index 9');
 });
 
 test('a changed setting has a readable caption', async () => {

@@ -11,7 +11,6 @@ import { render } from 'svelte/server';
 import type { Lang } from '../../src/base/lang.ts';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import type { Failure } from '../../src/grader/api.ts';
-import { simplifyMessage } from '../../src/player/simplifyMessage.ts';
 import {
   type Blame,
   type FailedCheck,
@@ -156,16 +155,6 @@ test('a verdict includes the cause that identified the exercise', () => {
 test('the grader contains no solutions', () => {
   const wasm = readFileSync(`${root}site/public/toolchain/grader.wasm`);
   for (const { name } of steps) assert.ok(!wasm.includes(`//gap ${name}\n`), name);
-});
-
-test('messages use short server names such as S1', () => {
-  assert.equal(
-    simplifyMessage('server 1 and servers [0 2] wait for 5s of virtual time'),
-    'S1 and S0, S2 wait for 5s.',
-  );
-  assert.equal(simplifyMessage('服务器 1 没有投票'), 'S1 没有投票。');
-  assert.equal(simplifyMessage('servers 0 and 1 both lead term 1'), 'S0 and S1 both lead term 1.');
-  assert.equal(simplifyMessage('服务器 0 和 1 都投票给服务器 2'), 'S0 和 S1 都投票给 S2。');
 });
 
 test('an error belongs to the exercise whose gap or function contains it', () => {

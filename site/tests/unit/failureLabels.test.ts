@@ -1,0 +1,36 @@
+// Tests which server the stage marks for a service's wrong answer.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findAnsweringServer } from '../../src/player/failureLabels.ts';
+import { Model } from '../../src/player/model.ts';
+import { Kind, MsgKind, newRecord, type TraceRecord } from '../../src/player/trace.ts';
+
+const CLIENT = 3;
+const record = (kind: TraceRecord['kind'], fields: Partial<TraceRecord>): TraceRecord => ({
+  ...newRecord(5, kind),
+  ...fields,
+});
+const ask = (server: number): TraceRecord =>
+  record(Kind.Send, { node: CLIENT, peer: server, id: 10 + server });
+const answer = (server: number): TraceRecord[] => [
+  record(Kind.Send, { node: server, peer: CLIENT, id: 20 + server, call: 10 + server, term: MsgKind.Reply }),
+  record(Kind.Receive, { node: CLIENT, peer: server, id: 20 + server }),
+];
+const returns = (t = 5): TraceRecord => record(Kind.Return, { t, peer: CLIENT, id: 1 });
+
+test('a server is marked only if its reply ended the operation', () => {
+  const cases: [string, TraceRecord[], number][] = [
+    ['a retry', [ask(0), ...answer(0), ask(1), ...answer(1), returns()], 1],
+    ['a lost request', [ask(0), ask(2), ...answer(2), returns()], 2],
+    ['parallel requests', [ask(0), ask(1), ...answer(0), ...answer(1), returns()], -1],
+    ['a reply to an earlier operation', [ask(1), ...answer(0), returns()], -1],
+    ['a clerk that gives up later', [ask(0), ...answer(0), returns(9)], -1],
+    ['a clerk with a cache', [returns()], -1],
+    ['no result', [ask(0), ...answer(0)], -1],
+  ];
+  for (const [name, records, server] of cases) {
+    const model = new Model(3, 1, undefined, true);
+    model.append([record(Kind.Invoke, { peer: CLIENT, id: 1 }), ...records]);
+    assert.equal(findAnsweringServer(model, 1), server, name);
+  }
+});
