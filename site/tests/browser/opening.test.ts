@@ -1,0 +1,55 @@
+// Tests that a lab page begins a failure with the same sentences as the terminal.
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import type { Files } from '../../src/grader/api.ts';
+import { Cli } from '../unit/graders.ts';
+import { openSite } from './browser.ts';
+import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './coding.ts';
+import { assertOpeningVisible, nodesLabelled } from './opening.ts';
+
+const raft = readFolder(`${root}grader/testdata/correct`);
+const service = { ...raft, ...readFolder(`${root}grader/testdata/correct-kv`) };
+
+/** Runs a failing test on its lab page and in the terminal, and compares the two. */
+async function compare(t: TestContext, files: Files, lab: string, name: string): Promise<Page> {
+  const cli = new Cli();
+  t.after(() => cli.close());
+  const result = cli.json(cli.folder(files), '--lab', lab, '--run', `^${name}$`);
+
+  const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 657 } });
+  t.after(() => site.close());
+  const { page, errors } = await openCoding(site, `code/${name.split('/')[0]}/`, files);
+  page.setDefaultTimeout(300_000);
+  await waitForCompiler(page);
+  await page.locator('select.what').selectOption(name);
+  await page.getByRole('button', { name: 'Run', exact: true }).click();
+  await page.locator('.verdict').waitFor();
+
+  await assertOpeningVisible(page, result.parts.flatMap((p) => p.tests)[0]!.failure!);
+  assert.deepEqual(errors, []);
+  return page;
+}
+
+test('an ignored error from Decode is right below the message', async (t) => {
+  const persist = raft['raft/persist.go']!.replace(
+    /(d\.Decode\(&base\))(.*)(d\.Decode\(&entries\))(.*\n).*log\.Fatalf.*/,
+    '$3$2$1$4\t\treturn',
+  ).replace('\t"log"\n', '');
+  const page = await compare(t, { ...raft, 'raft/persist.go': persist }, 'raft', 'persistence/all_restart');
+  assert.match(await page.innerText('.failure > h2 + p'), /decoding into local type/);
+});
+
+test('a service’s bug also shows on the reference Raft, and the stage marks the server that answered', async (t) => {
+  const { files } = withPlantedBug(service, 'read-from-leaders-map', 'bugs-kv');
+  const page = await compare(t, files, 'kv', 'faults/lossy');
+  assert.match(await page.innerText('.failure > h2 + p'), /also fails on the reference Raft/);
+  const [, server] = /Server (\d) answers/.exec(await page.innerText('.cause'))!;
+  assert.deepEqual(await nodesLabelled(page, /answered C\d's Get/), [`S${server}`]);
+});
+
+test('the learner of a correct service hears that their Raft may be at fault', async (t) => {
+  const apply = raft['raft/apply.go']!.replace('rf.applyCh <- msg', '_ = msg');
+  const page = await compare(t, { ...service, 'raft/apply.go': apply }, 'kv', 'service/basic');
+  assert.match(await page.innerText('.failure > h2 + p'), /On the reference Raft, your service passes/);
+});
