@@ -163,8 +163,8 @@ test('a result has the count, the cause and one button, and folds the rest', asy
   await page.locator('.failure[aria-busy=false] .cause').waitFor();
 
   const result = page.locator('.result');
-  const folded = [/points/, /Failed check/, /seed \d/, /Share this run/, /All tests/];
-  assert.match(await result.innerText(), /0 of 1 test/);
+  const folded = [/points/, /The run failed after/, /seed \d/, /Share this run/, /All tests/];
+  assert.match(await result.innerText(), /0 of 1 test[\s\S]*Failed check/);
   assert.deepEqual(await result.locator('button:not(.link):visible').allInnerTexts(), ['Show a hint']);
   for (const text of folded) assert.doesNotMatch(await result.innerText(), text);
 
