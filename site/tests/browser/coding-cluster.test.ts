@@ -111,8 +111,8 @@ test('after an edit the scenario replays, and a click on the difference opens th
 });
 
 for (const [fault, says] of [
-  ['for {}', /busy loop/],
-  ['panic("no")', /(server |S)2 panic/],
+  ['for {}', /busy loop/i],
+  ['panic("no")', /[Ss]erver 2 panic/],
 ] as const) {
   test(`${fault} stops one server and shows its line; grade replay agrees`, async () => {
     const code = PART_1.replace(VOTE, `if rf.me == 2 { ${fault} }\n${VOTE}`);
