@@ -39,7 +39,7 @@ test('a run of the lock shows its clients, disks, and messages field by field', 
   const { page, errors } = await views.open('lease-too-short');
   const text = await page.innerText('.failure');
   assert.match(text, /^Clients 0 and 1 hold the lock "l" at the same time/);
-  assert.match(text, /C0\s+Acquire\("l"\) → 1[\s\S]*C1\s+Acquire\("l"\) → 2[\s\S]*Mutual Exclusion/);
+  assert.match(text, /Mutual Exclusion[\s\S]*C0\s+Acquire\("l"\) → 1[\s\S]*C1\s+Acquire\("l"\) → 2/);
   assert.match(await page.innerText('[role=tabpanel]'), /C0 ◆\s+Acquire\("l"\) → 1/);
 
   await page.click('[data-view=logs]');
