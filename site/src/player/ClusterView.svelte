@@ -161,6 +161,8 @@
   );
 
   const isExplaining = $derived(Boolean(narration || failure?.events.length));
+  /** The label of a failure's cause stays while the run goes on, and the messages still matter then. */
+  const fadesMessages = $derived(isExplaining && t >= (model.failedAt ?? 0));
   const hasLabels = $derived(isExplaining || cards.some((c) => c.length > 0));
   /** Everything that is drawn at each node. */
   const contents = $derived(
@@ -477,7 +479,7 @@
             <g
               class="message"
               class:selected={selectedMessage === f.id}
-              class:aside={isExplaining && !labelled}
+              class:aside={fadesMessages && !labelled}
               transform="translate({p.at.x} {p.at.y})"
               data-message={f.id}
               role="button"

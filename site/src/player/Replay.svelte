@@ -118,7 +118,7 @@
   .replay {
     --height: var(--stage-height, calc(100dvh - 6rem));
     /* The playback bar takes the rest. */
-    --scene-height: min(var(--height) - 8rem, 36rem);
+    --scene-height: min(var(--height) - 8rem, 28rem);
     container-type: inline-size;
     font-size: var(--s2);
     line-height: 1.45;

@@ -95,6 +95,8 @@ class Placer implements Placement {
 
   addCard(node: number, lines: CardLine[], above: boolean): void {
     const size = cardSize(lines, this.scale);
+    // An HTML replay shows these cards in the system's font, which may be wider than the website's.
+    if (above) size.x += 12 * this.scale;
     const { x, y } = this.layout.positions[node]!;
     const centre = above ? { x, y: y - 28 - size.y / 2 } : this.nextTo(node, size);
     const box = findRoom(boxAround(centre, size.x, size.y), this.taken, this.view);
