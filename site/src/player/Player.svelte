@@ -9,7 +9,7 @@
   // - playback.ts paces the playback by key events, such as elections, because messages are too fast to see.
   // - ClusterView draws the cluster, PlaybackBar the caption and the timeline, and DetailsPanel the tabs.
   // - StudentPlayer adds a tab with the state of a student's servers.
-  // - Replay puts FailureView and FailureEvidence beside that player. Report and embed.ts form the HTML replay.
+  // - Replay puts FailureView and FailureEvidence next to that player. Report and embed.ts form the HTML replay.
   //
   // Only this component advances the playback. Its children just draw the current position, which consists of a
   // virtual time (`time`) and a number of records (`at`). Both are needed, because many records share one time.

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // A failure beside the player of its run, for the pages without an editor: the HTML replay and the checkout page.
+  // A failure next to the player of its run, for the pages without an editor: the HTML replay and the checkout page.
   // A lab page puts the same components into its panes. If the run passed, the player takes the whole width.
   import { type Snippet, untrack } from 'svelte';
   import type { VariablesInfo } from '../base/go.d.ts';

@@ -32,7 +32,7 @@ async function assertFirstScreen(page: Page): Promise<void> {
   assert.ok(cause!.x + cause!.width <= stage!.x);
 }
 
-test('the first screen has the cause beside the stage, which marks the cause’s server', async () => {
+test('the first screen has the cause next to the stage, which marks the cause’s server', async () => {
   const { page } = await views.open('election');
   await assertFirstScreen(page);
   const [, server] = /Server (\d)/.exec(await page.innerText('.cause.proven'))!;
