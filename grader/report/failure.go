@@ -206,11 +206,15 @@ func (r *Report) writeOutput(f *grader.Failure, lines int) {
 // repeating the run, which needs its seed.
 func (r *Report) writeOutputHeading(title string) {
 	note := r.localize(i18n.New(" (last lines; --prints shows all)", "（最后几行；--prints 显示全部）"))
-	if r.opts.HideSeeds || 2+width(title+note) > r.opts.Width {
+	switch {
+	case r.opts.HideSeeds:
 		r.writeSection(title, "")
-		return
+	case 2+width(title+note) > r.opts.Width:
+		r.writeSection(title, "")
+		r.writeText("  ", strings.TrimSpace(note), r.style.dim)
+	default:
+		r.printf("\n  %s%s\n", r.style.bold(title), r.style.dim(note))
 	}
-	r.printf("\n  %s%s\n", r.style.bold(title), r.style.dim(note))
 }
 
 // barWidth is the width, in characters, of the time axis on which writeHistory draws client operations.
