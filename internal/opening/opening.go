@@ -47,6 +47,9 @@ type Opening struct {
 type Line struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
+	// Panics is set if the program panics at this line. An editor may then mark it as an error, although the cause
+	// isn't proven.
+	Panics bool `json:"panics,omitempty"`
 }
 
 // Of returns the opening of f.
@@ -54,6 +57,9 @@ func Of(f *grader.Failure) Opening {
 	o := Opening{
 		Message: f.Message, Notes: notes(f), Cause: f.Cause, Proven: f.Cause.IsProven(), Conclusion: conclusion(f),
 		Line: parsePlace(Place(f)), Property: property(f),
+	}
+	if o.Line != nil {
+		o.Line.Panics = f.Property == string(check.NoPanic) && Place(f) == f.Code
 	}
 	if len(f.Evidence) > 0 && !slices.Contains(f.KeyEvidence, f.Evidence[0]) {
 		o.Observation = f.Evidence[0]
@@ -128,7 +134,7 @@ func parsePlace(place string) *Line {
 	if colon < 1 || err != nil || n < 1 {
 		return nil
 	}
-	return &Line{place[:colon], n}
+	return &Line{File: place[:colon], Line: n}
 }
 
 // NeedsDifference reports whether a short report should show f.Expected and f.Found. They add little once the cause is

@@ -24,6 +24,7 @@ func parse(t *testing.T, fields string) *grader.Failure {
 const (
 	wrongStep = `"cause": {"kind": "wrong", "title": "Wrong", "what": "votes twice", "server": 2,
 		"lines": [{"file": "raft/vote.go", "line": 7}]}`
+	panics     = `"property": "No Panic", "code": "my lab/a:b.go:3"`
 	lostAppend = `"kind": "safety", "property": "Lost Update", "servers": 3, "history": [
 		{"id": 4, "client": "C1", "return": 10, "operation": "Append(\"k\", \"<1.5>\")"},
 		{"id": 9, "client": "C0", "return": 20, "operation": "Get(\"k\")"}]`
@@ -51,8 +52,9 @@ func TestChoices(t *testing.T) {
 	}{
 		{"evidence appears once", `"evidence": ["a", "b", "c"], "keyEvidence": ["c"]`, evidence, "[[c] a [b]]"},
 		{"a note replaces the observation", `"evidence": ["a", "b"], "keyEvidence": ["a"]`, evidence, "[[a]  [b]]"},
-		{"the cause's line before a panic's", wrongStep + `, "code": "raft/log.go:3"`, line, "&{raft/vote.go 7}"},
-		{"a panic's line", `"code": "my lab/a:b.go:3"`, line, "&{my lab/a:b.go 3}"},
+		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "&{raft/vote.go 7 false}"},
+		{"a panic's line", panics, line, "&{my lab/a:b.go 3 true}"},
+		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "&{a.go 3 false}"},
 		{"a malformed place", `"code": "12"`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},

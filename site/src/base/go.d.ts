@@ -168,6 +168,7 @@ export interface Print {
 export interface OpeningLine {
   file: string;
   line: number;
+  panics?: boolean;
 }
 
 export interface Opening {

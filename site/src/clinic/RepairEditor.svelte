@@ -189,7 +189,8 @@
           {lang}
           failure={inEditor(failure)}
           ongo={(_, line) => workbench.editor.goToLine(line)}
-          oncause={(_, line) => workbench.markCause(file, line)}
+          oncause={(_, line, isError) =>
+            isError ? workbench.markCause(file, line) : workbench.editor.goToLine(line, false)}
         />
       </div>
     {:else if check.verdict}

@@ -194,12 +194,13 @@
     workbench.editor.goToLine(line, focus);
   }
 
-  /** Opens and highlights the line that caused a failure, but only if the editor still contains the graded code. */
-  function showCause(file: string, line: number): void {
+  /** Opens the line to look at first after a failure, but only if the editor still contains the graded code. */
+  function showCause(file: string, line: number, isError: boolean): void {
     const { graded } = grading;
     if (graded?.version !== project.version || 'wasm' in graded.subject) return;
 
-    workbench.markCause(file, line);
+    if (isError) workbench.markCause(file, line);
+    else goTo(file, line, false);
   }
 
   /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */

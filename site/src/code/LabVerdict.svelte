@@ -37,7 +37,7 @@
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
     /** Highlights the line that caused the displayed failure. */
-    oncause: (file: string, line: number) => void;
+    oncause: (file: string, line: number, isError: boolean) => void;
     /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
     onbackup: () => void;

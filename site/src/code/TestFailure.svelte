@@ -29,7 +29,7 @@
     /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
     /** Called with the line that most likely caused the failure, once that line is known. */
-    oncause: (file: string, line: number) => void;
+    oncause: (file: string, line: number, isError: boolean) => void;
     /** Loads this run into the cluster pane again. */
     onwatch: () => void;
   }

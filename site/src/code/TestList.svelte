@@ -18,7 +18,7 @@
      */
     expanded: boolean;
     /** Highlights the line that caused the displayed failure. */
-    oncause: (file: string, line: number) => void;
+    oncause: (file: string, line: number, isError: boolean) => void;
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
     /** Reruns one test with one seed. */

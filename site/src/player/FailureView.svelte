@@ -19,8 +19,8 @@
     omitsHints?: boolean;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
-    /** Called with the line to look at first, once that line is known. */
-    oncause?: (file: string, line: number) => void;
+    /** Called with the line to look at first, once it is known. Unless `isError` is set, the line may be correct. */
+    oncause?: (file: string, line: number, isError: boolean) => void;
     /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;
     children?: Snippet;
@@ -41,11 +41,14 @@
   /** A cause without source lines waits for the end of the search, which may find a better one. */
   const cause = $derived(searching && !opening.cause?.lines ? undefined : opening.cause);
 
-  // Both are primitive values, so the editor moves only if the position changes.
+  // These are primitive values, so the editor moves only if one of them changes.
   const firstFile = $derived(opening.line?.file);
   const firstLine = $derived(opening.line?.line);
+  const isError = $derived(Boolean((opening.proven && opening.cause?.lines) || opening.line?.panics));
   $effect(() => {
-    if (firstFile && firstLine) untrack(() => oncause?.(firstFile, firstLine));
+    if (!firstFile || !firstLine) return;
+    const args = [firstFile, firstLine, isError] as const;
+    untrack(() => oncause?.(...args));
   });
 
   /**
@@ -99,7 +102,7 @@
     </div>
   {/if}
   {#if opening.line && !cause?.lines}
-    <p class="line">{texts.code} <SourcePlace {...opening.line} {ongo} /></p>
+    <p class="line">{texts.code} <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} /></p>
   {/if}
   {@render sentence(opening.conclusion)}
   {#if !searching}

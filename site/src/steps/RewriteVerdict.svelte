@@ -33,7 +33,7 @@
     failure={unwritten.length > 0 ? bareFailure(failure) : failure}
     {searching}
     {ongo}
-    {oncause}
+    oncause={(file, line, isError) => isError && oncause(file, line)}
   />
 </div>
 

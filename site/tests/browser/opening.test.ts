@@ -46,6 +46,9 @@ test('a service’s bug also shows on the reference Raft, and the stage marks th
   assert.match(await page.innerText('.failure > h2 + p'), /also fails on the reference Raft/);
   const [, server] = /Server (\d) answers/.exec(await page.innerText('.cause'))!;
   assert.deepEqual(await nodesLabelled(page, /answered C\d's Get/), [`S${server}`]);
+
+  await page.locator('.cm-activeLine', { hasText: 'kv.change(*op)' }).waitFor();
+  assert.equal(await page.locator('.cm-wrong').count(), 0, 'a guess is opened, but not marked');
 });
 
 test('the learner of a correct service hears that their Raft may be at fault', async (t) => {
