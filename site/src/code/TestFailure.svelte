@@ -4,6 +4,7 @@
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
+  import type { ExplainedFailure } from '../player/decodedRun.ts';
   import FailureEvidence from '../player/FailureEvidence.svelte';
   import FailureView from '../player/FailureView.svelte';
   import { codeMessages } from '../workbench/messages.ts';
@@ -17,7 +18,7 @@
     seeded: boolean;
     failure: Failure;
     /** Resolves to `failure` with its cause filled in. Undefined if the search for the cause has not started. */
-    withCause: Promise<Failure | undefined> | undefined;
+    withCause: Promise<ExplainedFailure | undefined> | undefined;
     /** Whether to show the timeline and all evidence, in addition to the opening and the hints. */
     expanded: boolean;
     trace: Uint8Array | undefined;
@@ -57,7 +58,10 @@
   /** The failure after the search for its cause, or undefined until that search ends. */
   let explained = $state.raw<Failure>();
   $effect(() => {
-    void withCause?.then((f) => (explained = f ?? failure));
+    void withCause?.then(async (f) => {
+      explained ??= f ?? failure;
+      if (f?.compared) explained = await f.compared;
+    });
   });
 
   $effect(() => {

@@ -67,11 +67,14 @@
   }
 </script>
 
-<div class="failure" aria-busy={searching} bind:this={view}>
+<div class="failure" aria-busy={searching || failure.compared !== undefined} bind:this={view}>
   <h2>{asSentence(opening.message[lang])}</h2>
   {#each opening.notes ?? [] as note, i (i)}
     {@render sentence(note)}
   {/each}
+  {#if failure.compared}
+    <p class="sentence quiet">{texts.comparing}</p>
+  {/if}
   {#if cause}
     {@const { title, time, server, what, lines = [], others = [] } = cause}
     <div class="cause" class:proven={opening.proven}>

@@ -17,8 +17,14 @@ import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
 
+/** A failure after the search for its cause. */
+export interface ExplainedFailure extends Failure {
+  /** Set while a service's test is repeated on the reference Raft. Resolves to the final failure, and never rejects. */
+  compared?: Promise<Failure>;
+}
+
 /** The part of a failure that FailureView shows. */
-export type BriefFailure = Pick<Failure, 'opening' | 'hints' | 'unfinished'>;
+export type BriefFailure = Pick<ExplainedFailure, 'opening' | 'hints' | 'unfinished' | 'compared'>;
 
 /**
  * Returns the client operations that demonstrate the violation, as listed in a trace's header. A trace is untrusted

@@ -5,7 +5,7 @@
   import type { Lang } from '../base/lang.ts';
   import type { CompiledProgram, Failure, Run, RunInfo } from '../grader/api.ts';
   import type { GraderWorker } from '../grader/grader.ts';
-  import { DecodedRun } from '../player/decodedRun.ts';
+  import { DecodedRun, type ExplainedFailure } from '../player/decodedRun.ts';
   import { Model } from '../player/model.ts';
   import Replay from '../player/Replay.svelte';
   import { reportMessages } from '../player/reportMessages.ts';
@@ -19,7 +19,7 @@
     /** The run's failure, or undefined if it passed. */
     failure: Failure | undefined;
     /** Resolves to `failure` with its cause filled in. Undefined if the search for the cause has not started. */
-    withCause: Promise<Failure | undefined> | undefined;
+    withCause: Promise<ExplainedFailure | undefined> | undefined;
     pool: WorkerPool;
     /** The graded program, or undefined while its tests are still running. */
     program: CompiledProgram | undefined;
@@ -35,8 +35,10 @@
   $effect(() => {
     const search = withCause;
     // The page may start a more thorough search. An earlier one must not replace its result.
-    void search?.then((f) => {
+    void search?.then(async (f) => {
       if (search === withCause || !explained) explained = f ?? explained ?? failure;
+      const compared = await f?.compared;
+      if (compared && explained === f) explained = compared;
     });
   });
   const searching = $derived(failure !== undefined && !explained);

@@ -37,6 +37,7 @@ import {
 import { GraderWorker } from '../grader/grader.ts';
 import { type EditorAssets, loadDocs, loadEditorAssets, type ProgressCallback } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
+import type { ExplainedFailure } from '../player/decodedRun.ts';
 import { type Build, Builder } from './builder.ts';
 import { JobQueue, type Urgency } from './jobQueue.ts';
 import { codeMessages } from './messages.ts';
@@ -84,7 +85,7 @@ export interface Verdict extends CompiledProgram {
   /** The JSON of each outcome, for passing it back to the grader. */
   rawOutcomes: string[];
   /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
-  withCause(run: number): Promise<Failure | undefined>;
+  withCause(run: number): Promise<ExplainedFailure | undefined>;
   /** Finds the causes of all failures, and compares them with the causes in earlier gradings. Never rejects. */
   review(): Promise<Review | undefined>;
   /** Repeats a few tests to find data races. The search is abandoned when the next grading starts. Never rejects. */
@@ -499,18 +500,21 @@ export class WorkerPool {
     run: number,
     outcome: string,
     isOutdated: () => boolean,
-  ): Promise<Failure | undefined> {
+  ): Promise<ExplainedFailure | undefined> {
     type Analyzed = Failure & { needsReference?: true };
     const failure = await this.analyzeRun<Analyzed>(program, isOutdated, 'cause', run, outcome);
     if (!failure?.needsReference || isOutdated()) return failure;
 
-    // Running a failing service on the reference Raft shows which of the two to check first. Not every service builds
-    // that way.
-    const { files, lab = '' } = program.options;
-    const onReference = await this.builder.build(files!, lab, 'reference').catch(() => undefined);
-    const args = [run, outcome, JSON.stringify(failure), onReference?.wasm];
-    const compared = this.analyzeRun<Failure>(program, isOutdated, 'compare', ...args);
-    return (await compared.catch(() => undefined)) ?? failure;
+    // Running a failing service on the reference Raft shows which of the two to check first. That takes another build,
+    // so the cause doesn't wait for it.
+    const compare = async (): Promise<Failure> => {
+      const { files, lab = '' } = program.options;
+      // Not every service builds on the reference Raft.
+      const onReference = await this.builder.build(files!, lab, 'reference').catch(() => undefined);
+      const args = [run, outcome, JSON.stringify(failure), onReference?.wasm];
+      return (await this.analyzeRun<Failure>(program, isOutdated, 'compare', ...args)) ?? failure;
+    };
+    return { ...failure, compared: compare().catch(() => failure) };
   }
 
   /** Calls the grader's function `name` in worker 0, with the program loaded. */
