@@ -169,34 +169,15 @@ func checkRun(t *testing.T, c Case) {
 	if run.Failure.Property != c.Property {
 		t.Errorf("the recorded run breaks %s, not %s", run.Failure.Property, c.Property)
 	}
-	if got := c.Clue.Find(steps); !slices.Equal(got, correctEvents[c.Name]) {
-		t.Errorf("the steps %v count as right answers, expected %v of\n%s", got, correctEvents[c.Name], strings.Join(steps, "\n"))
-	}
-}
 
-// correctEvents maps each case's name to the indexes of the timeline events that count as correct answers. They are
-// the events that the text Case.Moment describes.
-var correctEvents = map[string][]int{
-	"01-no-patience":               {4},
-	"02-one-vote-for-life":         {1, 3},
-	"03-two-of-five":               {2, 5},
-	"04-forgotten-vote":            {1, 6},
-	"05-too-sure":                  {1},
-	"06-skipped":                   {2},
-	"07-everybody-or-nobody":       {2, 4, 6},
-	"08-the-same-term-again":       {0, 2},
-	"09-second-thoughts":           {6},
-	"10-a-leader-with-gaps":        {4},
-	"11-old-memories":              {1},
-	"12-the-stubborn-follower":     {3},
-	"13-first-check-then-commit":   {3},
-	"14-longer-is-not-newer":       {3},
-	"15-counted-too-early":         {1},
-	"16-saved-a-little-later":      {1},
-	"17-the-old-leader-talks-on":   {5, 7},
-	"18-between-two-saves":         {0},
-	"19-the-second-time-as-leader": {0, 2},
-	"20-figure-eight":              {6},
+	// The file lists the indexes of the events that each Case.Moment describes. The website takes its answers from it.
+	var correctEvents map[string][]int
+	if err := readJSON("cases/answers.json", &correctEvents); err != nil {
+		t.Fatal(err)
+	}
+	if got := c.Clue.Find(steps); !slices.Equal(got, correctEvents[c.Name]) {
+		t.Errorf("the steps %v count as right answers, but answers.json has %v of\n%s", got, correctEvents[c.Name], strings.Join(steps, "\n"))
+	}
 }
 
 func readFile(t *testing.T, files fs.FS, name string) string {

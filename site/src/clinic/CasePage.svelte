@@ -8,6 +8,7 @@
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
+  import answers from '../../../labs/clinic/cases/answers.json';
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -24,7 +25,7 @@
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, findCauseSteps, reindent } from './cases.ts';
+  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 
   interface Props {
@@ -114,10 +115,7 @@
   /** The timeline events that led to the failure. The learner must pick the event that reveals the bug. */
   const events = $derived(info?.failure?.steps ?? []);
   const causeQuestion = $derived.by<QuestionData>(() => {
-    const correctIndexes = findCauseSteps(
-      clinicCase,
-      events.map((s) => s.what.en),
-    );
+    const correctIndexes = (answers as Record<string, number[]>)[name]!;
     return {
       id: `${name}-moment`,
       prompt: inBothLanguages(m.moment),

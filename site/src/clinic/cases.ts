@@ -23,11 +23,6 @@ export interface Case {
   property: string;
   /** The names of other properties, which serve as wrong answers. */
   others: string[];
-  /**
-   * Identifies the timeline event that reveals the bug. `match` is a regular expression for the event's English text.
-   * `nth` selects one of the matching events, counting from 1. Without `nth`, every match is a correct answer.
-   */
-  clue: { match: string; nth?: number };
   /** The explanation that is shown when the learner picks the event that reveals the bug. */
   moment: Text;
   file: string;
@@ -55,12 +50,6 @@ export interface CheckedRepair {
  * names, because a recorded run contains only numbers.
  */
 export const ENUM_NAMES = new Map([['role', ['follower', 'candidate', 'leader']]]);
-
-/** Returns the indexes of the timeline events that reveal the case's bug. `eventTexts` must be in English. */
-export function findCauseSteps(c: Case, eventTexts: string[]): number[] {
-  const found = eventTexts.flatMap((s, i) => (new RegExp(c.clue.match).test(s) ? [i] : []));
-  return c.clue.nth ? found.slice(c.clue.nth - 1, c.clue.nth) : found;
-}
 
 /** Removes the first line's indentation from all lines, and replaces each remaining leading tab with two spaces. */
 export function reindent(code: string): string {
