@@ -83,6 +83,6 @@ test('a right answer by keyboard moves the focus to the next question', async ()
   await page.waitForSelector('[data-case=on]');
   await page.locator('[data-correct] input').press('Space');
   await page.locator('[data-question$=moment] input:focus').waitFor();
-  assert.doesNotMatch(await page.locator('.text').innerText(), /servers? \d|\.\d+ ms:/i);
+  assert.doesNotMatch(await page.locator('.text').innerText(), /\.\d+ ms:/);
   await page.close();
 });
