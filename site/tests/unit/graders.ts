@@ -173,6 +173,8 @@ export class Cli {
  * assertSameExplanation in browser/coding.ts.
  */
 export function comparableResult(r: Result): unknown {
+  const fromRun = (evidence: { en: string }[] = []): unknown[] =>
+    evidence.filter((e) => !/^grade vet|the reference Raft/.test(e.en));
   return {
     status: r.status,
     points: r.points,
@@ -205,8 +207,8 @@ export function comparableResult(r: Result): unknown {
             built: undefined,
             changes: undefined,
           })),
-          evidence: undefined,
-          keyEvidence: undefined,
+          evidence: fromRun(t.failure.evidence),
+          keyEvidence: fromRun(t.failure.keyEvidence),
         },
       })),
     ),
