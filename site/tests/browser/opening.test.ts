@@ -25,7 +25,8 @@ async function compare(t: TestContext, files: Files, lab: string, name: string):
   await page.locator('select.what').selectOption(name);
   await page.getByRole('button', { name: 'Run', exact: true }).click();
   // A service's cause doesn't wait for the second build.
-  if (lab === 'kv') await page.locator('.failure:has(.cause)', { hasText: 'Trying the reference Raft' }).waitFor();
+  if (lab === 'kv')
+    await page.locator('.failure:has(.cause)', { hasText: 'Trying the reference Raft' }).waitFor();
   await page.locator('.verdict').waitFor();
 
   await assertOpeningVisible(page, result.parts.flatMap((p) => p.tests)[0]!.failure!);
