@@ -199,8 +199,12 @@
     const { graded } = grading;
     if (graded?.version !== project.version || 'wasm' in graded.subject) return;
 
-    if (isError) workbench.markCause(file, line);
-    else goTo(file, line, false);
+    if (isError) {
+      workbench.markCause(file, line);
+    } else {
+      workbench.highlight(undefined, false);
+      goTo(file, line, false);
+    }
   }
 
   /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */
