@@ -31,6 +31,10 @@ type Options struct {
 	// PassedDir is the folder that caches passed runs. Grade doesn't repeat a cached run while the code stays the
 	// same. An empty PassedDir turns the cache off.
 	PassedDir string
+
+	// First lists runs that a grading starts before all others, such as those that failed last time. Runs that the Spec
+	// doesn't select are ignored.
+	First []Run
 }
 
 func (o Options) workers() int { return cmp.Or(o.Workers, runtime.GOMAXPROCS(0)) }
@@ -125,7 +129,7 @@ func GradeFolder(ctx context.Context, lab, dir string) (*Result, error) {
 }
 
 // Verdict computes the Result for callers that execute the runs themselves, such as the website. The outcomes must be
-// in the order of [Program.Runs].
+// in the order of [Program.Runs]. They may be nil for the runs that a [Schedule] skipped.
 func (p *Program) Verdict(s Spec, outcomes []*Outcome) (*Result, error) {
 	pl, err := p.plan(s)
 	if err != nil {

@@ -13,7 +13,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay
@@ -21,7 +20,6 @@ import (
 // might never have started.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
-	s.startWith(runorder.First(ctx))
 	o.progress(s.progress())
 
 	inParallel(o.workers(), len(s.order), func(n int) error {
@@ -46,6 +44,32 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 		return nil
 	})
 	return cmp.Or(ctx.Err(), s.firstError())
+}
+
+// A Schedule makes the decisions of [Grade] for callers that execute the runs themselves, such as the website. It
+// identifies runs by their indexes in the result of [Program.Runs].
+type Schedule struct{ state *schedule }
+
+// Schedule returns the schedule of a grading in which no run has finished. It ignores o.Workers and o.PassedDir.
+func (p *Program) Schedule(s Spec, o Options) (*Schedule, error) {
+	pl, err := p.plan(s)
+	if err != nil {
+		return nil, err
+	}
+	return &Schedule{newSchedule(pl, make([]*Outcome, len(pl.runs)), o)}, nil
+}
+
+// Finish records the outcome of a run. Runs may finish in any order, but each only once.
+func (s *Schedule) Finish(run int, out *Outcome) { s.state.end(run, out, nil) }
+
+// Pending returns the unfinished runs that the verdict needs, in the order in which to start them. A run that has left
+// the list never returns to it. Once the list is empty, [Program.Verdict] accepts the outcomes.
+func (s *Schedule) Pending() []int {
+	s.state.mu.Lock()
+	defer s.state.mu.Unlock()
+	return slices.DeleteFunc(slices.Clone(s.state.order), func(run int) bool {
+		return s.state.outcomes[run] != nil || s.state.isUnneeded(run)
+	})
 }
 
 // A schedule hands runs to the workers, and cancels the runs that the verdict turns out not to need. It identifies
@@ -82,22 +106,24 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 		}
 	}
 
-	return &schedule{
+	s := &schedule{
 		plan: pl, options: o, outcomes: outcomes, order: order, done: len(pl.runs) - len(order), tests: len(pl.tests),
 		errs: make([]error, len(pl.runs)), running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
 		runsLeft: runsLeft, counted: counted,
 	}
+	s.startWith(o.First)
+	return s
 }
 
 // startWith moves the given runs to the front of s.order.
-func (s *schedule) startWith(first []runorder.Run) {
-	ranks := make(map[runorder.Run]int) // negative, so that all other runs come later
+func (s *schedule) startWith(first []Run) {
+	ranks := make(map[Run]int) // negative, so that all other runs come later
 	for i, run := range first {
 		ranks[run] = i - len(first)
 	}
 	rank := func(run int) int {
 		t := s.plan.tests[s.plan.runs[run].test]
-		return ranks[runorder.Run{Part: t.Part.Name, Test: t.Name, Seed: s.plan.runs[run].seed}]
+		return ranks[Run{Part: t.Part.Name, Test: t.Name, Seed: s.plan.runs[run].seed}]
 	}
 	slices.SortStableFunc(s.order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // referenceWithFuel returns a variant of the reference Raft whose runs all claim to have used `work` loop iterations
@@ -107,9 +106,9 @@ func TestOrderOfRunsNeverChangesTheResult(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		var order []runorder.Run
+		var order []Run
 		for _, i := range random.Perm(len(runs)) {
-			order = append(order, runorder.Run(runs[i]))
+			order = append(order, runs[i])
 		}
 
 		p := referenceWithFuel(lab, random.Int64N(raftRunawayLimit/2), order[1].Test, order[5].Test)
@@ -119,8 +118,8 @@ func TestOrderOfRunsNeverChangesTheResult(t *testing.T) {
 			started = append(started, r)
 			return start(ctx, r, limit)
 		}
-		grade := func(first []runorder.Run) string {
-			res, err := Grade(runorder.WithFirst(t.Context(), first), p, spec, Options{Workers: 1})
+		grade := func(first []Run) string {
+			res, err := Grade(t.Context(), p, spec, Options{Workers: 1, First: first})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -131,9 +130,72 @@ func TestOrderOfRunsNeverChangesTheResult(t *testing.T) {
 		if d := cmp.Diff(grade(order), grade(nil)); d != "" {
 			t.Errorf("seed %d: the result depends on the order:\n%s", seed, d)
 		}
-		if started[0] != Run(order[0]) {
+		if started[0] != order[0] {
 			t.Errorf("seed %d: started with %v, want %v", seed, started[0], order[0])
 		}
+	}
+}
+
+// A caller that follows a Schedule gets the result of Grade, in whatever order its workers finish. With one worker, it
+// also executes the same runs in the same order.
+func TestScheduleDecidesLikeGrade(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	skipped := false
+	for seed := range uint64(6) {
+		random := rand.New(rand.NewPCG(seed, 1))
+		spec := Spec{Parts: []string{"election"}, StopEarly: seed%3 > 0, FailFast: seed%2 == 0}
+		runs, err := Reference(lab).Runs(spec)
+		if err != nil {
+			t.Fatal(err)
+		}
+		o := Options{Workers: 1, First: []Run{runs[random.IntN(len(runs))], {Test: "unknown"}}}
+		p := referenceWithFuel(lab, random.Int64N(raftRunawayLimit/2), o.First[0].Test, runs[random.IntN(8)].Test)
+		var started []Run
+		start := p.start
+		p.start = func(ctx context.Context, r Run, limit int64) (sim.Factory, func() int64) {
+			started = append(started, r)
+			return start(ctx, r, limit)
+		}
+		want, err := Grade(t.Context(), p, spec, o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want.Timing = Timing{}
+		wantStarted := slices.Compact(started)
+
+		for _, workers := range []int{1, 6} {
+			started = nil
+			s, err := p.Schedule(spec, o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			outcomes := make([]*Outcome, len(runs))
+			for pending := s.Pending(); len(pending) > 0; pending = s.Pending() {
+				i := pending[random.IntN(min(workers, len(pending)))]
+				if outcomes[i], err = p.Run(t.Context(), runs[i]); err != nil {
+					t.Fatal(err)
+				}
+				s.Finish(i, outcomes[i])
+			}
+			skipped = skipped || slices.Contains(outcomes, nil)
+
+			got, err := p.Verdict(spec, outcomes)
+			if err != nil {
+				t.Fatalf("seed %d, %d workers: %v", seed, workers, err)
+			}
+			if d := cmp.Diff(string(want.JSON()), string(got.JSON())); d != "" {
+				t.Errorf("seed %d, %d workers: the results differ:\n%s", seed, workers, d)
+			}
+			if d := cmp.Diff(wantStarted, slices.Compact(started)); workers == 1 && d != "" {
+				t.Errorf("seed %d: the runs differ:\n%s", seed, d)
+			}
+		}
+	}
+	if !skipped {
+		t.Error("no schedule has skipped a run")
 	}
 }
 

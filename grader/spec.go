@@ -268,7 +268,7 @@ func (p *Program) Runs(s Spec) ([]Run, error) {
 }
 
 // RunOrder returns indexes into the result of [Program.Runs], in the order in which a caller should start the runs to
-// see failures early. The verdict doesn't depend on this order.
+// see failures early. The verdict doesn't depend on this order. A [Schedule] also skips the needless runs.
 func (p *Program) RunOrder(s Spec) ([]int, error) {
 	pl, err := p.plan(s)
 	if err != nil {

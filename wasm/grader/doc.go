@@ -20,7 +20,7 @@
 //     because a browser has no processes. Another web worker runs the commands with wasm/toolchain/toolchain.mjs.
 //  4. open() loads the compiled module and lists the runs. A run is one test with one seed. Opening the same
 //     module again only selects other tests.
-//  5. run() executes one run. Up to six web workers open the same module and divide the runs among themselves.
+//  5. schedule() lists the runs that are still needed, and run() executes one. Up to six web workers do so at once.
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
 //  6. result() combines the outcomes of all runs into the verdict.
 //  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy

@@ -30,6 +30,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/progress"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -50,6 +51,9 @@ type app struct {
 	runs     []grader.Run    // one run per selected test and seed; JavaScript refers to them by index
 	progress trackers
 	analyzed *grader.Result // the result of a.analyze for this program, or nil
+
+	schedule     *grader.Schedule // decides which of the runs to execute
+	lastFailures []grader.Run     // the runs with which the next grading should start
 
 	// liveHandler executes requests to the live cluster, and closeLive releases the cluster. Both are nil unless the
 	// module was opened as a live cluster.
@@ -83,6 +87,7 @@ func main() {
 		"stage":   jsFunc(a.callLiveCluster),
 		"replay":  jsFunc(a.replay),
 
+		"schedule": jsFunc(a.updateSchedule),
 		"contents": jsFunc(a.listCheckout),
 		"analyze":  jsFunc(a.analyze),
 		"warn":     jsFunc(a.addWarnings),
@@ -353,6 +358,9 @@ type openRequest struct {
 	Run   string            `json:"run"`   // a regular expression that selects tests
 	Seed  uint64            `json:"seed"`  // the first seed
 	Seeds int               `json:"seeds"` // the number of seeds per test
+	All   bool              `json:"all"`   // whether to run all tests even if failures make them slow
+	// LastFailures is the list that schedule() returned during an earlier grading, or "".
+	LastFailures string `json:"lastFailures"`
 	// Scenario is the text of a failing scenario from the JavaScript function hunt(). If set, it replaces the lab's
 	// tests.
 	Scenario string `json:"scenario"`
@@ -366,7 +374,7 @@ func (o openRequest) sameProgram(other openRequest) bool {
 }
 
 // open implements the JavaScript function open(request, module). It loads a module for grading, and selects its tests.
-// It returns the module's hash, the list of runs, and the order in which to start them.
+// It returns the module's hash and the list of runs.
 //
 // If the module is already loaded, only the selection changes. The program then keeps what it has learned by
 // experiment, such as the meaning of its messages.
@@ -379,8 +387,7 @@ func (a *app) open(args []js.Value) (any, error) {
 	if o.Stage || !o.sameProgram(a.opened) {
 		a.closeProgram()
 	}
-	order, err := a.loadAndSelect(o, args[1])
-	if err != nil {
+	if err := a.loadAndSelect(o, args[1]); err != nil {
 		a.closeProgram()
 		return nil, err
 	}
@@ -389,8 +396,7 @@ func (a *app) open(args []js.Value) (any, error) {
 	return toJSON(struct {
 		Module string       `json:"module"`
 		Runs   []grader.Run `json:"runs"`
-		Order  []int        `json:"order"`
-	}{a.program.ModuleHash(), a.runs, order}), nil
+	}{a.program.ModuleHash(), a.runs}), nil
 }
 
 func (a *app) closeProgram() {
@@ -404,25 +410,24 @@ func (a *app) closeProgram() {
 	}
 }
 
-// loadAndSelect sets a.spec and a.runs, and returns the order in which to start the runs. It loads the module `wasm`
-// unless a.program is set.
-func (a *app) loadAndSelect(o openRequest, wasm js.Value) (order []int, err error) {
+// loadAndSelect sets a.spec, a.runs and a.schedule. It loads the module `wasm` unless a.program is set.
+func (a *app) loadAndSelect(o openRequest, wasm js.Value) error {
 	lab, err := a.selectTests(o)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if a.program == nil {
 		a.program, err = a.load(o, lab, bytesFromJS(wasm))
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 
 	a.runs, err = a.program.Runs(a.spec)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return a.program.RunOrder(a.spec)
+	return a.startSchedule(o.LastFailures)
 }
 
 // selectTests sets a.spec, and returns the lab that contains the selected tests.
@@ -431,7 +436,8 @@ func (a *app) selectTests(o openRequest) (*grader.Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.spec = grader.Spec{Parts: o.Parts, Seed: o.Seed, Seeds: o.Seeds}
+	// As with the flag --seeds, a learner who asks for a number of seeds gets all of them.
+	a.spec = grader.Spec{Parts: o.Parts, Seed: o.Seed, Seeds: o.Seeds, StopEarly: !o.All && o.Seeds == 0}
 	if o.Run != "" {
 		a.spec.Match, err = regexp.Compile(o.Run)
 		if err != nil {
@@ -538,10 +544,11 @@ func (a *app) result(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	a.lastFailures = progress.LastFailures(a.lastFailures, res)
 	return toJSON(res), nil
 }
 
-// verdictOf computes the verdict from a JSON array with the outcomes of all runs.
+// verdictOf computes the verdict from a JSON array with the outcomes of all runs, and null for a skipped run.
 func (a *app) verdictOf(list string) (*grader.Result, error) {
 	if a.program == nil {
 		return nil, errNotOpen

@@ -70,7 +70,7 @@ export class RepairCheck {
         this.progress = done / total;
       });
       await judge.open(lab.options, lab.wasm);
-      this.verdict = await judge.callJson<RepairVerdict>('repair', JSON.stringify(lab.outcomes), this.file);
+      this.verdict = await judge.callJson<RepairVerdict>('repair', `[${lab.rawOutcomes.join()}]`, this.file);
 
       const repaired = !this.verdict.failed;
       if (repaired) recordResult({ verdict: lab }, [this.clinicCase.test]);

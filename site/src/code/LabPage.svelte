@@ -326,16 +326,30 @@
     return selection;
   }
 
-  async function run(input: GradingInput = { files: project.files }): Promise<void> {
+  /** The selection of the last grading, and its name among the versions. */
+  let lastTests: { selection: TestSelection; subject: string };
+
+  async function run(
+    input: GradingInput = { files: project.files },
+    tests = { selection: testSelection(), subject: testScope === 'part' ? part : testScope },
+  ): Promise<void> {
     if (!prepareRun()) return;
-    const recordResult =
-      'files' in input ? keepRun(project.snapshot, testScope === 'part' ? part : testScope) : undefined;
-    if (!(await workbench.grade(testSelection(), input))) notice = { text: m.cancelled };
+    lastTests = tests;
+    const recordResult = 'files' in input ? keepRun(project.snapshot, tests.subject) : undefined;
+    if (!(await workbench.grade(tests.selection, input))) notice = { text: m.cancelled };
     recordResult?.(grading, passedParts());
     result.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
 
     // If the part passed, move the keyboard focus from the run button to the link to the next part.
     if (document.activeElement?.matches('.runbar .btn')) result.querySelector<HTMLElement>('.now')?.focus();
+  }
+
+  /** Completes a grading that stopped early. After an edit, the finished tests must run again too. */
+  function runRest(): void {
+    const { subject, version } = grading.graded!;
+    const isCurrent = 'wasm' in subject || version === project.version;
+    const input = isCurrent ? { ...subject, started: grading.verdict!.started } : undefined;
+    void run(input, { ...lastTests, selection: { ...lastTests.selection, all: true } });
   }
 
   /** Returns the parts that the last run passed completely, such as "raft/election". */
@@ -638,6 +652,7 @@
           ongo={goTo}
           oncause={showCause}
           onrun={runTest}
+          onrest={runRest}
           onbackup={backUp}
         />
       </div>

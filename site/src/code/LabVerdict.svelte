@@ -10,6 +10,7 @@
   import { LAB_PARTS, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
+  import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
   import Advice from './Advice.svelte';
   import CauseChanges from './CauseChanges.svelte';
   import PointNotes from './PointNotes.svelte';
@@ -40,6 +41,8 @@
     oncause: (file: string, line: number) => void;
     /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
+    /** Runs the tests that the grading skipped. */
+    onrest: () => void;
     onbackup: () => void;
   }
   let {
@@ -56,6 +59,7 @@
     ongo,
     oncause,
     onrun,
+    onrest,
     onbackup,
   }: Props = $props();
 
@@ -83,7 +87,7 @@
     });
   });
 
-  const formatPoints = (n: number): string => String(Math.round(n * 100) / 100);
+  const stopped = $derived(verdict && stoppedEarly(verdict.result));
   const isShownInRace = (f: Finding): boolean =>
     races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
   /**
@@ -126,12 +130,11 @@
 <div role="status">
   {#if verdict}
     {@const { result } = verdict}
-    {@const tests = result.parts.flatMap((p) => p.tests)}
-    {@const count = m.testsPass(tests.filter((t) => t.status === 'passed').length, tests.length)}
+    {@const count = countLabel(m, result)}
     {@const changed = testChanges.fixed + testChanges.broke > 0}
     {@const better = testChanges.fixed > 0 && testChanges.broke === 0}
     {@const ungraded = result.status === 'not graded'}
-    {@const hasPoints = result.max > 0 && !ungraded}
+    {@const hasPoints = result.max > 0 && !ungraded && !stopped}
     {@const notes = [
       ungraded && m.notGraded,
       changed && count,
@@ -149,6 +152,9 @@
       <div class="head">
         <h2>{changed ? m.gain(testChanges.fixed, testChanges.broke) : count}</h2>
         <span class="notes">{notes.join(' · ')}</span>
+        {#if stopped}
+          <button type="button" class="link rest" title={m.stoppedWhy} onclick={onrest}>{m.runRest}</button>
+        {/if}
         <button
           type="button"
           class="link full"
@@ -158,7 +164,9 @@
           <span aria-hidden="true">{expanded ? '▾' : '▸'}</span> {m.fullReport}
         </button>
       </div>
-      {#if expanded}
+      {#if expanded && stopped}
+        <p>{m.stoppedWhy}</p>
+      {:else if expanded}
         <PointNotes {lang} {result} />
       {/if}
       {#if passedPart && nextPart}
@@ -182,8 +190,8 @@
   <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
 {/if}
 {#if expanded}
-  {#if huntResult}
-    <!-- A random scenario earns no points, so there is no submission to save. -->
+  {#if huntResult || stopped}
+    <!-- A random scenario or a stopped grading earns no points, so there is no submission to save. -->
   {:else if verdict && graded && 'files' in graded.subject}
     {@const { files } = graded.subject}
     <p class="actions">
@@ -219,6 +227,9 @@
     gap: 0 0.7rem;
     align-items: baseline;
     justify-content: space-between;
+  }
+  .rest {
+    min-block-size: 24px;
   }
   .head .full {
     flex: none;

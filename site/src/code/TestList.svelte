@@ -3,10 +3,11 @@
   // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Lab, TestResult } from '../grader/api.ts';
+  import type { Lab } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import { formatPoints, hasOutcome, shownRunOf, statusLabel, stoppedEarly, testRows } from '../workbench/testRows.ts';
   import TestFailure from './TestFailure.svelte';
 
   interface Props {
@@ -37,63 +38,8 @@
   );
   const m = $derived(codeMessages(lang));
 
-  /** One test in the list. A test has one run for each seed. */
-  interface Row {
-    name: string;
-    title: string;
-    /** The number of planned runs. */
-    total: number;
-    /** The number of finished runs. */
-    done: number;
-    /** The index in `runs` of the test's first run. */
-    firstRun: number;
-    /** The index in `runs` of the test's first run that failed or has no verdict, or -1 if there is none. */
-    failedRun: number;
-    /** The test's result, or undefined until the whole grading ends. */
-    result: TestResult | undefined;
-  }
-  const rows = $derived.by(() => {
-    const list: Row[] = [];
-    const byName = new Map<string, Row>();
-    runs.forEach((r, i) => {
-      const name = `${r.part}/${r.test}`;
-      let row = byName.get(name);
-      if (!row) {
-        const result = verdict?.result.parts
-          .find((p) => p.name === r.part)
-          ?.tests.find((t) => t.name === r.test);
-        row = {
-          name,
-          title: titles.get(name) ?? '',
-          total: 0,
-          done: 0,
-          firstRun: i,
-          failedRun: -1,
-          result,
-        };
-        byName.set(name, row);
-        list.push(row);
-      }
-
-      row.total++;
-      const outcome = outcomes[i];
-      if (outcome) row.done++;
-      // A test can pass despite a failed run, if another test already lost points for the same mistake.
-      const mayFail = row.result?.status !== 'passed';
-      if (!outcome || outcome.run.status === 'passed' || !mayFail) return;
-
-      // If some runs failed and others have no verdict, the test's result decides which kind is shown.
-      const matchesResult =
-        !row.result || (row.result.status === 'not graded') === (outcome.run.status === 'not graded');
-      if (matchesResult && row.failedRun < 0) row.failedRun = i;
-    });
-    return list;
-  });
-  function statusOf(r: Row): 'passed' | 'failed' | 'ungraded' | 'running' {
-    if (r.failedRun < 0) return r.done === r.total ? 'passed' : 'running';
-    return outcomes[r.failedRun]?.run.status === 'not graded' ? 'ungraded' : 'failed';
-  }
-  const marks = $derived({ passed: m.testPassed, failed: m.testFailed, ungraded: m.notGraded });
+  const rows = $derived(testRows(runs, outcomes, verdict?.result));
+  const showsPoints = $derived(verdict && !stoppedEarly(verdict.result));
 
   /**
    * The index of the failed run to explain while the other tests are still running, or -1. It is the first failed run,
@@ -110,7 +56,7 @@
   let chosenName = $state('');
   /** The selected test. The default is the first failed test, because each lab lists its simplest tests first. */
   const shownRow = $derived(
-    rows.find((r) => r.name === chosenName) ??
+    rows.find((r) => r.name === chosenName && r.status !== 'skipped') ??
       rows.find((r) => !verdict && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??
       rows.find((r) => r.failedRun >= 0) ??
       (rows.length === 1 ? rows[0] : undefined),
@@ -124,7 +70,7 @@
     if (!verdict) return;
 
     listOpen = false;
-    const index = shownRow && (shownRow.failedRun < 0 ? shownRow.firstRun : shownRow.failedRun);
+    const index = shownRow && shownRunOf(shownRow);
     if (index === undefined) void controller?.leaveTest();
     else
       void controller?.showTest(verdict, { name: shownRow!.name, index, outcome: verdict.outcomes[index]! });
@@ -136,20 +82,18 @@
     if (verdict) untrack(showInCluster);
   });
   const failure = $derived(shownRow && outcomes[shownRow.failedRun]?.failure);
-
-  const formatPoints = (n: number): string => String(Math.round(n * 100) / 100);
 </script>
 
 <details class="tests" hidden={!expanded} bind:open={listOpen}>
   <summary>{m.allTests}{shownRow ? m.showing(shownRow.name) : ''}</summary>
   <ul>
     {#each rows as row (row.name)}
-      {@const status = statusOf(row)}
+      {@const { status } = row}
       <li data-test={row.name} data-status={status}>
         <span class="mark {status}">
-          {status === 'running' ? `${row.done}/${row.total}` : marks[status]}
+          {statusLabel(m, row)}
         </span>
-        {#if status !== 'running'}
+        {#if hasOutcome(row)}
           <button
             class="link"
             title={m.watchTest}
@@ -164,8 +108,8 @@
         {:else}
           <code>{row.name}</code>
         {/if}
-        <span class="title">{row.title}</span>
-        {#if row.result?.max}
+        <span class="title">{titles.get(row.name)}</span>
+        {#if showsPoints && row.result?.max}
           {@const points = status === 'ungraded' ? '?' : formatPoints(row.result.points)}
           <span>{m.pointsPart(points, formatPoints(row.result.max))}</span>
         {/if}

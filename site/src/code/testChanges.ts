@@ -14,7 +14,7 @@ export function countTestChanges(
 ): { fixed: number; broke: number } {
   const change = { fixed: 0, broke: 0 };
   for (const { part, name, status } of result.parts.flatMap((p) => p.tests)) {
-    if (status === 'not graded') continue;
+    if (status === 'not graded' || status === 'skipped') continue;
 
     const key = JSON.stringify([lab, raft, seed, seeds, scenario, part, name]);
     const passes = status === 'passed';

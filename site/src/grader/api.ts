@@ -142,6 +142,10 @@ export interface GradingOptions {
   run?: string;
   seed?: number;
   seeds?: number;
+  /** Whether to run all tests even if failures make them slow, as `grade --all` does. */
+  all?: boolean;
+  /** The runs to start with, as the grader listed them during an earlier grading. */
+  lastFailures?: string;
   /**
    * The source code of a scenario to run instead of the lab's tests. The scenario comes from a hunt, which is a random
    * search for failures.

@@ -24,8 +24,6 @@ interface OpenedProgram {
   /** The hash of the program's WebAssembly module. */
   module: string;
   runs: Run[];
-  /** The order in which to start the runs, as indexes into `runs`. Runs that fail most often come first. */
-  order: number[];
 }
 
 function startWorker(): Worker {

@@ -53,8 +53,8 @@ export interface FailedCheck {
 }
 
 export const failedRuns = ({ runs, outcomes }: Verdict): FailedRun[] =>
-  outcomes.flatMap(({ failure }, index) =>
-    failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
+  outcomes.flatMap((outcome, index) =>
+    outcome?.failure ? [{ index, failure: outcome.failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
   );
 
 /** Drops a failure's events and hints, which are long and don't help to identify the exercise. */

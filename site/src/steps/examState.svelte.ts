@@ -152,7 +152,7 @@ export class ExamState {
     // The learner may have opened another item while the tests ran.
     if (drafts.copy !== copy) return;
 
-    const index = verdict.outcomes.findIndex((outcome) => outcome.failure);
+    const index = verdict.outcomes.findIndex((outcome) => outcome?.failure);
     if (verdict.result.status === 'passed') await this.showPass(files, verdict.result);
     else if (index >= 0) {
       const test = `${runs[index]!.part}/${runs[index]!.test}`;

@@ -42,7 +42,7 @@ export class Grading {
   endedCount = $state(0);
   /** The planned runs. A run is one test with one seed. */
   runs = $state.raw<Run[]>([]);
-  /** The outcome of each entry in `runs`, or undefined until that run finishes. */
+  /** The outcome of each entry in `runs`, or undefined if that run is unfinished or was skipped. */
   outcomes = $state.raw<(Outcome | undefined)[]>([]);
   /** The encoded traces, by run index. Not every run has a trace. */
   traces = $state.raw(new Map<number, Uint8Array>());
@@ -178,7 +178,7 @@ export class Grading {
     } finally {
       this.earlyCause = undefined;
       cancelAnimationFrame(frame);
-      this.outcomes = outcomes;
+      this.outcomes = this.verdict?.outcomes ?? outcomes;
       this.traces = traces;
     }
   }

@@ -1,4 +1,5 @@
-// Divides the runs of a grading among the grader workers. A run is one test with one seed.
+// Hands the runs of a grading to the grader workers. A run is one test with one seed. The grade command's schedule
+// (grader/schedule.go) decides which runs are needed, and in which order.
 
 import type { Run } from '../grader/api.ts';
 
@@ -14,48 +15,73 @@ export interface RunResponse {
  */
 export type StartedRuns = Map<string, Promise<RunResponse>>;
 
+export const runKey = ({ part, test, seed }: Run): string => `${part}/${test} ${seed}`;
+
+/** A grader worker that has loaded the program. It identifies runs by their indexes. */
+export interface Runner {
+  run(index: number): Promise<RunResponse>;
+  /** Takes the JSON of the runs that have finished since the last call, and returns the runs that are still needed. */
+  pending(finished: string): Promise<number[]>;
+}
+
 export interface RunPlan {
   runs: Run[];
-  /** The indexes of the runs, in the order in which to start them. */
-  order: number[];
   started: StartedRuns;
   maxWorkers: number;
-  /** Loads the program in worker n, and returns a function that executes the run with a given index there. */
-  prepareWorker(n: number): Promise<(index: number) => Promise<RunResponse>>;
+  /** Loads the program in worker n. */
+  prepareWorker(n: number): Promise<Runner>;
   onResponse(index: number, response: RunResponse): void;
 }
 
-/** Executes the runs that are not started yet, and reports each run's response. Aborting `turn` stops the work. */
+/** Executes the runs that the verdict needs, and reports each run's response. Aborting `turn` stops the work. */
 export function executeRuns(plan: RunPlan, turn: AbortSignal): Promise<void> {
-  const { runs, order, started } = plan;
-  const keys = runs.map(({ part, test, seed }) => `${part}/${test} ${seed}`);
-  const queue = order.filter((i) => !started.has(keys[i]!));
+  const { runs, started } = plan;
+  const keys = runs.map(runKey);
+  const finished: string[] = [];
+  /** The unfinished runs that the verdict needs, in the schedule's order. */
+  let needed = new Set(runs.keys());
 
-  // The promise resolves with the last response, even if some workers are still loading the program.
+  // The promise resolves as soon as no run is needed, even if some workers are still busy.
   return new Promise((resolve, reject) => {
-    let missing = runs.length;
     const report = async (i: number): Promise<void> => {
-      const response = await started.get(keys[i]!)!;
+      const response = await started.get(keys[i]!)!.catch((e: unknown) => {
+        if (needed.has(i)) throw e;
+      });
       turn.throwIfAborted();
+      if (!response || !needed.delete(i)) return;
+
       plan.onResponse(i, response);
-      missing--;
-      if (missing === 0) resolve();
+      finished.push(`{"index":${i},"outcome":${response.outcome}}`);
+      if (needed.size === 0) resolve();
     };
 
     const work = async (n: number): Promise<void> => {
-      const execute = await plan.prepareWorker(n);
-      for (let i = queue.shift(); i !== undefined; i = queue.shift()) {
+      const worker = await plan.prepareWorker(n);
+      let sent = 0;
+      while (needed.size > 0) {
         turn.throwIfAborted();
-        const key = keys[i]!;
-        const response = execute(i);
-        started.set(key, response);
-        response.catch(() => started.delete(key));
-        await report(i);
+        const news = finished.slice(sent);
+        sent = finished.length;
+        const pending = await worker.pending(`[${news.join()}]`);
+        turn.throwIfAborted();
+
+        // Other workers may have finished or ruled out more runs meanwhile.
+        needed = new Set(pending.filter((i) => needed.has(i)));
+        if (needed.size === 0) resolve();
+        const next = [...needed].find((i) => !started.has(keys[i]!));
+        if (next === undefined) return;
+
+        const response = worker.run(next);
+        started.set(keys[next]!, response);
+        response.catch(() => started.delete(keys[next]!));
+        await report(next);
       }
     };
 
-    for (const i of order) if (!queue.includes(i)) report(i).catch(reject);
-    const workerCount = Math.min(plan.maxWorkers, queue.length);
+    if (runs.length === 0) resolve();
+    const known = [...needed].filter((i) => started.has(keys[i]!));
+    for (const i of known) report(i).catch(reject);
+    const workerCount = Math.min(plan.maxWorkers, runs.length - known.length);
     for (let n = 0; n < workerCount; n++) work(n).catch(reject);
   });
 }

@@ -37,10 +37,11 @@ import {
 import { GraderWorker } from '../grader/grader.ts';
 import { type EditorAssets, loadDocs, loadEditorAssets, type ProgressCallback } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
+import { readLastFailures, writeLastFailures } from '../storage/lastFailures.ts';
 import { type Build, Builder } from './builder.ts';
 import { JobQueue, type Urgency } from './jobQueue.ts';
 import { codeMessages } from './messages.ts';
-import { executeRuns, type RunResponse, type StartedRuns } from './runs.ts';
+import { executeRuns, type Runner, type RunResponse, runKey, type StartedRuns } from './runs.ts';
 
 /** Receives progress reports during a grading. */
 export interface GradingListener {
@@ -80,9 +81,12 @@ const silentListener: GradingListener = {
 export interface Verdict extends CompiledProgram {
   result: Result;
   runs: Run[];
-  outcomes: Outcome[];
+  /** The outcome of each run, or undefined if the grading skipped the run. */
+  outcomes: (Outcome | undefined)[];
   /** The JSON of each outcome, for passing it back to the grader. */
   rawOutcomes: string[];
+  /** The executed runs. If the grading stopped early, another grading can go on from them. */
+  started: StartedRuns;
   /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
   /** Finds the causes of all failures, and compares them with the causes in earlier gradings. Never rejects. */
@@ -93,13 +97,14 @@ export interface Verdict extends CompiledProgram {
 
 /**
  * The code to grade: source files, or a module that was already compiled with `grade build`. With `reusesRuns`, a run
- * that another such grading has executed on the same files is not repeated.
+ * that another such grading has executed on the same files is not repeated. Neither are the runs in `started`, which
+ * must come from a verdict on the same files.
  */
-export type GradingInput = { files: Files; reusesRuns?: boolean } | { wasm: Uint8Array };
+export type GradingInput = { files: Files; reusesRuns?: boolean; started?: StartedRuns } | { wasm: Uint8Array };
 
 export type TestSelection = Pick<
   GradingOptions,
-  'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'scenario' | 'lang'
+  'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'all' | 'scenario' | 'lang'
 >;
 
 /** The result of a hunt, which is a search for a failure in random scenarios. */
@@ -123,8 +128,14 @@ interface LoadedProgram extends BuiltProgram {
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
-  /** The indexes of the runs, in the order in which to start them. Runs that fail most often come first. */
-  order: number[];
+}
+
+/** Drops the outcomes of the runs that the result omits. Whether they ran depends on the speed of the workers. */
+function countedOutcomes(result: Result, runs: Run[], outcomes: Outcome[]): (Outcome | undefined)[] {
+  const counted = new Set<string>();
+  for (const t of result.parts.flatMap((p) => p.tests))
+    for (const { seed } of t.runs ?? []) counted.add(runKey({ part: t.part, test: t.name, seed }));
+  return runs.map((run, i) => (counted.has(runKey(run)) ? outcomes[i] : undefined));
 }
 
 export class WorkerPool {
@@ -356,15 +367,17 @@ export class WorkerPool {
     listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
     signal?: AbortSignal,
   ): Promise<BuiltProgram> {
-    if ('wasm' in input) return { wasm: input.wasm, options: { ...selection, go: '' }, started: new Map() };
+    const lastFailures = readLastFailures(selection.lab);
+    if ('wasm' in input)
+      return { wasm: input.wasm, options: { ...selection, lastFailures, go: '' }, started: new Map() };
 
     const { files, reusesRuns } = input;
     const build = await this.builder.build(files, selection.lab ?? '', selection.raft ?? '', {
       listener,
       signal,
     });
-    const options = { ...selection, go: this.goVersion, files, hash: build.hash ?? '' };
-    if (!reusesRuns) return { wasm: build.wasm, options, started: new Map() };
+    const options = { ...selection, lastFailures, go: this.goVersion, files, hash: build.hash ?? '' };
+    if (!reusesRuns) return { wasm: build.wasm, options, started: new Map(input.started) };
 
     if (!this.startedRuns.has(build)) this.startedRuns.set(build, new Map());
     return { wasm: build.wasm, options, started: this.startedRuns.get(build)! };
@@ -372,8 +385,8 @@ export class WorkerPool {
 
   /** Loads the program in the first grader worker. */
   private async loadProgram(program: BuiltProgram): Promise<LoadedProgram> {
-    const { module: hash, runs, order, compiled } = await this.grader(0).open(program.options, program.wasm);
-    return { ...program, hash, module: compiled, runs, order };
+    const { module: hash, runs, compiled } = await this.grader(0).open(program.options, program.wasm);
+    return { ...program, hash, module: compiled, runs };
   }
 
   /** Loads the program in grader worker n, and returns the worker. Worker 0 already has it from `loadProgram`. */
@@ -438,7 +451,7 @@ export class WorkerPool {
 
     // Keep each outcome's original JSON for passing back to the grader. Parsing and encoding it again could change a
     // seed, because seeds can exceed JavaScript's safe integers.
-    const rawOutcomes: string[] = [];
+    const rawOutcomes: string[] = program.runs.map(() => 'null');
     const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
 
     // The causes of failed runs are cached by run index.
@@ -468,9 +481,17 @@ export class WorkerPool {
       done++;
       listener.onProgress(done, outcomes.length);
     };
-    const prepareWorker = async (n: number) => {
+    const updateSchedule = async (worker: GraderWorker, finished: string): Promise<number[]> => {
+      const schedule = await worker.callJson<{ pending: number[]; lastFailures: string }>('schedule', finished);
+      if (!turn.aborted) writeLastFailures(program.options.lab, schedule.lastFailures);
+      return schedule.pending;
+    };
+    const prepareWorker = async (n: number): Promise<Runner> => {
       const worker = await this.prepareGrader(n, program);
-      return (i: number) => worker.callObject<RunResponse>('run', i);
+      return {
+        run: (i) => worker.callObject<RunResponse>('run', i),
+        pending: (finished) => updateSchedule(worker, finished),
+      };
     };
     // During a speculative grading, the learner may resume typing, so leave the other cores to the editor.
     const maxWorkers = urgency === 'speculative' ? 1 : this.maxGraders;
@@ -478,13 +499,18 @@ export class WorkerPool {
 
     turn.throwIfAborted();
     const result = await this.grader(0).callJson<Result>('result', `[${rawOutcomes.join()}]`);
+    turn.throwIfAborted();
+    // The result has changed the list of last failures.
+    await updateSchedule(this.grader(0), '[]');
+
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
       result,
       runs: program.runs,
-      outcomes,
+      outcomes: countedOutcomes(result, program.runs, outcomes),
       rawOutcomes,
+      started: program.started,
       review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
       races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
       withCause,

@@ -57,15 +57,17 @@ export function useFakeWorkers(): string[] {
           this.code = files.code;
           this.tests = run.match(/\w+/g)!;
           const runs = this.tests.map((test) => ({ part: 'steps', test, seed: 1 }));
-          return { opened: JSON.stringify({ runs, order: runs.map((_, i) => i) }) };
+          return { opened: JSON.stringify({ runs }) };
         }
+        case 'schedule':
+          return JSON.stringify({ pending: [...this.tests.keys()], lastFailures: '' });
         case 'run': {
           const test = this.tests[Number(args![0])];
           log.push(`run ${this.code} ${test}`);
           return { outcome: JSON.stringify(test === 'bad' ? { failure: {} } : {}) };
         }
         case 'result':
-          return JSON.stringify({ status: `${args![0]}`.includes('failure') ? 'failed' : 'passed' });
+          return JSON.stringify({ parts: [], status: `${args![0]}`.includes('failure') ? 'failed' : 'passed' });
         case 'cause':
           return JSON.stringify({ property: `cause in ${this.code}` });
         default:

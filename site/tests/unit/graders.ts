@@ -104,8 +104,9 @@ export class NodeGrader {
     return this.toolchain.build(plan.commands);
   }
 
+  /** Runs all selected tests, as `grade --json` does. */
   grade(wasm: Uint8Array, options: GradingOptions): Result {
-    const opened = JSON.parse(this.api.open(JSON.stringify(options), wasm)) as {
+    const opened = JSON.parse(this.api.open(JSON.stringify({ ...options, all: true }), wasm)) as {
       runs: Run[];
     } & Partial<ErrorResponse>;
     if (opened.error) throw new Error(opened.error);

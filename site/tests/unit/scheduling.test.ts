@@ -73,14 +73,23 @@ function fakePlan(names: string, maxWorkers: number, started: StartedRuns = new 
   const outcomes: string[] = [];
   const plan: RunPlan = {
     runs,
-    order: runs.map((_, i) => i),
     started,
     maxWorkers,
-    prepareWorker: async (n) => async (i) => {
-      executed.push(names[i]!);
-      // The workers have different speeds, so the runs end out of order.
-      for (let k = 0; k <= n; k++) await nextTask();
-      return { outcome: names[i]!.toUpperCase() };
+    prepareWorker: async (n) => {
+      let known = '';
+      return {
+        run: async (i) => {
+          executed.push(names[i]!);
+          // The workers have different speeds, so the runs end out of order.
+          for (let k = 0; k <= n; k++) await nextTask();
+          return { outcome: names[i]!.toUpperCase() };
+        },
+        // The outcome of the test "!" makes all later tests unnecessary.
+        pending: async (finished) => {
+          known += finished;
+          return [...runs.keys()].slice(0, known.includes('!') ? names.indexOf('!') : undefined);
+        },
+      };
     },
     onResponse: (i, { outcome }) => (outcomes[i] = outcome),
   };
@@ -99,6 +108,22 @@ test('the outcomes depend on neither the number of workers nor the rehearsed run
       assert.equal(outcomes.join(''), 'ABCDEFG');
       assert.equal([...rehearsal.executed, ...executed].sort().join(''), 'abcdefg');
     }
+});
+
+test('no run starts once the schedule has dropped it, also if the failure is from an earlier grading', async () => {
+  const first = fakePlan('ab!cd', 1);
+  await executeRuns(first.plan, uninterrupted);
+  assert.equal(first.executed.join(''), 'ab!');
+
+  const second = fakePlan('xa!cd', 1, first.plan.started);
+  await executeRuns(second.plan, uninterrupted);
+  assert.equal(second.executed.join(''), 'x');
+});
+
+test('a grading doesn’t wait for a run that has become unnecessary', async () => {
+  const { plan, outcomes } = fakePlan('!ab', 2, new Map([['steps/a 1', new Promise(() => {})]]));
+  await executeRuns(plan, uninterrupted);
+  assert.deepEqual(outcomes, ['!']);
 });
 
 test('an interrupted grading starts and reports no more runs, and its successor takes over the last one', async () => {
@@ -124,7 +149,10 @@ test('a grading doesn’t wait for a worker that is still loading the program', 
 
 test('a run whose worker was terminated is executed again by the next grading', async () => {
   const { plan, outcomes } = fakePlan('a', 1);
-  const prepareWorker = async () => () => Promise.reject(new CancelledError('ended'));
+  const prepareWorker: RunPlan['prepareWorker'] = async () => ({
+    pending: async () => [0],
+    run: () => Promise.reject(new CancelledError('ended')),
+  });
   await assert.rejects(executeRuns({ ...plan, prepareWorker }, uninterrupted), CancelledError);
   await executeRuns(plan, uninterrupted);
   assert.deepEqual(outcomes, ['A']);

@@ -77,7 +77,7 @@ func (c *Commands) judgeRepair(ctx context.Context, program *grader.Program, fil
 	defer run.Stop()
 
 	o := clinicOptions(run)
-	res, err := grader.Grade(ctx, program, grader.Spec{}, o)
+	res, err := grader.Grade(ctx, program, grader.Spec{StopEarly: !c.JSON}, o)
 	if err != nil {
 		return nil, err
 	}

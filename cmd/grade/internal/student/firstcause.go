@@ -13,7 +13,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 const (
@@ -65,7 +64,7 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 			}
 
 			// Even without lines, the student wants to know at once that the last edit didn't fix the test.
-			isSameTest := func(r runorder.Run) bool { return r.Part == t.Part && r.Test == t.Name }
+			isSameTest := func(r grader.Run) bool { return r.Part == t.Part && r.Test == t.Name }
 			if !shown && ctx.Err() == nil && slices.ContainsFunc(last, isSameTest) {
 				shown = true
 				g.showCause(t)

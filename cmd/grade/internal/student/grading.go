@@ -15,7 +15,6 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/gotest"
-	"github.com/raftlab/raftlab/internal/runorder"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
@@ -152,7 +151,8 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 	}
 
 	o, stop := g.withFirstCause(ctx, program, g.options(run))
-	res, err := grader.Grade(runorder.WithFirst(ctx, g.lastFailures()), program, g.spec, o)
+	o.First = g.lastFailures()
+	res, err := grader.Grade(ctx, program, g.spec, o)
 	stop()
 	if err == nil {
 		res.GoTestProblems, err = goTestProblems()
