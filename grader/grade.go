@@ -206,15 +206,20 @@ func (p *Program) scorePart(pl *plan, index int, outcomes []*Outcome, part *Part
 		}
 		res.Mistake = tests[k].Mistake
 		res.SetsFloor = tests[k].InCourse
-		if len(inCourse) > 0 {
-			res.InCourse = new(inCourse[t.Test])
-		}
-		if inCourse[t.Test] {
-			res.MITName = p.mitName(t.Test)
-		}
+		p.relateToCourse(res, t.Test, inCourse)
 		part.Tests = append(part.Tests, *res)
 	}
 	return nil
+}
+
+// relateToCourse sets res.InCourse and res.MITName. inCourse is the result of p.courseTests.
+func (p *Program) relateToCourse(res *TestResult, t *script.Test, inCourse map[*script.Test]bool) {
+	if len(inCourse) > 0 {
+		res.InCourse = new(inCourse[t])
+	}
+	if inCourse[t] {
+		res.MITName = p.mitName(t)
+	}
 }
 
 // setsFloor reports whether t counts toward the floor of its part's points (see package score). Unlike

@@ -253,6 +253,21 @@ func (pl *plan) order() []int {
 	return order
 }
 
+// Tests lists the tests that the spec selects, in the lab's order, without running them. Their status is [Skipped].
+func (p *Program) Tests(s Spec) ([]TestResult, error) {
+	pl, err := p.plan(s)
+	if err != nil {
+		return nil, err
+	}
+	inCourse := p.courseTests()
+	tests := make([]TestResult, len(pl.tests))
+	for i, t := range pl.tests {
+		tests[i] = *t.result(Skipped)
+		p.relateToCourse(&tests[i], t.Test, inCourse)
+	}
+	return tests, nil
+}
+
 // Runs lists the runs that the spec asks for, in the lab's order.
 func (p *Program) Runs(s Spec) ([]Run, error) {
 	pl, err := p.plan(s)

@@ -58,6 +58,28 @@ func TestListNamesThePartsOfTheCheckoutsYear(t *testing.T) {
 	}
 }
 
+func TestListGivesTheTestsTheirMITNames(t *testing.T) {
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkout := fstest.MapFS{"src/raft/raft.go": {Data: []byte("package raft; type Persister struct{}; func Make() {}")}}
+	c, err := List(checkout, []*grader.Lab{lab})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var inCourse []string
+	for _, test := range c.Labs[0].Parts[0].Tests {
+		if !test.Extra {
+			inCourse = append(inCourse, test.MITName)
+		}
+	}
+	if got, want := strings.Join(inCourse, " "), "TestInitialElection2A TestReElection2A"; got != want {
+		t.Errorf("the course's tests in 2A: want %q, got %q", want, got)
+	}
+}
+
 func summarize(c *Contents) string {
 	rows := []string{c.Year}
 	for _, lab := range c.Labs {

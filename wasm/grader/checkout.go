@@ -2,7 +2,7 @@
 
 package main
 
-// This file serves the page that tests a checkout of MIT's course. That page shows the grade command's text report.
+// This file serves the page that tests a checkout of MIT's course.
 
 import (
 	"context"
@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/opening"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -50,7 +51,7 @@ func (a *app) listCheckout(args []js.Value) (any, error) {
 
 // analyze implements the JavaScript function analyze(outcomes, milliseconds, onReference). It explains the failures,
 // and keeps the result for report(). The second argument is the duration of the grading. The optional third one is the
-// module of the same service on the reference Raft.
+// module of the same service on the reference Raft. It returns the failure to fix first, and the counts of MIT's tests.
 func (a *app) analyze(args []js.Value) (any, error) {
 	res, err := a.verdictOf(args[0].String())
 	if err != nil {
@@ -68,7 +69,31 @@ func (a *app) analyze(args []js.Value) (any, error) {
 	}
 
 	a.analyzed = res
-	return toJSON(struct{}{}), nil
+	analysis := map[string]any{"tally": report.Tally(res, a.opened.Lang)}
+	if t := report.FixFirst(res); t != nil {
+		analysis["test"] = t.Part + "/" + t.Name
+		analysis["failure"] = opening.ForPage(t.Failure)
+	}
+	return toJSON(analysis), nil
+}
+
+// maxPrints is the number of bytes that the page keeps from the end of a run's output.
+const maxPrints = 16 << 20
+
+// prints implements the JavaScript function prints(run). It repeats a run, and returns the output of its nodes.
+func (a *app) prints(args []js.Value) (any, error) {
+	if a.program == nil {
+		return nil, errNotOpen
+	}
+	var r grader.Run
+	if err := json.Unmarshal([]byte(args[0].String()), &r); err != nil {
+		return nil, fmt.Errorf("the run: %w", err)
+	}
+	text, omitted, err := explain.LastOutput(context.Background(), a.program, r, maxPrints)
+	if err != nil {
+		return nil, err
+	}
+	return toJSON(map[string]any{"text": text, "omittedLines": omitted}), nil
 }
 
 // loadOnReference loads a module that contains the open program's service on top of the reference Raft.
@@ -85,7 +110,7 @@ func (a *app) loadOnReference(wasm []byte) (*grader.Program, error) {
 var errNotAnalyzed = errors.New("no result was analyzed")
 
 // addWarnings implements the JavaScript function warn(). It adds the data races to the result of analyze(), and also
-// the findings of vet if all tests passed.
+// the findings of vet if all tests passed. Its result is that of races().
 func (a *app) addWarnings([]js.Value) (any, error) {
 	res := a.analyzed
 	if res == nil {
@@ -98,7 +123,7 @@ func (a *app) addWarnings([]js.Value) (any, error) {
 	if res.Status == grader.Passed {
 		explain.AddFindings(a.program.Lab(), res, a.vetFindings)
 	}
-	return toJSON(struct{}{}), nil
+	return racesJSON(res), nil
 }
 
 // A reportRequest is the argument of the JavaScript function report().

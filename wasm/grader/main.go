@@ -90,6 +90,7 @@ func main() {
 		"schedule": jsFunc(a.updateSchedule),
 		"contents": jsFunc(a.listCheckout),
 		"analyze":  jsFunc(a.analyze),
+		"prints":   jsFunc(a.prints),
 		"warn":     jsFunc(a.addWarnings),
 		"report":   jsFunc(a.writeReport),
 	})
@@ -358,6 +359,7 @@ type openRequest struct {
 	Run   string            `json:"run"`   // a regular expression that selects tests
 	Seed  uint64            `json:"seed"`  // the first seed
 	Seeds int               `json:"seeds"` // the number of seeds per test
+	Lang  string            `json:"lang"`  // the language of the page
 	All   bool              `json:"all"`   // whether to run all tests even if failures make them slow
 	// LastFailures is the list that schedule() returned during an earlier grading, or "".
 	LastFailures string `json:"lastFailures"`
@@ -436,8 +438,7 @@ func (a *app) selectTests(o openRequest) (*grader.Lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	// As with the flag --seeds, a learner who asks for a number of seeds gets all of them.
-	a.spec = grader.Spec{Parts: o.Parts, Seed: o.Seed, Seeds: o.Seeds, StopEarly: !o.All && o.Seeds == 0}
+	a.spec = grader.Spec{Parts: o.Parts, Seed: o.Seed, Seeds: o.Seeds, StopEarly: o.mayStopEarly(lab)}
 	if o.Run != "" {
 		a.spec.Match, err = regexp.Compile(o.Run)
 		if err != nil {

@@ -8,12 +8,22 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"syscall/js"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/blame"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
 )
+
+// mayStopEarly reports whether the grading may skip its last tests. As in the terminal, it may not if the learner asked
+// for all tests or for a number of seeds. Neither may an exercise's check, whose last tests identify the wrong exercise.
+func (o openRequest) mayStopEarly(lab *grader.Lab) bool {
+	checksExercises := slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return p.Name == blame.OwnPart })
+	return !o.All && o.Seeds == 0 && !checksExercises
+}
 
 // startSchedule sets a.schedule for the selected tests. A damaged list of last failures counts as empty.
 func (a *app) startSchedule(lastFailures string) (err error) {

@@ -1,17 +1,22 @@
 <script lang="ts">
-  // Tests a checkout of MIT's course. This is the main file of the folder. It shows only the drop area, because it is
-  // part of the home page. Everything else loads when the student has chosen a folder or an archive:
+  // Tests a checkout of MIT's course. This is the main file of the folder. It shows only the drop area, so that it
+  // loads quickly. Everything else loads when the student has chosen a folder or an archive:
   //
   // - read.ts reads the Go files, and session.svelte.ts passes them to the grader.
-  // - CheckoutTests shows the labs and the progress, and TextReport shows the grade command's report.
+  // - CheckoutTests chooses the tests, and Results shows their grading.
+  // - memory.ts remembers the folder and the part.
+  import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { introMessages } from './introMessages.ts';
+  import { readFolder, writeFolder } from './memory.ts';
   import { droppedSource, type Source } from './source.ts';
 
   let { lang }: { lang: Lang } = $props();
   const m = $derived(introMessages(lang));
 
   let source = $state.raw<Source>();
+  /** The folder that the page opens after a reload. */
+  let remembered = $state.raw<FileSystemDirectoryHandle>();
   let dragging = $state(false);
   let badDrop = $state(false);
   let root: HTMLElement;
@@ -21,6 +26,29 @@
   function open(chosen: Source): void {
     source = chosen;
     badDrop = false;
+    remembered = chosen.kind === 'handle' ? chosen.folder : undefined;
+    void writeFolder(chosen);
+  }
+
+  onMount(async () => {
+    const folder = await readFolder();
+    const permission = await folder?.queryPermission?.({ mode: 'read' });
+    if (!folder || source) return;
+
+    remembered = folder;
+    if (permission === 'granted') open({ kind: 'handle', name: folder.name, folder });
+  });
+
+  /** Asks for access to the remembered folder, which a browser allows only after a click. */
+  async function reopen(folder: FileSystemDirectoryHandle): Promise<void> {
+    const permission = await folder.requestPermission?.({ mode: 'read' }).catch(() => undefined);
+    if (permission === 'granted') open({ kind: 'handle', name: folder.name, folder });
+    else await forget();
+  }
+
+  async function forget(): Promise<void> {
+    await writeFolder(undefined);
+    remembered = undefined;
   }
 
   async function chooseFolder(): Promise<void> {
@@ -82,8 +110,18 @@
       <noscript>{m.needsScripts}</noscript>
     </div>
     <div class="buttons">
-      <button type="button" class="btn" class:main={!source} onclick={chooseFolder}>{m.chooseFolder}</button>
+      {#if remembered && !source}
+        <button type="button" class="btn main" onclick={() => reopen(remembered!)}>
+          {m.reopen(remembered.name)}
+        </button>
+      {/if}
+      <button type="button" class="btn" class:main={!source && !remembered} onclick={chooseFolder}>
+        {m.chooseFolder}
+      </button>
       <button type="button" class="btn" onclick={() => archiveInput.click()}>{m.chooseArchive}</button>
+      {#if remembered}
+        <button type="button" class="btn" onclick={forget}>{m.forget}</button>
+      {/if}
     </div>
     <input type="file" hidden webkitdirectory bind:this={folderInput} onchange={onFolder}>
     <input type="file" hidden accept=".zip,.gz,.tgz,.tar" bind:this={archiveInput} onchange={onArchive}>

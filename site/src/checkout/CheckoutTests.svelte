@@ -1,37 +1,45 @@
-<!-- The styles load with the script, because they are not part of the page's CSS. -->
-<svelte:options css="injected" />
-
 <script lang="ts">
-  // Shows a checkout's year and parts, runs the selected part, and shows the progress and the report.
+  // Shows a checkout's year and parts, lets the student choose tests and seeds, and shows the progress.
   import { tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import { checkoutMessages } from './messages.ts';
-  import { CheckoutSession } from './session.svelte.ts';
+  import Results from './Results.svelte';
+  import { CheckoutSession, MAX_SEED, MAX_SEEDS } from './session.svelte.ts';
   import type { Source } from './source.ts';
-  import TextReport from './TextReport.svelte';
 
   let { lang, source }: { lang: Lang; source: Source } = $props();
-  const m = $derived(checkoutMessages(lang));
+  const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
 
   // svelte-ignore state_referenced_locally
   const session = new CheckoutSession(lang);
-  const { contents, choice, progress, error, report } = $derived(session);
-  const failures = $derived(Object.entries(session.failures));
+  const { contents, choice, grading, error, report } = $derived(session);
+  const status = $derived(session.busy && grading.phase === 'run' ? m.testing : session.status);
+  const progress = $derived(
+    grading.phase === 'run'
+      ? { done: grading.done, total: grading.total, text: grading.statusText }
+      : session.progress,
+  );
   let results: HTMLElement;
   let runButton = $state<HTMLElement>();
-  let hasRun = $state(false);
 
   $effect(() => {
     const chosen = source;
     untrack(() => void session.open(chosen));
   });
 
-  async function run(): Promise<void> {
+  // Several buttons start a run, and most of them disappear with the old results.
+  $effect(() => {
+    if (session.runCount === 0) return;
+    void tick().then(() => {
+      results.scrollIntoView();
+      if (document.activeElement === document.body) runButton?.focus();
+    });
+  });
+
+  function onsubmit(e: SubmitEvent): void {
+    e.preventDefault();
     void session.run();
-    hasRun = true;
-    await tick();
-    results.scrollIntoView();
   }
 
   function cancel(): void {
@@ -47,7 +55,7 @@
       type="radio"
       name="checkout-part"
       checked={choice.lab === lab && choice.part === part}
-      onchange={() => (session.choice = { lab, part })}
+      onchange={() => session.choose({ lab, part })}
     >
     <span><b>{part}</b> {title}</span>
   </label>
@@ -58,8 +66,9 @@
   {#if contents}
     <details>
       <summary>{contents.year ? m.year : m.ownLayout} <b class="year">{contents.year}</b></summary>
-      <p class="note">{contents.why[lang]}</p>
+      <p class="remark">{contents.why[lang]}</p>
     </details>
+    <p class="remark">{source.kind === 'handle' ? m.live : m.snapshot}</p>
   {/if}
 </div>
 
@@ -69,7 +78,7 @@
       <fieldset>
         <legend>{lab.name}</legend>
         {#if lab.title.en.toLowerCase() !== lab.name}
-          <p class="note">{lab.title[lang]}</p>
+          <p class="remark">{lab.title[lang]}</p>
         {/if}
         {#each lab.parts as part (part.name)}
           {@render option(lab.name, part.name, part.titles.map((title) => title[lang]).join(' + '))}
@@ -80,63 +89,79 @@
   </div>
 {/if}
 
-<div class="results" class:tall={hasRun} data-busy={session.busy} bind:this={results}>
-  {#if contents}
-    <div class="row">
-      <button type="button" class="btn main" onclick={run} bind:this={runButton}>
-        {m.run(choice.part || choice.lab)}
+<div class="results" class:tall={contents} data-busy={session.busy} bind:this={results}>
+  <form class="strip" {onsubmit}>
+    {#if contents}
+      <button type="submit" class="btn main" bind:this={runButton}>
+        {session.test ? m.runTest : m.runPart(choice.part || choice.lab)}
       </button>
+      <select
+        aria-label={m.what}
+        value={session.test}
+        onchange={(e) => session.chooseTest(e.currentTarget.value)}
+      >
+        <option value="">{m.allTests}</option>
+        {#each session.tests as { name, mitName } (name)}
+          <option value={name}>{mitName ? `${mitName} · ${name}` : name}</option>
+        {/each}
+      </select>
+      <label
+        >{m.seed}
+        <input type="number" min="1" max={MAX_SEED} placeholder="1" bind:value={session.seed}></label
+      >
+      <label>
+        {m.seeds}
+        <input type="number" min="1" max={MAX_SEEDS} placeholder={m.defaultSeeds} bind:value={session.seeds}>
+      </label>
       {#if session.lab?.onRaft}
-        <label><input type="checkbox" bind:checked={session.onReference}> {m.onReference}</label>
-      {/if}
-      <p class="note">{source.kind === 'handle' ? m.live : m.snapshot}</p>
-    </div>
-  {/if}
-
-  <div class="row">
-    <p role="status" class:sr-only={report && !session.busy}>{session.status}{session.busy ? '…' : ''}</p>
-    {#if session.busy}
-      {#if progress}
-        <progress aria-label={session.status} value={progress.done} max={progress.total}></progress>
-        <span class="note">{progress.text}</span>
-      {/if}
-      {#if contents && !report}
-        <button type="button" class="btn" onclick={cancel}>
-          {codeMessages(lang).cancel}
-        </button>
+        <label>
+          <input
+            type="checkbox"
+            checked={choice.onReference}
+            onchange={(e) => session.choose({ onReference: e.currentTarget.checked })}
+          >
+          {m.onReference}
+        </label>
       {/if}
     {/if}
-  </div>
+
+    <p class="remark" role="status" class:sr-only={report && !session.busy}>
+      {status}{session.busy ? '…' : ''}
+    </p>
+    {#if session.busy}
+      {#if progress}
+        <progress aria-label={status} value={progress.done} max={progress.total}></progress>
+        <span class="remark">{progress.text}</span>
+      {/if}
+      {#if contents && !report}
+        <button type="button" class="btn" onclick={cancel}>{m.cancel}</button>
+      {/if}
+    {/if}
+  </form>
 
   {#if error}
     <div class="error" role="alert">
       <p>{error.text}</p>
       {#each error.details ?? [] as detail}
-        <p class="note">{detail}</p>
+        <p class="remark">{detail}</p>
       {/each}
       {#if error.canRetry}
-        <button type="button" class="btn" onclick={() => session.retry()}>{codeMessages(lang).retry}</button>
+        <button type="button" class="btn" onclick={() => session.retry()}>{m.retry}</button>
       {/if}
     </div>
   {/if}
 
-  {#if !report && failures.length > 0}
-    <p>{m.failedSoFar}</p>
-    <ul class="note">
-      {#each failures as [test, message] (test)}
-        <li><b>{test}</b> {message}</li>
-      {/each}
-    </ul>
+  {#if contents}
+    <Results {lang} {session} />
   {/if}
-  <TextReport {lang} write={report} onerror={(e) => session.showError(e)} />
 </div>
 
 <style>
   .about,
-  .row {
+  .results :global(.strip) {
     display: flex;
     flex-wrap: wrap;
-    gap: 0.25rem 1rem;
+    gap: 0.25rem 0.75rem;
     align-items: center;
     overflow-wrap: anywhere;
   }
@@ -147,7 +172,8 @@
     font-size: var(--s4);
     font-weight: 750;
   }
-  .note {
+  .remark,
+  .results :global(.remark) {
     color: var(--quiet);
     font-size: var(--s2);
   }
@@ -191,18 +217,40 @@
     accent-color: var(--ink);
   }
   .results {
+    /* The stage gets the screen below the controls, the verdict and the tabs. */
+    --stage-height: clamp(24rem, 100svh - var(--sl-nav-height) - 8.75rem, 40rem);
+    --stage-top: var(--sl-nav-height);
     display: flex;
     flex-direction: column;
-    gap: 0.5rem;
+    gap: 0.4rem;
+    scroll-margin-block-start: -1rem;
+    font-size: var(--s2);
+  }
+  .results :global(:is(.strip, .buttons) :is(.btn, select, [type="number"], [type="search"])) {
+    min-block-size: var(--control, 34px);
+    padding: 0 0.6rem;
+    font-size: inherit;
+  }
+  .results :global(.strip :is(select, [type="number"], [type="search"])) {
+    max-inline-size: 13rem;
+    color: var(--ink);
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+    text-overflow: ellipsis;
+  }
+  [type="number"] {
+    inline-size: 5.5rem;
   }
   /* The page keeps its scroll position while a run replaces the report. */
   .tall {
-    min-block-size: 80svh;
+    min-block-size: calc(100svh - var(--sl-nav-height));
   }
   .error {
     padding: 0.75rem 1rem;
     background: var(--broken-soft);
     border-radius: 12px;
     overflow-wrap: anywhere;
+    white-space: pre-line;
   }
 </style>

@@ -1,21 +1,23 @@
-<!-- The styles load with the script, because they are not part of the page's CSS. -->
-<svelte:options css="injected" />
-
 <script lang="ts">
-  // Shows the grade command's report as a terminal of the page's width would.
+  // Shows the grade command's report as a terminal of the page's width would. Its lines and commands are links.
   import Anser from 'anser';
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
   import { checkoutMessages } from './messages.ts';
+  import { type ReportLink, splitAtLinks } from './reportLinks.ts';
   import type { ReportWriter } from './session.svelte.ts';
 
   interface Props {
     lang: Lang;
     /** Undefined while there is no report. */
     write: ReportWriter | undefined;
+    /** The checkout's paths and the graded parts, which the report may name. */
+    files: string[];
+    parts: string[];
+    onfollow(link: ReportLink): void;
     onerror(e: unknown): void;
   }
-  let { lang, write, onerror }: Props = $props();
+  let { lang, write, files, parts, onfollow, onerror }: Props = $props();
   const m = $derived(checkoutMessages(lang));
 
   const ALL_HINTS = 1000;
@@ -28,7 +30,7 @@
   const WIDE = /([\p{Script=Han}\u3000-\u303f\uff01-\uff60]+)/u;
 
   let verbose = $state(false);
-  let allHints = $state(false);
+  let hints = $state(1);
   let text = $state('');
   let isWriting = $state(false);
   let boxWidth = $state(0);
@@ -44,7 +46,7 @@
 
     let isCurrent = true;
     isWriting = true;
-    write({ width, verbose, hints: allHints ? ALL_HINTS : 1 }).then((written) => {
+    write({ width, verbose, hints }).then((written) => {
       if (!isCurrent) return;
       text = written.replace(/^\n+/, '');
       isWriting = false;
@@ -57,11 +59,21 @@
   const spans = $derived(
     Anser.ansiToJson(text, { use_classes: true, remove_empty: true }).flatMap(
       ({ content, fg, bg, decorations }) =>
-        content
-          .split(WIDE)
-          .map((piece, i) => ({ piece, style: [bg ?? fg, decorations, { wide: i % 2 === 1 }] })),
+        splitAtLinks(content, files, parts).flatMap(({ text: whole, link }) =>
+          (link ? [whole] : whole.split(WIDE)).map((piece, i) => ({
+            piece,
+            link,
+            style: [bg ?? fg, decorations, { wide: i % 2 === 1 }],
+          })),
+        ),
     ),
   );
+
+  function follow(link: ReportLink): void {
+    if (link.kind === 'hints') hints = link.hints;
+    else if (link.kind === 'verbose') verbose = true;
+    else onfollow(link);
+  }
 </script>
 
 <div class="box" bind:clientWidth={boxWidth}>
@@ -69,16 +81,25 @@
   {#if text}
     <div class="options">
       <label><input type="checkbox" bind:checked={verbose}> {m.verbose}</label>
-      <label><input type="checkbox" bind:checked={allHints}> {m.allHints}</label>
+      <label
+        ><input
+          type="checkbox"
+          checked={hints === ALL_HINTS}
+          onchange={(e) => (hints = e.currentTarget.checked ? ALL_HINTS : 1)}
+        > {m.allHints}</label
+      >
     </div>
     <!-- A keyboard can scroll long lines only if the element takes the focus. -->
     <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
     <pre
-      role="region"
-      aria-label={m.report}
+      role="group"
+      aria-label={m.tabs.report}
       aria-busy={isWriting}
       tabindex="0"
-    >{#each spans as { piece, style }}<span class={style}>{piece}</span>{/each}</pre>
+    >{#each spans as { piece, link, style }}{#if link}<a href="#report" class={style} onclick={(e) => {
+    e.preventDefault();
+    follow(link);
+  }}>{piece}</a>{:else}<span class={style}>{piece}</span>{/if}{/each}</pre>
     <p>{m.commands} <a href={href(lang, 'manual/install/')}>{m.install}</a></p>
   {/if}
 </div>
@@ -107,9 +128,11 @@
     border: 1px solid var(--line);
     border-radius: 12px;
   }
-  p,
-  a {
+  p {
     color: var(--quiet);
+  }
+  a {
+    color: inherit;
   }
   .wide {
     letter-spacing: calc(2ch - 1em);

@@ -3,13 +3,24 @@
 import { tick } from 'svelte';
 import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';
-import { type ErrorResponse, type Files, GraderError, type Run, type Text } from '../grader/api.ts';
+import {
+  type ErrorResponse,
+  type Failure,
+  type Files,
+  GraderError,
+  type RaceCheck,
+  type Text,
+} from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
 import { missingBrowserFeatures, type ProgressCallback } from '../grader/load.ts';
 import { CancelledError } from '../grader/workerClient.ts';
+import { sameFiles } from '../storage/files.ts';
 import { FolderError } from '../workbench/folder.ts';
+import { Grading } from '../workbench/grading.svelte.ts';
 import { codeMessages } from '../workbench/messages.ts';
-import { type GradingListener, type Verdict, WorkerPool } from '../workbench/workerPool.ts';
+import { hasOutcome, type TestRow, testRows } from '../workbench/testRows.ts';
+import { type TestSelection, type Verdict, WorkerPool } from '../workbench/workerPool.ts';
+import { type Choice, readChoice, writeChoice } from './memory.ts';
 import { checkoutMessages } from './messages.ts';
 import { readCheckout } from './read.ts';
 import type { Source } from './source.ts';
@@ -18,8 +29,36 @@ import type { Source } from './source.ts';
 interface Contents {
   year: string;
   why: Text;
-  labs: { name: string; title: Text; onRaft: boolean; parts: { name: string; titles: Text[] }[] }[];
+  labs: {
+    name: string;
+    title: Text;
+    onRaft: boolean;
+    parts: { name: string; titles: Text[]; tests: Test[] }[];
+    tests: Test[];
+  }[];
 }
+
+interface Test {
+  name: string;
+  title: Text;
+  mitName: string;
+  extra: boolean;
+}
+
+interface Analysis {
+  /** The test to fix first, and its explained failure. Both are absent if no test failed. */
+  test?: string;
+  failure?: Failure;
+  /** The report's lines about MIT's tests and about the points. */
+  tally: string;
+}
+
+export const MAX_SEEDS = 1000;
+/** The largest first seed for which JavaScript can represent all seeds. */
+export const MAX_SEED = Number.MAX_SAFE_INTEGER - MAX_SEEDS;
+
+const clamp = (n: number | null, min: number, max: number): number =>
+  Math.min(Math.max(Math.floor(n ?? 0), min), max);
 
 /** Writes a report with ANSI colors. `width` is in columns. */
 export type ReportWriter = (options: { width: number; verbose: boolean; hints: number }) => Promise<string>;
@@ -29,27 +68,44 @@ type Step = <T>(work: Promise<T>) => Promise<T>;
 
 export class CheckoutSession {
   contents = $state.raw<Contents>();
-  /** The selected tests. The part '' stands for the whole lab. */
-  choice = $state.raw({ lab: '', part: '' });
-  onReference = $state(false);
+  files = $state.raw<Files>({});
+  choice = $state.raw(readChoice());
   readonly lab = $derived(this.contents?.labs.find(({ name }) => name === this.choice.lab));
+  /** The tests of the chosen part. */
+  readonly tests = $derived(
+    (this.lab?.parts.find(({ name }) => name === this.choice.part) ?? this.lab)?.tests ?? [],
+  );
+  /** The only test to run, or ''. */
+  test = $state('');
+  /** The first seed, and the number of seeds per test. An empty field is null, and means the default. */
+  seed = $state<number | null>(1);
+  seeds = $state<number | null>(null);
+  /** Whether `repeat` has set the seeds. They then apply only until the student chooses other tests. */
+  private repeatsRun = false;
+
+  /** Each task gets a new Grading, so that a cancelled one can't change the page. */
+  grading = $state.raw(new Grading(() => this.m));
+  readonly rows = $derived(testRows(this.grading.runs, this.grading.outcomes, this.grading.verdict?.result));
+  lastSelection = $state.raw<TestSelection>();
+  runCount = $state(0);
+  /** The last result of each test in earlier gradings, by the lab's and the test's name. */
+  private earlierRows = $state.raw(new Map<string, TestRow>());
+  analysis = $state.raw<Analysis>();
+  races = $state.raw<RaceCheck>();
+  pool!: WorkerPool;
 
   busy = $state(false);
   status = $state('');
   progress = $state.raw<{ done: number; total: number; text: string }>();
-  /** The message of each test that has failed in the current run, by the test's name. */
-  failures = $state<Record<string, string>>({});
   report = $state.raw<ReportWriter>();
   error = $state.raw<{ text: string; details?: string[]; canRetry?: boolean }>();
 
   private readonly lang: Lang;
   private source!: Source;
-  private files: Files = {};
   private task = new AbortController();
   private openingPool: Promise<WorkerPool> | undefined;
-  private pool!: WorkerPool;
   /** The pool's unfinished grading, if any. The pool accepts no other grading until this one has ended. */
-  private grading: Promise<Verdict> | undefined;
+  private running: Promise<unknown> | undefined;
   /** The worker that detects the labs and writes the reports. It keeps the last result. */
   private reporter: GraderWorker | undefined;
 
@@ -66,6 +122,7 @@ export class CheckoutSession {
     this.source = source;
     this.contents = undefined;
     return this.start(async (step) => {
+      this.earlierRows = new Map();
       const missing = missingBrowserFeatures();
       if (missing.length > 0) {
         this.error = { text: this.m.missing(missing.join(', ')) };
@@ -80,8 +137,69 @@ export class CheckoutSession {
     });
   }
 
-  /** Runs the selected tests on the checkout's current files. */
-  run(): Promise<void> {
+  choose(change: Partial<Choice>): void {
+    this.choice = { ...this.choice, ...change };
+    writeChoice(this.choice);
+    if ('part' in change) this.chooseTest('');
+  }
+
+  chooseTest(test: string): void {
+    this.test = test;
+    if (!this.repeatsRun) return;
+
+    this.repeatsRun = false;
+    this.seed = 1;
+    this.seeds = null;
+  }
+
+  /** Returns the state of one of the chosen tests, if it belongs to the current grading. */
+  rowOf(test: string): TestRow | undefined {
+    return this.lastSelection?.lab === this.choice.lab
+      ? this.rows.find(({ name }) => name === test)
+      : undefined;
+  }
+
+  earlierRowOf(test: string): TestRow | undefined {
+    return this.earlierRows.get(`${this.choice.lab} ${test}`);
+  }
+
+  /** Repeats one run of the last grading, and makes it the student's choice. */
+  repeat(test: string, seed: number): Promise<void> {
+    // The student may have chosen another part since that grading.
+    const lab = this.lastSelection!.lab!;
+    if (lab !== this.choice.lab || !this.tests.some(({ name }) => name === test))
+      this.choose({ lab, part: '' });
+
+    this.test = test;
+    this.seed = seed;
+    this.seeds = 1;
+    this.repeatsRun = true;
+    return this.run();
+  }
+
+  /** Completes a grading that stopped early. */
+  runRest(): Promise<void> {
+    return this.run({ ...this.lastSelection!, all: true }, this.grading.verdict);
+  }
+
+  private chosenTests(): TestSelection {
+    const { lab, part, onReference } = this.choice;
+    return {
+      lang: this.lang,
+      lab,
+      raft: onReference && this.lab!.onRaft ? 'reference' : '',
+      ...(this.test ? { run: `^${this.test}$` } : { parts: part ? [part] : [] }),
+      seed: clamp(this.seed, 1, MAX_SEED),
+      seeds: clamp(this.seeds, 0, MAX_SEEDS),
+    };
+  }
+
+  /**
+   * Runs tests on the checkout's current files, by default the chosen ones. The runs of `stopped` are not repeated,
+   * unless the files have changed.
+   */
+  run(selection?: TestSelection, stopped?: Verdict): Promise<void> {
+    this.runCount++;
     return this.start(async (step) => {
       if (this.source.kind === 'handle') await this.reread(step);
       if (!this.contents) return;
@@ -90,7 +208,7 @@ export class CheckoutSession {
       await step(this.pool.loadCompiler(this.showDownload));
       try {
         const began = performance.now();
-        const verdict = await this.grade(step);
+        const verdict = await this.grade(selection ?? this.chosenTests(), stopped, step);
         await this.explain(verdict, performance.now() - began, step);
       } catch (e) {
         if (!(e instanceof GraderError && e.response.problems)) throw e;
@@ -108,7 +226,7 @@ export class CheckoutSession {
     if (!this.busy) return;
 
     this.task.abort();
-    if (this.grading) this.pool.cancel();
+    if (this.running) this.pool.cancel();
     this.stopReporter();
     this.busy = false;
     this.setStatus(this.m.cancelled);
@@ -126,7 +244,13 @@ export class CheckoutSession {
     this.busy = true;
     this.error = undefined;
     this.report = undefined;
-    this.failures = {};
+    this.analysis = undefined;
+    this.races = undefined;
+    const finished = this.rows
+      .filter(hasOutcome)
+      .map((row) => [`${this.lastSelection!.lab} ${row.name}`, row] as const);
+    this.earlierRows = new Map([...this.earlierRows, ...finished]);
+    this.grading = new Grading(() => this.m);
     try {
       await work((promise) => Promise.race([aborted, promise]));
     } catch (e) {
@@ -172,48 +296,38 @@ export class CheckoutSession {
       this.contents = await step(this.startReporter().callJson<Contents>('contents', JSON.stringify(files)));
     } catch (e) {
       if (!(e instanceof GraderError && e.response.problems)) throw e;
-      const details = e.response.problems.map((p) => (p.file ? `${p.file}: ` : '') + p.reason[this.lang]);
-      this.error = { text: this.m.noLab, details, canRetry: this.source.kind === 'handle' };
+      const reasons = e.response.problems.map((p) => (p.file ? `${p.file}: ` : '') + p.reason[this.lang]);
+      this.error = {
+        text: reasons.join('\n'),
+        details: [this.m.noLab],
+        canRetry: this.source.kind === 'handle',
+      };
       this.contents = undefined;
       return;
     }
     this.files = files;
 
     const { part } = this.choice;
+    if (!this.tests.some(({ name }) => name === this.test)) this.chooseTest('');
     if (this.lab && (part === '' || this.lab.parts.some(({ name }) => name === part))) return;
     const first = this.contents.labs.find(({ parts }) => parts.length > 0) ?? this.contents.labs[0]!;
-    this.choice = { lab: first.name, part: first.parts[0]?.name ?? '' };
+    this.choose({ lab: first.name, part: first.parts[0]?.name ?? '' });
   }
 
-  private async grade(step: Step): Promise<Verdict> {
-    await step(Promise.allSettled([this.grading]));
+  private async grade(selection: TestSelection, stopped: Verdict | undefined, step: Step): Promise<Verdict> {
+    await step(Promise.resolve(this.running));
 
-    const { lab, part } = this.choice;
-    const raft = this.onReference && this.lab!.onRaft ? 'reference' : '';
-    const selection = { lab, raft, parts: part ? [part] : [], lang: this.lang };
-    this.grading = this.pool.grade({ files: this.files }, selection, this.createListener()).finally(() => {
-      this.grading = undefined;
+    const { files, grading } = this;
+    const input =
+      stopped && sameFiles(stopped.options.files!, files) ? { files, started: stopped.started } : { files };
+    this.lastSelection = selection;
+    this.setStatus(this.m.phaseCompile);
+    this.running = grading.run(this.pool, input, selection, this.runCount).finally(() => {
+      this.running = undefined;
     });
-    return step(this.grading);
-  }
-
-  private createListener(): GradingListener {
-    const { m } = this;
-    let runs: Run[] = [];
-    this.setStatus(m.phaseCompile);
-    return {
-      onPhase: () => undefined,
-      onRuns: (planned) => {
-        runs = planned;
-        this.setStatus(m.testing);
-      },
-      onProgress: (done, total) => {
-        if (runs.length > 0) this.progress = { done, total, text: m.phaseRun(done, total) };
-      },
-      onOutcome: (i, { failure }) => {
-        if (failure) this.failures[`${runs[i]!.part}/${runs[i]!.test}`] ??= failure.message[this.lang] ?? '';
-      },
-    };
+    await step(this.running);
+    if (!grading.verdict) throw grading.error?.exception ?? new CancelledError('ended');
+    return grading.verdict;
   }
 
   /** Shows the report. As in the terminal, the report of a failure doesn't wait for the search for data races. */
@@ -233,7 +347,9 @@ export class CheckoutSession {
     const analyze = async (): Promise<void> => {
       const reporter = this.startReporter();
       await step(reporter.open(options, wasm));
-      await step(reporter.callJson('analyze', `[${rawOutcomes.join()}]`, milliseconds, onReference?.wasm));
+      this.analysis = await step(
+        reporter.callJson<Analysis>('analyze', `[${rawOutcomes.join()}]`, milliseconds, onReference?.wasm),
+      );
     };
     await analyze();
     if (failed) {
@@ -244,7 +360,7 @@ export class CheckoutSession {
 
     this.setStatus(this.m.findingRaces);
     try {
-      await step(this.startReporter().callJson('warn'));
+      this.races = await step(this.startReporter().callJson<RaceCheck>('warn'));
     } catch (e) {
       if (e instanceof CancelledError) throw e;
       // The search may have crashed the worker that holds the result.

@@ -16,6 +16,10 @@ declare global {
   interface Window {
     showDirectoryPicker?(options: { mode: 'read' }): Promise<FileSystemDirectoryHandle>;
   }
+  interface FileSystemHandle {
+    queryPermission?(options: { mode: 'read' }): Promise<PermissionState>;
+    requestPermission?(options: { mode: 'read' }): Promise<PermissionState>;
+  }
   interface DataTransferItem {
     getAsFileSystemHandle?(): Promise<FileSystemHandle | null>;
   }

@@ -7,7 +7,14 @@
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import { formatPoints, hasOutcome, shownRunOf, statusLabel, stoppedEarly, testRows } from '../workbench/testRows.ts';
+  import {
+    formatPoints,
+    hasOutcome,
+    shownRunOf,
+    statusLabel,
+    stoppedEarly,
+    testRows,
+  } from '../workbench/testRows.ts';
   import TestFailure from './TestFailure.svelte';
 
   interface Props {

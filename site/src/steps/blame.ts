@@ -54,7 +54,9 @@ export interface FailedCheck {
 
 export const failedRuns = ({ runs, outcomes }: Verdict): FailedRun[] =>
   outcomes.flatMap((outcome, index) =>
-    outcome?.failure ? [{ index, failure: outcome.failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
+    outcome?.failure
+      ? [{ index, failure: outcome.failure, test: `${runs[index]!.part}/${runs[index]!.test}` }]
+      : [],
   );
 
 /** Drops a failure's events and hints, which are long and don't help to identify the exercise. */

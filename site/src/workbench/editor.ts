@@ -166,6 +166,37 @@ function colorTheme(): Extension {
   ];
 }
 
+const readOnlyText = (path: string): Extension => [
+  lineNumbers(),
+  EditorView.lineWrapping,
+  EditorView.editable.of(false),
+  EditorState.readOnly.of(true),
+  EditorState.tabSize.of(2),
+  EditorView.contentAttributes.of({ 'aria-label': path }),
+  path.endsWith('.go') ? go() : [],
+  colorTheme(),
+  baseTheme,
+];
+
+/** Shows a read-only text, and returns a function that removes it. If `line` is given, it is marked and focused. */
+export function mountReader(parent: Element, path: string, text: string, line?: number): () => void {
+  // Only the visible lines are in the document, so the browser's own search would miss the others.
+  const search = [keymap.of(searchKeymap), EditorView.contentAttributes.of({ tabindex: '0' })];
+  const view = new EditorView({ parent, doc: text, extensions: [readOnlyText(path), lineHighlight, search] });
+  const { doc } = view.state;
+  if (line && line <= doc.lines) {
+    const main = { file: path, from: line, to: line };
+    const anchor = doc.line(line).from;
+    const mark = highlightEffect({ spans: [main], notes: [], main }, path, doc);
+    view.dispatch({
+      selection: { anchor },
+      effects: [mark, EditorView.scrollIntoView(anchor, { y: 'center' })],
+    });
+    view.focus();
+  }
+  return () => view.destroy();
+}
+
 /**
  * Shows a read-only diff of a file, and returns a function that removes it. `unchangedLabel` stands for folded lines,
  * with a $ for their number.
@@ -181,16 +212,8 @@ export function mountDiff(
     parent,
     doc: after,
     extensions: [
-      lineNumbers(),
-      EditorView.lineWrapping,
-      EditorView.editable.of(false),
-      EditorState.readOnly.of(true),
-      EditorState.tabSize.of(2),
+      readOnlyText(path),
       EditorState.phrases.of({ '$ unchanged lines': unchangedLabel }),
-      EditorView.contentAttributes.of({ 'aria-label': path }),
-      path.endsWith('.go') ? go() : [],
-      colorTheme(),
-      baseTheme,
       unifiedMergeView({
         original: before,
         mergeControls: false,

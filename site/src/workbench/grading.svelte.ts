@@ -30,6 +30,7 @@ export interface GradingError {
   problems: Problem[];
   /** The error message, or '' if `title` and `problems` already describe the error. */
   text: string;
+  exception?: unknown;
 }
 
 export class Grading {
@@ -99,7 +100,7 @@ export class Grading {
       await work();
     } catch (e) {
       if (e instanceof CancelledError) return false;
-      this.error = this.toGradingError(e);
+      this.error = { ...this.toGradingError(e), exception: e };
     } finally {
       this.phase = '';
       this.endedCount++;

@@ -19,13 +19,25 @@ export interface TestRow {
   result: TestResult | undefined;
 }
 
-export function testRows(runs: Run[], outcomes: (Outcome | undefined)[], result: Result | undefined): TestRow[] {
+export function testRows(
+  runs: Run[],
+  outcomes: (Outcome | undefined)[],
+  result: Result | undefined,
+): TestRow[] {
   const results = new Map(result?.parts.flatMap((p) => p.tests).map((t) => [`${t.part}/${t.name}`, t]));
   const rows = new Map<string, TestRow>();
   runs.forEach((run, i) => {
     const name = `${run.part}/${run.test}`;
     if (!rows.has(name))
-      rows.set(name, { name, status: 'running', total: 0, done: 0, firstRun: i, failedRun: -1, result: results.get(name) });
+      rows.set(name, {
+        name,
+        status: 'running',
+        total: 0,
+        done: 0,
+        firstRun: i,
+        failedRun: -1,
+        result: results.get(name),
+      });
 
     const row = rows.get(name)!;
     const outcome = outcomes[i];
@@ -53,7 +65,12 @@ export const hasOutcome = ({ status }: TestRow): boolean => status !== 'running'
 
 /** Returns a test's status as text, such as "ok" or "1/3". */
 export function statusLabel(m: CodeMessages, { status, done, total }: TestRow): string {
-  const labels = { passed: m.testPassed, failed: m.testFailed, ungraded: m.notGraded, skipped: m.testSkipped };
+  const labels = {
+    passed: m.testPassed,
+    failed: m.testFailed,
+    ungraded: m.notGraded,
+    skipped: m.testSkipped,
+  };
   return status === 'running' ? `${done}/${total}` : labels[status];
 }
 

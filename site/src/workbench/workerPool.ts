@@ -100,7 +100,9 @@ export interface Verdict extends CompiledProgram {
  * that another such grading has executed on the same files is not repeated. Neither are the runs in `started`, which
  * must come from a verdict on the same files.
  */
-export type GradingInput = { files: Files; reusesRuns?: boolean; started?: StartedRuns } | { wasm: Uint8Array };
+export type GradingInput =
+  | { files: Files; reusesRuns?: boolean; started?: StartedRuns }
+  | { wasm: Uint8Array };
 
 export type TestSelection = Pick<
   GradingOptions,
@@ -482,7 +484,10 @@ export class WorkerPool {
       listener.onProgress(done, outcomes.length);
     };
     const updateSchedule = async (worker: GraderWorker, finished: string): Promise<number[]> => {
-      const schedule = await worker.callJson<{ pending: number[]; lastFailures: string }>('schedule', finished);
+      const schedule = await worker.callJson<{ pending: number[]; lastFailures: string }>(
+        'schedule',
+        finished,
+      );
       if (!turn.aborted) writeLastFailures(program.options.lab, schedule.lastFailures);
       return schedule.pending;
     };

@@ -6,15 +6,26 @@ import { basename, dirname } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { MAX_FOLDERS, MAX_SOURCE_MIB } from '../../src/checkout/read.ts';
-import type { Files } from '../../src/grader/api.ts';
+import type { Files, Result } from '../../src/grader/api.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 import { GRADE } from '../tools.ts';
 import { Cli } from '../unit/graders.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
-import { openSite, pageWeight } from './browser.ts';
-import { drop, readReport, runPart, waitForDropArea } from './checkout.ts';
-import { readFolder, readTxtar, root, stallRequests, TOOLCHAIN, withPlantedBug } from './coding.ts';
+import { captureDownload, openSite, pageWeight } from './browser.ts';
+import { drop, openTab, readReport, runPart, waitForDropArea } from './checkout.ts';
+import {
+  openCoding,
+  readFolder,
+  readTxtar,
+  root,
+  runTests,
+  stallRequests,
+  TOOLCHAIN,
+  waitForCompiler,
+  withPlantedBug,
+} from './coding.ts';
 import { openHost } from './host.ts';
+import { assertOpeningVisible } from './opening.ts';
 import { MAX_PAGE_BYTES, PHONE } from './pages.ts';
 
 const PROFILE = { serviceWorkers: 'block', reducedMotion: 'reduce' } as const;
@@ -47,21 +58,200 @@ function folderWithLargeFiles(files: Files, large = ['.git/old.go', 'src/main/bo
 async function openPage(t: TestContext, path: string) {
   const site = await openSite(PROFILE);
   t.after(() => site.close());
+  await site.context.addInitScript(recordRuns);
   return { site, ...(await site.open(path)) };
 }
 
 const waitForAlert = (page: Page, hasText: string) => page.getByRole('alert').filter({ hasText }).waitFor();
 
-/** Asserts that the grade command prints the same report, apart from the duration. */
-function assertSameReport(shown: string, dir: string, ...args: string[]): void {
+/** Returns the output of the grade command. */
+function grade(dir: string, ...args: string[]): string {
   const env = { ...process.env, LC_ALL: 'en_US.UTF-8' };
-  const { stdout } = spawnSync(GRADE, ['--all', ...args], { cwd: dir, env, encoding: 'utf8' });
-  const withoutDuration = (report: string) => report.replace(/ {2}[\d.]+ ?s$/gm, '').trim();
-  assert.equal(withoutDuration(shown), withoutDuration(stdout));
+  return spawnSync(GRADE, args, { cwd: dir, env, encoding: 'utf8', maxBuffer: 64 << 20 }).stdout;
 }
 
-test('a folder dropped on the home page gets the terminal’s report, and each run reads it again', async (t) => {
-  const { site, page, errors } = await openPage(t, '');
+/** Asserts that the grade command prints the same report, apart from the wall time next to the verdict. */
+function assertSameReport(shown: string, dir: string, ...args: string[]): void {
+  const withoutDuration = (report: string) =>
+    report.replace(/((?:PASSED|FAILED).*) {2}[\d.]+ s$/m, '$1').trim();
+  assert.equal(withoutDuration(shown), withoutDuration(grade(dir, ...args)));
+}
+
+/** Asserts that the page shows the opening of the failure that the grade command explains. */
+async function assertSameOpening(page: Page, dir: string, part: string): Promise<void> {
+  const [, again] = /grade (--run .*)/.exec(grade(dir, part))!;
+  const result = JSON.parse(grade(dir, '--json', ...again!.split(' '))) as Result;
+  await assertOpeningVisible(page, result.parts[0]!.tests[0]!.failure!);
+}
+
+/** Limits the pages to one grader worker, which makes the order of the runs repeatable, and records that order. */
+function recordRuns(): void {
+  const runs: number[] = [];
+  Object.assign(window, { runs });
+  Object.defineProperty(navigator, 'hardwareConcurrency', { value: 1 });
+  const { postMessage } = Worker.prototype;
+  Worker.prototype.postMessage = function (request) {
+    if (request.name === 'run') runs.push(request.args[0]);
+    postMessage.call(this, request);
+  };
+}
+
+/** Returns the indexes of the runs since the last call. */
+const takeRuns = (page: Page): Promise<number[]> => page.evaluate('runs.splice(0)');
+
+function withElection(old: string | RegExp, replacement: string, files = CORRECT): Files {
+  const text = files['raft/election.go']!.replace(old, replacement);
+  assert.notEqual(text, files['raft/election.go']);
+  return { ...files, 'raft/election.go': text };
+}
+const VOTE_HANDLER = /func \(rf \*Raft\) RequestVote.*/;
+
+test('an endless loop stops both pages at the same test as a plain grade, and the rest runs on request', async (t) => {
+  const files = withElection(
+    VOTE_HANDLER,
+    '$&\nfor i := 0; i < len(rf.peers); {\nif i == rf.me {\ncontinue\n}\ni++\n}',
+  );
+  const dir = cli.folder(files);
+  const [, ran, all] = /stopped after (\d+) of (\d+) tests/.exec(grade(dir, 'agreement'))!.map(Number);
+  const headline = new RegExp(`Stopped after ${ran} of ${all} tests`);
+
+  const { site, page, errors } = await openPage(t, 'checkout/');
+  await drop(page, dir);
+  await page.getByRole('radio', { name: 'agreement' }).check();
+  await page.getByRole('button', { name: 'Run agreement' }).click();
+  await page.locator('.results[data-busy=false]').waitFor();
+  await assertSameOpening(page, dir, 'agreement');
+  assert.match(await page.innerText('.verdict'), headline);
+  assertSameReport(await readReport(page), dir, 'agreement');
+
+  await page.getByRole('button', { name: 'Run the rest' }).click();
+  assertSameReport(await readReport(page), dir, 'agreement', '--all');
+  await page.close();
+
+  const lab = await openCoding(site, 'code/agreement/', files);
+  await waitForCompiler(lab.page);
+  await lab.page.getByRole('button', { name: 'Run', exact: true }).click();
+  assert.match(await lab.page.innerText('.verdict'), headline);
+  await assertSameOpening(lab.page, dir, 'agreement');
+  assert.ok((await takeRuns(lab.page)).length <= 2 * ran!);
+
+  assert.doesNotMatch(await runTests(lab.page), /\d points/);
+  assert.equal(await lab.page.locator('.tests [data-status=skipped]').count(), all! - ran!);
+  assert.equal(await lab.page.getByText('Save the submission').count(), 0);
+  await lab.page.getByRole('button', { name: 'Run the rest' }).click();
+  await lab.page.locator('.verdict', { hasText: /\d points/ }).waitFor();
+  const runs = await takeRuns(lab.page);
+  assert.deepEqual(runs, [...new Set(runs)], 'no run was repeated');
+  assert.deepEqual([...errors, ...lab.errors], []);
+});
+
+test('a student replays a failure, reads its line and its prints, repeats it and tries other seeds', async (t) => {
+  const printing = withElection(VOTE_HANDLER, '$&\nprintln("<b>asked", rf.me, args.Term)');
+  const dir = cli.folder(checkoutWith(withElection('rf.votedFor = args.CandidateID', '', printing)));
+  const { page, errors } = await openPage(t, 'checkout/');
+  await page.setViewportSize({ width: 1366, height: 657 });
+  await drop(page, dir);
+  assert.match(await page.innerText('[data-test="election/initial"]'), /TestInitialElection3A/);
+
+  await page.getByRole('button', { name: 'Run 3A' }).click();
+  await page.locator('.results[data-busy=false] .replay .stage .node').first().waitFor();
+  await assertSameOpening(page, dir, '3A');
+  const play = (await page.getByRole('button', { name: 'Play', exact: true }).boundingBox())!;
+  assert.ok(play.y > 0 && play.y + play.height <= 657, `Play is at ${play.y}`);
+  assert.doesNotMatch(await page.innerText('.results'), /grade (--|debug|race)/);
+  assert.deepEqual(await findAxeViolations(page), []);
+
+  await page
+    .getByRole('button', { name: /election\.go:\d+/ })
+    .first()
+    .click();
+  await page.keyboard.type('typed');
+  assert.equal((await page.innerText('dialog .cm-lit')).trim(), 'reply.VoteGranted = true');
+  await page.keyboard.press('Escape');
+
+  const [, name, seed] = /(\w+\/\w+), seed (\d+)/.exec(await page.innerText('.tabs .shown'))!;
+  const oneRun = ['--run', name!, '--seed', seed!, '--seeds', '1'];
+  await openTab(page, 'prints');
+  await page.getByRole('searchbox').fill('<b>asked 1');
+  assert.match(await page.innerText('.prints .cm-content'), /^(<b>asked 1 \d+\s*)+$/);
+  const saved = await captureDownload(page, () =>
+    page.getByRole('button', { name: 'Save as a file' }).click(),
+  );
+  assert.equal(saved.bytes.toString(), grade(dir, ...oneRun, '--prints'));
+
+  // The next grading starts with the failure.
+  const [firstRun] = await takeRuns(page);
+  await openTab(page, 'replay');
+  await runPart(page, '3A');
+  const [remembered] = JSON.parse(
+    (await page.evaluate(() => sessionStorage.getItem('raftlab-failures/raft')))!,
+  );
+  assert.equal(`${remembered.part}/${remembered.test}`, name);
+  assert.notEqual((await takeRuns(page))[0], firstRun);
+
+  await openTab(page, 'replay');
+  await page.getByRole('button', { name: 'Run only this test' }).click();
+  assertSameReport(await readReport(page), dir, ...oneRun);
+  assert.deepEqual(await takeRuns(page), [0]);
+
+  for (const [path, text] of Object.entries(checkoutWith(printing))) writeFileSync(`${dir}/${path}`, text);
+  await page.getByLabel('First seed').fill('40');
+  await page.getByLabel('Seeds', { exact: true }).fill('3');
+  await page.getByRole('button', { name: 'Run the test' }).click();
+  assertSameReport(await readReport(page), dir, '--run', name!, '--seed', '40', '--seeds', '3');
+  assert.deepEqual(await takeRuns(page), [0, 1, 2]);
+  await openTab(page, 'prints');
+  assert.match(await page.innerText('.prints .cm-content'), /<b>asked/);
+  assert.match(await page.innerText('.tabs .shown'), /seed 40/);
+
+  await openTab(page, 'tests');
+  assert.match(await page.innerText('[data-test="election/initial"]'), /was ok/);
+  assert.deepEqual(await findAxeViolations(page), []);
+  assert.deepEqual(errors, []);
+});
+
+test('a reload remembers the part and the folder, and asks for access if the browser requires it', async (t) => {
+  const { page, errors } = await openPage(t, 'checkout/');
+  await waitForDropArea(page);
+  await page.evaluate(() => {
+    window.showDirectoryPicker = async () => {
+      const folder = await (await navigator.storage.getDirectory()).getDirectoryHandle('mine', {
+        create: true,
+      });
+      const file = await (await folder.getFileHandle('raft.go', { create: true })).createWritable();
+      await file.write('package raft; type Persister struct{}; func Make() {}');
+      await file.close();
+      return folder;
+    };
+  });
+  await page.getByRole('button', { name: 'Choose a folder' }).click();
+  await page.getByRole('radio', { name: '2B' }).check();
+  await page.reload();
+  await page.getByRole('button', { name: 'Run 2B' }).waitFor();
+
+  await page.addInitScript(() => {
+    FileSystemHandle.prototype.queryPermission = async () => 'prompt';
+  });
+  await page.reload();
+  await page.getByRole('button', { name: 'Open mine again' }).click();
+  await page.getByRole('button', { name: 'Run 2B' }).waitFor();
+
+  await page.getByRole('button', { name: 'Forget this folder' }).click();
+  await page.getByRole('button', { name: 'Forget this folder' }).waitFor({ state: 'detached' });
+  const countFolders = () =>
+    new Promise((done) => {
+      const open = indexedDB.open('raftlab-checkout');
+      open.onsuccess = () => {
+        const count = open.result.transaction('folders').objectStore('folders').count();
+        count.onsuccess = () => done(count.result);
+      };
+    });
+  assert.equal(await page.evaluate(countFolders), 0);
+  assert.deepEqual(errors, []);
+});
+
+test('a dropped folder gets the terminal’s report, and each run reads it again', async (t) => {
+  const { site, page, errors } = await openPage(t, 'checkout/');
   const uploads: string[] = [];
   site.context.on('request', (r) => {
     if (r.method() !== 'GET' || !r.url().startsWith(site.url)) uploads.push(r.url());
@@ -82,6 +272,9 @@ test('a folder dropped on the home page gets the terminal’s report, and each r
 
   appendFileSync(`${dir}/src/raft1/raft.go`, '\nvar mistake int = "<b>text</b>"\n');
   assert.match(await runPart(page, '3A'), /src\/raft1\/raft\.go:\d+.*var mistake int = "<b>text<\/b>"/s);
+  await page.getByRole('link', { name: /raft\.go:\d+/ }).click();
+  assert.equal(await page.innerText('dialog .cm-lit'), 'var mistake int = "<b>text</b>"');
+  await page.getByRole('button', { name: 'Close' }).click();
 
   for (const [name, text] of Object.entries(checkoutWith(CORRECT))) writeFileSync(`${dir}/${name}`, text);
   await page.getByRole('button', { name: 'Run 3A' }).click();
@@ -97,7 +290,9 @@ test('a folder dropped on the home page gets the terminal’s report, and each r
   rmSync(dir, { recursive: true });
   assert.match(await runPart(page, '3A'), /could not be read/);
 
-  assert.deepEqual(await page.evaluate(() => indexedDB.databases()), []);
+  assert.deepEqual(await page.evaluate(() => indexedDB.databases()), [
+    { name: 'raftlab-checkout', version: 1 },
+  ]);
   assert.deepEqual(uploads, []);
   assert.deepEqual(errors, []);
 });
@@ -113,7 +308,8 @@ test('a service that fails because of its Raft is compared with the reference Ra
   await drop(page, dir);
   await page.getByRole('group', { name: 'kv', exact: true }).getByRole('radio').first().check();
   await page.getByRole('button', { name: 'Run service' }).click();
-  assert.match(await page.innerText('.results pre'), /check\s+your\s+Raft\s+first/);
+  await page.locator('.results[data-busy=false] .failure', { hasText: 'check your Raft first' }).waitFor();
+  assert.match(await readReport(page), /check\s+your\s+Raft\s+first/);
 });
 
 test('a worker that crashes is replaced, and the search for data races cannot lose the report', async (t) => {
@@ -134,7 +330,7 @@ test('a worker that crashes is replaced, and the search for data races cannot lo
   await waitForAlert(page, 'The grader failed');
   await drop(page, dir);
   assert.match(await runPart(page, '3A'), /The check for data races is off/);
-  assert.match(await page.innerText('.results pre'), /of 20 points/);
+  assert.match(await page.innerText('.results pre[aria-busy=false]'), /of 20 points/);
 });
 
 test('archives and a browser without folder handles give a copy of the checkout', async (t) => {
@@ -170,7 +366,10 @@ test('archives and a browser without folder handles give a copy of the checkout'
   assert.equal(await findOverflow(page), '');
 
   await drop(page, cli.folder({ 'hello/main.go': 'package main' }));
-  await waitForAlert(page, '没有找到可以测试的实验');
+  await waitForAlert(page, '不支持 MapReduce');
+  const raft = 'package raft; func Make() {}';
+  await drop(page, cli.folder({ 'a/raft/raft.go': raft, 'b/raft/raft.go': raft }));
+  await page.locator('[role=alert] > :first-child', { hasText: '有几个文件夹含有 package raft' }).waitFor();
   assert.deepEqual(errors, []);
 });
 

@@ -16,15 +16,19 @@ export async function drop(page: Page, ...paths: string[]): Promise<void> {
     await devTools.send('Input.dispatchDragEvent', { type, x: 200, y: 300, data });
 }
 
+export const openTab = (page: Page, tab: string): Promise<void> => page.click(`.results [data-tab=${tab}]`);
+
 /** Waits until the report is complete, and returns its text. */
 export async function readReport(page: Page): Promise<string> {
-  const outcome = page.locator('.results[data-busy=false] :is(pre[aria-busy=false], [role=alert])');
-  return outcome.first().innerText();
+  const results = page.locator('.results[data-busy=false]');
+  await results.waitFor();
+  if (await results.locator('[data-tab=report]').count()) await openTab(page, 'report');
+  return results.locator('pre[aria-busy=false], .error').first().innerText();
 }
 
 /** Runs a part, such as "3A", and returns the report. */
 export async function runPart(page: Page, part: string): Promise<string> {
   await page.getByRole('radio', { name: part }).check();
-  await page.getByRole('button', { name: part }).click();
+  await page.locator('.results form').getByRole('button', { name: part }).click();
   return readReport(page);
 }

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { packTar } from 'modern-tar';
 import { MAX_SOURCE_FILES, readCheckout } from '../../src/checkout/read.ts';
+import { splitAtLinks } from '../../src/checkout/reportLinks.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { toZip } from '../../src/workbench/folder.ts';
 
@@ -64,4 +65,35 @@ test('.git is not listed, and data files are not opened', async () => {
   assert.deepEqual(await readCheckout({ kind: 'handle', name: 'labs', folder }), {
     'raft.go': 'package raft',
   });
+});
+
+test('a report’s lines and commands become links, in any order and with the text unchanged', () => {
+  const files = ['raft.go', '我的 lab/raft.go'];
+  const samples: [string, object?][] = [
+    ['我的 lab/raft.go:41', { kind: 'line', file: '我的 lab/raft.go', line: 41 }],
+    ['grade --run a/b --seed 7 --seeds 1 --lab kv --raft reference', { kind: 'test', test: 'a/b', seed: 7 }],
+    ['grade debug --do "paths" --run a/b --seed 7 --seeds 1', { kind: 'replay', test: 'a/b', seed: 7 }],
+    ['grade race a/b --seed 1', { kind: 'races' }],
+    ['grade\n  election', { kind: 'part', part: 'election' }],
+    ['--hints 2', { kind: 'hints', hints: 2 }],
+    ['--all', { kind: 'rest' }],
+    ['--raft reference', { kind: 'reference' }],
+    ['sync/mutex.go:12'],
+    ['grade paused <b>it</b>'],
+  ];
+  for (let seed = 1; seed <= 100; seed++) {
+    let state = seed;
+    const chosen = samples.map(() => {
+      state = (state * 48271) % 2147483647;
+      return samples[state % samples.length]!;
+    });
+    const text = chosen.map(([sample]) => sample).join(seed % 2 ? '\n' : '，见');
+    const pieces = splitAtLinks(text, files, ['election']);
+    assert.equal(pieces.map((p) => p.text).join(''), text, `seed ${seed}`);
+    assert.deepEqual(
+      pieces.filter((p) => p.link).map((p) => [p.text, p.link]),
+      chosen.filter(([, link]) => link),
+      `seed ${seed}`,
+    );
+  }
 });

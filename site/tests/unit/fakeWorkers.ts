@@ -67,7 +67,10 @@ export function useFakeWorkers(): string[] {
           return { outcome: JSON.stringify(test === 'bad' ? { failure: {} } : {}) };
         }
         case 'result':
-          return JSON.stringify({ parts: [], status: `${args![0]}`.includes('failure') ? 'failed' : 'passed' });
+          return JSON.stringify({
+            parts: [],
+            status: `${args![0]}`.includes('failure') ? 'failed' : 'passed',
+          });
         case 'cause':
           return JSON.stringify({ property: `cause in ${this.code}` });
         default:

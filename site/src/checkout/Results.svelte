@@ -1,0 +1,243 @@
+<script lang="ts">
+  // Shows a grading of a checkout: the verdict, and tabs for the tests, one run, its prints, and the text report.
+  import type { Lang } from '../base/lang.ts';
+  import { codeMessages } from '../workbench/messages.ts';
+  import Races from '../workbench/Races.svelte';
+  import TestReplay from '../workbench/TestReplay.svelte';
+  import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
+  import { checkoutMessages } from './messages.ts';
+  import Prints from './Prints.svelte';
+  import type { ReportLink } from './reportLinks.ts';
+  import SourceDialog from './SourceDialog.svelte';
+  import type { CheckoutSession } from './session.svelte.ts';
+  import TestTable from './TestTable.svelte';
+  import TextReport from './TextReport.svelte';
+
+  let { lang, session }: { lang: Lang; session: CheckoutSession } = $props();
+  const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
+  const { grading, rows, analysis, report, races, files } = $derived(session);
+  const { verdict, outcomes } = $derived(grading);
+
+  type Tab = keyof typeof m.tabs;
+  // The student's choices last for one grading.
+  let chosenTab = $derived<Tab | undefined>(void grading);
+  let chosenTest = $derived<string | undefined>(void grading);
+  /** The first run that failed. It is explained while the other tests are still running. */
+  let earlyRun = $derived<number>(grading && -1);
+  $effect(() => {
+    if (earlyRun < 0 && grading.earlyCause)
+      earlyRun = outcomes.findIndex((o) => o?.failure && !o.failure.unfinished);
+  });
+
+  /** The index of the displayed run, or -1. By default, it is the failure that the report explains. */
+  const index = $derived.by(() => {
+    const ran = rows.filter(({ status }) => status !== 'skipped');
+    const row =
+      ran.find(({ name }) => name === chosenTest) ??
+      (analysis && (ran.find(({ name }) => name === analysis.test) ?? ran[0]));
+    if (row) return shownRunOf(row);
+    return session.busy ? earlyRun : -1;
+  });
+  const run = $derived(grading.runs[index]);
+  const name = $derived(run ? `${run.part}/${run.test}` : '');
+  const failure = $derived(outcomes[index]?.failure);
+  const isReported = $derived(analysis?.test === name);
+  const withCause = $derived.by(() => {
+    if (isReported) return Promise.resolve(analysis!.failure);
+    // Once the tests have ended, the analysis is about to explain a failure, so start no second search.
+    return failure && (analysis ? verdict!.withCause : grading.earlyCause)?.(index);
+  });
+
+  const available = $derived<Record<Tab, unknown>>({
+    tests: true,
+    replay: outcomes[index],
+    prints: outcomes[index] && verdict,
+    races: races?.races.length,
+    report,
+  });
+  const tabs = $derived((Object.keys(available) as Tab[]).filter((t) => available[t]));
+  /** Set while the student debugs with prints, which then stay on the screen from one grading to the next. */
+  let readsPrints = $state(false);
+  const tab = $derived.by(() => {
+    const wanted: (Tab | false | undefined)[] = [
+      chosenTab,
+      readsPrints && 'prints',
+      failure && 'replay',
+      'report',
+    ];
+    return wanted.find((t) => t && available[t]) || 'tests';
+  });
+  /** The last run that the tab "Replay" has shown. A run is recorded only then, and keeps its place afterwards. */
+  let replayed = $state.raw<typeof run>();
+  $effect(() => {
+    if (tab === 'replay') replayed = run;
+  });
+
+  let opened = $state.raw<{ file: string; line: number }>();
+  let panel: HTMLElement;
+
+  function ongo(file: string, line: number): void {
+    opened = { file, line };
+  }
+
+  function showTab(wanted: Tab): void {
+    chosenTab = wanted;
+    readsPrints = wanted === 'prints';
+  }
+
+  /** Switches tabs for a button that disappears with the old tab. */
+  function jumpTo(wanted: Tab, test = chosenTest): void {
+    chosenTest = test;
+    showTab(wanted);
+    panel.focus({ preventScroll: true });
+    panel.closest('.results')!.scrollIntoView();
+  }
+
+  function follow(link: ReportLink): unknown {
+    switch (link.kind) {
+      case 'line':
+        return ongo(link.file, link.line);
+      case 'test':
+        return session.repeat(link.test, link.seed);
+      case 'replay':
+        return jumpTo('replay', link.test);
+      case 'prints':
+      case 'races':
+        return available[link.kind] && jumpTo(link.kind);
+      case 'part':
+        return session.run({ ...session.lastSelection!, parts: [link.part] });
+      case 'reference':
+        session.choose({ onReference: true });
+        return session.run();
+      case 'rest':
+        return session.runRest();
+      default:
+        return undefined;
+    }
+  }
+</script>
+
+{#if verdict}
+  {@const { result } = verdict}
+  <div class="strip verdict" data-status={result.status}>
+    <h2>{countLabel(m, result)}</h2>
+    {#if stoppedEarly(result)}
+      <button type="button" class="btn" onclick={() => session.runRest()}>{m.runRest}</button>
+      <p class="remark">{m.stoppedWhy}</p>
+    {:else}
+      <p>
+        {result.status === 'not graded'
+          ? m.notGraded
+          : m.points(formatPoints(result.points), formatPoints(result.max))}
+      </p>
+      {#each analysis?.tally.split('\n') ?? [] as line}
+        <p class="remark">{line}</p>
+      {/each}
+    {/if}
+    {#if result.raft === 'reference'}
+      <p class="remark">{m.onCore}</p>
+    {/if}
+  </div>
+{/if}
+
+<div class="strip tabs">
+  {#each tabs as t (t)}
+    <button type="button" data-tab={t} aria-pressed={t === tab} onclick={() => showTab(t)}>
+      {m.tabs[t]}
+    </button>
+  {/each}
+  {#if run && (tab === 'replay' || tab === 'prints')}
+    <p class="remark shown">
+      <b>{rows.find((row) => row.name === name)?.result?.mitName}</b>
+      {name}, {m.seedNo(run.seed)}
+    </p>
+  {/if}
+</div>
+
+<section aria-label={m.tabs[tab]} tabindex="-1" bind:this={panel}>
+  {#if tab === 'tests'}
+    <TestTable
+      {lang}
+      {session}
+      onshow={(test) => jumpTo('replay', test)}
+      onrun={(test) => {
+        session.chooseTest(test);
+        void session.run();
+      }}
+    />
+  {:else if tab === 'prints'}
+    {#key run}
+      <Prints {lang} pool={session.pool} program={verdict!} run={run!} />
+    {/key}
+  {:else if tab === 'races'}
+    <Races {lang} check={races} verbose {ongo} onrun={(test, seed) => session.repeat(test, seed)} />
+  {:else if tab === 'report'}
+    <TextReport
+      {lang}
+      write={report}
+      files={Object.keys(files)}
+      parts={verdict?.result.parts.map((part) => part.name) ?? []}
+      onfollow={follow}
+      onerror={(e) => session.showError(e)}
+    />
+  {/if}
+  {#if run && run === replayed && outcomes[index]}
+    <div hidden={tab !== 'replay'}>
+      {#key run}
+        <TestReplay
+          {lang}
+          {failure}
+          {withCause}
+          pool={session.pool}
+          program={analysis && verdict}
+          {run}
+          {ongo}
+        >
+          {#snippet actions()}
+            <button type="button" class="btn" onclick={() => session.repeat(name, run.seed)}>
+              {m.repeat}
+            </button>
+          {/snippet}
+        </TestReplay>
+      {/key}
+    </div>
+  {/if}
+</section>
+
+{#if opened}
+  <SourceDialog {lang} {...opened} text={files[opened.file]} onclose={() => (opened = undefined)} />
+{/if}
+
+<style>
+  .verdict h2 {
+    margin: 0;
+    font-size: var(--s3);
+    letter-spacing: 0;
+  }
+  [data-status="failed"] h2 {
+    color: var(--broken);
+  }
+  .tabs {
+    box-shadow: inset 0 -1px var(--line);
+  }
+  .tabs button {
+    min-block-size: 32px;
+    padding: 0 0.4rem;
+    color: var(--quiet);
+    background: none;
+    border: 0;
+    border-block-end: 3px solid transparent;
+    font-weight: 650;
+    cursor: pointer;
+  }
+  .tabs [aria-pressed="true"] {
+    color: var(--ink);
+    border-color: var(--ink);
+  }
+  .shown {
+    margin-inline-start: auto;
+  }
+  section {
+    outline: none;
+  }
+</style>
