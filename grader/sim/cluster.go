@@ -424,6 +424,7 @@ func (c *Cluster) step(n int, ev *Event) {
 	c.stepping = true
 	defer func() { c.stepping, c.interrupted = false, false }()
 	fx, deadline := nd.server.Step(c.now, ev, c.fx[:0])
+	fx, printed := splitOverflow(fx)
 
 	// A crash point or an Interrupt can cut the list of effects short.
 	effectCount, crashes := len(fx), false
@@ -435,6 +436,7 @@ func (c *Cluster) step(n int, ev *Event) {
 
 	incarnation := nd.incarnation
 	for i := 0; i < effectCount; i++ {
+		printed = c.emitOverflow(n, printed, i)
 		c.applyEffect(n, &fx[i])
 		if !nd.up || nd.incarnation != incarnation {
 			break // the effect stopped the server
@@ -442,6 +444,12 @@ func (c *Cluster) step(n int, ev *Event) {
 		if c.interrupted {
 			effectCount, crashes = i+1, true
 		}
+	}
+
+	// A node that crashes right after an effect doesn't get to print the lines that follow it.
+	crashesBefore := crashes && !c.interrupted && nd.crashPoint != nil && nd.crashPoint.Before
+	if nd.up && nd.incarnation == incarnation && (!crashes || crashesBefore) {
+		c.emitOverflow(n, printed, effectCount)
 	}
 
 	clear(fx)

@@ -166,7 +166,8 @@ const (
 	LogWrite
 	// LogCompact reports that the start of the log was discarded. Index and Term identify the last discarded entry.
 	LogCompact
-	// Print is output of the server's program. Flag marks standard error.
+	// Print is output of the server's program. Flag marks standard error. The text is in Data, or in More if it
+	// must stay out of the trace.
 	Print
 	// Note marks an event on the server's timeline: Text, with details in Data.
 	Note

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -160,6 +161,11 @@ func (c *Cause) addPrints(all []sim.Record) {
 		if p.Node == c.Server && p.T <= c.Time {
 			text = append(text[max(0, len(text)-maxBytes):], p.Data...)
 		}
+	}
+
+	// If the trace had no room for the lines before the cause, older ones would mislead.
+	if _, later, cut := strings.Cut(string(text), limits.OutputNotice); cut {
+		text = []byte(later)
 	}
 
 	lines := strings.FieldsFunc(string(text[max(0, len(text)-maxBytes):]), func(r rune) bool { return r == '\n' })

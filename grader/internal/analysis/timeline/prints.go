@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -107,6 +108,24 @@ func (tl *Timeline) watchPrint(r *sim.Record) {
 	if len(rest) > 0 {
 		tl.nodes[r.Node].addOutput(r.T, rest)
 	}
+}
+
+// WatchOverflow receives the output that doesn't fit into the trace, so that Prints ends with the lines nearest to the
+// failure.
+func (tl *Timeline) WatchOverflow(r *sim.Record) {
+	if r.Node >= len(tl.nodes) {
+		return
+	}
+
+	n := &tl.nodes[r.Node]
+	if len(n.prints) > 0 {
+		last := &n.prints[len(n.prints)-1]
+		if data, cut := bytes.CutSuffix(last.data, []byte(limits.OutputNotice)); cut {
+			last.data = data
+			n.printed -= len(limits.OutputNotice)
+		}
+	}
+	n.addOutput(r.T, r.Data)
 }
 
 // recordWarning stores a line of output if the line is a new labgob warning and fewer than maxWarnings are stored. It

@@ -29,6 +29,10 @@ type process struct {
 	deadline sim.Time     // when the program's next timer fires, or sim.Never
 
 	printedBytes  uint64
+	wholeOutput   bool // keep all overflow (output beyond PrintKept), and not only the end of each step's
+	overflowBytes int  // the size of this step's overflow in fx
+	firstOverflow int  // if this step has overflow: an index into fx before which it has none
+
 	hostWork      int64 // fuel charged in this step for data passed to the host
 	files         files
 	types         []byte // the program's description of its RPC types, as JSON
@@ -70,6 +74,7 @@ func (p *process) beginStep(now sim.Time, event []byte, fx []sim.Effect) {
 	p.clock = max(p.clock, int64(now))
 	p.event = event
 	p.fx = fx
+	p.overflowBytes = 0
 	p.deadline = sim.Never
 	p.runtimeError = p.runtimeError[:0]
 }
@@ -203,34 +208,6 @@ func nilIfEmpty(b []byte) []byte {
 		return nil
 	}
 	return b
-}
-
-const truncationNotice = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
-
-// print adds the program's output to p.fx, the list of what the program did while handling the current event.
-// Consecutive writes to the same stream are merged into one item of that list.
-func (p *process) print(stderr bool, b []byte) {
-	if stderr {
-		p.captureRuntimeError(b)
-	}
-
-	before := p.printedBytes
-	p.printedBytes += uint64(len(b))
-	if p.printedBytes > PrintMax {
-		p.stop(stopOutput, nil)
-	}
-	if before > PrintKept || len(b) == 0 {
-		return
-	}
-	if room := PrintKept - before; uint64(len(b)) > room {
-		b = append(b[:room:room], truncationNotice...)
-	}
-
-	if n := len(p.fx); n > 0 && p.fx[n-1].Kind == sim.Print && p.fx[n-1].Flag == stderr {
-		p.fx[n-1].Data = append(p.fx[n-1].Data, b...)
-		return
-	}
-	p.fx = append(p.fx, sim.Effect{Kind: sim.Print, Flag: stderr, Data: bytes.Clone(b)})
 }
 
 // maxErrorText limits the stored message and stack trace of a stopped program, in bytes.

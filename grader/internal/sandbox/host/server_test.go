@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -214,7 +215,7 @@ func TestOutputIsLimited(t *testing.T) {
 			kept += len(e.Data)
 		}
 	}
-	if kept != PrintKept+len(truncationNotice) {
+	if kept != PrintKept+len(limits.OutputNotice) {
 		t.Errorf("recorded %d bytes of output, want %d and a notice", kept, PrintKept)
 	}
 }

@@ -10,3 +10,7 @@ const (
 	// Memory limits a server's memory, in bytes.
 	Memory = 32 << 20
 )
+
+// OutputNotice ends a node's output in a trace that has no room for more. It counts toward the trace's hash, so a
+// change would keep saved failures from replaying identically.
+const OutputNotice = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"

@@ -1,0 +1,46 @@
+package grader
+
+// This file collects the whole output of a run. A trace has only the beginning of each node's output, and a Failure
+// only the end, so the run is repeated.
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"io"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// WriteOutput implements recorded.Details.
+func (r recordingDetails) WriteOutput(ctx context.Context, w io.Writer) error {
+	if r.Outcome.Run.Output == 0 {
+		return nil
+	}
+
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	write := outputWatcher(func(data []byte) {
+		if _, err := w.Write(data); err != nil {
+			cancel(err)
+		}
+	})
+
+	o := runOptions{adjust: func(c *script.RunConfig) { c.Watch = append(c.Watch, write) }}
+	_, err := r.program.WithServers(host.WithWholeOutput).runOnce(ctx, r.test, r.Outcome.Run.Seed, o.forRepeat(r.Outcome))
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// An outputWatcher is a sim.Watcher that receives the nodes' output, whether or not it fits into the trace.
+type outputWatcher func(data []byte)
+
+func (w outputWatcher) Watch(r *sim.Record) {
+	if r.Kind == sim.RecPrint {
+		w(bytes.TrimSuffix(r.Data, []byte(limits.OutputNotice)))
+	}
+}
+
+func (w outputWatcher) WatchOverflow(r *sim.Record) { w(r.Data) }
