@@ -4,44 +4,13 @@ package report
 // takes two.
 
 import (
-	"fmt"
-	"strconv"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/wording"
 )
 
-// wideRunes holds the ranges of runes that take two columns in a terminal.
-var wideRunes = &unicode.RangeTable{
-	R16: []unicode.Range16{
-		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1},
-		{0x4e00, 0x9fff, 1}, {0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1},
-		{0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
-	},
-	R32: []unicode.Range32{{0x1f300, 0x1f64f, 1}, {0x1f900, 0x1f9ff, 1}, {0x20000, 0x3fffd, 1}},
-}
-
-func runeWidth(r rune) int {
-	switch {
-	case unicode.In(r, unicode.Mn, unicode.Me):
-		return 0
-	case unicode.Is(wideRunes, r):
-		return 2
-	}
-	return 1
-}
-
-// width returns the number of columns that s takes. s must not contain colors.
-func width(s string) int {
-	n := 0
-	for _, r := range s {
-		n += runeWidth(r)
-	}
-	return n
-}
+func width(s string) int { return wording.Width(s) }
 
 // pad appends spaces to s, up to n columns.
 func pad(s string, n int) string {
@@ -64,7 +33,7 @@ func truncate(s string, n int) string {
 
 	w := 0
 	for i, r := range s {
-		w += runeWidth(r)
+		w += width(string(r))
 		if w > n-1 {
 			return s[:i] + "…"
 		}
@@ -110,64 +79,9 @@ const maxTextWidth = 400
 // can have any length.
 func wrapTruncated(s string, n int) []string { return wrap(truncate(s, maxTextWidth), n) }
 
-// splitWords splits a line into the pieces that stay together when the line is wrapped: a word with the spaces after
-// it, or a wide rune with its punctuation.
-func splitWords(s string) []string {
-	var out []string
-	start, space := 0, false
-	var last rune
-	for i, r := range s {
-		breaks := space && r != ' '
-		nextToWide := unicode.Is(wideRunes, r) || unicode.Is(wideRunes, last)
-		if nextToWide && last != 0 && r != ' ' {
-			breaks = breaks || (!isClosingPunctuation(r) && !isOpeningPunctuation(last))
-		}
-		if breaks && i > start {
-			out = append(out, s[start:i])
-			start = i
-		}
-		space = r == ' '
-		last = r
-	}
+func splitWords(s string) []string { return wording.SplitWords(s) }
 
-	if start < len(s) {
-		out = append(out, s[start:])
-	}
-	return out
-}
-
-func isClosingPunctuation(r rune) bool {
-	return strings.ContainsRune("，。、；：？！）》」』”’.,;:?!)]}", r)
-}
-
-func isOpeningPunctuation(r rune) bool { return strings.ContainsRune("（《「『“‘([{", r) }
-
-// sanitize makes untrusted text safe to print by escaping invalid bytes and control characters. The result can't move
-// the cursor, change colors, or reverse the writing direction.
-func sanitize(s string) string {
-	var b strings.Builder
-	for i := 0; i < len(s); {
-		r, n := utf8.DecodeRuneInString(s[i:])
-		switch {
-		case r == utf8.RuneError && n <= 1:
-			fmt.Fprintf(&b, `\x%02x`, s[i])
-		case r == '\n':
-			b.WriteByte('\n')
-		case r == '\t':
-			b.WriteString("    ")
-		case r == '\r' && i+1 < len(s) && s[i+1] == '\n': // turn CRLF into LF
-		case r == '\u00a0': // the diffs of go-cmp randomly use non-breaking spaces
-			b.WriteByte(' ')
-		case unicode.IsControl(r) || unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co):
-			q := strconv.QuoteRuneToASCII(r)
-			b.WriteString(q[1 : len(q)-1])
-		default:
-			b.WriteString(s[i : i+n])
-		}
-		i += n
-	}
-	return b.String()
-}
+func sanitize(s string) string { return wording.Sanitize(s) }
 
 func formatTime(t sim.Time) string { return wording.Time(t) }
 
