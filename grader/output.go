@@ -44,3 +44,27 @@ func (w outputWatcher) Watch(r *sim.Record) {
 }
 
 func (w outputWatcher) WatchOverflow(r *sim.Record) { w(r.Data) }
+
+// maxStepOutput limits the output that the debugger shows for a step, in bytes.
+const maxStepOutput = 4 << 10
+
+// setOutput stores what the server printed among the first n of a step's effects. Output that the trace has no room for
+// doesn't count as an effect.
+func (s *Step) setOutput(fx []sim.Effect, n int) {
+	var text []byte
+	for _, e := range fx {
+		if n == 0 {
+			break
+		}
+		if e.Kind == sim.Print && e.More != nil {
+			text = append(text, e.More...)
+			continue
+		}
+		if e.Kind == sim.Print {
+			text = append(text, bytes.TrimSuffix(e.Data, []byte(limits.OutputNotice))...)
+		}
+		n--
+	}
+	s.outputCut = len(text) > maxStepOutput
+	s.output = bytes.Clone(text[max(0, len(text)-maxStepOutput):])
+}

@@ -21,18 +21,20 @@ type recorder struct {
 	from        sim.Time // steps before this virtual time are not recorded
 	span        *span    // range of steps in which to read the variables; nil means all steps
 	keepDetails bool     // whether to fill Step.details
+	keepOutput  bool     // whether to fill Step.output
 	messages    *timeline.Messages
 	lines       RPCLines
 	timeline    *timeline.Timeline
 	position    int // index of the first timeline event that collectEvents has not seen yet
 
-	servers int
-	running []sim.Server   // indexed by server; nil while the server is down
-	state   [][]host.Field // each server's variables as last read; nil before the span begins
-	steps   []Step
-	sent    []sentMessage
-	last    sim.Record // the simulator's most recent record
-	records int        // number of records so far
+	servers  int
+	running  []sim.Server   // indexed by server; nil while the server is down
+	state    [][]host.Field // each server's variables as last read; nil before the span begins
+	steps    []Step
+	sent     []sentMessage
+	last     sim.Record   // the simulator's most recent record
+	printing []sim.Effect // the effects of the most recent step, if its output is kept
+	records  int          // number of records so far
 
 	// If elementPath is set, the only variable that the recorder reads is this element on the server elementServer.
 	elementServer int
@@ -71,6 +73,11 @@ func (r *recorder) Watch(rec *sim.Record) {
 	r.records++
 
 	switch rec.Kind {
+	case sim.RecCrash:
+		if rec.Flag && r.printing != nil && rec.Node == r.steps[len(r.steps)-1].Server {
+			// The server crashed after rec.Index effects, so it printed nothing beyond them.
+			r.steps[len(r.steps)-1].setOutput(r.printing, int(rec.Index))
+		}
 	case sim.RecSend:
 		what := i18n.Verbatim(rec.Name)
 		// In a RecSend, the field Term holds the kind of message.
@@ -207,6 +214,11 @@ func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 	fx, next := s.Server.Step(now, ev, fx)
 	if r.keepDetails {
 		step.details = stepDetails{*ev, slices.Clone(fx[before:])}
+	}
+	r.printing = nil
+	if inSpan && r.keepOutput {
+		r.printing = slices.Clone(fx[before:])
+		step.setOutput(r.printing, math.MaxInt)
 	}
 	if inSpan {
 		after := r.readState(s.node)

@@ -153,6 +153,9 @@ type Step struct {
 
 	record  int // index of the simulator event (sim.Record) at which the Changes take effect
 	details stepDetails
+
+	output    []byte // the end of what the server printed; loaded on demand, together with Changes
+	outputCut bool
 }
 
 // A Change is a new value of a variable. Before is "" if the server has just started.
@@ -206,10 +209,12 @@ func (r *Recording) loadOnDemand(ctx context.Context, template recorder) {
 		// fewer loads, double the number of loaded steps each time, up to 16 times the first number.
 		reach := firstSpan << min(len(r.spans), 4)
 		rec := template
+		rec.keepOutput = rec.elementPath == nil
 		rec.span = &span{from: max(0, i-reach), to: i + reach}
 		r.repeat(ctx, &rec)
 		for k := rec.span.from; k < min(rec.span.to, len(rec.steps), len(r.Steps)); k++ {
 			r.Steps[k].Changes = rec.steps[k].Changes
+			r.Steps[k].output, r.Steps[k].outputCut = rec.steps[k].output, rec.steps[k].outputCut
 			r.addLines(k)
 		}
 		r.spans = append(r.spans, *rec.span)
@@ -283,8 +288,7 @@ func (r *Recording) HasSource() bool { return len(r.program.Sources()) > 0 }
 func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {
 		c := &r.Steps[i].Changes[k]
-		sets := func(s *exectrace.Statement) bool { return s.Sets(exectrace.Variable(c.Field)) != nil }
-		if writes := r.findWrites(i, c.Field, sets); writes != nil {
+		if writes := r.findWrites(i, c.Field, setting(c.Field)); writes != nil {
 			c.Code = writes[0].Code
 			c.Source = writes[0].Source
 		}

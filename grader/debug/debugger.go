@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -455,81 +454,5 @@ func (d *Debugger) formatVerdict() (text string) {
 	}
 	return text
 }
-
-func (d *Debugger) formatStep() string {
-	if d.current == 0 {
-		return d.formatLine("the start of the run", "运行的开始")
-	}
-
-	// The recording fills in Step.Changes lazily. Read the variables to make it do so for this step.
-	d.values()
-	s := &d.rec.Steps[d.current-1]
-
-	var b strings.Builder
-	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.current, formatTime(s.Time), d.nodeName(s.Server), s.Cause.In(d.lang))
-	if s.Detail != "" {
-		b.WriteString("  " + s.Detail)
-	}
-	b.WriteString("\n")
-	if s.Code != "" {
-		fmt.Fprintf(&b, "    %s\n", s.Code)
-	}
-
-	for _, c := range s.Changes {
-		if repeatsRaft(c, s.Changes) {
-			continue
-		}
-		text := fmt.Sprintf("%s: %s → %s", c.Field, c.Before, c.After)
-		if c.Before == "" { // the server has just started
-			text = c.Field + " = " + c.After
-			if slices.Contains(zeroValues, c.After) {
-				continue
-			}
-		}
-		if c.Code != "" {
-			text = fmt.Sprintf("%-24s  %s  %s", text, c.Code, strings.Map(spaceIfUnprintable, c.Source))
-		}
-		fmt.Fprintf(&b, "    %s\n", text)
-	}
-
-	for _, e := range s.Events {
-		what := e.What.In(d.lang)
-		if e.Peer >= 0 {
-			what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.nodeName(e.Peer)).In(d.lang)
-		}
-		if e.Server >= 0 && e.Server != s.Server {
-			what = d.nodeName(e.Server) + " " + what
-		}
-		b.WriteString(strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n")
-	}
-	return b.String()
-}
-
-// repeatsRaft reports whether the change c duplicates a change to one of Raft's variables. Duplicates arise because a
-// service has a reference to its Raft, which is named rf in the starter code of every lab. For example,
-// KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
-func repeatsRaft(c grader.Change, all []grader.Change) bool {
-	path := "." + c.Field
-	if strings.HasSuffix(path, ".rf") {
-		// If rf has an interface type, the whole Raft struct appears as a single value.
-		return strings.HasPrefix(c.After, "{")
-	}
-
-	_, name, inRaft := strings.Cut(path, ".rf.")
-	return inRaft && slices.ContainsFunc(all, func(other grader.Change) bool {
-		return strings.TrimPrefix(other.Field, "Raft.") == name
-	})
-}
-
-func spaceIfUnprintable(r rune) rune {
-	if !unicode.IsPrint(r) {
-		return ' '
-	}
-	return r
-}
-
-// zeroValues are the formatted values of variables that were not set yet. When a step starts a server, the step's
-// description omits the variables with these values.
-var zeroValues = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
 
 func formatTime(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }

@@ -15,9 +15,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Open moves to the step that caused the failure, and returns the debugger's opening text. The text shows the failure,
-// its timeline, the source lines of its cause, and the current step. If the run passed, the debugger stays at the
-// current step.
+// Open moves to the step that caused the failure, and returns the debugger's opening text. The text shows the failure's
+// timeline, which may scroll away, and then the failure, its cause and the current step. If the run passed, the debugger
+// stays at the current step.
 func (d *Debugger) Open() string {
 	f := d.rec.Test.Failure
 	if f == nil {
@@ -26,7 +26,6 @@ func (d *Debugger) Open() string {
 	}
 
 	var b strings.Builder
-	b.WriteString(d.formatFailure())
 	for _, e := range f.Steps {
 		number := ""
 		if n := d.stepOf(e); n > 0 {
@@ -34,7 +33,7 @@ func (d *Debugger) Open() string {
 		}
 		writeLine(&b, "  %-6s %s  %s  %s", number, formatTime(e.Time), e.What.In(d.lang), e.Code)
 	}
-	b.WriteString(d.formatCause())
+	b.WriteString(d.formatFailure() + d.formatCause())
 	if f.Cause != nil {
 		for _, l := range f.Cause.Lines {
 			writeLine(&b, "  %s  %s%s", l.Place(), l.Text, formatComment(l.Role.In(d.lang)))

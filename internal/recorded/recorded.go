@@ -11,7 +11,26 @@ import (
 type Details interface {
 	// WriteOutput repeats the run, and writes everything that its servers and clients print to w.
 	WriteOutput(ctx context.Context, w io.Writer) error
+	// Step describes Recording.Steps[i].
+	Step(i int) Step
 }
+
+// A Step complements a grader.Step.
+type Step struct {
+	Writes    []Write // in the order of execution, beginning with those whose moment is unknown
+	Output    string  // what the server printed
+	OutputCut bool    // Output lacks its beginning
+}
+
+// A Write is a grader.Change, or a part of one, with its moment in the step.
+type Write struct {
+	Field, Before, After, Code, Source string
+
+	Events int // the number of the step's events that came first, or Unknown
+}
+
+// Unknown is Write.Events for a change that the execution trace doesn't show.
+const Unknown = -1
 
 // A Handle holds Details. A struct that embeds it can be passed to Of, and gains no exported names.
 type Handle struct{ details Details }

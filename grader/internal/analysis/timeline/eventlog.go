@@ -95,7 +95,7 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 	}
 	return append(out, TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
 		"%v violated",
-		"违反：%v", propertyname.Of(string(v.Property))), Violation: true})
+		"未通过检查：%v", propertyname.Of(string(v.Property))), Violation: true})
 }
 
 // Since returns the rows of the event log from the given event on, including all messages and saves. To read the log
@@ -107,6 +107,7 @@ func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next
 			continue
 		}
 		r := tl.logRow(e)
+		r.Record = e.record
 		if e.kind == sim.RecSend {
 			r.Detail = m.Fields(e.data)
 		}

@@ -1,0 +1,128 @@
+package debug
+
+// This file describes one step: its event, what the server did in the order of execution, and what it printed.
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/recorded"
+)
+
+func (d *Debugger) formatStep() string {
+	if d.current == 0 {
+		return d.formatLine("the start of the run", "运行的开始")
+	}
+
+	// The recording fills in Step.Changes lazily. Read the variables to make it do so for this step.
+	d.values()
+	s := &d.rec.Steps[d.current-1]
+
+	var b strings.Builder
+	fmt.Fprintf(&b, "#%d  %s  %s  %s", d.current, formatTime(s.Time), d.nodeName(s.Server), s.Cause.In(d.lang))
+	if s.Detail != "" {
+		b.WriteString("  " + s.Detail)
+	}
+	b.WriteString("\n")
+	if s.Code != "" {
+		fmt.Fprintf(&b, "    %s\n", s.Code)
+	}
+
+	details := recorded.Of(d.rec).Step(d.current - 1)
+	for i, e := range s.Events {
+		b.WriteString(formatWrites(s, details.Writes, i))
+		b.WriteString(d.formatEvent(s, e))
+	}
+	b.WriteString(formatWrites(s, details.Writes, len(s.Events)))
+
+	// Without a heading, a change at an unknown moment would seem to follow the events.
+	unordered := formatWrites(s, details.Writes, recorded.Unknown)
+	if unordered != "" && len(s.Events) > 0 {
+		b.WriteString(d.formatLine("  At some point in this step:", "  在这一步中的某个时刻："))
+	}
+	b.WriteString(unordered)
+	return b.String() + d.formatOutput(details)
+}
+
+// formatWrites lists the writes that come right after the given number of the step's events.
+func formatWrites(s *grader.Step, writes []recorded.Write, events int) string {
+	var b strings.Builder
+	for _, w := range writes {
+		if w.Events != events || repeatsRaft(grader.Change{Field: w.Field, After: w.After}, s.Changes) {
+			continue
+		}
+		text := fmt.Sprintf("%s: %s → %s", w.Field, w.Before, w.After)
+		if w.Before == "" { // the server has just started
+			text = w.Field + " = " + w.After
+			if slices.Contains(zeroValues, w.After) {
+				continue
+			}
+		}
+		writeLine(&b, "    %-24s  %s  %s", text, w.Code, w.Source)
+	}
+	return b.String()
+}
+
+func (d *Debugger) formatEvent(s *grader.Step, e grader.TimelineEvent) string {
+	what := e.What.In(d.lang)
+	if e.Peer >= 0 {
+		what = i18n.Sprintf("sends %v to %s", "向 %[2]s 发送 %[1]v", e.What, d.nodeName(e.Peer)).In(d.lang)
+	}
+	if e.Server >= 0 && e.Server != s.Server {
+		what = d.nodeName(e.Server) + " " + what
+	}
+	return strings.TrimRight("    "+what+"  "+e.Detail, " ") + "\n"
+}
+
+var colorCode = regexp.MustCompile(`\x1b\[[\d;]*m`)
+
+// formatOutput returns the lines that a step printed, below a heading.
+func (d *Debugger) formatOutput(step recorded.Step) string {
+	if step.Output == "" {
+		return ""
+	}
+
+	var b strings.Builder
+	if step.OutputCut {
+		b.WriteString(d.formatLine("  The end of this step's output (grade --prints shows all of it):",
+			"  这一步输出的末尾（grade --prints 会显示全部输出）："))
+	} else {
+		b.WriteString(d.formatLine("  Printed in this step:", "  这一步的输出："))
+	}
+	for line := range strings.Lines(colorCode.ReplaceAllString(step.Output, "")) {
+		writeLine(&b, "    %s", line)
+	}
+	return b.String()
+}
+
+// repeatsRaft reports whether the change c duplicates a change to one of Raft's variables. Duplicates arise because a
+// service has a reference to its Raft, which is named rf in the starter code of every lab. For example,
+// KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
+func repeatsRaft(c grader.Change, all []grader.Change) bool {
+	path := "." + c.Field
+	if strings.HasSuffix(path, ".rf") {
+		// If rf has an interface type, the whole Raft struct appears as a single value.
+		return strings.HasPrefix(c.After, "{")
+	}
+
+	_, name, inRaft := strings.Cut(path, ".rf.")
+	return inRaft && slices.ContainsFunc(all, func(other grader.Change) bool {
+		return strings.TrimPrefix(other.Field, "Raft.") == name
+	})
+}
+
+func spaceIfUnprintable(r rune) rune {
+	if !unicode.IsPrint(r) {
+		return ' '
+	}
+	return r
+}
+
+// zeroValues are the formatted values of variables that were not set yet. When a step starts a server, the step's
+// description omits the variables with these values.
+var zeroValues = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
