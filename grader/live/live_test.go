@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -227,6 +228,8 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 	}
 	if len(handlers) != 3 || strings.Count(strings.Join(handlers, " "), "S2") != 3 {
 		t.Errorf("want stops at both votes and at the wrong step, all on server 2, got %q", handlers)
+	} else if label := regexp.MustCompile(`S2(#\d+)?`); label.FindString(handlers[0]) == label.FindString(handlers[2]) {
+		t.Errorf("want different labels before and after the server's crash, got %q", handlers)
 	}
 	if got, want := formatOutcome(out), formatOutcome(s.Sandbox); got != want || out.Run.Behavior != s.Sandbox.Run.Behavior {
 		t.Errorf("the run ended with %s, want %s", got, want)

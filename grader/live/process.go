@@ -40,6 +40,7 @@ type process struct {
 
 	stepTimeout    time.Duration // the real time allowed for handling one event; 0 means no limit
 	onDebuggerExit func()        // called if the debugger ends the process; nil without a debugger
+	onConnect      func()        // called when the program begins to run; may be nil
 }
 
 // startProcess starts the given command line. The command is either a program from build.Debug, or Delve with that
@@ -91,6 +92,19 @@ func (p *process) waitForDelve(ctx context.Context) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+// launchError returns an error if Delve has failed before the program ran. Delve listens before it launches the
+// program, so waitForDelve misses problems such as an unsupported version of Go.
+func (p *process) launchError() error {
+	select {
+	case <-p.ended:
+		if p.conn == nil && p.cmd.ProcessState.ExitCode() > 0 {
+			return fmt.Errorf("dlv exited: %s", strings.TrimSpace(p.output.String()))
+		}
+	default:
+	}
+	return nil
 }
 
 // close ends the process and deletes its directory. It gives the process 2 s to exit before sending a signal, so that
@@ -155,9 +169,9 @@ func (o *output) String() string {
 // A server is the simulator's proxy for a server that runs in the native process. It implements sim.Server. A
 // restarted server gets a new proxy.
 type server struct {
-	p          *process
-	id         int
-	node       int
+	p  *process
+	id int
+	incarnationID
 	seed       uint64
 	history    *history         // what this server did in the earlier run in the sandbox
 	counters   host.CounterCopy // synchronizes the package variables that the nodes share
@@ -166,9 +180,11 @@ type server struct {
 	dead       bool
 }
 
-func (p *process) newServer(node int, seed uint64, h *history, shared *host.Counters) *server {
+func (p *process) newServer(at incarnationID, seed uint64, h *history, shared *host.Counters) *server {
 	p.lastServerID++
-	return &server{p: p, id: p.lastServerID, node: node, seed: seed, history: h, counters: host.CounterCopy{Shared: shared}}
+	return &server{
+		p: p, id: p.lastServerID, incarnationID: at, seed: seed, history: h, counters: host.CounterCopy{Shared: shared},
+	}
 }
 
 func (s *server) Close() { s.dead = true }
@@ -187,6 +203,10 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		}
 		if s.node >= b.Servers {
 			m.Boot.Name = fmt.Sprint("C", s.node-b.Servers)
+		}
+		// The goroutines of a crashed server stay in the process, so each start needs its own label.
+		if s.incarnation > 1 {
+			m.Boot.Name += fmt.Sprint("#", s.incarnation)
 		}
 	}
 
@@ -222,6 +242,9 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 		p.conn, p.err = p.socket.Accept()
 		if p.err == nil {
 			p.in = bufio.NewReader(p.conn)
+		}
+		if p.err == nil && p.onConnect != nil {
+			p.onConnect()
 		}
 	})
 	if p.err != nil {
