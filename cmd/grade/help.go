@@ -3,10 +3,13 @@ package main
 // This file defines the layout of the help texts, and the help topics, such as "grade help flags".
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 )
 
 func init() {
@@ -45,6 +48,11 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddCommand(commands...)
 }
 
+// addFlagRow begins the group with the given title with a row for a flag of the root command.
+func addFlagRow(root *cobra.Command, title, flag, description string) {
+	root.Annotations[title] = fmt.Sprintf("  %-18s%s", flag, description)
+}
+
 // rootHelp is the template for "grade --help", which must fit on one screen. The full list of flags is in "grade help
 // flags".
 //
@@ -54,7 +62,8 @@ const rootHelp = `{{.UseLine}}
 
 {{.Example}}
 {{range $group := .Groups}}
-{{.Title}}{{range $.Commands}}{{if eq .GroupID $group.ID}}{{if and .Runnable (ne .Name "lab")}}
+{{.Title}}{{with index $.Annotations .ID}}
+{{.}}{{end}}{{range $.Commands}}{{if eq .GroupID $group.ID}}{{if and .Runnable (ne .Name "lab")}}
   {{rpad .Name 18}}{{.Short}}{{end}}{{range .Commands}}
   {{rpad (print .Parent.Name " " .Name) 18}}{{.Short}}{{end}}{{end}}{{end}}
 {{end}}
@@ -93,7 +102,7 @@ func (c *commands) setHelp(root *cobra.Command) {
 	}
 
 	// The root's help lists only the most important flags.
-	mainFlags := selectFlags(root, "run", "seeds", "hints", "verbose")
+	mainFlags := selectFlags(root, "run", "seeds", "hints", "verbose", "prints")
 	mainFlags.Bool("version", false, c.Tr("print the version", "显示版本"))
 
 	labs := c.Tr("Labs, in order: raft, kv, lock, kvlock, shardkv. To begin: grade help init",
@@ -101,7 +110,17 @@ func (c *commands) setHelp(root *cobra.Command) {
 	moreHelp := c.Tr("More help: grade help COMMAND, grade help flags, grade help exit-codes",
 		"更多帮助：grade help 命令、grade help flags、grade help exit-codes")
 	flags := c.Tr("Flags:", "选项：") + "\n" + flagUsages(mainFlags)
-	root.SetUsageTemplate(usage + rootHelp + flags + "\n" + labs + "\n" + moreHelp + "\n")
+	root.SetUsageTemplate(usage + rootHelp + flags + "\n" + labs + "\n\n" + moreHelp + "\n")
+
+	writeHelp := root.HelpFunc()
+	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
+		out := cmd.OutOrStdout()
+		var page strings.Builder
+		cmd.SetOut(&page)
+		writeHelp(cmd, args)
+		cmd.SetOut(out)
+		fmt.Fprint(out, cli.FitHelp(out, page.String()))
+	})
 }
 
 // selectFlags returns the named flags of cmd, in the given order.
@@ -121,7 +140,7 @@ func (c *commands) shortenBatchHelp(batch *cobra.Command) {
 	}
 
 	flags := selectFlags(batch, "out", "course", "explain", "replace-grades", "regrade")
-	more := c.Tr("For other flags, corrections and grading on several machines: grade help batch-flags",
+	more := c.Tr("For other flags, corrections and several machines: grade help batch-flags",
 		"其他选项、更正和多机评分：grade help batch-flags")
 	batch.SetUsageTemplate(c.Tr("Usage: ", "用法：") + commandSynopsis + "\n\n" + flagUsages(flags) + "\n" + more + "\n")
 }

@@ -2,6 +2,8 @@ package main
 
 import (
 	"io"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -9,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/internal/wording"
 )
 
 // flagRow matches a flag in a help text, with its value and the start of its description.
@@ -42,6 +45,46 @@ func TestHelpShowsFlagsAsTheyAreTyped(t *testing.T) {
 		if rows < len(commands) {
 			t.Errorf("found only %d flags in %d help texts", rows, len(commands))
 		}
+	}
+}
+
+func TestHelpFitsEightyColumns(t *testing.T) {
+	commands := []*cobra.Command{newCommands(cli.NewSession(nil, io.Discard, io.Discard)).root()}
+	for i := 0; i < len(commands); i++ {
+		commands = append(commands, commands[i].Commands()...)
+		for _, lang := range []string{"en", "zh"} {
+			args := append([]string{"help", "--lang", lang}, strings.Fields(commands[i].CommandPath())[1:]...)
+			var page strings.Builder
+			if code := run(args, &page, io.Discard); code != 0 || page.Len() == 0 {
+				t.Errorf("%v: got the exit code %d and %d bytes", args, code, page.Len())
+			}
+			for line := range strings.SplitSeq(page.String(), "\n") {
+				if wording.Width(line) > 80 {
+					t.Errorf("%v: this line is too wide: %s", args, line)
+				}
+			}
+		}
+	}
+}
+
+func TestHelpAndGuideAgreeOnWhatToRunBeforeSubmitting(t *testing.T) {
+	guide, err := os.ReadFile(filepath.Join(repository, "docs", "students", "getting-started.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var page strings.Builder
+	run([]string{"help", "--lang", "en"}, &page, io.Discard)
+
+	list := func(text, row string) (commands string) {
+		_, text, _ = strings.Cut(text, "Before you submit")
+		text, _, _ = strings.Cut(strings.TrimLeft(text, ":\n"), "\n\n")
+		for _, m := range regexp.MustCompile(`(?m)^`+row+`([a-z-]+( \d+)?)  `).FindAllStringSubmatch(text, -1) {
+			commands += m[1] + "; "
+		}
+		return commands
+	}
+	if got, want := list(page.String(), "  "), list(string(guide), "    grade "); got != want || got == "" {
+		t.Errorf("the help lists %q, and the guide %q", got, want)
 	}
 }
 

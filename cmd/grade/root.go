@@ -42,7 +42,7 @@ func (c *commands) root() *cobra.Command {
   grade kvraft                     为这份代码中的另一个实验评分
   grade election raft.zip          为压缩包里的代码评分
   grade agreement/rejoin -v        运行一项测试，显示全部细节`),
-		SilenceErrors: true, SilenceUsage: true,
+		SilenceErrors: true, SilenceUsage: true, Annotations: map[string]string{},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Name() == cobra.ShellCompRequestCmd {
 				return nil // during shell completion, the flags are still incomplete
@@ -65,12 +65,14 @@ func (c *commands) root() *cobra.Command {
 	root.SetFlagErrorFunc(c.FlagError)
 
 	addGroup(root, c.Tr("Everyday commands:", "日常使用："),
-		c.student.InitCommand(), c.student.ListCommand(), c.student.WatchCommand(), c.student.ClinicCommand())
+		c.student.InitCommand(), c.student.ListCommand(), c.student.WatchCommand(), c.student.BuildCommand(),
+		c.student.ClinicCommand())
 	addGroup(root, c.Tr("When a test fails:", "测试失败时："),
 		c.student.ViewCommand(), c.student.DebugCommand(), c.student.ReplayCommand())
-	addGroup(root, c.Tr("Before you submit:", "提交之前："),
-		c.student.RaceCommand(), c.student.VetCommand(), c.student.HuntCommand(), c.student.SoakCommand(),
-		c.student.BuildCommand())
+	beforeSubmitting := c.Tr("Before you submit:", "提交之前：")
+	addGroup(root, beforeSubmitting, c.student.RaceCommand(), c.student.VetCommand())
+	addFlagRow(root, beforeSubmitting, "--seeds 20", c.Tr("Run each test with 20 seeds", "每项测试运行 20 个种子"))
+	addGroup(root, c.Tr("Rare bugs:", "罕见的错误："), c.student.HuntCommand(), c.student.SoakCommand())
 	batch := c.instructor.BatchCommand()
 	batch.AddCommand(c.instructor.WorkerCommand(), c.instructor.MergeCommand(), c.instructor.VerifyCommand(),
 		c.instructor.GradescopeCommand())

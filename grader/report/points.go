@@ -234,7 +234,7 @@ func (r *Report) writePostponedTests(res *grader.Result) {
 	for _, p := range res.Parts {
 		if p.SkippedTests > 0 {
 			r.printf("\n")
-			r.writeText("  ", fmt.Sprintf(r.msg.postponed, p.SkippedTests, p.Name), r.style.dim)
+			r.writeText("  ", fmt.Sprintf(r.msg.postponed, p.SkippedTests, r.withFlags(p.Name)), r.style.dim)
 		}
 	}
 }

@@ -61,10 +61,16 @@ func (r *Report) writeRace(race grader.Race) {
 	}
 }
 
-func (r *Report) writeRaceCommand(indent string, label i18n.Text, command string) {
-	if r.opts.WithFlags != nil {
-		command = r.opts.WithFlags(command)
+// withFlags completes a suggested command with Options.WithFlags.
+func (r *Report) withFlags(command string) string {
+	if r.opts.WithFlags == nil {
+		return command
 	}
+	return r.opts.WithFlags(command)
+}
+
+func (r *Report) writeRaceCommand(indent string, label i18n.Text, command string) {
+	command = r.withFlags(command)
 	r.printf("%s%s  %s\n", indent, r.style.dim(r.localize(label)), r.style.command(sanitize(command)))
 }
 

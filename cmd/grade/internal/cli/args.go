@@ -104,7 +104,7 @@ func similarFlags(flags *pflag.FlagSet, typed string) (similar []string) {
 
 // DidYouMean returns a suffix for an error message that suggests the command "grade " + words.
 func (c *Session) DidYouMean(words string) string {
-	return c.Tr("; did you mean: grade %s", "；是不是想写：grade %s", words)
+	return c.Tr("; did you mean: grade %s", "；是不是想写：grade %s", words+c.LangFlag())
 }
 
 // IsTypo reports whether a and b differ by at most one typo: a missing, additional or wrong

@@ -73,7 +73,7 @@ func (c *Session) ExitCode(err error, args []string) int {
 	if c.JSON {
 		c.Stdout.Write(report.UsageJSON(errors.New(message)))
 	} else {
-		fmt.Fprintf(c.Stderr, "grade: %v\n\n%s\n", message, c.Tr("See: grade --help", "参见：grade --help"))
+		fmt.Fprintf(c.Stderr, "grade: %v\n\n%s\n", message, c.Tr("See: grade --help", "参见：grade --help")+c.LangFlag())
 	}
 	return ExitUsage
 }

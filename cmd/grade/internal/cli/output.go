@@ -55,6 +55,22 @@ func (c *Session) WithLocalPaths(s string) string {
 	return wording.WithLocalPaths(s, func(name string) string { return Printable(code.LocalPath(name)) })
 }
 
+// Fit wraps the lines of text that are too wide for w, if w is a terminal. Scripts get whole lines.
+func Fit(w io.Writer, text string) string {
+	if columns := TerminalWidth(w); IsTerminal(w) && columns > 0 {
+		return wording.Fit(text, columns)
+	}
+	return text
+}
+
+// FitHelp lays out a help page for w. Without a terminal, it uses 80 columns, because the page may go to a pager.
+func FitHelp(w io.Writer, page string) string {
+	if columns := TerminalWidth(w); IsTerminal(w) && columns > 0 {
+		return wording.Reflow(page, columns)
+	}
+	return wording.Reflow(page, 80)
+}
+
 // HumanOutput returns the writer for human-readable text: standard output, or io.Discard with --json.
 func (c *Session) HumanOutput() io.Writer {
 	if c.JSON {

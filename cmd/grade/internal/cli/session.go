@@ -43,12 +43,25 @@ func NewSession(args []string, stdout, stderr io.Writer) *Session {
 	// Read --lang now, without waiting for cobra. The help texts are translated when the commands are built, which
 	// happens before cobra parses the flags.
 	c.readCommonFlags(args)
-	if strings.HasPrefix(c.Lang, "zh") {
-		c.Lang = "zh"
-	} else {
-		c.Lang = "en"
-	}
+	c.Lang = languageOf(c.Lang)
 	return c
+}
+
+// languageOf returns the language for a locale such as zh_CN.UTF-8.
+func languageOf(locale string) string {
+	if strings.HasPrefix(locale, "zh") {
+		return "zh"
+	}
+	return "en"
+}
+
+// LangFlag returns the flag that makes a suggested command answer in the session's language, with a leading space. It
+// returns "" if that is the system's language.
+func (c *Session) LangFlag() string {
+	if lang := languageOf(c.Lang); lang != languageOf(locale("LC_MESSAGES")) {
+		return " --lang " + lang
+	}
+	return ""
 }
 
 // readCommonFlags parses only the common flags in args, and ignores unknown flags and errors.

@@ -82,8 +82,8 @@ func (c *Commands) unpackArgs(args []string) ([]string, error) {
 // unpack copies the code in an archive to a folder that lasts until the command ends.
 func (c *Commands) unpack(file string) (*unpackedArchive, error) {
 	if isSavedFailure(file) {
-		return nil, i18n.Errorf("%s is a saved failure. To repeat it: grade replay %[1]s",
-			"%s 是保存的失败。要重现它：grade replay %[1]s", cli.Quote(file))
+		return nil, i18n.Errorf("%s is a saved failure. To repeat it: grade replay %[1]s%s",
+			"%s 是一份失败记录。要重现它：grade replay %[1]s%s", cli.Quote(file), c.LangFlag())
 	}
 	root, err := c.TempDir()
 	if err != nil {

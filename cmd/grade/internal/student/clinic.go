@@ -87,7 +87,7 @@ names. The end of your file lists the fields and methods that you can use.`,
 				for i, k := range cases {
 					fmt.Fprintf(c.Stdout, "%3d  %s\n", i+1, k.Title.In(c.Lang))
 				}
-				c.Print("\nStart with: grade clinic 1\n", "\n从这里开始：grade clinic 1\n")
+				c.Print("\nStart with: grade clinic 1%s\n", "\n从这里开始：grade clinic 1%s\n", c.LangFlag())
 				return nil
 			}
 
@@ -96,7 +96,7 @@ names. The end of your file lists the fields and methods that you can use.`,
 				return i18n.Errorf("there is no case %q: expected a number from 1 to %d",
 					"没有病例 %q：应为 1 到 %d 之间的数", args[0], len(cases))
 			}
-			f.show.Replay = func(*grader.TestResult) string { return "grade clinic " + args[0] }
+			f.show.Replay = func(*grader.TestResult) string { return "grade clinic " + args[0] + c.LangFlag() }
 			return c.runCase(cmd.Context(), &f, &cases[n-1])
 		},
 	}

@@ -35,7 +35,7 @@ func (c *Commands) DebugCommand() *cobra.Command {
 		Use:   "debug [PART...|FILE] [DIR] [flags]",
 		Short: c.Tr("Step through a failing run", "逐步查看失败的运行"),
 		Long: c.Tr(`Repeat a failing run and step through it, forward and backward. At every step you see
-what the server handled, which of your variables changed, and what it sent. It opens at
+what the server handled, which of your variables changed, and what it sent and printed. It opens at
 the cause. If the run is stuck, "paths S1" shows what server 1 keeps doing, and where it
 waits. With --do, debug runs your commands at the cause, prints their answers, and stops.
 Commands from a pipe begin at the end of the run; "jump cause" goes to the cause.
@@ -49,7 +49,7 @@ dlv in a terminal. The whole cluster waits at a breakpoint, and nothing times ou
 code then runs with all your permissions, so use this only for code you trust. It needs
 Delve and Go 1.26 or newer.`,
 			`重现一次失败的运行，可以前进也可以后退。每一步都显示服务器处理了什么、你的哪些变量变了、
-它发出了什么。调试器从原因所在的那一步开始。对于停滞，paths S1 显示服务器 1 反复做什么、在哪里等待。
+它发送和打印了什么。调试器从原因所在的那一步开始。对于停滞，paths S1 显示服务器 1 反复做什么、在哪里等待。
 加上 --do，debug 会在原因处执行你给出的命令，输出结果后退出。
 来自管道的命令从运行的末尾开始，用 jump cause 可以跳到原因处。
 
@@ -114,6 +114,7 @@ type debugTarget struct {
 	g            *grading
 	course, file string   // paths of the course file and of a saved run; each may be ""
 	args         []string // the positional arguments other than the saved run
+	note         string   // explains findRun's choice; to be printed after the progress display has stopped
 }
 
 // debug records the target run and executes debugger commands from standard input. The last parameters are the values
@@ -127,6 +128,8 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do [
 		return err
 	}
 	defer program.Close()
+	c.noteEnvironment(program)
+	fmt.Fprint(c.Stdout, c.layOut(t.note))
 
 	d := debug.New(rec, c.Lang, func(step, server int) (string, error) { return rec.Goroutines(ctx, step, server) })
 	if print != "" {
@@ -146,7 +149,7 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do [
 
 	interactive := term.IsTerminal(int(os.Stdin.Fd()))
 	if interactive {
-		fmt.Fprint(c.Stdout, c.WithLocalPaths(d.Open()))
+		fmt.Fprint(c.Stdout, c.layOut(d.Open()))
 	} else {
 		c.openForScript(d, rec)
 	}
@@ -166,6 +169,9 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do [
 	return lines.Err()
 }
 
+// layOut prepares a text of the debugger for standard output.
+func (c *Commands) layOut(text string) string { return cli.Fit(c.Stdout, c.WithLocalPaths(text)) }
+
 // answerAtCause executes commands, beginning at the step at which an interactive session opens. It prints nothing but
 // their answers, because the user has just read about the failure in a report.
 func (c *Commands) answerAtCause(d *debug.Debugger, commands []string, status io.Writer) error {
@@ -174,7 +180,7 @@ func (c *Commands) answerAtCause(d *debug.Debugger, commands []string, status io
 		note := c.askToWaitLater(status)
 		out, quit, err := d.Answer(line)
 		note.Stop()
-		fmt.Fprint(c.Stdout, c.WithLocalPaths(out))
+		fmt.Fprint(c.Stdout, c.layOut(out))
 		if quit || err != nil {
 			return err
 		}
@@ -190,7 +196,7 @@ const slowCommand = 2 * time.Second
 func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
 	defer c.askToWaitLater(status).Stop()
 	out, quit = d.Do(line)
-	return c.WithLocalPaths(out), quit
+	return c.layOut(out), quit
 }
 
 // askToWaitLater prints "Please wait" after slowCommand, unless the returned timer is stopped.
@@ -211,11 +217,11 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 		f := rec.Test.Failure
 		c.Print("%v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
 			"%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s",
-			cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), c.WithLocalPaths(here))
+			cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), c.layOut(here))
 	} else {
 		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
 			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s",
-			len(rec.Steps), c.WithLocalPaths(d.Here()))
+			len(rec.Steps), c.layOut(d.Here()))
 	}
 }
 
@@ -304,14 +310,10 @@ func (c *Commands) findRun(
 	if err != nil {
 		return nil, grader.Run{}, err
 	}
-	test := report.FixFirst(res)
-	var shown *grader.RunResult
-	if test == nil {
-		test, shown = firstRun(res, grader.Passed)
-		c.Print("No test fails. This is a run of %s that passed, with seed %d.\n",
+	test, shown := runToInspect(res)
+	if test.Status == grader.Passed {
+		t.note = c.Tr("No test fails. This is a run of %s that passed, with seed %d.\n",
 			"没有失败的测试。这是 %s 的一次通过的运行，种子 %d。\n", test.Part+"/"+test.Name, shown.Seed)
-	} else {
-		_, shown = firstRun(explain.Alone(test), grader.Failed)
 	}
 	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
 }
@@ -325,57 +327,4 @@ func countFailedTests(res *grader.Result) (n int) {
 		}
 	}
 	return n
-}
-
-// debugTerminal runs the debugger's interactive prompt, with line history and tab completion.
-func (c *Commands) debugTerminal(d *debug.Debugger, in, out *os.File) error {
-	old, err := term.MakeRaw(int(in.Fd()))
-	if err != nil {
-		return err
-	}
-	defer term.Restore(int(in.Fd()), old)
-
-	screen := term.NewTerminal(struct {
-		io.Reader
-		io.Writer
-	}{in, out}, "")
-	screen.AutoCompleteCallback = func(line string, pos int, key rune) (string, int, bool) {
-		if key != '\t' || pos != len(line) {
-			return "", 0, false
-		}
-		choices := d.Complete(line)
-		if len(choices) == 0 {
-			return line, pos, true
-		}
-		done := commonPrefix(choices)
-		return done, len(done), true
-	}
-
-	for {
-		screen.SetPrompt(d.Prompt())
-		line, err := screen.ReadLine()
-		if err == io.EOF {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		text, quit := c.runDebugCommand(d, line, screen)
-		fmt.Fprint(screen, text)
-		if quit {
-			return nil
-		}
-	}
-}
-
-func commonPrefix(words []string) string {
-	p := words[0]
-	for _, w := range words {
-		n := 0
-		for n < len(p) && n < len(w) && p[n] == w[n] {
-			n++
-		}
-		p = p[:n]
-	}
-	return p
 }

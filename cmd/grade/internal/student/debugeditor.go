@@ -8,10 +8,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -20,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/live"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -112,67 +115,168 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	if src.Dir == "" {
 		src = submission.Source{Dir: ".", Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
 	}
-	s, err := live.Prepare(ctx, lab, src, failed, build.Options{
+	run.Stop()
+	fmt.Fprint(c.Stdout, c.layOut(t.note))
+
+	session := &editorSession{
+		c: c, lab: lab, source: src, run: failed, delve: delve, port: e.port, dir: g.dir,
+		sandboxCommand: g.withFlags(sandboxCommand),
+		files:          &watcher{pollInterval: editPollInterval, fingerprint: func() uint64 { return fingerprint(src.Dir) }},
+	}
+	err = session.serve(ctx)
+	if ctx.Err() != nil {
+		return cli.ExitWith(cli.ExitInterrupted)
+	}
+	return cli.NoVerdict(err)
+}
+
+const editPollInterval = 250 * time.Millisecond
+
+// An editorSession offers one run to debuggers, again and again. Delve can't restart a program that it didn't build,
+// so each connection gets a new Delve.
+type editorSession struct {
+	c      *Commands
+	lab    *grader.Lab
+	source submission.Source
+	run    grader.Run
+	files  *watcher
+
+	delve          string
+	port           int
+	dir            string // the folder in the arguments, or ""
+	sandboxCommand string // debugs the same run without an editor
+}
+
+// serve builds the code and offers its run, and starts over after each edit. It returns when ctx ends or Delve fails.
+func (e *editorSession) serve(ctx context.Context) error {
+	for edited := false; ; edited = true {
+		version := e.files.fingerprint()
+		s, err := e.prepare(ctx)
+		switch {
+		case err == nil:
+			err = e.offerUntilEdited(ctx, s, version)
+			s.Close()
+			if !errors.Is(err, errChanged) {
+				return err
+			}
+		case edited && report.CauseOf(err) == report.Build:
+			e.c.Report(e.c.Stderr, report.Options{}).Error(err)
+			e.c.say("\nWaiting for changes. Press Ctrl-C to quit.\n", "\n正在等待修改。按 Ctrl-C 退出。\n")
+			if !e.files.waitForChange(ctx, version) {
+				return ctx.Err()
+			}
+		default:
+			return err
+		}
+		e.c.say("\nYour code has changed, so grade builds it again.\n\n", "\n代码有改动，正在重新构建。\n\n")
+	}
+}
+
+func (e *editorSession) prepare(ctx context.Context) (*live.Session, error) {
+	run := e.c.StartQuietly()
+	defer run.Stop()
+	return live.Prepare(ctx, e.lab, e.source, e.run, build.Options{
 		ModuleDir: cli.ModuleDir(),
 		Progress:  func(s build.Stage) { run.Progress(grader.Progress{Stage: string(s)}) },
 	})
-	if err != nil {
-		return cli.NoVerdict(err)
-	}
-	defer s.Close()
-	run.Stop()
-
-	onReady := func() { c.printEditorInstructions(s, failed, g.dir, e.port, g.withFlags(sandboxCommand)) }
-	err = s.Debug(ctx, delve, e.port, c.Stderr, onReady, c.printEndOfRun)
-	switch {
-	case errors.Is(err, live.ErrDisconnected):
-		c.Print("\nThe debugger has disconnected, so the servers have stopped.\n", "\n调试器已断开，所以服务器也停止了。\n")
-		return nil
-	case errors.Is(err, context.Canceled):
-		return cli.ExitWith(cli.ExitInterrupted)
-	case err != nil:
-		return cli.NoVerdict(err)
-	}
-	return nil
 }
 
-// printEditorInstructions prints how to attach each editor and where the servers will stop. It also updates VS Code's
-// launch.json. sandboxCommand is the command that debugs the same run without an editor.
-func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir string, port int, sandboxCommand string) {
-	if f := s.Sandbox.Failure; f != nil {
-		fmt.Fprintf(c.Stdout, "%s/%s: %s\n\n", r.Part, r.Test, f.Message.In(c.Lang))
-		if w := f.Cause; w != nil && !w.What.IsZero() {
-			c.Print("%v: %v\n\n", "%v：%v\n\n", w.Title, w.What)
+// offerUntilEdited repeats the run for each debugger that connects. It returns errChanged once the files no longer have
+// the given fingerprint.
+func (e *editorSession) offerUntilEdited(ctx context.Context, s *live.Session, version uint64) error {
+	ready := func() { e.printInstructions(s) }
+	for e.files.fingerprint() == version {
+		if err := e.offer(ctx, s, version, ready); err != nil && !errors.Is(err, live.ErrDisconnected) {
+			return err
+		}
+		ready = func() {
+			e.c.say("\nConnect again to repeat the run (F5 in VS Code), or press Ctrl-C to quit.\n",
+				"\n再次连接即可重新运行（在 VS Code 中按 F5），按 Ctrl-C 退出。\n")
 		}
 	}
-	c.printDifferences(s, sandboxCommand)
+	return errChanged
+}
 
-	c.Print("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", port)
-	folder, err := writeLaunch(cmp.Or(dir, "."), port)
-	if err != nil {
-		fmt.Fprintf(c.Stdout, "  VS Code   %s\n", i18n.Message(err).In(c.Lang))
-	} else {
-		c.Print("  VS Code   open %s, press F5 and choose %q\n", "  VS Code   打开 %s，按 F5，选择 %q\n",
-			folder, launchName)
+// offer serves one debugger. An edit before the servers start ends the wait, because breakpoints would land on the
+// wrong lines. A later edit doesn't take the user away from a breakpoint.
+func (e *editorSession) offer(ctx context.Context, s *live.Session, version uint64, ready func()) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	waiting, stopWaiting := context.WithCancel(ctx)
+	defer stopWaiting()
+	go func() {
+		if e.files.waitForChange(waiting, version) {
+			cancel(errChanged)
+		}
+	}()
+
+	output := serverOutput{Writer: e.c.Stderr, started: func() {
+		stopWaiting()
+		if e.files.fingerprint() != version { // editors save all files right before they connect
+			cancel(errChanged)
+		}
+	}}
+	err := s.Debug(ctx, e.delve, e.port, output, ready, e.c.printEndOfRun)
+	return cmp.Or(context.Cause(ctx), err)
+}
+
+// A serverOutput receives the servers' output from live.Session.Debug, which also tells it when they start.
+type serverOutput struct {
+	io.Writer
+	started func()
+}
+
+func (o serverOutput) ServersStarted() { o.started() }
+
+// say is like Print, but fits the text into the terminal.
+func (c *Commands) say(en, zh string, args ...any) {
+	fmt.Fprint(c.Stdout, cli.Fit(c.Stdout, c.Tr(en, zh, args...)))
+}
+
+// printInstructions prints where the servers will stop, and ends with how to attach each editor, which must not scroll
+// away. It also updates VS Code's launch.json.
+func (e *editorSession) printInstructions(s *live.Session) {
+	c := e.c
+	if f := s.Sandbox.Failure; f != nil {
+		c.say("%s/%s: %v\n\n", "%s/%s：%v\n\n", e.run.Part, e.run.Test, f.Message)
+		if w := f.Cause; w != nil && !w.What.IsZero() {
+			c.say("%v: %v\n\n", "%v：%v\n\n", w.Title, w.What)
+		}
 	}
-	c.Print("  GoLand    debug a Go Remote configuration with port %d\n",
-		"  GoLand    调试一个端口为 %d 的 Go Remote 配置\n", port)
-	c.Print("  Neovim    run :DapContinue and choose %q\n", "  Neovim    执行 :DapContinue，选择 %q\n", launchName)
-	c.Print("  terminal  dlv connect 127.0.0.1:%d, then continue\n",
-		"  终端      dlv connect 127.0.0.1:%d，然后输入 continue\n", port)
+	e.printStops(s.Stops)
+	c.printDifferences(s, e.sandboxCommand)
 
-	if len(s.Stops) == 0 {
-		c.Print("\nSet a breakpoint first. Without one, the servers run to the end.\n",
-			"\n请先设置断点，否则服务器会一直运行到结束。\n")
+	c.say("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", e.port)
+	if folder, err := writeLaunch(cmp.Or(e.dir, "."), e.port); err != nil {
+		c.say("  VS Code, Neovim  %v\n", "  VS Code、Neovim  %v\n", i18n.Message(err))
+	} else {
+		c.say("  VS Code   open %s, press F5 and choose %q\n", "  VS Code   打开 %s，按 F5，选择 %q\n", folder, launchName)
+		c.say("  Neovim    start it in that folder, run :DapContinue and choose %q\n",
+			"  Neovim    在这个文件夹中启动，执行 :DapContinue，选择 %q\n", launchName)
+	}
+	c.say("  GoLand    debug a Go Remote configuration with port %d\n",
+		"  GoLand    调试一个端口为 %d 的 Go Remote 配置\n", e.port)
+	c.say("  terminal  dlv connect 127.0.0.1:%d, then continue\n",
+		"  终端      dlv connect 127.0.0.1:%d，然后输入 continue\n", e.port)
+}
+
+func (e *editorSession) printStops(stops []live.Stop) {
+	c := e.c
+	if len(stops) == 0 {
+		c.say("Set a breakpoint first. Without one, the servers run to the end.\n\n",
+			"请先设置断点，否则服务器会一直运行到结束。\n\n")
 		return
 	}
-	c.Print("\nThey stop automatically at these events:\n", "\n它们会自动停下：\n")
-	for _, stop := range s.Stops {
-		line := fmt.Sprintf("  %.6f s  %s", float64(stop.Event.Time)/1e9, stop.Event.What.In(c.Lang))
-		fmt.Fprintf(c.Stdout, "%-60s %s\n", line, filepath.Join(dir, filepath.FromSlash(stop.Place)))
+
+	c.say("The servers stop automatically at these events:\n", "服务器会在这些事件处自动停下：\n")
+	for _, stop := range stops {
+		const row = "  %.6f s  %v  %s\n"
+		c.say(row, row, float64(stop.Event.Time)/1e9, stop.Event.What, filepath.Join(e.dir, filepath.FromSlash(stop.Place)))
 	}
-	c.Print("\nSet your own breakpoints, too. While a server is stopped, the others and the clock wait.\n",
-		"\n你也可以自己设置断点。一台服务器停下时，其他服务器和时钟都会等待。\n")
+	c.say("\nSet your own breakpoints, too. While a server is stopped, the others and the clock wait. "+
+		"Goroutines are labeled with their server: S2 at first, and S2#2 after its restart.\n\n",
+		"\n你也可以自己设置断点。一台服务器停下时，其他服务器和时钟都会等待。"+
+			"goroutine 的标签是它所属的服务器：起初是 S2，重启后是 S2#2。\n\n")
 }
 
 // printDifferences warns the user if the native run differs from the graded run in the sandbox.
@@ -182,13 +286,13 @@ func (c *Commands) printDifferences(s *live.Session, sandboxCommand string) {
 	case exactly:
 		return
 	case same:
-		c.Print("Outside of the sandbox, this run ends in the same way, but some messages come at other times.\n\n",
+		c.say("Outside of the sandbox, this run ends in the same way, but some messages come at other times.\n\n",
 			"在沙箱之外，这次运行的结局相同，但有些消息的时间不同。\n\n")
 		return
 	case f == nil:
-		c.Print("Outside of the sandbox, this run passes.\n", "在沙箱之外，这次运行会通过。\n")
+		c.say("Outside of the sandbox, this run passes.\n", "在沙箱之外，这次运行会通过。\n")
 	default:
-		c.Print("Outside of the sandbox, this run fails differently: %v\n", "在沙箱之外，这次运行以另一种方式失败：%v\n",
+		c.say("Outside of the sandbox, this run fails differently: %v\n", "在沙箱之外，这次运行以另一种方式失败：%v\n",
 			f.Message)
 	}
 	c.Print("To step through the run in the report, use: %s\n\n", "要逐步查看报告中的那次运行，请用：%s\n\n",
@@ -197,11 +301,11 @@ func (c *Commands) printDifferences(s *live.Session, sandboxCommand string) {
 
 func (c *Commands) printEndOfRun(out *grader.Outcome) {
 	if f := out.Failure; f != nil {
-		c.Print("\nThe run failed at %.6f s: %v\nThe servers stop once more, so that you can see where each of them is.\n",
+		c.say("\nThe run failed at %.6f s: %v\nThe servers stop once more, so that you can see where each of them is.\n",
 			"\n运行在 %.6f s 失败：%v\n服务器会再停一次，让你查看每台服务器停在哪里。\n", float64(f.Time)/1e9, f.Message)
 		return
 	}
-	c.Print("\nThe run has ended, and the test passes.\n", "\n运行结束，测试通过。\n")
+	c.say("\nThe run has ended, and the test passes.\n", "\n运行结束，测试通过。\n")
 }
 
 // checkNativeAllowed returns an error on a CI system, unless the user passed --trust-native. Native code runs without

@@ -152,7 +152,7 @@ func (g *grading) firstFailedPart(
 
 // continueCommand returns the command with which the learner continues the exercises.
 func (c *Commands) continueCommand(g *grading) string {
-	const command = "grade watch"
+	command := "grade watch" + c.LangFlag()
 	switch {
 	case g.archive != nil:
 		return command + c.Tr(" (in the unpacked folder)", "（在解压后的文件夹里）")

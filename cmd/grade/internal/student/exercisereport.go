@@ -99,7 +99,7 @@ func (r *exerciseReport) writePassed(w io.Writer) {
 func (r *exerciseReport) writeStartAgain(w io.Writer) {
 	r.writeText(w, r.c.Tr("To make it all your own, write Raft again from the empty skeleton, with the same tests:",
 		"想让它完全属于你，可以从空的代码骨架开始再写一遍 Raft，测试还是这些："))
-	fmt.Fprint(w, "\n    grade init mylab\n")
+	fmt.Fprintf(w, "\n    grade init mylab%s\n", r.c.LangFlag())
 }
 
 // writeRaces writes the data races in res. It does nothing if res is nil.

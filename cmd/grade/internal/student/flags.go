@@ -33,6 +33,7 @@ type gradeFlags struct {
 	show       report.Options
 	html, save string
 	all        bool
+	prints     printsFlag
 }
 
 func (c *Commands) addGradeFlags(cmd *cobra.Command, f *gradeFlags) {

@@ -29,6 +29,9 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	cmd.ValidArgsFunction = c.completeParts
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		c.HasFormats = formats != nil
+		if err := c.reserveStdout(&f.prints); err != nil {
+			return err
+		}
 		g := selected.grading()
 		if err := c.readSelection(g, selected.course, append(dir, args...)); err != nil {
 			return err
@@ -36,7 +39,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 		f.runFlags = selected.runFlags
 		g.applyCourseHints(cmd, &f.show)
 
-		if g.course == nil && formats == nil {
+		if g.course == nil && formats == nil && !f.prints.enabled {
 			done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f))
 			if done {
 				return err
@@ -47,6 +50,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 
 	c.addSelectFlags(cmd, &selected)
 	c.addReportFlags(cmd, &f)
+	c.addPrintsFlag(cmd, &f.prints)
 	c.addAllFlag(cmd, &f)
 	c.addFormatFlag(cmd, &formats)
 	cmd.Flags().SortFlags = false
@@ -96,6 +100,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return c.endWithoutVerdict(run, err)
 	}
 
+	whole := res
 	res, hidden, err := c.showResult(ctx, g, program, res, f.show, run)
 	if err != nil {
 		return err
@@ -122,6 +127,17 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if res.Status == grader.Passed {
 		c.noteUngraded(g.choice)
 		fmt.Fprint(c.Stderr, c.nextLabLine(g, res))
+	}
+
+	c.noteEnvironment(program)
+	if f.prints.enabled {
+		visible, err := g.inspectableTests(whole)
+		if err != nil {
+			return err
+		}
+		if err := c.showOutput(ctx, &f.prints, program, visible); err != nil {
+			return err
+		}
 	}
 	return exitStatus(res)
 }

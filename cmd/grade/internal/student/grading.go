@@ -36,6 +36,7 @@ type grading struct {
 	lab       *grader.Lab
 	choice    *labChoice       // how the lab was chosen; nil for a saved failure or the reference Raft
 	labName   string           // the value of --lab in suggested commands; "" if they don't need the flag
+	langFlag  string           // --lang for suggested commands, from Session.LangFlag
 	dir       string           // the folder in the arguments, or ""
 	courseDir string           // the subfolder that the course file selects, or ""
 	archive   *unpackedArchive // the archive that dir is a copy of, or nil
@@ -52,6 +53,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	}
 	g.archive = c.archive
 
+	g.langFlag = c.LangFlag()
 	g.labName = c.Lab
 	switch {
 	case g.lab != nil:
@@ -195,7 +197,7 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 }
 
 // withFlags completes a command that a report suggests, so that it works on the same code as this grading. It appends
-// --lab, --edition, --raft and the folder, each only if needed.
+// --lab, --edition, --raft, the folder and --lang, each only if needed.
 func (g *grading) withFlags(command string) string {
 	if g.labName != "" {
 		command += " --lab " + cli.Quote(g.labName)
@@ -207,5 +209,5 @@ func (g *grading) withFlags(command string) string {
 	if dir := cmp.Or(g.courseDir, g.dir); dir != "" {
 		command += " " + cli.Quote(folderArg(g.lab, g.archive.userPath(dir)))
 	}
-	return command
+	return command + g.langFlag
 }

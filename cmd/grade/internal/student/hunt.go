@@ -143,8 +143,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		fmt.Fprint(out, c.Tr("No failure found in %d scenarios (%.0f simulated minutes, %.0f s).\n",
 			"在 %d 个场景中没有发现失败（模拟时间 %.0f 分钟，用时 %.0f 秒）。\n",
 			res.Scenarios, float64(res.Virtual)/60e9, time.Since(begin).Seconds()))
-		fmt.Fprint(out, c.Tr("To try other scenarios: grade hunt --seed %d\n",
-			"换一批场景：grade hunt --seed %d\n", res.Seed+1))
+		fmt.Fprint(out, c.Tr("To try other scenarios: grade hunt --seed %d%s\n",
+			"换一批场景：grade hunt --seed %d%s\n", res.Seed+1, c.LangFlag()))
 	} else {
 		file, err := c.writeCounterexample(f.save, fmt.Sprintf("hunt-%d-%d", res.Seed, res.Found.Scenario), res.Found)
 		if err != nil {

@@ -98,7 +98,7 @@ func (c *Commands) init(dir string) error {
 	if !hasSkeleton(lab, skeleton) {
 		if l, ok := labWithSkeleton(c.Lab); ok {
 			return i18n.Errorf("the lab %s has no separate skeleton. It is the first half of the lab %s: %s",
-				"实验 %s 没有单独的代码骨架，它是实验 %s 的前半部分：%s", lab.Name, l.name, l.initCommand("."))
+				"实验 %s 没有单独的代码骨架，它是实验 %s 的前半部分：%s", lab.Name, l.name, l.initCommand(".")+c.LangFlag())
 		}
 		return i18n.Errorf("the lab %s has no skeleton. Run grade in a folder that has its package %s, such as a checkout of the course",
 			"实验 %s 没有代码骨架。请在含有 package %s 的文件夹里运行 grade，例如课程的代码仓库", lab.Name, lab.Packages[0])
@@ -133,7 +133,7 @@ func (c *Commands) init(dir string) error {
 	if meant, ok := labWithSkeleton(filepath.Base(dir)); ok && c.Lab == "" && meant.name != onPath.name {
 		c.Print("\nThis is the Raft lab, in a folder named %s. For the lab %[1]s, run: %s\n",
 			"\n这是 Raft 实验，只是文件夹名叫 %s。要创建实验 %[1]s，请运行：%s\n",
-			filepath.Base(dir), meant.initCommand(filepath.Dir(dir)))
+			filepath.Base(dir), meant.initCommand(filepath.Dir(dir))+c.LangFlag())
 	}
 	return nil
 }
@@ -159,13 +159,13 @@ func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	}
 	first := filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
 	if len(lab.Packages) == 1 && bundled {
-		c.Print("Your server goes into %s. To test it:\n\n%s    grade\n",
-			"请在 %s 里编写你的服务器。测试方法：\n\n%s    grade\n", first, cd)
+		c.Print("Your server goes into %s. To test it:\n\n%s    grade%s\n",
+			"请在 %s 里编写你的服务器。测试方法：\n\n%s    grade%s\n", first, cd, c.LangFlag())
 		return
 	}
 	if len(lab.Packages) == 1 {
-		c.Print("Your server goes into %s. Start with the election:\n\n%s    grade election\n",
-			"请在 %s 里编写你的服务器。先从选举开始：\n\n%s    grade election\n", first, cd)
+		c.Print("Your server goes into %s. Start with the election:\n\n%s    grade election%s\n",
+			"请在 %s 里编写你的服务器。先从选举开始：\n\n%s    grade election%s\n", first, cd, c.LangFlag())
 		return
 	}
 
@@ -173,7 +173,7 @@ func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	if onPath.firstLab != "" {
 		c.Print("Your server goes into %s. To test it:\n\n%s    grade --lab %s\n",
 			"请在 %s 里编写你的服务器。测试方法：\n\n%s    grade --lab %s\n",
-			filepath.Join(dir, onPath.firstFile), cd, onPath.firstLab)
+			filepath.Join(dir, onPath.firstFile), cd, onPath.firstLab+c.LangFlag())
 		return
 	}
 
@@ -194,7 +194,7 @@ func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	}
 	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    %s\n",
 		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    %s\n",
-		first, strings.Join(below, ", "), cd, command)
+		first, strings.Join(below, ", "), cd, command+c.LangFlag())
 }
 
 // hasSkeleton reports whether the given starter code fits the lab. It fits if the lab itself defines it. Starter code

@@ -250,11 +250,11 @@ lab(
 
 	if base.Service.Model != "" {
 		c.Print("Edit %s. Then check the lab on a correct solution:\n\n    grade lab check %s SOLUTION\n",
-			"请编辑 %s，然后用一份正确的解答检查实验：\n\n    grade lab check %s SOLUTION\n", file, cli.Quote(dir))
+			"请编辑 %s，然后用一份正确的解答检查实验：\n\n    grade lab check %s SOLUTION\n", file, cli.Quote(dir)+c.LangFlag())
 		return nil
 	}
 	c.Print("Edit %s. Then check the lab:\n\n    grade lab check %s\n",
-		"请编辑 %s，然后检查实验：\n\n    grade lab check %s\n", file, cli.Quote(dir))
+		"请编辑 %s，然后检查实验：\n\n    grade lab check %s\n", file, cli.Quote(dir)+c.LangFlag())
 	return nil
 }
 

@@ -112,5 +112,5 @@ func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
 			command = co.command(l)
 		}
 	}
-	return c.Tr("\n  Next lab: %s\n", "\n  下一个实验：%s\n", command)
+	return c.Tr("\n  Next lab: %s\n", "\n  下一个实验：%s\n", command+c.LangFlag())
 }

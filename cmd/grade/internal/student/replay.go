@@ -30,6 +30,7 @@ type replayFlags struct {
 	selectFlags
 	show   report.Options
 	shrink string
+	prints printsFlag
 }
 
 func (c *Commands) ReplayCommand() *cobra.Command {
@@ -72,6 +73,9 @@ repeats the test's first failing run.`,
 			if err != nil {
 				return err
 			}
+			if err := c.reserveStdout(&f.prints); err != nil {
+				return err
+			}
 			if file != "" {
 				return c.replayFile(cmd.Context(), &f, file, args)
 			}
@@ -85,6 +89,7 @@ repeats the test's first failing run.`,
 		"把失败缩减成脚本，写入 `FILE`"))
 	c.addVerboseFlag(cmd, &f.show)
 	c.addHintsFlag(cmd, &f.show)
+	c.addPrintsFlag(cmd, &f.prints)
 	fl.SortFlags = false
 	return cmd
 }
@@ -129,6 +134,7 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 func (c *Commands) programFor(
 	ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress,
 ) (*grader.Program, error) {
+	g.langFlag = c.LangFlag()
 	if r.Kind != "" && len(dirs) == 0 { // Kind is empty if the file contains no server
 		program, err := r.Program(ctx, cli.ModuleDir())
 		return program, cli.NoVerdict(err)
@@ -172,7 +178,7 @@ func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.Tes
 	if g.edition != "" {
 		command += " --edition " + g.edition
 	}
-	command += grader.Raft(g.raft).Flag()
+	command += grader.Raft(g.raft).Flag() + g.langFlag
 	return func(*grader.TestResult) string { return command }
 }
 
@@ -198,7 +204,9 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	}
 
 	f.show.Replay = g.fileReplayCommand(file, dirs)
-	p := &replayOutcome{name: file, program: program, test: tr, failure: r, savedServer: r.Kind != "" && len(dirs) == 0}
+	p := &replayOutcome{
+		name: file, program: program, test: tr, failure: r, fromFile: true, savedServer: r.Kind != "" && len(dirs) == 0,
+	}
 	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: r, Work: g.options(run)}
 	if !p.savedServer {
 		o = g.withEvidence(ctx, o)
@@ -287,6 +295,7 @@ type replayOutcome struct {
 	program     *grader.Program
 	test        *grader.TestResult
 	failure     *grader.Reproducer // reproduces the run; empty if a test was selected by name and passed
+	fromFile    bool               // the run was saved, and not selected by name
 	savedServer bool               // program came from the saved file, and not from a folder
 }
 
@@ -327,7 +336,7 @@ func (c *Commands) reportReplay(
 		rep.Test(tr)
 		if r.Property != "" {
 			fmt.Fprint(out, c.Tr("It passes now: %s no longer breaks.\n",
-				"现在通过了：“%s”不再被破坏。\n", propertyname.Of(r.Property).In(c.Lang)))
+				"现在通过了：不再违反“%s”。\n", propertyname.Of(r.Property).In(c.Lang)))
 		}
 	}
 
@@ -342,6 +351,12 @@ func (c *Commands) reportReplay(
 		c.printHashComparison(out, r, tr.Runs[0].Hash)
 	}
 
+	c.noteEnvironment(p.program)
+	if f.prints.enabled {
+		if err := c.showReplayOutput(ctx, &f.prints, p); err != nil {
+			return err
+		}
+	}
 	if c.JSON {
 		if err := cli.WriteJSON(c.Stdout, tr); err != nil {
 			return err
@@ -351,6 +366,18 @@ func (c *Commands) reportReplay(
 		return cli.ExitWith(cli.ExitFailed)
 	}
 	return nil
+}
+
+// showReplayOutput shows what the servers printed in a repeated run.
+func (c *Commands) showReplayOutput(ctx context.Context, f *printsFlag, p *replayOutcome) (err error) {
+	program := p.program
+	if p.fromFile { // the file has its own version of the test
+		program, _, err = p.failure.On(program)
+		if err != nil {
+			return cli.NoVerdict(err)
+		}
+	}
+	return c.showOutput(ctx, f, program, explain.Alone(p.test))
 }
 
 // printHashComparison prints whether a repeated run is identical to the saved run, by comparing the hashes of their

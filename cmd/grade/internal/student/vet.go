@@ -133,7 +133,7 @@ func (c *Commands) printFindings(tree *submission.Tree, dir string, found []vet.
 		}
 	}
 	c.Print("\nFindings: %d. To learn more: grade vet --explain %s\n",
-		"\n发现 %d 处问题。了解详情：grade vet --explain %s\n", len(found), found[0].Check)
+		"\n发现 %d 处问题。了解详情：grade vet --explain %s\n", len(found), found[0].Check+c.LangFlag())
 }
 
 // printGoTestProblems prints the errors that keep "go test" from building the checkout in the folder dir.

@@ -117,6 +117,9 @@ func (s *labWatch) text() string {
 		}
 		b.WriteString(s.c.nextLabLine(s.g, s.last.res))
 	}
+	if s.last.program != nil {
+		b.WriteString(s.c.environmentNote(s.last.program))
+	}
 	return b.String()
 }
 
