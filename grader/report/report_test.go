@@ -110,7 +110,7 @@ func sampleResult() *grader.Result {
 			{Name: "election", Also: []string{"3A"}, Title: text("Leader election", "领导者选举"), Status: grader.Passed, Points: 5, Max: 5, Tests: []grader.TestResult{
 				test("election", "initial", "a first leader, and it stays", "选出第一个领导者，并保持稳定", nil),
 			}},
-			{Name: "agreement", Also: []string{"3B"}, Title: text("Log agreement", "日志一致"), Status: grader.Failed, Points: 5, Max: 25, Tests: []grader.TestResult{
+			{Name: "agreement", Also: []string{"3B"}, Title: text("Log agreement", "日志复制"), Status: grader.Failed, Points: 5, Max: 25, Tests: []grader.TestResult{
 				test("agreement", "basic", "the first commands", "最初的命令", nil),
 				test("agreement", "rejoin", "a follower catches up", "跟随者追上进度", safety),
 				test("agreement", "late", "an election in time", "及时选举", liveness),

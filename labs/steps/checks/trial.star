@@ -210,9 +210,9 @@ def misuses_lock(method, got):
     if got.get("locked") == "false" and method not in UNLOCKED:
         return text("rf.mu should be locked when %s returns, because its caller unlocks it. But it is unlocked", "%s 返回时 rf.mu 应仍锁着，因为要由调用者来解锁。实际却已解锁", method_name(method))
     if "changedUnlocked" in got:
-        return text("rf.%s should change only while rf.mu is locked, but it changes without the lock", "rf.%s 只应在 rf.mu 锁着时修改，实际修改时却没有持有锁", got["changedUnlocked"])
+        return text("rf.%s should change only while rf.mu is locked, but it changes without the lock", "rf.%s 只应在持有 rf.mu 时修改，实际修改时却没有持有锁", got["changedUnlocked"])
     if "raced" in got:
-        return text("The request should be built while rf.mu is locked, but a new goroutine builds it without the lock", "请求应在 rf.mu 锁着时构造，实际却是新的 goroutine 在不持有锁时构造的")
+        return text("The request should be built while rf.mu is locked, but a new goroutine builds it without the lock", "应在持有 rf.mu 时构造请求，实际却是新的 goroutine 在不持有锁时构造的")
     if "shared" in got:
         return text("args.Entries should be a copy, but it changes when rf.log changes", "args.Entries 应是一份副本，实际却会随 rf.log 一起改变")
     if "overwritten" in got:
@@ -305,7 +305,7 @@ def unsaved(c, state, got): # Returns a fault unless the call saved its final st
             return None
         return text("The change should be saved at once, but rf.persist hasn't run", "这个改动应当立即保存，但 rf.persist 没有运行")
     if any([save["locked"] == "false" for save in saves]):
-        return text("rf.persist should run while rf.mu is locked, but it runs without the lock", "rf.persist 应在 rf.mu 锁着时运行，实际运行时却没有持有锁")
+        return text("rf.persist should run while rf.mu is locked, but it runs without the lock", "rf.persist 应在持有 rf.mu 时运行，实际运行时却没有持有锁")
     late = first_of([name for name in PERSISTENT if saves[-1]["rf." + name] != got["rf." + name]] + [half_done(state, save, got) for save in saves])
     return late and text("rf.persist should come after all changes, but rf.%s changes after it", "rf.persist 应在所有改动之后调用，但 rf.%s 在它之后又变了", late)
 

@@ -79,7 +79,7 @@ var titles = map[string]i18n.Text{
 	kindWrong:     i18n.New("First wrong step", "第一个错误步骤"),
 	kindUnrelated: i18n.New("A wrong step that may not be the cause", "一个错误步骤（未必是原因）"),
 	kindStall:     i18n.New("Where progress stops", "停滞之处"),
-	kindStop:      i18n.New("Where it stops", "停止之处"),
+	kindStop:      i18n.New("Where it stops", "出错位置"),
 	kindAnswer:    i18n.New("Where the answer comes from", "回复的来源"),
 	kindDamage:    i18n.New("Where the damage shows", "后果显现之处"),
 	kindHarmless:  i18n.New("A wrong step that caused no failure", "一个没有造成后果的错误步骤"),

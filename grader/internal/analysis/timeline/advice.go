@@ -9,12 +9,12 @@ import "github.com/raftlab/raftlab/grader/i18n"
 var (
 	adviceLowerCase = i18n.New("labgob doesn't send or save fields whose names begin with a lower-case letter: "+
 		"the other side finds them empty. Fix this first, then look at the failure again.",
-		"labgob 不会发送或保存以小写字母开头的字段，另一方看到的是零值。请先改正这一点，再看这个失败。")
+		"labgob 不会发送或保存以小写字母开头的字段，另一方看到的是零值。请先改正这一点，再看是否仍然失败。")
 
 	adviceUsedVariable = i18n.New("labgob decoded into a variable that already held a value, such as the reply of "+
 		"an earlier call. Fields that are false, 0 or \"\" are not sent, so they keep the old value. Use a new "+
 		"variable each time, then look at the failure again.",
-		"labgob 解码到了一个已有值的变量，例如上一次调用用过的回复变量。值为 false、0 或 \"\" 的字段不会被发送，所以旧值会保留下来。请每次都使用新的变量，再看这个失败。")
+		"labgob 解码到了一个已有值的变量，例如上一次调用用过的回复变量。值为 false、0 或 \"\" 的字段不会被发送，所以旧值会保留下来。请每次都使用新的变量，再看是否仍然失败。")
 
 	adviceOnePeer = []i18n.Text{
 		i18n.New("Every peer must get its own call. Here several goroutines call the same peer.",
