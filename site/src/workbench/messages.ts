@@ -318,7 +318,7 @@ const zh: CodeMessages = {
   doesNotCompile: '无法编译',
   nothing: '没有可以评分的东西',
   notGraded: '未评分',
-  engineFailed: '评分程序出了故障。这不是你的错，请报告。',
+  engineFailed: '评分器出了故障。这不是你的错，请报告。',
 
   replay: '在命令行上',
   seedNo: (n) => `种子 ${n}`,
