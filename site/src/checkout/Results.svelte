@@ -45,8 +45,12 @@
   const withCause = $derived.by(() => {
     if (isReported) return Promise.resolve(analysis!.failure);
     // Once the tests have ended, the analysis is about to explain a failure, so start no second search.
-    return failure && (analysis ? verdict!.withCause : grading.earlyCause)?.(index);
+    if (!analysis && session.busy) return failure && grading.earlyCause?.(index);
+    return failure && (verdict?.withCause(index) ?? Promise.resolve(failure));
   });
+
+  /** The recording waits for the analysis, which may choose another run. */
+  const program = $derived(analysis || !session.busy ? verdict : undefined);
 
   const available = $derived<Record<Tab, unknown>>({
     tests: true,
@@ -184,19 +188,13 @@
   {#if run && run === replayed && outcomes[index]}
     <div hidden={tab !== 'replay'}>
       {#key run}
-        <TestReplay
-          {lang}
-          {failure}
-          {withCause}
-          pool={session.pool}
-          program={analysis && verdict}
-          {run}
-          {ongo}
-        >
+        <TestReplay {lang} {failure} {withCause} pool={session.pool} {program} {run} {ongo}>
           {#snippet actions()}
-            <button type="button" class="btn" onclick={() => session.repeat(name, run.seed)}>
-              {m.repeat}
-            </button>
+            <div class="strip repeat">
+              <button type="button" class="btn" onclick={() => session.repeat(name, run.seed)}>
+                {m.repeat}
+              </button>
+            </div>
           {/snippet}
         </TestReplay>
       {/key}
@@ -233,6 +231,9 @@
   .tabs [aria-pressed="true"] {
     color: var(--ink);
     border-color: var(--ink);
+  }
+  .repeat {
+    margin-block-end: 0.4rem;
   }
   .shown {
     margin-inline-start: auto;

@@ -35,7 +35,7 @@
       </span>
       <span class="summary">{(failure?.message ?? title)[lang]}</span>
       <span class="buttons">
-        {#if row && hasOutcome(row)}
+        {#if row && hasOutcome(row) && (session.busy || session.grading.verdict)}
           <button type="button" class="btn" aria-label="{m.show}: {name}" onclick={() => onshow(name)}>
             {m.show}
           </button>
