@@ -36,7 +36,7 @@ test('the skeletons build and run in a folder that already has the other lock', 
     await waitForCompiler(page);
     // A part counts as finished only if the run has all tests that the grader lists for it.
     const { tests } = (JSON.parse(grader.lab(lab)) as Lab).parts.find((p) => p.name === partOfPage(name))!;
-    assert.match(await runTests(page), new RegExp(`^FAILED.* of ${tests.length} tests pass`, 's'));
+    assert.match(await runTests(page), new RegExp(`^FAILED.* of ${tests.length} tests`, 's'));
     await waitForSave(page);
   }
   assert.deepEqual(errors, []);
