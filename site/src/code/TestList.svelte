@@ -10,6 +10,7 @@
   import {
     formatPoints,
     hasOutcome,
+    replaysOnRequest,
     shownRunOf,
     statusLabel,
     stoppedEarly,
@@ -86,11 +87,9 @@
   $effect(() => {
     // Reading `controller` makes this effect run again when the cluster becomes available.
     void controller;
-    if (verdict) untrack(() => (isEndlessLoop ? void controller?.leaveTest() : showInCluster()));
+    if (verdict) untrack(() => (replaysOnRequest(failure) ? void controller?.leaveTest() : showInCluster()));
   });
   const failure = $derived(shownRow && outcomes[shownRow.failedRun]?.failure);
-  /** Tracing an endless loop costs more than the grading, and shows only a silent server. So it waits for a click. */
-  const isEndlessLoop = $derived(failure?.property === 'No Busy Loop');
 </script>
 
 <details class="tests" hidden={!expanded} bind:open={listOpen}>

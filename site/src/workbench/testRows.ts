@@ -1,5 +1,5 @@
 // Groups the runs of a grading by test, for the lists of tests on the lab pages and the checkout page.
-import type { Outcome, Result, Run, TestResult } from '../grader/api.ts';
+import type { Failure, Outcome, Result, Run, TestResult } from '../grader/api.ts';
 import type { CodeMessages } from './messages.ts';
 
 /** One test of a grading. A test has one run for each seed. */
@@ -73,6 +73,13 @@ export function statusLabel(m: CodeMessages, { status, done, total }: TestRow): 
   };
   return status === 'running' ? `${done}/${total}` : labels[status];
 }
+
+/**
+ * Reports whether a failure's replay waits for a click. Recording an endless loop costs much more than the grading, and
+ * shows only a silent server.
+ */
+export const replaysOnRequest = (failure: Failure | undefined): boolean =>
+  failure?.property === 'No Busy Loop';
 
 /** Reports whether a grading skipped tests. Its points then mean nothing. */
 export const stoppedEarly = (result: Result): boolean =>

@@ -122,6 +122,7 @@ test('an endless loop stops both pages at the same test as a plain grade, and th
   await page.locator('.results[data-busy=false]').waitFor();
   await assertSameOpening(page, dir, 'agreement');
   assert.match(await page.innerText('.verdict'), headline);
+  await page.getByRole('button', { name: 'Replay this run' }).waitFor();
   assertSameReport(await readReport(page), dir, 'agreement');
 
   await page.getByRole('button', { name: 'Run the rest' }).click();
