@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/recorded"
 )
 
 // A Recording is a run with the values of the student's variables after every [Step]. The debugger and the HTML replay
@@ -20,6 +21,7 @@ type Recording struct {
 	Test    *TestResult
 	Steps   []Step
 
+	detailsHandle
 	program *Program
 	test    *script.Test
 	from    sim.Time // Steps omits the steps before this virtual time
@@ -40,6 +42,12 @@ type Recording struct {
 	messages []sentMessage
 	decoder  *timeline.Messages
 }
+
+// detailsHandle lets a Recording embed a recorded.Handle under an unexported name.
+type detailsHandle = recorded.Handle
+
+// recordingDetails implements recorded.Details.
+type recordingDetails struct{ *Recording }
 
 // A span is a range of steps, Steps[from:to], whose Changes are known.
 type span struct {
@@ -145,6 +153,9 @@ type Step struct {
 
 	record  int // index of the simulator event (sim.Record) at which the Changes take effect
 	details stepDetails
+
+	output    []byte // the end of what the server printed; loaded on demand, together with Changes
+	outputCut bool
 }
 
 // A Change is a new value of a variable. Before is "" if the server has just started.
@@ -198,10 +209,12 @@ func (r *Recording) loadOnDemand(ctx context.Context, template recorder) {
 		// fewer loads, double the number of loaded steps each time, up to 16 times the first number.
 		reach := firstSpan << min(len(r.spans), 4)
 		rec := template
+		rec.keepOutput = rec.elementPath == nil
 		rec.span = &span{from: max(0, i-reach), to: i + reach}
 		r.repeat(ctx, &rec)
 		for k := rec.span.from; k < min(rec.span.to, len(rec.steps), len(r.Steps)); k++ {
 			r.Steps[k].Changes = rec.steps[k].Changes
+			r.Steps[k].output, r.Steps[k].outputCut = rec.steps[k].output, rec.steps[k].outputCut
 			r.addLines(k)
 		}
 		r.spans = append(r.spans, *rec.span)
@@ -275,8 +288,7 @@ func (r *Recording) HasSource() bool { return len(r.program.Sources()) > 0 }
 func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {
 		c := &r.Steps[i].Changes[k]
-		sets := func(s *exectrace.Statement) bool { return s.Sets(exectrace.Variable(c.Field)) != nil }
-		if writes := r.findWrites(i, c.Field, sets); writes != nil {
+		if writes := r.findWrites(i, c.Field, setting(c.Field)); writes != nil {
 			c.Code = writes[0].Code
 			c.Source = writes[0].Source
 		}
@@ -339,11 +351,15 @@ func (p *Program) recordAgain(ctx context.Context, t *script.Test, before *Outco
 	if err != nil {
 		return nil, err
 	}
-	rec.collectEvents()
-	return &Recording{
+	if len(rec.steps) > 0 {
+		rec.collectEvents()
+	}
+	r := &Recording{
 		Outcome: out, Test: testResult(t, out), Steps: rec.steps,
 		program: p, test: t, from: rec.from, spans: []span{*rec.span}, messages: rec.sent, decoder: rec.messages,
-	}, nil
+	}
+	r.detailsHandle = recorded.NewHandle(recordingDetails{r})
+	return r, nil
 }
 
 // RPCLines maps RPCs to positions in the student's code. The key "Raft.RequestVote" gives the line of the handler, and

@@ -30,6 +30,7 @@ export interface GradingError {
   problems: Problem[];
   /** The error message, or '' if `title` and `problems` already describe the error. */
   text: string;
+  exception?: unknown;
 }
 
 export class Grading {
@@ -42,7 +43,7 @@ export class Grading {
   endedCount = $state(0);
   /** The planned runs. A run is one test with one seed. */
   runs = $state.raw<Run[]>([]);
-  /** The outcome of each entry in `runs`, or undefined until that run finishes. */
+  /** The outcome of each entry in `runs`, or undefined if that run is unfinished or was skipped. */
   outcomes = $state.raw<(Outcome | undefined)[]>([]);
   /** The encoded traces, by run index. Not every run has a trace. */
   traces = $state.raw(new Map<number, Uint8Array>());
@@ -99,7 +100,7 @@ export class Grading {
       await work();
     } catch (e) {
       if (e instanceof CancelledError) return false;
-      this.error = this.toGradingError(e);
+      this.error = { ...this.toGradingError(e), exception: e };
     } finally {
       this.phase = '';
       this.endedCount++;
@@ -178,7 +179,7 @@ export class Grading {
     } finally {
       this.earlyCause = undefined;
       cancelAnimationFrame(frame);
-      this.outcomes = outcomes;
+      this.outcomes = this.verdict?.outcomes ?? outcomes;
       this.traces = traces;
     }
   }
