@@ -8,6 +8,7 @@
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
+  import answers from '../../../labs/clinic/cases/answers.json';
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -16,16 +17,15 @@
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
   import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
+  import { asSentence } from '../player/format.ts';
   import { Model } from '../player/model.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
-  import { shortenServerNames } from '../player/serverNames.ts';
-  import { simplifyMessage } from '../player/simplifyMessage.ts';
   import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, findCauseSteps, reindent } from './cases.ts';
+  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, reindent } from './cases.ts';
   import { clinicMessages } from './messages.ts';
 
   interface Props {
@@ -108,22 +108,19 @@
     choices: [clinicCase.property, ...clinicCase.others].map((p) => ({
       text: properties[p]!,
       correct: p === clinicCase.property,
-      why: inBothLanguages(p === clinicCase.property ? message && simplifyMessage(message) : m.holds),
+      why: inBothLanguages(p === clinicCase.property ? message && asSentence(message) : m.holds),
     })),
   });
 
   /** The timeline events that led to the failure. The learner must pick the event that reveals the bug. */
   const events = $derived(info?.failure?.steps ?? []);
   const causeQuestion = $derived.by<QuestionData>(() => {
-    const correctIndexes = findCauseSteps(
-      clinicCase,
-      events.map((s) => s.what.en),
-    );
+    const correctIndexes = (answers as Record<string, number[]>)[name]!;
     return {
       id: `${name}-moment`,
       prompt: inBothLanguages(m.moment),
       choices: events.map((s, i) => ({
-        text: inBothLanguages(`${Math.round(s.time / 1e6)} ms: ${shortenServerNames(s.what[lang])}`),
+        text: inBothLanguages(`${Math.round(s.time / 1e6)} ms: ${s.what[lang]}`),
         correct: correctIndexes.includes(i),
         why: correctIndexes.includes(i) ? clinicCase.moment : inBothLanguages(m.allowed),
       })),

@@ -1,14 +1,12 @@
 <script lang="ts">
-  // Shows one failed run on a lab page: the cause, the hints and, in the full report, a timeline of events.
+  // Shows one failed run on a lab page: the opening, the hints and, in the full report, a timeline of events.
   // Clicking an event moves the cluster's player to that event.
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
-  import FailureTimeline from '../player/FailureTimeline.svelte';
-  import { playerMessages } from '../player/messages.ts';
-  import { shortenServerNamesDeep } from '../player/serverNames.ts';
-  import ViolatingOperations from '../player/ViolatingOperations.svelte';
-  import FailureView from '../workbench/FailureView.svelte';
+  import type { ExplainedFailure } from '../player/decodedRun.ts';
+  import FailureEvidence from '../player/FailureEvidence.svelte';
+  import FailureView from '../player/FailureView.svelte';
   import { codeMessages } from '../workbench/messages.ts';
   import ShareRunButton from './ShareRunButton.svelte';
 
@@ -20,8 +18,8 @@
     seeded: boolean;
     failure: Failure;
     /** Resolves to `failure` with its cause filled in. Undefined if the search for the cause has not started. */
-    withCause: Promise<Failure | undefined> | undefined;
-    /** Whether to show the timeline and all evidence, in addition to the cause and the hints. */
+    withCause: Promise<ExplainedFailure | undefined> | undefined;
+    /** Whether to show the timeline and all evidence, in addition to the opening and the hints. */
     expanded: boolean;
     trace: Uint8Array | undefined;
     /** Opens a line in the editor. */
@@ -32,7 +30,7 @@
     /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
     /** Called with the line that most likely caused the failure, once that line is known. */
-    oncause: (file: string, line: number) => void;
+    oncause: (file: string, line: number, isError: boolean) => void;
     /** Loads this run into the cluster pane again. */
     onwatch: () => void;
   }
@@ -60,13 +58,14 @@
   /** The failure after the search for its cause, or undefined until that search ends. */
   let explained = $state.raw<Failure>();
   $effect(() => {
-    void withCause?.then((f) => (explained = f ?? failure));
+    void withCause?.then(async (f) => {
+      explained ??= f ?? failure;
+      if (f?.compared) explained = await f.compared;
+    });
   });
 
-  /** The source position at which the failing server last changed a variable. */
-  const lastChangePosition = $derived.by(() => {
-    const main = model?.highlightAt(model.findLastChange(failure.server))?.main;
-    return main && `${main.file}:${main.from}`;
+  $effect(() => {
+    if (model) controller!.explanation = { of: failure, labels: explained?.labels };
   });
 </script>
 
@@ -74,34 +73,28 @@
   {lang}
   failure={explained ?? failure}
   searching={!explained}
-  {expanded}
   {ongo}
   {oncause}
   onmoment={model && ((t, server) => onmoment(model.findRecordAt(t, server)))}
-  lastChangeLine={explained && lastChangePosition}
-  run={model && run}
-  {footer}
-/>
+>
+  {#if expanded}
+    <FailureEvidence
+      {lang}
+      failure={explained ?? failure}
+      searching={!explained}
+      {ongo}
+      {model}
+      time={controller?.time ?? 0}
+      onrecord={onmoment}
+    />
+    <div>{@render footer()}</div>
+  {/if}
+</FailureView>
 {#if expanded && failure.replay}
   <p>
     <small>{m.replay}: <code>{failure.replay}</code></small>
   </p>
 {/if}
-
-{#snippet run()}
-  {@const { keyHistory, steps = [] } = shortenServerNamesDeep(explained ?? failure, lang)}
-  {#if !keyHistory}
-    <FailureTimeline
-      {lang}
-      {steps}
-      time={controller!.time}
-      ongo={(s) => onmoment(model!.findRecordAt(s.time, s.server))}
-    />
-  {/if}
-  {#if failure.history}
-    <ViolatingOperations m={playerMessages(lang)} history={failure.history} model={model!} ongo={onmoment} />
-  {/if}
-{/snippet}
 
 {#snippet footer()}
   <p class="actions">

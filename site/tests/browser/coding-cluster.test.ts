@@ -111,8 +111,8 @@ test('after an edit the scenario replays, and a click on the difference opens th
 });
 
 for (const [fault, says] of [
-  ['for {}', /busy loop/],
-  ['panic("no")', /(server |S)2 panic/],
+  ['for {}', /busy loop/i],
+  ['panic("no")', /[Ss]erver 2 panic/],
 ] as const) {
   test(`${fault} stops one server and shows its line; grade replay agrees`, async () => {
     const code = PART_1.replace(VOTE, `if rf.me == 2 { ${fault} }\n${VOTE}`);
@@ -163,8 +163,8 @@ test('a result has the count, the cause and one button, and folds the rest', asy
   await page.locator('.failure[aria-busy=false] .cause').waitFor();
 
   const result = page.locator('.result');
-  const folded = [/points/, /Failed check/, /seed \d/, /Share this run/, /All tests/];
-  assert.match(await result.innerText(), /0 of 1 test/);
+  const folded = [/points/, /The run failed after/, /seed \d/, /Share this run/, /All tests/];
+  assert.match(await result.innerText(), /0 of 1 test[\s\S]*Failed check/);
   assert.deepEqual(await result.locator('button:not(.link):visible').allInnerTexts(), ['Show a hint']);
   for (const text of folded) assert.doesNotMatch(await result.innerText(), text);
 

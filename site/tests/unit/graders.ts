@@ -104,8 +104,9 @@ export class NodeGrader {
     return this.toolchain.build(plan.commands);
   }
 
+  /** Runs all selected tests, as `grade --json` does. */
   grade(wasm: Uint8Array, options: GradingOptions): Result {
-    const opened = JSON.parse(this.api.open(JSON.stringify(options), wasm)) as {
+    const opened = JSON.parse(this.api.open(JSON.stringify({ ...options, all: true }), wasm)) as {
       runs: Run[];
     } & Partial<ErrorResponse>;
     if (opened.error) throw new Error(opened.error);
@@ -173,6 +174,8 @@ export class Cli {
  * assertSameExplanation in browser/coding.ts.
  */
 export function comparableResult(r: Result): unknown {
+  const fromRun = (evidence: { en: string }[] = []): unknown[] =>
+    evidence.filter((e) => !/^grade vet|the reference Raft/.test(e.en));
   return {
     status: r.status,
     points: r.points,
@@ -205,7 +208,8 @@ export function comparableResult(r: Result): unknown {
             built: undefined,
             changes: undefined,
           })),
-          evidence: (t.failure.evidence ?? []).filter((e) => !/^grade vet|the reference Raft/.test(e.en)),
+          evidence: fromRun(t.failure.evidence),
+          keyEvidence: fromRun(t.failure.keyEvidence),
         },
       })),
     ),
