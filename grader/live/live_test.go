@@ -185,7 +185,7 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 
 	var handlers []string
 	last := ""
-	for {
+	for i := 0; ; i++ {
 		var stopped struct {
 			Reason   string
 			ThreadID int
@@ -196,6 +196,9 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 
 		top := e.stack(stopped.ThreadID)[0]
 		last = top.Name
+		if i < len(s.Stops) && !strings.HasSuffix(s.Stops[i].Place, fmt.Sprint(":", top.Line)) {
+			t.Errorf("stop %d is at line %d, but is listed at %s", i, top.Line, s.Stops[i].Place)
+		}
 		if strings.HasSuffix(top.Name, "RequestVote") {
 			var threads struct {
 				Threads []struct {

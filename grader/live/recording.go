@@ -116,8 +116,9 @@ const maxStops = 64
 // "step", in which a server handles that event. setBreakpoints returns the breakpoints in order of time, and their
 // distinct source lines.
 func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []string) {
-	// Among the stops of one step, the step's first line is reached first. Such stops have the rank -1.
-	rank := map[Stop]int{}
+	// reached orders the stops. The events' own times can't, because the cause comes from another build of the program,
+	// whose clock may differ by nanoseconds.
+	reached := map[Stop]sim.Time{}
 
 	// add sets a breakpoint for the event e in step s. An empty place means the first line of the student's code that
 	// ran in the step.
@@ -137,8 +138,9 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 		}
 		s.stops |= 1 << k
 		stops = append(stops, Stop{e, place})
-		if place == s.place {
-			rank[Stop{e, place}] = -1
+		reached[Stop{e, place}] = s.begin
+		if place != s.place {
+			reached[Stop{e, place}]++ // after the step's first line
 		}
 	}
 
@@ -193,9 +195,7 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 			"server %d handles the last request before the failure", "服务器 %d 处理失败前的最后一个请求", node)})
 	}
 
-	slices.SortStableFunc(stops, func(a, b Stop) int {
-		return cmp.Or(cmp.Compare(a.Event.Time, b.Event.Time), rank[a]-rank[b])
-	})
+	slices.SortStableFunc(stops, func(a, b Stop) int { return cmp.Compare(reached[a], reached[b]) })
 	return stops, places[:min(len(places), maxStops)]
 }
 

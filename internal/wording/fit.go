@@ -34,7 +34,7 @@ func fitLine(line string, n int) string {
 
 	out, column := []byte(line[:indent]), indent
 	for _, cell := range cells {
-		// Keep a cell in one piece if it fits on a line of its own.
+		// Keep a cell in one piece if it fits on the next line.
 		pieces := []string{cell}
 		if hang+trimmedWidth(cell) > n || len(out) == indent {
 			pieces = SplitWords(cell)
