@@ -57,11 +57,8 @@ func languageOf(locale string) string {
 
 // LangFlag returns the flag that makes a suggested command answer in the session's language, with a leading space. It
 // returns "" if that is the system's language.
-func (c *Session) LangFlag() string { return LangFlagFor(languageOf(c.Lang)) }
-
-// LangFlagFor is like Session.LangFlag, for a text in the given language.
-func LangFlagFor(lang string) string {
-	if lang != languageOf(locale("LC_MESSAGES")) {
+func (c *Session) LangFlag() string {
+	if lang := languageOf(c.Lang); lang != languageOf(locale("LC_MESSAGES")) {
 		return " --lang " + lang
 	}
 	return ""
