@@ -60,7 +60,7 @@ func TestEditorCanConnectAgain(t *testing.T) {
 		t.Fatalf("building Delve: %v", err)
 	}
 	t.Setenv("PATH", filepath.Dir(string(delve))+":"+os.Getenv("PATH"))
-	t.Setenv("TMPDIR", t.TempDir()) // the test kills grade, which then can't clean up
+	t.Setenv("TMPDIR", t.TempDir()) // a failing test kills grade, which then can't clean up
 
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -108,4 +108,9 @@ func TestEditorCanConnectAgain(t *testing.T) {
 	runToFirstStop()
 	term.await("the test passes")
 	term.await("Connect again")
+
+	term.cmd.Process.Signal(os.Interrupt)
+	if err := term.cmd.Wait(); err != nil {
+		t.Errorf("after Ctrl-C between two runs: %v, want exit code 0", err)
+	}
 }

@@ -21,6 +21,7 @@ import (
 // output.
 type terminal struct {
 	t      *testing.T
+	cmd    *exec.Cmd
 	user   *os.File
 	unread string
 }
@@ -53,7 +54,7 @@ func startInTerminal(t *testing.T, args ...string) *terminal {
 	cmd.Env = append(os.Environ(), "TERM=xterm", "BROWSER=true", "LC_ALL=en_US.UTF-8")
 	check(cmd.Start())
 	t.Cleanup(func() { cmd.Wait(); user.Close() })
-	return &terminal{t: t, user: user}
+	return &terminal{t: t, cmd: cmd, user: user}
 }
 
 // await reads output until the wanted text appears, and returns the output before that text.

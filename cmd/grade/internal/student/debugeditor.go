@@ -124,10 +124,13 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 		files:          &watcher{pollInterval: editPollInterval, fingerprint: func() uint64 { return fingerprint(src.Dir) }},
 	}
 	err = session.serve(ctx)
-	if ctx.Err() != nil {
-		return cli.ExitWith(cli.ExitInterrupted)
+	switch {
+	case ctx.Err() == nil:
+		return cli.NoVerdict(err)
+	case session.betweenRuns:
+		return nil // Ctrl-C is the normal way to end a session, and has interrupted nothing
 	}
-	return cli.NoVerdict(err)
+	return cli.ExitWith(cli.ExitInterrupted)
 }
 
 const editPollInterval = 250 * time.Millisecond
@@ -145,6 +148,8 @@ type editorSession struct {
 	port           int
 	dir            string // the folder in the arguments, or ""
 	sandboxCommand string // debugs the same run without an editor
+
+	betweenRuns bool // a debugger has finished, and the next one hasn't started the servers
 }
 
 // serve builds the code and offers its run, and starts over after each edit. It returns when ctx ends or Delve fails.
@@ -189,6 +194,7 @@ func (e *editorSession) offerUntilEdited(ctx context.Context, s *live.Session, v
 		if err := e.offer(ctx, s, version, ready); err != nil && !errors.Is(err, live.ErrDisconnected) {
 			return err
 		}
+		e.betweenRuns = true
 		ready = func() {
 			e.c.say("\nConnect again to repeat the run (F5 in VS Code), or press Ctrl-C to quit.\n",
 				"\n再次连接即可重新运行（在 VS Code 中按 F5），按 Ctrl-C 退出。\n")
@@ -214,7 +220,9 @@ func (e *editorSession) offer(ctx context.Context, s *live.Session, version uint
 		stopWaiting()
 		if e.files.fingerprint() != version { // editors save all files right before they connect
 			cancel(errChanged)
+			return
 		}
+		e.betweenRuns = false
 	}}
 	err := s.Debug(ctx, e.delve, e.port, output, ready, e.c.printEndOfRun)
 	return cmp.Or(context.Cause(ctx), err)
