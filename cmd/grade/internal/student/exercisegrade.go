@@ -5,6 +5,7 @@ package student
 // certain exercise.
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 // gradeExerciseFolder grades the folder's current exercise and the exams that the learner has reached. It prints a
@@ -102,7 +104,35 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
 	c.Print("Continue with %s. To see all of the lab's tests, add --verbose to this command.\n",
 		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", c.continueCommand(g))
-	return true, exitStatus(failed)
+
+	c.noteEnvironment(program)
+	if f.prints.enabled {
+		err = r.showOutput(ctx, &f.prints, g, program, res)
+	}
+	return true, cmp.Or(err, exitStatus(failed))
+}
+
+// showOutput shows what the servers printed in the failure that r describes, or else in a test of the current exercise.
+// The program and res belong to the exercises' tests, and g to the Raft lab.
+func (r *exerciseReport) showOutput(
+	ctx context.Context, f *printsFlag, g *grading, program *grader.Program, res *grader.Result,
+) (err error) {
+	if r.verdict.Test == nil {
+		isCurrent := func(t *grader.TestResult) bool { return slices.Contains(r.exercise.Tests, t.Part+"/"+t.Name) }
+		return r.c.showOutput(ctx, f, program, res.Only(isCurrent))
+	}
+
+	// If the exercises pass, an exam has failed. Its tests are in the Raft lab.
+	if res.Status == grader.Passed {
+		run := r.c.StartQuietly()
+		program, err = g.build(ctx, run)
+		run.Stop()
+		if err != nil {
+			return cli.NoVerdict(err)
+		}
+		defer program.Close()
+	}
+	return r.c.showOutput(ctx, f, program, explain.Alone(r.verdict.Test))
 }
 
 // gradeWithMissingCode handles a folder that lacks the starter code for exercise n. This happens if the learner raised

@@ -39,7 +39,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 		f.runFlags = selected.runFlags
 		g.applyCourseHints(cmd, &f.show)
 
-		if g.course == nil && formats == nil && !f.prints.enabled {
+		if g.course == nil && formats == nil {
 			done, err := c.gradeExerciseFolder(cmd.Context(), g, &f, exerciseHintLevel(cmd, &f))
 			if done {
 				return err
