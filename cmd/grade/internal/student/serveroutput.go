@@ -63,6 +63,10 @@ func (c *Commands) showOutput(ctx context.Context, f *printsFlag, p *grader.Prog
 	name := cli.Printable(t.Part + "/" + t.Name)
 	if run.Output == 0 {
 		c.Note("\nYour code prints nothing in %s, seed %d.\n", "\n你的代码在 %s（种子 %d）中没有输出。\n", name, run.Seed)
+		fmt.Fprint(c.Stderr, cli.Fit(c.Stderr, c.Tr(
+			"Turn your logging on in the servers' own code, because grade runs no _test.go file. "+
+				"Print to standard output or standard error, and not to a file.\n",
+			"请在服务器自己的代码里打开日志，因为 grade 不运行 _test.go 文件。请打印到标准输出或标准错误，不要写入文件。\n")))
 		return nil
 	}
 	c.Note("\nOutput of %s, seed %d:\n", "\n%s（种子 %d）的输出：\n", name, run.Seed)
