@@ -38,7 +38,7 @@ GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The lint
 # targets are included so that they reuse the same compiled packages.
-FAST = build install release lint lint-go test-changed $(SITE_TESTS) $(GO_TESTS) soak
+FAST = build release lint lint-go test-changed $(SITE_TESTS) $(GO_TESTS) soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/sandbox/host/fastwazero -type f)
@@ -82,8 +82,8 @@ build: ## build bin/grade
 	$(GO) build -o bin/ ./cmd/grade
 
 .PHONY: install
-install: ## install grade with go install
-	$(GO) install ./cmd/grade
+install: ## install grade in ~/go/bin, or in GOBIN
+	GOWORK=off $(GO) run ./cmd/install
 
 .PHONY: grade
 grade: build ## grade the two bundled servers, a correct one and one with a bug
@@ -169,7 +169,7 @@ fmt: site/node_modules ## format all files
 
 # The Go tests of make test-matrix. make test-all runs all others.
 RENAMED = TestRenamedDesignsAreNotAccused
-TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestReleaseArchive|TestGoTestsMatchNativeGo
+TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestInstaller|TestReleaseArchive|TestGoTestsMatchNativeGo
 
 .PHONY: test-verdicts
 test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with BUGS=words, TESTS=regexp, QUICK=1 or SHARE=2/5

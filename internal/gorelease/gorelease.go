@@ -58,7 +58,7 @@ func Outdated(installed string) (reason, advice i18n.Text) {
 		"this code needs %s, but grade was built with %s and can't read it",
 		"这段代码需要 %s，而 grade 是用 %s 构建的，无法读懂它", installed, runtime.Version())
 	advice = i18n.New(
-		"Rebuild grade with the installed Go. In your clone of raftlab, run:\ngo install ./cmd/grade",
-		"请用已安装的 Go 重新构建 grade。在 raftlab 的克隆里运行：\ngo install ./cmd/grade")
+		"Rebuild grade with the installed Go. In your clone of raftlab, run:\ngo run ./cmd/install",
+		"请用已安装的 Go 重新构建 grade。在 raftlab 的克隆里运行：\ngo run ./cmd/install")
 	return reason, advice
 }

@@ -97,21 +97,59 @@ func commit(t *testing.T) (dir, revision string) {
 	return dir, run(t, dir, env, "git", "rev-parse", "HEAD")
 }
 
-func TestGoInstall(t *testing.T) {
-	repository, revision := commit(t)
-	bin := t.TempDir()
+// offline returns the environment in which the go command installs raftlab in the folder bin without a network. Git
+// fetches raftlab from a local repository, and Go takes the dependencies from its download cache.
+func offline(t *testing.T, repository, bin string) []string {
+	t.Helper()
 	run(t, root, []string{"GOWORK=off"}, "go", "mod", "download")
 	downloads := filepath.Join(run(t, root, nil, "go", "env", "GOMODCACHE"), "cache", "download")
-
-	// Stay offline: Git fetches raftlab from the local repository, and Go takes the dependencies from its download
-	// cache.
-	run(t, t.TempDir(), []string{
+	return []string{
 		"GIT_ALLOW_PROTOCOL=file", "GIT_CONFIG_COUNT=1",
 		"GIT_CONFIG_KEY_0=url.file://" + repository + ".insteadOf", "GIT_CONFIG_VALUE_0=https://" + module,
 		"GONOPROXY=" + module, "GOPROXY=file://" + downloads, "GOSUMDB=off",
 		"GOMODCACHE=" + t.TempDir(), "GOFLAGS=-modcacherw -trimpath", "GOWORK=off", "GOBIN=" + bin,
-	}, "go", "install", module+"/cmd/grade@"+revision)
-	checkGrades(t, filepath.Join(bin, "grade"), revision)
+	}
+}
+
+func TestGoInstall(t *testing.T) {
+	repository, revision := commit(t)
+	bin := t.TempDir()
+	run(t, t.TempDir(), offline(t, repository, bin), "go", "install", module+"/cmd/grade@"+revision)
+
+	grade := filepath.Join(bin, "grade")
+	checkGrades(t, grade, revision)
+	if !saysItIsSlow(t, grade) {
+		t.Error("grade doesn't mention the faster build")
+	}
+}
+
+func TestInstaller(t *testing.T) {
+	repository, revision := commit(t)
+	for _, way := range []struct{ name, dir, installer string }{
+		{"clone", repository, "./cmd/install"},
+		{"version", t.TempDir(), module + "/cmd/install@" + revision},
+	} {
+		t.Run(way.name, func(t *testing.T) {
+			bin := t.TempDir()
+			grade := run(t, way.dir, offline(t, repository, bin), "go", "run", way.installer)
+			if filepath.Dir(grade) != bin {
+				t.Fatalf("the installer printed %q, want a file in %s", grade, bin)
+			}
+			checkGrades(t, grade, revision)
+			if saysItIsSlow(t, grade) {
+				t.Error("grade lacks the patches to wazero")
+			}
+		})
+	}
+}
+
+// saysItIsSlow reports whether a grade command recommends the installer to a new user.
+func saysItIsSlow(t *testing.T, grade string) bool {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), grade, t.TempDir())
+	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+t.TempDir(), "HOME="+t.TempDir())
+	out, _ := cmd.CombinedOutput() // the folder is empty, so there is no verdict
+	return strings.Contains(string(out), "go run ./cmd/install")
 }
 
 func TestReleaseArchive(t *testing.T) {

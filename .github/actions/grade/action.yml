@@ -73,8 +73,7 @@ runs:
         ACTION: ${{ github.action_path }}
       run: |
         cd "$ACTION/../../.."
-        go run ./grader/internal/sandbox/host/fastwazero bin/wazero
-        GOWORK="$PWD/bin/wazero/go.work" go build -o "$RUNNER_TEMP/grade" ./cmd/grade
+        GOBIN="$RUNNER_TEMP" go run ./cmd/install
     # Pass the inputs as environment variables. Interpolating them into the script would allow code injection.
     - name: Grade
       id: grade

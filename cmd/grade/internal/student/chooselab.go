@@ -97,8 +97,9 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	return choice, nil
 }
 
-// announce prints the explanation for a surprising choice of lab, if there is one.
+// announce prints the notes that precede the work on a folder, such as the reason for a surprising choice of lab.
 func (c *Commands) announce(choice *labChoice) {
+	c.NoteSlowBuild()
 	if !c.JSON && !choice.note.IsZero() {
 		c.NoteOnce(choice.note)
 	}

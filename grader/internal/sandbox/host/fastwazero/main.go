@@ -4,8 +4,8 @@
 //	go run ./grader/internal/sandbox/host/fastwazero bin/wazero
 //	GOWORK=$PWD/bin/wazero/go.work go build ./cmd/grade
 //
-// "make" builds with the patched copy, and "go install" with the original. Programs behave the same with both. The
-// copy replaces the module through a workspace, because Go refuses overlays in the module cache.
+// "make" and cmd/install build with the patched copy, and "go install" with the original. Programs behave the same
+// with both. The copy replaces the module through a workspace, because Go refuses overlays in the module cache.
 //
 // The folder _new contains the added files, which make two main changes:
 //
