@@ -8,6 +8,7 @@ require (
 	github.com/fatih/color v1.19.0 // colors, including on old Windows consoles
 	github.com/gofrs/flock v0.13.2 // portable file locks that are released when a process is killed
 	github.com/google/go-cmp v0.7.0 // tests only: diffs
+	github.com/google/uuid v1.6.0 // the website includes its source code, for students' servers that import it
 	github.com/mattn/go-isatty v0.0.20 // detects terminals, including Cygwin's
 	github.com/nats-io/nats.go v1.55.0 // the queue for grading on many machines
 	github.com/pelletier/go-toml/v2 v2.4.3 // reads course files, and reports unknown keys with their line

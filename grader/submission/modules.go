@@ -11,6 +11,7 @@ import (
 	"go/ast"
 	"go/token"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path"
@@ -25,16 +26,19 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/gorelease"
+	"github.com/raftlab/raftlab/internal/thirdparty"
 )
 
 // moduleResolver finds the packages of other modules.
 type moduleResolver struct {
 	student *folder
+	layout  *layout
 
 	vendor   string             // path of the student's vendor folder, or "" if it is not used
 	vendored map[string]*Module // the module of each vendored package, by import path
 
 	cache     *folder            // Go's module cache, or nil
+	bundled   map[string]string  // the versions in a cache that can't grow, by module path; nil for Go's cache
 	versions  map[string]string  // selected versions, by module path
 	replaced  map[string]string  // targets of go.mod's replace directives, by module path
 	local     map[string]string  // folders of the modules in the student's repository, by module path
@@ -45,6 +49,7 @@ type moduleResolver struct {
 func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
 	m := &moduleResolver{
 		student:  f,
+		layout:   l,
 		loaded:   make(map[string]*Module),
 		versions: make(map[string]string),
 		replaced: l.mod.replaced,
@@ -84,11 +89,29 @@ func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
 	if GoMinor("go"+l.goLine) < 17 {
 		m.addIndirect()
 	}
+
+	// The go command also selects the highest version that is required.
+	for p, version := range m.bundled {
+		if m.versions[p] != "" && semver.Compare(version, m.versions[p]) > 0 {
+			m.versions[p] = version
+		}
+	}
 	return m
 }
 
 // openCache opens Go's module cache. It leaves m.cache nil if there is none.
 func (m *moduleResolver) openCache(src *Source) {
+	f := &folder{limits: m.student.limits, goVersion: m.student.goVersion, buildContext: m.student.buildContext}
+	if src.Files != nil && filepath.IsLocal(src.ModCache) {
+		if files, err := fs.Sub(src.Files, src.ModCache); err == nil {
+			f.fsys, f.base, f.dirs = files, ".", make(map[string]*dir)
+			list, _ := f.readFile("go.mod", 1<<20) // without this file, no version stands in for another
+			available, _ := parseGoMod(list)
+			m.cache, m.bundled = f, available.requires
+		}
+		return
+	}
+
 	dir := src.ModCache
 	if dir == "" {
 		dir = os.Getenv("GOMODCACHE")
@@ -100,7 +123,6 @@ func (m *moduleResolver) openCache(src *Source) {
 		dir = filepath.Join(home, "go", "pkg", "mod")
 	}
 
-	f := &folder{limits: m.student.limits, goVersion: m.student.goVersion, buildContext: m.student.buildContext}
 	if filepath.IsAbs(dir) && f.open(dir, ".") == nil {
 		m.cache = f
 	}
@@ -124,7 +146,9 @@ func (m *moduleResolver) readVendor(list string) {
 		case words[0] == "#":
 			mod = nil
 			if len(words) >= 3 && module.Check(words[1], words[2]) == nil {
-				mod = &Module{Path: words[1], Version: words[2], GoLine: "1.16"}
+				// If the student's go line is below 1.17, the list omits the Go versions. Go 1.20 accepts generic code,
+				// and still gives older code the same meaning.
+				mod = &Module{Path: words[1], Version: words[2], GoLine: "1.20"}
 			}
 		case mod == nil:
 		case words[0] == "##":
@@ -233,9 +257,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		if ok, _ := m.student.isDir(dir); mod == nil || !ok {
 			return notFound(Compile, i18n.New(
 				"it is not in the vendor folder",
-				"vendor 文件夹里没有它"), i18n.New(
-				"Run: go mod vendor",
-				"请运行：go mod vendor"))
+				"vendor 文件夹里没有它"), m.fetchAdvice(importPath))
 		}
 		return location{m.student, dir, mod}, nil
 	}
@@ -257,8 +279,8 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 			return notFound(Compile, i18n.Sprintf(
 				"go.mod replaces module %s with %s, and there is no such folder here",
 				"go.mod 把模块 %s 替换成 %s，但这里没有这个文件夹", prefix, to), i18n.New(
-				"Run: go mod vendor",
-				"请运行：go mod vendor"))
+				"Move that folder into your repository, and correct the path in go.mod.",
+				"请把那个文件夹移到你的仓库里，并改正 go.mod 中的路径。"))
 		}
 
 		from, version := m.applyReplace(prefix, version)
@@ -281,37 +303,65 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		reason := i18n.Sprintf(
 			"module %s@%s is not on this machine",
 			"这台机器上没有模块 %s@%s", from, version)
-		advice := i18n.New(
-			"Run in the folder of go.mod: go mod download",
-			"请在 go.mod 所在的文件夹里运行：go mod download")
 		switch {
-		case runtime.GOOS == "js":
-			return notFound(Compile, i18n.New(
-				"on the website, other modules must be in the vendor folder",
-				"在网站上，其他模块必须放在 vendor 文件夹里"), i18n.New(
-				"Run go mod vendor and add that folder, or grade on your own machine.",
-				"请运行 go mod vendor 并加入该文件夹，或在自己的机器上评分。"))
+		case m.bundled != nil:
+			reason = i18n.Sprintf(
+				"the website doesn't include module %s@%s",
+				"网站没有内置模块 %s@%s", from, version)
 		case m.allowList != nil:
 			// The instructor allowed this module but did not download it, so the student is not at fault.
 			return notFound(Toolchain, reason, i18n.Sprintf(
 				"Run: go mod download %s@%s",
 				"请运行：go mod download %s@%s", from, version))
 		}
-		return notFound(Compile, reason, advice)
+		return notFound(Compile, reason, m.fetchAdvice(importPath))
 	}
 
-	if direct {
-		return notFound(Compile, i18n.New(
-			"no module in go.mod provides this package",
-			"go.mod 中没有包含这个包的模块"), i18n.Sprintf(
-			"Run: go get %s",
-			"请运行：go get %s", importPath))
-	}
 	return notFound(Compile, i18n.New(
 		"no module in go.mod provides this package",
-		"go.mod 中没有包含这个包的模块"), i18n.New(
-		"Run: go mod tidy",
-		"请运行：go mod tidy"))
+		"go.mod 中没有包含这个包的模块"), m.requireAdvice(importPath))
+}
+
+// requireAdvice tells the student how to add the module of a package to go.mod.
+//
+// In MIT's repository, the folder main imports packages that don't exist. So no advice may contain a command that
+// fails for that reason, as "go mod tidy" and a plain "go mod vendor" do.
+func (m *moduleResolver) requireAdvice(importPath string) i18n.Text {
+	if m.layout.edition.GoMod == "" {
+		// "go get" needs a go.mod, and adding one would break imports such as "../labrpc".
+		return i18n.New(
+			"Your code has no go.mod. Use the standard library, or copy the code that you need into your own package.",
+			"你的代码没有 go.mod。请使用标准库，或把需要的代码复制到你自己的包里。")
+	}
+	return runAtGoMod("go get " + importPath)
+}
+
+// fetchAdvice tells the student how to get the missing files of a package.
+func (m *moduleResolver) fetchAdvice(importPath string) i18n.Text {
+	isRequired := false
+	for prefix := importPath; prefix != "."; prefix = path.Dir(prefix) {
+		isRequired = isRequired || m.versions[prefix] != ""
+	}
+
+	switch {
+	case !isRequired:
+		return m.requireAdvice(importPath)
+	case m.vendor == "" && m.bundled == nil:
+		return runAtGoMod("go mod download")
+	case GoMinor("go"+m.layout.goLine) >= 17:
+		return runAtGoMod("go mod vendor -e")
+
+	// With an older go line, Go compiles all vendored code as Go 1.16. Vendoring could break the student's own build.
+	case m.vendor != "":
+		return i18n.New("Delete the vendor folder.", "请删除 vendor 文件夹。")
+	}
+	return i18n.New(
+		"Use the standard library instead, or run the command grade on your own machine.",
+		"请改用标准库，或在自己的机器上运行 grade 命令。")
+}
+
+func runAtGoMod(command string) i18n.Text {
+	return i18n.Sprintf("Run in the folder of go.mod: %s", "请在 go.mod 所在的文件夹里运行：%s", command)
 }
 
 // load returns the Module for modPath. Repeated calls return the same pointer.
@@ -356,12 +406,6 @@ func (c *checker) loadDependency(p *pkg, at location) bool {
 				f.replaceImport(spec, c.kitPath(path.Base(imp)))
 			case !isStandard(imp):
 				c.checkDependencyImport(p, f, spec, imp)
-			case runtime.GOOS == "js" && dependencyPackages[imp]:
-				c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
-					"import %q is not available on the website",
-					"网站上不能导入 %q", imp), i18n.New(
-					"Grade it on your own machine.",
-					"请在自己的机器上评分。")))
 			}
 		}
 	}
@@ -478,8 +522,7 @@ func (c *checker) omitIfUnavailable(f *file) bool {
 func unavailableImport(f *ast.File, except string) string {
 	for _, spec := range f.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
-		onThisHost := optionalDependencyPackages[imp] && runtime.GOOS != "js"
-		available := allowedPackages[imp] || dependencyPackages[imp] || onThisHost
+		available := allowedPackages[imp] || thirdparty.IsExtraPackage(imp)
 		if isStandard(imp) && !available && imp != except {
 			return imp
 		}

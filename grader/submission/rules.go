@@ -59,14 +59,6 @@ var allowedPackages = wordSet(`
 	unicode/utf16 unicode/utf8
 `)
 
-// dependencyPackages holds the standard packages that third-party modules may import, although the student's code may
-// not. In the sandbox, these packages can reach neither the operating system nor a real network.
-var dependencyPackages = wordSet("net syscall")
-
-// optionalDependencyPackages holds more standard packages that only third-party modules may import. The website's
-// toolchain lacks these packages, so a build on the website omits the files that import them.
-var optionalDependencyPackages = wordSet("go/token log/syslog")
-
 // refusedPackages holds specific explanations for forbidden packages, by import path.
 var refusedPackages = map[string]refusal{
 	"C": {reason: i18n.New(

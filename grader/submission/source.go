@@ -36,6 +36,9 @@ type Source struct {
 	// vendor folder, they are read from the module cache, in the versions that go.mod requires.
 	Modules []string
 	// ModCache is Go's module cache; "" is the default folder.
+	//
+	// A relative path names a folder in Files with the same layout. That serves the website, where no module can be
+	// downloaded. A go.mod in that folder lists the available versions, which also stand in for older ones.
 	ModCache string
 
 	// GoVersion is the release that will compile the code, such as "go1.26.1"; "" is

@@ -18,6 +18,8 @@ type manifest struct {
 	build.Library
 	// Export maps an import path to the byte range of the package's export data in the file export.pack.
 	Export map[string]struct{ At, Size int } `json:"export"`
+	// Modules holds the source files of the bundled third-party module, by their paths in a module cache.
+	Modules map[string]string `json:"modules"`
 }
 
 // importer reads the types of the standard library from its export data.

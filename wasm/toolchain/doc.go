@@ -11,8 +11,8 @@
 //	more.pack                the object code of the other allowed packages, downloaded on demand
 //	kit.pack                 the compiled packages of labs/kit, which every learner's server links with
 //	docs.json                the standard library's doc comments, for the editor
-//	licences.txt             the licences and copyright notices of Go
-//	manifest.json            the list of downloads, and the position of each archive in its pack
+//	licences.txt             the licences and copyright notices of Go and of google/uuid
+//	manifest.json            the list of downloads, the position of each archive in its pack, and google/uuid
 //
 // The compiler and the linker are unmodified, because trimming them would save little and break with each Go release.
 //

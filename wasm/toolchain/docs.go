@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/editor"
+	"github.com/raftlab/raftlab/internal/thirdparty"
 )
 
 // writeDocs writes docs.json for the website's editor. The file maps exported names, such as "sync.Mutex.Lock", to
@@ -19,7 +20,7 @@ import (
 func (c *collector) writeDocs() error {
 	out, err := c.runGo("", append([]string{"list", "-f",
 		`{{$d := .}}{{range .GoFiles}}{{$d.ImportPath}}{{"\t"}}{{$d.Dir}}{{"\t"}}{{.}}{{"\n"}}{{end}}`},
-		slices.Sorted(maps.Keys(c.manifest.Export))...)...)
+		slices.DeleteFunc(slices.Sorted(maps.Keys(c.manifest.Export)), thirdparty.IsExtraPackage)...)...)
 	if err != nil {
 		return err
 	}

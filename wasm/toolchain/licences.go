@@ -14,7 +14,7 @@ import (
 
 // writeLicences writes licences.txt. The file starts with Go's licence and patent grant. Then come the third-party
 // copyright notices from the source of the compiler, the linker and all packages in the downloads. Each notice
-// appears once, with a list of the files that contain it.
+// appears once, with a list of the files that contain it. The licence of the bundled module comes last.
 func (c *collector) writeLicences() error {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this website. Their licences and notices follow.\n", c.manifest.Go)
@@ -72,6 +72,12 @@ func (c *collector) writeLicences() error {
 		files := slices.Compact(slices.Sorted(slices.Values(notices[n])))
 		fmt.Fprintf(&out, "\n==== %s\n\n%s\n", strings.Join(files, "\n     "), strings.TrimSpace(n))
 	}
+
+	licence, err := os.ReadFile(filepath.Join(c.bundled.Dir, "LICENSE"))
+	if err != nil {
+		return fmt.Errorf("the licence of %s: %w", bundledModule, err)
+	}
+	fmt.Fprintf(&out, "\n==== %s %s, included as source code\n\n%s", bundledModule, c.bundled.Version, licence)
 	return os.WriteFile(filepath.Join(c.dir, "licences.txt"), out.Bytes(), 0o666)
 }
 

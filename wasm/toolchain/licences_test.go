@@ -17,6 +17,9 @@ func TestLicencesAreCompleteAndReproducible(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.goroot = strings.TrimSpace(string(goroot))
+	if c.bundled, err = findBundledModule(); err != nil {
+		t.Fatal(err)
+	}
 
 	generate := func() string {
 		if err := c.writeLicences(); err != nil {
@@ -32,6 +35,9 @@ func TestLicencesAreCompleteAndReproducible(t *testing.T) {
 	first := generate()
 	if !strings.Contains(first, " vendor/golang.org/x/net\n") {
 		t.Error("the licence of golang.org/x/net is missing")
+	}
+	if !strings.Contains(first, "==== "+bundledModule) {
+		t.Errorf("the licence of %s is missing", bundledModule)
 	}
 	if generate() != first {
 		t.Error("two runs wrote different files")

@@ -22,6 +22,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/thirdparty"
 )
 
 // Manifest is the content of manifest.json, the index of the collected files. site/src/grader reads it too.
@@ -36,6 +37,8 @@ type Manifest struct {
 	// Kit locates the precompiled archives of labs/kit. The map key is the Key of the build.Command that compiles the
 	// package.
 	Kit map[string]Place `json:"kit"`
+	// Modules holds the source files of the bundled third-party module, by their paths in a module cache.
+	Modules map[string]string `json:"modules"`
 	// Key is a hash of the Go release, the list of allowed standard packages, and the main source files of this
 	// command. As long as the hash stays the same, the compiler, the linker and the standard library are reused.
 	Key string `json:"key"`
@@ -89,10 +92,14 @@ func collect(dir string) error {
 	}
 	c.allowed = slices.DeleteFunc(strings.Fields(string(std)), func(p string) bool {
 		ok, _, _ := submission.Allowed(p)
-		return !ok || p == "unsafe"
+		return !(ok || thirdparty.IsExtraPackage(p)) || p == "unsafe"
 	})
+	c.bundled, err = findBundledModule()
+	if err != nil {
+		return err
+	}
 
-	sum := sha256.Sum256(fmt.Appendln(nil, env.GOVERSION, c.allowed, mainSource, licencesSource))
+	sum := sha256.Sum256(fmt.Appendln(nil, env.GOVERSION, c.allowed, c.bundled.Version, mainSource, licencesSource))
 	c.manifest = Manifest{
 		Library: build.Library{Go: env.GOVERSION, Debug: make(map[int]string)},
 		Files:   make(map[string]File), Export: make(map[string]Place), Objects: make(map[string]Place),
@@ -133,8 +140,9 @@ var (
 
 // finish writes the files that are rebuilt every time: the compiled packages of labs/kit, the doc comments and the
 // manifest.
-func (c *collector) finish() error {
-	if err := errors.Join(c.writeKit(), c.writeDocs()); err != nil {
+func (c *collector) finish() (err error) {
+	c.manifest.Modules, err = c.bundled.files()
+	if err := errors.Join(err, c.writeKit(), c.writeDocs()); err != nil {
 		return err
 	}
 
@@ -148,7 +156,8 @@ func (c *collector) finish() error {
 // A collector writes the toolchain's files into dir, and records them in the manifest.
 type collector struct {
 	dir, goroot string
-	allowed     []string // the standard packages that a server may import
+	allowed     []string // the standard packages that a server or its third-party modules may import
+	bundled     module
 	manifest    Manifest
 }
 
