@@ -36,7 +36,7 @@ import (
 // app is the state that one web worker keeps between calls from JavaScript.
 type app struct {
 	// loadLibrary sets these three fields.
-	lib    build.Library
+	lib    manifest
 	types  submission.TypeChecker
 	editor *editor.Workspace
 
@@ -189,7 +189,7 @@ func (a *app) loadLibrary(args []js.Value) (any, error) {
 		return nil, fmt.Errorf("the manifest of the Go toolchain: %w", err)
 	}
 
-	a.lib = m.Library
+	a.lib = m
 	lib := newImporter(&m, bytesFromJS(args[1]))
 	a.types = submission.TypeChecker{GoVersion: m.Go, Library: lib}
 	var err error
@@ -220,13 +220,13 @@ func (a *app) prepare(files, lab, raft string) error {
 	if err := json.Unmarshal([]byte(files), &a.files); err != nil {
 		return fmt.Errorf("the files: %w", err)
 	}
-	fsys, err := toFS(a.files)
+	fsys, err := toFS(a.lib.withModules(a.files))
 	if err != nil {
 		return err
 	}
 
 	a.tree, err = submission.Prepare(submission.Source{Files: fsys, Dir: ".", GoVersion: a.lib.Go,
-		Lab: l.Submission(), OnReference: grader.Raft(raft).IsReference()})
+		Lab: l.Submission(), OnReference: grader.Raft(raft).IsReference(), ModCache: modulesDir})
 	return err
 }
 
@@ -304,7 +304,7 @@ func (a *app) plan(args []js.Value) (any, error) {
 	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
 		return nil, err
 	}
-	commands, err := build.Commands(a.tree, &a.lib)
+	commands, err := build.Commands(a.tree, &a.lib.Library)
 	if err != nil {
 		return nil, err
 	}
@@ -338,7 +338,7 @@ func (a *app) explain(args []js.Value) (any, error) {
 	if a.tree == nil {
 		return nil, errors.New("cannot explain the compiler's output: no build was planned")
 	}
-	return nil, build.Explain(a.tree, &a.lib, args[0].String())
+	return nil, build.Explain(a.tree, &a.lib.Library, args[0].String())
 }
 
 // An openRequest is the first argument of the JavaScript function open(). It describes the compiled module and selects
