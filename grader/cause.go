@@ -33,8 +33,8 @@ const (
 
 // FindCauses repeats the failing runs of res statement by statement. To each Failure, it adds the first mistake that a
 // server made, with its source lines. It then does the same for passing runs with advice (remarks that cost no
-// points), and fills their [RunResult.Causes]. It changes no verdict, and does nothing if all tests passed without
-// advice.
+// points), and fills their [RunResult.Causes]. That includes a loop whose short sleeps slowed down the grading. It
+// changes no verdict.
 //
 // The total work is limited. If there are many failures, FindCauses first examines those that look different, for
 // example because they violate different properties. It returns an error only if ctx is done.
@@ -51,6 +51,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	}
 
 	p.findCauses(ctx, failed, p.advisedRuns(passed))
+	new(Failure).analyze(func() { p.findPolling(ctx, passed) }) // analyze recovers from a panic
 	for _, t := range failed {
 		p.lab.addTestHints(t)
 	}

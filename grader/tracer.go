@@ -70,12 +70,17 @@ func (p *Program) newTracerFor(ctx context.Context, m *build.Module) (*tracer, e
 	if err != nil {
 		return nil, err
 	}
-	caches := host.Options{CacheDir: p.compileOptions.CacheDir, Functions: p.compileOptions.Functions, Like: p.compiled}
-	probed, err := host.Compile(ctx, wasm, caches)
+	probed, err := p.compileProbed(ctx, wasm)
 	if err != nil {
 		return nil, err
 	}
 	return &tracer{program: p, probed: probed, code: code}, nil
+}
+
+// compileProbed compiles a copy of the program's module that has probes.
+func (p *Program) compileProbed(ctx context.Context, wasm []byte) (*host.Module, error) {
+	caches := host.Options{CacheDir: p.compileOptions.CacheDir, Functions: p.compileOptions.Functions, Like: p.compiled}
+	return host.Compile(ctx, wasm, caches)
 }
 
 func (t *tracer) close() { t.probed.Close() }

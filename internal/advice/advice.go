@@ -108,7 +108,7 @@ func (f *Findings) addRun(run *grader.RunResult) {
 		f.add(r)
 	}
 
-	// run.Causes also describes wasted messages. f.add skips the other causes, which the loop above already added.
+	// run.Causes also describes wasted messages and polling. f.add skips the causes that the loop above added.
 	for _, c := range run.Causes {
 		f.add(remark{text: c.What.Add(seeLine(c)), mistake: c.Rule, located: true})
 	}
