@@ -21,7 +21,9 @@ var pastedMarkup = regexp.MustCompile("(?m)^```.*$|\x1b\\[[0-9;]*m")
 func repairSource(file string, src []byte) []byte {
 	text := strings.TrimPrefix(decodeUTF16(src), "\ufeff")
 	repaired := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(text)
-	repaired = pastedMarkup.ReplaceAllString(repaired, "")
+	if strings.Contains(repaired, "```") || strings.Contains(repaired, "\x1b") { // the regular expression is slow
+		repaired = pastedMarkup.ReplaceAllString(repaired, "")
+	}
 	if repaired == text {
 		return []byte(text)
 	}

@@ -18,7 +18,12 @@ const anyGo = "go1.99"
 
 // Recognize returns the course year of a lab's code in src. It fails if one of the lab's packages is missing.
 func Recognize(lab *grader.Lab, src submission.Source) (*submission.Edition, error) {
-	src.Lab = lab.Submission()
+	return RecognizeCode(lab.Submission(), src)
+}
+
+// RecognizeCode is like Recognize, for a result of [Required].
+func RecognizeCode(lab submission.Lab, src submission.Source) (*submission.Edition, error) {
+	src.Lab = lab
 	src.GoVersion = anyGo
 	return submission.Recognize(src)
 }

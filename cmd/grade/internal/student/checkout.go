@@ -39,7 +39,10 @@ type checkout struct {
 
 // A checkoutLab is a built-in lab, whose code may be missing from the checkout.
 type checkoutLab struct {
-	*grader.Lab
+	Name string
+	code submission.Lab // the packages that the lab requires
+	// open loads the lab's tests on first use. Most commands need those of only one lab.
+	open func() *grader.Lab
 	// find returns the folder to grade and the year of the MIT course that the code belongs to. It returns "" and nil
 	// if the lab's code is missing. The search parses the code, so it runs only on first use.
 	find func() (string, *submission.Edition)
@@ -49,15 +52,17 @@ type checkoutLab struct {
 func openCheckout(dir, editionFlag string, archive *unpackedArchive) (*checkout, error) {
 	co := &checkout{dir: dir, editionFlag: editionFlag, archive: archive}
 	for _, name := range labs.Names {
-		lab, err := grader.OpenLab(name)
+		files, _ := labs.Named(name)
+		code, err := courselabs.Required(files)
 		if err != nil {
 			return nil, err
 		}
 
-		find := func() (string, *submission.Edition) { return co.find(lab) }
-		l := &checkoutLab{Lab: lab, find: sync.OnceValues(find)}
+		open := func() *grader.Lab { return openBuiltin(name) }
+		find := func() (string, *submission.Edition) { return co.find(code) }
+		l := &checkoutLab{Name: name, code: code, open: sync.OnceValue(open), find: sync.OnceValues(find)}
 		co.labs = append(co.labs, l)
-		if labs.FirstFile(lab.Files()) != "" && lab.Submission().Begun(dir) {
+		if labs.FirstFile(files) != "" && code.Begun(dir) {
 			co.skeletonLabs = append(co.skeletonLabs, l)
 		}
 	}
@@ -67,11 +72,19 @@ func openCheckout(dir, editionFlag string, archive *unpackedArchive) (*checkout,
 	// dir may be a subpackage of a service, such as kvsrv1/rpc, so also look for a service in the parent folders. Skip
 	// this search if dir contains a Raft.
 	for _, parent := range co.parents {
-		if co.enclosing == nil && recognizeEdition(co.raft().Lab, dir, editionFlag) == nil {
+		if co.enclosing == nil && recognizeCode(co.raft().code, dir, editionFlag) == nil {
 			co.enclosing = co.serviceIn(parent)
 		}
 	}
 	return co, nil
+}
+
+func openBuiltin(name string) *grader.Lab {
+	lab, err := grader.OpenLab(name)
+	if err != nil {
+		panic(err) // the lab is embedded, and our tests load it
+	}
+	return lab
 }
 
 func (co *checkout) raft() *checkoutLab { return co.labs[0] }
@@ -100,7 +113,7 @@ func (co *checkout) findParents() []string {
 	}
 
 	for _, l := range co.labs {
-		if hasFolderFor(dir, l.Packages[0]) {
+		if hasFolderFor(dir, l.code.Packages[0]) {
 			return above
 		}
 	}
@@ -128,7 +141,7 @@ func (co *checkout) serviceIn(dir string) *checkoutLab {
 	var best *checkoutLab
 	bestFit := 0
 	for _, l := range co.labs {
-		if fit := l.Submission().Fit(dir); fit > bestFit {
+		if fit := l.code.Fit(dir); fit > bestFit {
 			best, bestFit = l, fit
 		}
 	}
@@ -137,8 +150,8 @@ func (co *checkout) serviceIn(dir string) *checkoutLab {
 
 // find looks for a lab's code in co.dir and then in the parent folders. It returns the first folder that contains the
 // code, and the code's course year. If there is no such folder, it returns "" and nil.
-func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
-	if e := recognizeEdition(lab, co.dir, co.editionFlag); e != nil {
+func (co *checkout) find(lab submission.Lab) (string, *submission.Edition) {
+	if e := recognizeCode(lab, co.dir, co.editionFlag); e != nil {
 		return co.dir, e
 	}
 	if declaresPackage(co.dir, lab.Packages[0]) {
@@ -150,7 +163,7 @@ func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
 	for _, dir := range co.parents {
 		// An unrelated project can also contain a package named raft. So accept a parent folder only if it has MIT's
 		// layout, or if co.dir is inside a service such as kvraft.
-		if e := recognizeEdition(lab, dir, co.editionFlag); isCourseYear(e) || (e != nil && co.enclosing != nil) {
+		if e := recognizeCode(lab, dir, co.editionFlag); isCourseYear(e) || (e != nil && co.enclosing != nil) {
 			return dir, e
 		}
 	}
@@ -170,7 +183,11 @@ func declaresPackage(dir, name string) bool {
 
 // recognizeEdition returns the course year of a lab's code in dir, or nil if one of the lab's packages is missing.
 func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
-	e, err := courselabs.Recognize(lab, submission.Source{Dir: dir, Edition: editionFlag})
+	return recognizeCode(lab.Submission(), dir, editionFlag)
+}
+
+func recognizeCode(lab submission.Lab, dir, editionFlag string) *submission.Edition {
+	e, err := courselabs.RecognizeCode(lab, submission.Source{Dir: dir, Edition: editionFlag})
 	if err != nil {
 		return nil
 	}

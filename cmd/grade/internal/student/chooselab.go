@@ -84,7 +84,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	}
 
 	if dir, _ := chosen.find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
-		dirs = []string{folderArg(chosen.Lab, dir)}
+		dirs = []string{folderArg(chosen.open(), dir)}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
 			chosen.Name, cli.Quote(c.archive.userPath(dir)))
 	}
@@ -92,7 +92,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	if choice.ignoredLab != "" {
 		choice.name = chosen.Name // without --lab, a suggested command might run the bundled lab
 	}
-	choice.lab = chosen.Lab
+	choice.lab = chosen.open()
 	choice.args = slices.Concat(words, dirs)
 	return choice, nil
 }
@@ -155,7 +155,7 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 // and has no parts. It returns an explanation, or the zero Text if words contains no such name.
 func (co *checkout) outdatedPart(words []string) i18n.Text {
 	i := slices.IndexFunc(words, func(w string) bool {
-		return strings.HasPrefix(w, "2") && partNamed(co.raft().Lab, w) != nil
+		return strings.HasPrefix(w, "2") && partNamed(co.raft().open(), w) != nil
 	})
 	if i < 0 {
 		return i18n.Text{}
@@ -177,14 +177,14 @@ func (co *checkout) outdatedPart(words []string) i18n.Text {
 // in the checkout. For example, "lock" means the lab kvlock in a checkout of the MIT course.
 func (co *checkout) labNamed(word string) *checkoutLab {
 	// If the folder's default lab has a part with this name, the word means that part and not a lab.
-	if l := co.defaultLab(); l != nil && partNamed(l.Lab, word) != nil {
+	if l := co.defaultLab(); l != nil && partNamed(l.open(), word) != nil {
 		return nil
 	}
 
 	name := packageNamed(word)
 	var missing *checkoutLab
 	for _, l := range co.labs {
-		if (l.Name == name || l.Packages[0] == name) && co.has(l) {
+		if (l.Name == name || l.code.Packages[0] == name) && co.has(l) {
 			return l
 		}
 		if l.Name == name {
@@ -309,8 +309,8 @@ const (
 
 // match determines whether s selects tests of the lab l in the checkout's course year.
 func (co *checkout) match(l *checkoutLab, s selector) match {
-	spec, err := s.spec(l.Lab)
-	if err != nil || spec.Check(l.Lab) != nil {
+	spec, err := s.spec(l.open())
+	if err != nil || spec.Check(l.open()) != nil {
 		return matchNone
 	}
 	year := cmp.Or(l.edition(), co.year())
@@ -318,7 +318,7 @@ func (co *checkout) match(l *checkoutLab, s selector) match {
 		return matchThisYear
 	}
 
-	tests, err := selectedTests(l.Lab, year, spec)
+	tests, err := selectedTests(l.open(), year, spec)
 	if err != nil {
 		return matchNone
 	}

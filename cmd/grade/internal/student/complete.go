@@ -36,7 +36,7 @@ func (c *Commands) completeParts(_ *cobra.Command, args []string, word string) (
 	if choice.byFolder && !choice.bundled && !wantsTest {
 		for _, l := range choice.checkout.labs {
 			if l.Name != choice.lab.Name && choice.checkout.has(l) {
-				suggest(l.Name, l.Title.In(c.Lang))
+				suggest(l.Name, l.open().Title.In(c.Lang))
 			}
 		}
 	}

@@ -45,7 +45,7 @@ func (co *checkout) errWithLabs(why i18n.Text) error {
 // line break and shows the command that grades the lab, the title, and MIT's names for the parts.
 func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 	present := slices.DeleteFunc(slices.Clone(co.labs), func(l *checkoutLab) bool { return l == except || !co.has(l) })
-	slices.SortStableFunc(present, func(a, b *checkoutLab) int { return courselabs.Compare(a.Lab, b.Lab, co.year()) })
+	slices.SortStableFunc(present, func(a, b *checkoutLab) int { return courselabs.Compare(a.open(), b.open(), co.year()) })
 
 	width := 0
 	for _, l := range present {
@@ -54,7 +54,7 @@ func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 
 	var table i18n.Text
 	for _, l := range present {
-		title := l.Title
+		title := l.open().Title
 		if parts := l.courseParts(co.year()); len(parts) > 0 {
 			title = i18n.Sprintf("%v (%s)", "%v（%s）", title, strings.Join(parts, " "))
 		}
@@ -71,7 +71,7 @@ func (co *checkout) command(l *checkoutLab) string {
 		command += " --edition " + co.editionFlag
 	}
 	if co.dir != "." {
-		command += " " + cli.Quote(folderArg(l.Lab, co.archive.userPath(co.dir)))
+		command += " " + cli.Quote(folderArg(l.open(), co.archive.userPath(co.dir)))
 	}
 	return command
 }
@@ -79,7 +79,7 @@ func (co *checkout) command(l *checkoutLab) string {
 // courseParts returns MIT's names for the lab's parts in a course year, such as 4A and 4B. It returns nil if year is
 // nil.
 func (l *checkoutLab) courseParts(year *submission.Edition) []string {
-	return courselabs.PartNames(l.Lab, year)
+	return courselabs.PartNames(l.open(), year)
 }
 
 func labNames(labs []*checkoutLab) string {
