@@ -123,7 +123,7 @@ func (l *Library) parse(fset *token.FileSet, importPath string) ([]*ast.File, er
 		}
 		// The library may be newer than this parser, as with the generic methods of Go 1.27. The declarations that the
 		// parser understands are still usable. Without AllErrors, it would give up after ten errors.
-		f, err := parser.ParseFile(fset, name, b, parser.SkipObjectResolution|parser.AllErrors)
+		f, err := parser.ParseFile(fset, name, outline.DropBodies(b), parser.SkipObjectResolution|parser.AllErrors)
 		if err != nil {
 			l.partial[importPath] = true
 		}
