@@ -14,7 +14,6 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -95,7 +94,7 @@ func compileSkeleton(ctx context.Context, o build.Options, file string) error {
 // Warm compiles the code that all builds share and checks the installed Go release, unless that was done before. Later
 // builds can then run in parallel. Any error is a *submission.Error.
 func Warm(ctx context.Context, o build.Options) error {
-	o.SelfTest = gocheck.Run
+	o.SelfTest = gocheck.Using(o.ModuleDir)
 	if err := build.Warm(ctx, o); err != nil {
 		return err
 	}
@@ -113,11 +112,11 @@ func passedKey(t *script.Test, seed uint64) string {
 
 // passedFile returns the path of the file in dir that caches the program's passed runs, or "" if they can't be cached.
 func (p *Program) passedFile(dir string) string {
-	if dir == "" || p.module == nil || executableHash() == "" {
+	if dir == "" || p.module == nil || executableChecksum() == "" {
 		return ""
 	}
 	// The course year is part of the key, because it decides which violations a run tolerates.
-	key := []string{executableHash(), p.lab.Hash, p.module.Hash, string(p.raft()), p.edition.Name}
+	key := []string{executableChecksum(), p.lab.Hash, p.module.Hash, string(p.raft()), p.edition.Name}
 	sum := sha256.Sum256([]byte(strings.Join(key, " ")))
 	return filepath.Join(dir, hex.EncodeToString(sum[:])+".json")
 }
@@ -163,22 +162,13 @@ func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	}
 }
 
-// executableHash returns the SHA-256 of the running executable, or "" if the file can't be read. Cache keys use this
-// hash instead of the grader's version, because different development builds can have the same version.
-var executableHash = sync.OnceValue(func() string {
-	name, err := os.Executable()
-	if err != nil {
+// executableChecksum returns a checksum of the running executable, or "" if the file can't be read. Cache keys use it
+// instead of the grader's version, because different development builds can have the same version. No submission can
+// influence the executable, so a cryptographic hash isn't needed.
+var executableChecksum = sync.OnceValue(func() string {
+	var sum cache.Checksum
+	if name, err := os.Executable(); err != nil || cache.CopyFile(&sum, name) != nil {
 		return ""
 	}
-	f, err := os.Open(name)
-	if err != nil {
-		return ""
-	}
-	defer f.Close()
-
-	h := sha256.New()
-	if _, err := io.Copy(h, f); err != nil {
-		return ""
-	}
-	return hex.EncodeToString(h.Sum(nil))
+	return fmt.Sprint(sum)
 })

@@ -6,6 +6,7 @@ package build
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -61,6 +63,8 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 	files := os.DirFS(work)
 	lists, _ := fs.Glob(files, "go-build*/b*/importcfg*")
 	seen := make(map[string]bool)
+	verified := tc.readVerified()
+	known := len(verified)
 	for _, list := range lists {
 		text, _ := fs.ReadFile(files, list)
 		for line := range strings.Lines(string(text)) {
@@ -70,11 +74,15 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 				continue
 			}
 			seen[file] = true
-			if hashOfFile(file) != want {
+			if !verified.check(file, want) {
 				os.Remove(file)
 				found = true
 			}
 		}
+	}
+	if len(verified) > known && tc.cacheServer == "" { // a build of untrusted code writes nothing that others read
+		list, _ := json.Marshal(verified) // a map of numbers can be encoded
+		cache.Write(tc.verifiedFile(), list)
 	}
 
 	// Builds of students' code may have only read access to the cache, and then can't restore the deleted packages. So
@@ -91,12 +99,34 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 	return found
 }
 
-// hashOfFile returns the SHA-256 of a file in hex. After an error, it returns the hash of the bytes read so far.
-func hashOfFile(name string) string {
-	h := sha256.New()
-	if f, err := os.Open(name); err == nil {
-		io.Copy(h, f)
-		f.Close()
+// verifiedPackages maps the SHA-256 of a cached package, in hex, to the checksum of the same bytes. Each build reads
+// the same standard library, and the checksum detects later damage much faster.
+type verifiedPackages map[string]cache.Checksum
+
+// maxVerified is the number of verified packages after which the list starts again. A build uses about 100.
+const maxVerified = 2000
+
+func (tc *toolchain) verifiedFile() string { return filepath.Join(tc.markerDir, "verified") }
+
+func (tc *toolchain) readVerified() verifiedPackages {
+	var v verifiedPackages
+	if json.Unmarshal(cache.Read(tc.verifiedFile()), &v) != nil || v == nil || len(v) > maxVerified {
+		return make(verifiedPackages)
 	}
-	return fmt.Sprintf("%x", h.Sum(nil))
+	return v
+}
+
+// check reports whether a file has the contents with the given SHA-256. If so, it adds them to v.
+func (v verifiedPackages) check(file, hash string) bool {
+	var sum cache.Checksum
+	if want, ok := v[hash]; ok {
+		return cache.CopyFile(&sum, file) == nil && sum == want
+	}
+
+	h := sha256.New()
+	if cache.CopyFile(io.MultiWriter(h, &sum), file) != nil || fmt.Sprintf("%x", h.Sum(nil)) != hash {
+		return false
+	}
+	v[hash] = sum
+	return true
 }

@@ -2,11 +2,13 @@
 // opaque bytes.
 //
 // Each file ends with a checksum, because damaged machine code could make a correct server fail. A damaged file counts
-// as missing, and writing to a full or read-only folder does nothing, so no function returns an error.
+// as missing, and writing to a full or read-only folder does nothing, so Read and Write return no errors.
 package cache
 
 import (
-	"crypto/sha256"
+	"encoding/binary"
+	"hash/crc32"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -25,12 +27,47 @@ func MaxSize() int64 {
 	return n * 1e6
 }
 
+// A Checksum detects accidental changes of data. It consists of two different CRCs, which many processors compute over
+// ten times as fast as SHA-256. Collisions are easy to construct, so a key that a student's code can influence needs a
+// cryptographic hash instead.
+//
+// The zero value is the checksum of no data.
+type Checksum uint64
+
+const checksumSize = 8
+
+// Write adds data to the checksum. It never fails.
+func (c *Checksum) Write(data []byte) (int, error) {
+	high := crc32.Update(uint32(*c>>32), crc32.IEEETable, data)
+	low := crc32.Update(uint32(*c), crc32.MakeTable(crc32.Castagnoli), data)
+	*c = Checksum(high)<<32 | Checksum(low)
+	return len(data), nil
+}
+
+// CopyFile writes the contents of a file to w, which is usually a checksum or a hash.
+func CopyFile(w io.Writer, file string) error {
+	f, err := os.Open(file)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	_, err = io.Copy(w, f)
+	return err
+}
+
+// trailer returns the bytes that follow data in a file. They are inverted, so that a file of zeros is never valid.
+func trailer(data []byte) []byte {
+	var sum Checksum
+	sum.Write(data)
+	return binary.BigEndian.AppendUint64(nil, ^uint64(sum))
+}
+
 // Read returns the data that Write stored in file, or nil if the file is missing or damaged. It updates the file's
 // modification time, which Trim treats as the time of the last use.
 func Read(file string) []byte {
 	b, err := os.ReadFile(file)
-	end := len(b) - sha256.Size
-	if err != nil || end < 0 || sha256.Sum256(b[:end]) != [sha256.Size]byte(b[end:]) {
+	end := len(b) - checksumSize
+	if err != nil || end < 0 || !slices.Equal(trailer(b[:end]), b[end:]) {
 		return nil
 	}
 
@@ -38,7 +75,7 @@ func Read(file string) []byte {
 	return b[:end]
 }
 
-// Write replaces a file atomically with data and its hash.
+// Write replaces a file atomically with data and its checksum.
 func Write(file string, data []byte) {
 	if os.MkdirAll(filepath.Dir(file), 0o777) != nil {
 		return
@@ -48,9 +85,8 @@ func Write(file string, data []byte) {
 		return
 	}
 
-	sum := sha256.Sum256(data)
 	if _, err = f.Write(data); err == nil {
-		_, err = f.Write(sum[:])
+		_, err = f.Write(trailer(data))
 	}
 	if f.Close() != nil || err != nil || os.Rename(f.Name(), file) != nil {
 		os.Remove(f.Name())

@@ -1,6 +1,6 @@
 // Package gocheck checks that the sandbox works with the installed Go release. The sandbox depends on private parts of
 // Go's runtime, which any release can change. So before the grader uses a new release, it compiles the small server in
-// grader/build/selftest and passes the module to [Run].
+// grader/build/selftest and passes the module to the check from [Using].
 package gocheck
 
 import (
@@ -14,11 +14,17 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Run returns an error if `wasm`, the compiled server from grader/build/selftest, misbehaves in the sandbox. It checks
+// Using returns the check. It stores its machine code in cacheDir, unless that is "". Most of that code is Go's
+// runtime, which then needn't be compiled again for the student's server.
+func Using(cacheDir string) func(ctx context.Context, wasm []byte) error {
+	return func(ctx context.Context, wasm []byte) error { return run(ctx, wasm, host.Options{CacheDir: cacheDir}) }
+}
+
+// run returns an error if `wasm`, the compiled server from grader/build/selftest, misbehaves in the sandbox. It checks
 // that the server returns control when all its goroutines are blocked, that sleeping takes as long as it should, and
 // that endless loops and endless recursion are stopped. It runs the checks twice, and expects identical results.
-func Run(ctx context.Context, wasm []byte) error {
-	m, err := host.Compile(ctx, wasm, host.Options{})
+func run(ctx context.Context, wasm []byte, o host.Options) error {
+	m, err := host.Compile(ctx, wasm, o)
 	if err != nil {
 		return err
 	}

@@ -74,10 +74,14 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 		return err
 	}
 
-	// If there is no cache, or compiling with it fails, compile without a cache.
-	if c := codeCacheFor(opt, wasm); c == nil || c.withTempDir(compile) != nil {
-		err = compile("")
+	if c := codeCacheFor(opt, wasm); c != nil {
+		if err := c.withTempDir(compile); err == nil || ctx.Err() != nil {
+			return e, err
+		}
 	}
+
+	// There is no cache, or it is unusable.
+	err = compile("")
 	return e, err
 }
 

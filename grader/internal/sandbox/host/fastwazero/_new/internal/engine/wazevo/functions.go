@@ -143,7 +143,8 @@ func (f *functions) get(m *wasm.Module, i wasm.Index, compile compileFunc) (_ []
 	return body, calls, nil
 }
 
-// marshal encodes this module's functions for the cache file, followed by a checksum.
+// marshal encodes this module's functions for the cache file. It adds no checksum, because package host
+// verifies each file before wazero gets it.
 func (f *functions) marshal() []byte {
 	var b []byte
 	for key, x := range f.used {
@@ -153,19 +154,13 @@ func (f *functions) marshal() []byte {
 		}
 		b = append(b, x.body...)
 	}
-	sum := sha256.Sum256(b)
-	return append(b, sum[:]...)
+	return b
 }
 
-// parseFunctions decodes the result of marshal. It returns nil if the data is damaged.
+// parseFunctions decodes the result of marshal. It returns nil if the data is cut off.
 func parseFunctions(b []byte) map[functionKey]*function {
-	end := len(b) - sha256.Size
-	if end < 0 || sha256.Sum256(b[:end]) != [sha256.Size]byte(b[end:]) {
-		return nil
-	}
-
 	known := make(map[functionKey]*function)
-	for b = b[:end]; len(b) > 0; {
+	for len(b) > 0 {
 		var h functionHeader
 		n, err := binary.Decode(b, binary.LittleEndian, &h)
 		if b = b[n:]; err != nil || len(b) < 8*int(h.Rels)+int(h.Body) {
