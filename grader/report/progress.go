@@ -28,6 +28,7 @@ type LiveProgress struct {
 	tests        grader.Progress   // the latest report of the phase grader.StageTest
 	failed       []grader.Progress // the reports of the tests that failed so far
 	failureShown bool              // a failure was already printed above the status line
+	causeLines   []string          // the output of the latest call of FirstCause
 	lineVisible  bool              // the status line is on the terminal, and must be erased before other output
 	tick         int               // the frame number of the spinner
 	logging      bool              // print a new line every logInterval instead of redrawing
@@ -110,7 +111,8 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 	u.draw()
 }
 
-// FirstCause writes the cause of t's failure above the status line, in the format of [Report.FirstCause].
+// FirstCause writes the cause of t's failure above the status line, in the format of [Report.FirstCause]. A second
+// call for the same test adds only what is new, such as the cause after the symptom.
 func (u *LiveProgress) FirstCause(t *grader.TestResult) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -118,7 +120,15 @@ func (u *LiveProgress) FirstCause(t *grader.TestResult) {
 	o := u.report.opts
 	o.Color = o.Color && u.redraws
 	u.erase()
-	New(u.status, o).FirstCause(t)
+	var text strings.Builder
+	New(&text, o).FirstCause(t)
+	lines := slices.Collect(strings.Lines(text.String()))
+	known := 0
+	for known < min(len(lines), len(u.causeLines)) && lines[known] == u.causeLines[known] {
+		known++
+	}
+	fmt.Fprint(u.status, strings.Join(lines[known:], ""))
+	u.causeLines = lines
 	u.failureShown = true
 	u.draw()
 }

@@ -7,6 +7,7 @@ package student
 
 import (
 	"context"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -21,11 +22,20 @@ const (
 	minRemainingRuns = 8
 	// firstCauseTries is the maximum number of failures to analyze early. The analysis takes CPU time from the tests.
 	firstCauseTries = 3
+	// fewCores is the number of cores up to which the running tests would noticeably delay the analysis.
+	fewCores = 4
 )
 
+// An earlyFailure is a failed test that waits for its analysis.
+type earlyFailure struct {
+	test     *grader.TestResult
+	awaited  bool          // the student wants to hear of it at once, even without a cause
+	examined chan struct{} // closed after the analysis
+}
+
 // withFirstCause starts a goroutine that analyzes failures while the tests run. The returned options send the failures
-// to that goroutine. The first failure that is a stalled service, or that can be traced to lines of code, is passed
-// to g.showCause. Before that, so is one failure without lines, if its test also failed last time.
+// to that goroutine. The first failure that can be traced to lines of code is passed to g.showCause. Before that, so
+// are the first stall of a service, and one failure without lines whose test also failed last time.
 //
 // The caller must call the returned function after the tests end.
 func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grader.Options) (_ grader.Options, stop func()) {
@@ -33,50 +43,81 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 		return o, func() {}
 	}
 
-	failures := make(chan *grader.TestResult, firstCauseTries)
-	queued := 0
-	show := o.Progress
-	o.Progress = func(at grader.Progress) {
-		show(at)
-		if queued < firstCauseTries && g.isWorthExplaining(at) {
-			queued++
-			failures <- copyFailure(at.Failed)
-		}
-	}
-
-	last := g.lastFailures()
+	failures := make(chan earlyFailure, firstCauseTries)
 	ctx, cancel := context.WithCancel(ctx)
 	var search sync.WaitGroup
 	search.Go(func() {
-		shown := false
-		for t := range failures {
-			if ctx.Err() != nil {
-				return
+		found := false
+		for f := range failures {
+			if !found && ctx.Err() == nil {
+				found = g.explainEarly(ctx, p, f)
 			}
-			// Tracing a stalled service takes longer than the run itself, and often finds no line. So show the failure
-			// as it is, and leave the search to the final report.
-			if isStalledService(t) || findCauseLines(ctx, p, t) {
-				// The student may now interrupt the grading to fix the bug, so don't wait for the result.
-				g.rememberFailures(explain.Alone(t))
-				g.firstCause = t
-				g.showCause(t)
-				return
-			}
-
-			// Even without lines, the student wants to know at once that the last edit didn't fix the test.
-			isSameTest := func(r grader.Run) bool { return r.Part == t.Part && r.Test == t.Name }
-			if !shown && ctx.Err() == nil && slices.ContainsFunc(last, isSameTest) {
-				shown = true
-				g.showCause(t)
-			}
+			close(f.examined)
 		}
 	})
+
+	last := g.lastFailures()
+	queued, hasStall, hasAwaited := 0, false, false
+	show := o.Progress
+	o.Progress = func(at grader.Progress) {
+		show(at)
+		if queued == firstCauseTries || !g.isWorthExplaining(at) {
+			return
+		}
+
+		t := copyFailure(at.Failed)
+		if isStalledService(t) {
+			// If one stall shows no line, the others rarely do, and their traces are expensive.
+			if hasStall {
+				return
+			}
+			hasStall = true
+		}
+
+		isSameTest := func(r grader.Run) bool { return r.Part == t.Part && r.Test == t.Name }
+		f := earlyFailure{test: t, examined: make(chan struct{})}
+		f.awaited = isStalledService(t) || (!hasAwaited && slices.ContainsFunc(last, isSameTest))
+		hasAwaited = hasAwaited || f.awaited
+		queued++
+		failures <- f
+
+		// No further run starts until this function returns, so the analysis gets a whole core.
+		if f.awaited && runtime.GOMAXPROCS(0) <= fewCores {
+			<-f.examined
+		}
+	}
 
 	return o, func() {
 		cancel()
 		close(failures)
 		search.Wait()
 	}
+}
+
+// explainEarly looks for the lines of code behind a failure, and shows the result. It reports whether it found lines.
+func (g *grading) explainEarly(ctx context.Context, p *grader.Program, f earlyFailure) bool {
+	// Tracing a stalled service takes longer than the run itself, and may find no line. So show the symptom first.
+	symptomFirst := isStalledService(f.test)
+	if symptomFirst {
+		g.setFirstCause(copyFailure(f.test))
+	}
+
+	found := findCauseLines(ctx, p, f.test)
+	switch {
+	case found:
+		g.setFirstCause(f.test)
+	case f.awaited && !symptomFirst && ctx.Err() == nil:
+		// Even without lines, the student wants to know that the last edit didn't fix the test.
+		g.showCause(f.test)
+	}
+	return found
+}
+
+func (g *grading) setFirstCause(t *grader.TestResult) {
+	// The student may now interrupt the grading to fix the bug, so don't wait for the result.
+	g.rememberFailures(explain.Alone(t))
+	g.firstCause = t
+	g.showCause(t)
 }
 
 // isWorthExplaining reports whether a progress update contains a failure to explain before the tests end. Failures due

@@ -43,7 +43,7 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	}
 
 	before := string(res.JSON())
-	shown := make(chan *grader.TestResult)
+	shown := make(chan *grader.TestResult, 1)
 	g := &grading{lab: lab, showCause: func(t *grader.TestResult) { shown <- t }}
 	o, stop := g.withFirstCause(t.Context(), p, grader.Options{Progress: func(grader.Progress) {}})
 	defer stop()

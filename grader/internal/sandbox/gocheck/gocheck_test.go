@@ -46,7 +46,7 @@ func TestSelfTest(t *testing.T) {
 	}
 
 	for range 2 {
-		if err := ask(Run); err != nil {
+		if err := ask(Using("")); err != nil {
 			t.Fatal(err)
 		}
 	}
