@@ -56,8 +56,9 @@ const pageSize = 4096
 // wasmPage is the unit in which a WebAssembly memory grows, in bytes.
 const wasmPage = 64 << 10
 
-// newEngine calls code() to get the module, and compiles it.
-func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt *Options) (engine, error) {
+// newEngine calls code() to get the module, and compiles it. hash is the SHA-256 of the module before it was
+// instrumented.
+func newEngine(ctx context.Context, hash [32]byte, code func() ([]byte, error), opt *Options) (engine, error) {
 	wasm, err := code()
 	if err != nil {
 		return nil, err
@@ -74,7 +75,7 @@ func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt
 		return err
 	}
 
-	if c := codeCacheFor(opt, wasm); c != nil {
+	if c := codeCacheFor(opt, hash, wasm); c != nil {
 		if err := c.withTempDir(compile); err == nil || ctx.Err() != nil {
 			return e, err
 		}

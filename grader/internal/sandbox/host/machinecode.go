@@ -42,8 +42,9 @@ type codeCache struct {
 	moduleFile, functionsFile string
 }
 
-// codeCacheFor returns the cache files for compiling wasm, or nil if the options specify no cache.
-func codeCacheFor(opt *Options, wasm []byte) *codeCache {
+// codeCacheFor returns the cache files for compiling wasm, or nil if the options specify no cache. `original` is the
+// SHA-256 of the student's module, of which wasm is the instrumented copy.
+func codeCacheFor(opt *Options, original [sha256.Size]byte, wasm []byte) *codeCache {
 	switch {
 	case opt.CacheDir != "":
 		prefix := filepath.Join(opt.CacheDir, fmt.Sprintf("%.8x", hashOfImports(wasm)))
@@ -55,7 +56,10 @@ func codeCacheFor(opt *Options, wasm []byte) *codeCache {
 		if onlyFunctions != "" {
 			return &codeCache{inputFiles: []string{functions}, functionsFile: functions}
 		}
-		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x.code", sha256.Sum256(wasm)))
+		// The checksum only tells apart the ways in which different graders instrument the same module.
+		var instrumented cache.Checksum
+		instrumented.Write(wasm)
+		module := filepath.Join(opt.CacheDir, fmt.Sprintf("%x-%x.code", original, instrumented))
 		return &codeCache{inputFiles: []string{module, functions}, moduleFile: module, functionsFile: functions}
 	case opt.Functions != "" && opt.Trusted:
 		return &codeCache{functionsFile: opt.Functions}

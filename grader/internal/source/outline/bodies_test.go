@@ -23,6 +23,10 @@ func TestDropBodiesKeepsAllDeclarations(t *testing.T) {
 		"func block() {\n\t/*\n}\n*/\n}",
 		"/*\nfunc example() {\n*/",
 		"const code = `\nfunc main() {\n`",
+		"var table = map[int]int{\n\t1: dropped,\n}",
+		"var sized = [...]int{\n\t1,\n}",
+		"var closed = []int{\n\t1, 2}",
+		"var fields struct {\n\tA int\n}",
 		"type T struct {\n\tA int\n}",
 	}
 	declarations := func(src string) string {
@@ -30,9 +34,14 @@ func TestDropBodiesKeepsAllDeclarations(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v in:\n%s", err, src)
 		}
-		for _, d := range f.Decls {
-			if function, ok := d.(*ast.FuncDecl); ok {
-				function.Body = nil
+		for n := range ast.Preorder(f) {
+			switch n := n.(type) {
+			case *ast.FuncDecl:
+				n.Body = nil
+			case *ast.CompositeLit:
+				if _, isMap := n.Type.(*ast.MapType); isMap {
+					n.Elts = nil
+				}
 			}
 		}
 		var text strings.Builder

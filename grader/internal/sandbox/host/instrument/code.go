@@ -11,7 +11,9 @@ import (
 	"bytes"
 	"fmt"
 	"runtime"
+	"slices"
 	"strings"
+	"sync"
 )
 
 // WebAssembly opcodes and block types.
@@ -85,15 +87,65 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 		return nil, fmt.Errorf("%d functions are declared, %d have code", len(m.types), n)
 	}
 
-	out := appendU(make([]byte, 0, len(s.body)+len(s.body)/16), n)
+	var functions [][]byte
+	for len(functions) < int(n) && r.err == nil {
+		functions = append(functions, r.bytes(r.u32()))
+	}
+	if r.err == nil && r.left() > 0 {
+		r.fail("%d extra bytes", r.left())
+	}
+	if r.err != nil {
+		return nil, r.err
+	}
+	return m.rewriteInParallel(functions, like.functions())
+}
+
+// rewriteInParallel returns the code section with the given functions instrumented. They are independent of each other,
+// and no test can use the other cores until the module is ready.
+func (m *module) rewriteInParallel(functions [][]byte, known []modelFunction) ([]byte, error) {
+	type share struct {
+		code     []byte
+		err      error
+		panicked any
+	}
+	shares := make([]share, min(runtime.GOMAXPROCS(0), 4))
+	var work sync.WaitGroup
+	for i := range shares {
+		s := &shares[i]
+		from, to := i*len(functions)/len(shares), (i+1)*len(functions)/len(shares)
+		work.Go(func() {
+			defer func() { s.panicked = recover() }()
+			s.code, s.err = m.rewriteFunctions(functions[from:to], from, known)
+		})
+	}
+	work.Wait()
+
+	pieces := [][]byte{appendU(nil, uint64(len(functions)))}
+	for _, s := range shares {
+		if s.panicked != nil {
+			panic(s.panicked) // here, an optional analysis such as the race detector can recover from it
+		}
+		if s.err != nil {
+			return nil, s.err
+		}
+		pieces = append(pieces, s.code)
+	}
+	return slices.Concat(pieces...), nil
+}
+
+// rewriteFunctions returns the instrumented code of consecutive functions, each preceded by its length. `first` is the
+// position of functions[0] in the code section.
+func (m *module) rewriteFunctions(functions [][]byte, first int, known []modelFunction) ([]byte, error) {
+	size := 0
+	for _, src := range functions {
+		size += len(src)
+	}
+	out := make([]byte, 0, size+size/16)
+
 	var fuelCheck, body, final []byte
 	var frame frameRewriter
-	known := like.functions()
-	for f := 0; f < int(n) && r.err == nil; f++ {
-		src := r.bytes(r.u32())
-		if r.err != nil {
-			break
-		}
+	for k, src := range functions {
+		f := first + k
 		if f < len(known) && bytes.Equal(known[f].original, src) {
 			out = appendU(out, uint64(len(known[f].instrumented)))
 			out = append(out, known[f].instrumented...)
@@ -118,11 +170,7 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 		out = appendU(out, uint64(len(final)))
 		out = append(out, final...)
 	}
-
-	if r.err == nil && r.left() > 0 {
-		r.fail("%d extra bytes", r.left())
-	}
-	return out, r.err
+	return out, nil
 }
 
 // appendFuelCheck appends code for function i that decrements the fuel, the program's remaining budget of work. If the
