@@ -24,7 +24,7 @@ const (
 	noticeableWakeUps = 20_000
 	// suspectRate is the number of wake-ups per server and virtual second from which a run is examined. A loop that
 	// sleeps for 10 ms causes 100.
-	suspectRate = 300
+	suspectRate = 250
 	// pollingSample is the number of steps of that run to repeat.
 	pollingSample = 10_000
 )

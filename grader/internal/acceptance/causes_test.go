@@ -133,6 +133,10 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 		return
 	}
 
+	if line := findPolling(t, p, passed); line != "" && !regexp.MustCompile(`\(([1-4] \* )?time.Millisecond\)`).MatchString(line) {
+		t.Errorf("the remark on polling blames a line without a short sleep: %s", line)
+	}
+
 	// FindCauses stops after a limited amount of work. Shuffling makes it examine different tests for each program.
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
 		reflect.Swapper(passed))

@@ -1,11 +1,14 @@
 package student
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
 
 	"github.com/google/go-cmp/cmp"
+	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
@@ -58,6 +61,54 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	}
 	if d := cmp.Diff(before, string(res.JSON())); d != "" || stdout.Len() > 0 {
 		t.Errorf("the first cause has changed the result or the report:\n%s%s", d, stdout.String())
+	}
+}
+
+func TestAStalledServiceShowsItsSymptomAndThenItsLine(t *testing.T) {
+	tier.Long(t)
+	t.Parallel()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	const testdata = "../../../../grader/testdata/"
+	source := submission.Source{Dir: t.TempDir(), OnReference: true}
+	must(os.CopyFS(source.Dir, os.DirFS(testdata+"correct")))
+	must(os.CopyFS(source.Dir, os.DirFS(testdata+"correct-kv")))
+	bug, err := txtar.ParseFile(testdata + "bugs-kv/clerk-asks-one-server.txtar")
+	must(err)
+	file := filepath.Join(source.Dir, "kv", "client.go")
+	code, err := os.ReadFile(file)
+	must(err)
+	edited := strings.Replace(string(code), string(bug.Files[1].Data), string(bug.Files[2].Data), 1)
+	must(os.WriteFile(file, []byte(edited), 0o666))
+
+	lab := openBuiltin("kv")
+	p, err := grader.Build(t.Context(), lab, source, build.Options{ModuleDir: cli.ModuleDir()})
+	must(err)
+	defer p.Close()
+	match, err := compileRunPattern(lab, "service/basic")
+	must(err)
+	res, err := grader.Grade(t.Context(), p, grader.Spec{Match: match}, grader.Options{})
+	must(err)
+
+	var status strings.Builder
+	var shown []string
+	run := report.New(&status, report.Options{}).Start(&status, false)
+	g := &grading{lab: lab, source: source, showCause: func(t *grader.TestResult) {
+		status.Reset()
+		run.FirstCause(t)
+		shown = append(shown, status.String())
+	}}
+	g.explainEarly(t.Context(), p, earlyFailure{test: copyFailure(report.FixFirst(res)), awaited: true})
+
+	const heading = "service/basic fails"
+	if len(shown) != 2 || !strings.Contains(shown[0], heading) ||
+		strings.Contains(shown[1], heading) || !strings.Contains(shown[1], "kv/client.go:") {
+		t.Errorf("want the symptom, and then the line without a second heading, got %q", shown)
 	}
 }
 

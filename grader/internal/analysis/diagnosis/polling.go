@@ -151,9 +151,9 @@ func (p *Polling) Cause() *Cause {
 	c := newCause(ruleNamed(string(check.NoBusyLoop)), kindWaste, worst.line.Time, worst.line.Server)
 	c.Lines = []Line{worst.line}
 	c.What = i18n.Sprintf(
-		"Polling slows down the grading: a goroutine wakes up about every %.1g ms. "+
+		"Polling slows down the grading: a goroutine wakes up %d times per second. "+
 			"Let it sleep for 10 ms, or wait with a sync.Cond.",
-		"轮询拖慢了评分：有一个 goroutine 大约每 %.1g 毫秒就醒来一次。请让它每次休眠 10 毫秒，或改用 sync.Cond 等待。",
-		float64(worst.slept)/float64(worst.wakeUps)/float64(sim.Millisecond))
+		"轮询拖慢了评分：有一个 goroutine 每秒醒来 %d 次。请让它每次休眠 10 毫秒，或改用 sync.Cond 等待。",
+		int64(sim.Time(worst.wakeUps)*sim.Second/max(1, worst.slept)))
 	return c
 }
