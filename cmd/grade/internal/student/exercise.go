@@ -80,11 +80,17 @@ func (c *Commands) initExercise(dir string, n int) error {
 // currentExercise returns the number of the exercise to grade. It returns 0 if the folder is not an exercise folder,
 // or if the command line selects tests or another lab.
 func (g *grading) currentExercise() (int, error) {
+	// Loading the exercises' tests takes time, so first rule out the folders that have no exercise.
+	n, readErr := readExerciseNumber(g.source.Dir)
+	if (n == 0 && readErr == nil) || len(g.spec.Parts) > 0 || g.spec.Match != nil {
+		return 0, nil
+	}
+
 	checks, err := grader.OpenLab(steps.LabName)
-	if err != nil || len(g.spec.Parts) > 0 || g.spec.Match != nil || !slices.Contains(checks.Extends, g.lab.Name) {
+	if err != nil || !slices.Contains(checks.Extends, g.lab.Name) {
 		return 0, err
 	}
-	return readExerciseNumber(g.source.Dir)
+	return n, readErr
 }
 
 // selectExercise makes g run the tests of the first n exercises.
