@@ -20,7 +20,8 @@ function checkoutWithUuid(): Files {
     'src/go.mod': 'module 6.5840\n\ngo 1.22\n\nrequire github.com/google/uuid v1.6.0\n',
     'src/go.sum': readFileSync(`${root}go.sum`, 'utf8'),
     'src/main/retired.go': 'package main\n\nimport _ "6.5840/retired"\n',
-    'src/raft1/name.go': 'package raft\n\nimport "github.com/google/uuid"\n\nvar instance = uuid.NewString()\n',
+    'src/raft1/name.go':
+      'package raft\n\nimport "github.com/google/uuid"\n\nvar instance = uuid.NewString()\n',
   };
   for (const [name, text] of Object.entries(readFolder(`${root}grader/testdata/correct`))) {
     if (!name.endsWith('.go')) continue;
@@ -38,10 +39,10 @@ test('a checkout with google/uuid passes, with and without a vendor folder', asy
   const dir = cli.folder(checkoutWithUuid());
 
   await drop(page, dir);
-  assert.match(await runPart(page, '3A'), /All \d+ tests pass/);
+  assert.match(await runPart(page, '3A'), /PASSED/);
 
   const env = { ...process.env, GOWORK: 'off', GOPROXY: 'off' };
   execFileSync('go', ['mod', 'vendor', '-e'], { cwd: `${dir}/src`, env, stdio: 'pipe' });
-  assert.match(await runPart(page, '3A'), /All \d+ tests pass/);
+  assert.match(await runPart(page, '3A'), /PASSED/);
   assert.deepEqual(errors, []);
 });

@@ -28,6 +28,7 @@ const maxPackageDepth = 3
 type checkout struct {
 	dir         string           // the folder from the command line, or "."
 	editionFlag string           // the value of --edition
+	langFlag    string           // the flag that keeps the language in a suggested command, or ""
 	archive     *unpackedArchive // the archive that dir is a copy of, or nil
 	// parents lists the folders from the parent of dir up to the module root. It is empty unless dir is a Go package.
 	parents []string

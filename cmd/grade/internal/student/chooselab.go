@@ -57,6 +57,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	if err != nil {
 		return nil, cli.NoVerdict(err)
 	}
+	co.langFlag = c.LangFlag()
 	if choice, err := c.chooseBundledLab(co, dirs, words); choice != nil || err != nil {
 		return choice, err
 	}

@@ -49,7 +49,7 @@ func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 
 	width := 0
 	for _, l := range present {
-		width = max(width, len(co.command(l)))
+		width = max(width, len(co.command(l)+co.langFlag))
 	}
 
 	var table i18n.Text
@@ -58,7 +58,7 @@ func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 		if parts := l.courseParts(co.year()); len(parts) > 0 {
 			title = i18n.Sprintf("%v (%s)", "%v（%s）", title, strings.Join(parts, " "))
 		}
-		command := fmt.Sprintf("\n  %-*s  ", width, co.command(l))
+		command := fmt.Sprintf("\n  %-*s  ", width, co.command(l)+co.langFlag)
 		table = table.Add(i18n.Verbatim(command)).Add(title)
 	}
 	return table
@@ -124,6 +124,6 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 			below = "." + string(filepath.Separator) + below // without ./, it could be taken for a part's name
 		}
 		c.Note("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n",
-			below, cli.Quote(below))
+			below, cli.Quote(below)+co.langFlag)
 	}
 }
