@@ -6,6 +6,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { repositoryFileUrl } from '../../src/base/project.ts';
 import { DOCUMENTS, hasRepositoryFile } from '../../src/manual/documents.ts';
+import { savedFile } from '../released/released.ts';
 
 const dist = fileURLToPath(new URL('../../dist/', import.meta.url));
 const site = new URL((process.env['SITE_BASE'] ?? '/').replace(/\/?$/, '/'), 'https://site.invalid');
@@ -47,4 +48,17 @@ test('the manual lists every handout and guide, in both languages', () => {
         pages.get(`${manual}index.html`)!.includes(`"${site.pathname}${manual}${name}/"`),
         manual + name,
       );
+});
+
+// After you rename or move a heading, leave <a id="old-anchor"></a> in its place.
+test('the released pages of the manual keep their anchors', () => {
+  const lines = readFileSync(savedFile('b3066cee/manual.txt'), 'utf8').trim().split('\n');
+  const links = lines.flatMap((line) => {
+    const [page, ...anchors] = line.split(' ');
+    return [page!, ...anchors.map((anchor) => `${page}#${anchor}`)];
+  });
+  assert.deepEqual(
+    links.filter((link) => !targetExists(new URL(link, site))),
+    [],
+  );
 });

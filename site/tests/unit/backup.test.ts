@@ -1,13 +1,15 @@
 // Tests the format of a backup, and how its code joins the code that a browser already has.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { openDB } from 'idb';
 import { decodeBackup, encodeBackup } from '../../src/lesson/backup.ts';
 import { emptyProgress, ProgressStore } from '../../src/lesson/progress.ts';
 import { type AllCode, adoptCode, collectCode, noCode } from '../../src/storage/allCode.ts';
 import { load, save } from '../../src/storage/labFolder.ts';
 import { REPAIR_FILE, writeRepair } from '../../src/storage/repairs.ts';
-import { listVersions, readVersion } from '../../src/storage/versions.ts';
-import { draftsOf, progressOf, RELEASED } from '../released/released.ts';
+import { listVersions, readVersion, type Version } from '../../src/storage/versions.ts';
+import { draftsOf, progressOf, RELEASED, savedFile } from '../released/released.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 
 const codeOf = (text: string): AllCode => ({
@@ -109,4 +111,52 @@ test('a backup keeps the labs that it doesn’t contain', async () => {
   await save({ files: { 'raft/log.go': 'mine', 'kv/server.go': 'mine' }, revision: 0 });
   await adoptCode(codeOf('theirs'));
   assert.deepEqual((await load())!.files, { 'raft/raft.go': 'theirs', 'kv/server.go': 'mine' });
+});
+
+/** Everything that a browser has stored for the website. */
+interface StorageDump {
+  localStorage: Record<string, string>;
+  indexedDB: { name: string; version: number; stores: Record<string, Record<string, unknown>> }[];
+}
+
+async function loadStorage(dump: StorageDump): Promise<void> {
+  for (const [key, text] of Object.entries(dump.localStorage)) localStorage.setItem(key, text);
+  for (const { name, version, stores } of dump.indexedDB) {
+    const db = await openDB(name, version, {
+      upgrade(created) {
+        for (const store of Object.keys(stores)) created.createObjectStore(store);
+      },
+    });
+    for (const [store, entries] of Object.entries(stores))
+      for (const [key, value] of Object.entries(entries)) await db.put(store, value, key);
+    db.close();
+  }
+}
+
+test('b3066cee: the stored code, its versions and its backup open whole', async () => {
+  const dump = JSON.parse(readFileSync(savedFile('b3066cee/storage.json'), 'utf8')) as StorageDump;
+  const text = readFileSync(savedFile('b3066cee/backup.json'), 'utf8');
+  const saved = JSON.parse(text) as { code: AllCode; done: string[] };
+
+  const browser = fakeBrowser();
+  await loadStorage(dump);
+  assert.deepEqual((await collectCode()).code, saved.code);
+  assert.deepEqual(new ProgressStore(() => localStorage).all.done, new Set(saved.done));
+
+  const { stores } = dump.indexedDB.find(({ name }) => name === 'raftlab-versions')!;
+  const versions = Object.values(stores['versions']!) as Version[];
+  assert.equal(versions.length, 8);
+  for (const version of versions) {
+    assert.deepEqual(
+      (await listVersions(version.scope)).find(({ id }) => id === version.id),
+      version,
+    );
+    assert.deepEqual(await readVersion(version.id), stores['files']![version.id]);
+  }
+
+  browser.clear();
+  const { progress, code } = decodeBackup(text);
+  await adoptCode(code);
+  assert.deepEqual((await collectCode()).code, saved.code);
+  assert.deepEqual(progress.done, new Set(saved.done));
 });
