@@ -14,13 +14,15 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Edit, Files, Lab } from '../grader/api.ts';
+  import { backupMessages } from '../lesson/backupMessages.ts';
   import { idsForPassedPart } from '../lesson/curriculum.ts';
+  import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
   import { ProgressStore } from '../lesson/progress.ts';
   import { saveBackup } from '../lesson/saveBackup.ts';
+  import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
   import { changedLabs, importLabs, mixesModules, nestKvlock, resetLab } from '../storage/labBorders.ts';
   import { type Reason, saveVersion } from '../storage/versions.ts';
-  import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
@@ -478,9 +480,26 @@
     showFolder(merged, mixesModules(files, zip) ? m.importedOtherModule : summary);
   }
 
+  /** Adopts a backup's code. Its labs go through this page, whose latest edits may not be stored yet. */
+  async function adoptBackup(code: AllCode): Promise<boolean> {
+    const { labs: imported } = code;
+    if (imported) {
+      const changed = await changeFolder(
+        'import',
+        (files) => importLabs(files, imported, skeletonHashes),
+        '',
+      );
+      if (!changed) throw new Error('cannot save a version of the labs');
+    }
+
+    const replacedRepair = await adoptCode({ ...code, labs: null });
+    setRaft(savedRaft());
+    return imported !== null || replacedRepair;
+  }
+
   /**
-   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the labs that it
-   * contains, and Go files are added to the packages that they declare.
+   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip or a backup replaces the labs
+   * that it contains, and Go files are added to the packages that they declare.
    */
   async function importFiles(list: Iterable<File>): Promise<void> {
     const picked = [...list];
@@ -488,6 +507,11 @@
     if (!first) return;
 
     const single = picked.length === 1;
+    if (single && isBackupFile(first)) {
+      notice = await openBackup(lang, first, adoptBackup);
+      return;
+    }
+
     try {
       if (single && first.name.endsWith('.wasm')) {
         if (first.size > 32 << 20) return showError(m.moduleTooLarge);
@@ -706,7 +730,7 @@
     >
       {m.exportZip}
     </button>
-    <BackupMenuItems {lang} onsave={backUp} />
+    <button onclick={backUp}>{backupMessages(lang).save}</button>
     <button onclick={startOver}>{m.reset}</button>
     {#if labs.length > 1}
       <label>
@@ -727,7 +751,7 @@
   </EditorMenu>
   <input
     type="file"
-    accept=".zip,.go,.wasm"
+    accept=".zip,.go,.json,.wasm"
     multiple
     hidden
     bind:this={picker}

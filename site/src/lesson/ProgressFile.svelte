@@ -3,10 +3,9 @@
   import { onMount } from 'svelte';
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
-  import { adoptCode } from '../storage/allCode.ts';
-  import { type Backup, decodeBackup, MAX_BACKUP_SIZE } from './backup.ts';
+  import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { backupMessages } from './backupMessages.ts';
-  import { ProgressError } from './progress.ts';
+  import { openBackup } from './openBackup.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { saveBackup } from './saveBackup.ts';
   import { lessonState } from './state.svelte.ts';
@@ -30,32 +29,20 @@
     if (!file) return;
 
     importMessage = '';
-    importFailed = true;
     resumePath = '';
-    try {
-      if (file.size > MAX_BACKUP_SIZE) throw new ProgressError('foreign');
-      const backup = decodeBackup(await file.text());
-      await adopt(backup).catch(() => (importMessage = m.notStored(file.name)));
-    } catch (e) {
-      importMessage = m[e instanceof ProgressError ? e.code : 'unreadable'](file.name);
-    }
+    const { text, bad } = await openBackup(lang, file, adopt);
+    importMessage = text;
+    importFailed = bad;
 
     // Clear the input, so that choosing the same file again fires another change event.
     input.value = '';
   }
 
-  async function adopt({ progress, code }: Backup): Promise<void> {
-    const sentences = [m.imported(lessonState.mergeProgress(progress))];
+  async function adopt(code: AllCode): Promise<boolean> {
     const replaced = await adoptCode(code, skeletonHashes);
-    if (code.labs || code.drafts.length > 0 || Object.keys(code.repairs).length > 0)
-      sentences.push(m.withCode);
-    if (code.drafts.length > 0) sentences.push(m.draftsStay);
-    if (replaced) sentences.push(m.replaced);
-
-    importMessage = sentences.join(lang === 'zh' ? '' : ' ');
-    importFailed = false;
     // The file could contain any text, and the link must stay on this website.
     resumePath = /^\w[\w/#-]+$/.exec(code.settings['raftlab-last'] ?? '')?.[0] ?? '';
+    return replaced;
   }
 </script>
 

@@ -2,7 +2,7 @@
   // The "⋯" menu of the exercise page. It switches between the learner's drafts (separately stored copies of the
   // code), starts a new draft from working code, and saves or opens a zip or a backup.
   import type { Lang } from '../base/lang.ts';
-  import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
+  import { backupMessages } from '../lesson/backupMessages.ts';
   import type { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import { exerciseMessages } from './messages.ts';
@@ -15,8 +15,8 @@
     /** Downloads the open draft as a zip. */
     onsave: () => void;
     onbackup: () => void;
-    /** Imports a zip as a new draft. */
-    onopen: (zip: File) => void;
+    /** Imports a zip as a new draft, or a backup. */
+    onopen: (file: File) => void;
     /** Starts a draft in which the earlier exercises are solved. If undefined, the menu item is hidden. */
     onfresh: (() => void) | undefined;
   }
@@ -25,9 +25,9 @@
   const t = $derived(exerciseMessages(lang));
   let picker: HTMLInputElement;
 
-  function openPickedZip(): void {
-    const zip = picker.files?.[0];
-    if (zip) onopen(zip);
+  function openPickedFile(): void {
+    const file = picker.files?.[0];
+    if (file) onopen(file);
     picker.value = '';
   }
 </script>
@@ -52,6 +52,6 @@
   {/if}
   <button type="button" onclick={onsave}>{t.save}</button>
   <button type="button" onclick={() => picker.click()}>{t.open}</button>
-  <BackupMenuItems {lang} onsave={onbackup} />
+  <button type="button" onclick={onbackup}>{backupMessages(lang).save}</button>
 </EditorMenu>
-<input type="file" accept=".zip" hidden bind:this={picker} onchange={openPickedZip}>
+<input type="file" accept=".zip,.json" hidden bind:this={picker} onchange={openPickedFile}>

@@ -36,8 +36,14 @@
   import RewriteTask from './RewriteTask.svelte';
   import RewriteVerdict from './RewriteVerdict.svelte';
 
-  let { lang, exerciseSet, curriculum }: { lang: Lang; exerciseSet: ExerciseSet; curriculum: CourseItem[] } =
-    $props();
+  interface Props {
+    lang: Lang;
+    exerciseSet: ExerciseSet;
+    curriculum: CourseItem[];
+    /** The hashes of the Go files in the skeletons of all labs. */
+    skeletonHashes: number[];
+  }
+  let { lang, exerciseSet, curriculum, skeletonHashes }: Props = $props();
   const m = $derived(codeMessages(lang));
   const t = $derived(exerciseMessages(lang));
 
@@ -388,7 +394,7 @@
         onchoose={(draft) => pageState.chooseDraft(draft)}
         onsave={() => pageState.saveZip()}
         onbackup={() => pageState.saveBackup()}
-        onopen={(zip) => pageState.openZip(zip)}
+        onopen={(file) => pageState.importFile(file, skeletonHashes)}
         onfresh={startFresh}
       />
     {/snippet}

@@ -56,7 +56,7 @@ const en = {
   added: 'This is a new draft. Your earlier code is in the menu ⋯.',
   forked: 'Another tab has changed this draft, so your edit started a new one. Both are in the menu ⋯.',
   save: 'Save as zip',
-  open: 'Open a zip',
+  open: 'Open…',
 
   check: 'Check',
   passed: (n: number) => `Step ${n} works`,
@@ -200,7 +200,7 @@ const zh: typeof en = {
   added: '这是一份新草稿。之前的代码在菜单 ⋯ 里。',
   forked: '另一个标签页改过这份草稿，所以你的改动存成了一份新草稿。两份都在菜单 ⋯ 里。',
   save: '存为 zip',
-  open: '打开 zip',
+  open: '打开…',
 
   check: '检查',
   passed: (n) => `第 ${n} 步完成了`,

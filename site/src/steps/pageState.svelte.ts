@@ -26,9 +26,12 @@ import {
   nextItem,
   passedInLabId,
 } from '../lesson/curriculum.ts';
+import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
 import { ProgressStore } from '../lesson/progress.ts';
 import { saveBackup } from '../lesson/saveBackup.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
+import { adoptCode } from '../storage/allCode.ts';
+import { readActiveIndex } from '../storage/draftStore.ts';
 import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
@@ -549,8 +552,22 @@ export class ExercisePageState {
     this.addDraft(solvedFolder(this.exerciseSet, this.earlierExercises.length), this.item);
   }
 
+  /** Imports a zip or a backup. A backup's draft opens at the first unfinished exercise. */
+  async importFile(file: File, skeletonHashes: readonly number[]): Promise<void> {
+    if (!isBackupFile(file)) return this.openZip(file);
+
+    const { text } = await openBackup(this.lang, file, async (code) => {
+      const replaced = await adoptCode(code, skeletonHashes);
+      const draft = readActiveIndex();
+      this.syncStorage();
+      if (code.drafts.length > 0) this.chooseDraft(draft, nextItem(this.items, this.doneIds));
+      return replaced;
+    });
+    this.notice = text;
+  }
+
   /** Imports a zip as a new draft, and opens the exercise at which the zip was saved. */
-  async openZip(zip: File): Promise<void> {
+  private async openZip(zip: File): Promise<void> {
     try {
       if (zip.size > 64 << 20) throw new FolderError('too-large');
       const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = fromZip(

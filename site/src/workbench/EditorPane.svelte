@@ -67,7 +67,7 @@
     if (e.key !== 'Enter' || !(e.ctrlKey || e.metaKey) || e.defaultPrevented) return;
     if (!button?.offsetParent || (e.target as Element).closest('a, dialog, form')) return;
     e.preventDefault();
-    host.run();
+    void workbench.run();
   }
 </script>
 
@@ -113,7 +113,7 @@
       class:main={!grading.phase}
       aria-keyshortcuts={grading.phase ? undefined : 'Control+Enter Meta+Enter'}
       disabled={!downloads.workerPool}
-      onclick={() => (grading.phase ? downloads.workerPool!.cancel() : host.run())}
+      onclick={() => (grading.phase ? downloads.workerPool!.cancel() : workbench.run())}
     >
       {grading.phase ? m.cancel : label}
       {#if !grading.phase}

@@ -64,8 +64,10 @@
       return;
     }
 
-    // The learner most likely looks for code that has passed, or for code that something replaced.
-    const likeliest = versions.find((v) => v.passes?.length || v.reason !== 'run') ?? versions[0];
+    // The learner most likely looks for code that has passed, or for code that something replaced. A rename or a
+    // quick fix ('edit') loses no code.
+    const likeliest =
+      versions.find((v) => v.passes?.length || !['run', 'edit'].includes(v.reason)) ?? versions[0];
     if (likeliest) await select(likeliest);
   }
 

@@ -8,10 +8,12 @@ import {
   type Completion,
   type CompletionContext,
   type CompletionResult,
+  closeCompletion,
   insertCompletionText,
   pickedCompletion,
+  selectedCompletion,
 } from '@codemirror/autocomplete';
-import type { Extension } from '@codemirror/state';
+import { type Extension, Prec } from '@codemirror/state';
 import { EditorView, hoverTooltip, keymap } from '@codemirror/view';
 import type { EditorResponses } from '../grader/api.ts';
 import { toEditorChanges, toUtf8Offset, toUtf16Offset } from './offsets.ts';
@@ -37,6 +39,17 @@ export interface LanguageHooks {
 
 /** Maps a kind of completion to CodeMirror's icon name, where the two differ. */
 const ICONS: Record<string, string> = { field: 'property', package: 'namespace' };
+
+/** Closes the list if accepting its choice would change nothing, so that Enter after "votedFor int" adds a line. */
+function closeNeedlessCompletion(view: EditorView): boolean {
+  const { state } = view;
+  const { head } = state.selection.main;
+  const typed = state.sliceDoc(state.wordAt(head)?.from ?? head, head);
+  const choice = selectedCompletion(state);
+  // A choice with `apply` also adds an import.
+  if (choice?.label === typed && !choice.apply) closeCompletion(view);
+  return false;
+}
 
 export function languageFeatures({ query, goToDefinition, rename }: LanguageHooks): Extension {
   const complete = async (context: CompletionContext): Promise<CompletionResult | null> => {
@@ -75,6 +88,7 @@ export function languageFeatures({ query, goToDefinition, rename }: LanguageHook
   };
 
   return [
+    Prec.highest(keymap.of([{ key: 'Enter', run: closeNeedlessCompletion }])),
     autocompletion({ override: [complete] }),
     hoverTooltip(
       async (view, pos) => {

@@ -78,6 +78,8 @@ export class Workbench {
   private lastHighlight: { highlight: CodeHighlight | undefined; version: number } | undefined;
   /** The last input and output of gofmt for each file. */
   private readonly lastFormatted = new Map<string, { text: string; formatted: string }>();
+  /** Settles when the most recent "Format" has ended. */
+  private formatting: Promise<void> | undefined;
   private rehearsal: AbortController | undefined;
   /** False while the page is loading. Until then, the editor's cursor must not replace the stored one. */
   private remembersCursor = false;
@@ -112,7 +114,7 @@ export class Workbench {
         this.checker.schedule();
       },
       format: () => void this.format(),
-      run: host.run,
+      run: () => void this.run(),
       query: async (question, text, at) =>
         this.downloads.workerPool?.query(
           question,
@@ -247,8 +249,19 @@ export class Workbench {
     return completed;
   }
 
+  /** Handles the run button. It waits for "Format", whose edit would make the result outdated and shift its lines. */
+  async run(): Promise<void> {
+    await this.formatting;
+    this.host.run();
+  }
+
   /** Runs gofmt on the open file, and fixes its imports. After a syntax error, it jumps to the error instead. */
-  async format(): Promise<void> {
+  format(): Promise<void> {
+    this.formatting = this.formatOpenFile();
+    return this.formatting;
+  }
+
+  private async formatOpenFile(): Promise<void> {
     const { editor, activeFile, host } = this;
     const { workerPool } = this.downloads;
     if (!workerPool || !activeFile.endsWith('.go')) return;

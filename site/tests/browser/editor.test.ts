@@ -12,6 +12,7 @@ import {
   readFolder,
   root,
   stallRequests,
+  waitForCompiler,
   waitForSave,
 } from './coding.ts';
 import { downloadFiles, editorShows, editorText, openProfile, press, typeLine } from './learner.ts';
@@ -135,6 +136,13 @@ test('Tab accepts a completion, and Format fixes the imports', async (t) => {
   await page.keyboard.press('Tab');
   await editorShows(page, 'rf.persister');
 
+  // A complete word needs no accepting, so Enter adds a line.
+  await page.keyboard.type('\nvar votedFor int');
+  await page.locator('.cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled) li').first().waitFor();
+  await page.clock.setSystemTime(Date.now() + 60_000);
+  await page.keyboard.type('\n// next');
+  assert.match((await downloadFiles(page))['raft/x.go']!, /votedFor int\n\s*\/\/ next/);
+
   // Without a list, Tab still indents.
   await typeLine(page, '');
   await page.keyboard.press('Tab');
@@ -186,4 +194,29 @@ test('a quick fix and a rename edit the right place in a file with Windows line 
   await enterName(page, 'renamed');
   await editorShows(page, 'renamed');
   assert.equal(await editorText(page), `${head}var renamed = 1\nvar _ = renamed`);
+});
+
+test('Run waits for Format, and a rename does not hide the version that passed', async (t) => {
+  const site = await openSite({ serviceWorkers: 'block' });
+  t.after(() => site.close());
+  // This file compiles only after Format has removed its import.
+  const files = { ...correct, 'raft/x.go': 'package raft\n\nimport "time"\n' };
+  const { page } = await openCoding(site, 'code/election/', files);
+  await waitForCompiler(page);
+  await openFile(page, 'raft/x.go');
+
+  // Both keys arrive in one task, so Format can't end between them.
+  await page.locator('.cm-content').evaluate((editor) => {
+    const modifier = navigator.platform.startsWith('Mac') ? 'metaKey' : 'ctrlKey';
+    for (const key of ['s', 'Enter'])
+      editor.dispatchEvent(new KeyboardEvent('keydown', { key, [modifier]: true }));
+  });
+  await page.locator('.coding[data-ended="1"]').waitFor({ timeout: 300_000 });
+  assert.match(await page.locator('.grading').innerText(), /PASSED/);
+
+  await tab(page, 'x.go').dblclick();
+  await enterName(page, 'y.go');
+  await tab(page, 'y.go').waitFor();
+  await press(page, 'Versions');
+  assert.match(await page.locator('dialog label:has(:checked)').innerText(), /tests pass/);
 });

@@ -184,3 +184,28 @@ test('a backup from a chapter’s end continues in another browser, and keeps th
   await editorShows(other, 'my repair');
   assert.deepEqual(errors, []);
 });
+
+for (const path of ['code/election/', 'steps/'])
+  test(`"Open…" on ${path} accepts a backup, and keeps the code that it replaces`, async (t) => {
+    const home = await openProfile(t);
+    const { page } = await home.open(path);
+    await typeLine(page, '// at home');
+    const { name, bytes } = await captureDownload(page, () => clickMenuItem(page, 'Save a backup'));
+
+    const { page: other, errors } = await (await openProfile(t)).open(path);
+    const open = async (buffer: Buffer): Promise<void> => {
+      const [chooser] = await Promise.all([other.waitForEvent('filechooser'), clickMenuItem(other, 'Open…')]);
+      await chooser.setFiles({ name, mimeType: 'application/json', buffer });
+    };
+    await typeLine(other, '// in the library');
+    await open(Buffer.from('{}'));
+    await other.getByText('is not a raftlab backup').waitFor();
+    await open(bytes);
+    await other.getByText('Its code is now your current code').waitFor();
+    await editorShows(other, 'at home');
+
+    if (path === 'steps/') await other.locator('.files select').selectOption('0', { force: true });
+    else await restore(other, 'Before an import');
+    await editorShows(other, 'in the library');
+    assert.deepEqual(errors, []);
+  });
