@@ -4,7 +4,6 @@
 const MODULE = 'github.com/raftlab/raftlab';
 
 export const REPOSITORY = `https://${MODULE}`;
-export const INSTALL_COMMAND = `git clone ${REPOSITORY} raftlab\nmake -C raftlab install`;
 
 /** Returns the address of a file in the repository, such as "docs/README.md". */
 export const repositoryFileUrl = (path: string): string => `${REPOSITORY}/blob/HEAD/${path}`;

@@ -7,7 +7,6 @@
   // steps through its sentences before turning the page.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { isLectureModeEnabled } from './lectureMode.ts';
   import { lessonMessages } from './messages.ts';
   import { findPageByHash, findResumePage, type LessonPage } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
@@ -356,7 +355,7 @@
     <span>{reminder ? m.skip : pageIndex < pages.length - 1 ? m.next : nextLabel}</span> →
   </a>
   <p class="lecture">
-    {#if ready && isLectureModeEnabled()}
+    {#if ready}
       <button type="button" title={m.presentTitle} onclick={present}>{m.present}</button>
     {/if}
     {#if pageIndex === pages.length - 1}

@@ -6,7 +6,7 @@ import type { Lang } from '../base/lang.ts';
 import { repositoryFileUrl } from '../base/project.ts';
 
 const root = new URL('../../../', import.meta.url);
-const GUIDES = 'docs/students/';
+const PICTURES = 'docs/students/pictures/';
 
 export const readRepositoryFile = (path: string): string => readFileSync(new URL(path, root), 'utf8');
 export const hasRepositoryFile = (path: string): boolean => existsSync(new URL(path, root));
@@ -17,14 +17,19 @@ interface Document {
   files: Record<Lang, string>;
 }
 
-const guides = readdirSync(new URL(GUIDES, root))
-  .flatMap((file) => /^([\w-]+)\.md$/.exec(file)?.[1] ?? [])
-  .map((name) => ({ name, files: { en: `${GUIDES}${name}.md`, zh: `${GUIDES}${name}.zh.md` } }));
+const guidesIn = (folder: string): Document[] =>
+  readdirSync(new URL(folder, root))
+    .flatMap((file) => /^([\w-]+)\.md$/.exec(file)?.[1] ?? [])
+    .map((name) => ({ name, files: { en: `${folder}${name}.md`, zh: `${folder}${name}.zh.md` } }));
 const handouts = readdirSync(new URL('labs/', root))
   .map((name) => ({ name, files: { en: `labs/${name}/handout/en.md`, zh: `labs/${name}/handout/zh.md` } }))
   .filter(({ files }) => hasRepositoryFile(files.en));
 
-export const DOCUMENTS: Document[] = [...guides, ...handouts];
+export const DOCUMENTS: Document[] = [
+  ...guidesIn('docs/students/'),
+  ...guidesIn('docs/instructors/'),
+  ...handouts,
+];
 
 /** The place of a link: the Markdown file that contains it, the language of the page, and the website's base path. */
 interface LinkOrigin {
@@ -40,7 +45,7 @@ export function resolveLink(link: string, { file, lang, base }: LinkOrigin): str
   const [relative, fragment] = link.split('#');
   const hash = fragment ? `#${fragment}` : '';
   const path = relative ? posix.join(posix.dirname(file), relative) : file;
-  if (path.startsWith(`${GUIDES}pictures/`)) return `${base}manual/pictures/${posix.basename(path)}`;
+  if (path.startsWith(PICTURES)) return `${base}manual/pictures/${posix.basename(path)}`;
 
   const target = DOCUMENTS.find(({ files }) => files.en === path || files.zh === path);
   if (!target) return repositoryFileUrl(path) + hash;

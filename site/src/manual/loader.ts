@@ -1,4 +1,4 @@
-// An Astro content loader that renders the handouts and the students' guides when the site is built.
+// An Astro content loader that renders the handouts and the guides when the site is built.
 import type { Loader } from 'astro/loaders';
 import { DOCUMENTS, hasRepositoryFile, readRepositoryFile, resolveLinks } from './documents.ts';
 

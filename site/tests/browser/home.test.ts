@@ -4,6 +4,7 @@ import { after, afterEach, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Page } from 'playwright-core';
 import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
+import { LAB_PARTS } from '../../src/workbench/labs.ts';
 import { RELEASED } from '../released/released.ts';
 import { openEmpty, openSite, type Site } from './browser.ts';
 import { stallRequests, TOOLCHAIN } from './coding.ts';
@@ -192,8 +193,37 @@ test('lesson 0 ends by offering step 1, and the header leads to the steps and th
   await page.getByRole('link', { name: 'Start step 1' }).click();
   await page.waitForURL('**/steps/#candidate');
   const header = page.getByRole('navigation', { name: 'Site' });
-  assert.equal(await header.getByRole('link', { name: 'Write Raft' }).getAttribute('href'), '/steps/');
+  assert.equal(await header.getByRole('link', { name: 'Raft in steps' }).getAttribute('href'), '/steps/');
   await header.getByRole('link', { name: 'Labs' }).click();
   await page.getByRole('link', { name: 'Elect a leader' }).click();
   await page.waitForURL('**/code/election/');
+});
+
+test('released links to the sections for teachers and checkouts lead to their pages', async () => {
+  const page = await openWithStorage({});
+  for (const [old, now] of [
+    ['#teach', 'manual/teach/'],
+    ['#checkout', 'checkout/'],
+    ['zh/lessons/#teach', 'zh/manual/teach/'],
+    ['zh/#accessibility', 'zh/manual/teach/#accessibility'],
+    ['lessons/#accessibility', 'manual/teach/#accessibility'],
+  ] as const) {
+    await page.goto(site.url + old, { waitUntil: 'commit' });
+    await page.waitForURL(site.url + now);
+    assert.equal(await page.locator('.bar [aria-current]').getAttribute('href'), `/${now.split('#')[0]}`);
+    assert.equal(await page.locator(':target').count(), now.includes('#') ? 1 : 0);
+  }
+});
+
+test('the list of labs shows one order, and has every part once it is unfolded', async () => {
+  const { page } = await site.open('code/');
+  assert.deepEqual(await page.locator('.lab h2:visible').allInnerTexts(), [
+    '1. Raft',
+    '2. Key/value service',
+    '3. Lock',
+    '4. Sharded key/value service',
+  ]);
+  await page.getByText('No Raft yet?').click();
+  for (const part of Object.values(LAB_PARTS).flat())
+    assert.ok(await page.isVisible(`.card[href="/code/${part}/"]`), part);
 });

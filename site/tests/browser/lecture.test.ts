@@ -16,13 +16,6 @@ test('one key shows the next part, solves a task or answers a question', async (
   const { page, errors } = await site.open('lessons/10-divergence/');
   await page.waitForSelector('[data-cluster=on]');
   await page.waitForSelector('.scenes[data-ready]');
-  assert.equal(await page.getByRole('button', { name: 'Present' }).count(), 0, 'learners see no such button');
-
-  await page.goto(site.url);
-  await page.getByRole('link', { name: 'Present the lessons in class' }).click();
-  await page.getByLabel('Add a “Present” button').check();
-  await page.goto(`${site.url}lessons/10-divergence/`);
-  await page.waitForSelector('[data-cluster=on]');
   await page.getByRole('button', { name: 'Present' }).click();
   assert.equal(await page.locator('.lesson-scene.open .words > p:visible').count(), 1);
 

@@ -109,3 +109,18 @@ test('a search for shardkv leads to its handout, and the handout to the lab', as
     await page.close();
   }
 });
+
+test('a search finds the guides for teachers', async () => {
+  for (const [lang, word, name] of [
+    ['', 'lecture', 'lectures'],
+    ['', 'plagiarism', 'copied-work'],
+    ['', 'Gradescope', 'ci'],
+    ['zh/', '抄袭', 'teach'],
+  ] as const) {
+    const { page } = await site.open(`${lang}manual/`);
+    await page.click('[data-open-modal]');
+    await page.fill('dialog input', word);
+    await page.locator(`dialog a[href="/${lang}manual/${name}/"]`).first().waitFor();
+    await page.close();
+  }
+});

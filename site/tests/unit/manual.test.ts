@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { repositoryFileUrl } from '../../src/base/project.ts';
-import { resolveLink, resolveLinks } from '../../src/manual/documents.ts';
+import { DOCUMENTS, resolveLink, resolveLinks } from '../../src/manual/documents.ts';
 
 const origin = { file: 'docs/students/vet.md', lang: 'en', base: '/course/' } as const;
 
@@ -14,6 +14,7 @@ test('a link leads to the published page, or else to the repository', () => {
     ['zh', 'points.md', '/course/zh/manual/points/'],
     ['zh', '../../labs/raft/handout/en.md#limits', '/course/manual/raft/#limits'],
     ['zh', 'pictures/a.png', '/course/manual/pictures/a.png'],
+    ['en', '../instructors/ci.md#gradescope', '/course/manual/ci/#gradescope'],
     ['en', '../README.md#the-labs', repositoryFileUrl('docs/README.md#the-labs')],
     ['en', 'https://go.dev/dl/', 'https://go.dev/dl/'],
   ] as const)
@@ -23,4 +24,9 @@ test('a link leads to the published page, or else to the repository', () => {
 test('code that looks like a link stays as it is', () => {
   const code = '`f[i](x)`\n\n    g[i](y)\n\n```go\nh[i](z)\n```\n';
   assert.equal(resolveLinks(`${code}[\`race\`](race.md)`, origin), `${code}[\`race\`](/course/manual/race/)`);
+});
+
+test('no two documents have the same URL', () => {
+  const names = DOCUMENTS.map(({ name }) => name);
+  assert.deepEqual(names, [...new Set(names)]);
 });
