@@ -157,7 +157,7 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 }
 
 // This server saves lastApplied, and continues from that index after a restart. An extra test fails it, although MIT's
-// tests of 2020 accept it. docs/students/mit-labs.md lists this difference.
+// tests of 2020 accept it. docs/students/mit-tests.md lists this difference.
 func TestSavedAppliedIndexFails(t *testing.T) {
 	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/crash_points$")}, "right after index 0")
 }

@@ -1,7 +1,7 @@
 package acceptance
 
 // A few behaviors of a server get a different verdict from raftlab than from MIT's tests. The students' manual lists
-// these differences in two tables, and this file checks the tables by grading an example of each difference.
+// these differences in a table, and this file checks the table by grading an example of each difference.
 
 import (
 	"io/fs"
@@ -11,7 +11,6 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -20,12 +19,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Both of these documents have a table of the server behaviors that raftlab and MIT judge differently. For each
-// behavior, the guide gives the number of failing tests, and the reference gives the names of those tests.
-const (
-	differencesGuide     = "../docs/students/mit-labs.md"
-	differencesReference = "../docs/students/mit-tests.md"
-)
+// differencesReference has a table of the server behaviors that raftlab and MIT judge differently, with the names of
+// the tests that fail for each.
+const differencesReference = "../docs/students/mit-tests.md"
 
 // An example is a program that differs from a correct one in only one way.
 type example struct {
@@ -33,7 +29,7 @@ type example struct {
 	lab  string // "" is the Raft lab
 }
 
-// examples maps each behavior, as worded in the first column of the documents' tables, to a program with that
+// examples maps each behavior, as worded in the first column of the document's table, to a program with that
 // behavior.
 var examples = map[string]example{
 	"never takes a snapshot":                                        {name: "snapshot-not-written"},
@@ -48,29 +44,24 @@ var examples = map[string]example{
 // documentation names.
 func TestDifferencesInGuide(t *testing.T) {
 	t.Parallel()
-	guide := readDifferences(t, differencesGuide, 4)
-	reference := readDifferences(t, differencesReference, 2)
+	reference := readDifferences(t, differencesReference, 4)
 	for what, x := range examples {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
-			x.check(t, guide[what][2], reference[what][1])
+			x.check(t, reference[what][2])
 		})
 	}
 }
 
-// check grades the example, and compares its failing tests with the documentation. The parameter `number` is the
-// documented number of failing tests. The parameter `cell` is the Markdown text that names them, such as "`election`
-// except `election/initial`".
-func (x example) check(t *testing.T, number, cell string) {
+// check grades the example, and compares its failing tests with the documentation. The parameter `cell` is the
+// Markdown text that names them, such as "`election` except `election/initial`".
+func (x example) check(t *testing.T, cell string) {
 	lab := labNamed(t, x.lab)
 	failing, passing, _ := strings.Cut(cell, " except ")
 	excepted := testsIn(t, lab, passing)
 	want := slices.DeleteFunc(testsIn(t, lab, failing), func(name string) bool { return slices.Contains(excepted, name) })
 	if len(want) == 0 {
 		t.Fatalf("the row names no test: %s", cell)
-	}
-	if number != strconv.Itoa(len(want)) {
-		t.Errorf("the guide counts %s tests, but the reference names %d", number, len(want))
 	}
 	x.checkFailsOnly(t, want)
 }

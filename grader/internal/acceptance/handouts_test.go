@@ -56,7 +56,7 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 		{"lock", correctKV, "labs/lock/handout/*.md"},
 		{"kvlock", correctLock, "labs/kvlock/handout/*.md"},
 		{"shardkv", correctShards2025, "labs/shardkv/handout/*.md"},
-		{"kvraft", checkout("kvraft2025"), "docs/students/mit-labs.md"},
+		{"kvraft", checkout("kvraft2025"), "docs/students/mit-tests.md"},
 	} {
 		t.Run(c.lab, func(t *testing.T) {
 			o := setup{Lab: labNamed(t, c.lab).Files()}
@@ -65,6 +65,9 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 				o.Files = c.files(t)
 			}
 			list := limitsOf(t, o.mustBuild(t))
+			if c.lab == "raft" {
+				list = append(list, sandboxLimits()...)
+			}
 
 			pages, _ := filepath.Glob("../" + c.pages)
 			if len(pages) == 0 {
@@ -93,8 +96,7 @@ func checkLimits(t *testing.T, page, table string) {
 	}
 }
 
-// limitsOf runs each test once, and returns the limits on time and resources that the tests checked, followed by the
-// fixed limits of the sandbox.
+// limitsOf runs each test once, and returns the limits on time and resources that the tests checked.
 func limitsOf(t *testing.T, p *grader.Program) []limit {
 	runs, err := p.Runs(grader.Spec{Seeds: 1})
 	if err != nil {
@@ -119,13 +121,18 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 		}
 	}
 
-	return slices.Concat(keepUsualAndShorter(times), budgets, []limit{
+	return slices.Concat(keepUsualAndShorter(times), budgets)
+}
+
+// sandboxLimits returns the limits that apply in every lab. Raft's handout lists them, and the others link to it.
+func sandboxLimits() []limit {
+	return []limit{
 		{name: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), value: limits.CallsPerSecond},
 		{name: i18n.New("wake-ups of a server per second", "一台服务器每秒醒来的次数"), value: limits.TicksPerSecond, advice: true},
 		{name: i18n.New("memory of a server", "一台服务器的内存"), value: limits.Memory >> 20, unit: i18n.Verbatim("MiB")},
 		{name: i18n.New("loop iterations of a server without waiting", "一台服务器不等待而连续循环的次数"), value: instrument.StartFuel},
 		{name: i18n.New("loop iterations of a Raft group in one run", "一个 Raft 集群在一次运行中的循环次数"), value: host.RunFuel},
-	})
+	}
 }
 
 // addLimit records in the list that the test of `run` enforces the limit l. Tests with equal limits share one element.
