@@ -212,7 +212,7 @@ test('Run waits for Format, and a rename does not hide the version that passed',
       editor.dispatchEvent(new KeyboardEvent('keydown', { key, [modifier]: true }));
   });
   await page.locator('.coding[data-ended="1"]').waitFor({ timeout: 300_000 });
-  assert.match(await page.locator('.grading').innerText(), /PASSED/);
+  assert.match(await page.locator('.grading').innerText(), /^(\d+) of \1 tests pass/);
 
   await tab(page, 'x.go').dblclick();
   await enterName(page, 'y.go');
