@@ -20,14 +20,16 @@
 //     because a browser has no processes. Another web worker runs the commands with wasm/toolchain/toolchain.mjs.
 //  4. open() loads the compiled module and lists the runs. A run is one test with one seed. Opening the same
 //     module again only selects other tests.
-//  5. run() executes one run. Up to six web workers open the same module and divide the runs among themselves.
+//  5. schedule() lists the runs that are still needed, and run() executes one. Up to six web workers do so at once.
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
+//     For a service, compare() then repeats the test on the reference Raft. recording() returns a run for the player.
 //  6. result() combines the outcomes of all runs into the verdict.
 //  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //
 // The page for a checkout of MIT's course first calls contents() to list the labs and parts. Instead of review(), it
-// calls analyze(), warn() and report(), which produce the grade command's text report.
+// calls analyze(), warn() and report(), which produce the grade command's text report. It gets the whole
+// output of a run from prints().
 //
 // hunt() searches random scenarios for a failure, and shrinks the scenario that fails. The website passes that
 // scenario to open(), which uses it instead of the lab's tests. The failure can then be shown and repeated like the
