@@ -98,14 +98,14 @@ func (b brokenRule) findStep(t *testing.T, p *grader.Program) *grader.TestResult
 }
 
 func TestEveryObservedRuleIsDocumentedAndBrokenInTwoRafts(t *testing.T) {
-	page, err := os.ReadFile("testdata/rules.md")
+	page, err := os.ReadFile("../docs/lab-authors/properties.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	all := brokenRules(t)
 	for _, m := range regexp.MustCompile(`\w +Rule += +"([a-z-]+)"`).FindAllStringSubmatch(ruleSources(t), -1) {
 		if !strings.Contains(string(page), "`"+m[1]+"`") {
-			t.Errorf("rules.md lacks the rule %s", m[1])
+			t.Errorf("properties.md lacks the rule %s", m[1])
 		}
 		for _, raft := range []string{"correct", "beginner"} {
 			if !slices.ContainsFunc(all, func(b brokenRule) bool { return b.rule == m[1] && b.raft == raft }) {

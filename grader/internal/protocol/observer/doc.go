@@ -3,7 +3,7 @@
 //
 // # The rules
 //
-// grader/testdata/rules.md lists each rule of Figures 2 and 13 with its check. calls.go passes each request and
+// docs/lab-authors/properties.md lists each rule of Figures 2 and 13 with its check. calls.go passes each request and
 // reply to the checks of terms (terms.go), votes (votes.go), a sender's claims (requests.go) and a follower's answers
 // (follower.go). Each save is checked for lost entries (entries.go) and for the order of its log (log.go).
 //
