@@ -35,7 +35,9 @@
     availableLabs,
     LAB_PARTS,
     LAB_TITLES,
+    LABS_WITHOUT_RAFT,
     MAIN_FILES,
+    MAIN_LABS,
     PART_TITLES,
     type Packages,
     partOfPage,
@@ -110,8 +112,8 @@
   const { workerPool } = $derived(downloads);
 
   const navItems = $derived(
-    Object.entries(LAB_PARTS).flatMap(([labId, parts]) =>
-      parts.map((name, i) => ({
+    [...MAIN_LABS, ...LABS_WITHOUT_RAFT].flatMap((labId) =>
+      LAB_PARTS[labId]!.map((name, i) => ({
         name,
         href: `../${name}/`,
         title: `${LAB_TITLES[labId]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,

@@ -5,9 +5,10 @@
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
+  import { ProgressStore } from '../lesson/progress.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
-  import { LAB_PARTS, partOfPage } from '../workbench/labs.ts';
+  import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
@@ -100,10 +101,7 @@
   );
   const passedPart = $derived(verdict && grading.passedPart(partOfPage(part), lab));
   /** The name of the next part, which may belong to the next lab. */
-  const nextPart = $derived.by(() => {
-    const all = Object.values(LAB_PARTS).flat();
-    return all[all.indexOf(part) + 1];
-  });
+  const nextPart = $derived(nextPage(part, new ProgressStore(() => localStorage).all.done));
   /** The command that grades this part in a terminal. */
   const command = $derived(
     [

@@ -14,7 +14,7 @@ export const LAB_TITLES: Record<string, Text> = {
 };
 
 /**
- * The pages of each lab, one for each part, in the recommended order. A page's name appears in its URL and in the
+ * The pages of each lab, one for each part, in the handout's order. A page's name appears in its URL and in the
  * learner's progress, so it is permanent and unique across labs. It is the name of the part, or "LAB-PART" in a lab
  * whose part names another lab uses too.
  */
@@ -26,6 +26,25 @@ export const LAB_PARTS: Record<string, readonly string[]> = {
   kvlock: ['mutex', 'loss'],
   shardkv: ['shards', 'recovery', 'fencing', 'challenges'],
 };
+
+/** The labs in the recommended order. */
+export const MAIN_LABS = ['raft', 'kv', 'lock', 'shardkv'];
+/** An alternative to the labs before shardkv, for learners who have no Raft. */
+export const LABS_WITHOUT_RAFT = ['kvsrv', 'kvlock'];
+
+/**
+ * Returns the page to continue with after a passed part, or undefined after the last one. `done` has the IDs of
+ * the learner's progress.
+ */
+export function nextPage(page: string, done: ReadonlySet<string>): string | undefined {
+  // A learner who has worked on kv comes to kvsrv only because shardkv needs it. The others go on to kvlock.
+  const knowsKv = LAB_PARTS['kv']!.some((name) => done.has(`code/${name}`));
+  const routes = [MAIN_LABS, knowsKv ? ['kvsrv', 'shardkv'] : [], [...LABS_WITHOUT_RAFT, 'shardkv']];
+  const pages = routes
+    .map((labs) => labs.flatMap((lab) => LAB_PARTS[lab]!))
+    .find((route) => route.includes(page))!;
+  return pages[pages.indexOf(page) + 1];
+}
 
 /** Returns the grader's name for the part on a page: "faults" for both "faults" and "kvsrv-faults". */
 export const partOfPage = (page: string): string => page.replace(/^\w+-/, '');

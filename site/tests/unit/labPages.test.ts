@@ -22,7 +22,10 @@ import { stripTopFolder } from '../../src/workbench/folder.ts';
 import {
   availableLabs,
   LAB_PARTS,
+  LABS_WITHOUT_RAFT,
   MAIN_FILES,
+  MAIN_LABS,
+  nextPage,
   PART_TITLES,
   pageOfPart,
   readPackages,
@@ -185,4 +188,15 @@ test('an import mixes modules if it renames or moves the module of the remaining
   assert.ok(!mixesModules(mine, raft));
   assert.ok(!mixesModules(mine, { ...raft, 'go.mod': older['go.mod']! }));
   assert.ok(!mixesModules(mine, { ...older, 'go.mod': 'module other' }));
+});
+
+test('the next part follows the order in the list of labs', () => {
+  const walk = (page: string | undefined, done: string[] = []): string[] =>
+    page ? [page, ...walk(nextPage(page, new Set(done)), [...done, `code/${page}`])] : [];
+  const pagesOf = (...names: string[]): string[] => names.flatMap((lab) => LAB_PARTS[lab]!);
+
+  assert.deepEqual([...MAIN_LABS, ...LABS_WITHOUT_RAFT].sort(), labs.toSorted());
+  assert.deepEqual(walk('election'), pagesOf('raft', 'kv', 'lock', 'shardkv'));
+  assert.deepEqual(walk('kvsrv-basic', ['code/service']), pagesOf('kvsrv', 'shardkv'));
+  assert.deepEqual(walk('kvsrv-basic'), pagesOf('kvsrv', 'kvlock', 'shardkv'));
 });
