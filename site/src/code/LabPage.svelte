@@ -14,13 +14,15 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Edit, Files, Lab } from '../grader/api.ts';
+  import { backupMessages } from '../lesson/backupMessages.ts';
   import { idsForPassedPart } from '../lesson/curriculum.ts';
+  import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
   import { ProgressStore } from '../lesson/progress.ts';
   import { saveBackup } from '../lesson/saveBackup.ts';
+  import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
   import { changedLabs, importLabs, mixesModules, nestKvlock, resetLab } from '../storage/labBorders.ts';
   import { type Reason, saveVersion } from '../storage/versions.ts';
-  import BackupMenuItems from '../workbench/BackupMenuItems.svelte';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
@@ -33,7 +35,9 @@
     availableLabs,
     LAB_PARTS,
     LAB_TITLES,
+    LABS_WITHOUT_RAFT,
     MAIN_FILES,
+    MAIN_LABS,
     PART_TITLES,
     type Packages,
     partOfPage,
@@ -108,8 +112,8 @@
   const { workerPool } = $derived(downloads);
 
   const navItems = $derived(
-    Object.entries(LAB_PARTS).flatMap(([labId, parts]) =>
-      parts.map((name, i) => ({
+    [...MAIN_LABS, ...LABS_WITHOUT_RAFT].flatMap((labId) =>
+      LAB_PARTS[labId]!.map((name, i) => ({
         name,
         href: `../${name}/`,
         title: `${LAB_TITLES[labId]![lang]} ${i + 1} · ${PART_TITLES[name]![lang]}`,
@@ -497,9 +501,26 @@
     showFolder(merged, mixesModules(files, zip) ? m.importedOtherModule : summary);
   }
 
+  /** Adopts a backup's code. Its labs go through this page, whose latest edits may not be stored yet. */
+  async function adoptBackup(code: AllCode): Promise<boolean> {
+    const { labs: imported } = code;
+    if (imported) {
+      const changed = await changeFolder(
+        'import',
+        (files) => importLabs(files, imported, skeletonHashes),
+        '',
+      );
+      if (!changed) throw new Error('cannot save a version of the labs');
+    }
+
+    const replacedRepair = await adoptCode({ ...code, labs: null });
+    setRaft(savedRaft());
+    return imported !== null || replacedRepair;
+  }
+
   /**
-   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip replaces the labs that it
-   * contains, and Go files are added to the packages that they declare.
+   * Imports picked or dropped files. A compiled .wasm module is graded right away, a zip or a backup replaces the labs
+   * that it contains, and Go files are added to the packages that they declare.
    */
   async function importFiles(list: Iterable<File>): Promise<void> {
     const picked = [...list];
@@ -507,6 +528,11 @@
     if (!first) return;
 
     const single = picked.length === 1;
+    if (single && isBackupFile(first)) {
+      notice = await openBackup(lang, first, adoptBackup);
+      return;
+    }
+
     try {
       if (single && first.name.endsWith('.wasm')) {
         if (first.size > 32 << 20) return showError(m.moduleTooLarge);
@@ -726,7 +752,7 @@
     >
       {m.exportZip}
     </button>
-    <BackupMenuItems {lang} onsave={backUp} />
+    <button onclick={backUp}>{backupMessages(lang).save}</button>
     <button onclick={startOver}>{m.reset}</button>
     {#if labs.length > 1}
       <label>
@@ -747,7 +773,7 @@
   </EditorMenu>
   <input
     type="file"
-    accept=".zip,.go,.wasm"
+    accept=".zip,.go,.json,.wasm"
     multiple
     hidden
     bind:this={picker}
