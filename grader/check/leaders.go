@@ -111,7 +111,7 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	c.breakRule(&Violation{
 		Property: ElectionSafety, Check: tester.Votes, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d became leader of term %d, but at most %d of %d servers could have sent it a vote in that term%v",
+			"server %d became leader of term %d, but it could have received votes from at most %d of %d servers in that term%v",
 			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
 			r.Node, s.term, votes, c.groupSize, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
