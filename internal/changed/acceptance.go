@@ -36,6 +36,7 @@ var acceptanceTable = []acceptanceRow{
 		"clinic grade shardkv",
 	},
 	{"labs/shardkv", "unusual_shards"},
+	{"grader/polling.go grader/internal/analysis/diagnosis/polling.go", "polling"},
 	{"grader/grade.go grader/run.go grader/schedule.go grader/spec.go", "kvsrv passed_cache slow_failure"},
 	{"grader/lab.go grader/script/declare.go grader/script/lab.go grader/script/load.go", "kv_skeleton newlab"},
 	{"grader/internal/sandbox labs/kit", "counters gc schedule work"},
