@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
@@ -101,8 +102,7 @@ func withoutLinesInPaths(f *grader.Failure, lines []diagnosis.Line) []diagnosis.
 func (r *Report) FirstCause(t *grader.TestResult) {
 	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
 	if isInService(t.Failure) {
-		// A service's source lines mean little without the history, which the report will show.
-		r.writeText("  ", r.describeFailureAndPlace(t), r.style.plain)
+		r.writeEarlyServiceCause(t)
 		return
 	}
 	if !hasSentence(t.Failure) {
@@ -116,6 +116,31 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	}
 	r.writeBriefCause(t.Failure, d)
 	r.printf("\n")
+}
+
+// writeEarlyServiceCause names the place of a service's cause. It quotes no source lines, because they mean little
+// without the history, which the report will show.
+func (r *Report) writeEarlyServiceCause(t *grader.TestResult) {
+	f := t.Failure
+	if !hasLines(f) || f.Cause.IsProven() || f.Unfinished {
+		r.writeText("  ", r.describeFailureAndPlace(t), r.style.plain)
+		return
+	}
+
+	// The first line may be correct code. So keep the symptom, and name all lines under the cause's title, such as
+	// "Where the damage shows".
+	symptom := &grader.TestResult{Failure: &grader.Failure{Message: f.Message}}
+	r.writeText("  ", r.describeFailureAndPlace(symptom), r.style.plain)
+
+	var places []string
+	for _, l := range f.Cause.Lines {
+		places = append(places, sanitize(l.Place()))
+	}
+	where := strings.Join(slices.Compact(places), r.msg.comma)
+	if hasSentence(f) {
+		where = strings.TrimRight(r.localize(f.Cause.What), ".。 ") + fmt.Sprintf(r.msg.inParentheses, where)
+	}
+	r.writeText("  ", r.localize(i18n.Sprintf("%v: %s", "%v：%s", f.Cause.Title, where)), r.style.plain)
 }
 
 // writeSourceLine writes a source position and its code. The note is appended as a // comment if it fits on the last

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -87,6 +88,35 @@ func TestAnEarlyCauseStaysInTheReport(t *testing.T) {
 			if out := renderUnwrapped(o, res); out != plain {
 				t.Errorf("a cause that the report has anyway changes it:\n%s", out)
 			}
+		}
+	}
+}
+
+func TestAnEarlyCauseOfAServiceKeepsItsTitleUnlessProven(t *testing.T) {
+	sentence := i18n.New("It deletes.", "它删除了。")
+	for _, c := range []struct {
+		kind, lang string
+		what       i18n.Text
+		want       string
+	}{
+		{"wrong", "en", sentence, "  It deletes (raft/a.go:1)\n"},
+		{"damage", "en", sentence, "  Title: It deletes (raft/a.go:1, raft/a.go:7)\n"},
+		{"unrelated", "zh", sentence, "  标题：它删除了（raft/a.go:1，raft/a.go:7）\n"},
+		{"stall", "en", i18n.Text{}, "  Title: raft/a.go:1, raft/a.go:7\n"},
+	} {
+		var status strings.Builder
+		run := report.New(&status, report.Options{Lang: c.lang}).Start(&status, false)
+		run.FirstCause(report.FixFirst(withTraits("timeout unknown")))
+		status.Reset()
+
+		traced := report.FixFirst(withTraits("timeout " + c.kind))
+		cause := traced.Failure.Cause
+		cause.Title, cause.What = i18n.New("Title", "标题"), c.what
+		cause.Lines = append(cause.Lines[:1], cause.Lines[0])
+		cause.Lines[1].Line = 7
+		run.FirstCause(traced)
+		if got := status.String(); got != c.want {
+			t.Errorf("%s: after the symptom, got %q, want %q", c.kind, got, c.want)
 		}
 	}
 }
