@@ -327,6 +327,10 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 // In MIT's repository, the folder main imports packages that don't exist. So no advice may contain a command that
 // fails for that reason, as "go mod tidy" and a plain "go mod vendor" do.
 func (m *moduleResolver) requireAdvice(importPath string) i18n.Text {
+	if module.CheckImportPath(importPath) != nil {
+		// An instructor may paste the command into a shell, so it must not contain arbitrary text from a submission.
+		return i18n.New("Correct the import path.", "请改正导入路径。")
+	}
 	if m.layout.edition.GoMod == "" {
 		// "go get" needs a go.mod, and adding one would break imports such as "../labrpc".
 		return i18n.New(
