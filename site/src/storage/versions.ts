@@ -35,8 +35,11 @@ export interface Version extends Omit<Snapshot, 'files'> {
   size: number;
   /** The name of the part, test, exercise or exam that a run tested. */
   subject?: string;
-  /** The number of a run's tests, or 'noBuild' after a compile error. It is absent if the run didn't finish. */
-  result?: { passed: number; total: number } | 'noBuild' | Caveat;
+  /**
+   * The number of a run's tests, or 'noBuild' after a compile error. It is absent if the run didn't finish. `ran` is set
+   * only if the grading stopped early.
+   */
+  result?: { passed: number; total: number; ran?: number } | 'noBuild' | Caveat;
   /** The names of the parts, exercises and exams that the run passed completely. */
   passes?: string[];
 }

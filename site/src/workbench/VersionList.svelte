@@ -21,9 +21,10 @@
 
   function describeResult({ result }: Version): string {
     if (!result) return m.noResult;
-    const { doesNotCompile, testsPass } = codeMessages(lang);
+    const { doesNotCompile, stopped, testsPass } = codeMessages(lang);
     if (result === 'noBuild') return `✗ ${doesNotCompile}`;
     if (typeof result === 'string') return m[result];
+    if (result.ran !== undefined) return `✗ ${stopped(result.ran, result.total)}`;
     return `${result.passed === result.total ? '✓' : '✗'} ${testsPass(result.passed, result.total)}`;
   }
 </script>

@@ -35,7 +35,8 @@ export function keepRun(snapshot: Snapshot, subject: string): ResultRecorder {
     if (verdict) {
       const tests = verdict.result.parts.flatMap((part) => part.tests);
       const result = { passed: tests.filter((test) => test.status === 'passed').length, total: tests.length };
-      update({ result, passes });
+      const ran = tests.filter((test) => test.status !== 'skipped').length;
+      update({ result: ran < tests.length ? { ...result, ran } : result, passes });
     } else if (error?.problems.length) {
       update({ result: 'noBuild' });
     }

@@ -112,3 +112,13 @@ test('a write that is retried on a full disk doesn’t erase the run’s later p
   for (let i = 0; i < 10; i++) await ids();
   assert.deepEqual((await listVersions('labs'))[0]!.passes, ['snapshots']);
 });
+
+test('a version records that its grading stopped early', async () => {
+  fakeBrowser();
+  const tests = [{ status: 'passed' }, { status: 'failed' }, { status: 'skipped' }];
+  keepRun(code(), 'snapshots')({ verdict: { result: { parts: [{ tests }] } as Result } });
+
+  // Each read waits for the writes that were started before it.
+  for (let i = 0; i < 10; i++) await ids();
+  assert.deepEqual((await listVersions('labs'))[0]!.result, { passed: 1, total: 3, ran: 2 });
+});
