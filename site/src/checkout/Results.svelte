@@ -1,17 +1,10 @@
 <script lang="ts">
   // Shows a grading of a checkout: the verdict, and tabs for the tests, one run, its prints, and the text report.
   import type { Lang } from '../base/lang.ts';
-  import FailureView from '../player/FailureView.svelte';
   import { codeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
   import TestReplay from '../workbench/TestReplay.svelte';
-  import {
-    countLabel,
-    formatPoints,
-    replaysOnRequest,
-    shownRunOf,
-    stoppedEarly,
-  } from '../workbench/testRows.ts';
+  import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
   import { checkoutMessages } from './messages.ts';
   import Prints from './Prints.svelte';
   import type { ReportLink } from './reportLinks.ts';
@@ -81,7 +74,7 @@
   /** The last run that the tab "Replay" has shown. A run is recorded only then, and keeps its place afterwards. */
   let replayed = $state.raw<typeof run>();
   $effect(() => {
-    if (tab === 'replay' && !replaysOnRequest(failure)) replayed = run;
+    if (tab === 'replay') replayed = run;
   });
 
   let opened = $state.raw<{ file: string; line: number }>();
@@ -198,22 +191,12 @@
         <TestReplay {lang} {failure} {withCause} pool={session.pool} {program} {run} {ongo} {actions} />
       {/key}
     </div>
-  {:else if tab === 'replay' && failure && replaysOnRequest(failure)}
-    {#await withCause}
-      <FailureView {lang} {failure} searching {ongo} />
-    {:then explained}
-      <FailureView {lang} failure={explained ?? failure} {ongo} />
-    {/await}
-    {@render actions()}
   {/if}
 </section>
 
 {#snippet actions()}
   <div class="strip repeat">
     <button type="button" class="btn" onclick={() => session.repeat(name, run!.seed)}>{m.repeat}</button>
-    {#if run !== replayed}
-      <button type="button" class="btn" onclick={() => (replayed = run)}>{m.replayAnyway}</button>
-    {/if}
   </div>
 {/snippet}
 

@@ -10,6 +10,8 @@
   import Replay from '../player/Replay.svelte';
   import { reportMessages } from '../player/reportMessages.ts';
   import { decodeTrace } from '../player/trace.ts';
+  import { codeMessages } from './messages.ts';
+  import { replaysOnRequest } from './testRows.ts';
   import type { WorkerPool } from './workerPool.ts';
 
   interface Props {
@@ -49,6 +51,8 @@
   }
   let recording = $state.raw<Recording>();
   let error = $state('');
+  let isRequested = $state(false);
+  const awaitsRequest = $derived(replaysOnRequest(failure) && !isRequested);
 
   async function record(worker: GraderWorker, { options, wasm }: CompiledProgram): Promise<Recording> {
     await worker.open(options, wasm);
@@ -60,7 +64,7 @@
 
   // The player opens at the cause, so the recording waits for it. Any result ends the worker, by rerunning this effect.
   $effect(() => {
-    if (!program || searching || recording || error) return;
+    if (!program || searching || awaitsRequest || recording || error) return;
 
     const worker = pool.createWorker();
     let isWanted = true;
@@ -90,6 +94,8 @@
     {#if error}
       {texts.notRecorded(error)}
       <button type="button" onclick={() => (error = '')}>{texts.retry}</button>
+    {:else if awaitsRequest}
+      <button type="button" onclick={() => (isRequested = true)}>{codeMessages(lang).replayAnyway}</button>
     {:else}
       {program ? texts.recording : texts.replayFollows}
     {/if}
