@@ -199,6 +199,28 @@ func TestScheduleDecidesLikeGrade(t *testing.T) {
 	}
 }
 
+// A batch sets FailFast, which skips runs but no tests. Its results must still get the check for data races.
+func TestOnlyStopEarlySkipsTests(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := referenceWithFuel(lab, raftRunawayLimit/2, "initial")
+	for _, stop := range []bool{false, true} {
+		spec := Spec{Parts: []string{"election", "agreement"}, Seeds: 2, FailFast: true, StopEarly: stop}
+		res, err := Grade(t.Context(), p, spec, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if res.stoppedEarly() != stop || res.Status != Failed {
+			t.Errorf("StopEarly is %t: stopped is %t, and the status is %s", stop, res.stoppedEarly(), res.Status)
+		}
+		if last := res.Parts[1]; stop && (last.Status != Skipped || last.Points != 0) {
+			t.Errorf("a part that didn't run is %s with %g points", last.Status, last.Points)
+		}
+	}
+}
+
 func TestNormalWorkNeverStopsEarly(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
