@@ -75,7 +75,7 @@ func (r *recorder) Watch(rec *sim.Record) {
 	switch rec.Kind {
 	case sim.RecCrash:
 		if rec.Flag && r.printing != nil && rec.Node == r.steps[len(r.steps)-1].Server {
-			// The server crashed after rec.Index effects, so it printed nothing beyond them.
+			// The server crashed in the middle of its step. Keep only the prints among its first rec.Index effects.
 			r.steps[len(r.steps)-1].setOutput(r.printing, int(rec.Index))
 		}
 	case sim.RecSend:

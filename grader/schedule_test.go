@@ -175,7 +175,8 @@ func TestScheduleDecidesLikeGrade(t *testing.T) {
 			outcomes := make([]*Outcome, len(runs))
 			for pending := s.Pending(); len(pending) > 0; pending = s.Pending() {
 				i := pending[random.IntN(min(workers, len(pending)))]
-				if outcomes[i], err = p.Run(t.Context(), runs[i]); err != nil {
+				outcomes[i], err = p.Run(t.Context(), runs[i])
+				if err != nil {
 					t.Fatal(err)
 				}
 				s.Finish(i, outcomes[i])

@@ -14,7 +14,8 @@ import (
 func Fit(text string, n int) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		if line = strings.ReplaceAll(line, "\t", "        "); Width(line) > n {
+		line = strings.ReplaceAll(line, "\t", "        ")
+		if Width(line) > n {
 			lines[i] = fitLine(line, n)
 		}
 	}

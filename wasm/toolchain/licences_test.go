@@ -17,7 +17,8 @@ func TestLicencesAreCompleteAndReproducible(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.goroot = strings.TrimSpace(string(goroot))
-	if c.bundled, err = findBundledModule(); err != nil {
+	c.bundled, err = findBundledModule()
+	if err != nil {
 		t.Fatal(err)
 	}
 

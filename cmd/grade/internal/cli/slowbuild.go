@@ -10,7 +10,7 @@ import (
 
 // NoteSlowBuild tells the user how to get a faster command, if this one comes from a plain "go install".
 func (c *Session) NoteSlowBuild() {
-	// The expected output of our tests must not depend on how they were built.
+	// Omit the note in tests, so that their output is the same with and without the patched wazero.
 	if info, ok := debug.ReadBuildInfo(); ok && !testing.Testing() {
 		c.noteSlowBuild(info, CacheDir())
 	}
