@@ -216,10 +216,16 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 		t.Fatal("the planted bug was not found")
 	}
 
+	// Of two equal failures, a report prefers that of MIT's test. So `second` needs a less urgent kind.
+	second.Failure.Kind = check.Liveness
+
 	// `first` is always marked as an extra test. `second` is an MIT test in one round, and an extra test in the next.
 	for _, inCourse := range []bool{true, false} {
 		first.InCourse, second.InCourse = new(false), &inCourse
 		first.Failure.State, second.Failure.State = nil, nil
+		if report.FixFirst(res).Failure != first.Failure {
+			t.Fatal("the report does not explain the extra test first")
+		}
 		want := first
 		if inCourse {
 			want = second
