@@ -115,7 +115,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		{"snapshot-keeps-all-replies", "kvraft", "snapshots/size", 1, onlyFacts, []string{
 			`replies holds at least \d+ entries`, `in snapshot .*?e.Encode\(kv.replies\)`,
 		}},
-		{"bugs-shardkv/lost-join-acknowledged", "shardkv", "controller/concurrent", 1, "", []string{
+		{"bugs-shardkv/lost-join-acknowledged", "shardkv", "controller/concurrent", 3, "", []string{
 			`Join\(\d+\) returns`, `answered \{OK:true.*?was not the leader`,
 		}},
 		// In the next two cases, the servers' variables are right.
@@ -240,7 +240,7 @@ func TestValidServicesGetNoMark(t *testing.T) {
 	for _, f := range fixtures(t) {
 		tests := ""
 		switch {
-		case f.name == "correct/shardkv-2024":
+		case f.name == "correct/shardkv-2024", strings.HasPrefix(f.name, "designs/shardkv-push"):
 			tests = "shards/(interrupted|unreliable)"
 		case f.name == "correct/shardkv-2025", strings.HasPrefix(f.name, "designs/shardkv-"):
 			tests = "shards/group_crashes|fencing/replaced"
