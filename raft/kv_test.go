@@ -249,8 +249,8 @@ func TestLinearizable(t *testing.T) {
 				})
 			}
 		}
-		if r := porcupine.CheckOperationsTimeout(kvModel, k.history, 20*time.Second); r != porcupine.Ok {
-			t.Errorf("seed %d: %d operations: linearizable: %v", seed, len(k.history), r)
+		if !porcupine.CheckOperations(kvModel, k.history) {
+			t.Errorf("seed %d: the history of %d operations is not linearizable", seed, len(k.history))
 		}
 	}
 }
