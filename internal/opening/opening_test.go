@@ -68,6 +68,8 @@ func TestChoices(t *testing.T) {
 		{"the cause's server", wrongStep, labels, "[2 0 [0.000 s Wrong]]"},
 		{"missing code", wrongStep + `, "unfinished": true`, labels, "[]"},
 		{"a wrong answer", lostAppend, labels, `[-1 9 [answered C0's Get the result lacks "<1.5>"]]`},
+		{"a result that a script rejects", `"kind": "safety", "servers": 3, "property": "Lost Update"`, labels, "[-1 0 [gave the last result]]"},
+		{"a check of no result", `"kind": "safety", "servers": 3, "property": "Election Safety"`, labels, "[]"},
 		{"a clerk's mistake", lostAppend + `, "cause": {"title": "Wrong", "server": 3}`, labels, "[3 0 [0.000 s Wrong]]"},
 	} {
 		if got := fmt.Sprint(c.part(ForPage(parse(t, c.failure)))); got != c.want {

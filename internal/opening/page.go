@@ -4,6 +4,7 @@ package opening
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -25,10 +26,10 @@ type Failure struct {
 // A Label marks a node on the stage from a given time on.
 type Label struct {
 	Time sim.Time `json:"time"`
-	// Node is the marked node, or -1 if Operation is set.
+	// Node is the marked node. -1 stands for the server that answered the operation that returned at Time. Only the
+	// trace tells which server that was.
 	Node int `json:"node"`
-	// Operation, if not 0, marks the server that answered the client's operation with this ID. Only the trace tells
-	// which server that was.
+	// Operation is the ID of that operation, or 0 if the failure doesn't name it.
 	Operation uint64 `json:"operation,omitempty"`
 	// Lines is the text. A crowded stage shows only the last line.
 	Lines []i18n.Text `json:"lines"`
@@ -56,6 +57,9 @@ func ForPage(f *grader.Failure) *Failure {
 	return page
 }
 
+// resultProperties lists the properties that the result of a key/value operation can violate.
+var resultProperties = []check.Property{check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead}
+
 func labels(f *grader.Failure) []Label {
 	// Missing code is missing on every server.
 	if f.Unfinished {
@@ -66,10 +70,16 @@ func labels(f *grader.Failure) []Label {
 	c := f.Cause
 	// A clerk's mistake can turn a correct reply into a wrong result.
 	isInClerk := c != nil && f.Servers > 0 && c.Server >= f.Servers
-	if f.Kind == check.Safety && f.Servers > 0 && len(f.History) > 0 && !isInClerk {
+	switch {
+	case f.Kind != check.Safety || f.Servers == 0 || isInClerk:
+	case len(f.History) > 0:
 		if o := f.History[LastOperation(f)]; o.Return >= 0 {
 			list = append(list, answerLabel(f, o))
 		}
+	case slices.Contains(resultProperties, check.Property(f.Property)):
+		// The test's script has rejected a result, which it usually does as soon as the operation returns.
+		text := i18n.New("gave the last result", "给出了最后一个结果")
+		list = append(list, Label{Time: f.Time, Node: -1, Lines: []i18n.Text{text}})
 	}
 
 	if c != nil && c.Server >= 0 {

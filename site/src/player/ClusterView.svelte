@@ -263,8 +263,8 @@
   function clientCaption(client: number): string {
     // Once an operation of the violation has begun, its card matters more than any other operation.
     if (model.violatingOperations.size > 0 && cards.some((card) => card.length > 0)) return '';
-    const stuck = cluster.operations.get(model.stuckOperation ?? -1);
-    if (stuck && stuck.client !== client) return '';
+    const failedClient = cluster.operations.get(model.stuckOperation ?? -1)?.client ?? failure?.client;
+    if (failedClient !== undefined && failedClient !== client) return '';
 
     const text = describeLastOperation(client);
     // A test's operations have capitals and brackets, which are wider than the letters in the lessons.

@@ -221,7 +221,12 @@
     const due = nodeLabels.filter((label) => label.time <= time);
     const shown = due.filter((label) => label === due.find(({ node }) => node === label.node));
     if (shown.length === 0) return inLogs;
-    return { messages: [], slots: inLogs?.slots ?? [], events: [...(inLogs?.events ?? []), ...shown] };
+    return {
+      messages: [],
+      slots: inLogs?.slots ?? [],
+      events: [...(inLogs?.events ?? []), ...shown],
+      client: nodeLabels.find((label) => label.client !== undefined)?.client,
+    };
   });
 
   /** The space that the cluster view reserves at its top for one row of tools, in px. */

@@ -3,7 +3,7 @@
 import type { FailureLabel } from '../base/go.d.ts';
 import type { Lang } from '../base/lang.ts';
 import { nodeName } from './describe.ts';
-import type { CardLine, Model } from './model.ts';
+import type { CardLine, Model, Operation } from './model.ts';
 import { isReply, Kind } from './trace.ts';
 
 /** A label that marks `node` from `time` on. */
@@ -11,17 +11,32 @@ export interface NodeLabel {
   time: number;
   node: number;
   lines: string[];
+  /** The client that the node answered, if the label is about an answer. */
+  client: number | undefined;
 }
 
 /** Finds the node of each label. A label is dropped if the trace doesn't tell its node. */
 export function locateLabels(model: Model, labels: readonly FailureLabel[], lang: Lang): NodeLabel[] {
   return labels
-    .map(({ time, node, operation, lines }) => ({
-      time,
-      node: operation ? findAnsweringServer(model, operation) : node,
-      lines: lines.map((line) => line[lang]),
-    }))
+    .map((label) => {
+      const operation = findOperation(model, label);
+      return {
+        time: label.time,
+        node: operation ? findAnsweringServer(model, operation.id) : label.node,
+        lines: label.lines.map((line) => line[lang]),
+        client: operation?.client,
+      };
+    })
     .filter(({ node }) => node >= 0 && node < model.nodes);
+}
+
+/** Returns the operation that a label is about, unless there is none or several fit. */
+function findOperation(model: Model, label: FailureLabel): Operation | undefined {
+  if (label.node >= 0) return undefined;
+  const matches = model.history.filter((o) =>
+    label.operation ? o.id === label.operation : o.returned === label.time,
+  );
+  return matches.length === 1 ? matches[0] : undefined;
 }
 
 /**

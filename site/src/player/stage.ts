@@ -28,6 +28,8 @@ export interface Spotlight {
   slots: LogSlot[];
   /** What happened to a node during the sentence, such as "wins term 2". Node -1 is the cluster as a whole. */
   events: { node: number; lines: string[] }[];
+  /** The only client whose operation matters, if there is one. */
+  client?: number | undefined;
 }
 
 export interface Stage {

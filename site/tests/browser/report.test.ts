@@ -62,6 +62,17 @@ test('a service’s stage marks the server that answered, and labels only the cl
   await page.close();
 });
 
+test('the stage also marks an answer that the test’s own check rejects', async () => {
+  const failure = views.writeService('append-keeps-version', 'kv', 'service/basic');
+  assert.equal(failure.history, undefined);
+  const { page } = await views.open('append-keeps-version');
+  await page.press('.raftlab-player', 'End');
+  assert.deepEqual(await nodesLabelled(page, /gave the last result/), [`S${failure.cause!.server}`]);
+  const captions = await page.locator('.client .say').allTextContents();
+  assert.equal(captions.filter(Boolean).length, 1);
+  await page.close();
+});
+
 test('the run opens at the cause, and ends with decoded messages, the disk, notes and the test', async () => {
   const { page, errors } = await views.open('election');
   const cause = Number.parseFloat(await page.innerText('.cause button')) * 1000;

@@ -1,7 +1,7 @@
 // Tests which server the stage marks for a service's wrong answer.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findAnsweringServer } from '../../src/player/failureLabels.ts';
+import { findAnsweringServer, locateLabels } from '../../src/player/failureLabels.ts';
 import { Model } from '../../src/player/model.ts';
 import { Kind, MsgKind, newRecord, type TraceRecord } from '../../src/player/trace.ts';
 
@@ -33,4 +33,15 @@ test('a server is marked only if its reply ended the operation', () => {
     model.append([record(Kind.Invoke, { peer: CLIENT, id: 1 }), ...records]);
     assert.equal(findAnsweringServer(model, 1), server, name);
   }
+});
+
+test('a label without an operation needs exactly one that returns at its time', () => {
+  const model = new Model(3, 2, undefined, true);
+  const locate = (time: number): unknown => locateLabels(model, [{ time, node: -1, lines: [] }], 'en');
+  model.append([record(Kind.Invoke, { peer: CLIENT, id: 1 }), ask(2), ...answer(2), returns()]);
+  assert.deepEqual(locate(5), [{ time: 5, node: 2, lines: [], client: CLIENT }]);
+  assert.deepEqual(locate(6), []);
+
+  model.append([Kind.Invoke, Kind.Return].map((kind) => record(kind, { peer: CLIENT + 1, id: 2 })));
+  assert.deepEqual(locate(5), []);
 });
