@@ -376,8 +376,12 @@ func (tr *trial) startGrade(args ...string) *process {
 
 	// Killing the process ends every wait for it.
 	watchdog := time.AfterFunc(hangsAfter, func() {
-		tr.t.Errorf("%s still runs after %v:\n%s", cmd, hangsAfter, p.output())
-		cmd.Process.Kill()
+		select {
+		case <-p.ended: // its test may last much longer
+		default:
+			tr.t.Errorf("%s still runs after %v:\n%s", cmd, hangsAfter, p.output())
+			cmd.Process.Kill()
+		}
 	})
 	tr.t.Cleanup(func() { watchdog.Stop() })
 	return p
