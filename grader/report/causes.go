@@ -119,11 +119,15 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 }
 
 // writeEarlyServiceCause names the place of a service's cause. It quotes no source lines, because they mean little
-// without the history, which the report will show.
+// without the history, which the report will show. If the history is the only clue, it writes that instead.
 func (r *Report) writeEarlyServiceCause(t *grader.TestResult) {
 	f := t.Failure
 	if !hasLines(f) || f.Cause.IsProven() || f.Unfinished {
 		r.writeText("  ", r.describeFailureAndPlace(t), r.style.plain)
+		if !hasLines(f) && !f.Unfinished && f.KeyHistory != nil {
+			r.writeKeyHistory(f.KeyHistory)
+			r.printf("\n")
+		}
 		return
 	}
 

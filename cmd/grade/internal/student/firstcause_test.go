@@ -1,6 +1,7 @@
 package student
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -109,6 +110,29 @@ func TestAStalledServiceShowsItsSymptomAndThenItsLine(t *testing.T) {
 	if len(shown) != 2 || !strings.Contains(shown[0], heading) ||
 		strings.Contains(shown[1], heading) || !strings.Contains(shown[1], "kv/client.go:") {
 		t.Errorf("want the symptom, and then the line without a second heading, got %q", shown)
+	}
+}
+
+func TestAStallWithoutACauseShowsItsHistory(t *testing.T) {
+	useEmptyCache(t)
+	const stalled = `{"kind": "liveness", "property": "Client Progress", "seed": 1, "servers": 3,
+		"keyHistory": {"rows": [{"lines": [{"file": "server.go", "line": 7, "text": "if refuses {"}]}]}}`
+	test := &grader.TestResult{Part: "election", Name: "initial", Status: grader.Failed}
+	if err := json.Unmarshal([]byte(stalled), &test.Failure); err != nil {
+		t.Fatal(err)
+	}
+
+	// The reference Raft can't be traced, so the failure keeps its history and gets no cause.
+	lab := openBuiltin("raft")
+	var shown []string
+	g := &grading{lab: lab, showCause: func(t *grader.TestResult) {
+		var text strings.Builder
+		report.New(&text, report.Options{}).FirstCause(t)
+		shown = append(shown, text.String())
+	}}
+	g.explainEarly(t.Context(), grader.Reference(lab), earlyFailure{test: test, awaited: true})
+	if len(shown) != 2 || !strings.Contains(shown[1], "if refuses {") {
+		t.Errorf("want the history after the trace, got %q", shown)
 	}
 }
 
