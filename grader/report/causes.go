@@ -119,7 +119,7 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 }
 
 // writeEarlyServiceCause names the place of a service's cause. It quotes no source lines, because they mean little
-// without the history, which the report will show. If the history is the only clue, it writes that instead.
+// without the history, which the report will show. If there is no cause with lines, it writes the history now.
 func (r *Report) writeEarlyServiceCause(t *grader.TestResult) {
 	f := t.Failure
 	if !hasLines(f) || f.Cause.IsProven() || f.Unfinished {

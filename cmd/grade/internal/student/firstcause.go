@@ -105,7 +105,7 @@ func (g *grading) explainEarly(ctx context.Context, p *grader.Program, f earlyFa
 	found := findCauseLines(ctx, p, f.test)
 	switch {
 	case found, symptomFirst && f.test.Failure.KeyHistory != nil:
-		// A stalled move of a shard often has no cause, but its history quotes the code that refuses the move.
+		// Even if no cause was found for a stall, the key's history can show the code that blocks progress.
 		g.setFirstCause(f.test)
 	case f.awaited && !symptomFirst && ctx.Err() == nil:
 		// Even without lines, the student wants to know that the last edit didn't fix the test.

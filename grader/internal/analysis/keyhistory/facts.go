@@ -89,9 +89,9 @@ func (b *builder) findRivalMove() *finding {
 // nextRequest returns the position at which the operation of c goes on to another request.
 func (r *run) nextRequest(c *call) int {
 	for _, next := range c.operation.calls {
-		// Between two tries of a step, a controller may read its store to learn whether the step is still needed.
-		onlyLooks := r.isMove(c) && !r.isMove(next) && methodOf(next) == "Get"
-		if next.sent > c.sent && !slices.Equal(next.request.Data, c.request.Data) && !onlyLooks {
+		// Between retries, a controller may read the configuration to check whether the move is still needed.
+		readsConfig := r.isMove(c) && !r.isMove(next) && methodOf(next) == "Get"
+		if next.sent > c.sent && !slices.Equal(next.request.Data, c.request.Data) && !readsConfig {
 			return next.sent
 		}
 	}
