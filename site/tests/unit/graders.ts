@@ -202,6 +202,7 @@ export function comparableResult(r: Result): unknown {
           conclusion: undefined,
           unread: undefined,
           hints: undefined,
+          generalHints: undefined,
           steps: t.failure.steps?.map((s) => ({
             ...s,
             code: undefined,
