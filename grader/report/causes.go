@@ -118,8 +118,9 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	r.printf("\n")
 }
 
-// writeEarlyServiceCause names the place of a service's cause. It quotes no source lines, because they mean little
-// without the history, which the report will show. If there is no cause with lines, it writes the history now.
+// writeEarlyServiceCause summarizes a service's failure while other tests are still running. It gives the positions
+// of the cause but not its code, which makes sense only next to the key's history in the final report. If no position
+// is known, it writes the key's history instead.
 func (r *Report) writeEarlyServiceCause(t *grader.TestResult) {
 	f := t.Failure
 	if !hasLines(f) || f.Cause.IsProven() || f.Unfinished {
