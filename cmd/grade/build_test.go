@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // writeCorrectServices returns a temporary folder with a correct Raft, key/value service and lock service.

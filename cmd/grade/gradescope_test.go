@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // This test unpacks the autograder zip into Gradescope's folder layout. Like Gradescope, it runs setup.sh once and

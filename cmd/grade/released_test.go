@@ -18,7 +18,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 const releasedDir = "../../grader/testdata/released"

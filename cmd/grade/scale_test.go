@@ -22,7 +22,7 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // A scaleFolder is a working folder with the layout that the examples expect. Its field csv is the expected

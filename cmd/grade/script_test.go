@@ -20,7 +20,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/internal/derived"
+	"github.com/raftlab/raftlab/internal/dev/derived"
 )
 
 // withoutServers are the scripts that compile no server, so they also run with -short.

@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/similar"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/steps"
 )

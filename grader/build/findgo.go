@@ -18,7 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/gorelease"
+	"github.com/raftlab/raftlab/internal/facts/gorelease"
 )
 
 // installAdvice tells the user to install Go. It names a release that works for every command of grade, although some

@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // The commands that an error suggests must work in MIT's repository, whose package main imports a missing package.

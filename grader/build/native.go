@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/gorelease"
+	"github.com/raftlab/raftlab/internal/facts/gorelease"
 )
 
 // Native is a student's server, compiled to an executable for this machine instead of WebAssembly.

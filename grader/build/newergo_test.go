@@ -11,8 +11,8 @@ import (
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/gorelease"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/facts/gorelease"
 )
 
 func TestANewerGoMustConfirmASyntaxError(t *testing.T) {

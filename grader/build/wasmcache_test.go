@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // Unchanged code is not compiled again, unless its cached module is damaged.

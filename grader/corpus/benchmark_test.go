@@ -18,7 +18,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 const benchmarkDir = "../testdata/ruler/"

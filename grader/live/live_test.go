@@ -22,7 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // readBug reads testdata/FOLDER/NAME.txtar, a patch that plants a bug in a correct server.

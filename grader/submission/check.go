@@ -16,7 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // kitName returns the name of the package in labs/kit that replaces an imported package, such as "tester" for

@@ -10,7 +10,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 var (

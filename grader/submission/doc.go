@@ -111,7 +111,7 @@
 //
 // The folder grader/testdata/years contains a fixture for each year.
 //
-// The table of years is in internal/courseyear. A checkout from a year that is not in the table gets an error of the
+// The table of years is in internal/facts/courseyear. A checkout from a year that is not in the table gets an error of the
 // kind [Unsupported] if its tester or its Raft API has changed.
 //
 // # Other modules

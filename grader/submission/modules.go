@@ -25,8 +25,8 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/gorelease"
-	"github.com/raftlab/raftlab/internal/thirdparty"
+	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/facts/thirdparty"
 )
 
 // moduleResolver finds the packages of other modules.

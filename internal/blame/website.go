@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/linerole"
+	"github.com/raftlab/raftlab/internal/facts/linerole"
 )
 
 // This file tells the website which exercise a learner should fix. An exercise is a gap in the source code that the

@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/linerole"
+	"github.com/raftlab/raftlab/internal/facts/linerole"
 )
 
 const file = "raft/election.go"

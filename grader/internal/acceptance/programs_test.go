@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/internal/derived"
+	"github.com/raftlab/raftlab/internal/dev/derived"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/rename"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // renamed returns the Raft server with different names for its RPCs, message types and message fields.

@@ -20,7 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // A Course describes how the Raft lab of one year of MIT's course differs from the exercises' program.

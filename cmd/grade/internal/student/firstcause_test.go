@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/tier"
 )
 
 // The cause of a failure must be shown without waiting for the other tests. This test sends one progress update with a

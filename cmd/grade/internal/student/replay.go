@@ -22,7 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/propertyname"
+	"github.com/raftlab/raftlab/internal/facts/propertyname"
 )
 
 // replayFlags are the flags of grade replay.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/propertyname"
+	"github.com/raftlab/raftlab/internal/facts/propertyname"
 )
 
 // SoakCommand returns grade soak, which runs each test with many seeds and reports the failure rates.

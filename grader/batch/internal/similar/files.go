@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // A Layout describes where a submission has the lab's code.

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 var goTests = flag.String("gotests", "", "compare only those of Go's tests whose names match `REGEXP`")

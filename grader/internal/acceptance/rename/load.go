@@ -17,7 +17,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // A program is the parsed and type-checked package of a Raft server.

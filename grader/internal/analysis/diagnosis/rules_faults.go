@@ -19,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/linerole"
+	"github.com/raftlab/raftlab/internal/facts/linerole"
 )
 
 var (

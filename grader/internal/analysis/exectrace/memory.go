@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // memory reads values and type descriptors without running any code in the server. The contents are untrusted. Invalid

@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. There are more in memory.go.

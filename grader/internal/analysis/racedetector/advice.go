@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/courseyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // Title returns a heading for the race.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 var programsFlag = flag.String("programs", fixtures+"variants/*", "compare the lines in the Rafts that match this `pattern`")

@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/propertyname"
+	"github.com/raftlab/raftlab/internal/facts/propertyname"
 )
 
 // TimelineEvent describes one event of a run, in the event log or in the explanation of a failure.

@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // A sharded service starts with two replica groups and a configuration, and both groups serve their keys.

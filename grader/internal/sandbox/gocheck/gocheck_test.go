@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // Before it first uses a Go release, package build runs a self-test with that release. It must reject a release that

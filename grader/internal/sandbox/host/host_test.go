@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	root   = "../.."
+	root   = "../../.."
 	shares = 5
 )
 

@@ -13,11 +13,11 @@ import (
 
 	"golang.org/x/mod/zip"
 
-	"github.com/raftlab/raftlab/internal/tier"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 const (
-	root   = "../.."
+	root   = "../../.."
 	module = "github.com/raftlab/raftlab"
 )
 
