@@ -8,8 +8,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -40,7 +40,7 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		"no-disk", "6.824-2016", "6.824-2020", "6.824-2021", "6.824-2022",
 		"6.5840-2023", "6.5840-2024", "6.5840-2025", "6.5840-2026", "raftlab",
 	}
-	if len(editions) != len(slices.DeleteFunc(submission.Editions(), newyear.Inherits)) {
+	if len(editions) != len(slices.DeleteFunc(submission.Editions(), courseyear.Inherits)) {
 		t.Fatalf("add the new one of %v here and to the labs' %s", submission.Editions(), courseFile)
 	}
 
@@ -56,13 +56,13 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		lab := mustOpen(t, name)
 		for _, edition := range submission.Editions() {
 			i := slices.Index(editions, edition)
-			if newyear.Inherits(edition) {
+			if courseyear.Inherits(edition) {
 				// TestEveryMITTestHasACounterpart checks a later year by name, if its tests are listed.
 				isListed := func(l mitList) bool { return l.lab == name && l.edition == edition }
 				if slices.ContainsFunc(readMITLists(t), isListed) {
 					continue
 				}
-				i = slices.Index(editions, newyear.Newest)
+				i = slices.Index(editions, courseyear.Newest)
 			}
 			if got := courseTestsOf(lab, submission.Edition{Name: edition}); len(got) != want[i] {
 				t.Errorf("%s in %s: %d tests, expected %d: %v", name, edition, len(got), want[i], got)

@@ -17,9 +17,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -44,7 +44,7 @@ func (p *Program) unseenChecks(t *script.Test) []tester.Check {
 	if edition == "" {
 		return suite.Lacks(tester.StrictestYear)
 	}
-	unseen := suite.Lacks(newyear.YearOfTests(edition))
+	unseen := suite.Lacks(courseyear.YearOfTests(edition))
 	if p.imitatesTester() {
 		unseen = append(unseen, tester.UnusedIn(t.CourseTest)...)
 	}
@@ -68,7 +68,7 @@ func (p *Program) habits(mirrors bool) wire.Habits {
 	if !p.imitatesTester() {
 		return 0
 	}
-	return tester.HabitsIn(newyear.YearOfTests(p.testerEdition()), mirrors)
+	return tester.HabitsIn(courseyear.YearOfTests(p.testerEdition()), mirrors)
 }
 
 // withHabits returns t with the habits of the course's tester, such as its layout of snapshots.

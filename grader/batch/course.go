@@ -28,10 +28,10 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/coursefile"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -437,7 +437,7 @@ func (c *Course) check() error {
 		return choice("tests.further", []string{extraCount, extraAdvice}, c.Tests.Further)
 	case c.Tests.Further == extraAdvice && c.Profile == "":
 		return bad("tests.further", "the course's tests differ from year to year. Set the course year, such as edition = %q",
-			"课程的测试每年不同。请设置课程年份，例如 edition = %q", newyear.Newest)
+			"课程的测试每年不同。请设置课程年份，例如 edition = %q", courseyear.Newest)
 	case isOutOfRange(c.Safety.PartCap, 0, 100):
 		return between("safety.part_cap", 0, 100, *c.Safety.PartCap)
 	case isOutOfRange(c.Safety.TotalCap, 0, 100):

@@ -10,9 +10,9 @@ import (
 	"go.starlark.net/starlark"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/newyear"
 	"github.com/raftlab/raftlab/grader/internal/protocol/history"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // A Lab is a programming assignment with its tests, as returned by Load.
@@ -181,7 +181,7 @@ func (p *Part) HasName(name string) bool {
 // AliasInEdition reports whether an alias of the part is valid in a course year, such as "6.5840-2024".
 func (p *Part) AliasInEdition(also, edition string) bool {
 	list, restricted := p.Editions[also]
-	return !restricted || newyear.Listed(list, edition)
+	return !restricted || courseyear.Listed(list, edition)
 }
 
 // Source returns a line of the lab's source by its position, "file:line", without surrounding

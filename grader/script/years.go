@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/internal/newyear"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // A yearRange holds the years in test(since = ..., until = ...). Both are inclusive, and 0 means no limit.
@@ -46,7 +46,7 @@ func (l *Lab) ForEdition(edition string) *Lab {
 	narrowed := *l
 	narrowed.periods = nil
 	for _, p := range l.periods {
-		if p.firstYear <= newyear.YearOfTests(edition) {
+		if p.firstYear <= courseyear.YearOfTests(edition) {
 			narrowed.Parts = p.parts
 		}
 	}
@@ -54,7 +54,9 @@ func (l *Lab) ForEdition(edition string) *Lab {
 }
 
 // ExistsIn reports whether the test runs in a course year, such as "6.5840-2024".
-func (t *Test) ExistsIn(edition string) bool { return t.years.contains(newyear.YearOfTests(edition)) }
+func (t *Test) ExistsIn(edition string) bool {
+	return t.years.contains(courseyear.YearOfTests(edition))
+}
 
 // splitIntoPeriods returns a copy of the parts for each period, in chronological order. It returns nil if all tests
 // exist in all years.

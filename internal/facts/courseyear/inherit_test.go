@@ -1,4 +1,4 @@
-package newyear
+package courseyear
 
 import "testing"
 

@@ -1,9 +1,7 @@
-// Package newyear lets a new year of the MIT course inherit its parts and tests from the year before, so that the labs
-// need no change to support it.
-//
-// A parameter named edition is the name of a course year, such as "6.5840-2025". The name "raftlab" stands for this
-// project's own version of the labs.
-package newyear
+package courseyear
+
+// This file lets a new year of the MIT course inherit its parts and tests from the year before, so that the labs need
+// no change to support it. A parameter named edition is the name of a year, such as "6.5840-2025" or Own.
 
 import (
 	"math"
@@ -29,21 +27,18 @@ func Listed(list []string, edition string) bool {
 	})
 }
 
-// firstWithoutKill is the first year in which the MIT tester runs servers as processes, and stops them without calling
-// Kill.
-const firstWithoutKill = 2026
-
 // CallsKill reports whether the MIT tester of a course year calls Kill at the end of each test. It returns false for
-// "raftlab", which has no MIT tester.
+// [Own], which has no MIT tester.
 func CallsKill(edition string) bool {
-	return edition != "raftlab" && yearOf(edition) < firstWithoutKill
+	droppedKill := func(y Year) bool { return y.NoKill && Listed([]string{y.Name}, edition) }
+	return edition != Own && !slices.ContainsFunc(years, droppedKill)
 }
 
 // YearOfTests returns the calendar year by which a lab selects its tests, such as 2025 for "6.5840-2025". For
-// "raftlab", it returns math.MaxInt, which selects the newest tests. For any other name without a year, it returns 0,
+// [Own], it returns math.MaxInt, which selects the newest tests. For any other name without a year, it returns 0,
 // which selects the oldest tests.
 func YearOfTests(edition string) int {
-	if edition == "raftlab" {
+	if edition == Own {
 		return math.MaxInt
 	}
 	return yearOf(edition)
