@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// WriteOutput implements recorded.Details.
-func (r recordingDetails) WriteOutput(ctx context.Context, w io.Writer) error {
+// WriteOutput repeats the run, and writes everything that its servers and clients print to w.
+func (r *Recording) WriteOutput(ctx context.Context, w io.Writer) error {
 	if r.Outcome.Run.Output == 0 {
 		return nil
 	}

@@ -10,14 +10,31 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
-	"github.com/raftlab/raftlab/internal/recorded"
 )
 
-// Step implements recorded.Details.
-func (r recordingDetails) Step(i int) recorded.Step {
+// A StepTrace complements a [Step] with the order of its assignments, and with its output.
+type StepTrace struct {
+	Writes    []Write // in the order of execution, beginning with those whose moment is unknown
+	Output    string  // the text that the server printed
+	OutputCut bool    // Output lacks its beginning
+}
+
+// A Write is a [Change], or a part of one, with its moment in the step.
+type Write struct {
+	Field, Before, After, Code, Source string
+
+	Events int // the number of the step's events that came first, or UnknownMoment
+}
+
+// UnknownMoment is the value of Write.Events for a change that the execution trace doesn't show.
+const UnknownMoment = -1
+
+// TraceStep returns the writes and the output of r.Steps[i]. The moments of the writes are known only after
+// [Recording.FindLines] has succeeded.
+func (r *Recording) TraceStep(i int) StepTrace {
 	r.spanOf(i) // loads the step's Changes if necessary
 	step := &r.Steps[i]
-	out := recorded.Step{Output: string(step.output), OutputCut: step.outputCut}
+	out := StepTrace{Output: string(step.output), OutputCut: step.outputCut}
 
 	var writes []tracedWrite
 	for _, c := range step.Changes {
@@ -46,15 +63,15 @@ func setting(field string) func(*exectrace.Statement) bool {
 
 // A tracedWrite is a write with its position in the execution trace, or with -1 if that is unknown.
 type tracedWrite struct {
-	recorded.Write
+	Write
 	at int
 }
 
 // writesOf finds out when a step made the change c. If a number changed both before and after one of the step's events,
 // the result has a write for each value. Any other variable gets one write, at its last change.
 func (r *Recording) writesOf(step *Step, c Change) []tracedWrite {
-	last := tracedWrite{at: -1, Write: recorded.Write{
-		Field: c.Field, Before: c.Before, After: c.After, Code: c.Code, Source: c.Source, Events: recorded.Unknown,
+	last := tracedWrite{at: -1, Write: Write{
+		Field: c.Field, Before: c.Before, After: c.After, Code: c.Code, Source: c.Source, Events: UnknownMoment,
 	}}
 	t := r.execTrace
 	if t == nil {
@@ -93,7 +110,7 @@ func (r *Recording) writesOf(step *Step, c Change) []tracedWrite {
 			break
 		}
 		if events := r.eventsBefore(step, version.At); events < writes[0].Events {
-			w := recorded.Write{Field: c.Field, Before: c.Before, After: value, Events: events}
+			w := Write{Field: c.Field, Before: c.Before, After: value, Events: events}
 			if s := t.Statement(t.Last(step.Server, from, version.At, sets)); s != nil {
 				file, line := t.Position(s.Node.Pos())
 				w.Code, w.Source = fmt.Sprintf("%s:%d", file, line), t.Text(file, line)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/recorded"
 )
 
 func (d *Debugger) formatStep() string {
@@ -33,7 +32,7 @@ func (d *Debugger) formatStep() string {
 		fmt.Fprintf(&b, "    %s\n", s.Code)
 	}
 
-	details := recorded.Of(d.rec).Step(d.current - 1)
+	details := d.rec.TraceStep(d.current - 1)
 	for i, e := range s.Events {
 		b.WriteString(formatWrites(s, details.Writes, i))
 		b.WriteString(d.formatEvent(s, e))
@@ -41,7 +40,7 @@ func (d *Debugger) formatStep() string {
 	b.WriteString(formatWrites(s, details.Writes, len(s.Events)))
 
 	// Without a heading, a change at an unknown moment would seem to follow the events.
-	unordered := formatWrites(s, details.Writes, recorded.Unknown)
+	unordered := formatWrites(s, details.Writes, grader.UnknownMoment)
 	if unordered != "" && len(s.Events) > 0 {
 		b.WriteString(d.formatLine("  At some point in this step:", "  在这一步中的某个时刻："))
 	}
@@ -50,7 +49,7 @@ func (d *Debugger) formatStep() string {
 }
 
 // formatWrites lists the writes that come right after the given number of the step's events.
-func formatWrites(s *grader.Step, writes []recorded.Write, events int) string {
+func formatWrites(s *grader.Step, writes []grader.Write, events int) string {
 	var b strings.Builder
 	for _, w := range writes {
 		if w.Events != events || repeatsRaft(grader.Change{Field: w.Field, After: w.After}, s.Changes) {
@@ -82,7 +81,7 @@ func (d *Debugger) formatEvent(s *grader.Step, e grader.TimelineEvent) string {
 var colorCode = regexp.MustCompile(`\x1b\[[\d;]*m`)
 
 // formatOutput returns the lines that a step printed, below a heading.
-func (d *Debugger) formatOutput(step recorded.Step) string {
+func (d *Debugger) formatOutput(step grader.StepTrace) string {
 	if step.Output == "" {
 		return ""
 	}

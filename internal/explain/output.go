@@ -8,7 +8,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/recorded"
 )
 
 // WriteOutput repeats a passing or failing run, and writes everything that its servers and clients print to w. The
@@ -18,7 +17,7 @@ func WriteOutput(ctx context.Context, p *grader.Program, r grader.Run, w io.Writ
 	if err != nil {
 		return err
 	}
-	return recorded.Of(rec).WriteOutput(ctx, w)
+	return rec.WriteOutput(ctx, w)
 }
 
 // LastOutput is like WriteOutput, but returns the output. If that exceeds `limit` bytes, it returns the last lines,
