@@ -1,5 +1,7 @@
 package grader
 
+// This file writes, reads and replays saved failures (Reproducers).
+
 import (
 	"archive/zip"
 	"bytes"
