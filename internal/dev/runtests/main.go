@@ -1,0 +1,104 @@
+// Runtests runs the steps of "make test", "make check" and "make test-all", and summarizes them.
+//
+//	runtests 'NAME: COMMAND'...
+//	runtests -cpu PROGRAM [ARGUMENT...]
+//
+// The first form runs each shell command, also after a failure. A command either prints the events of "go test -json",
+// or counts as a single test, like a linter. Runtests prints a line for each package and step, then the output of each
+// failure, and last a line with the totals.
+//
+// The second form is for the flag -exec of "go test". It runs a test binary, and prints its CPU time for the first
+// form to show. The time that "go test" reports is wall time, which depends on the packages that run alongside.
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+func main() {
+	args := os.Args[1:]
+	switch {
+	case len(args) == 0:
+		fmt.Fprintln(os.Stderr, "usage: runtests 'NAME: COMMAND'...")
+		os.Exit(2)
+	case args[0] == "-cpu" && len(args) > 1:
+		os.Exit(measure(os.Stdout, args[1:]))
+	default:
+		os.Exit(runSteps(os.Stdout, args))
+	}
+}
+
+// cpuPrefix begins the line in which measure reports a test binary's CPU time.
+const cpuPrefix = "runtests: CPU time "
+
+// measure runs a program, prints its CPU time, and returns the exit code for this process.
+func measure(w io.Writer, args []string) int {
+	cmd := exec.Command(args[0], args[1:]...)
+	cmd.Stdout, cmd.Stderr = w, w
+	err := cmd.Run()
+
+	fmt.Fprintf(w, "%s%v\n", cpuPrefix, cpuTime(cmd))
+	if err != nil {
+		fmt.Fprintln(w, err)
+		return 1
+	}
+	return 0
+}
+
+// cpuTime returns the CPU time of a finished command, including the child processes that it waited for.
+func cpuTime(cmd *exec.Cmd) time.Duration {
+	if cmd.ProcessState == nil {
+		return 0 // it didn't start
+	}
+	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
+}
+
+// runSteps runs steps of the form "NAME: COMMAND", and returns the exit code for this process.
+func runSteps(w io.Writer, steps []string) int {
+	s := &summary{w: w}
+	for _, step := range steps {
+		name, command, ok := strings.Cut(step, ": ")
+		if !ok {
+			fmt.Fprintf(w, "runtests: a step must have the form 'NAME: COMMAND', got %q\n", step)
+			return 2
+		}
+		s.beginStep(name)
+		cmd := exec.Command("sh", "-c", command)
+		err := readLines(cmd, s.addLine)
+		s.endStep(name, cpuTime(cmd), err)
+	}
+
+	s.print()
+	if len(s.failures) > 0 {
+		return 1
+	}
+	return 0
+}
+
+// readLines runs a command, and passes each line of its output and its errors to `add`.
+func readLines(cmd *exec.Cmd, add func(line string)) error {
+	pipe, err := cmd.StdoutPipe()
+	if err != nil {
+		return err
+	}
+	cmd.Stderr = cmd.Stdout
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+
+	// A bufio.Scanner would give up at a very long line.
+	r := bufio.NewReader(pipe)
+	for {
+		line, err := r.ReadString('\n')
+		add(line)
+		if err != nil {
+			return cmd.Wait()
+		}
+	}
+}

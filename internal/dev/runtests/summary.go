@@ -1,0 +1,168 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+)
+
+const module = "github.com/raftlab/raftlab/"
+
+// An event is a line from "go test -json". See "go doc test2json" and "go help buildjson".
+type event struct {
+	Action, Package, Test, Output string
+
+	ImportPath  string // replaces Package in the compiler's output
+	FailedBuild string // the ImportPath whose errors made Package fail
+}
+
+// A summary counts the tests of all steps, and keeps the output of those that fail. A subtest counts as a test.
+type summary struct {
+	w               io.Writer
+	passed, skipped int
+	failures        []string // the heading and the output of each failure
+	cpu             time.Duration
+
+	// These fields describe the current step.
+	packages      map[string]*packageRun
+	otherOutput   []string // the lines that aren't events
+	priorFailures int      // the number of failures in earlier steps
+}
+
+// A packageRun holds the progress of one package's tests.
+type packageRun struct {
+	running        map[string][]string // the output of each test that has not ended
+	output         []string            // the output that belongs to no test
+	passed, failed int
+	cpu            time.Duration // 0 if it wasn't measured
+}
+
+func (s *summary) beginStep(name string) {
+	fmt.Fprintf(s.w, "== %s\n", name)
+	s.packages = make(map[string]*packageRun)
+	s.otherOutput = nil
+	s.priorFailures = len(s.failures)
+}
+
+// endStep records the result of a step. err is the error of its command.
+func (s *summary) endStep(name string, cpu time.Duration, err error) {
+	switch {
+	case err != nil && len(s.failures) == s.priorFailures:
+		// No test explains the error. The step is a linter, or the test runner itself has failed.
+		s.fail(name, append(s.otherOutput, err.Error()))
+	case len(s.packages) == 0:
+		s.passed++
+	}
+	s.cpu += cpu
+	s.printRow(len(s.failures) == s.priorFailures, name+", in all", "", cpu)
+}
+
+func (s *summary) addLine(line string) {
+	var e event
+	if json.Unmarshal([]byte(line), &e) != nil || e.Action == "" {
+		s.otherOutput = append(s.otherOutput, line)
+		return
+	}
+
+	switch {
+	case e.ImportPath != "":
+		p := s.packageNamed(e.ImportPath)
+		p.output = append(p.output, e.Output)
+	case strings.HasPrefix(e.Output, cpuPrefix):
+		s.packageNamed(e.Package).cpu, _ = time.ParseDuration(strings.TrimSpace(e.Output[len(cpuPrefix):]))
+	case e.Test != "":
+		s.addTestEvent(e)
+	default:
+		s.addPackageEvent(e)
+	}
+}
+
+func (s *summary) packageNamed(name string) *packageRun {
+	if s.packages[name] == nil {
+		s.packages[name] = &packageRun{running: make(map[string][]string)}
+	}
+	return s.packages[name]
+}
+
+func (s *summary) addTestEvent(e event) {
+	p := s.packageNamed(e.Package)
+	switch e.Action {
+	case "output":
+		if !isProgressLine(e) {
+			p.running[e.Test] = append(p.running[e.Test], e.Output)
+		}
+		return
+	case "pass":
+		p.passed++
+		s.passed++
+	case "skip":
+		s.skipped++
+	case "fail":
+		p.failed++
+		s.fail(e.Package+" "+e.Test, p.running[e.Test])
+	default:
+		return
+	}
+	delete(p.running, e.Test)
+}
+
+// isProgressLine reports whether e is a line such as "=== RUN   TestName".
+func isProgressLine(e event) bool {
+	return strings.HasPrefix(e.Output, "=== ") && strings.HasSuffix(e.Output, " "+e.Test+"\n")
+}
+
+func (s *summary) addPackageEvent(e event) {
+	p := s.packageNamed(e.Package)
+	switch e.Action {
+	case "output":
+		p.output = append(p.output, e.Output)
+	case "pass":
+		s.printRow(true, e.Package, fmt.Sprintf("%d passed", p.passed), p.cpu)
+	case "fail":
+		// After a crash or a timeout, the reason is in the output of a test that never ended.
+		var reason []string
+		for _, test := range slices.Sorted(maps.Keys(p.running)) {
+			reason = append(reason, p.running[test]...)
+		}
+		if e.FailedBuild != "" {
+			reason = s.packageNamed(e.FailedBuild).output
+		}
+		if p.failed == 0 || len(reason) > 0 {
+			p.failed++
+			s.fail(e.Package, slices.Concat(reason, p.output))
+		}
+		s.printRow(false, e.Package, fmt.Sprintf("%d failed", p.failed), p.cpu)
+	}
+}
+
+func (s *summary) fail(name string, output []string) {
+	text := strings.TrimRight(strings.Join(output, ""), "\n")
+	s.failures = append(s.failures, "FAIL  "+strings.TrimPrefix(name, module)+"\n"+text)
+}
+
+func (s *summary) printRow(passed bool, name, count string, cpu time.Duration) {
+	status := "ok"
+	if !passed {
+		status = "FAIL"
+	}
+	row := fmt.Sprintf("%-4s  %-44s %11s", status, strings.TrimPrefix(name, module), count)
+	if cpu > 0 {
+		row += fmt.Sprintf(" %7.1f CPU s", cpu.Seconds())
+	}
+	fmt.Fprintln(s.w, strings.TrimRight(row, " "))
+}
+
+// print writes the failures, and then the line with the totals.
+func (s *summary) print() {
+	verdict := "PASSED"
+	for _, failure := range s.failures {
+		fmt.Fprintf(s.w, "\n%s\n", failure)
+		verdict = "FAILED"
+	}
+	fmt.Fprintf(s.w, "\n%s  %d passed, %d failed, %d skipped, in %.1f CPU minutes\n",
+		verdict, s.passed, len(s.failures), s.skipped, s.cpu.Minutes())
+}
