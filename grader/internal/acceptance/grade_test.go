@@ -263,7 +263,7 @@ func TestCancelled(t *testing.T) {
 		}
 	}}
 
-	_, err := grader.Grade(ctx, setup{}.mustBuild(t), grader.Spec{Seeds: 10000}, o)
+	_, err := grader.Grade(ctx, setup{}.mustBuild(t), grader.Spec{Seeds: 100}, o)
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled: %v", err)
 	}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"runtime/debug"
+	"sync"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -16,7 +17,6 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/labs"
 )
 
 // A setup describes one grading: the program, the lab, and the tests to run. The zero value grades raftlab's reference
@@ -41,24 +41,31 @@ type setup struct {
 
 func (s setup) lab(t testing.TB) *grader.Lab {
 	t.Helper()
-	files := s.Lab
-	if files == nil {
-		files = labs.Raft()
+	if s.Lab == nil {
+		return labNamed(t, "")
 	}
-	lab, err := grader.ReadLab(files)
+	lab, err := grader.ReadLab(s.Lab)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return lab
 }
 
-// labNamed opens a built-in lab; "" is the Raft lab.
+// openLabs maps the names of built-in labs to a *grader.Lab. Loading a lab's scripts takes up to 0.1 s, and the tests
+// ask for a lab over a thousand times.
+var openLabs sync.Map
+
+// labNamed opens a built-in lab; "" is the Raft lab. All tests share the result, so they must not change it.
 func labNamed(t testing.TB, name string) *grader.Lab {
 	t.Helper()
+	if lab, ok := openLabs.Load(name); ok {
+		return lab.(*grader.Lab)
+	}
 	lab, err := grader.OpenLab(name)
 	if err != nil {
 		t.Fatal(err)
 	}
+	openLabs.Store(name, lab)
 	return lab
 }
 
@@ -70,12 +77,12 @@ func (s setup) spec() grader.Spec {
 // compiling.
 func (s setup) build(t testing.TB) (*grader.Program, error) {
 	t.Helper()
-	lab := s.lab(t)
 	if s.Dir == "" && s.Files == nil {
-		return grader.Reference(lab), nil
+		return grader.Reference(s.lab(t)), nil
 	}
 
 	tier.Long(t)
+	lab := s.lab(t)
 	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
 		build.Options{ModuleDir: filepath.Join(cacheDir(t), "modules")})
 	if err == nil {
