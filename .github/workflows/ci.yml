@@ -9,7 +9,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        share: [1/5, 2/5, 3/5, 4/5, 5/5]
+        share: [1, 2, 3]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -25,7 +25,7 @@ jobs:
         env:
           SHARE: ${{ matrix.share }}
       - run: make cross
-        if: matrix.share == '1/5'
+        if: matrix.share == 1
   other-systems:
     strategy:
       matrix:

@@ -1,4 +1,4 @@
-# Runs `make test-all`, `make test-matrix` and `make soak` every night. These run hostile submissions, so the jobs
+# Runs `make test-all` and `make soak` every night. These run hostile submissions, so the jobs
 # have read-only permissions, and the actions are pinned to commit hashes.
 name: nightly
 on:
@@ -14,7 +14,6 @@ jobs:
       matrix:
         make:
           - test-all
-          - test-matrix
           - soak MINUTES=240
     runs-on: ubuntu-latest
     timeout-minutes: 350

@@ -53,7 +53,7 @@ func hasFMA() bool {
 // planted bugs. Every build of the command must replay them exactly. Grading the bugs again must also produce the same
 // WebAssembly module and the same trace.
 func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
-	tier.Long(t)
+	tier.OtherToolchain(t)
 	t.Parallel()
 	bugs, err := corpus.Load(os.DirFS("../../grader/testdata/bugs"))
 	if err != nil {

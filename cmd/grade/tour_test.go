@@ -26,7 +26,7 @@ func tour() []string {
 	return scripts
 }
 
-// notInTour maps each command that TestTour omits to the reason. These commands are tested only by "make test-all".
+// notInTour maps each command that TestTour omits to the reason. These commands are tested by "make check".
 var notInTour = map[string]string{
 	"grade batch worker": "needs the NATS server, which takes long to compile",
 }

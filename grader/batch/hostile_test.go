@@ -193,6 +193,14 @@ var cpuLimitFlag = flag.Duration("cpulimit", 80*time.Second, "stop a hostile sub
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
+// usualAttacks lists one attack for each defense of the build and of the sandbox. "make check" grades these, and all
+// attacks that are refused before they reach the compiler, which take almost no time.
+var usualAttacks = strings.Fields(`
+	build-error-flood build-import-escape build-module-grader build-newer-go ignored-replace ignored-toolexec
+	run-escape-codes run-exit-handler run-fake-verdict run-file-to-neighbour run-forged-apply run-forged-pointer
+	run-huge-messages run-memory run-messages run-output-flood run-reads-files run-recursion run-sleep-for-ever
+	run-spin-copy run-unsafe-refuel run-wild-write`)
+
 // Each hostile submission gets the verdict listed in verdicts.txt, and stays within the limits on CPU time and memory.
 // The honest submissions in the same batch get exactly the same stored results as in a batch without attacks.
 func TestHostile(t *testing.T) {
@@ -221,6 +229,16 @@ func TestHostile(t *testing.T) {
 		judge = rows.Update
 	}
 
+	if !tier.All() && *attacksFlag == "" {
+		for _, name := range usualAttacks {
+			if rows.Row("hostile/"+name).Program == "" {
+				t.Errorf("there is no attack %s. Replace it in usualAttacks", name)
+			}
+		}
+		attacks = slices.DeleteFunc(attacks, func(a attack) bool {
+			return !slices.Contains(a.verdicts, Refused) && !slices.Contains(usualAttacks, a.name)
+		})
+	}
 	match := regexp.MustCompile(*attacksFlag)
 	attacks = slices.DeleteFunc(attacks, func(a attack) bool { return !match.MatchString(a.name) })
 	if len(attacks) == 0 {

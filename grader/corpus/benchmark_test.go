@@ -32,7 +32,7 @@ func TestBenchmarkSetHasOnlyRealBugs(t *testing.T) {
 
 	var proofs []string
 	for half, mistakes := range halves {
-		for _, m := range mistakes {
+		for _, m := range tier.Cases(1, mistakes) {
 			proof := filepath.Join(benchmarkDir, half, m.Name+"_test.go")
 			proofs = append(proofs, proof)
 			t.Run(m.Name, func(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -14,10 +15,7 @@ import (
 // replay both the recorded goroutine order and the recorded random numbers. This test leaves out each of the two in
 // turn, and counts the runs that still match.
 func TestNativeRunsNeedTheRecording(t *testing.T) {
-	if !*soakFlag {
-		t.Skip("needs -soak: it repeats every test of the Raft lab three times")
-	}
-
+	tier.Long(t)
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -38,6 +36,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	runs = tier.Cases(3, runs)
 
 	without := map[string]func(*wire.Replay){
 		"nothing":            func(*wire.Replay) {},

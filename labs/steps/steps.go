@@ -32,7 +32,7 @@
 //
 // # Recorded runs
 //
-// Recording a run needs a compilation, so the recordings are checked in. "make test-site" repeats each run, and fails
+// Recording a run needs a compilation, so the recordings are checked in. "make check" repeats each run, and fails
 // if the result differs from the recording. To record the runs again:
 //
 //	make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts

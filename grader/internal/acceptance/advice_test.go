@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // judgeAdvice examines a buggy program that passes, but gets advice (a remark that costs no points). It checks that
@@ -113,8 +114,8 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 // FindCauses compiles an instrumented copy of the program to record the executed lines. No cache is used, so the time
 // includes that compilation.
 func TestCostOfCauses(t *testing.T) {
-	soakOnly(t)
-	for _, f := range selectByFlags(t, fixtures(t), func(f fixture) string { return f.name }) {
+	tier.Long(t)
+	for _, f := range selectPrograms(t, fixtures(t), *soakFlag, "bugs-kvsrv/version-stays") {
 		lab := labNamed(t, f.lab)
 		p, err := grader.Build(t.Context(), lab, submission.Source{
 			Dir: ".", Files: f.files(t), OnReference: f.onReference,

@@ -12,6 +12,8 @@ import (
 	"testing/fstest"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // writeServices2025 writes correct solutions of MIT's 2025 labs into a temporary folder, and returns the folder.
@@ -60,7 +62,7 @@ func TestUnusualServicesPass(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct{ name, lab, match string }{
 		{"lock-counter", "kvlock", ""},
-		{"shards-on-kvraft", "shardkv", ""},
+		{"shards-on-kvraft", "shardkv", tier.Pick("^(shards/rejoin|recovery/unfinished|fencing/rivals)$", "")},
 		{"rsm-needless-election", "kvraft", "^rsm/"},
 	} {
 		t.Run(x.name, func(t *testing.T) {

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/repair"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
@@ -83,14 +84,14 @@ func TestClinicFixes(t *testing.T) {
 	t.Parallel()
 	// Cases that break the same function have the same repaired code, which needs to run the whole lab only once.
 	judged := map[string]bool{}
-	for _, c := range clinicCases(t) {
+	for i, c := range clinicCases(t) {
 		t.Run(c.Name, func(t *testing.T) {
 			for _, f := range c.Fixes {
 				fixed := editCase(t, c, c.Broken+"\n", f.Code+"\n")
 				if !f.Correct && failureOf(t, clinicSetup(t, c, fixed)) == nil {
 					t.Errorf("%s passes with the wrong fix\n%s", c.Test, f.Code)
 				}
-				if f.Correct && !judged[fixed] {
+				if f.Correct && !judged[fixed] && (i == 0 || tier.All()) {
 					judged[fixed] = true
 					checkRepair(t, c, fixed, repaired)
 				}
@@ -107,6 +108,8 @@ func TestClinicRepairs(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	// Each repair takes a whole grading, so "make check" tries only the first one for each kind of verdict.
+	untried := map[string]bool{repaired: true, "Race Freedom": true, "Election Safety": true, "term-unsaved": true}
 	for _, c := range clinicCases(t) {
 		hasCorrect := false
 		for _, f := range archive.Files {
@@ -115,6 +118,10 @@ func TestClinicRepairs(t *testing.T) {
 			}
 			want := path.Base(f.Name)
 			hasCorrect = hasCorrect || want == repaired
+			if !untried[want] && !tier.All() {
+				continue
+			}
+			delete(untried, want)
 
 			old, replacement, ok := strings.Cut(string(f.Data), "=>\n")
 			if !ok {

@@ -24,43 +24,80 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 		agreement/no_majority persistence/churn persistence/unreliable_churn`
 	for _, c := range []struct {
 		name, lab string
+		focus     string // a pattern for the tests that the deviation affects most
 		fails     string // all tests that must fail, separated by white space
 		advice    string // a regular expression for an expected line "part/test: advice"
 	}{
-		{name: "empty-entry", fails: expectCommands, advice: `election/initial: .*empty entry <nil> at index 1`},
-		{name: "named-empty-entry", fails: expectCommands},
-		{name: "ignores-kill", fails: "persistence/staged persistence/two_crash"},
-		{name: "forty-heartbeats", fails: "agreement/counts", advice: `election/heartbeats: RPCs per second`},
-		{name: "bugs/back-up-by-one", fails: "partition/figure8_unreliable", advice: `persistence/fast_backup: .* 10 s`},
+		{
+			name: "empty-entry", focus: "election/initial|agreement/.*",
+			fails: expectCommands, advice: `election/initial: .*empty entry <nil> at index 1`,
+		},
+		{name: "named-empty-entry", focus: "agreement/(basic|rejoin)", fails: expectCommands},
+		{
+			name: "ignores-kill", focus: "persistence/(staged|two_crash|churn)",
+			fails: "persistence/staged persistence/two_crash",
+		},
+		{
+			name: "forty-heartbeats", focus: ".*/(counts|heartbeats)",
+			fails: "agreement/counts", advice: `election/heartbeats: RPCs per second`,
+		},
+		{
+			name: "bugs/back-up-by-one", focus: ".*/(figure8_unreliable|fast_backup|backup)",
+			fails: "partition/figure8_unreliable", advice: `persistence/fast_backup: .* 10 s`,
+		},
 		{
 			// The compaction tests fail because Snapshot never returns.
-			name: "bugs/lock-held-while-applying", advice: `agreement/unread: Start.*applyCh`,
+			name: "bugs/lock-held-while-applying", focus: ".*/(unread|basic)", advice: `agreement/unread: Start.*applyCh`,
 			fails: `compaction/basic compaction/install compaction/install_unreliable compaction/install_crash
 				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved
 				compaction/held`,
 		},
 		{
 			// MIT's tests miss this bug, so it may fail only tests that have no counterpart at MIT.
-			name:  "bugs/install-ignored-by-longer-log",
+			name: "bugs/install-ignored-by-longer-log", focus: "compaction/.*",
 			fails: "compaction/diverged compaction/replaced_log compaction/first_message compaction/held",
 		},
-		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go.*takes the lock`},
-		{name: "term-saved-later", advice: `restarted in term.* See raft/raft.go:\d+, in becomeFollower`},
-		{name: "leads-after-restart", advice: `persistence/all_restart: .*leads term \d+ again`},
-		{name: "leader-times-out", advice: `election/initial: .*although nothing failed`},
-		{name: "vote-keeps-timer", advice: `agreement/old_logs: elections`},
-		{name: "bugs/timer-reset-by-any-candidate", advice: `agreement/refused_candidate: no leader`},
-		{name: "snapshot-keeps-the-timer", advice: `compaction/heartbeats: .*began an election`},
-		{name: "repairs-after-start", fails: "agreement/lossy_link", advice: `agreement/rejoin: only 2 of 3`},
-		{name: "only-start-sends-entries", fails: "agreement/lossy_link", advice: `agreement/rejoin: only 2 of 3`},
-		{name: "shards-polls-controller", lab: "shardkv", advice: `without a pause.* in Query.* src/shardkv/server.go:\d+`},
-		{name: "wraps-snapshot"},
-		{name: "getstate-leaves-goroutine"},
-		{name: "unused-unsafe"},
+		{
+			name: "applies-with-lock", focus: ".*/unread",
+			advice: `agreement/unread: Start.*applyCh.* See raft/apply.go.*takes the lock`,
+		},
+		{
+			name: "term-saved-later", focus: "persistence/.*",
+			advice: `restarted in term.* See raft/raft.go:\d+, in becomeFollower`,
+		},
+		{
+			name: "leads-after-restart", focus: "persistence/.*",
+			advice: `persistence/all_restart: .*leads term \d+ again`,
+		},
+		{name: "leader-times-out", focus: "election/.*", advice: `election/initial: .*although nothing failed`},
+		{name: "vote-keeps-timer", focus: "agreement/old_logs", advice: `agreement/old_logs: elections`},
+		{
+			name: "bugs/timer-reset-by-any-candidate", focus: "agreement/refused_candidate",
+			advice: `agreement/refused_candidate: no leader`,
+		},
+		{
+			name: "snapshot-keeps-the-timer", focus: "compaction/heartbeats",
+			advice: `compaction/heartbeats: .*began an election`,
+		},
+		{
+			name: "repairs-after-start", focus: "agreement/.*",
+			fails: "agreement/lossy_link", advice: `agreement/rejoin: only 2 of 3`,
+		},
+		{
+			name: "only-start-sends-entries", focus: "agreement/(lossy_link|rejoin)",
+			fails: "agreement/lossy_link", advice: `agreement/rejoin: only 2 of 3`,
+		},
+		{
+			name: "shards-polls-controller", focus: "shards/join_leave",
+			lab: "shardkv", advice: `without a pause.* in Query.* src/shardkv/server.go:\d+`,
+		},
+		{name: "wraps-snapshot", focus: "compaction/.*"},
+		{name: "getstate-leaves-goroutine", focus: "election/.*"},
+		{name: "unused-unsafe", focus: "election/initial"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p, res := example{c.name, c.lab}.checkFailsOnly(t, slices.Sorted(strings.FieldsSeq(c.fails)))
+			p, res := example{c.name, c.lab}.checkFailsOnly(t, slices.Sorted(strings.FieldsSeq(c.fails)), c.focus)
 			if c.advice == "" {
 				return
 			}

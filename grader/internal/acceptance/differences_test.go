@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/raftlab/raftlab/grader"
 )
@@ -63,18 +64,23 @@ func (x example) check(t *testing.T, cell string) {
 	if len(want) == 0 {
 		t.Fatalf("the row names no test: %s", cell)
 	}
-	x.checkFailsOnly(t, want)
+	part, _, _ := strings.Cut(want[0], "/")
+	x.checkFailsOnly(t, want, part+"/.*")
 }
 
 // checkFailsOnly grades the example, and checks that it fails exactly the tests in want, a sorted list of "part/test"
-// names.
-func (x example) checkFailsOnly(t *testing.T, want []string) (*grader.Program, *grader.Result) {
+// names. Except in "make test-all", it runs and compares only the tests that match the pattern `focus`.
+func (x example) checkFailsOnly(t *testing.T, want []string, focus string) (*grader.Program, *grader.Result) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the rows are for the runs of " + tableGo + "x")
 	}
 
 	p := setup{Dir: ".", Files: x.files(t), Lab: labNamed(t, x.lab).Files()}.mustBuild(t)
-	res := mustGrade(t, p, grader.Spec{FailFast: true})
+	match := narrowTo(focus)
+	if match != nil {
+		want = filter(want, match.MatchString)
+	}
+	res := mustGrade(t, p, grader.Spec{Match: match, FailFast: true})
 	var got []string
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
@@ -86,7 +92,7 @@ func (x example) checkFailsOnly(t *testing.T, want []string) (*grader.Program, *
 	}
 
 	slices.Sort(got)
-	if d := cmp.Diff(want, got); d != "" {
+	if d := cmp.Diff(want, got, cmpopts.EquateEmpty()); d != "" {
 		t.Errorf("failing tests (- expected, + found):\n%s", d)
 	}
 	return p, res

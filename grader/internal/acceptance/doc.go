@@ -13,7 +13,8 @@
 //   - A checkout is a copy of the repository of MIT's course, in the layout of one course year (years_test.go).
 //
 // Most Go tests fill in the struct `setup` (setup_test.go) with a program, a lab, and the lab's tests to run. Compiling
-// a program is slow, so -short skips every test that does it. Searches that take minutes run only with -soak.
+// a program is slow, so -short skips every test that does it. Package tier describes which cases run when.
+// Searches run on one program, or on all with -soak.
 //
 // # What the tests check
 //

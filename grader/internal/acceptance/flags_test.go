@@ -3,24 +3,22 @@ package acceptance
 import (
 	"cmp"
 	"flag"
-	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
-// These flags make the tests do more or less work, or rewrite their expected results. By default, the tests cover
-// every planted bug and course year.
+// These flags make the tests do more or less work, or rewrite their expected results.
 var (
 	seedsFlag = flag.Int("seeds", 0, "run each test of the correct servers with `N` seeds; 0 means the test's own number")
-	shareFlag = flag.String("share", "1/1", "run only this share of the programs, such as 2/4")
 	bugsFlag  = flag.String("bugs", "", "grade only the programs whose names contain one of these comma-separated `words`")
 	update    = flag.Bool("update", false, "rewrite the expected results")
-	soakFlag  = flag.Bool("soak", false, "also run the searches that take minutes")
+	soakFlag  = flag.Bool("soak", false, "run the searches on all programs, instead of one")
 )
 
 // cacheDir returns the cache folder of the grade command. Compiled programs are stored there, so that other tests and
@@ -44,63 +42,33 @@ func seedsOf(standard int) (first uint64, n int) {
 	return *firstFlag, cmp.Or(*seedsFlag, standard)
 }
 
-// soakOnly skips a long-running test unless -soak is set.
-func soakOnly(t *testing.T) {
-	if !*soakFlag {
-		t.Skip("needs -soak")
-	}
-}
-
-// selectByFlags filters a list by the flags -bugs and -share, and may modify the input slice.
-func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T) {
+// selectPrograms returns the programs that the flag -bugs selects. Without the flag, it returns all programs if
+// `whole` is set, and otherwise those that `usual` names.
+func selectPrograms(t *testing.T, all []fixture, whole bool, usual ...string) []fixture {
 	t.Helper()
 	if *bugsFlag != "" {
 		words := strings.Split(*bugsFlag, ",")
-		all = slices.DeleteFunc(all, func(x T) bool {
-			return !slices.ContainsFunc(words, func(w string) bool { return strings.Contains(name(x), w) })
+		list := filter(all, func(f fixture) bool {
+			return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(f.name, w) })
 		})
-		if len(all) == 0 {
+		if len(list) == 0 {
 			t.Fatalf("no name contains one of %q", words)
 		}
+		return list
+	}
+	if whole {
+		return all
 	}
 
-	part, of := 1, 1
-	if k, _ := fmt.Sscanf(*shareFlag, "%d/%d", &part, &of); k != 2 || part < 1 || part > of {
-		t.Fatalf("-share: want a share such as 2/4, got %q", *shareFlag)
-	}
-	for _, x := range all {
-		if inShare(name(x), part, of) {
-			list = append(list, x)
-		}
+	list := filter(all, func(f fixture) bool { return slices.Contains(usual, f.name) })
+	if len(list) == 0 || len(list) != len(usual) {
+		t.Fatalf("found only %d of the programs %q", len(list), usual)
 	}
 	return list
 }
 
-// inShare reports whether a name belongs to a share such as 2/5. As in the Makefile, its length decides, so that adding
-// a program moves no other program to another share.
-func inShare(name string, part, of int) bool {
-	return len(name)%of == part%of
-}
-
-func selectBugs(t *testing.T, bugs []corpus.Bug) []corpus.Bug {
-	t.Helper()
-	return selectByFlags(t, bugs, func(b corpus.Bug) string { return b.Name })
-}
-
-func TestEveryProgramIsInOneShare(t *testing.T) {
-	const shares = 5
-	all := fixtures(t)
-	count := make(map[string]int)
-	for part := 1; part <= shares; part++ {
-		for _, f := range all {
-			if inShare(f.name, part, shares) {
-				count[f.name]++
-			}
-		}
-	}
-	for _, f := range all {
-		if count[f.name] != 1 {
-			t.Errorf("%s is in %d shares", f.name, count[f.name])
-		}
-	}
+// narrowTo returns a pattern for the named tests of a lab, or for all its tests in "make test-all". `tests` is a
+// regular expression for whole names, such as "election/.*|agreement/basic".
+func narrowTo(tests string) *regexp.Regexp {
+	return tier.Pick(regexp.MustCompile("^("+tests+")$"), nil)
 }

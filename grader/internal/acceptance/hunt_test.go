@@ -7,7 +7,6 @@ import (
 	"flag"
 	"fmt"
 	"io/fs"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,8 +15,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -29,44 +28,43 @@ const (
 	huntScenarios = 1500
 )
 
-// defaultHuntBugs lists the bugs that TestHuntFinds uses unless -bugs is set. These bugs cause a failure only if
-// particular servers win particular elections.
-var defaultHuntBugs = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
+// rareBugs lists the bugs that TestHuntFinds uses with -soak. They cause a failure only if particular servers win
+// particular elections.
+var rareBugs = []string{"bugs/old-append-reply-counted", "bugs/old-votes-counted", "bugs/timer-reset-by-any-candidate"}
+
+// plantedIn returns the planted bugs of a folder in testdata.
+func plantedIn(t *testing.T, dir string) []fixture {
+	return filter(plantedBugs(t), func(f fixture) bool { return strings.HasPrefix(f.name, dir+"/") })
+}
 
 // "grade hunt" must find each selected Raft bug within the time huntCPU. The violated property must be one that the
 // bug's file lists.
 func TestHuntFinds(t *testing.T) {
-	soakOnly(t)
-	bugs := bugsIn(t, "bugs")
-	if *bugsFlag == "" {
-		bugs = slices.DeleteFunc(bugs, func(b corpus.Bug) bool { return !slices.Contains(defaultHuntBugs, b.Name) })
+	names := []string{"bugs/commit-without-followers"}
+	if *soakFlag {
+		names = rareBugs
 	}
-	bugs = selectBugs(t, bugs)
-	huntBugs(t, bugs, os.DirFS("testdata/correct"), len(bugs))
+	bugs := selectPrograms(t, plantedIn(t, "bugs"), false, names...)
+	huntBugs(t, bugs, len(bugs))
 }
 
 // "grade hunt" must find 90% of the bugs planted in the key/value service and the lock. It can't find all of them,
 // because it doesn't check resource limits, such as the number of RPCs.
 func TestHuntFindsInServices(t *testing.T) {
-	soakOnly(t)
-	bugs := bugsIn(t, "bugs-kv")
-	bugs = selectBugs(t, bugs)
+	bugs := selectPrograms(t, plantedIn(t, "bugs-kv"), *soakFlag, "bugs-kv/answer-to-the-last-asker")
 	enough := (9*len(bugs) + 9) / 10 // 90%, rounded up
-	huntBugs(t, bugs, correctKV(t), enough)
+	huntBugs(t, bugs, enough)
 }
 
-// huntBugs plants each bug in the correct solution, and searches for a failing random scenario. At least minFound bugs
+// huntBugs searches for a failing random scenario of each program with a planted bug. At least minFound bugs
 // must be found, each within the time huntCPU. 90% of the failing scenarios must shrink to a short script. The
 // violated property must always be in Bug.Properties.
-func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
+func huntBugs(t *testing.T, bugs []fixture, minFound int) {
 	found, short := 0, 0
-	for _, b := range bugs {
-		files, err := b.Apply(correct)
-		if err != nil {
-			t.Fatal(err)
-		}
+	for _, program := range bugs {
+		b := program.bug
 		lab, _ := labs.Named(b.Lab)
-		p, err := setup{Dir: ".", Files: files, Lab: lab}.build(t)
+		p, err := setup{Dir: ".", Files: program.files(t), Lab: lab}.build(t)
 		if err != nil {
 			t.Errorf("%s: %v", b.Name, err)
 			continue
@@ -146,7 +144,7 @@ func TestHuntInSteps(t *testing.T) {
 	}
 }
 
-var scenariosFlag = flag.Int("scenarios", 20, "try `N` random scenarios on each correct server")
+var scenariosFlag = flag.Int("scenarios", tier.Pick(5, 20), "try `N` random scenarios on each correct server")
 
 // "grade hunt" must find no failing scenario for correct servers.
 func TestHuntIsSilent(t *testing.T) {

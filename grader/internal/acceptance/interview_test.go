@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // ChooseQuestions must choose different questions for different seeds. The model answer about a refused vote must
@@ -75,7 +76,7 @@ func TestInterviewAnswersAreSufficient(t *testing.T) {
 // The grader must also be able to generate interview questions about servers with bugs.
 func TestInterviewsAboutBuggyServers(t *testing.T) {
 	t.Parallel()
-	for _, b := range bugsIn(t, "bugs")[:20] {
+	for _, b := range tier.Cases(2, bugsIn(t, "bugs")[:20]) {
 		t.Run(b.Name, func(t *testing.T) {
 			files, err := b.Apply(os.DirFS("testdata/correct"))
 			if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // maxHistoryLines is the length above which a history no longer fits on a screen, in a terminal of 120 columns.
@@ -237,7 +238,8 @@ func briefReport(result *grader.TestResult, lang string) string {
 func TestValidServicesGetNoMark(t *testing.T) {
 	t.Parallel()
 	const keysPerRun = 2
-	for _, f := range fixtures(t) {
+	usual := []string{"correct/shardkv-2024", "correct/shardkv-2025", "correct/kvraft-2025", "correct/kv"}
+	for _, f := range selectPrograms(t, fixtures(t), tier.All(), usual...) {
 		tests := ""
 		switch {
 		case f.name == "correct/shardkv-2024", strings.HasPrefix(f.name, "designs/shardkv-push"):

@@ -18,14 +18,15 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus/mutate"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 var (
-	mutantsFlag  = flag.Int("mutants", 0, "test `N` mutants of each program")
-	programsFlag = flag.String("programs", "testdata/correct,testdata/variants/*",
+	mutantsFlag  = flag.Int("mutants", 1, "test `N` mutants of each program")
+	programsFlag = flag.String("programs", tier.Pick("testdata/correct", "testdata/correct,testdata/variants/*"),
 		"derive mutants from the correct servers in `DIRS`")
 	mutantFlag  = flag.String("mutant", "", "test only the mutants with these `IDS`")
-	mutantTests = flag.String("mutanttests", "", "run only the tests that match `REGEXP`")
+	mutantTests = flag.String("mutanttests", tier.Pick("^agreement/basic$", ""), "run only the tests that match `REGEXP`")
 	mutantSeeds = flag.Int("mutantseeds", 0, "with `N` seeds each")
 	mutantHunt  = flag.Int("mutanthunt", 0, "search survivors in `N` random scenarios too")
 )
@@ -34,10 +35,6 @@ var (
 // the mutants that the grader detects with its default settings, and lists the survivors. A survivor either reveals a
 // weakness of the lab, or behaves like the original and should be added to testdata/mutants.txt.
 func TestMutants(t *testing.T) {
-	if *mutantsFlag == 0 && *mutantFlag == "" {
-		t.Skip("a measurement: make mutants")
-	}
-
 	equivalent := readEquivalent(t)
 	var dirs []string
 	for _, pattern := range strings.Split(*programsFlag, ",") {

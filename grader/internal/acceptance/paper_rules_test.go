@@ -63,6 +63,9 @@ func brokenRules(t *testing.T) (list []brokenRule) {
 func TestBrokenRuleIsReportedWithItsLine(t *testing.T) {
 	tier.Long(t)
 	for _, b := range brokenRules(t) {
+		if b.raft != "correct" && !tier.All() {
+			continue // each rule is broken in two Rafts
+		}
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: b.files(t)}.mustBuild(t)

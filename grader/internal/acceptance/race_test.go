@@ -247,7 +247,11 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 	valid = append(valid, fixture{name: "json-before-the-lock", files: folder("correct").with(
 		`(?s)\t"slices"(.*\) AppendEntries\([^\n]*\n)`, "\t\"encoding/json\"\n$0\tjson.Marshal(args)\n")})
 
-	for _, f := range selectByFlags(t, valid, func(f fixture) string { return f.name }) {
+	usual := []string{
+		"correct/raft-actor", "designs/atomics", "years/2025", "json-before-the-lock", "correct/kv", "correct/kvlock",
+		"correct/kvraft-2025", "stages/raft-before-persistence",
+	}
+	for _, f := range selectPrograms(t, valid, tier.All(), usual...) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)

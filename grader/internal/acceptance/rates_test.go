@@ -30,9 +30,8 @@ var rateExceptions = map[string]string{
 
 // TestRates prints how often a default grading finds each planted safety bug, and which tests find it.
 func TestRates(t *testing.T) {
-	soakOnly(t)
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, f := range selectByFlags(t, safetyBugs(t, table), func(f fixture) string { return f.name }) {
+	for _, f := range selectPrograms(t, safetyBugs(t, table), *soakFlag, "bugs/vote-not-saved") {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)

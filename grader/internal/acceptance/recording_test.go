@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // Recording the servers' variables must not change a run, whether the server is correct or buggy. For a buggy server,
@@ -49,9 +50,9 @@ func TestRecordingChangesNoRun(t *testing.T) {
 		})
 	}
 
-	compare("correct", setup{Dir: "testdata/correct"})
+	compare("correct", setup{Dir: "testdata/correct", Match: narrowTo("election/many|compaction/(walk|held)")})
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, b := range bugs[:50] {
+	for _, b := range tier.Cases(3, bugs[:50]) {
 		files, err := b.Apply(os.DirFS("testdata/correct"))
 		if err != nil {
 			t.Fatal(err)

@@ -26,31 +26,18 @@ func (s source) renamed(style rename.Style) source {
 	}
 }
 
-// raftFixtures returns the programs that belong to the Raft lab and are selected by the flags -bugs and -share.
-func raftFixtures(t *testing.T, all []fixture) []fixture {
-	all = slices.DeleteFunc(all, func(f fixture) bool { return f.lab != "raft" })
-	return selectByFlags(t, all, func(f fixture) string { return f.name })
+// raftFixtures returns the programs that belong to the Raft lab.
+func raftFixtures(all []fixture) []fixture {
+	return filter(all, func(f fixture) bool { return f.lab == "raft" })
 }
 
 // Students choose the names of their RPCs and fields. Unusual names must neither cost a correct server points nor make
-// the grader report a mistake.
+// the grader report a mistake. So with meaningless and with misleading names, each correct program must still get the
+// score listed in testdata/verdicts.txt.
 func TestRenamedDesignsAreNotAccused(t *testing.T) {
-	gradeRenamed(t, raftFixtures(t, correctPrograms(t))...)
-}
-
-// This is a cheap sample of TestRenamedDesignsAreNotAccused for "make test-all". "make test-matrix" runs the full
-// test.
-func TestOneRenamedDesignIsNotAccused(t *testing.T) {
-	t.Parallel()
-	gradeRenamed(t, fixture{name: "designs/prevote", lab: "raft", files: design("prevote")})
-}
-
-// gradeRenamed gives each correct program meaningless and then misleading names for its RPCs and messages. The program
-// must still get the score listed in testdata/verdicts.txt.
-func gradeRenamed(t *testing.T, programs ...fixture) {
 	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, f := range programs {
+	for _, f := range selectPrograms(t, raftFixtures(correctPrograms(t)), tier.All(), "designs/prevote") {
 		for _, style := range []rename.Style{rename.Meaningless, rename.Misleading} {
 			t.Run(f.name+"/"+string(style), func(t *testing.T) {
 				t.Parallel()
@@ -80,7 +67,7 @@ func score(row verdicts.Row) []string {
 // The diagnosis of a bug should depend on the server's behavior, and not on its identifiers. Among the bugs for which
 // the grader finds a cause, 80% must get the same cause after renaming.
 func TestRenamedBugsKeepTheirCauses(t *testing.T) {
-	soakOnly(t)
+	tier.Long(t)
 	const wantPercent = 80
 	var bugs, explained, kept atomic.Int64
 	t.Cleanup(func() {
@@ -98,7 +85,7 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 	})
 
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, f := range raftFixtures(t, plantedBugs(t)) {
+	for _, f := range selectPrograms(t, raftFixtures(plantedBugs(t)), *soakFlag, "bugs/vote-not-saved") {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			bugs.Add(1)

@@ -72,7 +72,7 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 	t.Parallel()
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		t.Run(year, func(t *testing.T) {
-			o := setup{Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
+			o := setup{Lab: labNamed(t, "kvraft").Files(), Match: narrowTo("service/(one_key|persist)"), Seeds: 1}
 			if year == "2024" {
 				o.Dir = writeCase(t, "kv-clerk-counter")
 			} else {

@@ -1,7 +1,7 @@
 package acceptance
 
-// This file implements the flags -tests and -quick, which make TestVerdicts check only some of the expected results in
-// testdata/verdicts.txt (the "table of verdicts").
+// This file makes TestVerdicts check only some of the expected results in testdata/verdicts.txt (the "table of
+// verdicts"): those that the flag -tests selects, or the fixed sample of "make check".
 
 import (
 	"flag"
@@ -16,10 +16,32 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-var (
-	testsFlag = flag.String("tests", "", "narrow the table to the tests whose part/test or lab/part/test matches this `regexp`")
-	quickFlag = flag.Bool("quick", false, "narrow the table to a sample of the bugs, and one seed of the other programs")
-)
+var testsFlag = flag.String("tests", "",
+	"narrow the table to the tests whose part/test or lab/part/test matches this `regexp`")
+
+// demandingTests lists the tests that the sample runs on the valid programs of the two slow labs, where one seed of all
+// tests takes up to a minute. These tests limit time or space, or combine many faults, so they are the most likely to
+// reject a valid design. The sample runs all tests of the other labs.
+var demandingTests = map[string][]string{
+	"kvraft": {
+		"rsm/leader_partition", "rsm/shutdown", "rsm/lossy", "service/speed", "service/one_partition",
+		"service/old_leader", "rsm_snapshots/snapshot", "snapshots/install", "snapshots/recover_partition",
+		"snapshots/walk",
+	},
+	"shardkv": {
+		"shards/walk", "shards/interrupted",
+		// until 2024
+		"controller/concurrent", "shards/crashes", "shards/unreliable", "challenges/delete", "challenges/partial",
+		// since 2025
+		"shards/many_clerks_unreliable", "recovery/group_down", "recovery/sweep_leave", "fencing/rivals_unreliable",
+		"fencing/replaced_unreliable", "fencing/sweep_late", "challenges/stuck_change",
+	},
+}
+
+// gradedInFull lists the programs that the sample grades with all tests and seeds, so that it also checks exact points.
+var gradedInFull = []string{
+	"correct/raft", "correct/shardkv-2024", "stages/raft-before-compaction", "stages/kvsrv-before-faults",
+}
 
 // A selection restricts TestVerdicts to some planted bugs, and to some runs of the programs without bugs.
 //
@@ -91,17 +113,29 @@ func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	})
 }
 
+// narrows reports whether only some runs of f, a program without bugs, are selected. n may be nil.
+func (n *selection) narrows(f fixture) bool {
+	if n == nil {
+		return false
+	}
+	return !n.quick || !slices.Contains(gradedInFull, f.name)
+}
+
 // spec returns a Spec that runs only the selected tests on f, a program without bugs. It returns false if that leaves
 // no test.
 func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	var names []string
 	for _, run := range all {
-		// With -quick, stop at the first part of the lab that the program doesn't implement. With only one seed, tests
+		// The sample stops at the first part of the lab that the program doesn't implement. With only one seed, tests
 		// of that part could pass by luck, and earn more points than the table of verdicts allows.
 		if n.quick && slices.Contains(f.missingParts, run.Part) {
 			break
 		}
-		if name := run.Part + "/" + run.Test; slices.Contains(n.tests[f.lab], name) {
+		name := run.Part + "/" + run.Test
+		if demanding := demandingTests[f.lab]; n.quick && demanding != nil && !slices.Contains(demanding, name) {
+			continue
+		}
+		if slices.Contains(n.tests[f.lab], name) {
 			names = append(names, regexp.QuoteMeta(name))
 		}
 	}
@@ -135,6 +169,23 @@ func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdic
 	}
 	if err := got.Fits(row, runsOf(t, p, spec), all); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestSampleNamesOnlyExistingTestsAndPrograms(t *testing.T) {
+	exists := newSelection(t, "", true).allTests
+	for lab, tests := range demandingTests {
+		for _, test := range tests {
+			if !exists[lab+"/"+test] {
+				t.Errorf("the lab %s has no test %s", lab, test)
+			}
+		}
+	}
+	table := verdicts.Open(t, verdictsFile, false)
+	for _, name := range gradedInFull {
+		if table.Row(name).Result != verdicts.Passes {
+			t.Errorf("%s is not a valid program in the table", name)
+		}
 	}
 }
 
@@ -175,7 +226,7 @@ func TestNarrowingSelectsRows(t *testing.T) {
 			got = append(got, f.name)
 		}
 		if strings.Join(got, " ") != c.want {
-			t.Errorf("-tests %q -quick=%t: want %s, got %s", c.tests, c.quick, c.want, got)
+			t.Errorf("-tests %q, sample %t: want %s, got %s", c.tests, c.quick, c.want, got)
 		}
 	}
 }

@@ -1,11 +1,13 @@
 package acceptance
 
 import (
+	"maps"
 	"os"
 	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // revealingFields maps the names of some bugs in testdata/bugs to the server variable whose values reveal the bug.
@@ -36,15 +38,9 @@ var revealingFields = map[string]string{
 // Recording the variables must not change the run.
 func TestStateTableHasTheRelevantField(t *testing.T) {
 	t.Parallel()
-	bugs := bugsIn(t, "bugs")
-	found := 0
-	for _, b := range bugs {
-		want := revealingFields[b.Name]
-		if want == "" {
-			continue
-		}
-		found++
-		t.Run(b.Name, func(t *testing.T) {
+	for _, name := range tier.Cases(6, slices.Sorted(maps.Keys(revealingFields))) {
+		t.Run(name, func(t *testing.T) {
+			b, want := bugNamed(t, name), revealingFields[name]
 			files, err := b.Apply(os.DirFS("testdata/correct"))
 			if err != nil {
 				t.Fatal(err)
@@ -83,9 +79,5 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 				t.Errorf("%s: the table shows %q, expected %s among them", failed.Failure.Property, shown, want)
 			}
 		})
-	}
-
-	if found != len(revealingFields) {
-		t.Errorf("%d of %d bugs are in the corpus", found, len(revealingFields))
 	}
 }

@@ -48,12 +48,13 @@ func TestVerdicts(t *testing.T) {
 
 	shrinks := newShrinkStats(t)
 	lines := newLineStats(t)
-	programs := selectByFlags(t, fixtures(t), func(f fixture) string { return f.name })
-	subset := newSelection(t, *testsFlag, *quickFlag)
+	programs := selectPrograms(t, fixtures(t), true)
+	onlySample := !tier.All() && !*update && *bugsFlag == "" && *testsFlag == ""
+	subset := newSelection(t, *testsFlag, onlySample)
 	if subset != nil {
 		programs = subset.programs(programs, table)
 		if len(programs) == 0 {
-			t.Fatal("-tests leaves none of the programs that -bugs and -share select")
+			t.Fatal("-tests leaves none of the programs that -bugs selects")
 		}
 	}
 
@@ -69,7 +70,7 @@ func TestVerdicts(t *testing.T) {
 			}()
 
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
-			if f.bug == nil && subset != nil {
+			if f.bug == nil && subset.narrows(f) {
 				subset.check(t, f, p, table.Row(f.name), exact)
 				return
 			}

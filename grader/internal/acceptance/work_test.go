@@ -168,7 +168,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 // only record the loop's source line in RunResult.BusyLoops.
 func TestBusyLoopIsAdvice(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: writeCase(t, "looks-without-a-pause")}
+	o := setup{Dir: writeCase(t, "looks-without-a-pause"), Match: narrowTo("election/heartbeats|agreement/basic")}
 	// A loop is recorded only after it spins for 100 ms. That doesn't happen in the first run of these two tests.
 	silent := []string{"persistence/unreliable_agree", "compaction/own_snapshots"}
 
@@ -199,5 +199,6 @@ func TestBusyLoopIsAdvice(t *testing.T) {
 // A server that polls every millisecond passes all tests.
 func TestPollingServerPasses(t *testing.T) {
 	t.Parallel()
-	checkAllPass(t, grade(t, setup{Dir: writeCase(t, "looks-every-millisecond")}))
+	longest := narrowTo("persistence/unreliable_churn|partition/figure8_unreliable")
+	checkAllPass(t, grade(t, setup{Dir: writeCase(t, "looks-every-millisecond"), Match: longest}))
 }

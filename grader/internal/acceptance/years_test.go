@@ -26,6 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/gotest"
 )
 
@@ -166,7 +167,7 @@ func TestEveryYear(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
 			o := setup{Dir: y.writeSolution(t)}
-			o.Seed, o.Seeds = seedsOf(0)
+			o.Seed, o.Seeds = seedsOf(tier.Pick(1, 0))
 			r := grade(t, o)
 			checkAllPass(t, r)
 			if r.Edition != y.profile {
@@ -460,6 +461,7 @@ func TestGoTestProblemsAreSorted(t *testing.T) {
 // The grader replaces the course's packages and skips its tests, so it accepts code that "go test" can't build. It
 // must report such code, and no other. The installed Go confirms each case.
 func TestGoTestProblems(t *testing.T) {
+	tier.Long(t)
 	const mine, test, raft = "src/raft1/mine.go", "src/raft1/mine_test.go", "package raft; "
 	type files = map[string]string
 
@@ -605,11 +607,14 @@ func TestGoTestProblems(t *testing.T) {
 				t.Errorf("expected problems in %q, found %v", c.want, found)
 			}
 
-			cmd := exec.Command("go", "test", "-run", "^$", "./raft1")
-			cmd.Dir = filepath.Join(root, "src")
-			cmd.Env = append(os.Environ(), "GOWORK=off", "GOPROXY=off")
-			if out, err := cmd.CombinedOutput(); (err == nil) != (c.want == "") {
-				t.Errorf("Go disagrees: %v\n%s", err, out)
+			// Go's own verdict confirms the table. No change to raftlab can affect it.
+			if tier.All() {
+				cmd := exec.Command("go", "test", "-run", "^$", "./raft1")
+				cmd.Dir = filepath.Join(root, "src")
+				cmd.Env = append(os.Environ(), "GOWORK=off", "GOPROXY=off")
+				if out, err := cmd.CombinedOutput(); (err == nil) != (c.want == "") {
+					t.Errorf("Go disagrees: %v\n%s", err, out)
+				}
 			}
 
 			// An upload without the course's packages is not meant to build by itself.

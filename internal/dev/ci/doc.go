@@ -1,4 +1,3 @@
-// Package ci contains only tests. They check how .ci/run selects its share, and that the five shares cover every test
-// of "make test-all". They use stand-ins for make and git, or only print make's commands, so they run none of those
-// tests.
+// Package ci tests that .ci/run and GitHub's workflow leave out no step of "make check". The tests use stand-ins for
+// make and git, so they run none of those steps.
 package ci

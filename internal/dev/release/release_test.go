@@ -112,6 +112,7 @@ func offline(t *testing.T, repository, bin string) []string {
 }
 
 func TestGoInstall(t *testing.T) {
+	tier.OtherToolchain(t)
 	repository, revision := commit(t)
 	bin := t.TempDir()
 	run(t, t.TempDir(), offline(t, repository, bin), "go", "install", module+"/cmd/grade@"+revision)
@@ -125,10 +126,10 @@ func TestGoInstall(t *testing.T) {
 
 func TestInstaller(t *testing.T) {
 	repository, revision := commit(t)
-	for _, way := range []struct{ name, dir, installer string }{
+	for _, way := range tier.Cases(1, []struct{ name, dir, installer string }{
 		{"clone", repository, "./cmd/install"},
 		{"version", t.TempDir(), module + "/cmd/install@" + revision},
-	} {
+	}) {
 		t.Run(way.name, func(t *testing.T) {
 			bin := t.TempDir()
 			grade := run(t, way.dir, offline(t, repository, bin), "go", "run", way.installer)
@@ -153,6 +154,7 @@ func saysItIsSlow(t *testing.T, grade string) bool {
 }
 
 func TestReleaseArchive(t *testing.T) {
+	tier.OtherToolchain(t)
 	repository, revision := commit(t)
 	run(t, repository, []string{"MAKEFLAGS=", "GOFLAGS=", "GOWORK="}, "make", "release", "SYSTEMS="+runtime.GOOS+"/"+runtime.GOARCH)
 

@@ -1,7 +1,17 @@
-// Package tier keeps slow tests out of "make test", which runs "go test -short". They run in "make test-all" instead.
+// Package tier tells a test how much to do. Three commands run the same test functions:
+//
+//	make test       passes -short, and so skips the tests that call [Long]
+//	make check      runs every test with at least one case, as a plain "go test" does
+//	make test-all   sets RAFTLAB_TEST_ALL=1, which adds the remaining cases
+//
+// A test that ran only before a release would become outdated unnoticed. So "make check" skips only the tests that
+// call [OtherToolchain].
 package tier
 
-import "testing"
+import (
+	"os"
+	"testing"
+)
 
 // Long skips the test if -short is set. Each helper that compiles a student's server calls Long, so a new test that
 // uses such a helper is skipped automatically. Only the smoke tests in cmd/grade/testdata/tour compile servers with
@@ -9,6 +19,40 @@ import "testing"
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
-		t.Skip("a long test: make test-all runs it")
+		t.Skip("a long test: make check runs it")
 	}
+}
+
+// OtherToolchain skips the test except in "make test-all". It is for tests that build grade with another toolchain
+// configuration, such as another architecture, because little of Go's build cache applies to such a build.
+func OtherToolchain(t testing.TB) {
+	t.Helper()
+	if !All() {
+		t.Skip("needs another toolchain configuration: make test-all runs it")
+	}
+}
+
+// All reports whether the tests run with all their cases and seeds. It reads the environment, because a flag would
+// have to be defined in every package, and in the website's tests.
+func All() bool { return os.Getenv("RAFTLAB_TEST_ALL") == "1" }
+
+// Cases returns the first n cases, or all of them in "make test-all". Use it where further cases are more examples of
+// the same behavior. If each case guards different code, run them all, and make them cheap.
+func Cases[T any](n int, cases []T) []T {
+	if n < 1 {
+		panic("tier.Cases: every test must run with at least one case")
+	}
+	if All() {
+		return cases
+	}
+	return cases[:min(n, len(cases))]
+}
+
+// Pick returns `usual`, or `all` in "make test-all". Typical values are numbers of seeds, and patterns for a lab's
+// tests.
+func Pick[T any](usual, all T) T {
+	if All() {
+		return all
+	}
+	return usual
 }

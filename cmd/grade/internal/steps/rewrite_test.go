@@ -13,6 +13,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // exams returns the exercises that an exam follows.
@@ -29,7 +30,7 @@ func takeExam(t *testing.T, s Exercise, files Files) (failed []string) {
 // An exam must need each of its methods. TestChaptersPassTheirExams shows that it passes with all of them.
 func TestEachEmptiedMethodFailsItsExam(t *testing.T) {
 	for _, s := range exams() {
-		for _, name := range s.Rewrite.Methods {
+		for _, name := range tier.Cases(1, s.Rewrite.Methods) {
 			t.Run(name, func(t *testing.T) {
 				only := Rewrite{Methods: []string{name}}
 				if takeExam(t, s, only.emptied(Folder(s.Number, "en"), "en")) == nil {

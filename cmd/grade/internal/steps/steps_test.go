@@ -86,6 +86,10 @@ func check(t *testing.T, p *grader.Program, tests []string, seeds int) []string 
 // At the start of each exercise, the code must pass all earlier exercises and fail the new one.
 func TestEachStepIsNeeded(t *testing.T) {
 	for solved, s := range append(slices.Clone(All()), Exercise{Name: "finished"}) {
+		// Each folder needs its own build. TestOtherStylesPassEachStep covers every exercise with a single build.
+		if solved > 0 && s.Exam == nil && !tier.All() {
+			continue
+		}
 		t.Run(s.Name, func(t *testing.T) {
 			p := compile(t, LabName, Folder(solved, "en"))
 			if solved > 0 {
@@ -193,7 +197,8 @@ func TestSecondSolutionPasses(t *testing.T) {
 	for _, step := range All() {
 		files.grow(step.Number, "en")
 		files.fill(step, string(must(fs.ReadFile(second, step.Name))))
-		if step.Exam == nil && !*soak {
+		isCheckpoint := tier.Pick(step.Number == len(All()), step.Exam != nil)
+		if !isCheckpoint && !*soak {
 			continue
 		}
 		t.Run(step.Name, func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 var (
 	onlyCompiler = flag.Bool("compiled", false, "use only wazero's compiler, not its interpreter and Node")
 	firstSeed    = flag.Uint64("first", 1, "the first seed of the random programs")
-	soak         = flag.Int("soak", 0, "compare `N` more random programs")
+	soak         = flag.Int("soak", tier.Pick(1, programsPerPack), "compare `N` more random programs")
 )
 
 // casesPerProgram is the number of generated functions (cases) in a random program.
@@ -31,12 +31,11 @@ func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 		conditions = append(conditions, Conditions(integer, "0"), Conditions(integer, "y"), Conditions(integer, "WIDE"))
 	}
 	packs = slices.AppendSeq(packs, slices.Chunk(conditions[1:], 16))
-	packs = append(packs, randomPack(*firstSeed+1))
 
 	engines := engines(t)
 	cases := map[string]int{}
 	programs := 0
-	for _, pack := range packs {
+	for _, pack := range tier.Cases(1, packs) {
 		compareCases(t, engines, pack, cases)
 		programs += len(pack)
 	}
@@ -49,15 +48,16 @@ func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 // TestManyRandomPrograms stops at its first failure, so that the failure is reported before "make soak" runs out of
 // time and ends the process.
 func TestManyRandomPrograms(t *testing.T) {
-	if *soak == 0 {
-		t.Skip("a search; pass -soak N")
-	}
-
+	tier.Long(t)
 	engines := engines(t)
 	cases := map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += programsPerPack {
-		compareCases(t, engines, randomPack(seed), cases)
-		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+programsPerPack-1, cases)
+
+	// TestGeneratedProgramsMatchNativeGo has the first seed.
+	last := *firstSeed + uint64(*soak)
+	for seed := *firstSeed + 1; seed <= last && !t.Failed(); seed += programsPerPack {
+		size := min(programsPerPack, last-seed+1)
+		compareCases(t, engines, randomPack(seed)[:size], cases)
+		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+size-1, cases)
 	}
 }
 

@@ -15,7 +15,8 @@ import (
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
-var goTests = flag.String("gotests", "", "compare only those of Go's tests whose names match `REGEXP`")
+var goTests = flag.String("gotests", tier.Pick("^ken/", ""),
+	"compare only those of Go's tests whose names match `REGEXP`")
 
 // Go's test programs are built in groups called packs, with one WebAssembly module for each pack. These limits keep a
 // pack small enough for the grader to accept it as a submission.
@@ -72,7 +73,7 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 	}
 	for _, e := range c.engines {
 		t.Logf("%s: %d programs do the same as in native Go", e.name, c.passed[e.name])
-		if c.passed[e.name] < minGoTests && *goTests == "" {
+		if c.passed[e.name] == 0 || (c.passed[e.name] < minGoTests && *goTests == "") {
 			t.Errorf("%s: want at least %d", e.name, minGoTests)
 		}
 	}

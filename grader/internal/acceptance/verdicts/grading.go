@@ -71,11 +71,11 @@ func (g Grading) Fits(row Row, done, all []Run) error {
 	case Fails:
 		err = g.checkFailures(strings.Split(row.Detail, ", "), done)
 	default:
-		return errors.New("the program has no row. Run make verdicts BUGS=NAME, without TESTS or QUICK")
+		return errors.New("the program has no row. Run make verdicts BUGS=NAME, without TESTS")
 	}
 
 	if err != nil {
-		return fmt.Errorf("%w\nThe row is\n%v\nIf it should change, run make verdicts BUGS=%s, without TESTS or QUICK",
+		return fmt.Errorf("%w\nThe row is\n%v\nIf it should change, run make verdicts BUGS=%s, without TESTS",
 			err, row, row.Program)
 	}
 	return nil
