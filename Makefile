@@ -73,7 +73,7 @@ GO_TEST = $(GO) test -count=1 -vet=off -timeout 0 -ldflags=$(BIG_CACHE)
 TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" ./grader/internal/acceptance -run ^TestVerdicts$$
 
 # These targets run all cases of each test (see internal/dev/tier).
-test-all hostile soak golden verdicts: export RAFTLAB_TEST_ALL = 1
+test-all hostile soak verdicts: export RAFTLAB_TEST_ALL = 1
 
 bin/runtests: bin/wazero/go.work $(wildcard internal/dev/runtests/*.go)
 	@$(GO) build -o $@ ./internal/dev/runtests
@@ -95,7 +95,7 @@ CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is
 check test-all: export QUALITY ?= 1
 check test-all: export GOFLAGS += -buildvcs=false
 
-check: tools bin/runtests ## run the linters and every test, each with at least one case; STEPS=website runs one step
+check: $(if $(filter website,$(STEPS)),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=website runs one step
 	@bin/runtests $(CHECKS)
 
 test-all: tools bin/runtests ## run the same with all cases, seeds, toolchains and browsers
@@ -110,7 +110,7 @@ hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects
 	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v) -attacks '$(ATTACKS)'
 
 soak: ## search for failures for MINUTES=60: seeds, hunts, mutants, fuzzing, another Go, arm64
-	@sh .ci/soak $(or $(MINUTES),60)
+	@GO_TEST='$(GO_TEST)' sh .ci/soak $(or $(MINUTES),60)
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
@@ -186,7 +186,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 .PHONY: golden verdicts player pictures clean
 
 golden: ## rewrite the expected outputs in testdata
-	$(GO_TEST) -skip AfterARebuild ./raft ./grader/submission ./grader/report ./cmd/grade -update
+	$(GO_TEST) ./raft ./grader/submission ./grader/report ./cmd/grade -update
 	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
 
 # $(value TESTS) keeps make from expanding a $ in the regular expression.

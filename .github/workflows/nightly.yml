@@ -28,6 +28,7 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
+      - run: sudo sh -c 'sh .ci/nginx && sh .ci/firefox && sh .ci/webkit'
       - run: make $TARGETS
         env:
           TARGETS: ${{ matrix.make }}

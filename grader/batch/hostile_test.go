@@ -193,13 +193,13 @@ var cpuLimitFlag = flag.Duration("cpulimit", 80*time.Second, "stop a hostile sub
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
-// usualAttacks lists one attack for each defense of the build and of the sandbox. "make check" grades these, and all
-// attacks that are refused before they reach the compiler, which take almost no time.
+// usualAttacks lists examples of the main kinds of attack on the build and the sandbox. "make check" grades these,
+// and all attacks that are refused before they reach the compiler, which take almost no time.
 var usualAttacks = strings.Fields(`
 	build-error-flood build-import-escape build-module-grader build-newer-go ignored-replace ignored-toolexec
 	run-escape-codes run-exit-handler run-fake-verdict run-file-to-neighbour run-forged-apply run-forged-pointer
 	run-huge-messages run-memory run-messages run-output-flood run-reads-files run-recursion run-sleep-for-ever
-	run-spin-copy run-unsafe-refuel run-wild-write`)
+	run-spin-copy run-unsafe-refuel run-wild-write run-file-flood run-note-flood build-type-bomb`)
 
 // Each hostile submission gets the verdict listed in verdicts.txt, and stays within the limits on CPU time and memory.
 // The honest submissions in the same batch get exactly the same stored results as in a batch without attacks.
@@ -229,7 +229,7 @@ func TestHostile(t *testing.T) {
 		judge = rows.Update
 	}
 
-	if !tier.All() && *attacksFlag == "" {
+	if !tier.All() && !*update && *attacksFlag == "" {
 		for _, name := range usualAttacks {
 			if rows.Row("hostile/"+name).Program == "" {
 				t.Errorf("there is no attack %s. Replace it in usualAttacks", name)

@@ -21,7 +21,7 @@ const maxUnnoticed, maxPassing = 2, 4
 // them.
 func TestBenchmarkSetScore(t *testing.T) {
 	t.Parallel()
-	mistakes := tier.Cases(maxUnnoticed+1, bugsIn(t, "ruler/b"))
+	mistakes := tier.Cases(maxPassing+1, bugsIn(t, "ruler/b"))
 	found := 0
 	failing := 0
 	for _, m := range mistakes {

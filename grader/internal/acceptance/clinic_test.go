@@ -133,6 +133,9 @@ func TestClinicRepairs(t *testing.T) {
 			t.Errorf("repairs.txtar has no correct repair for %s", c.Name)
 		}
 	}
+	for verdict := range untried {
+		t.Errorf("repairs.txtar has no repair with the verdict %s", verdict)
+	}
 }
 
 // repaired is the expectation that the clinic accepts a repair.

@@ -77,8 +77,11 @@ func (x example) checkFailsOnly(t *testing.T, want []string, focus string) (*gra
 
 	p := setup{Dir: ".", Files: x.files(t), Lab: labNamed(t, x.lab).Files()}.mustBuild(t)
 	match := narrowTo(focus)
-	if match != nil {
+	if match != nil && len(want) > 0 {
 		want = filter(want, match.MatchString)
+		if len(want) == 0 {
+			t.Fatalf("%s matches none of the tests that must fail", focus)
+		}
 	}
 	res := mustGrade(t, p, grader.Spec{Match: match, FailFast: true})
 	var got []string

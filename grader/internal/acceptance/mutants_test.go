@@ -22,7 +22,7 @@ import (
 )
 
 var (
-	mutantsFlag  = flag.Int("mutants", 1, "test `N` mutants of each program")
+	mutantsFlag  = flag.Int("mutants", 3, "test `N` mutants of each program")
 	programsFlag = flag.String("programs", tier.Pick("testdata/correct", "testdata/correct,testdata/variants/*"),
 		"derive mutants from the correct servers in `DIRS`")
 	mutantFlag  = flag.String("mutant", "", "test only the mutants with these `IDS`")
@@ -104,7 +104,10 @@ func TestMutants(t *testing.T) {
 		t.Logf("  %-12s %3d of %3d", name, o.killed, o.killed+o.survived)
 	}
 	total := all.killed + all.survived
-	t.Logf("all programs: %d of %d mutants found (%.1f %%)", all.killed, total, 100*float64(all.killed)/float64(max(1, total)))
+	if total == 0 {
+		t.Fatal("no mutant was graded")
+	}
+	t.Logf("all programs: %d of %d mutants found (%.1f %%)", all.killed, total, 100*float64(all.killed)/float64(total))
 }
 
 // sampleMutants returns the mutants to test. The flag -mutant selects them by ID. Without it, the flag -mutants gives

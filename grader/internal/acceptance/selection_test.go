@@ -41,6 +41,7 @@ var demandingTests = map[string][]string{
 // gradedInFull lists the programs that the sample grades with all tests and seeds, so that it also checks exact points.
 var gradedInFull = []string{
 	"correct/raft", "correct/shardkv-2024", "stages/raft-before-compaction", "stages/kvsrv-before-faults",
+	"stages/shardkv-2025-before-shards",
 }
 
 // A selection restricts TestVerdicts to some planted bugs, and to some runs of the programs without bugs.
@@ -156,6 +157,9 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdicts.Row, exact bool) {
 	all := runsOf(t, p, wholeSpec())
 	spec, ok := n.spec(f, all)
+	if !ok && n.quick {
+		t.Fatal("the sample runs no test of this program. Extend demandingTests or gradedInFull")
+	}
 	if !ok {
 		t.Skip("the program has none of the selected tests")
 	}

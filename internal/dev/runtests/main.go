@@ -13,10 +13,13 @@ package main
 
 import (
 	"bufio"
+	"cmp"
+	"context"
 	"fmt"
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"strings"
 	"time"
 )
@@ -30,7 +33,10 @@ func main() {
 	case args[0] == "-cpu" && len(args) > 1:
 		os.Exit(measure(os.Stdout, args[1:]))
 	default:
-		os.Exit(runSteps(os.Stdout, args))
+		// Ctrl-C also reaches the current step. Outlive that step, to print the failures so far.
+		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+		context.AfterFunc(ctx, stop)
+		os.Exit(runSteps(ctx, os.Stdout, args))
 	}
 }
 
@@ -60,7 +66,7 @@ func cpuTime(cmd *exec.Cmd) time.Duration {
 }
 
 // runSteps runs steps of the form "NAME: COMMAND", and returns the exit code for this process.
-func runSteps(w io.Writer, steps []string) int {
+func runSteps(ctx context.Context, w io.Writer, steps []string) int {
 	s := &summary{w: w}
 	for _, step := range steps {
 		name, command, ok := strings.Cut(step, ": ")
@@ -71,7 +77,10 @@ func runSteps(w io.Writer, steps []string) int {
 		s.beginStep(name)
 		cmd := exec.Command("sh", "-c", command)
 		err := readLines(cmd, s.addLine)
-		s.endStep(name, cpuTime(cmd), err)
+		s.endStep(name, cpuTime(cmd), cmp.Or(context.Cause(ctx), err))
+		if ctx.Err() != nil {
+			break
+		}
 	}
 
 	s.print()

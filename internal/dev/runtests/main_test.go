@@ -47,6 +47,10 @@ func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 			1, `FAIL  p TestA\ngot 1\n\nFAILED  1 passed, 1 failed, 1 skipped`,
 		},
 		{
+			"a pattern selects no test", []string{goTest(ends("", "pass"))},
+			1, `FAIL  Go\nno test ran\n\nFAILED  0 passed, 1 failed, 0 skipped`,
+		},
+		{
 			"a linter fails", []string{"lint: echo unused >&2; exit 3"},
 			1, `FAIL  lint\nunused\nexit status 3\n\nFAILED  0 passed, 1 failed, 0 skipped`,
 		},
@@ -69,7 +73,7 @@ func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var out strings.Builder
-			code := runSteps(&out, c.steps)
+			code := runSteps(t.Context(), &out, c.steps)
 			matches := regexp.MustCompile(c.want + `, in \S+ CPU minutes\n$`).MatchString(out.String())
 			if code != c.code || !matches || strings.Contains(out.String(), "noise") {
 				t.Errorf("want exit code %d and %q, got %d and:\n%s", c.code, c.want, code, &out)

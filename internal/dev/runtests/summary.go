@@ -30,6 +30,7 @@ type summary struct {
 	// These fields describe the current step.
 	packages      map[string]*packageRun
 	otherOutput   []string // the lines that aren't events
+	priorPassed   int      // the number of tests that passed in earlier steps
 	priorFailures int      // the number of failures in earlier steps
 }
 
@@ -45,6 +46,7 @@ func (s *summary) beginStep(name string) {
 	fmt.Fprintf(s.w, "== %s\n", name)
 	s.packages = make(map[string]*packageRun)
 	s.otherOutput = nil
+	s.priorPassed = s.passed
 	s.priorFailures = len(s.failures)
 }
 
@@ -54,8 +56,13 @@ func (s *summary) endStep(name string, cpu time.Duration, err error) {
 	case err != nil && len(s.failures) == s.priorFailures:
 		// No test explains the error. The step is a linter, or the test runner itself has failed.
 		s.fail(name, append(s.otherOutput, err.Error()))
+	case err != nil:
+		// The runner may have crashed after a test failed.
+		fmt.Fprint(s.w, strings.Join(s.otherOutput, ""))
 	case len(s.packages) == 0:
 		s.passed++
+	case s.passed == s.priorPassed:
+		s.fail(name, []string{"no test ran"})
 	}
 	s.cpu += cpu
 	s.printRow(len(s.failures) == s.priorFailures, name+", in all", "", cpu)
@@ -104,6 +111,7 @@ func (s *summary) addTestEvent(e event) {
 	case "fail":
 		p.failed++
 		s.fail(e.Package+" "+e.Test, p.running[e.Test])
+		s.printRow(false, e.Package+" "+e.Test, "", 0) // the summary may be an hour away
 	default:
 		return
 	}

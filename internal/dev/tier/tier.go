@@ -5,7 +5,7 @@
 //	make test-all   sets RAFTLAB_TEST_ALL=1, which adds the remaining cases
 //
 // A test that ran only before a release would become outdated unnoticed. So "make check" skips only the tests that
-// call [OtherToolchain].
+// need another toolchain, and the benchmarks that need input from outside the repository.
 package tier
 
 import (

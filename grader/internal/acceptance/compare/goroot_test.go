@@ -71,10 +71,14 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 		names := c.skipped[why]
 		t.Logf("skipped %4d: %s: %s", len(names), why, strings.Join(names[:min(len(names), 3)], " "))
 	}
+	want := minGoTests
+	if *goTests != "" {
+		want = 1
+	}
 	for _, e := range c.engines {
 		t.Logf("%s: %d programs do the same as in native Go", e.name, c.passed[e.name])
-		if c.passed[e.name] == 0 || (c.passed[e.name] < minGoTests && *goTests == "") {
-			t.Errorf("%s: want at least %d", e.name, minGoTests)
+		if c.passed[e.name] < want {
+			t.Errorf("%s: want at least %d", e.name, want)
 		}
 	}
 }
