@@ -64,7 +64,10 @@ type replay struct {
 
 // A crash holds a server's state at the time of a crash (old) and at its last save before the crash (saved). saved.at
 // is -1 if the server never saved.
-type crash struct{ old, saved state }
+type crash struct {
+	old, saved state
+	disk       schema.State // the content of that save
+}
 
 // A save holds a server's state at the time of a save, and the snapshot that it passed to the persister.
 type save struct {
@@ -192,6 +195,7 @@ func (r *replay) finishChange(s *server, at int) {
 		c := crash{old: old, saved: state{at: -1}}
 		if n, _ := slices.BinarySearch(s.saves, s.boot); n > 0 {
 			c.saved = r.stateAt(s.id, s.saves[n-1])
+			c.disk = r.diskAt(s.saves[n-1])
 		}
 		checkRules(r, s, c, func(x *rule) condition[crash] { return x.onRestart })
 		s.sentTerm = 0

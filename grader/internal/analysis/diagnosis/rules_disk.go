@@ -48,12 +48,30 @@ func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, 
 		"服务器 %d 没有保存%v，在 %.3f s 崩溃时把它丢失了。", what, r.seconds(r.bootOf(at)))
 }
 
+// diskAt decodes the save at index `at` of the trace. It can be ahead of the server's variables, because a server may
+// save a new value first, and assign it afterwards.
+func (r *replay) diskAt(at int) schema.State { return r.schema.State(r.Record(at).Data) }
+
+// savedTerm reports whether the last save before the crash had the term. The disk's numbers have no names, so one may
+// equal the term by chance. They overrule the variable only if its value is not among them.
+func (c crash) savedTerm(term int64) bool {
+	return c.saved.term >= term || (c.disk.MayHaveTerm(term) && !c.disk.MayHaveTerm(c.saved.term))
+}
+
+// savedVote is like savedTerm, for a vote.
+func (c crash) savedVote(term, vote int64) bool {
+	if c.saved.term == term && c.saved.vote == vote {
+		return true
+	}
+	return c.disk.MayHaveVote(term, int(vote)) && !c.disk.MayHaveVote(c.saved.term, int(c.saved.vote))
+}
+
 // termLost detects a server that restarts with a lower term than it used in a message before the crash.
 var termLost = &rule{
 	name: "term-lost", topics: terms, hint: hintSave,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.term < s.sentTerm {
-			wasSaved := c.saved.term >= s.sentTerm
+			wasSaved := c.savedTerm(s.sentTerm)
 			f := r.reportLoss(s, c, r.Term, i18n.Sprintf("term %d", "任期 %d", s.sentTerm), wasSaved, nil)
 			f.term, f.lostTerm = s.term, s.sentTerm
 			if !wasSaved {
@@ -70,16 +88,25 @@ var termUnsaved = &rule{
 	name: string(observer.TermUnsaved), hint: hintSave,
 	onTermSent: func(r ruleContext, s *server, term int64) {
 		at := r.now
-		saved := int64(0)
-		if n := len(s.saves); n > 0 {
-			saved = r.Number(s.id, r.Term, s.saves[n-1])
-		}
-		if saved < term {
+		if !r.mayHaveSavedTerm(s, term) {
 			r.report(s, at, func() []Line { return r.showUnsaved(s, r.Term, at) },
 				"Server %d sends a message in term %d, but it has not saved that term.",
 				"服务器 %d 在任期 %d 发出了消息，却还没有保存该任期。", term)
 		}
 	},
+}
+
+// mayHaveSavedTerm reports whether the latest save of s has the term, according to its variable or to its disk.
+func (r *replay) mayHaveSavedTerm(s *server, term int64) bool {
+	if len(s.saves) == 0 {
+		return term <= 0
+	}
+	latest := s.saves[len(s.saves)-1]
+	if r.Number(s.id, r.Term, latest) >= term {
+		return true
+	}
+	disk := r.diskAt(latest)
+	return disk.MayHaveTerm(term)
 }
 
 // voteLost detects a server that restarts in the same term, but without the vote that it granted.
@@ -94,7 +121,7 @@ var voteLost = &rule{
 
 		if given := s.votes[term]; len(given) > 0 && vote == int64(given[0].From) && s.vote != vote {
 			what := i18n.Sprintf("its vote for server %d in term %d", "任期 %[2]d 投给服务器 %[1]d 的一票", vote, term)
-			wasSaved := c.saved.term == term && c.saved.vote == vote
+			wasSaved := c.savedVote(term, vote)
 			r.reportLoss(s, c, r.Vote, what, wasSaved, nil).inTerm(term).isHarmless = func() bool { return !s.votedTwice(term) }
 		}
 	},
@@ -150,7 +177,8 @@ var entryLost = &rule{
 		if p := s.highestAck; p != nil && p.term() == c.old.term {
 			confirmed = p
 		}
-		wasSaved := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
+		inMemory := c.saved.log.Known && !c.saved.log.Lacks(l.index, l.term)
+		wasSaved := inMemory || r.observer.HasEntry(&c.disk, l.index, l.term)
 		f := r.reportLoss(s, c, r.Named.Log, i18n.Sprintf("entry %d", "条目 %d", l.index), wasSaved, confirmed)
 		f.term, f.lastIndex = c.old.term, l.index
 		f.isHarmless = r.harmlessIfRegained(s, l.index, l.term)

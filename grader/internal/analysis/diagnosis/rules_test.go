@@ -446,6 +446,52 @@ func TestRules(t *testing.T) {
 	}
 }
 
+// A server may save new values before it assigns them to its variables. If it loses them, it has restored them wrongly.
+func TestRulesAboutSavingBelieveTheDisk(t *testing.T) {
+	const wasSaved = ", which it had when it last saved its state."
+	for _, c := range []struct {
+		rule *rule
+		lose func(*variables)
+		want []string
+	}{
+		{termUnsaved, nil, nil},
+		{termLost, votesFor(-1, 0), []string{"Server 2 restarts without term 5" + wasSaved}},
+		{voteLost, votesFor(-1, 5), []string{"Server 2 restarts without its vote for server 0 in term 5" + wasSaved}},
+	} {
+		s := afterElection(func(s *script) {
+			q := s.send(0, 2, s.becomeCandidate(0, 5))
+			s.deliver(q)
+			s.saveAndSet(2, votesFor(0, 5))
+			s.reply(q, answer{5, true})
+			s.restart(2, c.lose)
+			s.call(1, 2, s.becomeCandidate(1, 5), votesFor(1, 5), true)
+		})
+		if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), c.rule); !slices.Equal(said, c.want) {
+			t.Errorf("%s: got %q, want %q", c.rule.name, said, c.want)
+		}
+	}
+
+	s := afterElection(func(s *script) {
+		s.start(0, 0)
+		q := s.send(0, 2, appendArgs{Term: 1, Entries: entries(1, 1)})
+		s.deliver(q)
+		s.saveAndSet(2, func(v *variables) { v.log = []int64{1} })
+		s.reply(q, answer{1, true})
+		s.restart(2, func(v *variables) { v.log = nil })
+	})
+	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), entryLost)
+	if want := "Server 2 restarts without entry 1" + wasSaved; !slices.Contains(said, want) {
+		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+// saveAndSet is like setAndSave, but the trace shows the save before the assignments.
+func (s *script) saveAndSet(n int, change func(*variables)) {
+	change(&s.vars[n])
+	s.save(n, nil)
+	s.set(n, change)
+}
+
 func TestEveryRuleHasACase(t *testing.T) {
 	// Two rules need no entry in ruleCases. timerRestarted examines executed statements, which these handwritten
 	// traces lack. appliedEarly is covered by TestWithoutRolesOnlyRecordsCount.

@@ -80,6 +80,14 @@ func (o *Observer) lacks(n int, e *entry) bool {
 	return readable && e.hasUniqueIndex() && e.index > d.snapshot && e.disks&(1<<n) == 0
 }
 
+// HasEntry reports whether a saved state contains the command for which Start returned this index and term.
+func (o *Observer) HasEntry(saved *schema.State, index, term int64) bool {
+	return slices.ContainsFunc(saved.Entries, func(item schema.Entry) bool {
+		e := o.entries[item.Command]
+		return e.hasUniqueIndex() && e.index == index && e.term == term
+	})
+}
+
 // serversWithout returns the IDs of the servers whose disks certainly lack e.
 func (o *Observer) serversWithout(e *entry) (servers []int) {
 	for n := range o.servers {

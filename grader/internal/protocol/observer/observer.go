@@ -122,6 +122,8 @@ type server struct {
 
 	disk  disk
 	votes map[int64]vote // by term
+	// savesWhenAsked is the value of disk.saves when the first vote request of each candidacy arrived.
+	savesWhenAsked map[candidacy]int
 	// possibleDoubleVote is set if the server was a candidate and also voted for a rival in the same term. That is
 	// reported as a mistake only if the server then needs its own vote to win.
 	possibleDoubleVote *doubleVote
@@ -140,7 +142,6 @@ type message struct {
 
 	election           bool // the message requests a real vote, not a pre-vote
 	arrived            bool
-	savesAtArrival     int    // the receiver's number of saves when the message first arrived
 	lastEntryAtArrival *entry // the last entry on the receiver's disk when the message first arrived
 }
 
@@ -157,6 +158,7 @@ func New(servers int, messages *schema.Schema) *Observer {
 	}
 	for n := range o.servers {
 		o.servers[n].votes = map[int64]vote{}
+		o.servers[n].savesWhenAsked = map[candidacy]int{}
 	}
 	return o
 }
@@ -319,7 +321,6 @@ func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	m := o.message(r.ID)
 	if !m.arrived {
 		m.arrived = true
-		m.savesAtArrival = s.disk.saves
 		m.lastEntryAtArrival = s.disk.lastEntry()
 	}
 

@@ -71,13 +71,19 @@ func (s *scenario) setStatus(n int, term uint64, role sim.Role) {
 	s.play(sim.Record{Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: term, Role: role}})
 }
 
-// call delivers a request to server 1, calls handle() to imitate the RPC handler, and sends a successful reply.
-func (s *scenario) call(from int, method string, args any, handle func()) {
+// deliver delivers a request to server 1, and returns its ID.
+func (s *scenario) deliver(from int, method string, args any) uint64 {
 	id := uint64(len(s.records))
 	s.play(sim.Record{
 		Kind: sim.RecSend, Node: from, Peer: 1, ID: id, Term: uint64(sim.MsgCall), Name: method, Data: encoded(args),
 	})
 	s.play(sim.Record{Kind: sim.RecReceive, Node: 1, Peer: from, ID: id})
+	return id
+}
+
+// call delivers a request to server 1, calls handle() to imitate the RPC handler, and sends a successful reply.
+func (s *scenario) call(from int, method string, args any, handle func()) {
+	id := s.deliver(from, method, args)
 	handle()
 	s.play(sim.Record{
 		Kind: sim.RecSend, Node: 1, Peer: from, ID: id + 1, Call: id, Term: uint64(sim.MsgReply), Name: method,
@@ -90,6 +96,23 @@ func (s *scenario) vote(candidate int, args voteArgs, savedAs int) {
 	s.setStatus(candidate, 6, sim.Follower)
 	s.call(candidate, "Raft.RequestVote", args, func() { s.save(1, 6, savedAs, 1, 2) })
 	s.setStatus(1, 6, sim.Follower)
+}
+
+// voteAcrossCrash makes server 1 save `state` for a vote request, crash before its reply, and grant the retry.
+func (s *scenario) voteAcrossCrash(state []byte) {
+	s.setStatus(0, 6, sim.Follower)
+	s.deliver(0, "Raft.RequestVote", newestLog)
+	s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: state})
+	s.play(sim.Record{Kind: sim.RecCrash, Node: 1})
+	s.play(sim.Record{Kind: sim.RecBoot, Node: 1})
+	s.call(0, "Raft.RequestVote", newestLog, func() {})
+}
+
+// voteWithoutSave makes server 1 grant a vote while `state` is on its disk.
+func (s *scenario) voteWithoutSave(state []byte) {
+	s.setStatus(0, 6, sim.Follower)
+	s.play(sim.Record{Kind: sim.RecSave, Node: 1, Data: state})
+	s.call(0, "Raft.RequestVote", newestLog, func() {})
 }
 
 // campaign makes server 1 request the vote of server 2 in term 6.
@@ -159,6 +182,15 @@ var scenarios = []struct {
 	{"an entry on one server", func(s *scenario) { s.applies(3) }, AppliedEarly, &Risk{0, 3, []int{1, 2}}},
 	{"the same vote again", func(s *scenario) { s.vote(0, newestLog, 0); s.vote(0, newestLog, 0) }, "", nil},
 	{"a term without the vote", func(s *scenario) { s.vote(0, newestLog, -1) }, VoteUnsaved, &Risk{Server: 1}},
+	{"a retry after a crash", func(s *scenario) { s.voteAcrossCrash(encoded(savedState{6, 0, logOf(1, 2)})) }, "", nil},
+	{"the same in another format", func(s *scenario) { s.voteAcrossCrash([]byte("{}")) }, "", nil},
+	{"the same if only the term is saved", func(s *scenario) {
+		s.voteAcrossCrash(encoded(savedState{6, -1, logOf(1, 2)}))
+	}, VoteUnsaved, &Risk{Server: 1}},
+	{"a vote that is on disk before its request", func(s *scenario) {
+		s.voteWithoutSave(encoded(savedState{6, 0, logOf(1, 2)}))
+	}, "", &Risk{Server: 1}},
+	{"no save, in another format", func(s *scenario) { s.voteWithoutSave([]byte("{}")) }, VoteUnsaved, &Risk{Server: 1}},
 	{"a pre-vote", func(s *scenario) { s.vote(2, voteArgs{Term: 6, Pre: true}, -1) }, "", nil},
 	{"a cleared vote", func(s *scenario) { s.vote(0, newestLog, 0); s.save(1, 6, -1, 1, 2) }, VoteForgotten, &Risk{Server: 1}},
 	{"the next term", func(s *scenario) { s.vote(0, newestLog, 0); s.save(1, 7, -1, 1, 2) }, "", nil},

@@ -10,9 +10,14 @@ import (
 
 type vote struct {
 	candidate int
-	saves     int // how often the voter had saved its state when the request arrived; -1 for a candidate's own vote
 	// late means that the candidate had won the term already. Such a vote elects nobody, so it breaks no rule.
 	late bool
+}
+
+// A candidacy is one server's attempt to win one term.
+type candidacy struct {
+	candidate int
+	term      int64
 }
 
 // reportWrongVote reports that server n cast a vote that Raft forbids. If `late` is true, the candidate had already
@@ -38,22 +43,28 @@ func (o *Observer) hasWon(n int, term int64) bool {
 func (o *Observer) handleVoteRequest(c *schema.Call) {
 	s := &o.servers[c.From]
 	request := o.message(c.ID)
-	if c.Request().Term.Is(s.term) && s.termSince <= request.sent {
-		request.election = true
-		o.recordVote(c.From, s.term, vote{candidate: c.From, saves: -1})
+	if !c.Request().Term.Is(s.term) || s.termSince > request.sent {
+		return
+	}
+	request.election = true
+	o.recordVote(c.From, s.term, vote{candidate: c.From})
+
+	voter := &o.servers[c.To]
+	asking := candidacy{c.From, s.term}
+	if _, isRetry := voter.savesWhenAsked[asking]; !isRetry {
+		voter.savesWhenAsked[asking] = voter.disk.saves
 	}
 }
 
-// recordVote records a vote of server n, and checks it against any earlier vote in the term. It returns the earlier
-// vote, or v if there is none.
-func (o *Observer) recordVote(n int, term int64, v vote) vote {
+// recordVote records a vote of server n, and checks it against any earlier vote in the term.
+func (o *Observer) recordVote(n int, term int64, v vote) {
 	first, again := o.servers[n].votes[term]
 	if !again {
 		o.servers[n].votes[term] = v
-		return v
+		return
 	}
 	if first.candidate == v.candidate {
-		return first
+		return
 	}
 
 	both := doubleVote{term, first, v}
@@ -61,7 +72,7 @@ func (o *Observer) recordVote(n int, term int64, v vote) vote {
 	forOthers := first.candidate != n && v.candidate != n
 	if forOthers || o.neededOwnVote(n, term) {
 		o.reportDoubleVote(n, both)
-		return first
+		return
 	}
 
 	// One of the two votes is the server's vote for itself. No message shows that vote, so it may never have been
@@ -71,7 +82,6 @@ func (o *Observer) recordVote(n int, term int64, v vote) vote {
 	if first.candidate == n {
 		s.votes[term] = v
 	}
-	return first
 }
 
 // A doubleVote is a pair of votes that one server cast for different candidates in the same term.
@@ -120,13 +130,19 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 	voterDisk := &o.servers[n].disk
 	term := c.Request().Term.Or(0)
 	late := o.hasWon(candidate, term)
-	first := o.recordVote(n, term, vote{candidate: candidate, saves: request.savesAtArrival, late: late})
+	o.recordVote(n, term, vote{candidate: candidate, late: late})
 	if !o.termIsAtMost(n, term) {
 		return // the voter's disk may already belong to a later term
 	}
 
-	noSaveSince := o.anySave && first.saves == voterDisk.saves
-	if noSaveSince || voterDisk.LacksVote(term, candidate) {
+	// Counting saves also works for a disk that we can't decode. The count begins at the candidate's first request,
+	// because a voter that crashes between its save and its reply has nothing new to save for the retry.
+	noSave := o.anySave && o.servers[n].savesWhenAsked[candidacy{candidate, term}] == voterDisk.saves
+	switch {
+	case noSave && voterDisk.MayHaveVote(term, candidate):
+		// The disk overrules the count. Its numbers may match by chance, though, and a restart would show that.
+		o.addPendingRisk(n, nil)
+	case noSave || voterDisk.LacksVote(term, candidate):
 		o.reportWrongVote(VoteUnsaved, n, late, i18n.Sprintf(
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
 			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))

@@ -36,9 +36,13 @@ func (s *State) LacksTerm(term int64) bool {
 // LacksVote reports whether the saved state certainly contains no vote for the given candidate in the given term. It
 // returns false if the saved term may be term+1, because the server then no longer needs that vote.
 func (s *State) LacksVote(term int64, candidate int) bool {
+	return s.isPlain() && !s.MayHaveVote(term, candidate) && !s.contains(term+1)
+}
+
+// MayHaveVote reports whether the saved state is readable, and has numbers that equal the term and the candidate.
+func (s *State) MayHaveVote(term int64, candidate int) bool {
 	// Some programs count servers from 1.
-	holdsVote := s.contains(term, int64(candidate)) || s.contains(term, int64(candidate+1))
-	return s.isPlain() && !holdsVote && !s.contains(term+1)
+	return s.isPlain() && (s.contains(term, int64(candidate)) || s.contains(term, int64(candidate+1)))
 }
 
 // ClearsVote reports whether the saved vote changed from `candidate` in the old state to -1 in s, while the server
