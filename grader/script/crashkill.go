@@ -10,7 +10,6 @@ package script
 
 import (
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -86,39 +85,9 @@ func (r *runner) endWithKill() {
 
 // killAlone calls Kill on server n, the only running node of c, and waits for the consequences.
 func (r *runner) killAlone(c *sim.Cluster, n int) *killedServer {
-	k := &killedServer{groupSize: r.test.Servers / r.test.Groups()}
-	c.AddWatcher(k)
-	if c.Request(n, string(request.Kill), wire.KillAndRespond, nil, func(*sim.Effect) { k.returned = true }) == 0 {
-		return &killedServer{returned: true} // the server has not booted yet
-	}
-
-	advance(c, stallTimeout, func() bool { return k.returned || k.fault != "" })
+	k := r.kill(c, n)
 	if k.returned {
 		advance(c, afterKill, func() bool { return k.fault != "" })
 	}
 	return k
 }
-
-// A killedServer watches a server from the call of its Kill on.
-type killedServer struct {
-	groupSize int
-
-	returned        bool   // Kill has returned
-	fault           string // the reason why the program has ended, such as sim.FaultPanic, or ""
-	needsOtherGroup bool   // a call to another replica group has failed
-}
-
-func (k *killedServer) Watch(rec *sim.Record) {
-	switch rec.Kind {
-	case sim.RecFault:
-		k.fault = rec.Name
-	case sim.RecCallFailed:
-		if group := rec.Peer / k.groupSize; group != 0 && group != rec.Node/k.groupSize {
-			k.needsOtherGroup = true
-		}
-	}
-}
-
-// blocks reports whether MIT's tester would still wait for Kill. Its shardkv tests disconnect a server only from its
-// own group and from the controller (group 0), so a Kill that waits for an answer from another group may return there.
-func (k *killedServer) blocks() bool { return !k.returned && !k.needsOtherGroup }

@@ -47,7 +47,7 @@ type RunConfig struct {
 	NoHolds bool
 	// NoKill omits the calls of Kill at crashes and at the end of the test, for a caller that makes them itself.
 	NoKill bool
-	// KillAt, if not 0, ends the run with a call of Kill at one of the test's crashes. It comes from Outcome.KillAt.
+	// KillAt, if not 0, ends the run with a call of Kill that failed before. It comes from Outcome.KillAt.
 	KillAt int
 	// OnlyRound, if not 0, skips all calls of c.round except the one with this number. The first call has number 1.
 	OnlyRound int
@@ -140,7 +140,7 @@ type Outcome struct {
 	// Struck is the server's forbidden action that triggered the fault in RunConfig.Strike, or nil.
 	Struck *observer.WrongStep
 	// KillAt is the number of the first crash at which Kill seemed to block or to cause a panic, or 0. That doesn't fail
-	// this run. A repetition with RunConfig.KillAt decides.
+	// this run. A repetition with RunConfig.KillAt decides. It is -1 if Kill blocked at the end of the test.
 	KillAt int
 
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.

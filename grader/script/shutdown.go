@@ -17,7 +17,12 @@ const (
 	beforeKill = 100 * sim.Millisecond
 	// afterKill lets goroutines wake up from their sleep, and notice that they were killed.
 	afterKill = 500 * sim.Millisecond
+	// slowKill is longer than an election timeout, so a Kill that only waits for sleeping goroutines is not slow.
+	slowKill = 2 * sim.Second
 )
+
+// atShutdown is the value of KillAt that stands for the end of the test, instead of a crash.
+const atShutdown = -1
 
 type shutdownState struct {
 	disabled       bool // RunConfig.NoKill
@@ -67,9 +72,10 @@ func (r *runner) shutDown() {
 	r.runShutdown(beforeKill, new(bool))
 
 	r.shutdown.killing = true
-	if n, blocked := r.firstBlocked(wire.KillAndRespond); blocked {
-		r.reportBlockedKill(n)
-		return
+	for n := 0; n < r.cluster.Servers() && !r.shutdown.faulted; n++ {
+		if !r.killAtEnd(n) {
+			return
+		}
 	}
 
 	r.runShutdown(afterKill, new(bool))
@@ -80,13 +86,54 @@ func (r *runner) shutDown() {
 	r.tryStartAfterKill()
 }
 
-func (r *runner) reportBlockedKill(n int) {
-	_ = r.violate(&check.Violation{
+// killAtEnd calls Kill on server n, and reports whether the shutdown can go on.
+func (r *runner) killAtEnd(n int) bool {
+	began := r.cluster.Now()
+	killed := r.kill(r.cluster, n)
+	if killed.blocks() && killed.fault == "" {
+		// Both a repetition and a scenario reproduce a failure that is already confirmed.
+		if r.crashKill.endAt == atShutdown || r.test.Scenario != nil {
+			r.reportBlockedKill(n)
+			return false
+		}
+		if r.blocksAlone(killed) {
+			r.outcome.KillAt = atShutdown
+			return false
+		}
+	}
+
+	// Unlike at a crash, calls take as long here as at MIT: up to 7 s in Raft's tests, and 100 ms in those of services.
+	if killed.returned && killed.callFailed && r.cluster.Now()-began > slowKill && !r.lab.Service.CourseNetwork {
+		r.adviseSlowKill(n)
+	}
+	return true
+}
+
+// blocksAlone disconnects a killed server as at a crash, and reports whether Kill still doesn't return. Cut links
+// prove nothing: they don't end a call that the test has blocked, and a few retries on them outlast stallTimeout.
+func (r *runner) blocksAlone(killed *killedServer) bool {
+	alone := r.cluster.SplitOff(killed.node)
+	if alone == nil {
+		return false
+	}
+	defer alone.Close()
+
+	alone.AddWatcher(killed)
+	advance(alone, stallTimeout, killed.isOver)
+	return !killed.returned
+}
+
+// adviseSlowKill gives advice that reports turn into the warning "go test may fail". MIT's TestFigure8 crashes many
+// more leaders than ours, and the time in Kill counts toward its limit.
+func (r *runner) adviseSlowKill(n int) {
+	r.advise(&check.Violation{
 		Property: check.KillStops, Server: n, Peer: -1,
 		Message: i18n.Sprintf(
-			"Kill on server %d has not returned after %d s", "服务器 %d 上的 Kill 在 %d 秒后仍未返回", n, stallTimeout/sim.Second),
-		Expected: i18n.New("Kill returns, because the course's tester waits for it", "Kill 必须返回，因为课程的测试程序会等待它"),
-		Found:    i18n.New("it is still running", "它还在运行"),
+			"Kill on server %d takes over %d s while its RPCs are in flight, so a test with many crashes can time out",
+			"还有 RPC 未返回时，服务器 %d 上的 Kill 用时超过 %d 秒，崩溃次数多的测试可能因此超时", n, slowKill/sim.Second),
+		Expected: i18n.New(
+			"Kill doesn't wait for RPCs, because a disconnected server's Call can take 7 s",
+			"Kill 不等待 RPC，因为服务器断开后，一次 Call 可能长达 7 秒"),
 	})
 }
 
@@ -98,7 +145,7 @@ func (r *runner) tryStartAfterKill() {
 	}
 
 	r.shutdown.killing = false
-	if n, blocked := r.firstBlocked(wire.StartAfterKill); blocked {
+	if n, blocked := r.firstBlockedStart(); blocked {
 		r.advise(&check.Violation{
 			Property: check.KillStops, Server: n, Peer: -1,
 			Message:  i18n.Sprintf("Start blocks or panics on server %d after Kill", "Kill 之后，服务器 %d 上的 Start 阻塞或发生 panic", n),
@@ -107,11 +154,12 @@ func (r *runner) tryStartAfterKill() {
 	}
 }
 
-// firstBlocked sends a variant of the request Kill to each running server, and returns the first that doesn't answer.
-func (r *runner) firstBlocked(variant uint64) (server int, found bool) {
+// firstBlockedStart calls Start on each killed server, and returns the first that doesn't answer.
+func (r *runner) firstBlockedStart() (server int, found bool) {
 	for n := 0; n < r.cluster.Servers() && !r.shutdown.faulted; n++ {
 		answered := false
-		if r.cluster.Request(n, string(request.Kill), variant, nil, func(*sim.Effect) { answered = true }) == 0 {
+		onAnswer := func(*sim.Effect) { answered = true }
+		if r.cluster.Request(n, string(request.Kill), wire.StartAfterKill, nil, onAnswer) == 0 {
 			continue
 		}
 		r.runShutdown(stallTimeout, &answered)
