@@ -279,11 +279,13 @@ func (r *runner) clientUp(n int) bool { return r.cluster.Stats(n).Steps > 0 && r
 
 func (r *runner) mGet(a call) (starlark.Value, error) {
 	o := &history.Operation{Op: "get"}
+	judged := true
 	within := duration(0)
-	if err := a.unpack("client", &o.Client, "key", &o.Key, "within?", &within); err != nil {
+	if err := a.unpack("client", &o.Client, "key", &o.Key, "within?", &within, "judge?", &judged); err != nil {
 		return nil, err
 	}
 
+	o.Unjudged = !judged
 	if err := r.clerkCall(o, within, o.Key); err != nil {
 		return nil, err
 	}

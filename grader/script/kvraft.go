@@ -142,9 +142,11 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	// Direct means that no client is involved. o.Client then holds the server's ID.
 	o := &history.Operation{Op: "append", Key: stateKey, Direct: true}
 	within := duration(clientTimeout)
-	if err := a.unpack("server", &o.Client, "text?", &o.Value, "within?", &within); err != nil {
+	judged := true
+	if err := a.unpack("server", &o.Client, "text?", &o.Value, "within?", &within, "judge?", &judged); err != nil {
 		return nil, err
 	}
+	o.Unjudged = !judged
 	if err := r.checkRSMServer(o.Client); err != nil {
 		return nil, err
 	}

@@ -32,7 +32,8 @@ type Operation struct {
 	// server's ID, and an append returns the key's new version in GotVersion.
 	Direct bool
 	Maybe  bool // put: the clerk follows MIT's rules since 2025, so it may return "ErrMaybe"
-	// Unjudged means that the test discards the result of this put, so only later reads show whether it took effect.
+	// Unjudged means that the test discards the result, so only later reads show whether a write took effect. A put
+	// that returns OK must still take effect.
 	Unjudged bool `json:"-"`
 
 	Call, Return sim.Time // Return is sim.Never while the client waits
@@ -51,7 +52,7 @@ type Operation struct {
 // never do so.
 func (o *Operation) isUncertain() bool {
 	return o.Return == sim.Never ||
-		(o.Unjudged && o.Err != "OK") ||
+		(o.Unjudged && (o.Op != "put" || o.Err != "OK")) ||
 		(o.Maybe && o.Err == "ErrMaybe") ||
 		(o.Direct && o.Err != "OK" && o.Err != "ErrNoKey")
 }

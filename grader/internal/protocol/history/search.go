@@ -25,7 +25,7 @@ const maxTries = 200_000
 type search struct {
 	ops  []*Operation // in the order of their calls
 	done []byte       // bit i is set if ops[i] is already placed in the order
-	// appendOnly means that there are only reads and appends. Each value is then a prefix of all later values, which
+	// appendOnly means that only appends change the value. Each value is then a prefix of all later values, which
 	// lets the search reject most orders early.
 	appendOnly  bool
 	longestRead string               // the longest value that a read returned
@@ -54,8 +54,8 @@ func linearizable(ops []*Operation, tries int) (ok, sure bool) {
 		triesLeft:  tries,
 		failed:     make(map[searchState]bool),
 	}
-	for _, o := range ops {
-		x.appendOnly = x.appendOnly && (o.Op == "get" || o.Op == "append")
+	for i, o := range ops {
+		x.appendOnly = x.appendOnly && (o.Op == "get" || o.Op == "append" || (i == 0 && beginsWithEmptyPut(ops)))
 		if o.Op == "get" && len(o.Result) > len(x.longestRead) {
 			x.longestRead = o.Result
 		}
@@ -64,6 +64,12 @@ func linearizable(ops []*Operation, tries int) (ok, sure bool) {
 	ok = x.findOrder(keyState{})
 	sure = x.triesLeft >= 0
 	return ok || !sure, sure
+}
+
+// beginsWithEmptyPut reports whether the first operation only creates the key, and ends before the others begin.
+func beginsWithEmptyPut(ops []*Operation) bool {
+	first := ops[0]
+	return first.Op == "put" && first.Value == "" && !first.isUncertain() && len(ops) > 1 && first.endSeq() < ops[1].callSeq
 }
 
 // An effect is a kind of operation, such as "put", and the state of the key after it.
