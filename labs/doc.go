@@ -72,13 +72,12 @@
 //   - An operation has 20 s, or 60 s in most tests with lost messages or partitions. A Submit usually has 10 s. MIT
 //     has no such limits.
 //   - All servers must apply a Submit within 10 s instead of about 30 s.
-//   - A log that is too long gets 200 ms to shrink, whereas MIT's test fails immediately. Most tests of snapshots
-//     write 8,000 more bytes at the end, and check again.
+//   - A log that is too long gets 200 ms to shrink, whereas MIT's test fails immediately. The tests of snapshots
+//     with three rounds write 8,000 more bytes at the end, and check again, because MIT's rounds write much more.
 //   - If an extra election causes ErrMaybe or a timeout, the test accepts that. MIT's test can fail.
 //   - In TestOnePartition, the network is reliable after the partition heals. MIT's loses messages since 2025.
 //   - Until 2025, every course test calls Kill at each crash and at its end. In 2025, rsm/shutdown,
 //     rsm/restart_submit and our extra test rsm/crash also check that waiting Submits return.
-//   - TestShutdown adds a restart and one write after the shutdown.
 //
 // Other details match MIT's tests. The saved state takes almost as many bytes as with gob. Until 2024, each clerk gets
 // the servers in a random order. A write that was sent to a minority must finish within 4 s after the partition heals.
@@ -94,8 +93,14 @@
 // before it fails a server. MIT's test must serve 100,000 clerks (20,000 since 2026) in 120 s, so our test also limits
 // the average Put to 0.6 ms (3 ms since 2026), not counting the network.
 //
+// # Differences from MIT's tests of the lock
+//
+// With our skeleton, Acquire must contact the server even in the tests with one client. In a checkout, that is advice.
+//
 // # Differences from MIT's tests of shardkv
 //
+//   - With our skeleton, each change of a single controller must take effect. In a checkout, that is advice wherever
+//     MIT's test goes on without the change.
 //   - Since 2025, a test has up to six groups instead of nine or more.
 //   - Since 2025, most tests use 18 keys instead of 60, which still cover all shards. shards/delete and
 //     shards/groups_down use all 60.

@@ -22,7 +22,7 @@ def take_turns(c, turns, within):
             for name in [FIRST, SECOND]:
                 c.release(client, name, within = within)
 
-        c.put(client, GUARDED, "", 0, within = within)
+        c.put(client, GUARDED, "", 0, within = within, judge = False) # MIT's tests discard this result.
         for _ in range(turns):
             take(c, client, lock, within = within)
             use_guarded_key(c, client, within)

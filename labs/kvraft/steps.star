@@ -6,7 +6,7 @@ load("rounds.star", "newest_term")
 def write(c, client, key, value, version = 0, within = CALM_LIMIT):
     """Sets a key, trying this version and then later ones. Returns the key, value and new version for check_read."""
     for v in range(version, version + 20):
-        err = c.put(client, key, value, v, within = within)
+        err = c.put(client, key, value, v, within = within, judge = False) # MIT's tests accept ErrVersion for ErrMaybe.
         if err == "OK":
             return struct(key = key, value = value, version = v + 1)
         if err == "ErrNoKey":
@@ -27,7 +27,7 @@ def check_read(c, client, written, within = CALM_LIMIT):
 def check_speed(c):
     """Checks that one client averages three writes per 100 ms. This catches writes that wait for a heartbeat."""
     n = 200
-    c.get(0, "x")
+    c.get(0, "x", judge = False) # This only waits for a leader. MIT's test discards the result.
     start, term, slowest = c.now, newest_term(c), 0
 
     # An election can delay a write of a correct service, and make its clerk return ErrMaybe.

@@ -44,7 +44,7 @@ def fill_two_groups(c):
     return known
 
 def expect_only_first_group(c, known, message):
-    """Reads each key with a new clerk. Fails with the message unless exactly the reads of group 1's keys finish."""
+    """Reads each key with a new clerk. Reports the message unless exactly the reads of group 1's keys finish."""
     returned = []
 
     def read(client, key):
@@ -60,9 +60,11 @@ def expect_only_first_group(c, known, message):
         count = len(returned)
 
     wanted = keys_of(c, KEYS, [1])
-    c.expect(sorted(returned) == wanted, "Shard Assignment", message, expected = ", ".join(wanted), found = ", ".join(sorted(returned)))
+    is_half = 2 * count == len(KEYS) # MIT's test doesn't check which half.
+    c.expect(sorted(returned) == wanted, "Shard Assignment", message, harm = not is_half,
+        expected = ", ".join(wanted), found = ", ".join(sorted(returned)))
     c.expect(
-        2 * count == len(KEYS),
+        is_half,
         "Shard Assignment",
         text("the shards are not divided evenly", "分片没有均匀分配"),
         expected = text("half of the keys in each of the two groups", "两个组各有一半的键"),

@@ -47,18 +47,24 @@ def begin_with_keys(c, keys = KEYS, size = 0):
 def is_member(c, number, client):
     return gid(number) in query(c, client = client, within = PATIENCE).groups
 
-def reconfigure(c, op, number, client = 0, sure = True): # op is "Join" or "Leave". sure = True checks the result.
-    change(c, op, [number], client, sure, within = PATIENCE)
+def reconfigure(c, op, number, client = 0, sure = True, required = True):
+    """Lets a group "Join" or "Leave". With sure = True, it checks and returns whether the change took effect.
 
-def add_groups(c, numbers):
+    Pass required = False where MIT's test goes on without the change. A checkout of MIT's labs then only gets advice.
+    """
+    return change(c, op, [number], client, sure, harm = required or not c.course, within = PATIENCE)
+
+def add_groups(c, numbers, required = True):
     for number in numbers:
         start(c, number)
-        reconfigure(c, "Join", number)
+        if not reconfigure(c, "Join", number, required = required):
+            return
         c.sleep(PAUSE_AFTER_CHANGE)
 
-def remove_groups(c, numbers):
+def remove_groups(c, numbers, required = True):
     for number in numbers:
-        reconfigure(c, "Leave", number)
+        if not reconfigure(c, "Leave", number, required = required):
+            return
         stop(c, number)
         c.sleep(PAUSE_AFTER_CHANGE)
 
@@ -201,13 +207,14 @@ def rejoin(c): # Catches a clerk that keeps calling a departed group instead of 
     check(c, known)
 
     start(c, 1)
-    reconfigure(c, "Join", 1)
+    reconfigure(c, "Join", 1, required = False)
     check(c, known)
     read_while_down(c, 2, [4, 5])
 
-def spread_over_groups(c): # Writes the keys, adds all other groups, and returns the values by key.
+def spread_over_groups(c, required = True): # Writes the keys, adds all other groups, and returns the values by key.
     known = begin_with_keys(c)
-    add_groups(c, later_groups(c))
+    add_groups(c, [2])
+    add_groups(c, later_groups(c)[1:], required)
     read_while_down(c, 2, [2, 3])
     check(c, known)
     return known
@@ -215,12 +222,12 @@ def spread_over_groups(c): # Writes the keys, adds all other groups, and returns
 def many_groups(c):
     """Groups join one after another. Then they leave and shut down, while the clerk has an outdated configuration."""
     known = spread_over_groups(c)
-    remove_groups(c, later_groups(c))
+    remove_groups(c, later_groups(c), required = False)
     check(c, known)
 
 def shutdown(c):
     """All groups restart, and replay their whole logs."""
-    known = spread_over_groups(c)
+    known = spread_over_groups(c, required = False)
     stop(c, 1, 2, 3)
     start(c, 1, 2, 3)
     check(c, known)
@@ -228,7 +235,7 @@ def shutdown(c):
 def groups_down(c):
     """Two of five groups are down. Reading the keys of two running groups may take at most two seconds."""
     known = begin_with_keys(c, ALL_KEYS)
-    add_groups(c, later_groups(c))
+    add_groups(c, later_groups(c), required = False)
     available = {key: known[key] for key in keys_of(c, ALL_KEYS, [4, 5])}
     stop(c, 2, 3)
 
@@ -241,7 +248,7 @@ def stable_shards(c):
     known = begin_with_keys(c)
     numbers = later_groups(c)
     visitor = numbers.pop()
-    add_groups(c, numbers)
+    add_groups(c, numbers, required = False)
 
     joined, left = preview(c, visitor)
     involved = [after for during, after in zip(joined, left) if during != after]
@@ -378,7 +385,7 @@ def replace_controllers(c, known, reconnect): # With reconnect = True, each repl
         replace_controller(c, 0)
         expect_recovered(c, 0, num, op, number)
         if op == "Join":
-            remove_groups(c, [number])
+            remove_groups(c, [number], required = False)
 
         if reconnect:
             c.reach(old, range(c.servers))

@@ -113,8 +113,9 @@ def multi(c): # Catches rebalancing that depends on the iteration order of a map
     c.ask(0, "Leave", *SPARE_GIDS)
 
     config = read_config(c)
-    c.crash(c.wait_leader())
-    expect_unchanged(c, config, read_config(c))
+    if c.year != 2020: # Until 2020, MIT's test ends here.
+        c.crash(c.wait_leader())
+        expect_unchanged(c, config, read_config(c))
 
 def minimal(c):
     """A third group joins, and then the first one leaves. No more shards move than necessary."""
