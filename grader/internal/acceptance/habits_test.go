@@ -36,7 +36,7 @@ func TestCourseTestsTreatAServerLikeTheTester(t *testing.T) {
 		{"kill-closes-twice", "", "election/initial", check.NoPanic, "after the test called Kill"},
 		{"kill-closes-a-handlers-channel", "", "compaction/all_crash", check.NoPanic, "called Kill to crash server"},
 		{"kill-waits-for-a-commit", "", "persistence/figure8", check.KillStops, "called Kill to crash server"},
-		{"kill-waits-for-its-goroutines", "", "persistence/(figure8|churn)|compaction/all_crash", "", ""},
+		{"kill-waits-for-its-goroutines", "", "persistence/(figure8|churn)|compaction/all_crash", "", "Kill on server"},
 		{"kill-expects-no-reply", "", "persistence/(churn|unreliable_churn)", "", ""},
 		{"spins-after-kill", "", "election/initial|persistence/all_restart", "", ""},
 		{"start-blocks-after-kill", "", "persistence/churn", "", "Start blocks"},

@@ -230,8 +230,8 @@ var courseBugs = []courseBug{
 	}, "service", []check.Property{"Client Progress"}},
 }
 
-// The unchanged starter code of the service gets no points. Each failure states the expected behavior in English and
-// Chinese.
+// The unchanged starter code of the service gets no points, except for TestShutdown4A, which it passes at MIT too. Each
+// failure states the expected behavior in English and Chinese.
 func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	t.Parallel()
 	for year, says := range map[string][]string{
@@ -243,13 +243,19 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 				Dir: withService(t, year, "fresh-"+year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(),
 				Seeds: 1,
 			})
-			if r.Points != 0 || r.Max < 80 {
-				t.Errorf("%g points of %g", r.Points, r.Max)
+			if r.Max < 80 {
+				t.Errorf("the maximum is %g points", r.Max)
 			}
 
 			said := map[string]bool{}
 			for _, p := range r.Parts {
 				for _, x := range p.Tests {
+					if x.Part == "rsm" && x.Name == "shutdown" && x.Failure == nil {
+						continue
+					}
+					if x.Points != 0 {
+						t.Errorf("%s/%s earns %g points", x.Part, x.Name, x.Points)
+					}
 					if x.Failure == nil {
 						t.Errorf("%s/%s passes", x.Part, x.Name)
 						continue

@@ -240,14 +240,17 @@ func unfinishedServices() []fixture {
 		unfinishedFixture("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
 		unfinishedFixture("kvsrv", noRetries, "faults"),
 		unfinishedFixture("kvlock", noRetries, "loss"),
-		unfinishedFixture("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
+		unfinishedFixture("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots").
+			withPassingTests("snapshots/install", "snapshots/speed"),
 		unfinishedFixture("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`),
 			"service", "rsm_snapshots", "snapshots"),
-		unfinishedFixture("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
+		unfinishedFixture("kvraft-2025", kvraft, "rsm_snapshots", "snapshots").
+			withPassingTests("snapshots/install", "snapshots/speed"),
 		unfinishedFixture("shardkv-2024", emptyShards, "shards"),
 		unfinishedFixture("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""),
 			"shards", "recovery", "fencing").
-			withPassingTests("shards/init_query", "shards/one_group", "shards/answers", "fencing/rivals", "fencing/rivals_unreliable"),
+			withPassingTests("shards/init_query", "shards/one_group", "shards/groups_down", "shards/answers",
+				"fencing/rivals", "fencing/rivals_unreliable"),
 		unfinishedFixture("shardkv-2025",
 			noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
 			withPassingTests("recovery/group_down", "recovery/sweep_outage"),
