@@ -539,3 +539,10 @@ func FuzzLock(f *testing.F) {
 		}
 	})
 }
+
+func TestAnUnjudgedSubmitShowsItsResult(t *testing.T) {
+	o := Operation{Op: "append", Direct: true, Unjudged: true, Err: "OK", GotVersion: 7}
+	if got, want := o.ResultText(), "OK, write 7"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -54,8 +54,11 @@ func (o *Operation) isUncertain() bool {
 	return o.Return == sim.Never ||
 		(o.Unjudged && (o.Op != "put" || o.Err != "OK")) ||
 		(o.Maybe && o.Err == "ErrMaybe") ||
-		(o.Direct && o.Err != "OK" && o.Err != "ErrNoKey")
+		o.isRefusedSubmit()
 }
+
+// isRefusedSubmit reports whether o is a call of Submit that returned an error, such as ErrWrongLeader.
+func (o *Operation) isRefusedSubmit() bool { return o.Direct && o.Err != "OK" && o.Err != "ErrNoKey" }
 
 // endSeq returns o.returnSeq, or math.MaxInt if the operation has not returned.
 func (o *Operation) endSeq() int {
@@ -108,7 +111,7 @@ func (o *Operation) ResultText() string {
 		return "..."
 	case o.Unversioned && o.Op == "get":
 		return fmt.Sprintf("%q", o.Result)
-	case o.Direct && o.isUncertain():
+	case o.isRefusedSubmit():
 		return o.Err
 	case o.Direct && o.Op == "append":
 		return fmt.Sprintf("OK, write %d", o.GotVersion)
