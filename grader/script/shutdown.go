@@ -91,7 +91,8 @@ func (r *runner) killAtEnd(n int) bool {
 	began := r.cluster.Now()
 	killed := r.kill(r.cluster, n)
 	if killed.blocks() && killed.fault == "" {
-		// Both a repetition and a scenario reproduce a failure that is already confirmed.
+		// blocksAlone removes the server from the run, but the report needs its goroutines. So only a repetition with
+		// RunConfig.KillAt fails, and so does a scenario that was shrunk from such a repetition.
 		if r.crashKill.endAt == atShutdown || r.test.Scenario != nil {
 			r.reportBlockedKill(n)
 			return false
@@ -109,8 +110,9 @@ func (r *runner) killAtEnd(n int) bool {
 	return true
 }
 
-// blocksAlone disconnects a killed server as at a crash, and reports whether Kill still doesn't return. Cut links
-// prove nothing: they don't end a call that the test has blocked, and a few retries on them outlast stallTimeout.
+// blocksAlone disconnects a killed server as at a crash, and reports whether Kill still blocks. While the links are
+// only cut, even a correct Kill can outlast stallTimeout: a call that the test has blocked never returns, and each
+// retry of another call can take 7 s.
 func (r *runner) blocksAlone(killed *killedServer) bool {
 	alone := r.cluster.SplitOff(killed.node)
 	if alone == nil {
@@ -120,7 +122,7 @@ func (r *runner) blocksAlone(killed *killedServer) bool {
 
 	alone.AddWatcher(killed)
 	advance(alone, stallTimeout, killed.isOver)
-	return !killed.returned
+	return killed.blocks()
 }
 
 // adviseSlowKill gives advice that reports turn into the warning "go test may fail". MIT's TestFigure8 crashes many
