@@ -6,7 +6,8 @@ load("rounds.star", "newest_term")
 def write(c, client, key, value, version = 0, within = CALM_LIMIT):
     """Sets a key, trying this version and then later ones. Returns the key, value and new version for check_read."""
     for v in range(version, version + 20):
-        err = c.put(client, key, value, v, within = within, judge = False) # MIT's tests accept ErrVersion for ErrMaybe.
+        # Like MIT's tests, accept a clerk that returns ErrVersion where it should return ErrMaybe.
+        err = c.put(client, key, value, v, within = within, judge = False)
         if err == "OK":
             return struct(key = key, value = value, version = v + 1)
         if err == "ErrNoKey":
