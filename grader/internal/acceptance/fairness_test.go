@@ -35,6 +35,10 @@ func TestABugFailsOnlyTheCourseTestsThatCheckIt(t *testing.T) {
 				`w\.ch <- result\{rpc\.OK, value\}`, "rsm.latest = value; $0",
 				`return r\.err, r\.value`, "time.Sleep(time.Millisecond); return r.err, rsm.latest"),
 			"rsm/concurrent", "rsm/lossy"},
+		// In a checkout of 2020, controller/multi misses this bug too.
+		{"the order of a map assigns the shards", "shardkv",
+			source(correctShards).with(`sort\.Ints\(gids\)`, "_ = sort.Ints"),
+			"controller/minimal", "controller/concurrent"},
 		{"Acquire does nothing", "kvlock",
 			source(correctLock2026).withBody("lock", "Lock.Acquire", ""),
 			"mutex/(basic|one|two_locks)", "mutex/handover"},
