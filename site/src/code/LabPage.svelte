@@ -22,7 +22,7 @@
   import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
   import { changedLabs, importLabs, mixesModules, nestKvlock, resetLab } from '../storage/labBorders.ts';
-  import { type Reason, saveVersion } from '../storage/versions.ts';
+  import type { Reason } from '../storage/versions.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
@@ -55,6 +55,7 @@
   import { pathForImport, placeLooseFiles, tabsOf } from './labFiles.ts';
   import NameInput, { type NameRequest } from './NameInput.svelte';
   import { Project } from './project.svelte.ts';
+  import SkeletonComparison from './SkeletonComparison.svelte';
 
   /** The localStorage key for the choice between running a service on the learner's Raft or on the reference Raft. */
   const RAFT_STORAGE_KEY = 'raftlab-raft';
@@ -130,7 +131,7 @@
   /** Whether the learner hid the cluster pane. A hidden cluster is not updated after edits or tests. */
   const clusterHidden = $derived(panes.isCollapsed('cluster'));
   let nameRequest = $state.raw<NameRequest>();
-  /** Whether the editor shows a diff against the skeleton. */
+  /** Whether the comparison with the skeleton is open. */
   let comparing = $state(false);
   /** Whether files are being dragged over the page. */
   let dropping = $state(false);
@@ -183,13 +184,9 @@
 
   // The editor
 
-  /** Returns the skeleton's version of a file, or '' if the skeleton has no such file. */
-  const skeletonText = (name: string): string => labSkeleton[name] ?? skeleton[name] ?? '';
-
   function showFile(name: string): void {
     project.activeFile = name;
     workbench.showFile(name);
-    if (comparing) workbench.editor.showDiff(skeletonText(name));
   }
 
   function goTo(file: string, line: number, focus = true): void {
@@ -222,10 +219,7 @@
     );
   }
 
-  /**
-   * Applies the edits of a quick fix or a rename. The editor's undo covers only the open file, so if the edits change
-   * another file, the files are first saved as a version. The edits' offsets refer to `source`.
-   */
+  /** Applies the edits of a quick fix or a rename. Their offsets refer to `source`. */
   function editFiles(edits: readonly Edit[], source: Files = project.files): void {
     const files = { ...source };
     const changed = new Set(edits.map((e) => e.file));
@@ -235,9 +229,10 @@
         edits.filter((e) => e.file === f),
       );
 
+    // The editor's undo covers only the open file.
     const changesOthers = changed.size > 1 || !changed.has(project.activeFile);
-    if (changesOthers) void saveVersion(project.snapshot, 'edit');
-    project.replace(files);
+    if (changesOthers) project.replace(files);
+    else project.write(project.activeFile, files[project.activeFile]!);
     workbench.editor.applyEdits(
       edits.filter((e) => e.file === project.activeFile),
       source[project.activeFile]!,
@@ -280,11 +275,6 @@
   function format(): void {
     workbench.editor.view.focus();
     void workbench.format();
-  }
-
-  function toggleCompare(): void {
-    comparing = !comparing;
-    workbench.editor.showDiff(comparing ? skeletonText(project.activeFile) : null);
   }
 
   // Selecting the lab
@@ -740,7 +730,7 @@
       {m.format}
       <small aria-hidden="true">{MODIFIER_KEY}+S</small>
     </button>
-    <button aria-pressed={comparing} onclick={toggleCompare}>{m.compare}</button>
+    <button aria-haspopup="dialog" onclick={() => (comparing = true)}>{m.compare}</button>
     <button onclick={() => tabs.renameFile(project.activeFile)}>{m.renameFile(project.activeFile)}</button>
     {#if project.fileNames().length > 1}
       <button onclick={() => tabs.removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
@@ -771,6 +761,19 @@
     <KeyboardShortcuts {m} />
     <a href={licences} title={workerPool && m.goRelease(workerPool.goVersion)}>{m.licences}</a>
   </EditorMenu>
+  {#if comparing}
+    {@const name = project.activeFile}
+    <SkeletonComparison
+      {lang}
+      {name}
+      before={labSkeleton[name] ?? skeleton[name]}
+      after={project.files[name]}
+      onclose={() => {
+        comparing = false;
+        workbench.editor.view.focus();
+      }}
+    />
+  {/if}
   <input
     type="file"
     accept=".zip,.go,.json,.wasm"

@@ -11,7 +11,7 @@
   // The tabs of a lab page, with the actions that add, rename and remove a file. None of them overwrites a file.
   import type { Files } from '../grader/api.ts';
   import { filterFiles } from '../storage/files.ts';
-  import { type Reason, saveVersion } from '../storage/versions.ts';
+  import type { Reason } from '../storage/versions.ts';
   import FileTabs from '../workbench/FileTabs.svelte';
   import { isProvidedFile } from '../workbench/folder.ts';
   import Icon from '../workbench/Icon.svelte';
@@ -75,8 +75,6 @@
       const refusal = refusePath(path, old);
       if (refusal) return refusal;
 
-      // A rename deletes no text, so it need not wait for the version.
-      void saveVersion(project.snapshot, 'edit');
       workbench.editor.copyStateTo(path);
       project.replace({ ...filterFiles(project.files, (n) => n !== old), [path]: project.files[old]! });
       workbench.editor.retainFiles(project.files);

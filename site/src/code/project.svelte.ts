@@ -14,6 +14,7 @@ import {
   save,
   writeUnloadBackup,
 } from '../storage/labFolder.ts';
+import { LossGuard } from '../storage/lossGuard.ts';
 import { mergeFolders } from '../storage/merge.ts';
 import { type Snapshot, saveVersion } from '../storage/versions.ts';
 import { isProvidedFile } from '../workbench/folder.ts';
@@ -22,6 +23,7 @@ import { isProvidedFile } from '../workbench/folder.ts';
 const SAVE_DELAY_MS = 400;
 
 export class Project {
+  private readonly guard = new LossGuard();
   private readonly tabId = newId();
   /** The path of the file to open first. */
   private readonly mainFile: string;
@@ -131,7 +133,9 @@ export class Project {
 
   write(path: string, text: string): void {
     if (this.files[path] === text) return;
-    this.files = { ...this.files, [path]: text };
+    const files = { ...this.files, [path]: text };
+    this.guard.edit(this.snapshot, files);
+    this.files = files;
     this.markChanged();
   }
 
@@ -139,8 +143,9 @@ export class Project {
     return labSnapshot(this.files);
   }
 
-  /** Replaces all files. The caller must first save a version, unless it only adds files. */
+  /** Replaces all files. The old ones become a version. */
   replace(files: Files): void {
+    this.guard.replace(this.snapshot, files);
     // Copy the object, because a Svelte prop is a proxy, which IndexedDB can't store.
     this.files = { ...files };
     if (!(this.activeFile in files)) this.activeFile = this.defaultFile();

@@ -17,3 +17,35 @@ export const sameFiles = (a: Files, b: Files): boolean => changedFiles(a, b).len
 
 export const filterFiles = (files: Files, keeps: (name: string) => boolean): Files =>
   Object.fromEntries(Object.entries(files).filter(([name]) => keeps(name)));
+
+export const sizeOf = (files: Files): number =>
+  Object.values(files).reduce((sum, text) => sum + text.length, 0);
+
+/** Estimates how many characters of `before` are missing from `after`. White space doesn't count. */
+export const countLost = (before: Files, after: Files): number =>
+  changedFiles(before, after).reduce((sum, name) => sum + countLostInFile(before[name], after[name]), 0);
+
+function countLostInFile(before = '', after = ''): number {
+  // Ignore the common start and end, so that a keystroke doesn't count as the loss of its whole line.
+  const shorter = Math.min(before.length, after.length);
+  let start = 0;
+  while (start < shorter && before[start] === after[start]) start++;
+  let end = 0;
+  while (start + end < shorter && before.at(-1 - end) === after.at(-1 - end)) end++;
+  const changedLines = (text: string): string[] =>
+    text
+      .slice(start, text.length - end)
+      .replace(/[^\S\n]/g, '')
+      .split('\n');
+
+  const remaining = new Map<string, number>();
+  for (const line of changedLines(after)) remaining.set(line, (remaining.get(line) ?? 0) + 1);
+
+  let lost = 0;
+  for (const line of changedLines(before)) {
+    const copies = remaining.get(line) ?? 0;
+    if (copies === 0) lost += line.length;
+    else remaining.set(line, copies - 1);
+  }
+  return lost;
+}

@@ -2,7 +2,8 @@
 // releases without versions can still open the current code.
 import type { Files } from '../grader/api.ts';
 import { newId, read, type Transaction, transact } from './database.ts';
-import { sameFiles } from './files.ts';
+import { countLost, sameFiles, sizeOf } from './files.ts';
+import { addPending, type PendingVersion, readPending, removePending } from './pendingVersions.ts';
 
 /** The code on a page at one moment. */
 export interface Snapshot {
@@ -17,7 +18,16 @@ export interface Snapshot {
  * The reason for a version. 'run' is the code that was tested, and 'unsaved' is code that didn't fit into localStorage.
  * All others are the code from just before something replaced it.
  */
-export type Reason = 'run' | 'unsaved' | 'import' | 'reset' | 'restore' | 'remove' | 'edit' | 'otherTab';
+export type Reason =
+  | 'run'
+  | 'unsaved'
+  | 'import'
+  | 'reset'
+  | 'restore'
+  | 'remove'
+  | 'edit'
+  | 'deletion'
+  | 'otherTab';
 
 /**
  * The reason why a check didn't pass although no test failed. Either its second stage has no result ('unfinished'), or
@@ -83,16 +93,19 @@ function findDroppable(newestFirst: Version[]): Version[] {
 /** Returns the oldest versions that must go to meet the limits. Only droppable versions count toward a scope's. */
 function findExcess(newestFirst: Version[]): Version[] {
   const droppable = findDroppable(newestFirst);
+  // Deletions are counted separately, so that an hour of editing doesn't push out the test runs.
+  const groupOf = ({ scope, reason }: Version): string =>
+    reason === 'deletion' ? `${scope} deletions` : scope;
   const counts = new Map<string, number>();
-  for (const { scope } of droppable) counts.set(scope, (counts.get(scope) ?? 0) + 1);
+  for (const group of droppable.map(groupOf)) counts.set(group, (counts.get(group) ?? 0) + 1);
   let size = newestFirst.reduce((sum, version) => sum + version.size, 0);
 
   const excess: Version[] = [];
   for (const version of droppable) {
-    const count = counts.get(version.scope)!;
+    const count = counts.get(groupOf(version))!;
     if (count <= MAX_VERSIONS_PER_SCOPE && size <= MAX_TOTAL_SIZE) continue;
     excess.push(version);
-    counts.set(version.scope, count - 1);
+    counts.set(groupOf(version), count - 1);
     size -= version.size;
   }
   return excess;
@@ -117,6 +130,23 @@ export async function withRoom<T>(write: () => Promise<T>): Promise<T> {
   }
 }
 
+/**
+ * Reports whether the newest version already protects this code. For example, a reset saves its own version, and the
+ * version from the start of a long deletion has all the text that is deleted later.
+ */
+async function isKept(
+  tx: Transaction,
+  newest: Version | undefined,
+  files: Files,
+  reason: Reason,
+): Promise<boolean> {
+  // The version of a run is dropped on a full disk, and the next edit overwrites an 'unsaved' version.
+  if (!newest || newest.reason === 'run' || newest.reason === 'unsaved') return false;
+
+  const kept: Files = await tx.objectStore('files').get(newest.id);
+  return reason === 'deletion' ? countLost(files, kept) === 0 : sameFiles(files, kept);
+}
+
 /** Stores a version, and reports whether that succeeded. Passing an existing `id` updates that version. */
 export async function saveVersion(
   { files, ...place }: Snapshot,
@@ -124,10 +154,15 @@ export async function saveVersion(
   details: Partial<Pick<Version, 'id' | 'subject' | 'result' | 'passes'>> = {},
 ): Promise<boolean> {
   const { id = newId() } = details;
-  const size = Object.values(files).reduce((sum, text) => sum + text.length, 0);
+  const size = sizeOf(files);
 
   const write = async (tx: Transaction): Promise<void> => {
     const versions = await readAll(tx);
+    if (reason === 'edit' || reason === 'deletion') {
+      const newest = versions.find(({ scope, draft }) => scope === place.scope && draft === place.draft);
+      if (await isKept(tx, newest, files, reason)) return;
+    }
+
     // A run keeps its time when the result arrives. Other versions must sort first, even if the clock was set back.
     const begun = versions.find((version) => version.id === id && reason === 'run');
     const time = begun?.time ?? Math.max(Date.now(), (versions[0]?.time ?? 0) + 1);
@@ -160,12 +195,33 @@ export async function saveBeforeReplacing(current: () => Snapshot, reason: Reaso
   }
 }
 
+/** Stores a version for a caller that can't wait. The version survives even if the page closes right away. */
+export function keepNow(snapshot: Snapshot, reason: PendingVersion['reason']): void {
+  const version: PendingVersion = { ...snapshot, id: newId(), time: Date.now(), reason };
+  addPending(version);
+  void moveToDatabase(version);
+}
+
+async function moveToDatabase({ id, time: _, reason, ...snapshot }: PendingVersion): Promise<void> {
+  if (await saveVersion(snapshot, reason, { id })) removePending(id);
+}
+
+/** Finishes the writes of `keepNow` that a closing page or a full disk has interrupted. */
+export async function savePending(): Promise<void> {
+  for (const version of readPending()) await moveToDatabase(version);
+}
+
 /** Returns the versions of a scope, newest first. */
 export async function listVersions(scope: string): Promise<Version[]> {
-  const versions: Version[] = await read(NAME, STORES, (db) => db.getAll('versions'));
-  return sortNewestFirst(versions.filter((version) => version.scope === scope));
+  const stored: Version[] = await read(NAME, STORES, (db) => db.getAll('versions'));
+  const pending: Version[] = readPending()
+    .filter(({ id }) => !stored.some((version) => version.id === id))
+    .map(({ files, ...version }) => ({ ...version, size: sizeOf(files) }));
+  return sortNewestFirst([...stored, ...pending].filter((version) => version.scope === scope));
 }
 
 /** Returns a version's files, or undefined if the version was dropped. */
-export const readVersion = (id: string): Promise<Files | undefined> =>
-  read(NAME, STORES, (db) => db.get('files', id));
+export async function readVersion(id: string): Promise<Files | undefined> {
+  const pending = readPending().find((version) => version.id === id);
+  return pending?.files ?? read(NAME, STORES, (db) => db.get('files', id));
+}

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The changes to one file, in the dialog of Versions.svelte.
+  // The changes to one file, in a DiffDialog.
   import type { Lang } from '../base/lang.ts';
   import { mountDiff } from './editor.ts';
   import { versionMessages } from './versionMessages.ts';
@@ -7,7 +7,7 @@
   interface Props {
     lang: Lang;
     name: string;
-    /** The text in the version, or undefined if the file didn't exist. */
+    /** The text in the version or the skeleton, or undefined if the file didn't exist. */
     before: string | undefined;
     /** The current text, or undefined if the file was removed. */
     after: string | undefined;

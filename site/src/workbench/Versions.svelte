@@ -6,6 +6,7 @@
   import { changedFiles } from '../storage/files.ts';
   import { labsIn, restoreLab } from '../storage/labBorders.ts';
   import { listVersions, readVersion, type Snapshot, type Version } from '../storage/versions.ts';
+  import DiffDialog from './DiffDialog.svelte';
   import FileDiff from './FileDiff.svelte';
   import { isProvidedFile } from './folder.ts';
   import { keepOrAsk } from './keepVersion.ts';
@@ -31,7 +32,7 @@
   const UNFOLDED_FILES = 4;
 
   const m = $derived(versionMessages(lang));
-  let dialog = $state<HTMLDialogElement>();
+  let dialog = $state<DiffDialog>();
   let isOpen = $state(false);
   let isRestoring = $state(false);
   let unreadable = $state(false);
@@ -65,9 +66,10 @@
     }
 
     // The learner most likely looks for code that has passed, or for code that something replaced. A rename or a
-    // quick fix ('edit') loses no code.
-    const likeliest =
-      versions.find((v) => v.passes?.length || !['run', 'edit'].includes(v.reason)) ?? versions[0];
+    // quick fix ('edit') loses no code. Deletions are common, so one counts only as the newest version.
+    const isWanted = ({ reason, passes = [] }: Version, index: number): boolean =>
+      reason === 'deletion' ? index === 0 : passes.length > 0 || !['run', 'edit'].includes(reason);
+    const likeliest = versions.find(isWanted) ?? versions[0];
     if (likeliest) await select(likeliest);
   }
 
@@ -116,16 +118,7 @@
 
 <button type="button" class="btn" aria-haspopup="dialog" onclick={open}>{m.versions}</button>
 {#if isOpen}
-  <dialog
-    bind:this={dialog}
-    aria-label={m.versions}
-    onclose={() => (isOpen = false)}
-    {@attach (d) => d.showModal()}
-  >
-    <div class="top">
-      <h2>{m.versions}</h2>
-      <button type="button" class="btn" onclick={() => dialog?.close()}>{m.close}</button>
-    </div>
+  <DiffDialog bind:this={dialog} {lang} title={m.versions} onclose={() => (isOpen = false)}>
     {#if versions?.length}
       <VersionList {lang} {versions} {selected} draft={current.draft} {titleOf} onselect={select} />
       <section aria-label={m.changes}>
@@ -170,30 +163,10 @@
     {:else}
       <p class="empty" role="status">{unreadable ? m.unreadable : versions ? m.none : m.loading}</p>
     {/if}
-  </dialog>
+  </DiffDialog>
 {/if}
 
 <style>
-  dialog[open] {
-    --added: color-mix(in srgb, var(--t3) 14%, var(--page));
-    display: grid;
-    grid-template: auto minmax(0, 1fr) auto / 18rem minmax(0, 1fr);
-    inline-size: min(72rem, 96vw);
-    max-inline-size: none;
-    block-size: min(50rem, 94dvh);
-    max-block-size: none;
-    margin: auto;
-    padding: 0;
-    color: var(--ink);
-    background: var(--page);
-    border: 1px solid var(--edge);
-    border-radius: 14px;
-    font-size: var(--s2);
-  }
-  dialog::backdrop {
-    background: rgb(12 24 29 / 0.5);
-  }
-  .top,
   .bottom,
   .empty {
     grid-column: 1 / -1;
@@ -202,9 +175,6 @@
     align-items: center;
     justify-content: space-between;
     padding: 0.6rem 1rem;
-  }
-  .top {
-    border-block-end: 1px solid var(--line);
   }
   .bottom {
     color: var(--quiet);
@@ -216,19 +186,9 @@
   .btn {
     flex: none;
   }
-  h2 {
-    margin: 0;
-    font-size: var(--s4);
-  }
   section {
     overflow: auto;
     padding: 0.75rem 1rem;
-  }
-  .legend {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.2rem 0.6rem;
-    align-items: baseline;
   }
   .others {
     margin-block-start: 1.25rem;
@@ -240,20 +200,7 @@
   .others > .btn {
     margin: 0.75rem 0.5rem 0 0;
   }
-  del,
-  ins {
-    padding-inline: 0.4rem;
-    background: var(--broken-soft);
-    font-size: var(--s1);
-    text-decoration: none;
-  }
-  ins {
-    background: var(--added);
-  }
   @media (max-width: 45rem) {
-    dialog[open] {
-      grid-template: auto fit-content(28%) minmax(0, 1fr) auto / minmax(0, 1fr);
-    }
     section {
       border-block-start: 1px solid var(--edge);
     }

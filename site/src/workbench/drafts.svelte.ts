@@ -17,6 +17,7 @@ import {
   writeDraft,
 } from '../storage/draftStore.ts';
 import { changedFiles, filterFiles } from '../storage/files.ts';
+import { LossGuard } from '../storage/lossGuard.ts';
 import { type Snapshot, saveVersion } from '../storage/versions.ts';
 
 /** An exam's copy of package raft. */
@@ -81,6 +82,7 @@ export class Drafts {
   /** The indexes of the drafts that another page has changed since this page last edited them. */
   private readonly followed = new Set<number>();
   private readonly pageId = newId();
+  private readonly guard = new LossGuard();
 
   constructor(initialFiles: Files) {
     this.initialFiles = initialFiles;
@@ -99,6 +101,7 @@ export class Drafts {
   /** Replaces the code of `snapshot`, and keeps the rest of the draft. */
   restore(files: Files): void {
     const { copy, whole } = this;
+    this.guard.replace(this.snapshot, files);
     if (copy) this.saveActive({ ...this.withoutCopy(copy.folder), ...moved(files, 'raft', copy.folder) });
     else this.saveActive({ ...select(whole, COPIES, true), ...files });
   }
@@ -200,6 +203,9 @@ export class Drafts {
   /** Stores the new text of a file. If code from a share link is open, this creates a new draft. */
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
+    const { snapshot } = this;
+    if (!this.sharedFiles) this.guard.edit(snapshot, { ...snapshot.files, [file]: text });
+
     let files = { ...this.files, [file]: text };
     if (this.copy) files = { ...select(files, 'raft', false), ...moved(files, 'raft', this.copy.folder) };
 

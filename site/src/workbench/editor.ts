@@ -261,13 +261,10 @@ export class Editor {
   private readonly states = new Map<string, { state: EditorState; scroll: StateEffect<unknown> }>();
   private readonly hooks: EditorHooks;
   private readonly themeCompartment = new Compartment();
-  private readonly diffCompartment = new Compartment();
   private readonly pageCompartment = new Compartment();
   /** The extension that the page passed to `setExtension`. */
   private pageExtension: Extension = [];
   private readonly themeWatcher = new MutationObserver(() => this.updateColors());
-  /** The text that the open file is compared with, or null if no diff is shown. */
-  private diffBase: string | null = null;
   /** The editor's name for screen readers. */
   private readonly label: string;
 
@@ -352,7 +349,6 @@ export class Editor {
       EditorView.domEventHandlers({ drop: (e) => Boolean(e.dataTransfer?.files.length) }),
       EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
       this.themeCompartment.of(colorTheme()),
-      this.diffCompartment.of([]),
       baseTheme,
       EditorView.updateListener.of((u) => {
         if (u.docChanged && path === this.path) this.hooks.changed(path, u.state.doc.toString());
@@ -391,7 +387,6 @@ export class Editor {
 
     this.updateColors();
     this.setExtension(this.pageExtension);
-    if (this.diffBase !== null) this.showDiff(this.diffBase);
   }
 
   /** Copies the open file's selection and undo history to another path, for a file that is being renamed. */
@@ -409,16 +404,6 @@ export class Editor {
   retainFiles(files: Files): void {
     for (const p of this.states.keys()) if (!(p in files)) this.states.delete(p);
     if (!(this.path in files)) this.path = '';
-  }
-
-  /** Shows an inline diff between `original` and the open file. Passing null hides the diff. */
-  showDiff(original: string | null): void {
-    this.diffBase = original;
-    this.view.dispatch({
-      effects: this.diffCompartment.reconfigure(
-        original === null ? [] : unifiedMergeView({ original, mergeControls: true }),
-      ),
-    });
   }
 
   /** Replaces the text of the open file, as a single undoable change. For text from the storage, use `show`. */

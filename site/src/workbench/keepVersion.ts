@@ -1,4 +1,5 @@
-// The two occasions on which a coding page saves a version: a test run, and an action that replaces the code.
+// The versions that a coding page asks for: those of test runs, and those that an action such as a reset waits for,
+// so that the learner can cancel it on a full disk. All other changes rely on ../storage/lossGuard.ts.
 import type { Lang } from '../base/lang.ts';
 import type { Result } from '../grader/api.ts';
 import { newId } from '../storage/database.ts';

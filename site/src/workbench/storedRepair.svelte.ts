@@ -1,6 +1,7 @@
 // The learner's repair of a bug clinic case, as reactive state that is saved at each edit.
 import { requestPersistentStorage } from '../base/persist.ts';
 import { newId } from '../storage/database.ts';
+import { LossGuard } from '../storage/lossGuard.ts';
 import { readRepairs, repairSnapshot, writeRepair } from '../storage/repairs.ts';
 import { type Snapshot, saveVersion } from '../storage/versions.ts';
 
@@ -12,6 +13,7 @@ export class StoredRepair {
   private seen: string | undefined;
   /** The ID of the version that holds the edits if localStorage refuses them. */
   private readonly unsavedId = newId();
+  private readonly guard = new LossGuard();
 
   /** Opens the stored repair of the named case, or else `initialCode`. */
   constructor(name: string, initialCode: string) {
@@ -26,6 +28,7 @@ export class StoredRepair {
 
   write(code: string): void {
     if (code === this.code) return;
+    this.guard.edit(this.snapshot, repairSnapshot(this.name, code).files);
     this.code = code;
     this.hasUnsavedEdits = true;
     this.sync();

@@ -387,7 +387,7 @@ test('the editor’s menu formats, compares, starts over, restores, and saves a 
   await page.locator('.cm-line', { hasText: 'var x = 1' }).waitFor();
   await clickMenuItem(page, 'Compare with the skeleton');
   await page.locator('.cm-changedLine, .cm-insertedLine').first().waitFor();
-  await clickMenuItem(page, 'Compare with the skeleton');
+  await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
 
   await clickMenuItem(page, 'Start over');
   await page.locator('select.file', { hasText: 'labrpc/labrpc.go' }).waitFor();

@@ -1,5 +1,6 @@
 // A seeded random test of the lab pages, with the real editor and storage. A learner types, undoes, reloads, changes
-// parts and labs, starts over, restores versions, and imports zips and backups.
+// parts and labs, starts over, restores versions, and imports zips and backups. The learner also overwrites a
+// selection by accident, and presses every button of the editor.
 //
 // Each edit adds a unique mark to a lab's main file, and the test predicts the marks of every lab. So it also notices
 // if an action changes another lab. A mark that an action has replaced must be in a version.
@@ -7,20 +8,25 @@
 // SEEDS=1-50 runs more seeds, and SEEDS=21 only one. tests/unit/storage.test.ts covers two tabs and a failing storage.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { encodeBackup } from '../../src/lesson/backup.ts';
 import { emptyProgress } from '../../src/lesson/progress.ts';
 import { noCode } from '../../src/storage/allCode.ts';
 import type { SavedFolder } from '../../src/storage/labFolder.ts';
+import { LARGE_DELETION } from '../../src/storage/lossGuard.ts';
+import { PENDING_PREFIX } from '../../src/storage/pendingVersions.ts';
 import type { Version } from '../../src/storage/versions.ts';
 import { LAB_PARTS, MAIN_FILES } from '../../src/workbench/labs.ts';
-import { clickMenuItem, importFiles, waitForSave } from './coding.ts';
+import { clickMenuItem, importFiles, openFile, waitForSave } from './coding.ts';
 import { editorText, openProfile, press, typeLine, undo } from './learner.ts';
 
 const STEPS = 40;
 const LABS = Object.keys(LAB_PARTS);
+
+/** Matches the only buttons that may change the code. */
+const REPLACES_CODE = /^(Start over|Remove|Restore)/;
 
 const marksIn = (text = ''): string[] => text.match(/<\d+>/g) ?? [];
 
@@ -43,6 +49,10 @@ const readStore = <T>(page: Page, database: string, store: string): Promise<T[]>
 
 /** Returns the files of each version, newest first. */
 async function readVersions(page: Page): Promise<Files[]> {
+  await page.waitForFunction(
+    (prefix) => !Object.keys(localStorage).some((key) => key.startsWith(prefix)),
+    PENDING_PREFIX,
+  );
   const versions = await readStore<Version>(page, 'raftlab-versions', 'versions');
   const files = await readStore<Files>(page, 'raftlab-versions', 'files');
   return [...versions.keys()].sort((a, b) => versions[b]!.time - versions[a]!.time).map((i) => files[i]!);
@@ -88,8 +98,7 @@ class Learner {
   }
 
   /** Returns a folder with new work on one lab, and the skeletons of the labs below it. */
-  private workElsewhere(): Files {
-    const lab = this.pickLab();
+  private workElsewhere(lab: string = this.pickLab()): Files {
     const files = { ...readSkeleton('raft'), ...readSkeleton(lab) };
     const main = MAIN_FILES[lab]!;
     this.expectReplaced(lab, [this.newMark()]);
@@ -100,6 +109,63 @@ class Learner {
     await this.page.goto(`${this.url}code/${this.pick(LAB_PARTS[lab]!)}/`);
     this.lab = lab;
     this.undoable = 0;
+  }
+
+  /** Types a line that no version has yet, and that is too long to lose. */
+  private async typeMuch(): Promise<void> {
+    await typeLine(this.page, `// ${this.newMark()} ${'work '.repeat(LARGE_DELETION / 4)}`);
+    this.marks[this.lab]!.unshift(this.newMark());
+  }
+
+  /** Presses a button, and reports whether it is one that replaces the code. */
+  private async pressButton(button: Locator): Promise<boolean> {
+    const name = (await button.getAttribute('aria-label')) ?? (await button.innerText());
+    this.log.push(`press ${name}`);
+    const before = await this.page.locator('.coding').getAttribute('data-version');
+    await button.click();
+
+    if (!REPLACES_CODE.test(name)) return false;
+    await this.page.locator(`.coding:not([data-version="${before}"])`).waitFor();
+    return true;
+  }
+
+  /** Presses the buttons in the editor and in a dialog. It goes backward, because "Close" comes first. */
+  private async pressRevealedButtons(): Promise<boolean> {
+    await this.page.locator('dialog[open]').getByText('Loading…').waitFor({ state: 'detached' });
+    const buttons = this.page.locator(':is(.editor, dialog[open]) button:enabled:visible');
+    for (let i = (await buttons.count()) - 1; i >= 0; i--) {
+      // A press may remove other buttons.
+      if (i < (await buttons.count()) && (await this.pressButton(buttons.nth(i)))) return true;
+    }
+    return false;
+  }
+
+  /** Finds the buttons on the page, so that a new button is tested too. */
+  async pressEveryButton(): Promise<void> {
+    const { page } = this;
+    page.on('filechooser', () => {}); // With a listener, Playwright suppresses the dialog.
+    await waitForSave(page);
+
+    const buttons = page.locator('.desk :is(.bar, .runbar) button:enabled');
+    for (let i = 0; i < (await buttons.count()); i++) {
+      await this.typeMuch();
+      const isInMenu = await buttons.nth(i).evaluate((e) => e.closest('.files') !== null);
+      if (isInMenu) await page.locator('.files > summary').click();
+      const isReplaced = (await this.pressButton(buttons.nth(i))) || (await this.pressRevealedButtons());
+      await page.keyboard.press('Escape');
+
+      if (isReplaced) {
+        // Check the versions first, because the import that brings the main file back saves one too.
+        this.expectReplaced('raft', []);
+        await this.checkVersions();
+        await importFiles(page, this.workElsewhere('raft'));
+        this.log.push('importZip');
+        await openFile(page, MAIN_FILES['raft']!);
+      }
+      await this.checkStorage();
+    }
+    assert.ok(this.log.includes('press Compare with the skeleton'), 'the menu’s buttons were not found');
+    await this.open('raft');
   }
 
   private readonly actions: Record<string, (page: Page) => Promise<void>> = {
@@ -113,6 +179,13 @@ class Learner {
       if (this.undoable === 0) return;
       this.marks[this.lab]!.shift();
       this.undoable--;
+    },
+    overwrite: async (page) => {
+      await this.typeMuch();
+      await page.keyboard.press('ControlOrMeta+a');
+      await page.keyboard.press(this.pick(['c', 'Backspace', 'Enter']));
+      this.expectReplaced(this.lab, []);
+      await page.reload();
     },
     reload: async (page) => {
       await page.reload();
@@ -160,7 +233,10 @@ class Learner {
         this.marks[lab],
         `the stored code of ${lab} is wrong`,
       );
+    await this.checkVersions();
+  }
 
+  private async checkVersions(): Promise<void> {
     const kept = marksIn(JSON.stringify(await readVersions(this.page)));
     for (const mark of this.replaced) assert.ok(kept.includes(mark), `no version has ${mark}`);
   }
@@ -177,8 +253,12 @@ class Learner {
       'changeLab',
     ];
     await this.checkStorage();
+    // Drawing without replacement makes each seed use every action.
+    const deck: string[] = [];
     for (let i = 1; i <= STEPS; i++) {
-      const name = this.pick(names);
+      if (deck.length === 0) deck.push(...names);
+      const name = this.pick(deck);
+      deck.splice(deck.indexOf(name), 1);
       this.log.push(`${i} ${name} in ${this.lab}`);
       await this.actions[name]!(this.page);
 
@@ -200,8 +280,10 @@ for (let seed = first; seed <= last; seed++)
     const site = await openProfile(t);
     const { page } = await site.open('code/election/');
     const learner = new Learner(seed, page, site.url);
-    await learner.work().catch((e: unknown) => {
-      t.diagnostic(learner.log.join(', '));
-      throw e;
-    });
+    try {
+      await learner.pressEveryButton();
+      await learner.work();
+    } catch (cause) {
+      throw new Error(`failed after: ${learner.log.join(', ')}`, { cause });
+    }
   });

@@ -126,9 +126,16 @@ test('on a full disk, a reset asks first, and a backup has the unsaved code', as
   }
 });
 
-test('the Chinese versions fit a phone, and are accessible', async (t) => {
+test('the Chinese comparison and versions fit a phone, and are accessible', async (t) => {
   const { page } = await (await openProfile(t, { viewport: PHONE })).open('zh/code/service/');
   await typeLine(page, '// 我的代码');
+  await clickMenuItem(page, '与骨架比较');
+  await page.locator('dialog .cm-changedLine', { hasText: '我的代码' }).waitFor();
+  assert.deepEqual(await page.locator('dialog button').allInnerTexts(), ['关闭']);
+  assert.deepEqual(await findAxeViolations(page), []);
+  await page.keyboard.press('Escape');
+  await page.locator('.editor .cm-content:focus').waitFor();
+
   await clickMenuItem(page, '重新开始');
   await page.getByText('已换成它的骨架').waitFor();
   assert.equal(await findOverflow(page), '');

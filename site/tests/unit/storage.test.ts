@@ -1,5 +1,6 @@
-// A seeded random test of the storage. A learner works in two tabs, and edits, runs, resets, imports, restores, reloads
-// and goes back, while the storage fills up or is cleared. A tab hears of the other's changes late or never.
+// A seeded random test of the storage. A learner works in two tabs, and edits, overwrites, runs, resets, imports,
+// restores, reloads and goes back, while the storage fills up or is cleared. A tab hears of the other's changes late or
+// never.
 //
 // Each edit adds a unique mark to a file. After the tabs are closed, each mark must be in the code that a new page
 // opens or in a version. There are only these exceptions:
@@ -13,6 +14,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Files } from '../../src/grader/api.ts';
 import { type AllCode, adoptCode, noCode } from '../../src/storage/allCode.ts';
+import { LARGE_DELETION } from '../../src/storage/lossGuard.ts';
 import { REPAIR_FILE } from '../../src/storage/repairs.ts';
 import {
   listVersions,
@@ -162,6 +164,17 @@ class Learner {
 
   private readonly actions: Record<string, (tab: Tab, index: number) => unknown> = {
     edit: (tab) => this.edit(tab),
+    overwrite: async (tab) => {
+      // The version needs room in one of the two storages.
+      if (this.browser.isLocalStorageFull && this.browser.quota < Infinity) return;
+      this.edit(tab);
+      for (const [file, text] of Object.entries(tab.snapshot().files)) {
+        tab.write(file, text + 'x'.repeat(LARGE_DELETION));
+        tab.write(file, 'c');
+      }
+      // This read waits for the version's write, so the disk doesn't fill up in the same instant.
+      await listVersions('labs');
+    },
     pause: (tab) => tab.pause(),
     pauseBoth: () => Promise.all(this.tabs.map((tab) => tab.pause())),
     editWhileSaving: async (tab) => {

@@ -1,0 +1,38 @@
+// The rule that protects the learner's code: before much of it disappears, it becomes a version. The stores of the labs,
+// the exercises and the clinic apply it to their changes, so it doesn't matter which key or button deletes the code.
+import type { Files } from '../grader/api.ts';
+import { changedFiles, countLost, sameFiles, sizeOf } from './files.ts';
+import { keepNow, type Snapshot, savePending } from './versions.ts';
+
+/** The number of deleted characters, without white space, that is worth a version: about four lines of Go. */
+export const LARGE_DELETION = 100;
+
+/** Watches the changes that one page makes. A store must report each change before it writes the new code. */
+export class LossGuard {
+  /** The code after the last edit. */
+  private latest: Files = {};
+  /** The code from before it began to shrink. A held Backspace key deletes much, although each of its edits is small. */
+  private longest: Files = {};
+
+  constructor() {
+    void savePending();
+  }
+
+  /** Reports a change in the editor. For small deletions, the editor's undo is enough. */
+  edit(before: Snapshot, after: Files): void {
+    // The page has switched to other code, such as another draft.
+    if (!sameFiles(this.latest, before.files)) this.longest = before.files;
+    this.latest = after;
+
+    const endangered = [before.files, this.longest].find(
+      (files) => countLost(files, after) >= LARGE_DELETION,
+    );
+    if (endangered) keepNow({ ...before, files: endangered }, 'deletion');
+    if (endangered || sizeOf(after) >= sizeOf(this.longest)) this.longest = after;
+  }
+
+  /** Reports a change that the editor can't undo. It needs a version however small it is, unless it only adds files. */
+  replace(before: Snapshot, after: Files): void {
+    if (changedFiles(before.files, after).some((name) => name in before.files)) keepNow(before, 'edit');
+  }
+}

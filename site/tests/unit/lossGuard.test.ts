@@ -1,0 +1,77 @@
+// Tests which edits leave a version. storage.test.ts checks that each kind of page applies the rule.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { LARGE_DELETION, LossGuard } from '../../src/storage/lossGuard.ts';
+import { REPAIR_FILE, repairSnapshot } from '../../src/storage/repairs.ts';
+import {
+  listVersions,
+  MAX_VERSIONS_PER_SCOPE,
+  readVersion,
+  type Snapshot,
+  savePending,
+  saveVersion,
+} from '../../src/storage/versions.ts';
+import { fakeBrowser } from './fakeBrowser.ts';
+
+const WORK = Array.from({ length: 20 }, (_, i) => `rf.nextIndex[${i}] = len(rf.log)\n`).join('');
+const OTHER = WORK.replaceAll('next', 'match');
+const KEYSTROKES = Array.from({ length: WORK.length + 1 }, (_, length) => WORK.slice(0, length));
+
+const code = (text: string): Snapshot => repairSnapshot('x', text);
+
+/** Edits a file so that it has each of the texts in turn. */
+function edit(texts: string[]): void {
+  const guard = new LossGuard();
+  for (let i = 1; i < texts.length; i++) guard.edit(code(texts[i - 1]!), code(texts[i]!).files);
+}
+
+async function keptTexts(): Promise<string[]> {
+  const versions = await listVersions('clinic/x');
+  return Promise.all(versions.map(async ({ id }) => (await readVersion(id))![REPAIR_FILE]!));
+}
+
+const CASES: [name: string, texts: string[], kept: string[]][] = [
+  ['typing leaves no version', KEYSTROKES, []],
+  ['formatting leaves no version', [WORK, WORK.replaceAll('rf.n', '\trf.n')], []],
+  ['a small deletion leaves no version', [WORK, WORK.slice(LARGE_DELETION - 1)], []],
+  ['overwritten code is kept', ['', WORK, 'c'], [WORK]],
+  ['code that a longer text replaces is kept', [WORK, OTHER], [WORK]],
+  ['a held Backspace key leaves one version, with all the code', KEYSTROKES.toReversed(), [WORK]],
+  ['two accidents leave two versions', [WORK, '', OTHER, ''], [OTHER, WORK]],
+];
+for (const [name, texts, kept] of CASES)
+  test(name, async () => {
+    fakeBrowser();
+    edit(texts);
+    assert.deepEqual(await keptTexts(), kept);
+  });
+
+test('a small change that undo can’t take back is kept, but only once', async () => {
+  fakeBrowser();
+  const guard = new LossGuard();
+  await saveVersion(code('a'), 'reset');
+  guard.replace(code('a'), code('b').files);
+  guard.replace(code('b'), code('c').files);
+  guard.replace(code('c'), { ...code('c').files, 'new.go': '' });
+  assert.deepEqual(await keptTexts(), ['b', 'a']);
+});
+
+test('a version waits in localStorage until IndexedDB has it', async () => {
+  const browser = fakeBrowser();
+  browser.quota = 0;
+  edit([WORK, 'c']);
+  assert.equal(browser.texts.size, 1, 'the page may close right after the edit');
+  assert.deepEqual(await keptTexts(), [WORK]);
+
+  browser.quota = Infinity;
+  await savePending();
+  assert.equal(browser.texts.size, 0);
+  assert.deepEqual(await keptTexts(), [WORK]);
+});
+
+test('many deletions push out only older deletions', async () => {
+  fakeBrowser();
+  for (const text of ['first', 'second']) await saveVersion(code(text), 'reset');
+  for (let i = 0; i < MAX_VERSIONS_PER_SCOPE + 2; i++) await saveVersion(code(`${i}`), 'deletion');
+  assert.deepEqual((await keptTexts()).slice(-3), ['1', 'second', 'first']);
+});
