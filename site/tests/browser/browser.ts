@@ -40,7 +40,7 @@ const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
  * The timeout of each browser operation. It is so long that only a hang reaches it, even on a busy machine. To fail
  * sooner, set the environment variable HANGS, for example to 20000.
  */
-export const TIMEOUT_MS = Number(process.env['HANGS'] ?? 240_000);
+export const TIMEOUT_MS = Number(process.env['HANGS'] ?? 600_000);
 
 /** The environment variable in which tests/setup.ts passes the addresses of the shared Chromium and web server. */
 export const SHARED_SERVERS_ENV = 'SHARED_SERVERS';

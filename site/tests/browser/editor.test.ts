@@ -211,7 +211,7 @@ test('Run waits for Format, and a rename does not hide the version that passed',
     for (const key of ['s', 'Enter'])
       editor.dispatchEvent(new KeyboardEvent('keydown', { key, [modifier]: true }));
   });
-  await page.locator('.coding[data-ended="1"]').waitFor({ timeout: 300_000 });
+  await page.locator('.coding[data-ended="1"]').waitFor();
   assert.match(await page.locator('.grading').innerText(), /^(\d+) of \1 tests pass/);
 
   await tab(page, 'x.go').dblclick();

@@ -20,7 +20,6 @@ async function compare(t: TestContext, files: Files, lab: string, name: string):
   const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 657 } });
   t.after(() => site.close());
   const { page, errors } = await openCoding(site, `code/${name.split('/')[0]}/`, files);
-  page.setDefaultTimeout(300_000);
   await waitForCompiler(page);
   await page.locator('select.what').selectOption(name);
   await page.getByRole('button', { name: 'Run', exact: true }).click();

@@ -65,9 +65,7 @@ test('a second visit works while the host does not respond', async (t) => {
   await assertGraderWorks(page, 'nowhere');
 });
 
-test('a tab keeps its release until it reloads, and then the old files are deleted', {
-  timeout: 900_000,
-}, async (t) => {
+test('a tab keeps its release until it reloads, and then the old files are deleted', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   const { page } = await site.open('steps/');
   await waitForOfflineCopy(page);
