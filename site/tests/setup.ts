@@ -5,18 +5,22 @@
 //   - unit: tests that run in Node.js, without a browser
 //   - browser: tests of the built website in Chromium
 //   - edge: tests of the Cloudflare Worker, which stores the runs behind short links
-//   - long: slow, exhaustive tests for `make test-page-long`
+//   - long: comparisons with the grade command, walks through the whole course, and other browsers
 //   - released: data from earlier releases that must stay readable
 //   - bench: benchmarks
 import { launchChromium, SHARED_SERVERS_ENV, serveSite } from './browser/browser.ts';
-import { globalSetup as buildTools } from './tools.ts';
+import { TEST_ALL } from './cases.ts';
+import { buildTools } from './tools.ts';
 
 let close = async (): Promise<void> => {};
 
-export const globalSetup = (): Promise<void> => startSharedServers({ quick: true });
-
-export async function startSharedServers(how: { quick: boolean }): Promise<void> {
-  const [browser, server] = await Promise.all([launchChromium(how), serveSite(how), buildTools()]);
+export async function globalSetup(): Promise<void> {
+  await buildTools();
+  // Optimizing WebAssembly pays off only in the additional cases, which grade whole labs.
+  const [browser, server] = await Promise.all([
+    launchChromium({ quick: !TEST_ALL }),
+    serveSite({ quick: true }),
+  ]);
   close = async () => {
     await browser.close();
     server.close();

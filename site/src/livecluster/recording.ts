@@ -2,10 +2,10 @@
 // recording plays without the compiler and the grader, so the page can demonstrate the problem that the exercise
 // solves before the learner's code runs.
 //
-// Making a recording requires compiling a program, so the recordings are committed in labs/steps/runs. `make test-site`
+// Making a recording requires compiling a program, so the recordings are committed in labs/steps/runs. `npm test`
 // repeats each run, and fails if the run differs from its recording. To update the recordings:
 //
-//   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
+//   make site && cd site && UPDATE=1 npm run test:files -- tests/unit/recordings.test.ts
 
 import { fetchGzippedText } from '../base/fetchFile.ts';
 import type { ProgramRecord } from './model.ts';

@@ -5,7 +5,7 @@
 // The recordings are checked into the repository, because each one requires compiling a program.
 // tests/unit/recordings.test.ts checks that they are up to date. To record them again:
 //
-//   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
+//   make site && cd site && UPDATE=1 npm run test:files -- tests/unit/recordings.test.ts
 
 const URLS = import.meta.glob<string>('../../../labs/steps/runs/*.run', {
   eager: true,

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { cases } from '../cases.ts';
 import { findAxeViolations } from './accessibility.ts';
 import { diagnose } from './clinic.ts';
 import { COMPILER, openCoding, readFolder, root, runTests, TOOLCHAIN } from './coding.ts';
@@ -20,8 +21,8 @@ async function reloadAfter(page: Page, text: string): Promise<void> {
 
 const EVERY_PAGE = [/middleware.*\.css$/, /Header.*\.js$/, /client\.svelte.*\.js$/];
 const SIMULATOR = [/cluster\.wasm$/, /\/worker.*\.js$/];
-/** Each kind of page, an element that shows that it works, and the downloads that are specific to it. */
-const PAGES: [path: string, ready: string, downloads: RegExp[]][] = [
+/** Each kind of page, an element that shows that it works, and the downloads that always break off there. */
+const PAGES: [path: string, ready: string, downloads: [RegExp, ...RegExp[]]][] = [
   ['', '.hero [data-live]', [/Hero.*\.js$/, ...SIMULATOR]],
   [
     'lessons/06-terms-and-elections/',
@@ -30,7 +31,7 @@ const PAGES: [path: string, ready: string, downloads: RegExp[]][] = [
   ],
   ['playground/', '.raftlab-player .node', [/Playground.*\.js$/, ...SIMULATOR]],
   ['steps/', '.recorded-stage .node', [/\/Player.*\.js$/, /\.run$/]],
-  ['code/election/', '.cm-content', [/LabPage.*\.js$/]],
+  ['code/election/', '.cm-content', [/LabPage.*\.js$/, ...EVERY_PAGE]],
   [`clinic/${CASE}/`, '.raftlab-player .node', [/CasePage.*\.js$/, /\.run$/]],
   ['run/', 'label.open', [/SharedRunPage.*\.js$/]],
   ['quiz/', 'astro-island:not([ssr])', [/Quiz.*\.js$/]],
@@ -39,7 +40,7 @@ const PAGES: [path: string, ready: string, downloads: RegExp[]][] = [
 for (const [path, ready, downloads] of PAGES) {
   test(`/${path} offers a reload when a download breaks off`, async (t) => {
     const { host, site } = await openHost(t, PROFILE);
-    for (const file of [...EVERY_PAGE, ...downloads]) {
+    for (const file of cases(downloads, EVERY_PAGE)) {
       await t.test(file.source, async (t) => {
         const page = await site.context.newPage();
         t.after(() => page.close());
@@ -74,7 +75,7 @@ const TOOL_FAULTS: [file: string, Fault][] = [
   ['compiler-worker', 'cut'],
 ];
 
-for (const path of ['steps/', 'code/election/']) {
+for (const path of cases(['steps/'], ['code/election/'])) {
   test(`/${path} retries each file of the toolchain, and keeps the others`, async (t) => {
     const { host, site } = await openHost(t, PROFILE);
     host.faults = TOOL_FAULTS.map(([file, fault]) => [new RegExp(file), fault]);

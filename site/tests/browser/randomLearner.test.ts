@@ -7,7 +7,7 @@
 //
 // SEEDS=1-50 runs more seeds, and SEEDS=21 only one. tests/unit/storage.test.ts covers two tabs and a failing storage.
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Files } from '../../src/grader/api.ts';
@@ -19,6 +19,7 @@ import { LARGE_DELETION } from '../../src/storage/lossGuard.ts';
 import { PENDING_PREFIX } from '../../src/storage/pendingVersions.ts';
 import type { Version } from '../../src/storage/versions.ts';
 import { LAB_PARTS, MAIN_FILES } from '../../src/workbench/labs.ts';
+import { TEST_ALL } from '../cases.ts';
 import { clickMenuItem, importFiles, openFile, waitForSave } from './coding.ts';
 import { editorText, openProfile, press, typeLine, undo } from './learner.ts';
 
@@ -165,7 +166,6 @@ class Learner {
       await this.checkStorage();
     }
     assert.ok(this.log.includes('press Compare with the skeleton'), 'the menu’s buttons were not found');
-    await this.open('raft');
   }
 
   private readonly actions: Record<string, (page: Page) => Promise<void>> = {
@@ -274,16 +274,24 @@ class Learner {
   }
 }
 
-const [first = 1, last = first] = (process.env['SEEDS'] ?? '1-3').split('-').map(Number);
+async function withLearner(
+  t: TestContext,
+  seed: number,
+  act: (learner: Learner) => Promise<void>,
+): Promise<void> {
+  const site = await openProfile(t);
+  const { page } = await site.open('code/election/');
+  const learner = new Learner(seed, page, site.url);
+  try {
+    await act(learner);
+  } catch (cause) {
+    throw new Error(`failed after: ${learner.log.join(', ')}`, { cause });
+  }
+}
+
+test('no button of the editor loses code', (t) => withLearner(t, 1, (learner) => learner.pressEveryButton()));
+
+const [first = 1, last = first] = (process.env['SEEDS'] ?? (TEST_ALL ? '1-3' : '1')).split('-').map(Number);
 for (let seed = first; seed <= last; seed++)
-  test(`seed ${seed}: each lab has the learner’s latest code, and replaced code is in a version`, async (t) => {
-    const site = await openProfile(t);
-    const { page } = await site.open('code/election/');
-    const learner = new Learner(seed, page, site.url);
-    try {
-      await learner.pressEveryButton();
-      await learner.work();
-    } catch (cause) {
-      throw new Error(`failed after: ${learner.log.join(', ')}`, { cause });
-    }
-  });
+  test(`seed ${seed}: each lab has the learner’s latest code, and replaced code is in a version`, (t) =>
+    withLearner(t, seed, (learner) => learner.work()));

@@ -1,5 +1,4 @@
-// A smoke test of the website, and the only browser test in `make test`. When you add a feature, exercise it briefly
-// here, and put its detailed tests into other files.
+// A smoke test of the website: one lesson and one failed grading.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';

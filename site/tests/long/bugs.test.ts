@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
 import { decodeProgress } from '../../src/lesson/progress.ts';
 import { LAB_PARTS } from '../../src/workbench/labs.ts';
-import { captureDownload, openSite, type Site } from '../browser/browser.ts';
+import { captureDownload, openSite, type Site, TIMEOUT_MS } from '../browser/browser.ts';
 import {
   assertSameExplanation,
   importFiles,
@@ -18,6 +18,7 @@ import {
   waitForCompiler,
   withPlantedBug,
 } from '../browser/coding.ts';
+import { cases } from '../cases.ts';
 import { Cli, comparableResult } from '../unit/graders.ts';
 
 const BUGS = [
@@ -48,6 +49,7 @@ const correct = readFolder(`${root}grader/testdata/correct`);
 
 const SERVICE_BUGS = [
   ['kv', 'no-duplicate-detection'],
+  ['lock', 'lock-without-fencing'],
   ['kv', 'read-from-leaders-map'],
   ['kv', 'reply-by-index-alone'],
   ['kv', 'put-version-ignored'],
@@ -55,7 +57,6 @@ const SERVICE_BUGS = [
   ['kv', 'snapshot-never'],
   ['kv', 'clerk-stays'],
   ['kv', 'handler-never-woken'],
-  ['lock', 'lock-without-fencing'],
   ['lock', 'lease-too-short'],
   ['lock', 'unlock-by-non-holder'],
   ['lock', 'waits-without-pause'],
@@ -69,7 +70,7 @@ before(async () => {
   cli = new Cli();
   site = await openSite({ serviceWorkers: 'block', acceptDownloads: true });
   ({ page } = await site.open('code/election/'));
-  page.setDefaultTimeout(300_000); // long enough for all tests of a lab
+  page.setDefaultTimeout(3 * TIMEOUT_MS); // long enough for all tests of a lab
   await waitForCompiler(page);
   await page.getByRole('button', { name: 'Hide the cluster' }).click();
 });
@@ -78,7 +79,7 @@ after(async () => {
   cli?.close();
 });
 
-/** Grades the files on the lab page, and returns the saved Result. `what` is a test's name, or 'all'. */
+/** Grades the files on the lab page, and returns the saved Result. `what` is a test's name, 'part' or 'all'. */
 async function gradeInBrowser(
   files: Record<string, string>,
   what: string,
@@ -91,8 +92,8 @@ async function gradeInBrowser(
   await page.locator('.files > summary').click();
   await page.getByLabel('First seed').fill(seed);
   // Use as many seeds as these tests pass to the grade command: 2 for a single test, and each test's default (0) for a
-  // whole lab.
-  await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2');
+  // part or a whole lab.
+  await page.getByLabel('Seeds').fill(what.includes('/') ? '2' : '0');
   await page.keyboard.press('Escape');
 
   await runTests(page);
@@ -102,15 +103,21 @@ async function gradeInBrowser(
   return JSON.parse(file.bytes.toString()) as Result;
 }
 
-test('the correct server, the whole suite', async () => {
-  const websiteResult = await gradeInBrowser(correct, 'all');
-  assert.equal(websiteResult.points, websiteResult.max);
-  assert.deepEqual(comparableResult(websiteResult), comparableResult(cli.json(cli.folder(correct))));
+for (const what of cases(['part'], ['all']))
+  test(`the correct server: ${what}`, async () => {
+    const selection = what === 'all' ? [] : ['election'];
+    const websiteResult = await gradeInBrowser(correct, what);
+    assert.equal(websiteResult.points, websiteResult.max);
+    assert.deepEqual(
+      comparableResult(websiteResult),
+      comparableResult(cli.json(cli.folder(correct), ...selection)),
+    );
 
-  const progress = await page.evaluate(() => localStorage.getItem('raftlab-progress')!);
-  const { done } = decodeProgress(progress);
-  for (const part of LAB_PARTS['raft']!) assert.ok(done.has(`code/${part}`), `${part} is finished`);
-});
+    const progress = await page.evaluate(() => localStorage.getItem('raftlab-progress')!);
+    const { done } = decodeProgress(progress);
+    const finished = what === 'all' ? LAB_PARTS['raft']! : selection;
+    for (const part of finished) assert.ok(done.has(`code/${part}`), `${part} is finished`);
+  });
 
 const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 
@@ -149,19 +156,32 @@ async function assertFindsBug(
   if (result === 'fails') await assertSameExplanation(page, cliResult);
 }
 
-for (const bug of BUGS) test(bug, () => assertFindsBug(correct, 'bugs', bug, 'raft'));
+for (const bug of cases(['vote-not-saved', 'start-locks-twice', 'install-not-saved'], BUGS))
+  test(bug, () => assertFindsBug(correct, 'bugs', bug, 'raft'));
 
-for (const lab of ['kv', 'lock']) {
-  test(`the correct service, the whole suite of ${lab}`, async () => {
-    const websiteResult = await gradeInBrowser(service, 'all', lab);
+const SERVICE_TESTS = cases<[lab: string, what: string]>(
+  [
+    ['kv', 'service/basic'],
+    ['lock', 'lock/one'],
+  ],
+  [
+    ['kv', 'all'],
+    ['lock', 'all'],
+  ],
+);
+
+for (const [lab, what] of SERVICE_TESTS) {
+  test(`the correct service of ${lab}: ${what}`, async () => {
+    const selection = what === 'all' ? [] : ['--run', `^${what}$`, '--seeds', '2'];
+    const websiteResult = await gradeInBrowser(service, what, lab);
     assert.equal(websiteResult.lab, lab);
     assert.equal(websiteResult.points, websiteResult.max);
     assert.deepEqual(
       comparableResult(websiteResult),
-      comparableResult(cli.json(cli.folder(service), '--lab', lab)),
+      comparableResult(cli.json(cli.folder(service), '--lab', lab, ...selection)),
     );
   });
 }
 
-for (const [lab, bug] of SERVICE_BUGS)
+for (const [lab, bug] of cases<readonly [string, string]>([SERVICE_BUGS[0], SERVICE_BUGS[1]], SERVICE_BUGS))
   test(`${lab}: ${bug}`, () => assertFindsBug(service, 'bugs-kv', bug, lab));

@@ -1,4 +1,4 @@
-// Solves every case of the bug clinic in both languages. To save time, the repairs are compiled and graded in Node.js.
+// Solves the cases of the bug clinic. To save time, the repairs are compiled and graded in Node.js.
 // In the browser, each case's page would have to start the compiler again.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -7,6 +7,7 @@ import { extractBuggyFunction, withImports } from '../../src/clinic/serverSource
 import { openSite, type Site } from '../browser/browser.ts';
 import { diagnose, readCase, solve } from '../browser/clinic.ts';
 import { readTxtar, root, stallRequests, TOOLCHAIN } from '../browser/coding.ts';
+import { cases } from '../cases.ts';
 import { NodeGrader } from '../unit/graders.ts';
 
 let site: Site;
@@ -22,17 +23,17 @@ after(async () => {
 
 const correct = readTxtar(`${root}labs/clinic/server/server.txtar`);
 const names = readFileSync(`${root}labs/clinic/server/names.txt`, 'utf8');
-const cases = readdirSync(`${root}labs/clinic/cases`)
+const caseNames = readdirSync(`${root}labs/clinic/cases`)
   .filter((f) => /^\d/.test(f))
   .map((f) => f.replace('.json', ''));
 
-for (const name of cases) {
+for (const name of cases(['01-no-patience', '20-figure-eight'], caseNames)) {
   test(`${name}: the diagnosis leads to a repair that passes`, async () => {
     const c = readCase(name);
     const { server, code } = extractBuggyFunction(c, correct, names);
     const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
 
-    for (const lang of ['en', 'zh'] as const) {
+    for (const lang of cases(['en'], ['zh'])) {
       const { page, errors } = await diagnose(site, lang, name);
       // Read the code through the clipboard, because the editor renders only the visible lines.
       await page.locator('.repair .cm-content').press('Control+a');
@@ -55,7 +56,7 @@ for (const name of cases) {
 test('the page tests a repair, and then shows the Raft rule', async (t) => {
   const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
   t.after(() => siteWithCompiler.close());
-  await solve(siteWithCompiler, 'zh', cases[0]!);
+  await solve(siteWithCompiler, 'zh', caseNames[0]!);
 });
 
 test('a call that is commented out gets no import', () => {
@@ -76,7 +77,7 @@ const wrongRepairs = [
   },
 ];
 
-for (const { name, change, report } of wrongRepairs) {
+for (const { name, change, report } of cases([wrongRepairs[1]!], wrongRepairs)) {
   test(`${name}: a repair that only satisfies the case's test neither earns nor loses the tick`, async (t) => {
     const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
     t.after(() => siteWithCompiler.close());

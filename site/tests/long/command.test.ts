@@ -1,5 +1,5 @@
 // Runs the website's compiler and grader in Node.js, and checks that they produce the same modules, verdicts and
-// hashes as the grade command. `npm run compare` runs only this file, and prints the hashes.
+// hashes as the grade command. The tests print the hashes.
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { ErrorResponse, Result } from '../../src/grader/api.ts';

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { test } from 'node:test';
 import { serveSite, TIMEOUT_MS } from '../browser/browser.ts';
 import { readFolder, root } from '../browser/coding.ts';
+import { TEST_ALL } from '../cases.ts';
 import { Cli } from '../unit/graders.ts';
 import { assertResultPaneFits } from './resultPane.ts';
 
@@ -116,7 +117,10 @@ class Firefox {
   }
 }
 
-test('Firefox shows the lab page, and grades as the command does', { timeout: 4 * TIMEOUT_MS }, async (t) => {
+test('Firefox shows the lab page, and grades as the command does', {
+  skip: !TEST_ALL,
+  timeout: 4 * TIMEOUT_MS,
+}, async (t) => {
   assert.ok(firefox, 'Firefox is missing: run `sh .ci/firefox`, or set FIREFOX to its path');
   const correct = readFolder(`${root}grader/testdata/correct`);
   const cli = new Cli();

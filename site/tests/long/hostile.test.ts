@@ -10,9 +10,10 @@ import { connect } from 'node:net';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { startEdge } from '../../scripts/edge.mjs';
+import { TEST_ALL } from '../cases.ts';
 import { openStore, SCRIPT_TYPE, sampleRun, send, TRACE_TYPE } from '../edge/worker.ts';
 
-const COUNT = 1000;
+const COUNT = TEST_ALL ? 1000 : 200;
 const CONCURRENCY = 4;
 /** The timeout of a request. It is so long that only a hang reaches it, even on a busy machine. */
 const TIMEOUT_MS = 600_000;

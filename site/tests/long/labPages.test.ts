@@ -16,6 +16,7 @@ import {
   waitForCompiler,
   waitForSave,
 } from '../browser/coding.ts';
+import { cases } from '../cases.ts';
 import { loadGraderApi } from '../unit/graders.ts';
 
 test('the skeletons build and run in a folder that already has the other lock', async (t) => {
@@ -27,11 +28,13 @@ test('the skeletons build and run in a folder that already has the other lock', 
   });
 
   const grader = await loadGraderApi();
-  for (const [lab, name] of [
-    ['kvsrv', 'kvsrv-faults'],
-    ['kvlock', 'mutex'],
-    ['shardkv', 'shards'],
-  ] as const) {
+  for (const [lab, name] of cases<[string, string]>(
+    [['kvlock', 'mutex']],
+    [
+      ['kvsrv', 'kvsrv-faults'],
+      ['shardkv', 'shards'],
+    ],
+  )) {
     await page.goto(`${site.url}code/${name}/`);
     await waitForCompiler(page);
     // A part counts as finished only if the run has all tests that the grader lists for it.
@@ -73,7 +76,7 @@ test('a correct solution finishes the part of its page, and no part of another l
     ...readSolutions(),
   });
 
-  const names = ['challenges', 'kvsrv-faults', 'mutex'];
+  const names = cases(['kvsrv-faults'], ['challenges', 'mutex']).sort();
   for (const name of names) {
     await page.goto(`${site.url}code/${name}/`);
     await waitForCompiler(page);

@@ -1,4 +1,4 @@
-// Solves every lesson in both languages, and runs the full election experiment of the Raft paper's Figure 16.
+// Solves the lessons, and runs the full election experiment of the Raft paper's Figure 16.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
@@ -10,7 +10,10 @@ import {
   openPageWith,
   pressQuickActions,
 } from '../browser/lessons.ts';
+import { cases } from '../cases.ts';
 import { readLesson } from '../unit/course.ts';
+
+const LESSONS: string[] = lessonNames();
 
 let site: Site;
 before(async () => {
@@ -20,8 +23,8 @@ after(async () => {
   await site?.close();
 });
 
-for (const lang of ['en', 'zh'] as const) {
-  for (const name of lessonNames() as string[]) {
+for (const lang of cases(['zh'], ['en'])) {
+  for (const name of cases(['02-split-brain'], LESSONS)) {
     test(`${lang} ${name}: each solution reaches its goal, each question answered`, async (t) => {
       // Use a fresh profile, because a page left open by a failed test would write its progress back to storage.
       const fresh = await openSite({ serviceWorkers: 'block' });
@@ -39,7 +42,7 @@ function needsMoreThanHealing(lesson: string, id: string): boolean {
 }
 
 describe('what learners do', { concurrency: 2 }, () => {
-  for (const name of lessonNames() as string[]) {
+  for (const name of cases(['06-terms-and-elections'], LESSONS)) {
     test(`${name}: each task is solved by its solution, one action after another`, () =>
       askForHelp(
         site,
@@ -62,8 +65,8 @@ describe('what learners do', { concurrency: 2 }, () => {
 });
 
 test('the summary of each lesson fits on one page', async () => {
-  for (const lang of ['', 'zh/']) {
-    for (const name of lessonNames() as string[]) {
+  for (const lang of cases([''], ['zh/'])) {
+    for (const name of LESSONS) {
       const { page } = await site.open(`${lang}lessons/${name}/`);
       assert.equal(await countPrintedPages(page), 1, lang + name);
       await page.close();

@@ -1,4 +1,4 @@
-// Checks all lessons and the other main pages for accessibility, console errors and overflow, in both languages, both
+// Checks the lessons and the other main pages for accessibility, console errors and overflow, in both languages, both
 // themes and two widths.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
@@ -6,6 +6,7 @@ import { lessonNames } from '../../src/lesson/names.mjs';
 import { findAxeViolations, findOverflow } from '../browser/accessibility.ts';
 import { openSite, pageWeight, type Site } from '../browser/browser.ts';
 import { MAX_PAGE_BYTES, PHONE, waitForHydration } from '../browser/pages.ts';
+import { cases } from '../cases.ts';
 
 const paths = [
   '',
@@ -31,7 +32,7 @@ after(async () => {
   await site?.close();
 });
 
-for (const path of paths) {
+for (const path of cases(['code/lock/', 'review/', 'zh/lessons/10-divergence/'], paths)) {
   test(`/${path}: accessible in light and dark, on a desktop and a phone; no error`, async () => {
     const { page, errors } = await site.open(path);
     await waitForHydration(page, path);

@@ -1,4 +1,4 @@
-// Works through all exercises, the exams that end the chapters, and the finale.
+// Works through the exercises, the exams that end the chapters, and the finale.
 //
 // Each exercise has two scenarios (scripted faults and requests) for the live cluster. The problem scenario shows what
 // goes wrong without the exercise's code, and the success scenario shows the solution at work. A scenario's state is
@@ -14,6 +14,7 @@ import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload, openSite, type Site } from '../browser/browser.ts';
 import { setPace } from '../browser/playground.ts';
 import { exercisePage } from '../browser/steps.ts';
+import { cases } from '../cases.ts';
 
 const exerciseSet = await loadExercises('en', true);
 const chapterEnds = exerciseSet.steps.filter((s) => s.exam.length > 0).map((s) => s.number);
@@ -42,7 +43,7 @@ async function assertScenarioSucceeds(name: string): Promise<void> {
 
 // One test for each chapter keeps a failure from hiding the later exercises. A test for each exercise would have to
 // start the compiler 26 times.
-for (const exercises of chapters) {
+for (const exercises of cases([chapters[2]!], chapters)) {
   const range = `steps ${exercises[0]!.number} to ${exercises.at(-1)!.number}`;
 
   test(`${range}: each solution ends its problem, and its check shows the repair`, async () => {
@@ -98,7 +99,7 @@ const MISTAKES: [string, string, string, RegExp?][] = [
   ['install', 'rf.commitUpTo(index)', ''],
 ];
 
-for (const [name, right, wrong, says] of MISTAKES)
+for (const [name, right, wrong, says] of cases([MISTAKES[0]!, MISTAKES[3]!], MISTAKES))
   test(`the scenario of ${name} reports only what happened, with “${wrong}” for “${right}”`, async () => {
     const { solution } = exerciseSet.steps.find((s) => s.name === name)!;
     await steps.open(name);

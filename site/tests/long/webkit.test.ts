@@ -4,11 +4,13 @@ import { after, before, test } from 'node:test';
 import { serveSite } from '../browser/browser.ts';
 import { STEP_1 } from '../browser/steps.ts';
 import { startWebKit } from '../browser/webkit.ts';
+import { TEST_ALL } from '../cases.ts';
 import { assertResultPaneFits } from './resultPane.ts';
 
 let server: Awaited<ReturnType<typeof serveSite>>;
 let browser: Awaited<ReturnType<typeof startWebKit>>;
 before(async () => {
+  if (!TEST_ALL) return;
   server = await serveSite({ quick: true });
   browser = await startWebKit();
   await browser.call('/window/rect', { width: 1180, height: 840 });
@@ -41,7 +43,9 @@ async function check(code: string, verdict: '.passed' | '.failed'): Promise<void
   await browser.waitFor('.live[data-busy=false][data-current=true] .program-stage .node');
 }
 
-test('WebKit checks two steps with a lesson between them, and works after Back', async (t) => {
+test('WebKit checks two steps with a lesson between them, and works after Back', {
+  skip: !TEST_ALL,
+}, async (t) => {
   const reportMemory = (when: string) =>
     t.diagnostic(`peak memory after ${when}: ${(browser.peakMemory() / 1e9).toFixed(2)} GB`);
 
@@ -67,12 +71,12 @@ test('WebKit checks two steps with a lesson between them, and works after Back',
   assert.match(await browser.evaluate('JSON.stringify(localStorage)'), /later work/);
 });
 
-test('the result pane of a lab page fits its content', async () => {
+test('the result pane of a lab page fits its content', { skip: !TEST_ALL }, async () => {
   await browser.call('/url', { url: `${server.url}code/election/` });
   await assertResultPaneFits(browser);
 });
 
-test('the playground copies a link, and its labels cannot be selected', async () => {
+test('the playground copies a link, and its labels cannot be selected', { skip: !TEST_ALL }, async () => {
   await browser.call('/url', { url: `${server.url}playground/` });
   await browser.click('.scenario + button');
   await browser.waitFor('.notice');

@@ -14,7 +14,6 @@ import { scenarioOf, scriptOf, solutionActions, type Task } from '../../src/less
 import { controlActions, hasControl, settingOf } from '../../src/lesson/settingScales.ts';
 import { nodeName } from '../../src/player/describe.ts';
 import { computeStageLayout } from '../../src/player/stageLayout.ts';
-import { SHORT } from '../tools.ts';
 import { nodeNamesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { SimulatedLearner } from './learner.ts';
@@ -141,7 +140,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
   const open = (): Promise<SimulatedLearner> => SimulatedLearner.open(engine, lesson, task);
   const actions = solutionActions(task);
 
-  test(`${name}: following the list solves it`, { skip: SHORT }, async () => {
+  test(`${name}: following the list solves it`, async () => {
     for (const habit of [HASTY, SLOW]) {
       const learner = await open();
       await followList(learner, habit);
@@ -149,7 +148,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 
-  test(`${name}: an action that is left out keeps its item open`, { skip: SHORT }, async () => {
+  test(`${name}: an action that is left out keeps its item open`, async () => {
     for (const [i, left] of actions.entries()) {
       const learner = await open();
       const { goal } = learner;
@@ -170,7 +169,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 
-  test(`${name}: another server is refused with a reason, or works too`, { skip: SHORT }, async () => {
+  test(`${name}: another server is refused with a reason, or works too`, async () => {
     for (const [i, action] of actions.entries()) {
       const reference = await open();
       await playUpTo(reference, task, i);
@@ -197,7 +196,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 
-  test(`${name}: the solution needs no going back`, { skip: SHORT }, async () => {
+  test(`${name}: the solution needs no going back`, async () => {
     const learner = await open();
     for (const { at, line } of actions) {
       await learner.play([`${at} ${line}`]);
@@ -230,7 +229,7 @@ function isDrawable(partition: string, { model }: SimulatedLearner, width: numbe
   });
 }
 
-test('a straight line can draw each partition that a checklist asks for', { skip: SHORT }, async () => {
+test('a straight line can draw each partition that a checklist asks for', async () => {
   const impossible: string[] = [];
   for (const { name, lesson, task } of CHECKLISTS) {
     for (const [i, { line }] of solutionActions(task).entries()) {
@@ -255,7 +254,7 @@ const BANS: [RegExp, string][] = [
   [/no client does anything else/, 'client C2 add - x 100'],
 ];
 
-test('a challenge fails on a forbidden action, and states all its bans', { skip: SHORT }, async () => {
+test('a challenge fails on a forbidden action, and states all its bans', async () => {
   for (const { name, lesson, task } of CHALLENGES) {
     const bans = BANS.filter(([words]) => words.test(task.text.en));
     const announced = bans.map(([, lines]) => actionKind(lines.split('; ').at(-1)!));
@@ -270,7 +269,7 @@ test('a challenge fails on a forbidden action, and states all its bans', { skip:
   }
 });
 
-test('a challenge needs each action of its solution', { skip: SHORT }, async () => {
+test('a challenge needs each action of its solution', async () => {
   for (const { name, lesson, task } of CHALLENGES) {
     const actions = solutionActions(task);
     for (const left of actions) {
@@ -298,7 +297,7 @@ async function playTask(name: string, actions: string[]): Promise<SimulatedLearn
 // of mistake (`setback`), whether the try has failed (`lost`), and how many actions "Go back" keeps (`keeps`).
 for (const { name, task } of TASKS) {
   for (const { actions, ...want } of task.mistakes ?? []) {
-    test(`${name}: the page explains ${actions.join('; ')}`, { skip: SHORT }, async () => {
+    test(`${name}: the page explains ${actions.join('; ')}`, async () => {
       const { goal, report } = await playTask(name, actions);
       const { kind, final, actionsToKeep } = goal.mistake ?? {};
       assert.deepEqual(
@@ -310,7 +309,7 @@ for (const { name, task } of TASKS) {
   }
 }
 
-test('the challenge of lesson 14 takes any two commands', { skip: SHORT }, async () => {
+test('the challenge of lesson 14 takes any two commands', async () => {
   const { task } = TASKS.find((t) => t.name === '14-membership: challenge')!;
   const actions = task.solution.map((a) => a.replace(/ [ab]$/, ' hello'));
   const { goal, report } = await playTask('14-membership: challenge', actions);

@@ -8,13 +8,12 @@ import { FolderError, fromZip, isValidPath, toZip, validateFolder } from '../../
 import { availableLabs, readPackages } from '../../src/workbench/labs.ts';
 import { toUtf16Offset } from '../../src/workbench/offsets.ts';
 import { readFolder, withPlantedBug } from '../browser/coding.ts';
-import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
 import { Cli, comparableResult, NodeGrader } from './graders.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 
-describe('the grader in the page', { skip: SHORT }, () => {
+describe('the grader in the page', () => {
   let grader: NodeGrader;
   const cli = new Cli();
   before(async () => {

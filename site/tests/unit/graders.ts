@@ -17,7 +17,7 @@ import type {
   Result,
   Run,
 } from '../../src/grader/api.ts';
-import { COMMAND_TIMEOUT_MS, GRADE, refuseIfShort } from '../tools.ts';
+import { COMMAND_TIMEOUT_MS, GRADE } from '../tools.ts';
 import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
@@ -90,7 +90,6 @@ export class NodeGrader {
   }
 
   static async load(): Promise<NodeGrader> {
-    refuseIfShort();
     const api = await loadGraderApi();
     const manifest = JSON.parse(readFileSync(`${folder}go/manifest.json`, 'utf8')) as Manifest;
     const exported = readFileSync(`${folder}go/export.pack`);
@@ -143,7 +142,6 @@ export class Cli {
 
   /** Runs grade, and returns its standard output. Throws unless the exit code is 0. */
   run(...args: string[]): string {
-    refuseIfShort();
     return execFileSync(GRADE, args, {
       encoding: 'utf8',
       maxBuffer: 64 << 20,

@@ -4,7 +4,7 @@
 //
 // To record them again:
 //
-//   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
+//   make site && cd site && UPDATE=1 npm run test:files -- tests/unit/recordings.test.ts
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +17,6 @@ import { EXERCISE_LAB } from '../../src/steps/exercises.ts';
 import { solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { EXERCISE_SCENARIOS } from '../../src/steps/scenarios.ts';
-import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
 import { NodeGrader } from './graders.ts';
 
@@ -65,7 +64,7 @@ async function record(grader: NodeGrader, name: string, files: Record<string, st
   };
 }
 
-test('each recording matches a fresh run of its exercise', { skip: SHORT }, async (t) => {
+test('each recording matches a fresh run of its exercise', async (t) => {
   const grader = await NodeGrader.load();
   const exerciseSet = await loadExercises('en', true);
 
@@ -79,7 +78,7 @@ test('each recording matches a fresh run of its exercise', { skip: SHORT }, asyn
       if (stored.go !== run.go) return subtest.skip(`the recording is for ${stored.go}`);
       assert.ok(
         encodeRecording(stored) === encodeRecording(run),
-        'The run has changed. In site, run: UPDATE=1 npx node --test tests/unit/recordings.test.ts',
+        'The run has changed. In site, run: UPDATE=1 npm run test:files -- tests/unit/recordings.test.ts',
       );
     });
 });

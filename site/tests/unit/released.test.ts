@@ -26,7 +26,7 @@ import {
   readSavedZip,
   savedFile,
 } from '../released/released.ts';
-import { GRADE, refuseIfShort, SHORT } from '../tools.ts';
+import { GRADE } from '../tools.ts';
 import { root } from './engine.ts';
 import { memoryStorage } from './memoryStorage.ts';
 
@@ -122,11 +122,10 @@ function writeTempFolder(t: TestContext, files: Files): string {
 }
 
 function grade(...args: string[]): unknown {
-  refuseIfShort();
   return JSON.parse(execFileSync(GRADE, [...args, '--json'], { encoding: 'utf8' }));
 }
 
-test('47a1d1d5: a draft at exercise 4 still passes with the later code added', { skip: SHORT }, (t) => {
+test('47a1d1d5: a draft at exercise 4 still passes with the later code added', (t) => {
   const dir = writeTempFolder(t, addCodeUpTo(exerciseSet, draftsOf(withSteps)[1]!, exerciseSet.steps.length));
   const tests = exerciseSet.steps.slice(0, 4).flatMap((s) => s.tests);
   const result = grade(
@@ -144,7 +143,7 @@ test('47a1d1d5: a draft at exercise 4 still passes with the later code added', {
   );
 });
 
-test('47a1d1d5: grade replays the saved scenario on the zip of the exercises', { skip: SHORT }, (t) => {
+test('47a1d1d5: grade replays the saved scenario on the zip of the exercises', (t) => {
   const dir = writeTempFolder(t, readSavedZip('47a1d1d5/step-26.zip'));
   const { status, runs } = grade('replay', savedFile('47a1d1d5/story.star'), dir) as {
     status: string;
@@ -155,7 +154,7 @@ test('47a1d1d5: grade replays the saved scenario on the zip of the exercises', {
 });
 
 for (const zip of ['47a1d1d5/lab.zip', '40a43ab2/lab.zip', '40a43ab2/step-26.zip']) {
-  test(`the command grades ${zip}`, { skip: SHORT }, (t) => {
+  test(`the command grades ${zip}`, (t) => {
     const dir = writeTempFolder(t, readSavedZip(zip));
     assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
   });

@@ -29,7 +29,6 @@ import {
 import { gapExtension } from '../../src/steps/gapExtension.ts';
 import { decodeFolderLink, encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
-import { SHORT } from '../tools.ts';
 import { root } from './engine.ts';
 import { loadGraderApi } from './graders.ts';
 
@@ -173,7 +172,7 @@ test('an error belongs to the exercise whose gap or function contains it', () =>
   assert.equal(atEnd(solvedFolder(exerciseSet, 6)), undefined);
 });
 
-test('a brace that is missing from any solution gives one error, in the right gap', { skip: SHORT }, () => {
+test('a brace that is missing from any solution gives one error, in the right gap', () => {
   const files = solvedFolder(exerciseSet, steps.length);
   for (const { name, file, solution, number } of steps)
     for (const { index } of solution.matchAll(/\}/g)) {
