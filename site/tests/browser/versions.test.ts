@@ -131,7 +131,7 @@ test('the Chinese comparison and versions fit a phone, and are accessible', asyn
   await typeLine(page, '// 我的代码');
   await clickMenuItem(page, '与骨架比较');
   await page.locator('dialog .cm-changedLine', { hasText: '我的代码' }).waitFor();
-  assert.deepEqual(await page.locator('dialog button').allInnerTexts(), ['关闭']);
+  assert.deepEqual(await page.locator('dialog[open] button').allInnerTexts(), ['关闭']);
   assert.deepEqual(await findAxeViolations(page), []);
   await page.keyboard.press('Escape');
   await page.locator('.editor .cm-content:focus').waitFor();
