@@ -35,7 +35,7 @@
 // Recording a run needs a compilation, so the recordings are checked in. "make check" repeats each run, and fails
 // if the result differs from the recording. To record the runs again:
 //
-//	make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
+//	make site && cd site && UPDATE=1 npm run test:files -- tests/unit/recordings.test.ts
 //
 // # Adding an exercise
 //
