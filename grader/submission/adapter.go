@@ -433,9 +433,12 @@ const BestFit = 3
 //   - 1 if the package is in l.Packages, but is not the first;
 //   - 2 if the package is l.Packages[0];
 //   - BestFit if, in addition, it imports every package that appears in the signatures of its required functions.
-func (l Lab) Fit(dir string) int {
+func (l Lab) Fit(dir string) int { return l.FitIn(nil, dir) }
+
+// FitIn is like Fit for a folder in files. If files is nil, the folder is on disk.
+func (l Lab) FitIn(files fs.FS, dir string) int {
 	fit := 0
-	l.inspectFolder(dir, func(f *folder) bool {
+	l.inspectFolder(files, dir, func(f *folder) bool {
 		d := f.list(f.base)
 		if hasPackage(d, raftPackage) || !f.hasAnyPackage(l.servicePackages()) {
 			return false
@@ -463,8 +466,11 @@ func (l Lab) Fit(dir string) int {
 //
 // Begun is meant for folders with raftlab's own starter code, and not for MIT's repositories. So it always expects the
 // signatures of the newest course year.
-func (l Lab) Begun(dir string) bool {
-	return l.inspectFolder(dir, func(f *folder) bool {
+func (l Lab) Begun(dir string) bool { return l.BegunIn(nil, dir) }
+
+// BegunIn is like Begun for a folder in files. If files is nil, the folder is on disk.
+func (l Lab) BegunIn(files fs.FS, dir string) bool {
+	return l.inspectFolder(files, dir, func(f *folder) bool {
 		name := l.Packages[0]
 		d := f.list(path.Join(f.base, name))
 		all, err := l.adapters()
@@ -524,8 +530,8 @@ func inCourseCheckout(f *folder, imports []string) bool {
 }
 
 // inspectFolder opens dir and returns the result of calling check on it, or false if dir cannot be opened.
-func (l Lab) inspectFolder(dir string, check func(*folder) bool) bool {
-	src := Source{Dir: dir, Lab: l}
+func (l Lab) inspectFolder(files fs.FS, dir string, check func(*folder) bool) bool {
+	src := Source{Files: files, Dir: dir, Lab: l}
 	src.setDefaults()
 	f, err := openFolder(&src)
 	if err != nil {

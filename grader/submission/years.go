@@ -230,22 +230,40 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		edition.Tests = e.tests
 	}
 
-	l.year, _ = findCourseYear(name)
+	l.setYear(name)
 	l.evidence = e
-	edition.Name = name
-	edition.Number = l.year.Number
-	if l.year.NoSnapshots {
-		edition.Lacks = []string{"Snapshot"}
-		// MIT's Raft lab was lab 2 in these years, but other courses that use it may number it differently.
-		if e.findTest("Test", "3") != "" {
-			edition.Number = "3"
-		}
-	}
-	if l.year.NoDisk {
-		edition.Lacks = append(edition.Lacks, persisterType)
+	// MIT's Raft lab was lab 2 in the years without snapshots, but other courses that use it may number it differently.
+	if l.year.NoSnapshots && e.findTest("Test", "3") != "" {
+		edition.Number = "3"
 	}
 	edition.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
 	return nil
+}
+
+func (l *layout) setYear(name string) {
+	l.year, _ = findCourseYear(name)
+	l.edition.Name = name
+	l.edition.Number = l.year.Number
+	if l.year.NoSnapshots {
+		l.edition.Lacks = []string{"Snapshot"}
+	}
+	if l.year.NoDisk {
+		l.edition.Lacks = append(l.edition.Lacks, persisterType)
+	}
+}
+
+// Edition describes a course year without looking at any code, so it sets only the fields Name, Number and Lacks. It
+// returns nil if the year is unknown, or if the lab can't grade its code.
+func (l Lab) Edition(name string) *Edition {
+	if _, ok := findCourseYear(name); !ok {
+		return nil
+	}
+	empty := layout{lab: l}
+	empty.setYear(name)
+	if empty.findAdapter() != nil {
+		return nil
+	}
+	return &empty.edition
 }
 
 // recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, such as

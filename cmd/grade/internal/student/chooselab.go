@@ -12,7 +12,6 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
 )
@@ -65,27 +64,27 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	byFolder := c.Lab == "" && len(words) == 0 && run == ""
 	choice := &labChoice{name: c.Lab, args: args, byFolder: byFolder, checkout: co}
 
-	var chosen *checkoutLab
+	var chosen *courselabs.CheckoutLab
 	if c.Lab == "" {
 		chosen, words, err = co.labFor(words, run)
 		if err != nil {
 			return nil, err
 		}
-		if chosen != co.raft() || chosen != co.defaultLab() {
+		if chosen != co.Raft() || chosen != co.defaultLab() {
 			choice.name = chosen.Name
 		}
-		if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && chosen == co.raft() {
+		if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && chosen == co.Raft() {
 			choice.note = why
 		}
-	} else if i := slices.IndexFunc(co.labs, func(l *checkoutLab) bool { return l.Name == c.Lab }); i >= 0 {
-		chosen = co.labs[i]
+	} else if i := slices.IndexFunc(co.Labs, func(l *courselabs.CheckoutLab) bool { return l.Name == c.Lab }); i >= 0 {
+		chosen = co.Labs[i]
 	} else {
 		choice.lab, err = c.OpenLab(c.Lab) // not a built-in lab
 		return choice, err
 	}
 
-	if dir, _ := chosen.find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
-		dirs = []string{folderArg(chosen.open(), dir)}
+	if dir, _ := chosen.Find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
+		dirs = []string{folderArg(chosen.Open(), dir)}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
 			chosen.Name, cli.Quote(c.archive.userPath(dir)))
 	}
@@ -93,7 +92,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 	if choice.ignoredLab != "" {
 		choice.name = chosen.Name // without --lab, a suggested command might run the bundled lab
 	}
-	choice.lab = chosen.open()
+	choice.lab = chosen.Open()
 	choice.args = slices.Concat(words, dirs)
 	return choice, nil
 }
@@ -127,7 +126,7 @@ func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab 
 
 // labFor chooses the lab from the command line. The parameter `words` contains the arguments other than folders, and
 // `run` is the value of --run. The returned slice contains the words other than the lab's name.
-func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, error) {
+func (co *checkout) labFor(words []string, run string) (*courselabs.CheckoutLab, []string, error) {
 	var selectors []selector
 	for i, word := range words {
 		if l := co.labNamed(word); l != nil {
@@ -144,7 +143,7 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 
 	// If the checkout has other labs than Raft, a student who asks for 2A may mean this year's lab 2.
 	why := co.outdatedPart(append(slices.Clone(words), run))
-	if !why.IsZero() && slices.ContainsFunc(co.labs[1:], co.has) {
+	if !why.IsZero() && slices.ContainsFunc(co.Labs[1:], co.Has) {
 		return nil, nil, co.errWithLabs(why)
 	}
 
@@ -156,13 +155,13 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 // and has no parts. It returns an explanation, or the zero Text if words contains no such name.
 func (co *checkout) outdatedPart(words []string) i18n.Text {
 	i := slices.IndexFunc(words, func(w string) bool {
-		return strings.HasPrefix(w, "2") && partNamed(co.raft().open(), w) != nil
+		return strings.HasPrefix(w, "2") && partNamed(co.Raft().Open(), w) != nil
 	})
 	if i < 0 {
 		return i18n.Text{}
 	}
 
-	year := co.year()
+	year := co.Year()
 	newestFirst := submission.Editions()
 	if year == nil || slices.Index(newestFirst, year.Name) >= slices.Index(newestFirst, "6.5840-2024") {
 		return i18n.Text{}
@@ -176,16 +175,16 @@ func (co *checkout) outdatedPart(words []string) i18n.Text {
 
 // labNamed returns the lab that has the given name, package name or folder name, or nil. It prefers labs whose code is
 // in the checkout. For example, "lock" means the lab kvlock in a checkout of the MIT course.
-func (co *checkout) labNamed(word string) *checkoutLab {
+func (co *checkout) labNamed(word string) *courselabs.CheckoutLab {
 	// If the folder's default lab has a part with this name, the word means that part and not a lab.
-	if l := co.defaultLab(); l != nil && partNamed(l.open(), word) != nil {
+	if l := co.defaultLab(); l != nil && partNamed(l.Open(), word) != nil {
 		return nil
 	}
 
 	name := packageNamed(word)
-	var missing *checkoutLab
-	for _, l := range co.labs {
-		if (l.Name == name || l.code.Packages[0] == name) && co.has(l) {
+	var missing *courselabs.CheckoutLab
+	for _, l := range co.Labs {
+		if (l.Name == name || l.Code.Packages[0] == name) && co.Has(l) {
 			return l
 		}
 		if l.Name == name {
@@ -196,88 +195,23 @@ func (co *checkout) labNamed(word string) *checkoutLab {
 }
 
 // labWith returns the lab in which every selector matches a test. It prefers the folder's default lab.
-func (co *checkout) labWith(selectors []selector) (*checkoutLab, error) {
-	byFolder := co.defaultLab()
-	missesDefault := func(s selector) bool { return co.match(byFolder, s) != matchThisYear }
-	if byFolder != nil && !slices.ContainsFunc(selectors, missesDefault) {
-		return byFolder, nil
-	}
-
-	candidates := slices.Clone(co.labs)
-	// known collects the selectors that match some lab. Unknown selectors cause an error later, after the lab is
-	// chosen.
-	var known []string
+func (co *checkout) labWith(selectors []selector) (*courselabs.CheckoutLab, error) {
+	var all []courselabs.Selector
 	for _, s := range selectors {
-		owners, err := co.labsMatching(s)
-		if err != nil {
-			return nil, err
-		}
-		if len(owners) > 0 {
-			known = append(known, s.text)
-			candidates = slices.DeleteFunc(candidates, func(l *checkoutLab) bool { return !slices.Contains(owners, l) })
-		}
-	}
-	if len(candidates) == 1 {
-		return candidates[0], nil
+		all = append(all, courselabs.Selector{Text: s.text, Spec: s.spec})
 	}
 
-	// Break a tie in favor of the default lab, and then of the last lab whose skeleton is in the folder.
-	for _, l := range slices.Backward(append(slices.Clone(co.skeletonLabs), byFolder)) {
-		if slices.Contains(candidates, l) {
-			return l, nil
-		}
-	}
-
-	var why i18n.Text
-	switch names := strings.Join(known, ", "); {
-	case len(candidates) == 0:
-		why = i18n.Sprintf("%s belong to different labs. Grade one lab at a time",
-			"%s 属于不同的实验。请每次只评一个实验", names)
-	case len(known) > 0:
-		why = i18n.Sprintf("several labs have tests for %s: %s. Choose one with --lab",
-			"有多个实验含有 %s 对应的测试：%s。请用 --lab 选择一个", names, labNames(candidates))
+	l, doubt := co.Choose(co.defaultLab(), all)
+	switch {
+	case l != nil:
+		return l, nil
+	case doubt != nil:
+		return nil, co.errWithLabs(doubt.Reason.Add(doubt.Remedy))
 	case isMapReduce(folderName(co.dir)):
-		why = noMapReduce()
-	default:
-		why = i18n.Sprintf("the folder %s belongs to no lab", "文件夹 %s 不属于任何实验", cli.Printable(folderName(co.dir)))
+		return nil, co.errWithLabs(noMapReduce())
 	}
-	return nil, co.errWithLabs(why)
-}
-
-// labsMatching returns the labs in the checkout in which s matches a test. It returns an error if the answer depends
-// on an uncertain course year, or if s matches only labs whose code is missing.
-func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
-	var present, missing []*checkoutLab
-	for _, l := range co.labs {
-		switch {
-		case co.match(l, s) != matchThisYear:
-		case co.has(l):
-			present = append(present, l)
-		case len(l.courseParts(co.year())) > 0:
-			missing = append(missing, l)
-		}
-	}
-
-	// Students may select Raft's parts by their names from other course years, such as 2A in 2024. But if another lab
-	// uses the name in the checkout's year, that lab takes precedence.
-	if co.match(co.raft(), s) == matchOtherYear {
-		switch {
-		case len(present)+len(missing) > 0 && co.isYearCertain():
-		case len(present) == 0 || co.raft().edition().Dir == ".":
-			return []*checkoutLab{co.raft()}, nil
-		default:
-			return nil, co.errWithLabs(i18n.Sprintf(
-				"%s means raft or %s, depending on the year, and Raft's test files are missing. Add --edition or --lab",
-				"%s 在不同的年份指 raft 或 %s，而这里缺少 Raft 的测试文件，无法确定年份。请加上 --edition 或 --lab",
-				s.text, labNames(present)))
-		}
-	}
-
-	if len(present) == 0 && len(missing) > 0 {
-		return nil, co.errWithLabs(i18n.Sprintf("in %s, %s belongs to the lab %s, but this checkout lacks its packages",
-			"在 %s 中，%s 属于实验 %s，但这份代码里缺少它的包", co.year().Name, s.text, missing[0].Name))
-	}
-	return present, nil
+	return nil, co.errWithLabs(i18n.Sprintf(
+		"the folder %s belongs to no lab", "文件夹 %s 不属于任何实验", cli.Printable(folderName(co.dir))))
 }
 
 // A selector is a request for tests: an argument that names a part or a test, or the value of --run.
@@ -297,79 +231,4 @@ func (s selector) spec(lab *grader.Lab) (grader.Spec, error) {
 	}
 	match, err := compileRunPattern(lab, run)
 	return grader.Spec{Match: match}, err
-}
-
-// A match describes whether a selector finds tests in a lab.
-type match int
-
-const (
-	matchNone      match = iota
-	matchOtherYear       // matches Raft, but only in other course years; for example, 3A in a 2021 checkout
-	matchThisYear
-)
-
-// match determines whether s selects tests of the lab l in the checkout's course year.
-func (co *checkout) match(l *checkoutLab, s selector) match {
-	spec, err := s.spec(l.open())
-	if err != nil || spec.Check(l.open()) != nil {
-		return matchNone
-	}
-	year := cmp.Or(l.edition(), co.year())
-	if !isCourseYear(year) {
-		return matchThisYear
-	}
-
-	tests, err := selectedTests(l.open(), year, spec)
-	if err != nil {
-		return matchNone
-	}
-	if l != co.raft() || l.edition() == nil {
-		return matchThisYear
-	}
-
-	// The Raft lab accepts the names that its parts and tests had in any course year. Check whether the selector uses
-	// a name from the checkout's year.
-	for _, t := range tests {
-		for _, name := range raftNames(t, year) {
-			if strings.EqualFold(name, s.text) || (spec.Match != nil && spec.Match.MatchString(name)) {
-				return matchThisYear
-			}
-		}
-	}
-	return matchOtherYear
-}
-
-// raftNames returns all names that select the Raft test t in a course year, including the names of its part.
-func raftNames(t *script.Test, year *submission.Edition) []string {
-	names := slices.Concat(t.Names(), t.Replaces, []string{t.Part.Name})
-	for _, alias := range aliasesIn(t.Part, year) {
-		names = append(names, alias, alias+"/"+t.Name)
-	}
-	for _, name := range t.CourseNames() {
-		if strings.HasSuffix(strings.TrimRight(name, "ABCD"), year.Number) {
-			names = append(names, name)
-		}
-	}
-	return names
-}
-
-// aliasesIn returns the aliases that a part has in one year of the MIT course, such as A and 2A in 2021.
-func aliasesIn(p *script.Part, year *submission.Edition) []string {
-	return courselabs.Aliases(p, year)
-}
-
-// selectedTests returns the tests that spec selects in a course year. It compiles nothing.
-func selectedTests(lab *grader.Lab, edition *submission.Edition, spec grader.Spec) ([]*script.Test, error) {
-	spec.Seeds = 1
-	runs, err := grader.NewProgram(lab, *edition, nil).Runs(spec)
-
-	var tests []*script.Test
-	for _, p := range lab.Parts {
-		for _, t := range p.Tests {
-			if slices.ContainsFunc(runs, func(r grader.Run) bool { return r.Part == p.Name && r.Test == t.Name }) {
-				tests = append(tests, t)
-			}
-		}
-	}
-	return tests, err
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // This file tests how chooseLab picks a lab. More cases, on checkouts of the MIT course, are in the script
@@ -118,7 +119,7 @@ func TestATestsNameMeansThatOfTheYear(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			tests, err := selectedTests(lab, &submission.Edition{Name: x.edition}, spec)
+			tests, err := courselabs.SelectedTests(lab, &submission.Edition{Name: x.edition}, spec)
 			if err != nil || len(tests) != 1 || tests[0].Names()[0] != x.want {
 				t.Errorf("%+v, with --run: %t: got %d tests, error %v", x, isRun, len(tests), err)
 			}

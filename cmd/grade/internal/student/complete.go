@@ -34,9 +34,9 @@ func (c *Commands) completeParts(_ *cobra.Command, args []string, word string) (
 		}
 	}
 	if choice.byFolder && !choice.bundled && !wantsTest {
-		for _, l := range choice.checkout.labs {
-			if l.Name != choice.lab.Name && choice.checkout.has(l) {
-				suggest(l.Name, l.open().Title.In(c.Lang))
+		for _, l := range choice.checkout.Labs {
+			if l.Name != choice.lab.Name && choice.checkout.Has(l) {
+				suggest(l.Name, l.Open().Title.In(c.Lang))
 			}
 		}
 	}

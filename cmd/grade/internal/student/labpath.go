@@ -85,7 +85,7 @@ func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
 	}
 	co := g.choice.checkout
 	current, ok := labWithSkeleton(g.lab.Name)
-	if !ok || co.year() != nil {
+	if !ok || co.Year() != nil {
 		return ""
 	}
 
@@ -107,8 +107,8 @@ func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
 	// The handouts expect the labs' folders side by side. But the learner may already be in a later lab's folder, and
 	// have graded the code that they copied there.
 	command := labPath[next].initCommand(filepath.Join(root, ".."))
-	for _, l := range co.labs {
-		if l.Name == labPath[next].name && l.edition() != nil {
+	for _, l := range co.Labs {
+		if l.Name == labPath[next].name && l.Edition() != nil {
 			command = co.command(l)
 		}
 	}

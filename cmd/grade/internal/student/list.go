@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // ListCommand returns grade list, which prints the selected tests and their points without running them.
@@ -71,7 +72,7 @@ func (g *grading) dropUnselected(edition *submission.Edition) error {
 			}
 		}
 	}
-	selected, err := selectedTests(g.lab, edition, spec)
+	selected, err := courselabs.SelectedTests(g.lab, edition, spec)
 	if err == nil && g.course != nil {
 		err = g.useCoursePoints(edition.Name)
 	}
@@ -90,7 +91,7 @@ func (g *grading) dropUnselected(edition *submission.Edition) error {
 		}
 		p.Tests = kept
 		if isCourseYear(edition) {
-			p.Aliases = aliasesIn(p, edition)
+			p.Aliases = courselabs.Aliases(p, edition)
 		}
 	}
 	g.lab.Parts = slices.DeleteFunc(g.lab.Parts, func(p *script.Part) bool { return len(p.Tests) == 0 })

@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
@@ -29,7 +28,7 @@ func noMapReduce() i18n.Text {
 // errWithLabs returns an error with the given message. For a checkout of the MIT course, it appends a table of the
 // checkout's labs.
 func (co *checkout) errWithLabs(why i18n.Text) error {
-	year := co.year()
+	year := co.Year()
 	if year == nil {
 		return i18n.Errorf("%v", "%v", why)
 	}
@@ -43,9 +42,9 @@ func (co *checkout) errWithLabs(why i18n.Text) error {
 
 // labTable formats a table of the checkout's labs. The argument is a lab to leave out, or nil. Each row starts with a
 // line break and shows the command that grades the lab, the title, and MIT's names for the parts.
-func (co *checkout) labTable(except *checkoutLab) i18n.Text {
-	present := slices.DeleteFunc(slices.Clone(co.labs), func(l *checkoutLab) bool { return l == except || !co.has(l) })
-	slices.SortStableFunc(present, func(a, b *checkoutLab) int { return courselabs.Compare(a.open(), b.open(), co.year()) })
+func (co *checkout) labTable(except *courselabs.CheckoutLab) i18n.Text {
+	present := slices.DeleteFunc(slices.Clone(co.Labs), func(l *courselabs.CheckoutLab) bool { return l == except || !co.Has(l) })
+	slices.SortStableFunc(present, func(a, b *courselabs.CheckoutLab) int { return courselabs.Compare(a.Open(), b.Open(), co.Year()) })
 
 	width := 0
 	for _, l := range present {
@@ -54,8 +53,8 @@ func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 
 	var table i18n.Text
 	for _, l := range present {
-		title := l.open().Title
-		if parts := l.courseParts(co.year()); len(parts) > 0 {
+		title := l.Open().Title
+		if parts := courselabs.PartNames(l.Open(), co.Year()); len(parts) > 0 {
 			title = i18n.Sprintf("%v (%s)", "%v（%s）", title, strings.Join(parts, " "))
 		}
 		command := fmt.Sprintf("\n  %-*s  ", width, co.command(l)+co.langFlag)
@@ -65,29 +64,15 @@ func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 }
 
 // command returns the command that grades a whole lab.
-func (co *checkout) command(l *checkoutLab) string {
+func (co *checkout) command(l *courselabs.CheckoutLab) string {
 	command := "grade --lab " + l.Name
 	if co.editionFlag != "" {
 		command += " --edition " + co.editionFlag
 	}
 	if co.dir != "." {
-		command += " " + cli.Quote(folderArg(l.open(), co.archive.userPath(co.dir)))
+		command += " " + cli.Quote(folderArg(l.Open(), co.archive.userPath(co.dir)))
 	}
 	return command
-}
-
-// courseParts returns MIT's names for the lab's parts in a course year, such as 4A and 4B. It returns nil if year is
-// nil.
-func (l *checkoutLab) courseParts(year *submission.Edition) []string {
-	return courselabs.PartNames(l.open(), year)
-}
-
-func labNames(labs []*checkoutLab) string {
-	var names []string
-	for _, l := range labs {
-		names = append(names, l.Name)
-	}
-	return strings.Join(names, ", ")
 }
 
 // noteUngraded lists the labs in the folder that were not graded. It is called after all tests pass, so that the
@@ -98,11 +83,11 @@ func (c *Commands) noteUngraded(choice *labChoice) {
 	}
 
 	co := choice.checkout
-	if co.enclosing != nil {
+	if co.Enclosing != nil {
 		c.noteNestedLabs(co)
 		return
 	}
-	if co.year() == nil || len(co.parents) > 0 {
+	if co.Year() == nil || len(co.parents) > 0 {
 		return
 	}
 	if table := co.labTable(co.defaultLab()); !table.IsZero() {
@@ -115,7 +100,7 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 	entries, _ := os.ReadDir(co.dir) // the folder was just graded, so it is readable
 	for _, e := range entries {
 		below := filepath.Join(co.dir, e.Name())
-		if l := co.serviceIn(below); l == nil || l == co.enclosing {
+		if l := co.ServiceIn(below); l == nil || l == co.Enclosing {
 			continue
 		}
 
