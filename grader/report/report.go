@@ -37,6 +37,8 @@ type Options struct {
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool
+	// HideTotal leaves out the sum of the points, for a caller that shows a final grade instead.
+	HideTotal bool
 	// Code, if not nil, holds the student's folder, to quote lines from. If that folder is only a part of the student's
 	// module, the report also tries to open names such as "../client.go".
 	Code fs.FS
