@@ -44,7 +44,7 @@ type Course struct {
 	Lab        string   `toml:"lab"`   // a built-in lab, or a lab's folder relative to the course file
 	Parts      []string `toml:"parts"` // the parts to grade; empty means all
 	// Profile is the course year: the version of MIT's labs that all submissions are based on, such as "6.5840-2024".
-	// If it is "", the year is detected from each submission.
+	// If it is "", the year is detected from the submissions.
 	Profile string      `toml:"edition"`
 	Raft    grader.Raft `toml:"raft"` // the Raft that a service such as kv runs on; "" means the student's
 	// Modules are the modules that students may import, as path@version. They must be in
@@ -92,13 +92,14 @@ type Course struct {
 	// outdated names of parts and tests.
 	Renamed []i18n.Text `toml:"-"`
 
-	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
-	names       resolvedNames        // set by resolve
-	zone        *time.Location       // nil without a TimeZone
-	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
-	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
-	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
-	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
+	rawSettings  coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
+	names        resolvedNames        // set by resolve
+	detectedYear string               // Spec.Year; set by inYear
+	zone         *time.Location       // nil without a TimeZone
+	deadlines    map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
+	file         *ledger.Course       // the file's path and text; nil unless ReadCourse read it
+	stored       *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
+	givenFiles   *Files               // the results folder's copy of the code that students started from, or nil
 }
 
 // bestAttempt is the value of Course.Attempts that lets the best attempt count instead of the last.

@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // readDeadlines parses the time zone and the deadlines of the course.
@@ -78,20 +78,13 @@ func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 		}
 	}
 
-	for _, p := range lab.Parts {
-		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) && !c.yearLacks(p) {
+	for _, p := range withoutParts(lab, courselabs.AbsentParts(lab, c.year())).Parts {
+		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) {
 			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
 				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
 		}
 	}
 	return nil
-}
-
-// yearLacks reports whether p belongs only to other course years than the configured one, as "rsm" does in 2024.
-func (c *Course) yearLacks(p *script.Part) bool {
-	inYear := func(alias string) bool { return p.AliasInEdition(alias, c.Profile) }
-	isMIT := c.Profile != "" && c.Profile != courseyear.Own
-	return isMIT && len(p.Requires) > 0 && p.Editions != nil && !slices.ContainsFunc(p.Aliases, inYear)
 }
 
 // allDeadlines returns the course's deadlines without extensions, the earliest first.

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/replaced"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // resolvedNames holds the meaning of a course file's names in one lab and course year.
@@ -64,6 +64,25 @@ func (c *Course) nameUses() (all []nameUse) {
 	return all
 }
 
+// PartNames returns the names of parts in all settings, as they are written, such as "3B" for "3B/backup".
+func (c *Course) PartNames() (names []string) {
+	for _, use := range c.nameUses() {
+		if name := use.part(); !slices.Contains(names, name) && !strings.ContainsAny(name, "*?[") {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// year returns the class's course year, configured or detected, or "" if it has none.
+func (c *Course) year() string { return cmp.Or(c.Profile, c.detectedYear) }
+
+// inYear returns a copy of c for a class with the given Spec.Year. Its names must be resolved again.
+func (c Course) inYear(detected string) *Course {
+	c.detectedYear = detected
+	return &c
+}
+
 // resolve returns a copy of c that knows the meaning of its names in the lab. For `legacy`, see resolvedNames.
 func (c *Course) resolve(lab *grader.Lab, legacy bool) *Course {
 	resolved := *c
@@ -88,7 +107,7 @@ func (c *Course) resolve(lab *grader.Lab, legacy bool) *Course {
 // resolvePart returns the lab's own names for use.part(). It returns a wildcard or an unknown name unchanged.
 func (c *Course) resolvePart(lab *grader.Lab, use nameUse) []string {
 	name := use.part()
-	inAnyYear := partsNamed(lab, name, "")
+	inAnyYear := courselabs.PartsInYear(lab, name, "")
 	switch {
 	case inAnyYear == nil:
 		return []string{name}
@@ -96,12 +115,9 @@ func (c *Course) resolvePart(lab *grader.Lab, use nameUse) []string {
 		return inAnyYear
 	}
 
-	years := c.possibleYears(lab, name)
-	parts := partsNamed(lab, name, cmp.Or(years...))
-	for _, year := range years {
-		if !slices.Equal(parts, partsNamed(lab, name, year)) {
-			c.names.ambiguous = cmp.Or(c.names.ambiguous, c.ambiguousNameError(lab, use, years))
-		}
+	parts, years := c.evidence().PartsNamed(lab, name, c.year())
+	if parts == nil {
+		c.names.ambiguous = cmp.Or(c.names.ambiguous, c.ambiguousNameError(lab, use, years))
 	}
 	if c.Profile != "" && !slices.Contains(years, c.Profile) {
 		c.names.notes = append(c.names.notes, i18n.Sprintf(
@@ -112,44 +128,11 @@ func (c *Course) resolvePart(lab *grader.Lab, use nameUse) []string {
 	return parts
 }
 
-// possibleYears returns the course years from which a part's name may come. That is the configured year if it has the
-// name. Otherwise the file's other names narrow the choice: 4A and 4C occur together only since 2025.
-func (c *Course) possibleYears(lab *grader.Lab, name string) []string {
-	yearsWith := func(name string, years []string) []string {
-		return slices.DeleteFunc(slices.Clone(years), func(year string) bool { return partsNamed(lab, name, year) == nil })
-	}
-
-	years := yearsWith(name, submission.Editions())
-	if slices.Contains(years, c.Profile) {
-		return []string{c.Profile}
-	}
-	for _, other := range c.nameUses() {
-		if shared := yearsWith(other.part(), years); len(shared) > 0 {
-			years = shared
-		}
-	}
-	return years
-}
-
-// partsNamed returns the own names of the parts that a name or an alias selects in a course year. The year "" stands
-// for all years.
-func partsNamed(lab *grader.Lab, name, year string) (parts []string) {
-	for _, p := range lab.Parts {
-		isAlias := slices.ContainsFunc(p.Aliases, func(alias string) bool {
-			return strings.EqualFold(alias, name) && (year == "" || p.AliasInEdition(alias, year))
-		})
-		if isAlias || strings.EqualFold(p.Name, name) {
-			parts = append(parts, p.Name)
-		}
-	}
-	return parts
-}
-
 // ambiguousNameError returns the error for a name that selects different parts in the given course years.
 func (c *Course) ambiguousNameError(lab *grader.Lab, use nameUse, years []string) *CourseError {
 	var meanings []i18n.Text
 	for _, year := range years {
-		parts := strings.Join(partsNamed(lab, use.part(), year), " + ")
+		parts := strings.Join(courselabs.PartsInYear(lab, use.part(), year), " + ")
 		meanings = append(meanings, i18n.Sprintf("%s in %s", "在 %[2]s 指 %[1]s", parts, year))
 	}
 
@@ -171,7 +154,7 @@ func (c *Course) resolveReplaced(lab *grader.Lab, use nameUse, patterns []string
 	}
 
 	var tests []*script.Test
-	for _, p := range lab.ForEdition(c.Profile).Parts {
+	for _, p := range lab.ForEdition(c.year()).Parts {
 		tests = append(tests, p.Tests...)
 	}
 	for _, t := range tests {

@@ -61,6 +61,7 @@
 // Running the tests:
 //
 //	run.go                    plans and performs the gradings
+//	run_assignment.go         chooses the lab and the course year of a class
 //	run_settings.go           chooses the tests and settings for new gradings
 //	run_add_input.go          stores the submissions and builds the command's ledger entry
 //	run_announce.go           tells the instructor how each file was interpreted
@@ -98,6 +99,7 @@
 // Listing the grades that may be wrong:
 //
 //	review.go                 collects the notes and remembers confirmations
+//	review_assignment.go      lists submissions of another lab or year
 //	review_assumptions.go     lists the assumptions that grades rest on
 //	review_canvas.go          compares Canvas's file names with the deadlines and teams
 //	review_imports.go         lists refused imports

@@ -69,6 +69,9 @@ func Merge(s *Store, dirs []string) (int, error) {
 		}
 		a, b := spec.settings(), other.spec.settings()
 		b.Rules = a.Rules // each result keeps its rules for points, and review.checkRules warns if they differ
+		if other.suitsYear(a.Year) {
+			b.Year = a.Year
+		}
 		if !slices.Equal(a.Parts, b.Parts) && firstIsLegacy && !other.log.HasLegacyNames() {
 			return 0, i18n.Errorf(
 				"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %[1]s --regrade=accept",

@@ -48,6 +48,7 @@ type GradeBook struct {
 
 	folder    *folder                   // nil in a grade book that was read from JSON
 	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
+	year      string                    // the class's course year, or else the result of legacyYear
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
 }
 
@@ -101,12 +102,8 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 		}
 	}
 
-	labOf := f.store.labFinder(m, f.lab)
-	absent := b.absentParts(records)
-	usual := mostCommonYear(records)
-	b.labOf = func(r *Record) *grader.Lab {
-		return withoutParts(labOf(r).ForEdition(cmp.Or(r.courseYear(), usual)), absent[r.Spec.Profile])
-	}
+	b.year = cmp.Or(f.spec.year(), legacyYear(records))
+	b.labOf = b.countedLabFinder(m)
 
 	for _, s := range enrolledStudents(f.Roster) {
 		if g := b.gradeOf(s); g != nil {

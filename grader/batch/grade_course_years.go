@@ -2,85 +2,99 @@ package batch
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
-// This file handles the differences between the years of MIT's course. In some years, MIT's lab lacks a part: for
-// example, 2020 has no snapshots. If the instructor chooses the year with the setting "edition", the missing part is
-// worth no points. If the year is only detected from a submission, the part still counts. Otherwise a student could
-// skip the part by building on MIT's code of another year.
+// This file applies the class's course year to the grades. A part that the year lacks, such as snapshots in 2020, is
+// worth no points. The year of a single submission removes no part, or a student could skip the part by building on
+// MIT's code of another year.
 
-// absentParts returns the lab parts that are worth no points, by year of MIT's course. For example, it maps
-// "6.824-2020" to ["compaction"], because that year's lab has no snapshots.
-//
-// The result covers only years that the instructor configured. If the year was instead detected from the code, is the
-// same for all submissions, and lacks a part, absentParts adds a note that suggests configuring it.
-func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string {
-	configured := make(map[string][]string)
-	detected := make(map[string][]string)
-	for _, r := range records {
-		if r.Result == nil {
-			continue
-		}
-
-		parts := configured
-		edition := r.Spec.Profile // the configured year, or ""
-		if edition == "" {
-			parts = detected
-			edition = r.Result.Edition
-		}
-
-		var absent []string
-		for _, p := range r.Result.Parts {
-			if p.Status == grader.Absent {
-				absent = append(absent, p.Name)
-			}
-		}
-		parts[edition] = absent
+// countedLabFinder returns a function that narrows the lab of a stored result to the parts and tests that count.
+func (b *GradeBook) countedLabFinder(m *Manifest) func(*Record) *grader.Lab {
+	f := b.folder
+	labOf := f.store.labFinder(m, f.lab)
+	absent := make(map[string][]string)
+	for _, year := range submission.Editions() {
+		absent[year] = courselabs.AbsentParts(f.lab, year)
 	}
 
-	for edition, parts := range detected {
-		if len(detected) == 1 && len(parts) > 0 {
-			b.Notes = append(b.Notes, i18n.Sprintf(
-				"All submissions are checkouts of %s, whose lab has no part %s. The maximum includes it. To leave it out, add edition = %q to the course file, and run the command with --regrade",
-				"所有提交都是 %s 的代码，那一年的实验没有 %s 部分，但满分仍包含它。如果不想计入，请在课程文件中加上 edition = %q，并加上 --regrade 重新运行",
-				edition, strings.Join(parts, ", "), edition))
+	return func(r *Record) *grader.Lab {
+		lab := labOf(r).ForEdition(cmp.Or(r.courseYear(), b.year))
+		if r.Spec.Profile != "" && r.Result != nil {
+			// The result was planned for the class's year. It stays valid even if an older lab had other parts.
+			return withoutParts(lab, absentIn(r.Result))
 		}
+		return withoutParts(lab, absent[r.Spec.year()])
 	}
-	return configured
 }
 
-// courseYear returns the year of MIT's course for which the submission was graded: the configured year, or else the
-// year that was detected from the code. It returns "" if none is configured and the submission could not be built.
-func (r *Record) courseYear() string {
-	if r.Result == nil {
-		return r.Spec.Profile
-	}
-	return cmp.Or(r.Spec.Profile, r.Result.Edition)
-}
-
-// mostCommonYear returns the most frequent course year in records. A submission that could not be built gets this
-// year, so that it is listed with the same tests as the rest of the class.
-func mostCommonYear(records map[string]*Record) string {
-	counts := make(map[string]int)
-	for _, r := range records {
-		counts[r.courseYear()]++
-	}
-	delete(counts, "")
-
-	best := ""
-	for _, edition := range slices.Sorted(maps.Keys(counts)) {
-		if counts[edition] > counts[best] {
-			best = edition
+// absentIn returns the parts that didn't run because the submission's year lacks them.
+func absentIn(res *grader.Result) (parts []string) {
+	for _, p := range res.Parts {
+		if p.Status == grader.Absent {
+			parts = append(parts, p.Name)
 		}
 	}
-	return best
+	return parts
+}
+
+// Scope describes what was graded, as in "Lab kvraft of 2024, parts 4A and 4B, 80 points".
+func (b *GradeBook) Scope() i18n.Text {
+	text := i18n.Sprintf("Lab %s", "实验 %s", b.Lab)
+	switch year := b.Spec.year(); {
+	case year == "" || year == courseyear.Own:
+	case courseyear.YearOfTests(year) == 0:
+		text = i18n.Sprintf("%v (%s)", "%v（%s）", text, year)
+	default:
+		text = i18n.Sprintf("%v of %d", "%v（%d 年）", text, courseyear.YearOfTests(year))
+	}
+	if len(b.Students) == 0 {
+		return text
+	}
+
+	g := b.Students[0]
+	switch names := g.partNames(b.Spec.year()); len(names) {
+	case 0:
+	case 1:
+		text = text.Add(i18n.Sprintf(", part %s", "，%s 部分", names[0]))
+	default:
+		first, last := names[:len(names)-1], names[len(names)-1]
+		list := i18n.New(strings.Join(first, ", "), strings.Join(first, "、"))
+		text = text.Add(i18n.Sprintf(", parts %v and %s", "，%v 和 %s 部分", list, last))
+	}
+	return text.Add(i18n.Sprintf(", %s points", "，满分 %s", twoDecimals(g.Max)))
+}
+
+// partNames returns the names of the graded parts. It uses MIT's name in the given year if all of that name's parts are
+// graded: "persistence" and "partition" together are 3C.
+func (g *Grade) partNames(year string) []string {
+	var names []string
+	for _, t := range g.Tests {
+		names = append(names, t.Part)
+	}
+	names = slices.Compact(names)
+	if g.lab == nil { // the grade was read from JSON
+		return names
+	}
+
+	var mitNames []string
+	for _, mitName := range courselabs.PartNames(g.lab, g.lab.Submission().Edition(year)) {
+		parts := courselabs.PartsInYear(g.lab, mitName, year)
+		rest := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(parts, name) })
+		if len(rest) == len(names)-len(parts) {
+			mitNames = append(mitNames, mitName)
+			names = rest
+		}
+	}
+	return append(mitNames, names...)
 }
 
 // withoutParts returns the lab without the named parts. It does not modify lab.

@@ -5,33 +5,38 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 )
 
-// MIT's lab of 2020 lacks the part "compaction", which is worth 20 points. If the instructor configured that year, the
-// maximum drops to 80. If the year was only detected from the code, the maximum stays 100, and the instructor gets a
-// note.
+// MIT's lab of 2020 lacks the part "compaction", which is worth 20 points. It doesn't count in a class of that year. A
+// class that an earlier release stored without a year keeps its maximum, and the instructor is told.
 func TestPartsThatAYearLacks(t *testing.T) {
-	lab, err := OpenLab("")
-	if err != nil {
-		t.Fatal(err)
-	}
-	res := &grader.Result{Edition: "6.824-2020", Parts: []grader.PartResult{
+	const year = "6.824-2020"
+	lab := mustOpenLab(t, "raft")
+	res := &grader.Result{Edition: year, Parts: []grader.PartResult{
 		{Name: "election", Status: grader.Passed}, {Name: "compaction", Status: grader.Absent},
 	}}
 
 	for _, c := range []struct {
-		chosen string
-		most   float64
-		notes  int
-	}{{"6.824-2020", 80, 0}, {"", 100, 1}} {
-		graded := &Record{Verdict: Graded, Result: res, Spec: Spec{Profile: c.chosen}}
-		broken := &Record{Verdict: NoBuild, Spec: Spec{Profile: c.chosen}}
-		var b GradeBook
-		absent := b.absentParts(map[string]*Record{"a": graded, "b": broken})
-		for _, r := range []*Record{graded, broken} {
-			if g := new(Course).score(withoutParts(lab, absent[r.Spec.Profile]), Entry{}, r); g.Max != c.most || len(b.Notes) != c.notes {
-				t.Errorf("edition %q, %s: the maximum is %g, with %d notes; expected %g and %d", c.chosen, r.Verdict, g.Max, len(b.Notes), c.most, c.notes)
+		spec  Spec
+		most  float64
+		notes int
+	}{{Spec{Profile: year}, 80, 0}, {Spec{Year: year}, 80, 0}, {Spec{}, 100, 1}} {
+		c.spec.Hash = lab.Hash
+		b := &GradeBook{year: year, folder: &folder{lab: lab, spec: &c.spec, course: new(Course)}}
+		labOf := b.countedLabFinder(nil)
+		for _, r := range []*Record{{Verdict: Graded, Result: res, Spec: c.spec}, {Verdict: NoBuild, Spec: c.spec}} {
+			g := b.folder.course.score(labOf(r), Entry{}, r)
+			g.student = new(roster.Student)
+			b.Students = append(b.Students, g)
+			if g.Max != c.most {
+				t.Errorf("%+v, %s: the maximum is %g, want %g", c.spec, r.Verdict, g.Max, c.most)
 			}
+		}
+
+		(&review{GradeBook: b, states: make(map[string]reviewState)}).checkYear()
+		if len(b.Unresolved) != c.notes {
+			t.Errorf("%+v: got the notes %v, want %d", c.spec, b.Unresolved, c.notes)
 		}
 	}
 }
@@ -52,7 +57,7 @@ func TestOnlyTheTestsOfASubmissionsYearCount(t *testing.T) {
 		}
 
 		class := map[string]*Record{"graded": {Result: res}, "broken": {}, "empty": {}}
-		if got := mostCommonYear(class); got != edition {
+		if got := legacyYear(class); got != edition {
 			t.Errorf("the class has the edition %q, want %s", got, edition)
 		}
 	}

@@ -4,6 +4,8 @@ package batch
 // results don't name the latent mistake of a failed test, so only a regrade can apply the current rules.
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -94,4 +96,31 @@ func (r *review) checkRules() {
 			}
 			return ""
 		})
+}
+
+// courseYear returns the year of MIT's course for which the submission was graded: the configured year, or else the
+// year that was detected from the code. It returns "" if none is configured and the submission could not be built.
+func (r *Record) courseYear() string {
+	if r.Result == nil {
+		return r.Spec.Profile
+	}
+	return cmp.Or(r.Spec.Profile, r.Result.Edition)
+}
+
+// legacyYear returns the most frequent course year in records. It serves classes without a year in their Spec, as
+// earlier releases graded them. There, a submission that could not be built is listed with the tests of this year.
+func legacyYear(records map[string]*Record) string {
+	counts := make(map[string]int)
+	for _, r := range records {
+		counts[r.courseYear()]++
+	}
+	delete(counts, "")
+
+	best := ""
+	for _, edition := range slices.Sorted(maps.Keys(counts)) {
+		if counts[edition] > counts[best] {
+			best = edition
+		}
+	}
+	return best
 }

@@ -98,6 +98,8 @@ func (g *Grade) explainResult(v view) []byte {
 	shown, hidden := g.cappedResult(v.hideTests)
 	// The top of the feedback already explains the caps.
 	shown.PointNotes = slices.DeleteFunc(shown.PointNotes, func(note i18n.Text) bool { return slices.Contains(g.Steps, note) })
+	// After a penalty or an exception, the sum of the tests would contradict the grade at the top.
+	o.HideTotal = g.Verdict != Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
 	o.WholeParts = hidden == 0
 	r := report.New(&b, o)
 	r.Result(shown)
@@ -196,7 +198,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 // still hidden from students at the given time. The second result is the number of these tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	c = c.resolve(lab, false)
-	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
+	lab = withoutParts(lab.ForEdition(res.Edition), absentIn(res))
+	g := c.score(lab, Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
 	return g.cappedResult(c.hidesTestsAt(now))
 }
 

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 )
@@ -200,20 +199,12 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	sheets, names := b.classReportSheets(all)
 	class := export.ClassOf(title, sheets)
 	onTrack := make(map[string]bool)
-	for i, g := range b.Students {
+	for _, g := range b.Students {
 		onTrack[names[g.ID]] = g.isOnTrack()
-
-		// The course file may grant the student an exception, such as a later deadline, and its reason is private. It
-		// is safe to add here, because only report.html shows these rows. summary.md, which may be published, does
-		// not.
-		if rules := b.folder.exceptions[g.student]; rules != nil {
-			row := &class.Students[i]
-			exception := i18n.Sprintf("exception: %s", "例外：%s", rules.Reason).In(v.lang)
-			row.Reason = strings.TrimPrefix(row.Reason+"; "+exception, "; ")
-		}
 	}
 	class.Help = slices.DeleteFunc(class.Help, func(r export.Row) bool { return onTrack[r.Student] })
 
+	class.Notes = append(class.Notes, b.Scope().In(v.lang))
 	for _, n := range b.Notes {
 		class.Notes = append(class.Notes, n.In(v.lang))
 	}

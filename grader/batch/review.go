@@ -38,6 +38,10 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 		return err
 	}
 
+	if err := r.checkLab(); err != nil {
+		return err
+	}
+	r.checkYear()
 	r.checkLoweredGrades(past)
 	r.checkUploads(uploads)
 	r.checkUnmatched(uploads)

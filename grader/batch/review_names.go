@@ -19,15 +19,11 @@ func (r *review) checkLegacyNames(lab *grader.Lab) (misread []string) {
 		return nil
 	}
 
-	records := make(map[string]*Record)
-	for _, g := range r.Students {
-		records[g.Key] = g.record
-	}
 	course := stored.resolve(lab, false)
 	remedy := i18n.New("Preview the corrected grades with --regrade, and use them with --regrade=accept",
 		"请用 --regrade 预览更正后的成绩，用 --regrade=accept 采用")
 	if course.names.ambiguous != nil {
-		course.Profile = cmp.Or(course.Profile, mostCommonYear(records))
+		course.Profile = cmp.Or(course.Profile, r.year)
 		course = course.resolve(lab, false)
 		remedy = i18n.Sprintf("Add edition = %q to the course file, and pass it with --course. %v",
 			"请在课程文件里加上 edition = %q，并用 --course 给出。%v", course.Profile, remedy)

@@ -32,6 +32,9 @@ type Options struct {
 	CourseFile string  // the name of the course file, for error messages
 	Lab        *grader.Lab
 	Store      *Store
+	// DetectLab means that Lab is only a default. A new class then gets the built-in lab that fits its course file and
+	// its submissions. The Store's Manifest names that lab afterwards.
+	DetectLab bool
 
 	// Command is the command line that starts a grading process. That process must call Serve.
 	Command []string
@@ -114,21 +117,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
-	if err := b.resolveCourse(); err != nil {
-		return nil, err
-	}
-	// Copy detection will need the code that students started from. If that code can't be read, fail now instead of
-	// after hours of grading.
-	if len(o.Class.Students) > 1 {
-		if _, err := o.Course.givenCode(b.lab); err != nil {
-			return nil, err
-		}
-	}
-
-	if err := b.prepare(ctx); err != nil {
-		return nil, err
-	}
-	if err := b.addInput(ctx); err != nil {
+	if err := b.setUp(ctx); err != nil {
 		return nil, err
 	}
 	todo, err := b.plan()
@@ -194,9 +183,53 @@ type grading struct {
 	student         string // the ID of one student with this submission, for messages
 }
 
-// prepare zips the lab for the grading processes, and chooses the settings to grade with (b.spec).
-func (b *batchRun) prepare(ctx context.Context) error {
+// setUp adds the command's input, and chooses the tests and settings.
+func (b *batchRun) setUp(ctx context.Context) error {
+	// A class that keeps its results also keeps its lab and year, so a mistake in the settings can be reported before
+	// any submission is stored. Otherwise the submissions have to be read first.
+	if b.keepResults {
+		if err := b.prepare(ctx, b.old.spec.Year); err != nil {
+			return err
+		}
+	}
+	announce, err := b.addInput(ctx)
+	if err != nil {
+		return err
+	}
+	if !b.keepResults {
+		year, err := b.chooseAssignment()
+		if err != nil {
+			return err
+		}
+		if err := b.prepare(ctx, year); err != nil {
+			return err
+		}
+	}
+
+	b.updated.course = b.updated.course.inYear(b.spec.Year).resolve(b.lab, b.o.Course.names.legacy)
+	if err := b.checkInput(); err != nil {
+		return &InputError{i18n.Message(err)}
+	}
+	announce()
+	return nil
+}
+
+// prepare validates the course for the given Spec.Year, zips the lab for the grading processes, and chooses the
+// settings to grade with (b.spec).
+func (b *batchRun) prepare(ctx context.Context, year string) error {
 	o := b.o
+	o.Course = o.Course.inYear(year)
+	if err := b.resolveCourse(); err != nil {
+		return err
+	}
+	// Copy detection will need the code that students started from. If that code can't be read, fail now instead of
+	// after hours of grading.
+	if len(o.Class.Students) > 1 {
+		if _, err := o.Course.givenCode(b.lab); err != nil {
+			return err
+		}
+	}
+
 	version, err := Prepare(ctx, o.Command, o.GoCache, false)
 	if err != nil && b.keepResults {
 		// A command such as one that moves a deadline compiles nothing, and so needs no Go.
@@ -238,6 +271,9 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	s := Spec{
 		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
 		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
+	}
+	if c.Profile == "" {
+		s.Year = c.detectedYear
 	}
 	if c.Raft.IsReference() {
 		s.Raft = c.Raft
@@ -305,6 +341,7 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 		Keys:        make(map[string]string),
 		Regrade:     !b.keepResults && b.old.spec != nil,
 		NamesByYear: !o.Course.names.legacy,
+		LabNamed:    !o.DetectLab,
 	}
 	position := 0 // assigns the gradings to shards in round-robin order
 	for _, g := range b.neededGradings() {

@@ -17,17 +17,17 @@ import (
 )
 
 // addInput reads and stores the submissions, and fills in the command's ledger entry, b.entry. It sets b.updated to
-// the state that the folder will have with this entry, but does not save the entry.
-func (b *batchRun) addInput(ctx context.Context) error {
+// the state that the folder will have with this entry, but does not save the entry. The returned function tells the
+// instructor how the input was interpreted.
+func (b *batchRun) addInput(ctx context.Context) (announce func(), err error) {
 	o := b.o
 	in := o.Class.input()
 	b.entry.Home = absolutePath(o.Store.dir)
 	knownPath := b.old.log.Paths(b.entry.Home)
 
-	var err error
 	b.entry.Withdrawn, err = b.findWithdrawals(knownPath)
 	if err != nil {
-		return &InputError{i18n.Message(err)}
+		return nil, &InputError{i18n.Message(err)}
 	}
 	log := append(slices.Clip(b.old.log), &ledger.Entry{Withdrawn: b.entry.Withdrawn})
 	keepCanvasAuthors(log, in)
@@ -39,17 +39,17 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		in.Attempts[i].Source = knownPath(in.Attempts[i].Source)
 		b.progress(Progress{Stage: "read", Done: i, Total: len(in.Attempts), Student: in.Attempts[i].ID})
 		if err := b.readAttempt(ctx, &in.Attempts[i]); err != nil {
-			return err
+			return nil, err
 		}
 	}
 
 	b.entry.Course, err = o.Store.newCourseVersion(b.old.log, o.Course)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	if err := b.readClones(ctx, log, in); err != nil {
-		return err
+		return nil, err
 	}
 
 	// Preview the roster with the new input. The preview is needed to look up the names in Options.Remove, which may
@@ -57,7 +57,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}), b.old.isUnusable)
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
 	if err = cmp.Or(trial.DuplicateErr, err); err != nil {
-		return &InputError{i18n.Message(err)}
+		return nil, &InputError{i18n.Message(err)}
 	}
 	byName, _ := studentsToRemove(trial, o.Remove, false) // cannot fail, because the call above accepted the names
 
@@ -88,19 +88,17 @@ func (b *batchRun) addInput(ctx context.Context) error {
 
 	b.updated, err = o.Store.derive(b.old.log.Add(b.entry, time.Now()), o.Course)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	b.updated.hasCodeCache = b.old.hasCodeCache
-	if err := b.checkInput(); err != nil {
-		return &InputError{i18n.Message(err)}
-	}
 
-	b.announceFiles(in, trial.Overruled)
-	b.announceSupersededAttempts(passed)
-	if b.entry.Input != nil && b.old.Last != nil {
-		announceNewTeams(b.old, b.updated, b.notify)
-	}
-	return nil
+	return func() {
+		b.announceFiles(in, trial.Overruled)
+		b.announceSupersededAttempts(passed)
+		if b.entry.Input != nil && b.old.Last != nil {
+			announceNewTeams(b.old, b.updated, b.notify)
+		}
+	}, nil
 }
 
 // changesActive reports whether s, who is from another roster, has other active submissions than in this folder. That

@@ -246,7 +246,7 @@ func (s *Spec) changes(now *Spec) []i18n.Text {
 	}{
 		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
 		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
-		{"the course year", "课程年份", a.Profile, b.Profile},
+		{"the course year", "课程年份", [2]string{a.Profile, a.Year}, [2]string{b.Profile, b.Year}},
 		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
 		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
 		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},

@@ -214,7 +214,7 @@ func (f *folder) useStoredLab(current *grader.Lab) {
 			f.lab = stored
 		}
 	}
-	f.course = f.course.resolve(f.lab, f.log.HasLegacyNames())
+	f.course = f.course.inYear(f.spec.Year).resolve(f.lab, f.log.HasLegacyNames())
 }
 
 // enrolledStudents returns the students who were not removed.

@@ -55,6 +55,9 @@ type Spec struct {
 	// Profile is the year of MIT's course, such as "6.5840-2024". If it is "", the year is detected from the
 	// submission.
 	Profile string `json:"profile,omitempty"`
+	// Year is the course year that was detected for the whole class, if Profile is "". It decides which parts and tests
+	// count. It is "" if the year makes no difference and is uncertain, and in the classes of earlier releases.
+	Year string `json:"year,omitempty"`
 	// Raft is grader.ReferenceRaft if services run on the reference Raft, or "" if they run on the student's.
 	Raft grader.Raft `json:"raft,omitempty"`
 	// Modules are the modules that students may import, as path@version.

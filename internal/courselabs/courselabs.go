@@ -1,5 +1,6 @@
 // Package courselabs finds the built-in labs in a checkout of MIT's course, and names their parts as the course did in
-// the checkout's year. The grade command and the website both use it, so that "3A" means the same tests in both.
+// the checkout's year. A [Checkout] chooses the lab for one student, and a [Class] the lab and the year for a course
+// file and its submissions. All commands and the website use this package, so "3A" means the same tests everywhere.
 package courselabs
 
 import (

@@ -36,6 +36,8 @@ type Options struct {
 	// Check selects a self-test. Run then validates the course file and grades the Raft lab's starter code, but writes
 	// no result. Run returns an error if grading doesn't work on this machine.
 	Check bool
+	// Executor, if not nil, grades instead of Command, as in batch.Options.
+	Executor batch.Executor
 }
 
 // ErrNotGraded means that the submission could not be graded, so Run wrote no result. Gradescope then reports a failed
@@ -181,9 +183,14 @@ func Run(ctx context.Context, o Options) error {
 		return err
 	}
 	if _, err := batch.Run(ctx, batch.Options{
-		Class: &batch.Class{Students: students}, Course: course, CourseFile: file, Lab: lab, Store: store,
-		Command: o.Command, Workers: 1, GoCache: filepath.Join(source, "gocache"),
+		Class: &batch.Class{Students: students}, Course: course, CourseFile: file, Store: store,
+		Lab: lab, DetectLab: labDir == "" && course.Lab == "",
+		Command: o.Command, Workers: 1, GoCache: filepath.Join(source, "gocache"), Executor: o.Executor,
 	}); err != nil {
+		return err
+	}
+	lab, err = batch.OpenLab(store.Dir()) // the batch may have chosen another lab
+	if err != nil {
 		return err
 	}
 

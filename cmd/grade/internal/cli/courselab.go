@@ -10,8 +10,17 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courselabs"
 	"github.com/raftlab/raftlab/labs"
 )
+
+// NamesLab reports whether --lab or the course file names a lab. Otherwise, courselabs.Class chooses it.
+func (c *Session) NamesLab(course *batch.Course) bool { return c.Lab != "" || course.Lab != "" }
+
+// ClassOf returns the settings of a course that tell its lab and year.
+func ClassOf(course *batch.Course) courselabs.Class {
+	return courselabs.Class{Edition: course.Profile, Parts: course.Parts, Names: course.PartNames()}
+}
 
 // OpenCourseLab opens the lab that --lab names, or else the lab of the course. file is the name of the course file for
 // error messages, and may be "".

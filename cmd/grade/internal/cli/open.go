@@ -41,23 +41,8 @@ func ErrNoLab(dir string) error {
 		"%s：应为含有 lab.star 的文件夹，但没有找到", dir)
 }
 
-// OpenCourse reads a course file, which contains an instructor's settings, and opens the lab. The flag --lab takes
-// precedence over the lab in the course file. If the file name is "", OpenCourse returns the default settings.
-func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
-	course, err := c.ReadCourse(file)
-	if err != nil {
-		return nil, nil, err
-	}
-	lab, err := c.OpenCourseLab(file, course)
-	if err != nil {
-		return nil, nil, err
-	}
-
-	c.NoteOnce(lab.Renamed()...)
-	return course, lab, nil
-}
-
-// ReadCourse is like OpenCourse, but doesn't open the lab.
+// ReadCourse reads a course file, which contains an instructor's settings. If the file name is "", it returns the
+// default settings.
 func (c *Session) ReadCourse(file string) (*batch.Course, error) {
 	if file == "" {
 		return &batch.Course{}, nil

@@ -152,7 +152,7 @@ const gradingCommandName = "batch-grading"
 // the folder is new, or if the user chose a lab with --lab or in the course file.
 func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *grader.Lab) (*grader.Lab, error) {
 	m, err := store.Manifest()
-	if c.Lab != "" || course.Lab != "" || err != nil || m.Lab == lab.Name {
+	if c.NamesLab(course) || err != nil || m.Lab == lab.Name {
 		return lab, nil
 	}
 
@@ -219,6 +219,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		Course:     r.course,
 		CourseFile: f.course,
 		Lab:        r.lab,
+		DetectLab:  !c.NamesLab(r.course),
 		Store:      r.store,
 		Remove:     f.remove,
 		OnlyThese:  f.onlyThese,
@@ -254,6 +255,11 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	}
 	if err != nil {
 		return c.batchError(err)
+	}
+
+	r.lab, err = c.labOfResults(r.store, r.course, r.lab) // the batch may have chosen another lab
+	if err != nil {
+		return err
 	}
 	return c.finishBatch(r, summary)
 }
@@ -455,6 +461,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		return nil
 	}
 
+	fmt.Fprintln(c.Stdout, cli.Printable(book.Scope().In(c.Lang)))
 	c.Print("%d students. Submissions: %d already done, %d graded now\n",
 		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
 	fmt.Fprintln(c.Stdout)

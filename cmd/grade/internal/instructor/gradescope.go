@@ -5,21 +5,25 @@ package instructor
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/gradescope"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/coursefile"
+	"github.com/raftlab/raftlab/internal/courselabs"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -63,17 +67,13 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 // gradescopeZip fills in defaults for the unset fields of its first argument, and writes the autograder zip to the
 // path `out`.
 func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error {
-	course, lab, err := c.OpenCourse(content.Course)
+	course, err := c.ReadCourse(content.Course)
 	if err != nil {
 		return err
 	}
-	if err := c.ValidateCourse(course, content.Course, lab); err != nil {
+	content.Lab, err = c.labToPack(course, content.Course)
+	if err != nil {
 		return err
-	}
-
-	content.Lab = c.Lab
-	if content.Lab == "" && course.Lab != labs.Names[0] {
-		content.Lab = course.Lab
 	}
 	if content.Go == "" {
 		content.Go, _, _ = strings.Cut(runtime.Version(), " ")
@@ -117,6 +117,42 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		"已写入 %s（%d 字节）。请在 Gradescope 的 Configure Autograder 中上传，并选择 1 个 CPU 和 1.5 GB 内存。\n",
 		out, b.Len())
 	return nil
+}
+
+// labToPack validates the course, and returns the value for gradescope.Contents.Lab. An autograder sees only one
+// submission at a time, so labToPack warns about each choice that the course file leaves to a student's files.
+func (c *Commands) labToPack(course *batch.Course, file string) (name string, err error) {
+	class := cli.ClassOf(course)
+	isNamed := c.NamesLab(course)
+	if !isNamed {
+		if course.Lab, err = class.Lab(); err != nil {
+			return "", err
+		}
+	}
+	lab, err := c.OpenCourseLab(file, course)
+	if err != nil {
+		return "", err
+	}
+	c.NoteOnce(lab.Renamed()...)
+	if err := c.ValidateCourse(course, file, lab); err != nil {
+		return "", err
+	}
+
+	if c.Lab == "" && course.Lab == labs.Names[0] {
+		if !isNamed {
+			c.Note("Each submission's files decide its lab. To grade the same lab for everyone, set lab in the course file.\n",
+				"每份提交的文件决定它属于哪个实验。要对所有人评同一个实验，请在课程文件里设置 lab。\n")
+		}
+		return "", nil
+	}
+
+	tests := class.TestsByYear(lab)
+	years := courselabs.YearsWith(lab, class.Names)
+	if class.Edition == "" && slices.ContainsFunc(years, func(year string) bool { return !tests.Same(year, years[0]) }) {
+		c.Note("Each submission's files decide its course year. To give everyone the same tests, set edition in the course file.\n",
+			"每份提交的文件决定它的课程年份。要让所有人的测试相同，请在课程文件里设置 edition。\n")
+	}
+	return cmp.Or(c.Lab, course.Lab), nil
 }
 
 // noteIgnoredSettings warns about the settings of a course file that have no effect in an autograder.

@@ -12,21 +12,31 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
 
 // readCourse reads the instructor's course file, and applies three of its settings: the lab, the year of the MIT
 // course, and whether services run on the reference Raft. The flags --lab and --edition take precedence over the file.
 func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
-	course, _, err := c.OpenCourse(file)
+	course, err := c.ReadCourse(file)
 	if err != nil {
 		return nil, err
 	}
-	c.Lab = cmp.Or(c.Lab, course.Lab, labs.Names[0])
+	// Open a course's own lab now, so that an error can point to the setting.
+	if _, builtIn := labs.Named(cmp.Or(c.Lab, course.Lab)); !builtIn {
+		if _, err := c.OpenCourseLab(file, course); err != nil {
+			return nil, err
+		}
+	}
+
+	c.Lab = cmp.Or(c.Lab, course.Lab)
+	g.course = course
 	g.edition = cmp.Or(g.edition, course.Profile)
 	if course.Raft.IsReference() {
 		g.raft = string(course.Raft)
@@ -34,20 +44,36 @@ func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 	return course, nil
 }
 
-// checkCourse validates the course file for g.lab. If the file lacks the course year, and needs it for a name such as
-// 4A, it gets the year of the student's code. So the name means the same as on the command line.
+// class returns a class whose only submission is the code in dir, so that the course file means the same as in a batch.
+func (g *grading) class(dir string) courselabs.Class {
+	class := cli.ClassOf(g.course)
+	class.Edition = g.edition
+	class.Submissions = courselabs.Single(g.archive.userPath(dir), g.sourceIn(dir))
+	return class
+}
+
+// chooseCourseLab sets c.Lab for a course file that names no lab. args are the positional arguments.
+func (c *Commands) chooseCourseLab(g *grading, args []string) (err error) {
+	dir := "."
+	if i := slices.IndexFunc(args, isDir); i >= 0 {
+		dir = args[i]
+	}
+	c.Lab, err = g.class(dir).Lab()
+	return err
+}
+
+// checkCourse validates the course file for g.lab. If the file lacks the course year, it gets the one that a batch
+// would choose for the student's code.
 func (c *Commands) checkCourse(g *grading, course *batch.Course, file string) error {
-	err := c.validateCourse(course, file, g.lab)
-	if err == nil || course.Profile != "" {
+	year, err := g.class(g.source.Dir).Year(g.lab)
+	if err != nil {
 		return err
 	}
-
-	src := g.source
-	src.Folder = course.Folder
-	course.Profile = g.edition
-	if year, _ := courselabs.Recognize(g.lab, src); isCourseYear(year) {
-		course.Profile = year.Name
+	if course.Profile == "" && year != courseyear.Own {
+		course.Profile = year
 	}
+	g.edition = cmp.Or(g.edition, courselabs.EditionFor(g.lab, g.source, year))
+	g.source.Edition = g.edition
 	return c.validateCourse(course, file, g.lab)
 }
 
@@ -73,9 +99,7 @@ func (c *Commands) applyCourseSpec(g *grading, course *batch.Course) error {
 	g.spec.Seeds = cmp.Or(g.spec.Seeds, spec.Seeds)
 	g.spec.Fuel = spec.Limits.Work
 
-	g.course = course
 	g.source.Modules = append([]string{}, course.Modules...) // nil would allow imports of any Go module
-	g.source.Folder = course.Folder
 	if course.Folder != "" {
 		g.courseDir = g.findCourseDir()
 	}

@@ -87,7 +87,7 @@ func TestAStalledServiceShowsItsSymptomAndThenItsLine(t *testing.T) {
 	edited := strings.Replace(string(code), string(bug.Files[1].Data), string(bug.Files[2].Data), 1)
 	must(os.WriteFile(file, []byte(edited), 0o666))
 
-	lab := openBuiltin("kv")
+	lab := sharedLab("kv")
 	p, err := grader.Build(t.Context(), lab, source, build.Options{ModuleDir: cli.ModuleDir()})
 	must(err)
 	defer p.Close()
@@ -123,7 +123,7 @@ func TestAStallWithoutACauseShowsItsHistory(t *testing.T) {
 	}
 
 	// The reference Raft can't be traced, so the failure keeps its history and gets no cause.
-	lab := openBuiltin("raft")
+	lab := sharedLab("raft")
 	var shown []string
 	g := &grading{lab: lab, showCause: func(t *grader.TestResult) {
 		var text strings.Builder

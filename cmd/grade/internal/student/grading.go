@@ -51,6 +51,11 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		return err
 	}
 	g.archive = c.archive
+	if g.course != nil && c.Lab == "" {
+		if err := c.chooseCourseLab(g, args); err != nil {
+			return err
+		}
+	}
 
 	g.langFlag = c.LangFlag()
 	g.labName = c.Lab
@@ -94,14 +99,23 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		return err
 	}
 
-	g.source = submission.Source{
-		Dir:         cmp.Or(g.dir, "."),
-		Confine:     g.archive.isWhole(g.dir),
+	g.source = g.sourceIn(g.dir)
+	c.openCode(g.source.Dir)
+	return nil
+}
+
+// sourceIn describes the student's code in dir. "" means the current folder.
+func (g *grading) sourceIn(dir string) submission.Source {
+	src := submission.Source{
+		Dir:         cmp.Or(dir, "."),
+		Confine:     g.archive.isWhole(dir),
 		Edition:     g.edition,
 		OnReference: grader.Raft(g.raft).IsReference(),
 	}
-	c.openCode(g.source.Dir)
-	return nil
+	if g.course != nil {
+		src.Folder = g.course.Folder
+	}
+	return src
 }
 
 // openCode lets reports quote the code in dir, and print paths that lead there.

@@ -26,7 +26,7 @@ func (c *Commands) ListCommand() *cobra.Command {
 			if err := c.readSelection(g, course, args); err != nil {
 				return err
 			}
-			edition := cmp.Or(recognizeEdition(g.lab, g.source.Dir, g.edition), &submission.Edition{Name: g.edition})
+			edition := g.listedEdition()
 			if err := g.dropUnselected(edition); err != nil {
 				return cli.NoVerdict(err)
 			}
@@ -56,6 +56,16 @@ func (c *Commands) ListCommand() *cobra.Command {
 	cmd.Flags().StringVar(&course, "course", "", c.Tr("preview the points of the course file `FILE`, with MIT's names for the tests",
 		"预览课程文件 `FILE` 的分值，并显示 MIT 的测试名"))
 	return cmd
+}
+
+// listedEdition returns the course year whose tests and names are listed. Its name is "" if the year is unknown.
+func (g *grading) listedEdition() *submission.Edition {
+	year := g.edition
+	if g.course != nil {
+		year = g.course.Profile
+	}
+	ofCode := recognizeEdition(g.lab, g.source.Dir, year)
+	return cmp.Or(ofCode, g.lab.Submission().Edition(year), &submission.Edition{Name: year})
 }
 
 // dropUnselected removes from g.lab all tests that the command line doesn't select. With a course file, the other

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // useCoursePoints gives the tests of g.lab the points that they have in a new class, and removes the dropped tests. It
@@ -23,13 +24,14 @@ func (g *grading) useCoursePoints(year string) error {
 	if err != nil {
 		return err
 	}
+	absent := courselabs.AbsentParts(g.lab, year)
 	perfect := &grader.Result{Rules: spec.Rules}
 	for _, p := range g.lab.Parts {
 		part := grader.PartResult{Name: p.Name}
 		for _, t := range p.Tests {
 			part.Tests = append(part.Tests, grader.TestResult{Part: p.Name, Name: t.Name, Status: grader.Passed})
 		}
-		if !isPartOfOtherYears(g.lab, p, year) {
+		if !slices.Contains(absent, p.Name) {
 			perfect.Parts = append(perfect.Parts, part)
 		}
 	}
@@ -56,15 +58,6 @@ func (g *grading) useCoursePoints(year string) error {
 		p.Tests = kept
 	}
 	return nil
-}
-
-// isPartOfOtherYears reports whether p needs code that MIT's course has only in other years, such as snapshots in 2020.
-// A grading sees that in the submission, but a preview may have none.
-func isPartOfOtherYears(lab *grader.Lab, p *script.Part, year string) bool {
-	hasCourseTests := func(year string) bool {
-		return slices.ContainsFunc(p.Tests, func(t *script.Test) bool { return mitName(lab, t, year) != "" })
-	}
-	return (len(p.Requires) > 0 || p.UsesDisk()) && hasCourseTests("") && !hasCourseTests(year)
 }
 
 // mitName returns the name of MIT's counterpart of t without its suffix, such as "TestBackup" for TestBackup3B. It

@@ -290,4 +290,6 @@ type Results struct {
 	// NamesByYear means that a name such as 4A in the course file selects only the parts of the course's year. The
 	// releases up to 0.9 didn't set it.
 	NamesByYear bool `json:"namesByYear,omitempty"`
+	// LabNamed means that the instructor chose the lab. Earlier releases didn't record that.
+	LabNamed bool `json:"labNamed,omitempty"`
 }

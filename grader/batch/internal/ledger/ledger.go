@@ -366,6 +366,11 @@ func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	return spec, keys
 }
 
+// HasNamedLab reports whether the instructor chose the lab in any batch.
+func (l Log) HasNamedLab() bool {
+	return slices.ContainsFunc(l, func(e *Entry) bool { return e.Results != nil && e.Results.LabNamed })
+}
+
 // HasLegacyNames reports whether the class was graded without Results.NamesByYear. The folder's own latest batch
 // decides, so that a merge changes none of its grades. Without such a batch, all merged folders must lack the field.
 func (l Log) HasLegacyNames() bool {
