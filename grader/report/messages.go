@@ -78,8 +78,8 @@ type messages struct {
 	part, tests, points, total string
 	absent                     string // replaces the test count of a part that this year's MIT lab doesn't have
 	skippedTests               string // args: number of skipped tests
-	allPassed, someFailed string
-totalPoints string // args: points, maximum points
+	allPassed, someFailed      string
+	totalPoints                string // args: points, maximum points
 	notGraded                  string
 	counts                     string // args: failed tests, total tests, counts by kind of failure
 	courseTests, extraTests    string // args: passed tests, total tests
@@ -185,7 +185,7 @@ var english = messages{
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:        "PASSED",
 	someFailed:       "FAILED",
-totalPoints: "%s of %s points",
+	totalPoints:      "%s of %s points",
 	notGraded:        "NOT GRADED  The grader failed. You lose no points.",
 	counts:           "%d of %d tests failed (%s)",
 	timings:          "build %s, compile %s, run %s",
@@ -299,7 +299,7 @@ var chinese = messages{
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:        "通过",
 	someFailed:       "未通过",
-totalPoints: "%s 分（满分 %s）",
+	totalPoints:      "%s 分（满分 %s）",
 	notGraded:        "未能评分  评分器出错，不扣分。",
 	counts:           "%[2]d 项测试中 %[1]d 项失败（%[3]s）",
 	timings:          "构建 %s，编译成机器码 %s，运行 %s",
