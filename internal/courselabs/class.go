@@ -19,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A Class is the evidence for an assignment's lab and course year: the course file, and the submissions. On Gradescope
-// and with --course, a class has a single submission.
+// A Class is the evidence for an assignment's lab and course year: the course file, and the submissions. With --course,
+// a class has a single submission. The lab for Gradescope is chosen without any.
 //
 // If two submissions need different tests, the instructor has to choose. Otherwise one student's files could change a
 // classmate's grade.

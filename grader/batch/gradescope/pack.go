@@ -29,7 +29,7 @@ var (
 type Contents struct {
 	Command string // the path of the grade executable, built for linux/amd64
 	Course  string // the path of the course file, or "" for none
-	Lab     string // a built-in lab's name, or a lab's folder; "" detects it from each submission
+	Lab     string // a built-in lab's name, or a lab's folder; "" is the Raft lab
 	Go      string // the Go release that the autograder installs, such as "go1.26.0"
 	GoSum   string // the SHA-256 of that release's linux-amd64 archive; "" skips the check
 	// Getenv looks up an environment variable. It is needed if the course file takes the tests' random seed from a

@@ -182,15 +182,11 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+	// The lab was chosen when the autograder was packed. With DetectLab, a student could submit an easier lab.
 	if _, err := batch.Run(ctx, batch.Options{
-		Class: &batch.Class{Students: students}, Course: course, CourseFile: file, Store: store,
-		Lab: lab, DetectLab: labDir == "" && course.Lab == "",
+		Class: &batch.Class{Students: students}, Course: course, CourseFile: file, Lab: lab, Store: store,
 		Command: o.Command, Workers: 1, GoCache: filepath.Join(source, "gocache"), Executor: o.Executor,
 	}); err != nil {
-		return err
-	}
-	lab, err = batch.OpenLab(store.Dir()) // the batch may have chosen another lab
-	if err != nil {
 		return err
 	}
 

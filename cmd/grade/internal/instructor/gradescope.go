@@ -120,7 +120,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 }
 
 // labToPack validates the course, and returns the value for gradescope.Contents.Lab. An autograder sees only one
-// submission at a time, so labToPack warns about each choice that the course file leaves to a student's files.
+// submission at a time, so the course file alone decides the lab.
 func (c *Commands) labToPack(course *batch.Course, file string) (name string, err error) {
 	class := cli.ClassOf(course)
 	isNamed := c.NamesLab(course)
@@ -138,11 +138,11 @@ func (c *Commands) labToPack(course *batch.Course, file string) (name string, er
 		return "", err
 	}
 
+	if !isNamed {
+		c.Note("The autograder tests the lab %s in every submission. For another lab, set lab in the course file.\n",
+			"自动评分器对每份提交都测试实验 %s。要评其他实验，请在课程文件里设置 lab。\n", lab.Name)
+	}
 	if c.Lab == "" && course.Lab == labs.Names[0] {
-		if !isNamed {
-			c.Note("Each submission's files decide its lab. To grade the same lab for everyone, set lab in the course file.\n",
-				"每份提交的文件决定它属于哪个实验。要对所有人评同一个实验，请在课程文件里设置 lab。\n")
-		}
 		return "", nil
 	}
 

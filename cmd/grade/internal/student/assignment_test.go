@@ -116,7 +116,7 @@ func compareCommands(t *testing.T, course, ada, bob string, words ...string) {
 	want := listSelection(t, append(words, ada)...)
 
 	listSelection(t, "--course", file, ada).expect(t, "--course with "+course, want)
-	gradescopeSelection(t, root, ada).expect(t, "Gradescope with "+course, want)
+	gradescopeSelection(t, root, ada, labToPack(t, file, ada)).expect(t, "Gradescope with "+course, want)
 
 	book, err := runBatch(t, t.TempDir(), course, map[string]string{"ada": ada, "bob": bob})
 	mustSucceed(t, err)
@@ -207,12 +207,35 @@ func listSelection(t *testing.T, args ...string) (s selection) {
 	return s
 }
 
-// gradescopeSelection runs an autograder whose course file is already in root.
-func gradescopeSelection(t *testing.T, root, code string) (s selection) {
-	mustSucceed(t, os.CopyFS(filepath.Join(root, "submission"), os.DirFS(code)))
-	course, err := batch.ReadCourse(filepath.Join(root, "source", "grade.toml"))
+// labToPack returns the lab of an autograder for the course file. Packing sees no submissions, so the instructor has to
+// name the year of a checkout, or the lab of a skeleton.
+func labToPack(t *testing.T, file, code string) string {
+	course, err := batch.ReadCourse(file)
 	mustSucceed(t, err)
-	if files, _ := labs.Named(course.Lab); course.Lab != "" {
+	if course.Lab != "" {
+		return course.Lab
+	}
+
+	co, err := openCheckout(code, "", nil)
+	mustSucceed(t, err)
+	if co.Year() == nil {
+		return co.defaultLab().Name
+	}
+	course.Profile = co.Year().Name
+	name, err := cli.ClassOf(course).Lab()
+	mustSucceed(t, err)
+	return name
+}
+
+func TestASubmissionCannotChooseGradescopesLab(t *testing.T) {
+	want := listSelection(t, writeSkeletonOf(t, "raft"))
+	gradescopeSelection(t, t.TempDir(), writeSkeletonOf(t, "kv"), "raft").expect(t, "Gradescope", want)
+}
+
+// gradescopeSelection runs an autograder for a lab. Its course file, if any, is already in root.
+func gradescopeSelection(t *testing.T, root, code, lab string) (s selection) {
+	mustSucceed(t, os.CopyFS(filepath.Join(root, "submission"), os.DirFS(code)))
+	if files, _ := labs.Named(lab); lab != "raft" {
 		mustSucceed(t, os.CopyFS(filepath.Join(root, "source", "lab"), files))
 	}
 	mustSucceed(t, gradescope.Run(t.Context(), gradescope.Options{Root: root, Executor: passEverything{}}))
