@@ -1,7 +1,7 @@
 package batch
 
-// This file lists submissions that don't fit the class's lab or year. A first batch asks about such a conflict, so they
-// were either added later, or graded by a release that didn't ask.
+// This file lists submissions that don't fit the class's lab or year. They were a minority in the first batch,
+// were added later, or were graded by a release that didn't check.
 
 import (
 	"slices"

@@ -22,8 +22,8 @@ import (
 // A Class is the evidence for an assignment's lab and course year: the course file, and the submissions. With --course,
 // a class has a single submission. The lab for Gradescope is chosen without any.
 //
-// If two submissions need different tests, the instructor has to choose. Otherwise one student's files could change a
-// classmate's grade.
+// One student's files must not change a classmate's grade. So if submissions need different tests, the instructor has
+// to choose, unless most of them fit the default: the Raft lab, and a year with all parts.
 type Class struct {
 	Edition string   // the configured course year, or ""
 	Parts   []string // the parts to grade, as written in the course file; empty means all
@@ -46,8 +46,8 @@ func (c Class) submissions(yield func(string, submission.Source) bool) {
 	}
 }
 
-// Lab returns the name of the built-in lab that fits all submissions. It ignores submissions that lack the code of the
-// named parts. If no single lab fits, the error asks for the setting "lab".
+// Lab returns the name of the built-in lab that fits all submissions, or the Raft lab if most submissions are for it.
+// It ignores submissions that lack the code of the named parts. In any other case, the error asks for the setting "lab".
 func (c Class) Lab() (string, error) {
 	builtins, err := readOnlyBuiltins()
 	if err != nil {
@@ -56,18 +56,24 @@ func (c Class) Lab() (string, error) {
 
 	common := slices.Clone(labs.Names)
 	found := make(findings)
+	total := 0
 	var doubt *Doubt
 	for student, src := range c.submissions {
 		possible, why := c.possibleLabs(builtins, src)
 		doubt = cmp.Or(doubt, why)
 		if possible != nil {
+			total++
 			found.add(strings.Join(possible, "/"), student)
 			common = slices.DeleteFunc(common, func(name string) bool { return !slices.Contains(possible, name) })
 		}
 	}
 
-	switch {
-	case len(common) == 1:
+	switch raft := labs.Names[0]; {
+	case 2*len(found[raft]) > total:
+		// A student who has begun the next lab doesn't stop the batch, which lists that student instead.
+		return raft, nil
+	case len(common) == 1 && 2*len(found[common[0]]) >= total:
+		// If most submissions fit two labs, the few others must not decide for them.
 		return common[0], nil
 	case len(found) > 0:
 		return "", errChooseLab(i18n.Sprintf("the submissions fit different labs: %v", "提交对应不同的实验：%v", found.text()))

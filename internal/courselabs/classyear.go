@@ -25,7 +25,7 @@ type detection struct {
 
 // Year returns the course year whose parts and tests count for the whole class. It returns "" if nothing tells the
 // year, or if it is uncertain and makes no difference. If the evidence conflicts, the error asks for the setting
-// "edition".
+// "edition", unless most submissions have the whole lab.
 func (c Class) Year(lab *grader.Lab) (string, error) {
 	if c.Edition != "" {
 		return c.Edition, nil
@@ -46,6 +46,9 @@ func (c Class) Year(lab *grader.Lab) (string, error) {
 		return !tests.fits(year, byNames, detections)
 	})
 	if len(fitting) == 0 || slices.ContainsFunc(fitting, func(year string) bool { return !tests.Same(year, fitting[0]) }) {
+		if tests.mostlyWholeLab(byNames, detections) {
+			return "", nil // the batch lists the few students whose year lacks a part
+		}
 		return "", c.errChooseYear(lab, found)
 	}
 
@@ -182,6 +185,17 @@ func (t TestsByYear) fits(year string, byNames []string, detections []detection)
 	// A student who omits MIT's test files gets the year of the others. But if most students omit them, one student's
 	// test files must not change the tests for everyone.
 	return t.sameAsAny(year, byNames) && 2*overruled <= len(detections)
+}
+
+// mostlyWholeLab reports whether all of the lab's tests suit the course file's names, and most submissions.
+func (t TestsByYear) mostlyWholeLab(byNames []string, detections []detection) bool {
+	whole := 0
+	for _, d := range detections {
+		if t.Same(d.year, "") {
+			whole++
+		}
+	}
+	return t.sameAsAny("", byNames) && 2*whole > len(detections)
 }
 
 // EditionFor returns the value of Source.Edition for a submission in a class of the given year. That is "", unless the

@@ -159,12 +159,15 @@ func TestEvidenceOfAClass(t *testing.T) {
 
 		{"", "kv kv raft", "kv (s0, s1), raft (s2). Choose the lab"},
 		{"parts = ['3A']", "2024?", "kvraft/raft (s0). Choose the lab"},
-		{"", "2024 2024 2020", "6.824-2020 (s2). Write edition"},
-		{"", "2024? 2024? 2020", "Write edition"},
+		{"parts = ['3A']", "2024? 2024? 2023", "kvraft (s2), kvraft/raft (s0, s1). Choose the lab"},
+		{"", "2024 2020", "6.824-2020 (s1). Write edition"},
 		{"", "2020? 2020? 2024", "Write edition"},
 		{"lab = 'kvraft'", "2024 2025", "Write edition"},
 		{"lab = 'kvraft'\nparts = ['4A', '4C']", "2024", "Write edition"},
 
+		{"", "raft raft kv", "another lab: s2 (kv)"},
+		{"", "2024 2024 2020", "those that count: s2 (6.824-2020)"},
+		{"", "2024? 2024? 2020", "100 points [These grades may be wrong"},
 		{"", "raft; kv", "another lab: s1 (kv)"},
 		{"lab = 'raft'", "raft; kv", "100 points []"},
 		{"", "2024; 2020 2020", "100 points [These grades may be wrong"},
