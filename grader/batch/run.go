@@ -342,6 +342,7 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 		Regrade:     !b.keepResults && b.old.spec != nil,
 		NamesByYear: !o.Course.names.legacy,
 		LabNamed:    !o.DetectLab,
+		LabDetected: b.mayChooseLab(),
 	}
 	position := 0 // assigns the gradings to shards in round-robin order
 	for _, g := range b.neededGradings() {

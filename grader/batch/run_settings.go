@@ -49,6 +49,13 @@ func (b *batchRun) openResults() error {
 		return err
 	}
 
+	// A detected lab is built in, so a regrade uses this release's tests, and not the folder's copy.
+	if o.DetectLab && b.old.spec != nil && !b.old.hasDefaultLab() && log.HasDetectedLab() {
+		if o.Lab, err = grader.OpenLab(b.old.spec.Lab); err != nil {
+			return err
+		}
+	}
+
 	b.lab = o.Lab
 	// If no submission has run yet, perhaps because of a mistake in the lab, the tests and settings may still change
 	// without a regrade.

@@ -169,6 +169,7 @@ func TestEvidenceOfAClass(t *testing.T) {
 		{"", "2024 2024 2020", "those that count: s2 (6.824-2020)"},
 		{"", "2024? 2024? 2020", "100 points [These grades may be wrong"},
 		{"", "raft; kv", "another lab: s1 (kv)"},
+		{"", "kv; kv", "Lab kv, "},
 		{"lab = 'raft'", "raft; kv", "100 points []"},
 		{"", "2024; 2020 2020", "100 points [These grades may be wrong"},
 		{"lab = 'kvraft'", "2024; 2025 2025", "80 points [These grades may be wrong"},

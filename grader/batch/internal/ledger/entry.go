@@ -292,4 +292,6 @@ type Results struct {
 	NamesByYear bool `json:"namesByYear,omitempty"`
 	// LabNamed means that the instructor chose the lab. Earlier releases didn't record that.
 	LabNamed bool `json:"labNamed,omitempty"`
+	// LabDetected means that this batch chose a built-in lab from the course file and the submissions.
+	LabDetected bool `json:"labDetected,omitempty"`
 }

@@ -371,6 +371,12 @@ func (l Log) HasNamedLab() bool {
 	return slices.ContainsFunc(l, func(e *Entry) bool { return e.Results != nil && e.Results.LabNamed })
 }
 
+// HasDetectedLab reports whether a batch chose a built-in lab, and the instructor never named a lab.
+func (l Log) HasDetectedLab() bool {
+	detected := slices.ContainsFunc(l, func(e *Entry) bool { return e.Results != nil && e.Results.LabDetected })
+	return detected && !l.HasNamedLab()
+}
+
 // HasLegacyNames reports whether the class was graded without Results.NamesByYear. The folder's own latest batch
 // decides, so that a merge changes none of its grades. Without such a batch, all merged folders must lack the field.
 func (l Log) HasLegacyNames() bool {
