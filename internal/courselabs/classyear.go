@@ -109,6 +109,17 @@ func lookalikeYears(e *submission.Edition) []string {
 	return alike
 }
 
+// EasilyConfused reports whether two years are both among 2021 to 2024, which have nearly the same API.
+func EasilyConfused(a, b string) bool {
+	var years []string
+	for _, y := range courseyear.All() {
+		if y.Classic && !y.NoSnapshots {
+			years = append(years, y.Name)
+		}
+	}
+	return slices.Contains(years, a) && slices.Contains(years, b)
+}
+
 // provenYear returns the only year that all submissions may be from, or "". There must be a submission.
 func provenYear(detections []detection) string {
 	years := slices.Clone(detections[0].possible)
