@@ -29,6 +29,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -51,12 +52,19 @@ func (s selection) expect(t *testing.T, command string, want selection) {
 	}
 }
 
+// isSampled reports whether a case of the table runs. The whole table takes minutes, so only "make test-all" runs it.
+func isSampled(lab, year string) bool {
+	name := lab + " " + year
+	if testing.Short() {
+		return name == "kv "+courseyear.Own
+	}
+	usual := []string{"raft 6.824-2020", "kvraft 6.5840-2023", "kvraft 6.5840-2024", "kvraft 6.5840-2025", "shardkv 6.5840-2024"}
+	return tier.All() || year == courseyear.Own || slices.Contains(usual, name)
+}
+
 func TestAllCommandsGradeTheSameAssignment(t *testing.T) {
 	for _, name := range labs.Names {
-		lab, err := grader.OpenLab(name)
-		mustSucceed(t, err)
-
-		if files, _ := labs.Named(name); labs.FirstFile(files) != "" {
+		if files, _ := labs.Named(name); labs.FirstFile(files) != "" && isSampled(name, courseyear.Own) {
 			t.Run("init "+name, func(t *testing.T) {
 				dir := writeSkeletonOf(t, name)
 				compareCommands(t, "", dir, dir)
@@ -64,12 +72,16 @@ func TestAllCommandsGradeTheSameAssignment(t *testing.T) {
 		}
 
 		for _, year := range courseyear.All()[1:] {
+			if !isSampled(name, year.Name) {
+				continue
+			}
+			lab := sharedLab(name)
 			whole, withoutTests := writeYear(t, year.Name, true), writeYear(t, year.Name, false)
 			e := recognizeEdition(lab, whole, "")
 			if e == nil && courselabs.PartNames(lab, lab.Submission().Edition(year.Name)) != nil {
 				t.Fatalf("the stub of %s lacks the lab %s", year.Name, name)
 			}
-			if e == nil || (testing.Short() && (name != "kvraft" || year.Name != "6.5840-2024")) {
+			if e == nil {
 				continue
 			}
 			if e.Name != year.Name {
@@ -82,7 +94,7 @@ func TestAllCommandsGradeTheSameAssignment(t *testing.T) {
 				if name == "raft" {
 					compareCommands(t, "", whole, withoutTests)
 				}
-				for _, part := range partNamesIn(lab, e) {
+				for _, part := range tier.Cases(2, partNamesIn(lab, e)) {
 					// MIT's names identify the lab, but several labs have a part named "service".
 					course := fmt.Sprintf("parts = [%q]", part)
 					if slices.Contains(courselabs.PartNames(lab, e), part) {
@@ -136,6 +148,7 @@ func compareCommands(t *testing.T, course, ada, bob string, words ...string) {
 }
 
 func TestEvidenceOfAClass(t *testing.T) {
+	tier.Long(t)
 	code := map[string]string{"raft": writeSkeletonOf(t, "raft"), "kv": writeSkeletonOf(t, "kv"), "junk": t.TempDir()}
 	mustSucceed(t, os.WriteFile(filepath.Join(code["junk"], "raft.go"), []byte("package raft; func Make( {"), 0o666))
 	code["nested-kv"] = t.TempDir()
