@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // This file keeps track of a student's earlier submissions, for courses in which they can affect the grade.
@@ -195,7 +196,7 @@ func (h history) anyGraded() bool {
 // the current submission was not graded, addTo removes that submission from the folder.
 //
 // addTo modifies h: it converts the seeds in the outcomes from offsets back to absolute values.
-func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
+func (h history) addTo(store *batch.Store, lab *grader.Lab, currentRecord *batch.Record) error {
 	dir := filepath.Join(store.Dir(), "facts") // the ledger, which lists the folder's inputs
 	spec := currentRecord.Spec
 	log, err := ledger.Read(dir)
@@ -204,6 +205,21 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	}
 
 	current := log[0]
+	if h.ranAnyOf(courselabs.AbsentParts(lab, spec.Year)) {
+		// The year comes from the current submission alone, and a truncated Raft looks like one of 2020. Count all
+		// parts, so that an earlier submission keeps its points for snapshots.
+		spec.Year = ""
+		r := *currentRecord
+		r.Spec = spec
+		r.Key = spec.Key(r.Submission)
+		if err := store.Put(r.Key, &batch.Reply{Record: r.JSON()}); err != nil {
+			return err
+		}
+		results := *current.Results
+		results.Keys = map[string]string{r.Submission: r.Key}
+		results.Regrade = true
+		log = log.Add(ledger.Entry{Results: &results}, time.Time{})
+	}
 	if currentRecord.Verdict == batch.Ungraded {
 		log = nil
 		if err := os.RemoveAll(dir); err != nil {
@@ -244,6 +260,17 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 		log = log.Add(ledger.Entry{Input: in, Results: results}, time.Time{})
 	}
 	return log.Save(dir)
+}
+
+// ranAnyOf reports whether an earlier submission was tested in one of the parts.
+func (h history) ranAnyOf(parts []string) bool {
+	ran := func(p grader.PartResult) bool { return p.Status != grader.Absent && slices.Contains(parts, p.Name) }
+	for _, a := range h {
+		if a.Outcome != nil && slices.ContainsFunc(a.Outcome.Parts, ran) {
+			return true
+		}
+	}
+	return false
 }
 
 // warning returns the lines of a warning about the submissions that are missing from the score, in whole or in part.

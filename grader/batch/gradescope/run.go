@@ -315,7 +315,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if err != nil {
 		return nil, err
 	}
-	if err := earlier.addTo(store, record); err != nil {
+	if err := earlier.addTo(store, lab, record); err != nil {
 		return nil, err
 	}
 	b, grade, err := exportGrade(store, course, lab, o.Now)

@@ -249,6 +249,31 @@ func TestASubmissionCannotChooseGradescopesLab(t *testing.T) {
 	gradescopeSelection(t, t.TempDir(), writeSkeletonOf(t, "kv"), "raft").expect(t, "Gradescope", want)
 }
 
+func TestGradescopeKeepsTheBestAttemptsParts(t *testing.T) {
+	var results []byte
+	previous := ""
+	for day, year := range []string{"6.5840-2024", "6.824-2020"} {
+		root := t.TempDir()
+		at := fmt.Sprintf("2026-10-0%dT12:00:00Z", day+1)
+		mustSucceed(t, os.CopyFS(root, fstest.MapFS{
+			"source/grade.toml":        {Data: []byte("attempts = 'best'")},
+			"submission_metadata.json": {Data: fmt.Appendf(nil, `{"created_at": %q, "previous_submissions": [%s]}`, at, previous)},
+		}))
+		gradescopeSelection(t, root, writeYear(t, year, false), "raft")
+
+		var err error
+		results, err = os.ReadFile(filepath.Join(root, "results", "results.json"))
+		mustSucceed(t, err)
+		previous = fmt.Sprintf(`{"submission_time": %q, "results": %s}`, at, results)
+	}
+
+	var got struct{ Score float64 }
+	mustSucceed(t, json.Unmarshal(results, &got))
+	if got.Score != 100 {
+		t.Errorf("an upload without Snapshot lowers the best score from 100 to %g", got.Score)
+	}
+}
+
 // gradescopeSelection runs an autograder for a lab. Its course file, if any, is already in root.
 func gradescopeSelection(t *testing.T, root, code, lab string) (s selection) {
 	mustSucceed(t, os.CopyFS(filepath.Join(root, "submission"), os.DirFS(code)))
