@@ -7,6 +7,14 @@ import { keepNow, type Snapshot, savePending } from './versions.ts';
 /** The number of deleted characters, without white space, that is worth a version: about four lines of Go. */
 export const LARGE_DELETION = 100;
 
+/** Reports whether the code became shorter. White space only breaks a tie, because formatting can remove a lot of it. */
+function hasShrunk(before: Files, after: Files): boolean {
+  const length = (text = ''): number => text.replace(/\s/g, '').length;
+  const growth = (name: string): number => length(after[name]) - length(before[name]);
+  const total = changedFiles(before, after).reduce((sum, name) => sum + growth(name), 0);
+  return total === 0 ? sizeOf(after) < sizeOf(before) : total < 0;
+}
+
 /** Watches the changes that one page makes. A store must report each change before it writes the new code. */
 export class LossGuard {
   /** The code after the last edit. */
@@ -28,7 +36,7 @@ export class LossGuard {
       (files) => countLost(files, after) >= LARGE_DELETION,
     );
     if (endangered) keepNow({ ...before, files: endangered }, 'deletion');
-    if (endangered || sizeOf(after) >= sizeOf(this.longest)) this.longest = after;
+    if (endangered || !hasShrunk(this.longest, after)) this.longest = after;
   }
 
   /** Reports a change that the editor can't undo. It needs a version however small it is, unless it only adds files. */

@@ -37,6 +37,11 @@ const CASES: [name: string, texts: string[], kept: string[]][] = [
   ['overwritten code is kept', ['', WORK, 'c'], [WORK]],
   ['code that a longer text replaces is kept', [WORK, OTHER], [WORK]],
   ['a held Backspace key leaves one version, with all the code', KEYSTROKES.toReversed(), [WORK]],
+  [
+    'code that was typed after formatting is kept',
+    [' '.repeat(2 * WORK.length), ...KEYSTROKES, ...KEYSTROKES.toReversed()],
+    [WORK],
+  ],
   ['two accidents leave two versions', [WORK, '', OTHER, ''], [OTHER, WORK]],
 ];
 for (const [name, texts, kept] of CASES)
