@@ -56,6 +56,8 @@ export interface Version extends Omit<Snapshot, 'files'> {
 
 export const MAX_VERSIONS_PER_SCOPE = 100;
 export const MAX_TOTAL_SIZE = 20_000_000;
+/** The number of each scope's latest deletions that are as valuable as other versions. An accident may be among them. */
+const RECENT_DELETIONS = 10;
 
 const NAME = 'raftlab-versions';
 const STORES = ['versions', 'files'];
@@ -90,7 +92,7 @@ function findDroppable(newestFirst: Version[]): Version[] {
   return droppable;
 }
 
-/** Returns the oldest versions that must go to meet the limits. Only droppable versions count toward a scope's. */
+/** Returns the versions that must go to meet the limits. Only droppable versions count toward a scope's. */
 function findExcess(newestFirst: Version[]): Version[] {
   const droppable = findDroppable(newestFirst);
   // Deletions are counted separately, so that an hour of editing doesn't push out the test runs.
@@ -100,8 +102,14 @@ function findExcess(newestFirst: Version[]): Version[] {
   for (const group of droppable.map(groupOf)) counts.set(group, (counts.get(group) ?? 0) + 1);
   let size = newestFirst.reduce((sum, version) => sum + version.size, 0);
 
+  // The total size is shared, so old deletions go first. Otherwise, they would fill it and push out all other versions.
+  const deletions = droppable.filter(({ reason }) => reason === 'deletion');
+  const oldDeletions = [...new Set(deletions.map(groupOf))].flatMap((group) =>
+    deletions.filter((version) => groupOf(version) === group).slice(0, -RECENT_DELETIONS),
+  );
+
   const excess: Version[] = [];
-  for (const version of droppable) {
+  for (const version of new Set([...oldDeletions, ...droppable])) {
     const count = counts.get(groupOf(version))!;
     if (count <= MAX_VERSIONS_PER_SCOPE && size <= MAX_TOTAL_SIZE) continue;
     excess.push(version);

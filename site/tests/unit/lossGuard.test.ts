@@ -5,6 +5,7 @@ import { LARGE_DELETION, LossGuard } from '../../src/storage/lossGuard.ts';
 import { REPAIR_FILE, repairSnapshot } from '../../src/storage/repairs.ts';
 import {
   listVersions,
+  MAX_TOTAL_SIZE,
   MAX_VERSIONS_PER_SCOPE,
   readVersion,
   type Snapshot,
@@ -79,4 +80,13 @@ test('many deletions push out only older deletions', async () => {
   for (const text of ['first', 'second']) await saveVersion(code(text), 'reset');
   for (let i = 0; i < MAX_VERSIONS_PER_SCOPE + 2; i++) await saveVersion(code(`${i}`), 'deletion');
   assert.deepEqual((await keptTexts()).slice(-3), ['1', 'second', 'first']);
+});
+
+test('deletions in a large folder push out only older deletions', async () => {
+  fakeBrowser();
+  for (const id of ['first', 'second']) await saveVersion(code(id), 'reset', { id });
+  for (let i = 0; i < 21; i++)
+    await saveVersion(code(`${i}`.padEnd(MAX_TOTAL_SIZE / 20, 'x')), 'deletion', { id: `${i}` });
+  const ids = (await listVersions('clinic/x')).map(({ id }) => id);
+  assert.deepEqual(ids.slice(-3), ['2', 'second', 'first']);
 });
