@@ -151,9 +151,12 @@ async function isKept(
   // The version of a run is dropped on a full disk, and the next edit overwrites an 'unsaved' version.
   if (!newest || newest.reason === 'run' || newest.reason === 'unsaved') return false;
 
-  const kept: Files = await tx.objectStore('files').get(newest.id);
-  return reason === 'deletion' ? countLost(files, kept) === 0 : sameFiles(files, kept);
+  return covers(await tx.objectStore('files').get(newest.id), files, reason);
 }
+
+/** Reports whether a version of `files` would add nothing to a version of `kept`. */
+const covers = (kept: Files, files: Files, reason: Reason): boolean =>
+  reason === 'deletion' ? countLost(files, kept) === 0 : sameFiles(files, kept);
 
 /** Stores a version, and reports whether that succeeded. Passing an existing `id` updates that version. */
 export async function saveVersion(
@@ -206,7 +209,11 @@ export async function saveBeforeReplacing(current: () => Snapshot, reason: Reaso
 /** Stores a version for a caller that can't wait. The version survives even if the page closes right away. */
 export function keepNow(snapshot: Snapshot, reason: PendingVersion['reason']): void {
   const version: PendingVersion = { ...snapshot, id: newId(), time: Date.now(), reason };
-  addPending(version);
+  // While IndexedDB is full, a held Backspace key would fill the log, and leave no room for the next accident.
+  const newest = readPending().findLast(
+    ({ scope, draft }) => scope === version.scope && draft === version.draft,
+  );
+  if (!newest || !covers(newest.files, version.files, reason)) addPending(version);
   void moveToDatabase(version);
 }
 
@@ -221,7 +228,11 @@ export async function savePending(): Promise<void> {
 
 /** Returns the versions of a scope, newest first. */
 export async function listVersions(scope: string): Promise<Version[]> {
-  const stored: Version[] = await read(NAME, STORES, (db) => db.getAll('versions'));
+  const stored: Version[] = await read(NAME, STORES, (db) => db.getAll('versions')).catch((e: unknown) => {
+    // The exercises and the clinic work without IndexedDB. Their versions then stay pending.
+    if (readPending().some((version) => version.scope === scope)) return [];
+    throw e;
+  });
   const pending: Version[] = readPending()
     .filter(({ id }) => !stored.some((version) => version.id === id))
     .map(({ files, ...version }) => ({ ...version, size: sizeOf(files) }));

@@ -90,3 +90,19 @@ test('deletions in a large folder push out only older deletions', async () => {
   const ids = (await listVersions('clinic/x')).map(({ id }) => id);
   assert.deepEqual(ids.slice(-3), ['2', 'second', 'first']);
 });
+
+test('a held Backspace key leaves one version on a full disk too', async () => {
+  fakeBrowser().quota = 0;
+  edit(KEYSTROKES.toReversed());
+  assert.deepEqual(await keptTexts(), [WORK]);
+});
+
+test('deleted code can be restored while IndexedDB is blocked', async (t) => {
+  fakeBrowser();
+  t.mock.method(indexedDB, 'open', () => {
+    throw new DOMException('blocked', 'SecurityError');
+  });
+  await assert.rejects(keptTexts(), { name: 'SecurityError' });
+  edit([WORK, 'c']);
+  assert.deepEqual(await keptTexts(), [WORK]);
+});
