@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { ErrorResponse, Result } from '../../src/grader/api.ts';
 import { readFolder, readTxtar, withPlantedBug } from '../browser/coding.ts';
+import { cases } from '../cases.ts';
 import { root } from '../unit/engine.ts';
 import { Cli, comparableResult, NodeGrader } from '../unit/graders.ts';
 
@@ -66,8 +67,10 @@ describe('the website agrees with the grade command', () => {
 
   it('the correct server: the same verdict, points and hashes', () => {
     const wasm = grader.compile(correct);
-    const options = { go: grader.manifest.go, files: correct, lang, parts: ['election'] };
-    assertSameResult('correct', grader.grade(wasm, options), cli.json(cli.folder(correct), 'election'));
+    for (const run of cases(['^election/initial$'], ['^election/'])) {
+      const options = { go: grader.manifest.go, files: correct, lang, run };
+      assertSameResult(run, grader.grade(wasm, options), cli.json(cli.folder(correct), '--run', run));
+    }
   });
 
   // bugs.test.ts compares the verdicts for failures other than panics, and for services on the learner's own Raft.
@@ -120,7 +123,7 @@ describe('the website agrees with the grade command', () => {
       'kv',
       'the correct service',
       withoutRaft,
-      '^(service/concurrent|faults/old_leader|snapshots/sweep)$',
+      `^(${cases(['faults/old_leader'], ['service/concurrent', 'snapshots/sweep']).join('|')})$`,
       'passed',
     ],
     [

@@ -67,7 +67,8 @@ test('each success scenario also completes when all later exercises are solved',
     `${site.url}steps/#${await encodeFolderLink(exerciseSet.skeleton, solvedFolder(exerciseSet, exerciseSet.steps.length))}`,
   );
   await page.getByRole('link', { name: 'Read the code' }).click();
-  for (const name of [...Object.keys(EXERCISE_SCENARIOS), ...Object.keys(EXAM_SCENARIOS)]) {
+  const names = [...Object.keys(EXERCISE_SCENARIOS), ...Object.keys(EXAM_SCENARIOS)];
+  for (const name of cases(['vote', 'commit', 'install', 'exam-persistence'], names)) {
     await steps.open(name);
     await assertScenarioSucceeds(name);
   }
