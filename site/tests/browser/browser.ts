@@ -136,8 +136,11 @@ export async function captureDownload(
  * Measures a first visit to a page. Returns the transferred bytes (excluding .wasm files), the number of responses,
  * and the page's HTML.
  */
-export async function pageWeight(path: string): Promise<{ bytes: number; files: number; html: string }> {
-  const site = await openSite({ serviceWorkers: 'block' }); // a fresh profile has an empty cache
+export async function pageWeight(
+  path: string,
+  serverUrl?: string,
+): Promise<{ bytes: number; files: number; html: string }> {
+  const site = await openSite({ serviceWorkers: 'block' }, serverUrl); // a fresh profile has an empty cache
   try {
     const page = await site.context.newPage();
     const seen: Response[] = [];

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { findAxeViolations, findOverflow } from '../browser/accessibility.ts';
-import { openSite, pageWeight, type Site } from '../browser/browser.ts';
+import { openSite, pageWeight, type Site, serveSite } from '../browser/browser.ts';
 import { MAX_PAGE_BYTES, PHONE, waitForHydration } from '../browser/pages.ts';
 import { cases } from '../cases.ts';
 
@@ -57,9 +57,12 @@ for (const path of cases(['code/lock/', 'review/', 'zh/lessons/10-divergence/'],
   });
 }
 
-test('pages without their wasm fit the size budget', async () => {
+test('pages without their wasm fit the size budget', async (t) => {
+  // The shared server compresses less, to save time.
+  const server = await serveSite();
+  t.after(() => server.close());
   for (const path of ['playground/', 'zh/lessons/10-divergence/', 'clinic/07-everybody-or-nobody/']) {
-    const { bytes, files } = await pageWeight(path);
+    const { bytes, files } = await pageWeight(path, server.url);
     console.log(`${path}: ${bytes} bytes without wasm, in ${files} files`);
     assert.ok(bytes < MAX_PAGE_BYTES, `${path}: ${bytes} bytes`);
   }
