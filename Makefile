@@ -82,12 +82,17 @@ test: bin/runtests ## run the quick Go tests, and each command and lab once; nee
 	@bin/runtests 'quick tests: $(GO_TEST) -json -short -timeout 30m ./...'
 
 # The steps of `make check`. They run one after the other, because the website's tests have timeouts in wall time.
-STEPS = lint packages acceptance verdicts website
+STEPS = lint site-quick command packages acceptance site-browser site-long verdicts
+WITH_CPU = $(GO_TEST) -json -exec "\"$$PWD/bin/runtests\" -cpu"
+SITE_TEST = $(MAKE) edge && cd site && npm run --silent test:json --
 STEP_lint = $(MAKE) -j2 -k lint typecheck
-STEP_packages = $(GO_TEST) -json -exec "\"$$PWD/bin/runtests\" -cpu" $$($(GO) list -e ./... | grep -v /acceptance$$)
-STEP_acceptance = $(GO_TEST) -json ./grader/internal/acceptance -skip ^TestVerdicts$$
+STEP_command = $(WITH_CPU) ./cmd/grade
+STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e /acceptance$$)
 STEP_verdicts = $(TABLE) -json
-STEP_website = $(MAKE) edge && cd site && npm run --silent test:json
+STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
+STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
+STEP_site-browser = $(SITE_TEST) tests/browser/*.test.ts
+STEP_site-long = $(SITE_TEST) tests/long/*.test.ts
 CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is no step "$(step)"))')
 
 # Speed up the website's build: compress the toolchain at a low Brotli level, and don't stamp the commit into the
@@ -95,7 +100,7 @@ CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is
 check test-all: export QUALITY ?= 1
 check test-all: export GOFLAGS += -buildvcs=false
 
-check: $(if $(filter website,$(STEPS)),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=website runs one step
+check: $(if $(filter site-%,$(STEPS)),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=packages runs one step
 	@bin/runtests $(CHECKS)
 
 test-all: tools bin/runtests ## run the same with all cases, seeds, toolchains and browsers

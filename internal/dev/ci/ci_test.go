@@ -40,17 +40,17 @@ func wordsIn(t *testing.T, file, pattern string) []string {
 }
 
 func TestTheSharesCoverEveryStep(t *testing.T) {
-	want := wordsIn(t, "Makefile", `(?m)^STEPS = lint (.*)`)
+	want := wordsIn(t, "Makefile", `(?m)^STEPS = lint site-quick (.*)`)
 	for variable, values := range map[string][]string{
 		"SHARE":  wordsIn(t, ".github/workflows/ci.yml", `share: \[(.*)\]`),
-		"COMMIT": {"", "00000009", "0000000a", strings.Repeat("f", 40)},
+		"COMMIT": {"", "0000000b", "0000000c", "00000008", "fffffffe" + strings.Repeat("f", 32)},
 	} {
 		var got []string
 		for _, value := range values {
 			out, err := simulate(variable + "=" + value)
-			steps, ok := strings.CutPrefix(out, "test\ncheck STEPS=lint ")
+			steps, ok := strings.CutPrefix(out, "test\ncheck STEPS=lint site-quick ")
 			if !ok || err != nil {
-				t.Fatalf("%s=%s: want make test and the linters, got %q: %v", variable, value, out, err)
+				t.Fatalf("%s=%s: want make test and the quick steps, got %q: %v", variable, value, out, err)
 			}
 			got = append(got, strings.Fields(steps)...)
 		}
