@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
-var goTests = flag.String("gotests", tier.Pick("^ken/", ""),
+var goTests = flag.String("gotests", tier.Pick("^test/ken/", ""),
 	"compare only those of Go's tests whose names match `REGEXP`")
 
 // Go's test programs are built in groups called packs, with one WebAssembly module for each pack. These limits keep a
