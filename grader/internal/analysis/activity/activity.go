@@ -58,7 +58,9 @@ type Path struct {
 type SourceLine struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
-	Text string `json:"text"`
+	// Function is the function that contains the line. Results of release 0.10 and earlier lack it.
+	Function string `json:"function,omitempty"`
+	Text     string `json:"text"`
 	// Values lists the known operands and changes, such as "args.Term=2 rf.role: candidate→follower".
 	Values string `json:"values,omitempty"`
 	// IsDetail is set for a statement that only Query.Detailed includes.
