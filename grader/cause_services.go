@@ -67,9 +67,13 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
 			Property: symptom.Property, Decode: symptom.Decode,
 		})
+		symptom.HasHistory = f.KeyHistory != nil
 	}
 
-	t.program.fillFailure(f, nil, diagnosis.FindInService(trace, symptom))
+	// A cause that has only lines says less than the sentence about an idle leader.
+	if c := diagnosis.FindInService(trace, symptom); c != nil && !(c.What.IsZero() && diagnosis.IsIdleLeader(f.Cause)) {
+		t.program.fillFailure(f, nil, c)
+	}
 	if diagnosis.BreaksLaw(f.Cause) && f.KeyHistory != nil && !f.KeyHistory.Heading.IsZero() {
 		f.KeyHistory = nil // a report has only one first wrong step
 	}

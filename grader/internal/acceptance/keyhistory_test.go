@@ -146,6 +146,11 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 				rest = rest[at[1]:]
 			}
 
+			isSize := c.test == "snapshots/size"
+			if hints := result.Failure.Hints; isSize && !strings.HasPrefix(hints[0].En, "A snapshot needs only") {
+				t.Errorf("got the hint %q for a snapshot that is too large", hints[0].En)
+			}
+
 			want := 0
 			if slices.Contains(markedRules, c.rule) {
 				want = 1
@@ -164,6 +169,13 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 func TestHistoryQuotesNoForeignEntry(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kv/reply-by-index-alone", "kv", "faults/sweep"), `no server has stored`, `!no server has stored.*, in change`)
+}
+
+func TestHistoryShowsTheLostWriteAndWhatRemovedIt(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "bugs-kv/append-as-put", "kv", "service/concurrent"),
+		`"<0.0>" is missing.* History of key.* Append\("all", "<0.0>"\) returns`,
+		`History of key.* kv/server.go:183`, `!Where the answer comes from`)
 }
 
 // Two controllers make different changes with one number. Much later, a group rightly refuses to install a shard.

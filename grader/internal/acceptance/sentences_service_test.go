@@ -19,6 +19,18 @@ import (
 
 // serviceSentences describe mistakes with Start and applyCh, and Go mistakes such as a missing Unlock.
 var serviceSentences = []causeSentence{
+	{"leader-idle",
+		"Server # leads term # without an entry of that term, and its heartbeats show uncommitted entries after index #.",
+		func(c *claim, server, term, commit int) {
+			sent := filter(c.requests(server), func(m *rpcMessage) bool {
+				return m.method == "AppendEntries" && m.term() == term
+			})
+			isAhead := func(m *rpcMessage) bool { return m.commit() == commit && m.index() > commit }
+			advances := func(m *rpcMessage) bool { return m.commit() > commit || m.logTerm() == term }
+			c.require(c.leaderStatus(server, term) != nil, "it leads that term")
+			c.require(slices.ContainsFunc(sent, isAhead), "its log goes beyond its commit index")
+			c.require(!slices.ContainsFunc(sent, advances), "it commits no more, and names no entry of its term")
+		}},
 	{"not-leader", "Server # accepts a command in term #, although it has not won that election.", func(c *claim, server, term int) {
 		// The server's term may change while Start runs. The sentence may therefore name either the term that Start
 		// returned or the term of the new log entry.

@@ -1,9 +1,10 @@
 package diagnosis
 
 // This file detects mistakes that are evident from a service's operations and RPCs alone, without an execution trace.
-// These mistakes are in the clerk (the service's client library). A try is one RPC of an operation.
+// Most of them are in the clerk (the service's client library). A try is one RPC of an operation.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -13,7 +14,12 @@ import (
 
 var refusalReturned = &rule{name: "refusal-returned"}
 
-var evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned}
+var leaderIdle = &rule{name: "leader-idle", hint: i18n.New(
+	"Raft commits the entries of earlier terms only together with an entry of the leader's term (§5.4.2, §8). If your "+
+		"service waits for those entries, its new leader must call Start, for example with an empty command.",
+	"Raft 只有在提交领导者当前任期的条目时，才会一并提交之前任期的条目（§5.4.2、§8）。如果服务在等这些条目，新的领导者就必须调用 Start，例如传入一条空命令。")}
+
+var evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned, leaderIdle}
 
 // Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise. It
 // may overwrite x.Steps or x.Advice to match the cause.
@@ -22,7 +28,7 @@ func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	case r.testsRSM():
 		return nil
 	case r.violates(check.ClientProgress):
-		return r.findClerkResult(x)
+		return cmp.Or(r.findClerkResult(x), r.describeIdleLeader(x.Stuck.Idle))
 	case !r.hasWrongAnswer():
 		return nil
 	}
@@ -31,6 +37,22 @@ func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	}
 	return r.findClerkResult(x)
 }
+
+// describeIdleLeader returns the cause for a leader that can't commit its log. It returns nil if l is nil, or if the
+// leader has nothing to start because the clerk never looks for it.
+func (r *FailedRun) describeIdleLeader(l *timeline.IdleLeader) *Cause {
+	if l == nil || r.asksOneServer() {
+		return nil
+	}
+	cause := newCause(leaderIdle, kindStall, l.Time, l.Server)
+	cause.What = i18n.Sprintf(
+		"Server %d leads term %d without an entry of that term, and its heartbeats show uncommitted entries after index %d.",
+		"服务器 %d 是任期 %d 的领导者，却没有这个任期的条目，而它的心跳表明索引 %d 之后还有未提交的条目。", l.Server, l.Term, l.Commit)
+	return cause
+}
+
+// IsIdleLeader reports whether a service is stuck while its leader has no entry of its own term. c may be nil.
+func IsIdleLeader(c *Cause) bool { return c != nil && c.Rule == leaderIdle.name }
 
 // triesForKey returns the RPCs of an operation. In a sharded service, it omits the RPCs to group 0, which only fetch
 // the configuration.

@@ -20,7 +20,8 @@ import (
 )
 
 // FitHints stores more specific hints in x.Advice if the default hints for the violated property don't suit this run.
-func (r *FailedRun) FitHints(x *timeline.Explanation) {
+// `measured` is the amount that exceeded a budget, or 0.
+func (r *FailedRun) FitHints(x *timeline.Explanation, measured int) {
 	var hints []i18n.Text
 	unsure := r.panicAfterRepeatedPut()
 	switch {
@@ -34,6 +35,8 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		}
 	case r.violates(check.LogSize) && !r.Snapshots && r.sawPart(timeline.Compaction):
 		hints = []i18n.Text{hintNoSnapshots}
+	case r.violates(check.LogSize) && r.Timeline.IsSnapshotSize(measured):
+		hints = []i18n.Text{hintSmallSnapshot}
 	case r.testsRSM():
 		hints = r.rsmHints()
 	case r.lock != nil:
@@ -291,10 +294,14 @@ var hintNoSnapshots = i18n.New(
 	"A maxraftstate of -1 means that the service takes no snapshots. Check for it before you compare sizes.",
 	"maxraftstate 为 -1 表示服务不生成快照。比较大小之前，先检查这种情况。")
 
+var hintSmallSnapshot = i18n.New(
+	"A snapshot needs only the current state. Look for encoded data that grows with each operation, such as old replies.",
+	"快照只需要当前状态。请检查编码的数据里有没有随每次操作增长的内容，例如旧的回复。")
+
 var hintDeleteShards = i18n.New(
-	"A group's disk holds its log and its snapshot. Take a snapshot whenever the log gets close to maxraftstate, and delete "+
-		"a shard's keys once its new group has them.",
-	"组的磁盘上存着日志和快照。每当日志快达到 maxraftstate 就生成快照；新组拿到某个分片后，旧组要删除该分片的键。")
+	"A group's disk holds its log and its snapshot. The log must not grow far beyond maxraftstate, and the snapshot "+
+		"must not keep a shard's keys once its new group has them.",
+	"组的磁盘上存着日志和快照。日志不能远超 maxraftstate；新组拿到某个分片后，旧组的快照里不能再保留该分片的键。")
 
 // Hints for MIT's sharded key/value lab of 2025 and later.
 var (

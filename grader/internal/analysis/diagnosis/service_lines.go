@@ -25,14 +25,13 @@ import (
 
 // Labels that the report prints next to a source line, to say what the line did (Line.Role).
 var (
-	roleReply       = i18n.New("the handler's last write before the reply", "处理函数回复前的最后一次写入")
-	roleChannelSend = i18n.New("sends on a channel", "向 channel 发送")
-	roleReleases    = i18n.New("the last Release before it", "此前最后一次 Release")
-	roleMakes       = i18n.New("makes the lock", "创建锁")
-	roleReplaces    = i18n.New("overwrites the holder's value", "覆盖持有者的值")
-	roleProposes    = i18n.New("adds the entry", "加入条目")
-	roleLeadsThere  = i18n.New("the test on the way there", "途经的判断")
-	roleStillWaits  = i18n.New("still waits", "仍在等待")
+	roleReply      = i18n.New("the handler's last write before the reply", "处理函数回复前的最后一次写入")
+	roleReleases   = i18n.New("the last Release before it", "此前最后一次 Release")
+	roleMakes      = i18n.New("makes the lock", "创建锁")
+	roleReplaces   = i18n.New("overwrites the holder's value", "覆盖持有者的值")
+	roleProposes   = i18n.New("adds the entry", "加入条目")
+	roleLeadsThere = i18n.New("the test on the way there", "途经的判断")
+	roleStillWaits = i18n.New("still waits", "仍在等待")
 )
 
 // findInOperation searches the statements that the client ran during operation o for the last one that `ok` accepts.
@@ -119,17 +118,6 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 		return r.showLast(last)
 	}
 	return append(r.show(roleReply, w), r.show(roleCondition, r.findGuard(w))...)
-}
-
-// showAnswerSource returns the source lines with which a server computed its reply to the RPC: those from the key's
-// history, and the channel send that passed the result to the handler.
-func (r *serviceRun) showAnswerSource(rpc *try) (lines []Line) {
-	until := rpc.answered
-	if m := r.symptom.Mistake; m != nil {
-		lines, until = firstLines(2, r.show(i18n.Text{}, m.Code...)), m.At
-	}
-	send := r.Last(rpc.Peer, rpc.arrived, until, is[*ast.SendStmt])
-	return slices.Concat(lines, r.show(roleChannelSend, send), r.showReplySource(rpc))
 }
 
 // showRelease finds the last call of Release, by any client, that began before operation o ended. It returns the

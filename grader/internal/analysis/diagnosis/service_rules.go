@@ -239,15 +239,15 @@ var notStarted = &rule{
 // answerSource and clientWaits skip sharded services. In those, a result usually goes wrong when a shard moves, far
 // from the lines that handle the request.
 
-// answerSource shows the lines with which a server computed the wrong result.
+// answerSource shows the lines with which a handler gave the wrong result, unless the key's history does.
 var answerSource = &rule{
 	name: "answer-source",
 	checkService: func(r serviceContext) *finding {
-		if r.suspects == nil || r.suspects[0].answeredTry() == nil || r.symptom.Groups > 1 {
+		if r.suspects == nil || r.suspects[0].answeredTry() == nil || r.symptom.Groups > 1 || r.symptom.HasHistory {
 			return nil
 		}
 		o := r.suspects[0]
-		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showAnswerSource(o.answeredTry()))
+		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
 	},
 }
 

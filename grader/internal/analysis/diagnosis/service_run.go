@@ -28,6 +28,7 @@ type ServiceSymptom struct {
 	Servers, Groups int
 	OnReference     bool // the service runs on the reference Raft
 	RaftErred       bool // Raft broke one of its rules before the failure
+	HasHistory      bool // the failure has the history of its key
 	Decode          func(message []byte) []payload.Value
 	// Mistake is the first mistake in the history of the failing key, or nil.
 	Mistake *keyhistory.Mistake

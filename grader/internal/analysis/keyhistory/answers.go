@@ -3,6 +3,7 @@ package keyhistory
 // This file finds the facts behind a wrong answer: a value that is never stored, or that is left behind.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -14,13 +15,60 @@ func (r *row) moves(value string) bool {
 	return r.tries != nil && (carries(r.call.request, value) || carries(r.call.reply, value))
 }
 
+// hasWritten reports whether o is a write that has certainly succeeded.
+func (o *operation) hasWritten() bool {
+	return o.isWrite && o.end >= 0 && o.method() != "TestAndSet" && !strings.Contains(o.result, "Err")
+}
+
+// findLostWrite returns a write whose value the failing Get lacks, although no other write can have replaced it, or nil.
+// It prefers a write that the failure names. There is none if the test's script has rejected the Get.
+func (s *scope) findLostWrite() *operation {
+	get := s.failed
+	if get == nil || !get.hasKey || get.isWrite || get.end < 0 || s.lastAnswer(get) == nil {
+		return nil
+	}
+
+	reply := string(s.lastAnswer(get).reply.Data)
+	named := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool { return !s.isSuspect(o) })
+	for _, o := range slices.Concat(named, s.operations) {
+		mayReplace := func(other *operation) bool {
+			inTime := other.begin < get.end && (other.end < 0 || other.end > o.begin)
+			return other != o && other.isWrite && other.key == o.key && inTime && other.method() != "Append"
+		}
+		isDue := o.key == get.key && o.hasWritten() && o.end < get.begin
+		if isDue && !strings.Contains(reply, o.value) && !slices.ContainsFunc(s.operations, mayReplace) {
+			return o
+		}
+	}
+	return nil
+}
+
+// findSource returns the change behind the failing operation's result, or nil. That is the change that removed the lost
+// write, or else the last one before the answer.
+func (b *builder) findSource() *row {
+	if b.failed == nil || b.failed.end < 0 || b.isSharded() || b.lastAnswer(b.failed) == nil {
+		return nil
+	}
+
+	answer := b.lastAnswer(b.failed)
+	removal := b.lastRow(func(r *row) bool {
+		return b.lost != nil && r.at < answer.answered && r.removes(b.lost.value)
+	})
+	return cmp.Or(removal, b.lastChangeIn(answer.request.Peer, answer.answered))
+}
+
+// removes reports whether a row shows a change after which its server no longer has a value.
+func (r *row) removes(value string) bool {
+	return r.change != nil && r.change.versions[0].previous.holds(value) && !r.change.last().state.holds(value)
+}
+
 // findUnstoredWrite finds a write of the failure that succeeded, but left no trace where other writes did.
 func (b *builder) findUnstoredWrite() *finding {
 	versions := slices.Concat(b.versions...) // a row may stand for a batch of writes, and shows only the last one
 	r := b.lastRow(func(r *row) bool {
 		o := r.operation
-		succeeded := o != nil && o.isWrite && o.end >= 0 && o.method() != "TestAndSet" && !strings.Contains(o.result, "Err")
-		return succeeded && !slices.ContainsFunc(versions, func(v *version) bool { return v.state.holds(o.value) })
+		stores := func(v *version) bool { return v.state.holds(o.value) }
+		return o != nil && o.hasWritten() && !slices.ContainsFunc(versions, stores)
 	})
 	if r == nil || b.writes() == nil {
 		return nil
@@ -62,8 +110,7 @@ func (b *builder) findMissingValue() *finding {
 		"%v answers the %s, but lacks the key's latest value %s, which %v stored at %s.",
 		"%v 回复了 %s，却没有这个键的最新值 %s，而%v 已在 %s 存入这个值。",
 		b.serverName(server), b.failed.method(), quote(value), holder.who, seconds(b.Time(holder.at)))}
-	drops := last != nil && last.change.versions[0].previous.holds(value) && !last.change.last().state.holds(value)
-	if drops && last.change.stored() != "" {
+	if last != nil && last.removes(value) && last.change.stored() != "" {
 		f.row = last // it overwrites the value
 	} else if code := b.findSnapshotCode(server, answer.call.answered, nil); last == holder && len(code) > 0 && code[0] > holder.at {
 		answer.code = code

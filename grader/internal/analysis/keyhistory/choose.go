@@ -29,6 +29,7 @@ func (b *builder) failedRow() *row {
 func (b *builder) finish(f *finding) *History {
 	if f == nil {
 		f = &finding{row: b.failedRow()}
+		b.source = b.findSource()
 	}
 	if f.row == nil {
 		return nil
@@ -38,9 +39,10 @@ func (b *builder) finish(f *finding) *History {
 	}
 	f.row.code = b.findCode(f.row)
 	for _, r := range b.rows {
-		r.essential = r.operation != nil && (r.operation == b.failed || (f.reason.IsZero() && b.isSuspect(r.operation)))
+		o := r.operation
+		r.essential = o != nil && (o == b.failed || o == b.lost || (f.reason.IsZero() && b.isSuspect(o)))
 	}
-	for _, r := range append(f.related, f.row) {
+	for _, r := range append(f.related, f.row, b.source) {
 		if r != nil {
 			b.add(r).essential = true
 		}
@@ -187,7 +189,7 @@ func (b *builder) choose(focus *row, n int) []*row {
 	return chosen
 }
 
-// format converts the rows. It quotes the code of f's row, and gives each other row the place of one statement.
+// format converts the rows. It quotes the code of f's row and of b.source. Other rows get one statement's place.
 func (b *builder) format(f *finding) (rows []Row) {
 	short, detailed := b.choose(f.row, focusedRows), b.choose(f.row, detailedRows)
 	if f.reason.IsZero() {
@@ -213,6 +215,8 @@ func (b *builder) format(f *finding) (rows []Row) {
 			} else if !f.reason.IsZero() {
 				out.Details = append(out.Details, capitalize(f.reason))
 			}
+		} else if r == b.source {
+			out.Lines = b.quoteCode(r)
 		} else if r.operation != nil && r.operation.end >= 0 {
 			out.Details = nil // the reply would repeat the result
 		} else if len(r.code) > 0 {

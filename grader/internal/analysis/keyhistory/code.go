@@ -266,31 +266,6 @@ func (b *builder) findCode(r *row) []int {
 	return b.findClientDecisions(r.operation, r.operation.begin, r.at)
 }
 
-// findAnswerSource returns the last condition and the last write behind the failing operation's result, or nil.
-func (b *builder) findAnswerSource() *Mistake {
-	c := b.lastAnswer(b.failed)
-	if c == nil || b.failed.end < 0 || b.isSharded() {
-		return nil
-	}
-	code := b.findDecision(c)
-	code = validPositions(slices.Max(append(code, -1)))
-	if r := b.lastChangeIn(c.request.Peer, c.answered); r != nil {
-		code = append(code, b.findWrites(r.change)...)
-	}
-	if !b.failed.isWrite {
-		slices.Reverse(code)
-		// If the handler reads the data itself, nothing later can be the source of its answer.
-		read := b.find(b.statementsBefore(c.answered, c.arrived, len(b.Marks)), func(s *statement) bool {
-			return s.Uses(b.fields...) && slices.ContainsFunc(s.Names, keyName.MatchString) && b.usesScope(s)
-		})
-		if read >= 0 {
-			code = slices.DeleteFunc(code, func(at int) bool { return at >= read })
-			return &Mistake{Kind: Unknown, Node: c.request.Peer, At: read, Code: append([]int{read}, code...)}
-		}
-	}
-	return &Mistake{Kind: Unknown, Node: c.request.Peer, At: c.answered, Code: code}
-}
-
 // findReaction returns the conditions with which a stuck sender handles a reply: a controller's loop, or the entry that
 // a group applies without effect.
 func (b *builder) findReaction(r *row) []int {

@@ -64,7 +64,7 @@ type Line struct {
 	File     string `json:"file"`
 	Line     int    `json:"line"`
 	Function string `json:"function"`
-	// Text is the code. Only the lines of one row have it, which is the marked row if there is one.
+	// Text is the code. Only the row that explains the failure has it, or else the answer and the change before it.
 	Text string `json:"text,omitempty"`
 	// Values tells how a condition turned out, as in "true: request's Num=5, Config.Num=6".
 	Values i18n.Text `json:"values,omitzero"`
@@ -93,7 +93,7 @@ type MistakeKind int
 
 // The things that no correct service does.
 const (
-	Unknown        MistakeKind = iota // no step is known to be wrong; the Mistake only has the code behind the failing answer
+	Unknown        MistakeKind = iota // no step is known to be wrong
 	NotRestored                       // a server goes on without the snapshot that its Raft has saved
 	WrongRestore                      // a restored state differs from the state in which the snapshot was made
 	LastCopy                          // the only copy of a value is removed
@@ -137,7 +137,7 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 		return nil, nil
 	}
 
-	b := &builder{scope: s}
+	b := &builder{scope: s, lost: s.findLostWrite()}
 	b.addChanges()
 	b.addRequests()
 	b.addRestarts()
@@ -151,7 +151,7 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	case t.Full || r.failed == nil:
 		return nil, mistake
 	case mistake == nil:
-		focus, mistake = cmp.Or(b.findFact(), focus), b.findAnswerSource()
+		focus = cmp.Or(b.findFact(), focus)
 	case f.Property == check.ClientProgress && !r.isSharded():
 		focus.kind = Unknown // without shards, nothing links the state of a key to a stall
 	}
@@ -161,6 +161,8 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 // A builder collects the rows of a history.
 type builder struct {
 	*scope
+	lost    *operation // the write that the failing Get lacks, or nil
+	source  *row       // the change behind a wrong answer that no finding explains, or nil
 	rows    []*row
 	changes []*row          // the rows that have a change, in chronological order
 	stores  []*storedConfig // in chronological order

@@ -223,7 +223,7 @@ func (b *builder) newStoredConfig(c *call) *storedConfig {
 func (b *builder) addOperations() {
 	for _, o := range b.operations {
 		switch {
-		case o.hasKey && (o == b.failed || b.isSuspect(o)):
+		case o.hasKey && (o == b.failed || o == b.lost || b.isSuspect(o)):
 			b.add(b.operationRow(o))
 		case b.isSharded() && b.layout.Since2025 && (o.changesConfig() || (o == b.failed && o.end < 0)):
 			b.add(b.controllerRow(o))

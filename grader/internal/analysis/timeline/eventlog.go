@@ -4,6 +4,7 @@ package timeline
 // its position, which is its index in Timeline.events.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -52,7 +53,7 @@ type row struct {
 
 // Log returns the last events before v, followed by the violation itself.
 func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
-	events := tl.events[:tl.endOf(v.Time)]
+	events, stuckCall := tl.focusOnStall(cmp.Or(tl.StallBehind(v, m), v), m)
 
 	// Collect more events than there are rows, because several events can share a row.
 	var at []int
@@ -76,13 +77,14 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 			}
 		}
 
-		// Include older events that still affect the current state: the violating server's last restart, and any
-		// service that stopped reading applyCh.
-		if boot := lastBoot(events, v.Server); boot >= 0 && boot < first {
-			rows = append(rows, row{tl.logRow(&events[boot]), boot})
-		}
+		// Include older events that still affect the current state: the call of a stuck operation, the violating
+		// server's last restart, and any service that stopped reading applyCh.
+		older := []int{stuckCall, lastBoot(events, v.Server)}
 		for server := range tl.servers {
-			if at := unreadSince(events, server); at >= 0 && at < first {
+			older = append(older, unreadSince(events, server))
+		}
+		for _, at := range older {
+			if at >= 0 && at < first {
 				rows = append(rows, row{tl.logRow(&events[at]), at})
 			}
 		}
@@ -96,6 +98,35 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 	return append(out, TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
 		"%v violated",
 		"未通过检查：%v", propertyname.Of(string(v.Property))), Violation: true})
+}
+
+// focusOnStall returns the events before v, and the position of the stuck operation's call or -1. If a client of a
+// sharded service is stuck, it blanks all events but those of that client and of the group that it asks, and all
+// messages but those between the two. The other groups go on working, and would fill the log.
+func (tl *Timeline) focusOnStall(v *check.Violation, m *Messages) (events []event, call int) {
+	events = tl.events[:tl.endOf(v.Time)]
+	call = findLast(events, func(e *event) bool { return e.kind == sim.RecInvoke && e.id == v.OperationID })
+	if call < 0 || tl.GroupSize == 0 {
+		return events, call
+	}
+	x := &explainer{Timeline: tl, events: events, violation: v, messages: m}
+	stuck := x.stuckOperation(operation{invoked: call, returned: -1})
+	if stuck.Server < 0 || stuck.Client < 0 {
+		return events, call
+	}
+
+	inGroup := func(node int) bool { return tl.groupOf(node) == tl.groupOf(stuck.Server) }
+	events = slices.Clone(events)
+	for i, e := range events {
+		matters := e.node == stuck.Client || inGroup(e.node)
+		if e.kind == sim.RecSend {
+			matters = (e.node == stuck.Client && inGroup(e.peer)) || (e.peer == stuck.Client && inGroup(e.node))
+		}
+		if !matters {
+			events[i] = event{t: e.t, node: -1, peer: -1}
+		}
+	}
+	return events, call
 }
 
 // Since returns the rows of the event log from the given event on, including all messages and saves. To read the log

@@ -25,6 +25,16 @@ type Stuck struct {
 	// ClientFirst is set if Server answers each request with a result. The client is then the first suspect, but the
 	// results may be wrong.
 	ClientFirst bool
+	// Idle is set if the leader of Server's group can't commit its log.
+	Idle *IdleLeader
+}
+
+// An IdleLeader has uncommitted entries of earlier terms, and none of its own term. Raft must not commit those entries
+// until the service starts another one (§5.4.2).
+type IdleLeader struct {
+	Server             int
+	Time               sim.Time // of its last heartbeat
+	Term, Commit, Last int64    // Last is the highest index in its heartbeats
 }
 
 // When a client's operation never returns, only the last stallWindow of the run is examined. That is long enough for a
@@ -63,10 +73,48 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 		return stuck
 	}
 
-	if group := x.groupOf(call.peer); group > 0 && !x.nodes[call.peer].leads {
-		stuck.Leader = x.finalLeader(group)
+	group := x.groupOf(call.peer)
+	if leader := x.finalLeader(group); leader != nil {
+		stuck.Idle = x.findIdleLeader(*leader)
+		if group > 0 && !x.nodes[call.peer].leads {
+			stuck.Leader = leader
+		}
 	}
 	return stuck
+}
+
+// findIdleLeader returns nil unless all of a leader's requests in the last stallWindow, and its saved log, show that it
+// is an IdleLeader. The requests alone would also fit a Raft that fails to send its new entries.
+func (x *explainer) findIdleLeader(server int) *IdleLeader {
+	from, term := x.startOfLast(stallWindow), int64(x.nodes[server].term)
+	saved := x.schema.State(x.nodes[server].state)
+	mayBeOwn := func(e schema.Entry) bool { return e.Term >= term }
+	if len(saved.Entries) == 0 || slices.ContainsFunc(saved.Entries, mayBeOwn) {
+		return nil
+	}
+
+	idle := &IdleLeader{Server: server, Term: term}
+	for _, e := range x.events[from:] {
+		switch {
+		case e.node != server:
+		case e.kind == sim.RecObserve:
+			return nil // its role or term has only just changed
+		case e.isCall() && x.schema.KindOf(e.name) == schema.Append:
+			q := x.schema.Request(e.name, e.data)
+			isOld := q.LogTerm.Below(term) && !slices.ContainsFunc(q.Entries, mayBeOwn)
+			if !isOld || !q.Term.Is(term) || !q.Commit.Known() {
+				return nil
+			}
+			// Equal terms also confirm that the saved entries are the log, and that their terms are readable.
+			if q.Empty && q.LogTerm.Above(0) && q.LogTerm.Is(saved.Entries[len(saved.Entries)-1].Term) {
+				idle.Time, idle.Commit, idle.Last = e.t, q.Commit.Or(0), max(idle.Last, q.Index.Or(0))
+			}
+		}
+	}
+	if idle.Commit >= idle.Last {
+		return nil
+	}
+	return idle
 }
 
 // recentTries returns the RPCs that show where a client is stuck now: those of the last stallWindow, and those to a

@@ -68,7 +68,7 @@ type node struct {
 	clockOffset sim.Time
 	prints      []outputChunk
 	printed     int    // total size of `prints`, in bytes
-	stateSize   int    // size of the last saved state, in bytes
+	state       []byte // the last saved state
 	snapshot    []byte // the last saved snapshot
 }
 
@@ -189,9 +189,9 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	case sim.RecSave:
 		tl.savedState = true
 		tl.savedSnapshot = tl.savedSnapshot || len(r.More) > 0
-		tl.stateShrank = tl.stateShrank || 2*len(r.Data) < n.stateSize
+		tl.stateShrank = tl.stateShrank || 2*len(r.Data) < len(n.state)
 		e.flag = len(r.More) > 0 && !bytes.Equal(r.More, n.snapshot)
-		n.stateSize = len(r.Data)
+		n.state = r.Data
 		n.snapshot = r.More
 		e.data = nil // saves are too frequent and too large to keep
 	case sim.RecObserve:
@@ -259,6 +259,11 @@ func (tl *Timeline) sendEvent(id uint64) *event {
 // Restarted reports whether any node has restarted.
 func (tl *Timeline) Restarted() bool {
 	return slices.ContainsFunc(tl.nodes, func(n node) bool { return n.incarnation > 1 })
+}
+
+// IsSnapshotSize reports whether a number of bytes is the size of a server's last snapshot.
+func (tl *Timeline) IsSnapshotSize(size int) bool {
+	return size > 0 && slices.ContainsFunc(tl.nodes, func(n node) bool { return len(n.snapshot) == size })
 }
 
 // Ended reports whether a server's program terminated, for example with a panic, since it was last started.
