@@ -38,5 +38,5 @@ func TestOriginOfAFieldIsNotAnotherRequest(t *testing.T) {
 func TestOriginOfAnAnswerEndsAtItsRead(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "kv-reads-before-waiting", "kv", "(service|faults)/.*"),
-		`Where the answer comes from, at \S+ s \S+ early := \S+`, `!sends on a channel`)
+		`History of key.* early := \S+`, `!Where the answer comes from`)
 }

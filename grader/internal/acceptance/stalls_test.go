@@ -6,6 +6,7 @@ package acceptance
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -43,9 +44,9 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`applier raft/apply.go:32 waits in Cond.Wait`, `!waits here|sleeps`,
 		}},
 		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{
-			`\d\d× AppendEntries from server \d \(.*LeaderCommit:1\)`, `args.Term=2 rf.currentTerm=2`,
-			`replication.go:57 if !rf.fits.* raft/replication.go:93 .* replies \(Term:2 Success:false`, `× ticker raft/raft.go`,
-			`!lowers nextIndex|rf.nextIndex`,
+			`\d\d× AppendEntries from server \d \(.*LeaderCommit:1\)`, `the last 8 of 11 lines`, `rf.currentTerm=2`,
+			`replication.go:57 if !rf.fits.* raft/replication.go:93 .* replies \(Term:2 Success:false`,
+			`\d\d× sendEntries, after server \d's reply to AppendEntries`, `!lowers nextIndex`,
 		}},
 		{"snapshot-reply-ignored", "raft", "compaction/install", []string{
 			`reply to InstallSnapshot \(Term:\d+\) raft/snapshot.go:67 .* raft/snapshot.go:74 if !ok { \d+×`,
@@ -79,6 +80,29 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			report.New(&withheld, report.Options{}).Brief(failed.WithoutLines())
 			checkText(t, withheld.String(), `!\.go:`)
 		})
+	}
+}
+
+func TestStallShowsALeaderWithoutAnEntryOfItsTerm(t *testing.T) {
+	t.Parallel()
+	files := programNamed(t, "bugs-shardkv/new-leader-starts-nothing")
+	p := setup{Dir: ".", Files: files, Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^shards/interrupted$"), Seed: 1, Seeds: 1}))
+	if failed == nil || failed.Failure.Cause == nil || failed.Failure.Cause.Rule != "leader-idle" {
+		t.Fatalf("want the cause leader-idle, got %+v", failed)
+	}
+	f := failed.Failure
+	checkCauses(t, p, failed, f.Cause)
+
+	findCauses(t, p, *failed)
+	leader, client := f.Activity[0], f.Activity[len(f.Activity)-1]
+	if leader.Node != f.Cause.Server || len(leader.Paths) == 0 {
+		t.Errorf("want the paths of server %d first, got %+v", f.Cause.Server, leader)
+	}
+	for _, node := range []int{leader.Node, client.Node} {
+		if !slices.ContainsFunc(f.Events, func(e grader.TimelineEvent) bool { return e.Server == node }) {
+			t.Errorf("the event log lacks node %d: %+v", node, f.Events)
+		}
 	}
 }
 
