@@ -254,8 +254,11 @@ func (r *run) labelOperations() {
 	for _, rec := range r.Operations {
 		s := start{rec.Peer, rec.T}
 		if rec.Kind == sim.RecInvoke && len(unlabeled[s]) > 0 {
-			o := unlabeled[s][0]
-			unlabeled[s] = unlabeled[s][1:]
+			// At the same instant, the client may first get a request that is no operation.
+			hasName := func(o *operation) bool { return r.Record(o.begin).Name == rec.Name }
+			i := max(0, slices.IndexFunc(unlabeled[s], hasName))
+			o := unlabeled[s][i]
+			unlabeled[s] = unlabeled[s][i+1:]
 			o.id, o.text = rec.ID, string(rec.Data)
 			byID[o.id] = o
 		} else if o := byID[rec.ID]; o != nil && rec.Kind == sim.RecReturn {
