@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
@@ -163,10 +164,16 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 				} else {
 					t.addStuckHandler(f, test, trace)
 				}
+				t.quote(f.Cause, test, trace)
 			},
 		})
 	}
 	return jobs
+}
+
+// quote adds the code that ran to a cause that was found in the given trace. c may be nil.
+func (t *tracer) quote(c *Cause, test *script.Test, trace *exectrace.Trace) {
+	diagnosis.AddPaths(c, trace, activity.Query{Servers: test.Servers, Decode: t.program.messages().Values})
 }
 
 // causeOf returns the cause of f that the execution trace of Raft shows. It returns nil if it finds none, or if f is already
@@ -201,12 +208,14 @@ func (t *tracer) adviceJob(a advisedRun) traceJob {
 			case v != nil:
 				symptom := diagnosis.Symptom{Property: v.Property, Server: v.Server}
 				v.Cause = diagnosis.FindLinked(trace, t.roles, messageSchema, symptom)
+				t.quote(v.Cause, a.test, trace)
 			case a.step != nil:
 				c = diagnosis.Locate(trace, t.roles, messageSchema, *a.step)
 			default:
 				c = diagnosis.FindWaste(trace, t.roles, messageSchema)
 			}
 			if c != nil {
+				t.quote(c, a.test, trace)
 				a.run.Causes = append(a.run.Causes, *c)
 			}
 		},

@@ -1,11 +1,12 @@
-// Package activity describes the behavior of a stuck server or client for the report of a liveness failure. [Paths]
-// returns the code paths that its goroutines take, and [Waits] returns the lines at which they are blocked. An
-// [Activity] holds both. The package knows nothing about Raft, and doesn't guess which statement is wrong.
+// Package activity quotes the code that a server or client ran. [Quote] returns the paths through given positions of a
+// run, such as the step that broke a rule. For a stuck node, [Paths] returns all paths that its goroutines take, and
+// [Waits] returns the lines at which they are blocked. An [Activity] holds both. The package knows nothing about Raft,
+// and doesn't guess which statement is wrong.
 //
 // Paths come from the execution trace (package exectrace), a list of the statements that ran. The compiler merges and
-// reorders small statements, so the trace can't prove that a statement never ran, that a condition was true, or that a
-// goroutine is blocked. A [Path] therefore makes none of these claims, and blocked goroutines are found in stack dumps
-// instead.
+// reorders small statements, so the trace can't prove that such a statement never ran, or that a goroutine is blocked.
+// A [Path] therefore makes neither claim, and blocked goroutines are found in stack dumps instead. Quote gives the
+// outcome of a condition only if the statements after it prove it.
 //
 // A path ends when the goroutine blocks, unless it only waits for a lock. Each statement of a loop appears once, with
 // the values of its first execution. A path shows the values of the RPC request's fields. Once the server's
@@ -47,21 +48,23 @@ type Path struct {
 	// and has been blocked ever since.
 	Count int      `json:"count"`
 	Time  sim.Time `json:"time"`
-	// Title names the function in which the path begins, and the message that it handles, if any.
+	// Title names the function in which the path begins, and the message that it handles, if any. In a result of
+	// Quote, it is a sentence such as "Server 1 ran this code at 0.500 s."
 	Title i18n.Text    `json:"title"`
 	Lines []SourceLine `json:"lines"`
 	// Sends describes the message that is sent at the end of the path, if any.
 	Sends i18n.Text `json:"sends,omitzero"`
 }
 
-// A SourceLine is the first line of one of the student's statements.
+// A SourceLine is a line of one of the student's statements, usually its first.
 type SourceLine struct {
 	File string `json:"file"`
 	Line int    `json:"line"`
 	// Function is the function that contains the line. Results of release 0.10 and earlier lack it.
 	Function string `json:"function,omitempty"`
 	Text     string `json:"text"`
-	// Values lists the known operands and changes, such as "args.Term=2 rf.role: candidate→follower".
+	// Values lists the known operands and changes, such as "args.Term=2 rf.role: candidate→follower". The
+	// outcome of a condition comes first, as in "false, args.Term=2".
 	Values string `json:"values,omitempty"`
 	// IsDetail is set for a statement that only Query.Detailed includes.
 	IsDetail bool `json:"-"`
@@ -137,7 +140,7 @@ func shorten(s string) string {
 	return s
 }
 
-func sourceLine(code *exectrace.Code, pos token.Pos) SourceLine {
+func sourceLine(code *exectrace.Code, s *exectrace.Statement, pos token.Pos) SourceLine {
 	file, line := code.Position(pos)
-	return SourceLine{File: file, Line: line, Text: shorten(code.Text(file, line))}
+	return SourceLine{File: file, Line: line, Function: shorten(s.Function.Name.Name), Text: shorten(code.Text(file, line))}
 }

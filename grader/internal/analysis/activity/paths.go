@@ -49,6 +49,20 @@ type reader struct {
 	decoded       map[string]payload.Value // cache of decoded messages, by their bytes
 }
 
+func newReader(t *exectrace.Trace, q Query) *reader {
+	return &reader{
+		Trace: t, Query: q, importance: rateStatements(t.Code), constants: FindConstants(t.Code),
+		returnsResult: findResults(t.Code), cases: t.FindCases(), decoded: map[string]payload.Value{},
+	}
+}
+
+// forNode returns a copy of r that reads the statements and values of the given node.
+func (r reader) forNode(node int) *reader {
+	r.Node = node
+	r.boots = bootsOf(r.Trace, node)
+	return &r
+}
+
 // A group summarizes the repeated executions of one code path. Each execution is a `segment`.
 type group struct {
 	count int
@@ -89,10 +103,7 @@ func (g *group) varyingPeers() (peers []int) {
 // Paths returns the code paths that q.Node executed, in two lists: those that exchange messages with q.Peer, and all
 // others. In both lists, the most frequent path comes first.
 func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
-	r := &reader{
-		Trace: t, Query: q, importance: rateStatements(t.Code), constants: FindConstants(t.Code), boots: bootsOf(t, q.Node),
-		returnsResult: findResults(t.Code), cases: t.FindCases(), decoded: map[string]payload.Value{},
-	}
+	r := newReader(t, q).forNode(q.Node)
 	for _, g := range r.groupSegments() {
 		if g.last.involves(q.Peer) {
 			withPeer = append(withPeer, r.buildPath(g))
@@ -111,7 +122,7 @@ func (r *reader) groupSegments() (groups []*group) {
 	byKey := map[string]*group{}
 	for _, seg := range splitIntoSegments(r.Trace, r.Node) {
 		earlier := seg.positions[len(seg.positions)-1] < from
-		if seg.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(seg))) {
+		if seg.isObserver || seg.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(seg))) {
 			continue
 		}
 		shown := r.shownRows(seg, major)
@@ -185,14 +196,14 @@ func (r *reader) buildPath(g *group) Path {
 		minLevel = minor
 	}
 
-	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}}
+	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}, Sends: r.describeSend(seg)}
 	for _, row := range r.shownRows(seg, minLevel) {
-		line := sourceLine(r.Code, row.statement.Node.Pos())
+		line := sourceLine(r.Code, row.statement, row.statement.Node.Pos())
 		line.Values = shorten(r.formatValues(seg, row.reads))
 		line.IsDetail = r.importanceAt(row.statement, row.at) < major
 		p.Lines = append(p.Lines, line)
 		for _, s := range r.mergedWrites(seg, row) {
-			p.Lines = append(p.Lines, sourceLine(r.Code, s.Node.Pos()))
+			p.Lines = append(p.Lines, sourceLine(r.Code, s, s.Node.Pos()))
 		}
 	}
 
@@ -205,16 +216,18 @@ func (r *reader) buildPath(g *group) Path {
 	if names != nil {
 		p.Title = i18n.Sprintf("%v; total for %s", "%v；次数为 %s 的合计", p.Title, strings.Join(names, ", "))
 	}
-
-	switch m := seg.sentMessage; {
-	case m == nil:
-	case isReply(m):
-		p.Sends = i18n.Sprintf("replies%s", "回复%s", r.formatFields(m))
-	default:
-		p.Sends = i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s",
-			methodName(m), r.nodeName(m.Peer), r.formatFields(m))
-	}
 	return p
+}
+
+func (r *reader) describeSend(seg *segment) i18n.Text {
+	m := seg.sentMessage
+	switch {
+	case m == nil:
+		return i18n.Text{}
+	case isReply(m):
+		return i18n.Sprintf("replies%s", "回复%s", r.formatFields(m))
+	}
+	return i18n.Sprintf("sends %s to %v%s", "向%[2]v 发送 %[1]s%[3]s", methodName(m), r.nodeName(m.Peer), r.formatFields(m))
 }
 
 // mergedWrites returns the assignments that ran right after a row's statement, but are missing from the execution trace.
@@ -225,7 +238,7 @@ func (r *reader) mergedWrites(seg *segment, after row) (writes []*exectrace.Stat
 	// to another basic block or sent a message.
 	goesOn := seg.sentMessage != nil ||
 		slices.ContainsFunc(seg.positions, func(later int) bool { return later > after.at && !r.Marks[later].InBlock })
-	if !goesOn || !isPlainWrite(after.statement) {
+	if !goesOn || seg.isCutShort || !isPlainWrite(after.statement) {
 		return nil
 	}
 
@@ -255,7 +268,7 @@ func (r *reader) functionName(seg *segment) string {
 		s := r.Statement(at)
 		// A client's first operation runs right after MakeClerk or MakeLock, in the same goroutine.
 		makesClient := r.Node >= r.Query.Servers && s.Function.Recv == nil && strings.HasPrefix(s.Function.Name.Name, "Make")
-		if !called[s.Function.Name.Name] && !makesClient && !isBoilerplate(s) && !is[*ast.GoStmt](s) {
+		if !called[s.Function.Name.Name] && !makesClient && !IsBoilerplate(s) && !is[*ast.GoStmt](s) {
 			return s.Function.Name.Name
 		}
 	}

@@ -24,6 +24,9 @@ type segment struct {
 	isLast    bool                 // the goroutine's last segment; false if the segment finishes handling a request
 	waitedAt  *exectrace.Statement // the last statement of the goroutine's previous segment, or nil
 
+	isObserver bool // the grader calls GetState in this goroutine
+	isCutShort bool // the last statement never finished
+
 	request      *sim.Record // the RPC request being handled; nil if there is none or it is never answered
 	resumed      bool        // the handler of this request already began in an earlier segment
 	returnedCall *sim.Record // the outgoing call whose return begins the segment, or nil
@@ -90,7 +93,10 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 	for _, segments := range s.sinceReply {
 		segments[len(segments)-1].isLast = true
 	}
-	return slices.DeleteFunc(s.segments, func(seg *segment) bool { return s.isObserver[seg.goroutine] })
+	for _, seg := range s.segments {
+		seg.isObserver = s.isObserver[seg.goroutine]
+	}
+	return s.segments
 }
 
 // precedesRunningLoop detects a false entry in the trace. In "x := 0; for ... { ... }", the trace can list "x := 0"
@@ -99,8 +105,7 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
 	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
-		isLoop := is[*ast.ForStmt](loop) || is[*ast.RangeStmt](loop)
-		if isLoop && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
+		if isLoop(loop) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
 			return true
 		}
 	}
@@ -176,6 +181,7 @@ func (s *splitter) handleRecord(rec *sim.Record, goroutine int32) {
 	switch rec.Kind {
 	case sim.RecObserve:
 		s.isObserver[goroutine] = true
+		s.begin(goroutine)
 	case sim.RecReceive:
 		if m := s.messages[rec.ID]; m != nil && isReply(m) && s.callers[m.Call] != nil {
 			s.callers[m.Call].reply = m

@@ -23,6 +23,8 @@ func isInside(s, outer *exectrace.Statement) bool {
 	return s.Parent != nil && (s.Parent == outer || isInside(s.Parent, outer))
 }
 
+func isLoop(s *exectrace.Statement) bool { return is[*ast.ForStmt](s) || is[*ast.RangeStmt](s) }
+
 func usesChannel(s *exectrace.Statement) bool {
 	found := is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)
 	s.Inspect(func(n ast.Node) {
@@ -110,7 +112,7 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 // importanceOf rates a single statement. declared is the set of the names of the student's functions.
 func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[string]bool) importance {
 	switch {
-	case isBoilerplate(s):
+	case IsBoilerplate(s):
 		return hidden
 	case s.Tests, s.HasCases(), s.IsCase():
 		return major
@@ -155,8 +157,8 @@ func findResults(code *exectrace.Code) map[*exectrace.Statement]bool {
 	return results
 }
 
-// isBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed.
-func isBoilerplate(s *exectrace.Statement) bool {
+// IsBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed.
+func IsBoilerplate(s *exectrace.Statement) bool {
 	const namesInCall = 2 // the identifiers in rf.killed()
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
 	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() ||

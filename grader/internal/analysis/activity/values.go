@@ -34,6 +34,37 @@ func (r *reader) formatValues(seg *segment, reads []read) string {
 	return strings.Join(texts, " ")
 }
 
+// annotate returns all that is known about a quoted row: the outcome of its condition, its values and its durations.
+func (r *reader) annotate(seg *segment, row row) string {
+	// A statement such as "rf.log = append(...)" has several basic blocks, and only a later one changes the field.
+	reads := row.reads
+	for _, at := range seg.positions {
+		if r.Statement(at) == row.statement && writesField(row.statement) && r.Marks[r.blockEnd(at)].Kind == exectrace.Wrote {
+			reads = []read{{row.statement, at}}
+			break
+		}
+	}
+
+	texts := append([]string{r.outcome(seg, row.statement), r.formatValues(seg, reads)}, r.formatDurations(row.statement)...)
+	return shorten(strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), ", "))
+}
+
+// formatDurations returns the constants in a statement that sleeps or draws a timeout, as in "interval=time.Second".
+func (r *reader) formatDurations(s *exectrace.Statement) (texts []string) {
+	if !slices.Contains(s.Names, "rand") && s.Call("Sleep", "Reset", "After", "Duration") == nil {
+		return nil
+	}
+	for _, group := range r.Constants {
+		for _, spec := range group.Specs {
+			d := spec.(*ast.ValueSpec)
+			if name := d.Names[0].Name; d.Values != nil && slices.Contains(s.Names, name) && r.Globals[name] == d {
+				texts = append(texts, name+"="+strings.ReplaceAll(types.ExprString(d.Values[0]), " ", ""))
+			}
+		}
+	}
+	return texts
+}
+
 // formatRequestField returns a text such as "args.Term=2" if e is a field of a handler's request and still has its
 // original value. Otherwise it returns "".
 func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) string {
@@ -42,8 +73,8 @@ func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) s
 	if !inHandler || types.ExprString(e.X) != firstName(handler.Type.Params) {
 		return ""
 	}
-	for _, earlier := range seg.positions {
-		if earlier <= at && overwrites(r.Statement(earlier), e, handler) {
+	for earlier := seg.positions[0]; earlier <= at; earlier++ {
+		if s := r.Statement(earlier); s != nil && r.Marks[earlier].Goroutine == seg.goroutine && overwrites(s, e, handler) {
 			return ""
 		}
 	}
@@ -141,12 +172,9 @@ func (r *reader) selects(selector string, v exectrace.Variable) bool {
 // only between basic blocks, so this method must work out which of the block's statements changed v. The result
 // `certain` is false if it can't.
 func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
-	first, last := at, at
+	first, last := at, r.blockEnd(at)
 	for r.Marks[first].InBlock {
 		first--
-	}
-	for last+1 < len(r.Marks) && (r.Marks[last+1].InBlock || r.Marks[last+1].Kind == exectrace.Wrote) {
-		last++
 	}
 
 	before = r.Version(r.Node, v, first)
@@ -172,6 +200,14 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 		return before, before, true
 	}
 	return before, after, true
+}
+
+// blockEnd returns the position of the last statement or change of a variable in the basic block at a position.
+func (r *reader) blockEnd(at int) int {
+	for at+1 < len(r.Marks) && (r.Marks[at+1].InBlock || r.Marks[at+1].Kind == exectrace.Wrote) {
+		at++
+	}
+	return at
 }
 
 // lastBoot returns the trace index of the node's last start or restart before index `at`, or 0.

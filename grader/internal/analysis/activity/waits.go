@@ -39,7 +39,7 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 		outer := frames[len(frames)-1]
 		w := Wait{
 			Function: shorten(outer.Function.Name.Name),
-			At:       sourceLine(code, inner.Node.Pos()),
+			At:       sourceLine(code, inner, inner.Node.Pos()),
 			State:    describeState(head[1], inner),
 			Kind:     waitKinds[head[1]],
 		}
@@ -163,7 +163,7 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 		}
 		if hasRun && !lives {
 			waits = append(waits, Wait{
-				Function: shorten(cmp.Or(callee, "go func")), At: sourceLine(t.Code, start.Node.Pos()),
+				Function: shorten(cmp.Or(callee, "go func")), At: sourceLine(t.Code, start, start.Node.Pos()),
 				State: i18n.New("was started here, and has ended", "在这里启动，已经结束"),
 			})
 		}

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -188,6 +189,7 @@ func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 	l := lineOf(r.Code, file, line, role)
 	l.Server = int(r.Marks[at].Server)
 	l.Time = r.Time(at)
+	l.spot = activity.Spot{At: at, Part: part}
 	return l
 }
 

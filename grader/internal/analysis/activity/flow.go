@@ -1,0 +1,166 @@
+package activity
+
+// This file recovers the control flow within a segment: calls, iterations of loops, and the outcomes of conditions.
+
+import (
+	"go/ast"
+	"slices"
+	"strconv"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+// segmentAround returns the segment that contains a spot. Of the loops around the spot, it keeps only one iteration.
+func (r *reader) segmentAround(spot Spot) *segment {
+	segments := splitIntoSegments(r.Trace, r.Node)
+	i := slices.IndexFunc(segments, func(seg *segment) bool { return slices.Contains(seg.positions, spot.At) })
+	if i < 0 {
+		return &segment{positions: []int{spot.At}}
+	}
+
+	seg := segments[i]
+	stack := r.callStack(seg, spot.At)
+	for _, s := range slices.Backward(stack) {
+		r.keepOnePass(seg, spot.At, s.Function.Body)
+		for outer := s.Parent; outer != nil; outer = outer.Parent {
+			switch loop := outer.Node.(type) {
+			case *ast.ForStmt:
+				r.keepOnePass(seg, spot.At, loop.Body)
+			case *ast.RangeStmt:
+				r.keepOnePass(seg, spot.At, loop.Body)
+			}
+		}
+	}
+
+	if spot.IsFinal {
+		// The trace lists a whole basic block in advance, including the statements that the goroutine never reached.
+		seg.sentMessage = nil
+		seg.positions = slices.DeleteFunc(seg.positions, func(at int) bool {
+			s := r.Statement(at)
+			return at > spot.At || slices.ContainsFunc(stack, func(stuck *exectrace.Statement) bool {
+				return r.Marks[at].InBlock && s.Function == stuck.Function && s.Node.Pos() > stuck.Node.Pos()
+			})
+		})
+		seg.isCutShort = true
+	}
+	return seg
+}
+
+// callStack returns the statement at a position, followed by its callers as far as seg shows them.
+func (r *reader) callStack(seg *segment, at int) []*exectrace.Statement {
+	stack := []*exectrace.Statement{r.Statement(at)}
+	onStack := map[*ast.FuncDecl]bool{}
+	for {
+		callee := stack[len(stack)-1].Function
+		onStack[callee] = true
+
+		// The trace can list an inlined function before the statement that calls it.
+		var caller *exectrace.Statement
+		for _, p := range seg.positions {
+			if s := r.Statement(p); (p < at || caller == nil) && s.Call(callee.Name.Name) != nil && !onStack[s.Function] {
+				caller = s
+			}
+		}
+		if caller == nil {
+			return stack
+		}
+		stack = append(stack, caller)
+	}
+}
+
+// keepOnePass removes from seg all passes through the body of a loop or a function, except the one that includes the
+// position `at`. A new pass begins whenever the first statement that ran in the body runs again.
+func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt) {
+	var entry, previous *exectrace.Statement
+	from, to := 0, len(r.Marks)
+	for _, p := range seg.positions {
+		s := r.Statement(p)
+		if !contains(body, s) || r.importance[s] == hidden || s == seg.waitedAt || isLoop(s) {
+			continue
+		}
+		switch {
+		case entry == nil:
+			entry = s
+		case s != entry || s == previous:
+		case p <= at:
+			from = p
+		default:
+			to = min(to, p)
+		}
+		previous = s
+	}
+
+	seg.positions = slices.DeleteFunc(seg.positions, func(p int) bool {
+		s := r.Statement(p)
+		return (p < from || p >= to) && contains(body, s) && !isLoop(s)
+	})
+}
+
+func contains(n ast.Node, s *exectrace.Statement) bool {
+	return n != nil && n.Pos() <= s.Node.Pos() && s.Node.Pos() < n.End()
+}
+
+// ranInBranch reports whether a row's statement, which the trace may list without cause, certainly ran.
+func (r *reader) ranInBranch(seg *segment, row row) bool {
+	s := row.statement
+	if IsBoilerplate(s) || s.Parent == nil || isLoop(s) || is[*ast.DeclStmt](s) {
+		return false
+	}
+	n, inIf := s.Parent.Node.(*ast.IfStmt)
+	return r.provesBranch(row.at) || (inIf && contains(n.Body, s) && r.outcome(seg, s.Parent) == "true")
+}
+
+// provesBranch reports whether the statement at a position is one that the compiler can't compute before its condition.
+func (r *reader) provesBranch(at int) bool {
+	s := r.Statement(at)
+	return s.LeavesTrace() || (is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock)
+}
+
+// outcome returns "true" or "false" if s is an if statement whose condition provably had that value each time in seg.
+// Otherwise it returns "".
+func (r *reader) outcome(seg *segment, s *exectrace.Statement) (result string) {
+	if !is[*ast.IfStmt](s) {
+		return ""
+	}
+
+	own := slices.DeleteFunc(slices.Clone(seg.positions), func(at int) bool { return r.Statement(at).Function != s.Function })
+	for i, at := range own {
+		if result == "" && isInside(r.Statement(at), s) {
+			return "" // the segment begins inside the branch, or the compiler has reordered the code
+		}
+		if r.Statement(at) != s || (i+1 < len(own) && r.Statement(own[i+1]) == s) {
+			continue
+		}
+
+		taken, proven := r.branchTaken(s, own[i+1:])
+		if !proven || result == strconv.FormatBool(!taken) {
+			return ""
+		}
+		result = strconv.FormatBool(taken)
+	}
+	return result
+}
+
+// branchTaken reports whether the body of the if statement s ran. `next` lists the positions that follow the condition
+// in the same function.
+func (r *reader) branchTaken(s *exectrace.Statement, next []int) (taken, proven bool) {
+	body := s.Node.(*ast.IfStmt).Body
+	for _, at := range next {
+		if !isInside(r.Statement(at), s) {
+			break
+		}
+		if r.provesBranch(at) {
+			return contains(body, r.Statement(at)), true
+		}
+	}
+	if len(next) == 0 {
+		return false, false
+	}
+
+	// The body was skipped if the code below it ran next, although the body would have returned or shown in the trace.
+	below := r.Statement(next[0])
+	goesOn := below.Parent == s.Parent && below.Node.Pos() > body.End() && r.ProvesBranch(next[0])
+	return false, goesOn && slices.ContainsFunc(r.Statements, func(inner *exectrace.Statement) bool {
+		return inner.Parent == s && contains(body, inner) && (inner.LeavesTrace() || is[*ast.ReturnStmt](inner))
+	})
+}

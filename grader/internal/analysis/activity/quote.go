@@ -1,0 +1,211 @@
+package activity
+
+// This file quotes the code that ran around given positions of the execution trace. A segment usually has more
+// statements than a report has room for, so the statements compete by their distance from those positions.
+
+import (
+	"cmp"
+	"go/ast"
+	"go/token"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// MaxQuoted is the maximum total number of lines in the paths that Quote returns.
+const MaxQuoted = 16
+
+// A Spot is one execution of a statement.
+type Spot struct {
+	At      int       // the position in the execution trace
+	Part    token.Pos // selects a line of a long statement, such as one field of a literal
+	IsFinal bool      // the statement never finished, because it panicked or blocked
+}
+
+// An excerpt is a segment that is being shortened to a Path.
+type excerpt struct {
+	*reader
+	seg  *segment
+	rows []*candidate
+}
+
+// A candidate is a row that a path may show.
+type candidate struct {
+	row
+	lines    []SourceLine
+	distance int // 0 for a Spot, which is always shown
+	isChosen bool
+}
+
+// Quote returns the paths through one or two spots, in the order of execution. Spots in the same segment share a path.
+// Of q, it uses only Servers and Decode.
+func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
+	var excerpts []*excerpt
+	r := newReader(t, q)
+	for _, spot := range spots {
+		i := slices.IndexFunc(excerpts, func(e *excerpt) bool { return slices.Contains(e.seg.positions, spot.At) })
+		if i < 0 {
+			i = len(excerpts)
+			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot))
+		}
+		excerpts[i].focusOn(spot)
+	}
+
+	chooseRows(excerpts)
+	slices.SortStableFunc(excerpts, func(a, b *excerpt) int { return cmp.Compare(a.rows[0].at, b.rows[0].at) })
+	for _, e := range excerpts {
+		paths = append(paths, e.path())
+	}
+	return paths
+}
+
+// unrelated is the distance of a row that isn't worth showing.
+const unrelated = 1 << 30
+
+func (r *reader) newExcerpt(spot Spot) *excerpt {
+	e := &excerpt{reader: r, seg: r.segmentAround(spot)}
+	for _, row := range r.shownRows(e.seg, hidden) {
+		if r.importanceAt(row.statement, row.at) == hidden && !r.ranInBranch(e.seg, row) {
+			continue
+		}
+		e.rows = append(e.rows, &candidate{row: row, distance: unrelated})
+		for _, s := range r.mergedWrites(e.seg, row) {
+			e.rows = append(e.rows, bareCandidate(s, row.at))
+		}
+	}
+	return e
+}
+
+// bareCandidate returns a candidate that shows no values.
+func bareCandidate(s *exectrace.Statement, at int) *candidate {
+	return &candidate{row: row{statement: s, at: at}, distance: unrelated}
+}
+
+// rowOf returns the index of a spot's row. It adds a row for a statement that is usually hidden, such as a Lock.
+func (e *excerpt) rowOf(spot Spot) int {
+	s := e.Statement(spot.At)
+	if spot.Part < s.Node.Pos() && s.IsCase() {
+		s = s.Parent
+	}
+	if i := slices.IndexFunc(e.rows, func(c *candidate) bool { return c.statement == s }); i >= 0 {
+		return i
+	}
+
+	i := 0
+	for i < len(e.rows) && e.rows[i].at < spot.At {
+		i++
+	}
+	e.rows = slices.Insert(e.rows, i, bareCandidate(s, spot.At))
+	return i
+}
+
+// focusOn measures the distance of each row from a spot. The code that led to the spot counts as nearer than the code
+// after it. Of a function that is not on the spot's call stack, only conditions and changes of state count at all.
+func (e *excerpt) focusOn(spot Spot) {
+	const stepBack, stepForward, helperPenalty = 2, 3, 4
+	center := e.rowOf(spot)
+	stack := e.callStack(e.seg, spot.At)
+
+	measure := func(direction, step int) {
+		distance := 0
+		for i := center + direction; 0 <= i && i < len(e.rows); i += direction {
+			c := e.rows[i]
+			switch {
+			case slices.ContainsFunc(stack, func(s *exectrace.Statement) bool { return s.Function == c.statement.Function }):
+				distance += step
+				c.distance = min(c.distance, distance)
+			case mattersInHelper(c.statement):
+				distance += step / 2
+				c.distance = min(c.distance, distance+helperPenalty)
+			}
+		}
+	}
+	measure(-1, stepBack)
+	measure(+1, stepForward)
+
+	c := e.rows[center]
+	c.distance = 0
+	if c.lines == nil {
+		c.lines = e.linesOf(c.row)
+	}
+	if part := sourceLine(e.Code, c.statement, spot.Part); !(Path{Lines: c.lines}).Shows(part.Place()) {
+		c.lines = append(c.lines, part)
+		slices.SortFunc(c.lines, func(a, b SourceLine) int { return cmp.Compare(a.Line, b.Line) })
+	}
+}
+
+// mattersInHelper reports whether s decides something or changes the state. Plain functions such as min don't count.
+func mattersInHelper(s *exectrace.Statement) bool {
+	decides := s.Tests && s.Function.Recv != nil && s.Call("Encode") == nil
+	return decides || writesField(s) || usesChannel(s) || is[*ast.GoStmt](s) || s.Call("Reset", "Signal", "Broadcast") != nil
+}
+
+// chooseRows reduces the excerpts to the nearest rows that fit into MaxQuoted lines.
+func chooseRows(excerpts []*excerpt) {
+	var all []*candidate
+	for i, e := range excerpts {
+		for _, c := range e.rows {
+			if c.distance == unrelated {
+				continue
+			}
+			if c.lines == nil {
+				c.lines = e.linesOf(c.row)
+			}
+			c.distance += c.distance * i / 2 // the first spot is the more important one
+			all = append(all, c)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.distance, b.distance) })
+
+	room := MaxQuoted
+	shown := map[*exectrace.Statement]bool{}
+	for _, c := range all {
+		if c.distance == 0 || (len(c.lines) <= room && !shown[c.statement]) {
+			c.isChosen = true
+			shown[c.statement] = true
+			room -= len(c.lines)
+		}
+	}
+	for _, e := range excerpts {
+		e.rows = slices.DeleteFunc(e.rows, func(c *candidate) bool { return !c.isChosen })
+	}
+}
+
+// linesOf returns the first line of a row with its values, and the next few lines if a condition continues there.
+func (e *excerpt) linesOf(row row) []SourceLine {
+	const maxLines = 3
+	s := row.statement
+	first := sourceLine(e.Code, s, s.Node.Pos())
+	first.Values = e.annotate(e.seg, row)
+
+	lines := []SourceLine{first}
+	s.Inspect(func(n ast.Node) {
+		if l := sourceLine(e.Code, s, n.Pos()); s.Tests && l.Line > lines[len(lines)-1].Line && len(lines) < maxLines {
+			lines = append(lines, l)
+		}
+	})
+	return lines
+}
+
+func (e *excerpt) path() Path {
+	p := Path{Count: 1, Time: e.Time(e.rows[0].at), Sends: e.describeSend(e.seg)}
+	for _, c := range e.rows {
+		p.Lines = append(p.Lines, c.lines...)
+	}
+
+	who := i18n.Sprintf("Server %d", "服务器 %d", e.Node)
+	if e.Node >= e.Query.Servers {
+		who = i18n.Sprintf("Client %d", "客户端 %d", e.Node-e.Query.Servers)
+	}
+
+	// Time passes within a segment if the goroutine waits for a lock, or is paused.
+	seconds := func(t sim.Time) i18n.Text { return i18n.Sprintf("%.3f s", "%.3f s", float64(t)/float64(sim.Second)) }
+	from, to := seconds(p.Time), seconds(e.Time(e.rows[len(e.rows)-1].at))
+	p.Title = i18n.Sprintf("%v ran this code at %v.", "%v 在 %v 执行了这段代码。", who, from)
+	if from != to {
+		p.Title = i18n.Sprintf("%v ran this code from %v to %v.", "%v 在 %v 到 %v 之间执行了这段代码。", who, from, to)
+	}
+	return p
+}
