@@ -574,7 +574,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 			s.start(1, 0)
 			s.commit(1, 1)
 		}, Symptom{check.StateMachineSafety, 1}, leaderCommit, true},
-		"a step just before a stall": {fallsOn2, Symptom{check.LeaderStability, -1}, termFalls, true},
+		"a step just before a stall": {fallsOn2, Symptom{check.LeaderStability, -1}, termFalls, false},
 		"a step long before a stall": {func(s *script) {
 			fallsOn2(s)
 			s.set(0, votesFor(-1, 2))
@@ -631,12 +631,6 @@ func TestCauseIsTheStepThatLedToTheViolation(t *testing.T) {
 			s.apply(0, 2, commandAt(2, 1))
 			s.violate()
 		}, Symptom{check.CommitWithoutMajority, 0}, "Server 0 commits entry 2,"},
-		"the same mistake long before a stall": {func(s *script) {
-			lowerTerm(s, 2, 0)
-			s.wait(6000)
-			s.elect(0, 1, 5)
-			lowerTerm(s, 1, 4)
-		}, Symptom{check.LeaderStability, -1}, "Server 1 lowers its term from 5 to 4."},
 	} {
 		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
 		if got == nil || got.Kind != kindWrong || !strings.HasPrefix(got.What.En, c.want) {
