@@ -45,7 +45,7 @@ const (
 )
 
 // targetRules lists all kinds of forbidden action after which a lab can inject a fault.
-var targetRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
+var targetRules = append(observer.TargetRules(), termBack, earlyCommit)
 
 // addFaultTarget is called for a violation that did not fail the run, such as an unsaved term. If a fault at this
 // moment could cause real damage, it records the moment, so that a later run can inject the fault there.

@@ -40,9 +40,7 @@ func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 		if seen != step || lines != nil {
 			return
 		}
-		if ruleNamed(string(step.Rule)).onWrongStep != nil {
-			lines = r.blameFor(step, r.findings[:n], r.findings[n:])
-		}
+		lines = r.blameFor(step, r.findings[:n], r.findings[n:])
 		if at := r.now; lines == nil {
 			lines = func() []Line { return r.showObserved(step, e, at) }
 		}
@@ -82,9 +80,7 @@ func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
 			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
-				return func() []Line {
-					return append(firstLines(1, r.showReply(c)), r.showChange(server, r.Named.Vote, at)...)
-				}
+				return func() []Line { return r.showAction(r.findAnswer(c)) }
 			}
 		}
 	}

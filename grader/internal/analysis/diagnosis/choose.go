@@ -117,8 +117,8 @@ func (r *replay) isLinked(f *finding, symptom Symptom) bool {
 		return r.affectsEntry(f, r.violatedIndex)
 	}
 
-	// A forbidden action can block progress only if its damage lasts, or if it still happens near the end of the run.
-	return f.isHarmless != nil || !r.isLongAgo(f.at)
+	// A forbidden action can block progress only if its damage lasts. That it happened recently proves nothing.
+	return f.isHarmless != nil
 }
 
 // affectsElection reports whether the mistake f can have given a term a wrong leader. It must concern that term, and

@@ -52,6 +52,7 @@ type server struct {
 	actedTerms    map[int64]bool // the terms in which the server sent AppendEntries or InstallSnapshot
 	highestAck    *call          // the accepted request that reaches furthest into the log in the latest term, or nil
 	saves         []int          // the indexes of all saves in the execution trace, in ascending order
+	savedInMake   bool           // whether the last save happened before Make returned
 	crashes       []int          // the indexes of all crashes in the execution trace, in ascending order
 	snapshotIndex int64          // the last index that the saved snapshot covers
 	sentTerm      int64          // the highest term that the server sent in a message, capped at its real term
@@ -81,6 +82,7 @@ type incarnation struct {
 	writerRanAt int
 
 	links       []link  // by peer ID
+	requests    []*call // all requests that arrived
 	lastRequest *call   // the last request that arrived
 	snapshots   []*call // the InstallSnapshot requests that haven't reached the service
 	heartbeat   *call   // the last answered request from the current leader
@@ -137,7 +139,9 @@ func (r *replay) isElected(s *server, term int64) bool {
 // isUnelected reports whether s certainly lacks a majority of the votes in the given term. If the votes are unclear,
 // both isElected and isUnelected return false.
 func (r *replay) isUnelected(s *server, term int64) bool {
-	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !r.unreadableVotes
+	// A program may carry all its messages in one RPC, which then looks like a leader's request.
+	hiddenVotes := r.unreadableVotes || (r.anyDelivery && !r.anyVoteRequest)
+	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !hiddenVotes
 }
 
 // votedTwice reports whether s voted for two different candidates in the given term.

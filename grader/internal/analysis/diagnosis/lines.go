@@ -6,9 +6,13 @@ package diagnosis
 // A trace position is an index into the execution trace, not a place in the source. Parameters named `at`, `from` and
 // `to` hold trace positions. Methods named findX return a trace position, or -1 if they find nothing. Methods named
 // showX return source lines for the report. Most methods accept -1 and then return nothing, so calls can be chained
-// without checks.
+// without checks. Methods named blameX return a lineFinder, which searches only if its finding is chosen.
+//
+// A search only has to find the right step of the right goroutine. The report quotes the path around that position, so
+// no search looks for the conditions, operands or callers that the path shows anyway.
 
 import (
+	"cmp"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -29,17 +33,11 @@ var (
 
 	roleReturns = i18n.New("returns here", "在这里返回")
 	roleSends   = i18n.New("sends the request", "发出请求")
-	roleSaves   = i18n.New("saves the state", "保存状态")
-	roleReads   = i18n.New("reads the saved state", "读取保存的状态")
-	roleApplies = i18n.New("sends to the service", "发送给服务")
-	roleStarts  = i18n.New("starts the goroutine", "启动 goroutine")
 	roleLast    = i18n.New("a goroutine's last recorded line", "某个 goroutine 最后被记录的一行")
 	roleWaits   = i18n.New("waits here at the end", "最后在这里等待") // only if a stack trace proves the wait
-	roleTimer   = i18n.New("sets a timer", "设置定时器")
 )
 
 func roleSets(name string) i18n.Text { return i18n.Sprintf("sets %s", "设置 %s", name) }
-func roleUses(v variable) i18n.Text  { return i18n.Sprintf("reads %s", "读取 %s", nameOf(v)) }
 
 // A filter selects statements.
 type filter = func(*statement) bool
@@ -142,44 +140,43 @@ func (r *replay) showLast(positions ...int) (lines []Line) {
 	return lines
 }
 
-// showAction returns the line of a statement, with a label derived from its syntax: "sets x", "returns here" or "calls
-// f".
-func (r *replay) showAction(at int) []Line {
-	if s := r.Statement(at); s != nil {
-		i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil })
-		if i >= 0 {
-			return r.show(roleSets(strings.TrimPrefix(s.Names[i], ".")), at)
-		}
-		if is[*ast.ReturnStmt](s) {
-			return r.show(roleReturns, at)
-		}
-	}
-	return r.showCall(at)
-}
-
-// showCall returns the line of a statement, labeled with the first of the student's functions that it calls.
-func (r *replay) showCall(at int) []Line {
-	if s := r.Statement(at); s != nil {
-		for _, c := range s.Calls {
-			if name := exectrace.Callee(c); slices.ContainsFunc(r.Statements, inFunction(name)) {
-				return r.show(i18n.Sprintf("calls %s", "调用 %s", name), at)
-			}
-		}
-	}
-	return r.show(i18n.Text{}, at)
-}
-
-// showWrite returns the source lines at the given trace positions. An assignment to v gets the label "sets v", and
-// other statements are labeled as in showAction.
-func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
+// showAction is like show, with labels that follow from the syntax: "sets x", "returns here" or "calls f".
+func (r *replay) showAction(positions ...int) (lines []Line) {
 	for _, at := range positions {
-		if at >= 0 && r.setting(v)(r.Statement(at)) {
-			lines = append(lines, r.show(roleSets(nameOf(v)), at)...)
-		} else {
-			lines = append(lines, r.showAction(at)...)
+		if s := r.Statement(at); s != nil {
+			if r.onlyCompared(at) {
+				s = s.Parent
+			}
+			lines = append(lines, r.showPart(r.describe(s), at, s.Node.Pos()))
 		}
 	}
 	return lines
+}
+
+func (r *replay) describe(s *statement) i18n.Text {
+	if isBranch(s) || isLoop(s.Node) {
+		return roleCondition
+	}
+	if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
+		return roleSets(strings.TrimPrefix(s.Names[i], "."))
+	}
+	if is[*ast.ReturnStmt](s) {
+		return roleReturns
+	}
+	for _, c := range s.Calls {
+		if name := exectrace.Callee(c); slices.ContainsFunc(r.Statements, inFunction(name)) {
+			return i18n.Sprintf("calls %s", "调用 %s", name)
+		}
+	}
+	return i18n.Text{}
+}
+
+// firstFound returns the first of the positions that isn't -1, or -1.
+func firstFound(positions ...int) int {
+	if i := slices.IndexFunc(positions, func(at int) bool { return at >= 0 }); i >= 0 {
+		return positions[i]
+	}
+	return -1
 }
 
 // showPart returns one source line of the statement at index `at` of the execution trace. If the statement spans
@@ -409,51 +406,36 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	return -1
 }
 
-// showSkippedIf returns the line of an "if" whose body contains a target statement and was skipped by the handler of
-// RPC c. The trace doesn't always list conditions. So the body counts as skipped if the handler ran a statement after
-// the "if", and none inside it.
-func (r *replay) showSkippedIf(c *call, target filter) []Line {
-	ran := func(ok filter) bool { return r.Last(c.To, c.Arrived, c.Answered, ok) >= 0 }
-	for _, t := range r.Statements {
-		outer := t.Parent
-		if !target(t) || outer == nil || !is[*ast.IfStmt](outer) {
-			continue
-		}
-
-		past := r.Last(c.To, c.Arrived, c.Answered, func(s *statement) bool {
-			return s.Function == t.Function && s.Parent == outer.Parent && s.Node.Pos() > outer.Node.End()
-		})
-		if past >= 0 && !ran(func(s *statement) bool { return s.Parent == outer }) {
-			return []Line{r.showPart(roleCondition, past, outer.Node.Pos())}
-		}
-	}
-	return nil
+// isWork reports whether s is more than locking, printing or answering the grader's calls of GetState.
+func isWork(s *statement) bool {
+	isGetter := len(s.Function.Body.List) == 1 && is[*ast.ReturnStmt](s)
+	return !activity.IsBoilerplate(s) && !isGetter && !inFunction("GetState")(s)
 }
 
-// showDecision returns the line of the condition at index `at` of the execution trace, and the lines that computed its
-// operands. For a loop such as "for ... { if match { ... } }" that ended without a match, it shows the inner "if"
-// before the loop's header.
-func (r *replay) showDecision(at int) []Line {
-	if s := r.Statement(at); s != nil {
-		last := r.findInGoroutine(at, func(c *statement) bool { return c != s && c.Function == s.Function })
-		if inner := r.Statement(last); isLoop(s.Node) && inner != nil && inner.Parent == s && is[*ast.IfStmt](inner) {
-			return append(r.showDecision(last), r.show(roleCondition, at)...)
-		}
-		if n, ok := s.Node.(*ast.IfStmt); ok {
-			return append(r.show(roleCondition, at), r.showSources(at, n.Cond)...)
-		}
-	}
-	return r.show(roleCondition, at)
+// testsField returns a filter for the conditions that mention one of the fields.
+func testsField(fields ...string) filter {
+	return func(s *statement) bool { return s.Tests && s.Uses(fields...) && !inFunction("GetState")(s) }
 }
 
-// showReply returns the lines that decided whether the handler accepted or refused request c.
-func (r *replay) showReply(c *call) []Line {
-	yes := c.Reply().AnswerName
-	sets := r.Last(c.To, c.Arrived, c.Answered, r.settingField(yes))
-	if c.Accepted() && sets >= 0 {
-		return append(r.show(roleSets(yes), sets), r.show(roleCondition, r.findGuard(sets))...)
+// findInHandler returns the last matching statement that the receiver of c ran while it handled the request.
+func (r *replay) findInHandler(c *call, ok filter) int {
+	return r.Last(c.To, c.Arrived, cmp.Or(c.Answered, r.now), ok)
+}
+
+// findAnswer returns the statement that decided whether the handler accepted or refused request c, or else the
+// handler's last statement.
+func (r *replay) findAnswer(c *call) int {
+	answers := r.settingField(c.Reply().AnswerName)
+	if sets := r.findInHandler(c, answers); c.Accepted() && sets >= 0 {
+		return sets
 	}
-	return r.showDecision(r.findBlockingTest(c.To, c.Arrived, c.Answered, r.settingField(yes)))
+	inHandler := func(s *statement) bool { return inFunction(c.Method)(s) && isWork(s) }
+	return firstFound(r.findBlockingTest(c.To, c.Arrived, c.Answered, answers), r.findInHandler(c, inHandler))
+}
+
+// findRequest returns the statement that built request c, or else the one that sent it.
+func (r *replay) findRequest(c *call) int {
+	return firstFound(r.findArgsLiteral(c.Sent), r.findSend(c))
 }
 
 // findSend returns the index in the execution trace of the statement that sent request c. If that statement is in a
@@ -467,15 +449,6 @@ func (r *replay) findSend(c *call) int {
 func (r *replay) replyHandlingEnd(c *call) int {
 	const pauses = 10 * sim.Millisecond
 	return max(r.StepEnd(c.Returned), r.findLatest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))
-}
-
-// firstLineUses reports whether lines[0] exists and mentions the given field.
-func (r *replay) firstLineUses(lines []Line, field string) bool {
-	if len(lines) == 0 {
-		return false
-	}
-	s := r.At(lines[0].File, lines[0].Line)
-	return s != nil && s.Uses(field)
 }
 
 // findNext searches forward from a trace position for the first statement that runs on the given node and matches the

@@ -1,46 +1,25 @@
 package diagnosis
 
-// This file finds the source lines for mistakes that involve Make, Start and applyCh, by searching the execution
-// trace.
-//
-// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
-// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
-// finds the lines later. lines.go defines the basic searches.
+// This file finds the positions for mistakes that involve Make, Start and applyCh. lines.go explains the conventions.
 
 import (
 	"go/ast"
-	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// sendToService returns the part of a statement that sends on a channel of ApplyMsg, or nil.
-func (r *replay) sendToService(s *statement) (found ast.Node) {
+// isApply reports whether s sends on a channel of ApplyMsg.
+func (r *replay) isApply(s *statement) (found bool) {
+	if !is[*ast.SendStmt](s) && !is[*ast.SelectStmt](s) {
+		return false
+	}
 	s.Inspect(func(n ast.Node) {
-		if n, ok := n.(*ast.SendStmt); ok && r.Channels[strings.TrimPrefix(exectrace.Name(n.Chan), ".")] == "ApplyMsg" {
-			found = n
-		}
+		send, ok := n.(*ast.SendStmt)
+		found = found || (ok && r.Channels[strings.TrimPrefix(exectrace.Name(send.Chan), ".")] == "ApplyMsg")
 	})
 	return found
-}
-
-func (r *replay) isApply(s *statement) bool {
-	return (is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)) && r.sendToService(s) != nil
-}
-
-// showApply returns the source lines of sends on applyCh, given their indexes in the execution trace. For a send in a
-// small helper function, it returns the line that calls the helper.
-func (r *replay) showApply(positions ...int) (lines []Line) {
-	for _, at := range positions {
-		if outer := r.skipHelpers(at); outer != at {
-			lines = append(lines, r.show(roleApplies, outer)...)
-		} else if at >= 0 {
-			lines = append(lines, r.showPart(roleApplies, at, r.sendToService(r.Statement(at)).Pos()))
-		}
-	}
-	return lines
 }
 
 // showApplyOrder returns the source lines that explain why a message on applyCh is out of order. `at` is the index of
@@ -54,8 +33,7 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	for other, n := sends, 0; other >= 0 && n < 100; other, n = r.findOnServer(other, r.isApply), n+1 {
 		if r.Marks[other].Goroutine != r.Marks[sends].Goroutine &&
 			(other >= r.findOnServer(previousAt, r.isApply) || r.findLatest(other, at) == other) {
-			return append(r.showApply(sends, other),
-				r.show(roleStarts, max(r.findGoStatement(sends), r.findGoStatement(other)))...)
+			return r.showAction(r.skipHelpers(sends), r.skipHelpers(other))
 		}
 	}
 
@@ -64,28 +42,20 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	for n := len(h); n > 1 && h[n-2].At > s.boot && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
 		h = h[:n-1]
 	}
-	var lines []Line
-	for _, jump := range slices.Backward(h[max(0, len(h)-2):]) {
-		if len(lines) == 0 || jump.At > max(previousAt, s.boot) {
-			lines = append(lines, r.showWrite(v, r.findWrite(s.id, v, allElements, jump.At))...)
-		}
+	jump := -1
+	// The first value is the one from Make. It matters only for the first message after a restart.
+	if n := len(h); n > 1 && (h[n-2].At > s.boot || previousAt < 0) {
+		jump = r.findWrite(s.id, v, allElements, h[n-1].At)
+	}
+	if previousAt < 0 && len(s.crashes) > 0 && jump < 0 {
+		jump = r.findRestore(s, r.Layout.Base, at)
 	}
 
-	// If this is the first message after a restart, also show how the snapshot's index was restored.
-	if previousAt < 0 && len(s.crashes) > 0 {
-		lines = append(lines, firstLines(1, r.showRestore(s, r.Layout.Base, at))...)
+	// A select can give up on a message, whatever the value of lastApplied.
+	if sends >= 0 && is[*ast.SelectStmt](r.Statement(sends)) {
+		return r.showAction(sends, jump)
 	}
-	return slices.Concat(lines, r.showApply(sends), r.showField(at, "CommandIndex"))
-}
-
-// showSnapshotGuard returns the first line, up to trace position `at`, at which the handler of c read the snapshot's index.
-func (r *replay) showSnapshotGuard(c *call, at int) []Line {
-	field := c.request.Index.Name()
-	first := r.findNext(c.To, c.Arrived, func(s *statement) bool { return s.Uses(field) })
-	if first > at {
-		return nil
-	}
-	return r.show(roleUses(variable(field)), first)
+	return r.showAction(jump, r.skipHelpers(sends))
 }
 
 // showStuckCall returns the source lines that show how far a blocked call of Make or Start got. `called` is the index
@@ -103,51 +73,34 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 		holder = r.findOnServer(holder, is[*ast.SendStmt])
 	}
 	return append(r.show(i18n.Sprintf("%s gets this far", "%s 执行到这里", function), last),
-		r.showLast(holder, r.findLatest(last, r.now))...)
+		r.showLast(firstFound(holder, r.findLatest(last, r.now)))...)
 }
 
-// blameStartResult returns a function that finds the source lines at which a call of Start computed and returned its
-// log index.
+// blameStartResult returns a function that finds the line at which a call of Start returned.
 func (r *replay) blameStartResult(c *start) lineFinder {
-	return func() []Line {
-		w := r.findInGoroutine(c.Returned, func(st *statement) bool {
-			return inFunction("Start")(st) && is[*ast.ReturnStmt](st)
-		})
-		if w < 0 || len(r.Statement(w).Node.(*ast.ReturnStmt).Results) == 0 {
-			return r.show(roleReturns, w)
-		}
-		return append(r.showSources(w, r.Statement(w).Node.(*ast.ReturnStmt).Results[0]), r.show(roleReturns, w)...)
-	}
+	returns := func(s *statement) bool { return inFunction("Start")(s) && is[*ast.ReturnStmt](s) }
+	return func() []Line { return r.showAction(r.findInGoroutine(c.Returned, returns)) }
 }
 
-// blameEarlyApply returns a function that finds the source lines to blame when s applies an entry too early. Usually
-// the server committed the entry too early, and the function `committed` finds those lines. If the server had not
-// committed the entry at all, the result shows the send on applyCh and the condition that guards it.
+// blameEarlyApply is for a server that applies an entry too early. Usually it committed the entry too early, and
+// `committed` finds that line. If it had not committed the entry at all, the result finds the send on applyCh.
 func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) lineFinder {
 	at := r.now
-	v := r.Named.Commit
-	return func() []Line {
-		sends := r.findOnServer(at, r.isApply)
-		if v != "" && r.Number(s.id, v, at) < index {
-			return append(r.showApply(sends), r.showDecision(r.findGuard(sends))...)
-		}
-		return append(committed(), r.showApply(sends)...)
+	if v := r.Named.Commit; v != "" && r.Number(s.id, v, at) >= index {
+		return committed
 	}
+	return func() []Line { return r.showAction(r.skipHelpers(r.findOnServer(at, r.isApply))) }
 }
 
-// showMissedCommit returns the lines that explain why a follower did not advance its commit index while handling
-// request c.
+// showMissedCommit returns the line at which a follower decided about its commit index while it handled request c.
 func (r *replay) showMissedCommit(c *call) []Line {
 	sets := r.setting(r.Named.Commit)
-	w := r.Last(c.To, c.Arrived, c.Answered, sets)
-	decides := r.showSkippedIf(c, sets)
-	if decides == nil {
-		decides = r.showDecision(r.findBlockingTest(c.To, c.Arrived, c.Answered, sets))
-	}
-	return append(r.showAssignment(r.Named.Commit, w), decides...)
+	decides := r.findBlockingTest(c.To, c.Arrived, c.Answered, sets)
+	return r.showAction(firstFound(r.findInHandler(c, sets), decides, r.findAnswer(c)))
 }
 
-// showMissedApply returns the lines that explain why s did not apply the entries that request c marks as committed.
+// showMissedApply is for a server that doesn't apply the entries that request c marks as committed. It returns the
+// server's last commit, and its applier's last line.
 func (r *replay) showMissedApply(s *server, c *call) []Line {
 	index := committedBy(c)
 	commit := r.Named.Commit
@@ -157,15 +110,10 @@ func (r *replay) showMissedApply(s *server, c *call) []Line {
 		return r.showMissedCommit(c)
 	}
 	if r.Number(s.id, applied, r.now) >= index {
-		return r.blameWrite(s, applied, allElements)()
+		return r.showChange(s.id, applied, r.now)
 	}
 
-	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
-	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.isApply(st) })
-	last := r.findLatest(applier, r.now)
-	lines := slices.Concat(firstLines(1, r.showChange(s.id, commit, r.now)), r.showLast(last))
-	if read := r.findOnServer(last, reads); !r.onlyCompared(read) {
-		lines = append(lines, r.show(roleUses(applied), read)...)
-	}
-	return lines
+	compares := testsField(nameOf(applied))
+	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return compares(st) || r.isApply(st) })
+	return append(r.showChange(s.id, commit, r.now), r.showLast(r.findLatest(applier, r.now))...)
 }

@@ -1,11 +1,6 @@
 package diagnosis
 
-// This file finds the source lines for mistakes in saving and restoring state and snapshots, by searching the
-// execution trace.
-//
-// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
-// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
-// finds the lines later. lines.go defines the basic searches.
+// This file finds the positions for mistakes in saving and restoring state. lines.go explains the conventions.
 
 import (
 	"slices"
@@ -14,60 +9,41 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// showUnsaved returns the source lines that explain why the last change of the variable v is not on disk. `at` is the
-// index in the execution trace by which the change should have been saved.
+// showUnsaved returns the line of the last change of v, which should have been saved by the position `at`.
 func (r *replay) showUnsaved(s *server, v variable, at int) []Line {
 	w := r.findWrite(s.id, v, allElements, at)
-	lines := slices.Concat(r.showWrite(v, r.skipHelpers(w), w), r.showCall(r.findCaller(r.skipHelpers(w))))
 
-	// If the server did save after the change, the mistake is in the encoding.
-	n, _ := slices.BinarySearch(s.saves, at)
-	if n > 0 && s.saves[n-1] > w {
-		return append(r.showEncode(v, s.saves[n-1]), lines...)
+	// If the server did save after the change, the encoding comes first.
+	if n, _ := slices.BinarySearch(s.saves, at); n > 0 && s.saves[n-1] > w {
+		return r.showAction(r.findEncode(v, s.saves[n-1]), w)
 	}
-
-	// The server may save later, while it still handles the same event. Show that save too, because it comes too late.
-	if late := r.Last(s.id, w, r.StepEnd(at), isSave); w >= 0 && late >= 0 {
-		return slices.Concat(firstLines(1, lines), r.show(roleSaves, r.findCaller(late)), lines)
-	}
-	return lines
+	return r.showWrite(w)
 }
 
-// showEncode returns the source line that encoded the variable v for a save. `at` is the index of the save in the
-// execution trace. If no call of Encode mentions v, the result is the last call of Encode.
-func (r *replay) showEncode(v variable, at int) []Line {
-	w := r.findInGoroutine(at, func(s *statement) bool { return s.Call("Encode") != nil && s.Uses(nameOf(v)) })
-	if w < 0 {
-		w = r.findInGoroutine(at, calling("Encode"))
-	}
-	return r.show(roleSaves, w)
+// findEncode returns the statement that encoded v for the save at a position, or else the last call of Encode.
+func (r *replay) findEncode(v variable, at int) int {
+	encodes := func(s *statement) bool { return s.Call("Encode") != nil && s.Uses(nameOf(v)) }
+	return firstFound(r.findInGoroutine(at, encodes), r.findInGoroutine(at, calling("Encode")))
 }
 
-// showRestore returns the source lines that restored the variable v after a restart, or should have restored it. It
-// examines the last restart before the index `at` of the execution trace.
-func (r *replay) showRestore(s *server, v variable, at int) []Line {
-	reads := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
-	if reads < 0 {
-		return r.show(roleReads, r.Last(s.id, r.bootOf(at), at, calling("ReadRaftState")))
+// findRestore returns the statement that restored v in the last restart before a position. If there is none, it returns
+// the last statement of the function that decodes the state.
+func (r *replay) findRestore(s *server, v variable, at int) int {
+	reads := r.Last(s.id, r.bootOf(at), at, calling("ReadRaftState"))
+	decodes := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
+	if decodes < 0 {
+		return reads
 	}
 
-	end := r.findLatest(reads, at)
-	if without := r.showOmittedField(s.id, reads, end, v); without != nil {
-		return append(without, r.show(roleReads, reads)...)
-	}
-	if w := r.Last(s.id, reads, end, r.setting(v)); w >= 0 {
-		return append(r.showWrite(v, w), r.show(roleReads, reads)...)
-	}
-
-	last := r.Last(s.id, reads, end, inFunction(r.Statement(reads).Function.Name.Name))
-	return append(r.show(roleReads, reads), r.show(i18n.New("restoring ends here", "恢复到这里结束"), last)...)
+	end := r.findLatest(decodes, at)
+	sets := r.Last(s.id, decodes, end, func(st *statement) bool { return r.setting(v)(st) || r.buildsState(st) })
+	return firstFound(sets, r.Last(s.id, decodes, end, inFunction(r.Statement(decodes).Function.Name.Name)))
 }
 
-// showSnapshotSave returns the source lines that explain why a server saved a snapshot and a log that don't fit
-// together. `at` is the index of the save in the execution trace.
+// showSnapshotSave is for a save whose snapshot and log don't fit together. It returns the save, and the last change
+// of the snapshot.
 func (r *replay) showSnapshotSave(s *server, at int) []Line {
-	w := r.findInGoroutine(at, isSave)
-	return slices.Concat(r.show(roleSaves, w), firstLines(1, r.showSnapshotUpdate(s, at)), r.showCall(r.findCaller(w)))
+	return append(r.showAction(r.findInGoroutine(at, isSave)), r.showSnapshotUpdate(s, at)...)
 }
 
 // showSnapshotUpdate returns the line at which s last stored a snapshot or moved the start of its log. That is where
@@ -85,15 +61,12 @@ func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 	// If the last update was part of a restart, show the code that restores the state.
 	read := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
 	if read >= 0 && (w < read || r.Marks[w].Goroutine == r.Marks[read].Goroutine) {
-		restored := r.showRestore(s, r.Named.Snapshot, at)
-		return restored[len(restored)-1:]
+		return r.showAction(r.findRestore(s, r.Named.Snapshot, at))
 	}
-
-	return append(r.showIgnoredCopy(s.id, r.Since(r.Time(w)), r.StepEnd(w), r.setting(r.Named.Snapshot)),
-		r.showAction(r.skipHelpers(w))...)
+	return r.showWrite(firstFound(r.findIgnoredCopy(s.id, r.Since(r.Time(w)), r.StepEnd(w), r.setting(r.Named.Snapshot)), w))
 }
 
-// showSnapshotTerm returns the lines at which a server recorded the term of its snapshot's last entry. Programs keep
+// showSnapshotTerm returns the line at which a server recorded the term of its snapshot's last entry. Programs keep
 // that term in a separate variable, in the log's first element, or in both. The parameter `want` is the correct term.
 func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	v := r.Named.SnapshotTerm
@@ -101,11 +74,11 @@ func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	correctInVariable := r.Number(server, v, at) == want
 	wrongOnlyInLog := correctInVariable && r.Version(server, log, at).Element(0) != want
 	if v != "" && !wrongOnlyInLog {
-		return r.showAssignment(v, r.findLastAssignment(server, v, at))
+		return r.showWrite(r.findLastAssignment(server, v, at))
 	}
 
 	moved := r.findChange(server, r.Layout.Base, allElements, at)
-	return r.showAssignment(log, r.findWrite(server, log, allElements, moved+len(r.Variables)))
+	return r.showWrite(r.findWrite(server, log, allElements, moved+len(r.Variables)))
 }
 
 // findLastAssignment searches the execution trace backward from the index `at`, and returns the index of the last

@@ -1,17 +1,12 @@
 package diagnosis
 
-// This file finds the source lines for mistakes with timeouts and heartbeats, by searching the execution trace.
-//
-// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
-// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
-// finds the lines later. lines.go defines the basic searches.
+// This file finds the positions for mistakes with timeouts and heartbeats. lines.go explains the conventions.
 
 import (
 	"go/ast"
 	"regexp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
@@ -35,52 +30,32 @@ func (r *replay) findTimerReset(server, from, to int) int {
 	})
 }
 
-// showTimeout returns the lines at which a server last computed a timeout, the constants involved, and the line that
-// seeds the random numbers.
-func (r *replay) showTimeout(server, at int) []Line {
+// findTimeout returns the statement at which a server last drew a random number, or else gave a timer a duration.
+func (r *replay) findTimeout(server, at int) int {
 	draws := calling("Intn",
 		"Int63", "Int63n", "Int31", "Int31n", "Int", "IntN", "Int64N", "N", "Uint32", "Float32", "Float64")
-	lines := r.show(i18n.New("draws a random number", "抽取随机数"), r.Last(server, 0, at, draws))
-
-	// If the server draws no random numbers, show the duration that it passed to its timer.
-	w := r.Last(server, 0, at, func(s *statement) bool { return setsTimer(s) && len(s.Calls[0].Args) > 0 })
-	if lines == nil && w >= 0 {
-		lines = append(r.showSources(w, r.Statement(w).Calls[0].Args[0]), r.show(roleTimer, w)...)
-	}
-
-	seeds := r.show(i18n.New("seeds the random numbers", "设置随机数种子"), r.Last(server, 0, at, calling("Seed", "NewSource")))
-	return slices.Concat(firstLines(1, lines), firstLines(1, r.showConstants(lines)), seeds, lines)
+	passesDuration := func(s *statement) bool { return setsTimer(s) && len(s.Calls[0].Args) > 0 }
+	return firstFound(r.Last(server, 0, at, draws), r.Last(server, 0, at, passesDuration))
 }
 
-// showBlockingCall returns the lines of a loop that sends RPC c synchronously, and so has to wait for the reply.
+// showBlockingCall returns the line of a loop that sends RPC c synchronously, and so has to wait for the reply.
 func (r *replay) showBlockingCall(c *call) []Line {
-	return slices.Concat(r.showCall(r.findInGoroutine(r.findSend(c), inLoop)), r.show(roleSends, r.findSend(c)),
-		r.show(roleStarts, r.findGoStatement(c.Sent)))
-}
-
-// blameTimerReset returns a function that finds two source lines: the timer reset at index `at` of the execution
-// trace, and its caller.
-func (r *replay) blameTimerReset(at int) lineFinder {
-	return func() []Line { return append(r.show(roleTimer, at), r.showCall(r.findCaller(at))...) }
+	return r.showAction(firstFound(r.findInGoroutine(r.findSend(c), inLoop), r.findGoStatement(c.Sent), r.findSend(c)))
 }
 
 // blameEarlyTimeout is for a follower that sent vote request c too soon after a heartbeat. It returns a function that
-// finds the responsible source lines.
+// finds the handling of the heartbeat, and the start of the election.
 func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 	return func() []Line {
-		if reset := r.findTimerReset(heartbeat.To, heartbeat.Arrived, heartbeat.Answered); reset >= 0 {
-			inHelper := func(s *statement) bool { return timerFunction.MatchString(s.Function.Name.Name) }
-			dropped := r.showIgnoredCopy(heartbeat.To, heartbeat.Arrived, heartbeat.Answered, inHelper)
-			if dropped != nil {
-				return dropped
-			}
-			return append(firstLines(2, r.showTimeout(heartbeat.To, c.Sent)), r.show(roleTimer, reset)...)
+		server := heartbeat.To
+		stands := r.findWrite(server, r.Term, allElements, c.Sent)
+		if r.findTimerReset(server, heartbeat.Arrived, heartbeat.Answered) < 0 {
+			return r.showAction(r.findTermUse(heartbeat), stands)
 		}
 
-		// The handler of the heartbeat did not reset the timer at all.
-		return slices.Concat(r.show(i18n.Sprintf("handles %s", "处理 %s", heartbeat.Method), r.findTermUse(heartbeat)),
-			r.show(roleTimer, r.findTimerReset(heartbeat.To, 0, heartbeat.Arrived)),
-			r.show(roleCondition, r.findGuard(r.findWrite(heartbeat.To, r.Term, allElements, c.Sent))))
+		inHelper := func(s *statement) bool { return timerFunction.MatchString(s.Function.Name.Name) }
+		dropped := r.findIgnoredCopy(server, heartbeat.Arrived, heartbeat.Answered, inHelper)
+		return r.showAction(firstFound(dropped, r.findTimeout(server, heartbeat.Answered)), stands)
 	}
 }
 
@@ -93,8 +68,7 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 	return func() []Line {
 		if !hasSent {
 			w := r.findWrite(s.id, r.Role, allElements, since)
-			return slices.Concat(r.showWait(r.findWait(s.id, w, at, calling("Call"))), r.showWrite(r.Role, w),
-				r.showLast(r.findLatest(w, at)))
+			return append(r.showWait(r.findWait(s.id, w, at, calling("Call"))), r.showAction(w)...)
 		}
 
 		// Find the last statement that the heartbeat loop ran. If the goroutine that sent c ran no loop, assume that
@@ -105,10 +79,9 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 		}
 
 		if st := r.Statement(last); st != nil && st.Call("Call") != nil {
-			return append(r.showBlockingCall(c), r.showLast(last)...)
+			return r.showBlockingCall(c)
 		}
-		waits := r.showLast(last)
-		return slices.Concat(waits, r.showConstants(waits), r.show(roleSends, r.findSend(c)))
+		return r.showLast(last)
 	}
 }
 
@@ -116,14 +89,14 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 func (r *replay) showMissedElection(s *server) []Line {
 	raisesTerm := func(st *statement) bool { return isIncrement(st, "."+nameOf(r.Named.Term)) }
 	decides := r.findBlockingTest(s.id, r.StepEnd(s.timeoutStart), r.now, raisesTerm)
-	lines := r.show(roleCondition, decides)
+	lines := r.showAction(decides)
 	if decides < 0 {
 		lines = r.showWait(r.findWait(s.id, s.boot, r.now, raisesTerm))
 	}
 
-	lines = append(lines, r.show(roleTimer, r.findTimerReset(s.id, r.afterPause(s.timeoutStart), r.now))...)
+	// A former leader may have stepped down without starting its timer.
 	if w := r.findWrite(s.id, r.Role, allElements, r.now); w >= 0 && r.stateAt(s.id, w).leads {
-		lines = append(r.showWrite(r.Role, w), lines...)
+		return append(r.showAction(w), lines...)
 	}
-	return lines
+	return append(lines, r.showAction(r.findTimerReset(s.id, r.afterPause(s.timeoutStart), r.now))...)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
@@ -24,20 +25,26 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 		return nil // the trace was cut off before the panic
 	}
 
+	stack := slices.Clone(stop.Lines)
+	panicking := r.At(stack[0].File, stack[0].Line)
+	if at := r.Last(stop.Server, r.Since(stop.Time), r.now, func(s *statement) bool { return s == panicking }); at >= 0 {
+		stack[0].spot = activity.Spot{At: at, Part: r.PartOn(panicking, stack[0].Line), IsFinal: true}
+	}
+
 	damage := slices.DeleteFunc(r.findings, func(f *finding) bool {
 		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
 		return f.server != stop.Server || !damagesLog || r.isHarmless(f)
 	})
-	if len(damage) > 0 && r.firstLineUses(stop.Lines, nameOf(r.Named.Log)) {
+	if len(damage) > 0 && panicking != nil && panicking.Uses(nameOf(r.Named.Log)) {
 		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
-		panics := stop.Lines[0]
+		panics := stack[0]
 		panics.Role = i18n.New("later panics here", "之后在这里 panic")
-		return r.causeOf(f, kindWrong, append(firstLines(2, f.lines()), panics))
+		return r.causeOf(f, kindWrong, append(firstLines(1, f.lines()), panics))
 	}
 
 	c := *stop
 	c.Lines = nil
-	c.addLines(slices.Concat(firstLines(2, stop.Lines), r.showLastJump(stop), stop.Lines))
+	c.addLines(slices.Concat(firstLines(2, stack), r.showLastJump(stop), stack))
 	return &c
 }
 

@@ -60,6 +60,8 @@ type replay struct {
 	// unreadableVotes is set once a message that could not be interpreted may have carried a vote. That is possible
 	// for any RPC other than AppendEntries and InstallSnapshot.
 	unreadableVotes bool
+	// anyDelivery is set once a request has arrived, and anyVoteRequest once a request for votes was recognized.
+	anyDelivery, anyVoteRequest bool
 }
 
 // A crash holds a server's state at the time of a crash (old) and at its last save before the crash (saved). saved.at
@@ -151,6 +153,7 @@ func (r *replay) play() {
 			checkRules(r, s, struct{}{}, func(x *rule) condition[struct{}] { return x.onEnd })
 		}
 	}
+	r.dropRepeatedSteps()
 }
 
 // handleStatement tracks the goroutine that is changing the variables of s, to detect the end of its critical section.
@@ -279,6 +282,7 @@ func (r *replay) handleSave(s *server, snapshot []byte) {
 	digest, _ := wire.ParseDigest(snapshot)
 	s.saves = append(s.saves, r.now)
 	s.snapshotIndex = int64(digest.Index)
+	s.savedInMake = !s.initialized
 	if !s.initialized {
 		return
 	}
@@ -324,7 +328,9 @@ func (r *replay) handleMessage(s *server, c *call) {
 	case r.now == c.Sent:
 		r.handleRequestSent(s, c)
 	case r.now == c.Arrived:
+		r.anyDelivery = true
 		s.lastRequest = c
+		s.requests = append(s.requests, c)
 		if c.request.Kind == schema.Snapshot {
 			s.snapshots = append(s.snapshots, c)
 		}
@@ -346,6 +352,7 @@ func (r *replay) handleUnreadable(s *server, c *call) {
 }
 
 func (r *replay) handleRequestSent(s *server, c *call) {
+	r.anyVoteRequest = r.anyVoteRequest || c.asksForVote()
 	late := r.Term != "" && c.term() != s.term
 	switch {
 	case c.request.Kind == schema.Unknown:
@@ -433,18 +440,6 @@ func (r *replay) handleReplyReceived(s *server, c *call) {
 	}
 	r.checkCall(s, c, func(x *rule) condition[*call] { return x.onReplyReceived })
 	s.links[c.To].lastReturned = c
-}
-
-// handleWrongStep is called when package observer detects an action that Raft forbids. It passes the action to the
-// diagnosis rule named step.Rule.
-func (r *replay) handleWrongStep(step observer.WrongStep, e observer.Evidence) {
-	w := wrongStep{step, e.Index, newCall(r.calls.Of(r.Record(r.now).ID))}
-	checkRules(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
-		if x.name != string(step.Rule) {
-			return nil
-		}
-		return x.onWrongStep
-	})
 }
 
 // stateAt reads a server's Raft variables at index `at` of the execution trace.

@@ -2,11 +2,17 @@ package diagnosis
 
 // This file defines rules and findings. A replay passes each event of an execution trace to the rules, and a rule that
 // detects its mistake reports a finding. A trace position is an index into the execution trace.
+//
+// Each onX function of a rule is called for one kind of event on a server s, and calls r.report to add a finding.
+// r.report fills the message's first %d with the server's ID. A finding is dropped if its isHarmless function returns
+// true after the replay.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -45,7 +51,7 @@ type rule struct {
 	onFailedApply   condition[applyMsg]  // a message on applyCh violated a property and ended the run
 	onTestCall      condition[struct{}]  // the lab's test called a method of the server, such as Start
 	onEnd           condition[struct{}]  // the run ended while the server was up
-	onWrongStep     condition[wrongStep] // package observer saw this rule's mistake in messages or saved state
+	onWrongStep     condition[wrongStep] // package observer saw this rule's mistake; replaces reportObserved
 
 	// checkService is set only in rules about a service on top of Raft, such as a key/value store. It examines the
 	// whole run, and returns a finding or nil.
@@ -86,8 +92,10 @@ var stalls = []*rule{
 // replayRules lists all rules that are checked during the replay of an execution trace.
 var replayRules = slices.Concat(wrongSteps, stalls)
 
-// ruleNamed returns the rule with the given name. For an unknown name, it returns a rule without topics or a hint.
+// ruleNamed returns the rule that has or includes the given name. For an unknown name, it returns a rule without topics
+// or a hint.
 func ruleNamed(name string) *rule {
+	name = cmp.Or(observer.Rule(name).Row().PartOf, name)
 	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed, submitWaits}) {
 		if r.name == name {
 			return r
@@ -109,6 +117,8 @@ type finding struct {
 	format  string // the message's English format string, or "" if package observer wrote the message
 	lines   lineFinder
 
+	// observed is the observer's name for the mistake if reportObserved made the finding, and otherwise "".
+	observed observer.Rule
 	// lostTerm is the server's previous term if it has gone back to `term`. The mistake concerns all terms in between.
 	lostTerm int64
 	// lastIndex is the highest log index that the mistake can affect, or 0 if there is no such limit.
@@ -150,8 +160,9 @@ func (f *finding) upTo(index int64) *finding {
 // Assign `never` to finding.isHarmless if the mistake matters even when it occurred long before the failure.
 func never() bool { return false }
 
-// A lineFinder returns the source lines that are responsible for a finding. It is called only after the whole run was
-// replayed. So the closure must capture copies of the server's fields, or it would see their final values.
+// A lineFinder returns the lines through which the report quotes a path. The first maxSteps of them count. It is called
+// only after the whole run was replayed. So the closure must capture copies of the server's fields, or it would see
+// their final values.
 type lineFinder func() []Line
 
 // A ruleContext gives a rule access to the replay, and attributes the reported findings to that rule.

@@ -1,10 +1,7 @@
 package diagnosis
 
 // This file contains the diagnosis rules about Raft's interface to its service: Make, Start and applyCh.
-//
-// A rule detects one kind of mistake while the execution trace of a failed run is replayed. Its `topics` are the kinds
-// of failures that it can explain. Each of its onX functions is called for one kind of event on a server s. For
-// example, onFailedApply is called for a message on applyCh that violated a property.
+// rule.go explains how a rule works.
 //
 // r.report adds a finding, and fills in the message's first %d with the server's ID. A finding is dropped if its
 // isHarmless function returns true after the replay. Values such as r.now and `at` are indexes into the trace, and
@@ -101,7 +98,10 @@ var applyOrder = &rule{
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied)
 			if c := r.findOutdatedSnapshot(s, m.index); c != nil {
-				f.lines = func() []Line { return append(r.showSnapshotGuard(c, at), order()...) }
+				f.lines = func() []Line {
+					reads := r.findNext(s.id, c.Arrived, func(st *statement) bool { return st.Uses(c.request.Index.Name()) })
+					return append(r.showAction(reads), order()...)
+				}
 				f.hint = hintAppliedSnapshot
 			}
 		case r.isOutOfOrder(s, m):
@@ -135,20 +135,17 @@ var wrongCommand = &rule{
 		switch {
 		case m.Kind != sim.RecApply || r.isOutOfOrder(s, m):
 		case m.differs && comparable && !r.renumbers:
-			r.report(s, at, func() []Line {
-				return slices.Concat(r.showField(at, "Command"), r.showField(at, "CommandIndex"),
-					r.showApply(r.findOnServer(at, r.isApply)))
-			}, "Server %d hands its service a command for index %d that differs from the one in its log.",
+			r.report(s, at, func() []Line { return r.showField(at, "Command") },
+				"Server %d hands its service a command for index %d that differs from the one in its log.",
 				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index)
 		case m.command != 0 && m.command == s.command:
 			r.report(s, at, func() []Line {
-				return slices.Concat(firstLines(1, r.showChange(s.id, r.Named.Log, at)),
-					firstLines(1, r.showField(at, "CommandIndex")), r.showField(at, "Command"))
+				return append(r.showChange(s.id, r.Named.Log, at), r.showField(at, "Command")...)
 			}, "Server %d hands its service the same command for the indexes %d and %d.",
 				"服务器 %d 为索引 %d 和 %d 交给服务的是同一条命令。", s.applied, m.index)
 		case len(r.starts.All) == 0:
 			r.report(s, at, func() []Line {
-				return append(firstLines(1, r.showField(at, "Command")), r.showChange(s.id, r.Named.Log, at)...)
+				return append(r.showField(at, "Command"), r.showChange(s.id, r.Named.Log, at)...)
 			},
 				"Server %d hands its service entry %d as a command, although nobody has called Start.",
 				"服务器 %d 把条目 %d 当作命令交给了服务，但还没有人调用过 Start。", m.index)

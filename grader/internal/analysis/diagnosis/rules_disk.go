@@ -1,14 +1,7 @@
 package diagnosis
 
 // This file contains the diagnosis rules about persistence, restarts and snapshots.
-//
-// A rule detects one kind of mistake while a recorded run is replayed. Each of its onX functions is called for one
-// kind of event on a server s. onWrongStep is called when package observer, which sees only messages and saves, has
-// found the rule's mistake.
-//
-// A rule calls r.report to add a "finding", one occurrence of its mistake. r.report fills the first %d of the message
-// with the server's ID. A finding is dropped if its isHarmless function returns true after the replay. Its latentRule
-// detects the same mistake in places where it did no damage. rule.go explains the other fields.
+// rule.go explains how a rule works.
 //
 // For a crash c, c.old is the server's state when it crashed, and c.saved is its state at its last save. Fields such
 // as r.Term and r.Vote name the student's variable with that role. Variables named `at` are indexes into the execution
@@ -33,15 +26,21 @@ import (
 func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
 	at := s.at
 	if wasSaved {
-		return r.report(s, at,
-			func() []Line { return append(firstLines(2, r.showRestore(s, v, at)), r.showEncode(v, c.saved.at)...) },
+		lastSave := slices.Max(append(slices.Clip(s.saves), -1))
+		lines := func() []Line { return r.showAction(r.findRestore(s, v, at), r.findEncode(v, lastSave)) }
+		if s.savedInMake {
+			// The trace has no values until Make returns, so the server may have saved before it restored v.
+			return r.report(s, at, lines, "Server %d restarts without %v, which it had before a crash.",
+				"服务器 %d 重启后丢失了%v，而它崩溃前还有。", what)
+		}
+		return r.report(s, at, lines,
 			"Server %d restarts without %v, which it had when it last saved its state.",
 			"服务器 %d 重启后丢失了%v，而它最后一次保存状态时还有。", what)
 	}
 
 	return r.report(s, max(0, r.Version(s.id, v, c.old.at).At), func() []Line {
 		if confirmed != nil {
-			return append(firstLines(2, r.showUnsaved(s, v, c.old.at)), r.showReply(confirmed)...)
+			return append(r.showUnsaved(s, v, c.old.at), r.showAction(r.findAnswer(confirmed))...)
 		}
 		return r.showUnsaved(s, v, c.old.at)
 	}, "Server %d doesn't save %v, and loses it in a crash at %.3f s.",
@@ -193,7 +192,7 @@ var entryUnsaved = &rule{
 	name: string(observer.EntryUnsaved), topics: logs, hint: hintSave, needsRestart: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		lines := func() []Line { return append(firstLines(2, r.showUnsaved(s, r.Named.Log, at)), r.showReply(w.call)...) }
+		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Log, at), r.showAction(r.findAnswer(w.call))...) }
 		r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	},
 }
@@ -266,7 +265,7 @@ var wrongSnapshot = &rule{
 			restarted = i18n.Sprintf(" It restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
 		}
 		r.report(s, r.now,
-			func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showFieldAndSend(c, "Data")...) },
+			func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showRequestField(c, "Data")...) },
 			"Server %d sends %v as the snapshot up to index %d.%v",
 			"服务器 %d 把%v当作截至索引 %d 的快照发了出去。%v", snapshotText(data), c.index(), restarted)
 	},
@@ -274,7 +273,7 @@ var wrongSnapshot = &rule{
 		if m.isWrongSnapshot() {
 			at := r.now
 			r.report(s, at, func() []Line {
-				return append(firstLines(1, r.showField(at, "Snapshot")), r.showSnapshotUpdate(s, at)...)
+				return append(r.showField(at, "Snapshot"), r.showSnapshotUpdate(s, at)...)
 			},
 				"Server %d hands its service %v as the snapshot up to index %d.",
 				"服务器 %d 把%v当作截至索引 %d 的快照交给了服务。", snapshotText(m.Data), m.index)

@@ -154,9 +154,7 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 
 	c.addLines(r.show(holderRole(t.Code, c.Stack, reached), last))
 	c.addLines(lockLines)
-	if t.Statement(last).Function != lock.Function {
-		c.addLines(r.showCall(r.findCaller(last)))
-	}
+	c.Lines[0].spot.IsFinal = true
 	return c
 }
 
@@ -260,6 +258,7 @@ func Unexported(code *exectrace.Code, warning string, server int, time sim.Time)
 	c := newCause(unexported, kindWrong, time, server)
 	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])
-	c.Lines = []Line{declarationLine(code, m[1], fields[i].Pos())}
+	file, line := code.Position(fields[i].Pos())
+	c.Lines = []Line{lineOf(code, file, line, i18n.Sprintf("declares %s", "声明 %s", m[1]))}
 	return c
 }

@@ -1,11 +1,7 @@
 package diagnosis
 
 // This file contains the diagnosis rules about a leader's requests, its matchIndex, and commits.
-//
-// A rule detects one kind of mistake while a recorded run is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. r.report fills in the server's ID as the first %d
-// of the message. A finding is dropped if its isHarmless function returns true after the replay. For example,
-// r.harmlessIfRegained drops it if the server has the right entry by the end of the run.
+// rule.go explains how a rule works.
 //
 // The rules read the following data:
 //
@@ -57,7 +53,7 @@ var wrongRequest = &rule{
 
 		aboveOwn := r.Named.Commit != "" && c.commit() > r.Number(s.id, r.Named.Commit, r.now)
 		if r.SameIndexes && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
-			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, commit.Name()) },
+			r.report(s, r.now, func() []Line { return r.showRequestField(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
 				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit()).upTo(c.commit())
 		}
@@ -99,7 +95,7 @@ func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 	for k, e := range c.request.Entries {
 		i := c.index() + 1 + int64(k)
 		if want := leader.log[i]; e.Term > 0 && want > 0 && want != e.Term {
-			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, "Entries") },
+			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
 				"Server %d sends an entry of term %d for index %d. In its log as the leader of term %d, that entry has term %d.",
 				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它领导任期 %[4]d 时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
 			).isHarmless = r.harmlessIfRegained(r.servers[c.To], i, want)
@@ -171,7 +167,7 @@ var matchTooHigh = &rule{
 		at := s.at
 		for _, m := range r.findMiscounts(s, old) {
 			if m.kept {
-				r.report(s, at, func() []Line { return r.showLeaderSetup(s, old.at, at) },
+				r.report(s, at, func() []Line { return r.showAction(r.findWrite(s.id, r.Role, allElements, at)) },
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
 					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
 					s.term, nameOf(r.Match), m.index, m.peer,
@@ -203,7 +199,7 @@ var oldReply = &rule{
 		at := r.Version(s.id, r.Match, s.at).At
 		for _, m := range r.findMiscounts(s, old) {
 			if m.stale && !m.kept {
-				r.report(s, at, func() []Line { return r.showReplyChecks(m.reply, at) },
+				r.report(s, at, func() []Line { return r.showReplyCheck(m.reply, at) },
 					"Server %d leads term %d. After a reply to a request of term %d, it records that server %d has entry %d.",
 					"服务器 %d 是任期 %d 的领导者。它收到任期 %d 的请求的回复后，就记下服务器 %d 已有条目 %d。",
 					s.term, m.reply.term(), m.peer, m.index).upTo(m.index).isHarmless = m.isHarmless
@@ -276,8 +272,7 @@ var followerCommit = &rule{
 				wrote := lines
 				at := s.at
 				lines = func() []Line {
-					return append(firstLines(2, wrote()),
-						r.show(roleCondition, r.findBlockingTest(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
+					return append(wrote(), r.showAction(r.findBlockingTest(s.id, c.Arrived, at, r.setting(r.Named.Log)))...)
 				}
 			}
 		}

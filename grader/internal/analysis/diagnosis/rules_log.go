@@ -2,11 +2,7 @@ package diagnosis
 
 // This file contains the diagnosis rules about changes to a server's log, and about a follower's replies to
 // AppendEntries.
-//
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. r.report takes the event's index in the trace, a
-// function that finds the source lines, and a message whose first %d it fills with the server's ID. A finding is
-// dropped if its isHarmless function returns true at the end of the run. rule.go explains the other fields.
+// rule.go explains how a rule works.
 //
 // A leadership describes the leader of one term. Its field `log`, like r.committed, maps a log index to the entry's
 // term, and gives 0 for an entry that was never seen. A log's Base is the index before its first entry.
@@ -39,12 +35,14 @@ var entryDropped = &rule{
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
-		// Package observer noticed the removal from messages and saved state alone. Use that only if the server's log
-		// variable can't be read. Otherwise, onChange reports the same mistake more precisely.
-		if !s.log.Known {
-			at := r.now
-			log := r.Named.Log
-			lines := func() []Line { return r.showAssignment(log, r.findOnServer(at, r.setting(log))) }
+		// onChange reports the same mistake more precisely, unless the log variable can't be read.
+		at := r.now
+		switch {
+		case !s.initialized: // Make saves before it has restored the log
+			lines := func() []Line { return r.showAction(r.findCaller(r.findInGoroutine(at, isSave))) }
+			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return !s.crashesBeforeSave(at) }
+		case !s.log.Known:
+			lines := func() []Line { return r.showLogWrite(s, at) }
 			r.reportText(s, at, lines, w.What).isHarmless = func() bool { return s.applied >= w.index }
 		}
 	},
@@ -98,7 +96,7 @@ var wrongEntry = &rule{
 			if lacks(after) && r.holdsDuringCall(c, lacks) {
 				r.report(s, r.now, func() []Line {
 					test := r.findBlockingTest(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))
-					return append(r.show(roleCondition, test), r.showReply(c)...)
+					return r.showAction(firstFound(test, r.findAnswer(c)))
 				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).isHarmless = r.harmlessIfRegained(s, i, e.Term)
 				return
@@ -191,6 +189,38 @@ var noMatch = &rule{
 			"服务器 %d 接受了服务器 %d 的 %s，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm(),
 		).isHarmless = func() bool { return len(q.Entries) == 0 && (regains() || !r.wasReliedOn(c)) }
 	},
+	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
+		mismatches := func(c *call) bool {
+			lacksAt := func(at int) bool { return r.stateAt(s.id, at).log.Lacks(c.index(), c.logTerm()) }
+			return c.namesEntry() && c.index() > 0 && c.logTerm() > 0 && lacksAt(c.Arrived) && lacksAt(r.now)
+		}
+		if c := r.findUnansweredCommit(s, m.index, mismatches); c != nil {
+			r.report(s, c.Arrived, func() []Line { return append(r.showConsistencyCheck(c), r.showMissedCommit(c)...) },
+				"Server %d commits while it handles server %d's %s, although it lacks the previous entry, number %d of term %d.",
+				"服务器 %d 在处理服务器 %d 的 %s 时提交了条目，但它没有前一个条目，即任期 %[5]d 的条目 %[4]d。", c.From, c.Method, c.index(), c.logTerm())
+		}
+	},
+}
+
+// findUnansweredCommit is for a run that ends because follower s applies the entry at an index. The applier can overtake
+// the reply to the request that committed the entry, and then no rule has seen that request. findUnansweredCommit
+// returns the request, if all requests that s was handling at the commit are invalid. Otherwise it returns nil.
+func (r *replay) findUnansweredCommit(s *server, index int64, invalid func(*call) bool) (unanswered *call) {
+	commit := r.Version(s.id, r.Commit, r.now)
+	if commit.Element(0) < index || r.Number(s.id, r.Commit, commit.At-1) >= index || r.stateAt(s.id, commit.At).leads {
+		return nil
+	}
+
+	for _, c := range s.requests {
+		switch {
+		case c.asksForVote() || c.Arrived > commit.At || (c.Answered > 0 && c.Answered < commit.At):
+		case !c.isAppend() || !invalid(c):
+			return nil
+		case c.Answered == 0:
+			unanswered = c
+		}
+	}
+	return unanswered
 }
 
 // wasReliedOn reports whether the wrongly accepted heartbeat c had consequences: the follower committed a wrong entry,
@@ -229,13 +259,11 @@ var leaderRefused = &rule{
 
 		atSnapshot := s.log.Base > 0 && s.log.Base == index
 		r.report(s, r.now, func() []Line {
-			// If the previous entry is the snapshot's last one, also show the lines about the snapshot's term.
-			// Repeated lines are removed later.
+			// If the previous entry is the snapshot's last one, begin with the line that stored the snapshot's term.
 			if atSnapshot {
-				kept := r.showSnapshotTerm(s.id, c.Arrived, term)
-				return slices.Concat(firstLines(2, kept), r.showReply(c), kept)
+				return append(r.showSnapshotTerm(s.id, c.Arrived, term), r.showAction(r.findAnswer(c))...)
 			}
-			return r.showReply(c)
+			return r.showAction(r.findAnswer(c))
 		}, "Server %d refuses the %s of its leader, server %d, although their logs agree up to index %d, where the request begins.",
 			"服务器 %d 拒绝了领导者（服务器 %[3]d）的 %[2]s，但直到请求开始处的索引 %[4]d，两者的日志都一致。", c.Method, c.From, index).withLink(s.id, c.From)
 	},

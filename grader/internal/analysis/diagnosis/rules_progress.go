@@ -1,11 +1,7 @@
 package diagnosis
 
 // This file contains the diagnosis rules about a leader that makes no progress in replicating or committing entries.
-//
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. r.report takes the event's index in the trace, a
-// function that finds the source lines, and a message whose first %d it fills with the server's ID. A finding is
-// dropped if its isHarmless function returns true at the end of the run. rule.go explains the other fields.
+// rule.go explains how a rule works.
 
 import (
 	"slices"
@@ -38,10 +34,7 @@ var notSent = &rule{
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		// Report this only once, when the number of useless heartbeats reaches manyHeartbeats.
 		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
-			r.report(s, r.now, func() []Line {
-				return append(firstLines(1, r.showRequestField(c, "Entries")),
-					r.showFieldAndSend(c, c.request.Index.Name())...)
-			},
+			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
 				"Server %d keeps sending %s without entries to server %d, which lacks entry %d.",
 				"服务器 %d 不断向服务器 %[3]d 发送不带条目的 %[2]s，而对方缺少条目 %[4]d。", c.Method, c.To, s.log.Last(),
 			).withLink(s.id, c.To).isHarmless = r.harmlessIfProgress(s, c)
@@ -80,7 +73,7 @@ var sameRequest = &rule{
 
 		// Going further back can't help if the follower has compacted the previous entry.
 		if base := r.stateAt(c.To, c.Arrived).log.Base; c.isAppend() && c.namesEntry() && 0 < base && c.index() < base {
-			lines := func() []Line { return append(firstLines(1, r.showReply(c)), r.showBackUpHint(c)...) }
+			lines := func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
 			f := r.report(r.servers[c.To], c.Answered, lines,
 				"Server %d keeps refusing server %d's %s with %s %d, an index that its own snapshot already covers.",
 				"服务器 %d 一再拒绝服务器 %d 发来的 %[4]s 为 %[5]d 的 %[3]s，而它自己的快照已经包含了该索引。",
@@ -96,7 +89,7 @@ var sameRequest = &rule{
 			c.Method, c.request.Index.Name(), c.index(), c.To).withLink(c.To, s.id)
 		f.isHarmless = r.harmlessIfProgress(s, c)
 		if c.index() <= 0 { // the leader can't back up any further
-			f.lines = func() []Line { return r.showReply(c) }
+			f.lines = func() []Line { return r.showAction(r.findAnswer(c), r.findRequest(c)) }
 			f.hint = hintMatch
 		}
 	},
@@ -114,9 +107,7 @@ var sentAgain = &rule{
 
 		if c.index() < leader.confirmed[c.To] && r.age(leader.confirmedAt[c.To]) > longestPause {
 			r.report(s, r.now, func() []Line {
-				next := r.Named.Next
-				return append(firstLines(2, r.showRequestField(c, q.Index.Name())),
-					r.showAssignment(next, r.findWrite(s.id, next, c.To, c.Sent))...)
+				return append(r.showRequestField(c, q.Index.Name()), r.showWrite(r.findWrite(s.id, r.Named.Next, c.To, c.Sent))...)
 			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
 				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, leader.confirmed[c.To])
 		}
@@ -159,17 +150,9 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 		}
 
 		lines := func() []Line {
-			counts := r.showDecision(r.findBlockingTest(s.id, at, now, r.setting(commitVariable)))
-			match := r.Named.Match
-			// If matchIndex is too low for the follower or for the leader itself, also show where it was set.
-			for _, p := range []int{peer, s.id} {
-				w := r.findWrite(s.id, match, p, now)
-				onlyInitializes := w >= 0 && r.buildsState(r.Statement(w))
-				if r.Version(s.id, match, now).Element(p) < i && !onlyInitializes {
-					return slices.Concat(firstLines(2, counts), r.showAssignment(match, w))
-				}
-			}
-			return counts
+			handles := r.Last(s.id, at, r.StepEnd(at), isWork)
+			counts := r.findBlockingTest(s.id, at, now, r.setting(commitVariable))
+			return r.showAction(counts, handles)
 		}
 
 		var f *finding

@@ -1,20 +1,12 @@
 package diagnosis
 
 // This file contains the diagnosis rules about terms, and about servers that act as leader without being elected.
-//
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. r.report fills in the message's first %d with the
-// server's ID. A finding is dropped if its isHarmless function returns true after the replay. rule.go explains the
-// other fields.
+// rule.go explains how a rule works.
 //
 // r.Term and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
 // c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
 
-import (
-	"slices"
-
-	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
-)
+import "github.com/raftlab/raftlab/grader/internal/protocol/observer"
 
 // termFalls detects a server whose current term decreases.
 var termFalls = &rule{
@@ -40,21 +32,16 @@ var stepsDown = &rule{
 		term := s.term
 		c := s.lastRequest
 		if c != nil && c.From == s.id && r.age(c.Arrived) == 0 {
-			r.report(s, at, func() []Line {
-				started := r.findGoStatement(c.Sent)
-				return slices.Concat(r.showCall(r.findCaller(started)), r.show(roleStarts, started),
-					r.show(roleSends, r.findSend(c)))
-			}, "Server %d leads term %d, sends %s to itself, and steps down.",
+			r.report(s, at, func() []Line { return r.showAction(r.findRequest(c)) },
+				"Server %d leads term %d, sends %s to itself, and steps down.",
 				"服务器 %d 是任期 %d 的领导者，它向自己发送 %s，随后退位。", term, c.Method)
 			return
 		}
 
 		// The finding is dropped if the server changes its term right afterwards, or if it stepped down too long ago
 		// to explain the failure.
-		r.report(s, at, func() []Line {
-			w := r.findWrite(s.id, r.Role, allElements, at)
-			return append(r.showWrite(r.Role, w), r.showDecision(r.findGuard(w))...)
-		}, "Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再领导任期 %d，却仍处于该任期。", term,
+		r.report(s, at, r.blameWrite(s, r.Role, allElements),
+			"Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再领导任期 %d，却仍处于该任期。", term,
 		).isHarmless = func() bool { return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.isLongAgo(at) }
 	},
 }
@@ -67,6 +54,14 @@ var oldRequest = &rule{
 			r.report(s, r.now, r.blameTermComparison(c),
 				"Server %d is in term %d, but it accepts server %d's %s of term %d.",
 				"服务器 %d 处于任期 %d，却接受了服务器 %d 在任期 %[5]d 发出的 %[4]s。",
+				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term())
+		}
+	},
+	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
+		if c := r.findUnansweredCommit(s, m.index, r.hasOldTerm); c != nil {
+			r.report(s, c.Arrived, r.blameTermComparison(c),
+				"Server %d is in term %d, but it commits while it handles server %d's %s of term %d.",
+				"服务器 %d 处于任期 %d，却在处理服务器 %d 在任期 %[5]d 发出的 %[4]s 时提交了条目。",
 				r.Number(s.id, r.Term, c.Arrived), c.From, c.Method, c.term())
 		}
 	},
@@ -107,7 +102,7 @@ var termIgnored = &rule{
 			return
 		}
 		if c.term() == s.term && c.Reply().Term.Above(s.term) {
-			r.report(s, c.Returned, func() []Line { return r.showReplyTermHandling(c) },
+			r.report(s, c.Returned, func() []Line { return r.showReplyCheck(c, r.replyHandlingEnd(c)) },
 				"Server %d gets a reply to %s with term %d, but it stays in term %d.",
 				"服务器 %d 收到的 %s 回复带有任期 %d，它却仍停留在任期 %d。", c.Method, c.Reply().Term.Or(0), s.term)
 		}
@@ -178,7 +173,7 @@ var oldVote = &rule{
 		old := s.oldVote
 		promoted := r.Version(s.id, r.Role, r.now).At
 		r.report(s, old.Returned, func() []Line {
-			return r.showReplyChecks(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
+			return r.showReplyCheck(old, min(r.replyHandlingEnd(old), max(promoted, old.Returned)))
 		},
 			"Server %d gets server %d's vote for term %d in term %d. It then leads that term without a majority.",
 			"服务器 %d 在任期 %[4]d 收到服务器 %[2]d 在任期 %[3]d 的投票，随后没有多数票就成了领导者。", old.To, old.term(), c.term)
@@ -192,7 +187,7 @@ var notLeader = &rule{
 		if r.isUnelected(s, c.term()) {
 			// If GetState also reports the server as leader, this finding is dropped, because the rule notElected
 			// explains the mistake better.
-			r.report(s, r.now, r.blameRequestTerm(c, s.links[c.To].lastReturned),
+			r.report(s, r.now, r.blameRequestTerm(c),
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),
 			).inTerm(c.term()).isHarmless = func() bool { return s.claimedTerms[c.term()] }
@@ -211,7 +206,7 @@ var notLeader = &rule{
 		}
 
 		lines := func() []Line {
-			return r.showDecision(r.findOnServer(c.Returned, func(st *statement) bool {
+			return r.showAction(r.findOnServer(c.Returned, func(st *statement) bool {
 				return inFunction("Start")(st) && st.Tests
 			}))
 		}

@@ -1,11 +1,7 @@
 package diagnosis
 
 // This file contains the diagnosis rules about election timeouts and heartbeats.
-//
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. r.report fills in the message's first %d with the
-// server's ID. A finding is dropped if its isHarmless function returns true after the replay. rule.go explains the
-// other fields.
+// rule.go explains how a rule works.
 //
 // r.Vote and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
 // c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
@@ -32,7 +28,7 @@ var timerRestarted = &rule{
 
 		// Don't report a leader that steps down, because it has to start its election timer.
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !comparison.before.leads {
-			r.report(s, r.now, r.blameTimerReset(reset),
+			r.report(s, r.now, func() []Line { return r.showAction(reset) },
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
 				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From).isHarmless = never
 		}
@@ -163,7 +159,10 @@ var splitVotes = &rule{
 			return rival != s && ranBoth && reached && r.age(next.Sent) < messageDelay
 		})
 		if i >= 0 {
-			r.report(s, r.now, func() []Line { return r.showTimeout(s.id, c.Sent) },
+			lines := func() []Line {
+				return r.showAction(r.findTimeout(s.id, c.Sent), r.Last(s.id, 0, c.Sent, calling("Seed", "NewSource")))
+			}
+			r.report(s, r.now, lines,
 				"Servers %d and %d have both been candidates in term %d. They start the next election %d ms apart.",
 				"服务器 %d 和 %d 在任期 %d 都是候选人，它们发起下一次选举的时间只差 %d ms。",
 				i, own.term(), r.age(r.servers[i].firstVoteRequest(c.term()).Sent))
@@ -218,7 +217,7 @@ var noElection = &rule{
 
 		if c := s.lastRefused; c != nil && c.Arrived > s.timeoutStart {
 			if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 {
-				r.report(s, c.Answered, r.blameTimerReset(reset),
+				r.report(s, c.Answered, func() []Line { return r.showAction(reset) },
 					"Server %d refuses server %d's %s, but it restarts its timer. It starts no election for %d ms.",
 					"服务器 %d 拒绝了服务器 %d 的 %s，却重置了定时器。它在 %d ms 内没有发起选举。", c.From, c.Method, r.age(s.timeoutStart))
 				return

@@ -1,11 +1,7 @@
 package diagnosis
 
 // This file contains the diagnosis rules about granting, saving and counting votes.
-//
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. r.report fills the message's first %d with the ID
-// of s. A finding is dropped if its isHarmless function returns true after the replay. rule.go explains the other
-// fields.
+// rule.go explains how a rule works.
 //
 // The onWrongStep functions receive an action that Raft forbids, which package observer already detected. They add the
 // source lines.
@@ -136,7 +132,9 @@ var voteUnsaved = &rule{
 	name: string(observer.VoteUnsaved), topics: votes, hint: hintSave, needsRestart: true, needsSecondLeader: true,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
-		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Vote, at), r.showReply(w.call)...) }
+		lines := func() []Line {
+			return append(r.showUnsaved(s, r.Named.Vote, at), r.showAction(r.findAnswer(w.call))...)
+		}
 		r.reportText(s, at, lines, w.What).inTerm(w.call.term()).isHarmless = func() bool {
 			return !s.crashesBeforeSave(at) || !s.votedTwice(w.call.term())
 		}
@@ -198,7 +196,7 @@ var secondVote = &rule{
 		case !recorded && first.From == s.id:
 			f.lines = func() []Line { return r.showChange(s.id, r.Named.Term, from) }
 		case !recorded:
-			f.lines = func() []Line { return r.showReply(first) }
+			f.lines = func() []Line { return r.showAction(r.findAnswer(first)) }
 		}
 	},
 }

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
@@ -32,12 +31,12 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 	})
 }
 
-// showIgnoredCopy finds a call such as "rf.state.withTerm(t)", which discards the returned copy of the state. It
-// returns the last such line that the server ran in the range [from, to] of the execution trace.
+// findIgnoredCopy finds a call such as "rf.state.withTerm(t)", which discards the returned copy of the state. It
+// returns the last such call that the server ran in the range [from, to] of the execution trace.
 //
 // The called function must contain a statement that matches `target`, possibly in a helper. That is checked in the
 // source instead of the trace, because the compiler may have removed the statement as dead code.
-func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
+func (r *replay) findIgnoredCopy(server, from, to int, target filter) int {
 	leads := r.FunctionsReaching(target)
 	copies := map[string]bool{}
 	for _, s := range r.Statements {
@@ -45,11 +44,7 @@ func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 		copies[name] = copies[name] || (leads[name] && r.returnsCopy(s.Function))
 	}
 
-	at := r.Last(server, from, to, func(s *statement) bool { return copies[ignoredCall(s)] })
-	if at < 0 {
-		return nil
-	}
-	return r.show(i18n.Sprintf("ignores the copy that %s returns", "丢弃了 %s 返回的副本", ignoredCall(r.Statement(at))), at)
+	return r.Last(server, from, to, func(s *statement) bool { return copies[ignoredCall(s)] })
 }
 
 // inCopyOf finds the functions that set v in a copy of the state and return the copy. The resulting filter matches
@@ -101,15 +96,4 @@ func (r *replay) buildsState(s *statement) (builds bool) {
 		}
 	})
 	return builds
-}
-
-// showOmittedField finds a struct literal that builds the server's state but leaves out the field v. It returns the
-// last such line in the range [from, to] of the execution trace, or nil if a later statement sets v.
-func (r *replay) showOmittedField(server, from, to int, v variable) []Line {
-	sets := r.setting(v)
-	at := r.Last(server, from, to, func(s *statement) bool { return sets(s) || r.buildsState(s) })
-	if at < 0 || sets(r.Statement(at)) {
-		return nil
-	}
-	return r.show(i18n.Sprintf("builds the state without %s", "构造状态时没有设置 %s", nameOf(v)), at)
 }

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -10,9 +11,10 @@ import (
 // Summarize describes a cause without the details of its run, for a report about many programs. Causes with the same
 // id are the same mistake. The id is "" if c is nil, or only shows where the program failed. The hint may be empty.
 func Summarize(c *Cause) (id string, title, hint i18n.Text) {
+	name := ruleNamed(cmp.Or(c, new(Cause)).Rule).name
 	for _, s := range summaries {
-		if rules := strings.Fields(s.rules); c != nil && slices.Contains(rules, c.Rule) {
-			return rules[0], i18n.Text{En: s.en, Zh: s.zh}, ruleNamed(c.Rule).hint
+		if rules := strings.Fields(s.rules); slices.Contains(rules, name) {
+			return rules[0], i18n.Text{En: s.en, Zh: s.zh}, ruleNamed(name).hint
 		}
 	}
 	return "", i18n.Text{}, i18n.Text{}

@@ -5,12 +5,8 @@ package diagnosis
 // that ran.
 
 import (
-	"go/ast"
-	"slices"
-
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
 // findWait looks for a blocked goroutine that could otherwise go on to a statement that matches `target`. It returns
@@ -50,39 +46,5 @@ func (r *replay) describeWait(at int, usual i18n.Text) i18n.Text {
 	return usual
 }
 
-// showWait returns the line at which a goroutine is blocked, followed by related lines. For a wait on a field of the
-// server, such as a channel, it adds the last other use of that field. Otherwise, it adds the declarations of the
-// constants in the line, such as the duration of a sleep.
-func (r *replay) showWait(at int) []Line {
-	s := r.Statement(at)
-	if s == nil {
-		return nil
-	}
-
-	lines := r.show(r.describeWait(at, roleWaits), at)
-	// In s.Names, fields start with a dot, as in ".applyCh".
-	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
-	if i < 0 || s.Call("Sleep") != nil {
-		return append(lines, r.showConstants(lines)...)
-	}
-
-	field := s.Names[i][1:]
-	last := r.Last(int(r.Marks[at].Server), r.bootOf(at), r.now, func(other *statement) bool {
-		return other != s && other.Uses(field)
-	})
-	return append(lines, r.show(i18n.Sprintf("the last other use of %s", "%s 在别处的最后一次使用", field), last)...)
-}
-
-// isServerField reports whether s accesses the named field on its method's receiver, as in rf.applyCh.
-func isServerField(s *statement, name string) (found bool) {
-	receiver := s.Function.Recv
-	if receiver == nil || len(receiver.List[0].Names) == 0 {
-		return false
-	}
-	s.Inspect(func(n ast.Node) {
-		if e, ok := n.(*ast.SelectorExpr); ok && exectrace.Name(e) == name {
-			found = found || exectrace.Name(e.X) == receiver.List[0].Names[0].Name
-		}
-	})
-	return found
-}
+// showWait returns the line at which findWait has found a blocked goroutine.
+func (r *replay) showWait(at int) []Line { return r.show(r.describeWait(at, roleWaits), at) }

@@ -159,6 +159,17 @@ func (c *Code) At(path string, line int) *Statement {
 	return c.byLine[instrument.Line{File: path, Line: line}]
 }
 
+// PartOn returns a position within s that is on the given line, or else the beginning of s.
+func (c *Code) PartOn(s *Statement, line int) token.Pos {
+	part := s.Node.Pos()
+	s.Inspect(func(n ast.Node) {
+		if _, on := c.Position(n.Pos()); on == line {
+			part = n.Pos()
+		}
+	})
+	return part
+}
+
 // Breakpoint returns the line at which a debugger should stop for s. A debugger can't stop at a "case" or an "else",
 // so these get the line of the enclosing "switch" or "if". The result is 0 if s is a return statement and its function
 // contains nothing else.

@@ -7,6 +7,9 @@
 // reply to the checks of terms (terms.go), votes (votes.go), a sender's claims (requests.go) and a follower's answers
 // (follower.go). Each save is checked for lost entries (entries.go) and for the order of its log (log.go).
 //
+// [Rules] is the table of their properties. A row there is all that package diagnosis needs to explain a failure with a
+// new rule.
+//
 // A check reports only what no valid design does. GetState may lag behind a server's term, a save may lag behind its
 // log, and handlers may run in any order. So most checks skip a moment at which one of these could matter.
 //

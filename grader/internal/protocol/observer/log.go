@@ -58,15 +58,9 @@ func (s *server) settledLog() savedLog {
 	return s.disk.log
 }
 
-// damageRules lists the wrong steps after which even correct code may handle a log wrongly.
-var damageRules = []Rule{
-	EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteForOldLog, OldRequest,
-	NoMatch, TailKept, WrongEntry, WrongRequest, WrongCommit, WrongSnapshot, ConflictKept,
-}
-
 // reportLog reports a wrong step that was found by comparing logs, unless it may be the consequence of another one.
 func (o *Observer) reportLog(rule Rule, n int, evidence Evidence, what i18n.Text) {
-	first := slices.IndexFunc(o.steps, func(s WrongStep) bool { return slices.Contains(damageRules, s.Rule) })
+	first := slices.IndexFunc(o.steps, func(s WrongStep) bool { return s.Rule.Row().DamagesLog })
 	if o.hiddenEntries || (first >= 0 && o.steps[first].Rule != rule) {
 		return
 	}

@@ -10,50 +10,6 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Rule names a kind of action that Raft forbids.
-type Rule string
-
-// The kinds of forbidden action.
-const (
-	EntryDropped  Rule = "entry-dropped"    // a save removes an entry that is committed, or is in the leader's log
-	LogGap        Rule = "log-gap"          // a save has a gap between the snapshot and the log
-	EntryUnsaved  Rule = "entry-unsaved"    // a reply confirms an entry that isn't on disk
-	AppliedEarly  Rule = "applied-early"    // an entry is applied before a majority has saved it
-	VoteUnsaved   Rule = "vote-unsaved"     // a reply grants a vote that isn't on disk
-	VoteForgotten Rule = "vote-forgotten"   // a save clears the vote without changing the term
-	SecondVote    Rule = "second-vote"      // a server votes for two candidates in one term
-	VoteForOldLog Rule = "vote-for-old-log" // a server votes for a candidate whose log is less up-to-date
-
-	OldRequest  Rule = "old-request"  // a server accepts a request of an earlier term
-	TermHidden  Rule = "term-hidden"  // the reply to a request of an earlier term lacks the current term
-	TermIgnored Rule = "term-ignored" // a server doesn't adopt the higher term of a request or a reply
-	TermUnsaved Rule = "term-unsaved" // a server follows a leader in a term that isn't on disk
-
-	OwnVoteUnsaved Rule = "own-vote-unsaved" // a server leads with a vote for itself that isn't on disk
-	VoteRefused    Rule = "vote-refused"     // a server with a free vote refuses an up-to-date candidate
-
-	NoMatch       Rule = "no-match"       // a follower accepts AppendEntries without having the previous entry
-	LeaderRefused Rule = "leader-refused" // a follower refuses entries that continue its log
-	TailKept      Rule = "tail-kept"      // a save replaces an entry, but keeps the next one
-	WrongEntry    Rule = "wrong-entry"    // a saved entry has the wrong index or term
-	WrongRequest  Rule = "wrong-request"  // a request misstates the sender's log
-	WrongCommit   Rule = "wrong-commit"   // leaderCommit covers an entry that no majority has saved
-
-	WrongSnapshot   Rule = "wrong-snapshot"   // the data in InstallSnapshot belongs to another index
-	ConflictKept    Rule = "conflict-kept"    // a save keeps a log that conflicts with the new snapshot
-	SnapshotUnsaved Rule = "snapshot-unsaved" // a follower keeps working from a snapshot that isn't on disk
-)
-
-// Rules lists the kinds of forbidden action that a well-timed fault, such as a crash, can turn into a violation.
-var Rules = []Rule{
-	EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog,
-	OldRequest, NoMatch, TailKept, WrongEntry, WrongRequest, WrongCommit,
-}
-
-// delayRules lists the kinds of forbidden action that only cost time. They are reported only for runs that pass, so
-// that they don't distract from the cause of a failure.
-var delayRules = []Rule{TermHidden, TermIgnored, VoteRefused, LeaderRefused, SnapshotUnsaved}
-
 // A WrongStep is an action of a server that Raft forbids, such as granting a vote without saving it.
 type WrongStep struct {
 	Rule   Rule      `json:"rule"`
@@ -73,8 +29,8 @@ type Evidence struct {
 type Observer struct {
 	// OnWrongStep, if not nil, is called for every forbidden action.
 	OnWrongStep func(WrongStep, Evidence)
-	// OnTarget, if not nil, is also called for the kinds in Rules. It gets the details needed to inject a fault
-	// that exploits the action.
+	// OnTarget, if not nil, is also called for the rules with HasTarget. It gets the details needed to inject a
+	// fault that exploits the action.
 	OnTarget func(Target)
 
 	schema  *schema.Schema
@@ -169,7 +125,7 @@ func (o *Observer) WrongSteps() []WrongStep {
 	if o.stopped {
 		var steps []WrongStep
 		for _, s := range o.steps {
-			if !slices.Contains(delayRules, s.Rule) {
+			if !s.Rule.Row().OnlyDelays {
 				steps = append(steps, s)
 			}
 		}
@@ -192,7 +148,7 @@ func (o *Observer) report(rule Rule, n int, e *entry, evidence Evidence, what i1
 	if o.OnWrongStep != nil {
 		o.OnWrongStep(step, evidence)
 	}
-	if o.OnTarget != nil && slices.Contains(Rules, rule) {
+	if o.OnTarget != nil && rule.Row().HasTarget {
 		o.OnTarget(o.newTarget(step, e))
 	}
 	if !o.hasReported(rule) {
