@@ -7,6 +7,8 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"go/parser"
+	"go/token"
 	"hash/crc32"
 	"io/fs"
 	"math/rand/v2"
@@ -76,11 +78,8 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 			}
 
 			cause := failed.Failure.Cause
-			found := false
-			for _, l := range cause.Lines {
-				found = found || (strings.HasPrefix(l.Text, c.line) && strings.Contains(shown.String(), l.Place()))
-			}
-			if !found || !regexp.MustCompile(c.what).MatchString(cause.What.En) {
+			checkPaths(t, cause)
+			if !quotes(cause, c.line) || !strings.Contains(shown.String(), c.line) || !regexp.MustCompile(c.what).MatchString(cause.What.En) {
 				t.Errorf("want %q at %q, got %+v", c.what, c.line, cause)
 			}
 		})
@@ -171,8 +170,9 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 // liveness failures, and not the labs kvsrv and kvraft.
 type lineStats struct{ raft, services tally }
 
-// A tally counts the examined bugs, and the bugs whose report names the right line.
-type tally struct{ bugs, found atomic.Int64 }
+// A tally counts the examined bugs, the bugs whose report quotes the right line, and those whose report quotes the
+// right function.
+type tally struct{ bugs, found, inFunction atomic.Int64 }
 
 // newLineStats returns statistics that are printed when the test ends.
 func newLineStats(t *testing.T) *lineStats {
@@ -190,6 +190,7 @@ func (n *tally) print(of string) {
 	if all > 0 {
 		fmt.Printf("the report names the line, within %d, for %d of %d safety and liveness bugs%s (%d %%)\n",
 			verdicts.Nearby, found, all, of, 100*found/all)
+		fmt.Printf("the report quotes the faulty function for %d of them\n", n.inFunction.Load())
 	}
 }
 
@@ -219,6 +220,11 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 	if line != verdicts.Elsewhere {
 		count.found.Add(1)
 	}
+	if f.quotesFaultyFunction(t, cause) {
+		count.inFunction.Add(1)
+	} else {
+		t.Log("the faulty function is not quoted")
+	}
 	return line
 }
 
@@ -229,8 +235,8 @@ func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
 		t.Logf("also at %s: %s", other.Lines[0].Place(), other.What)
 	}
 
-	for _, line := range cause.Lines {
-		t.Logf("%s: %s %s // %s", cause.Rule, line.Place(), line.Text, line.Role)
+	t.Logf("%s: %s", cause.Rule, cause.What)
+	for _, line := range quotedLines(cause) {
 		if f.isNearBug(t, line.File, line.Line) {
 			return line.Place()
 		}
@@ -239,10 +245,35 @@ func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
 }
 
 func (f fixture) isNearBug(t *testing.T, file string, line int) bool {
-	correct, err1 := fs.ReadFile(f.base(t), file)
-	wrong, err2 := fs.ReadFile(f.files(t), file)
+	correct, wrong := f.versionsOf(t, file)
+	return verdicts.Near(correct, wrong, line)
+}
+
+// quotesFaultyFunction reports whether a cause quotes a line of a declaration that the planted bug has changed.
+func (f fixture) quotesFaultyFunction(t *testing.T, cause *grader.Cause) bool {
+	for _, line := range quotedLines(cause) {
+		correct, wrong := f.versionsOf(t, line.File)
+		files := token.NewFileSet()
+		parsed, err := parser.ParseFile(files, line.File, wrong, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, d := range parsed.Decls {
+			from, to := files.Position(d.Pos()), files.Position(d.End())
+			if from.Line <= line.Line && line.Line <= to.Line && !strings.Contains(correct, wrong[from.Offset:to.Offset]) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// versionsOf returns the text of a file without the planted bug, and with it.
+func (f fixture) versionsOf(t *testing.T, file string) (correct, wrong string) {
+	before, err1 := fs.ReadFile(f.base(t), file)
+	after, err2 := fs.ReadFile(f.files(t), file)
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
-	return verdicts.Near(string(correct), string(wrong), line)
+	return string(before), string(after)
 }

@@ -171,11 +171,9 @@ func checkRepair(t *testing.T, c clinic.Case, code, want string) {
 		t.Errorf("%s breaks %s with the status %s, expected %s: %s",
 			v.Failed.Name, f.Property, v.Result.Status, want, f.Message.En)
 	}
-	if f.Cause != nil {
-		for _, line := range f.Cause.Lines {
-			if line.File != file {
-				t.Errorf("the cause quotes the hidden line %s", line.Place())
-			}
+	for _, line := range quotedLines(f.Cause) {
+		if line.File != file {
+			t.Errorf("the cause quotes the hidden line %s", line.Place())
 		}
 	}
 }

@@ -12,8 +12,10 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -59,7 +61,8 @@ func brokenRules(t *testing.T) (list []brokenRule) {
 	return list
 }
 
-// A server that breaks one rule gets a true sentence about that rule, and a line near its mistake.
+// A server that breaks one rule gets a true sentence about that rule, and a line near its mistake. That holds for
+// advice, and for the report on a run that fails.
 func TestBrokenRuleIsReportedWithItsLine(t *testing.T) {
 	tier.Long(t)
 	for _, b := range brokenRules(t) {
@@ -73,7 +76,23 @@ func TestBrokenRuleIsReportedWithItsLine(t *testing.T) {
 			if line, rule := b.judgeAdvice(t, p, found); rule != b.rule || line == verdicts.Elsewhere {
 				t.Errorf("got rule %q at %q for: %s", rule, line, found.Runs[0].WrongSteps[0].What)
 			}
+			b.checkFailure(t, p)
 		})
+	}
+}
+
+// checkFailure checks the cause of the first failure, if there is one.
+func (b brokenRule) checkFailure(t *testing.T, p *grader.Program) {
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: b.tests, FailFast: true}))
+	if failed == nil || failed.Failure.Kind == check.Fault { // a panic is explained by its own line
+		return
+	}
+
+	findCauses(t, p, *failed)
+	cause := failed.Failure.Cause
+	checkCauses(t, p, failed, cause)
+	if !b.quotesFaultyFunction(t, cause) {
+		t.Errorf("the report on %q doesn't quote the faulty function: %+v", failed.Failure.Message.En, cause)
 	}
 }
 
@@ -107,6 +126,9 @@ func TestEveryObservedRuleIsDocumentedAndBrokenInTwoRafts(t *testing.T) {
 	}
 	all := brokenRules(t)
 	for _, m := range regexp.MustCompile(`\w +Rule += +"([a-z-]+)"`).FindAllStringSubmatch(ruleSources(t), -1) {
+		if observer.Rule(m[1]).Row().Rule == "" {
+			t.Errorf("observer.Rules lacks the rule %s", m[1])
+		}
 		if !strings.Contains(string(page), "`"+m[1]+"`") {
 			t.Errorf("properties.md lacks the rule %s", m[1])
 		}

@@ -19,6 +19,7 @@ import (
 // Endings that several sentences share.
 const (
 	hadWhenSaved = ", which it had when it last saved its state."
+	hadBefore    = ", which it had before a crash."
 	lostInCrash  = ", and loses it in a crash at SECONDS s."
 )
 
@@ -94,11 +95,17 @@ var diskSentences = []causeSentence{
 	{"term-lost", "Server # restarts without term #" + hadWhenSaved, func(c *claim, _, term int) {
 		c.requireNotRestored(hasTerm(term))
 	}},
+	{"term-lost", "Server # restarts without term #" + hadBefore, func(c *claim, _, term int) {
+		c.requireLostInRestart(hasTerm(term))
+	}},
 	{"term-lost", "Server # doesn't save term #" + lostInCrash, func(c *claim, _, term int, crash string) {
 		c.requireNotSaved(hasTerm(term), crash)
 	}},
 	{"vote-lost", "Server # restarts without its vote for server # in term #" + hadWhenSaved, func(c *claim, _, candidate, term int) {
 		c.requireNotRestored(hasVote(candidate, term))
+	}},
+	{"vote-lost", "Server # restarts without its vote for server # in term #" + hadBefore, func(c *claim, _, candidate, term int) {
+		c.requireLostInRestart(hasVote(candidate, term))
 	}},
 	{"vote-lost", "Server # doesn't save its vote for server # in term #" + lostInCrash,
 		func(c *claim, _, candidate, term int, crash string) {
@@ -107,11 +114,17 @@ var diskSentences = []causeSentence{
 	{"entry-lost", "Server # restarts without entry #" + hadWhenSaved, func(c *claim, _, index int) {
 		c.requireNotRestored(hasEntry(index))
 	}},
+	{"entry-lost", "Server # restarts without entry #" + hadBefore, func(c *claim, _, index int) {
+		c.requireLostInRestart(hasEntry(index))
+	}},
 	{"entry-lost", "Server # doesn't save entry #" + lostInCrash, func(c *claim, _, index int, crash string) {
 		c.requireNotSaved(hasEntry(index), crash)
 	}},
 	{"wrong-snapshot", "Server # restarts without its snapshot's index #" + hadWhenSaved, func(c *claim, _, index int) {
 		c.requireNotRestored(hasSnapshot(index))
+	}},
+	{"wrong-snapshot", "Server # restarts without its snapshot's index #" + hadBefore, func(c *claim, _, index int) {
+		c.requireLostInRestart(hasSnapshot(index))
 	}},
 	{"wrong-snapshot", "Server # doesn't save its snapshot's index #" + lostInCrash, func(c *claim, _, index int, crash string) {
 		c.requireNotSaved(hasSnapshot(index), crash)
@@ -184,13 +197,18 @@ func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverStat
 	return before
 }
 
+// requireLostInRestart requires that c.server just restarted without a value that it had when it last ran.
+func (c *claim) requireLostInRestart(kept stateCheck) (boot *runEvent, before *serverState) {
+	boot = c.requireRestart()
+	crash := findLast(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.position < boot.position })
+	c.require(crash != nil, "it has crashed")
+	return boot, c.requireLostInCrash(kept, crash)
+}
+
 // requireNotRestored requires that c.server just restarted and lost a value, although the value was in memory when the
 // server last saved its state. The function `kept` tests for the value.
 func (c *claim) requireNotRestored(kept stateCheck) {
-	boot := c.requireRestart()
-	crash := findLast(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.position < boot.position })
-	c.require(crash != nil, "it has crashed")
-	before := c.requireLostInCrash(kept, crash)
+	boot, before := c.requireLostInRestart(kept)
 	saved := c.disk(c.server, boot.position).time
 	c.require(slices.ContainsFunc(c.states(c.server, saved, saved), func(s *serverState) bool { return kept(s, before) }),
 		"it had that when it last saved")

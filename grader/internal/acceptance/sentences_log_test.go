@@ -60,6 +60,17 @@ var logSentences = []causeSentence{
 			c.require(reply.request.index() == index && reply.request.logTerm() == term, "the request follows that entry")
 			c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
 		}},
+	{"no-match", "Server # commits while it handles server #'s NAME, although it lacks the previous entry, number # of term #.",
+		func(c *claim, server, leader int, method string, index, term int) {
+			request := c.requireCommitInHandler(leader, method)
+			c.require(request.index() == index && request.logTerm() == term, "the request follows that entry")
+			c.require(c.state(server, c.time-1).lacks(index, term), "it lacks the entry")
+		}},
+	{"old-request", "Server # is in term #, but it commits while it handles server #'s NAME of term #.",
+		func(c *claim, server, own, leader int, method string, term int) {
+			request := c.requireCommitInHandler(leader, method)
+			c.require(request.term() == term && term < own && c.state(server, c.time-1).term == own, "these are the terms")
+		}},
 	{"leader-refused",
 		"Server # refuses the NAME of its leader, server #, although their logs agree up to index #, where the request begins.",
 		func(c *claim, _ int, method string, leader, index int) {
@@ -216,4 +227,14 @@ func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
 func (c *claim) requireConfirmedUpTo(follower, term, confirmed, before int) {
 	found := c.confirmedIndex(c.server, follower, term, c.time)
 	c.require(found == confirmed && confirmed < before, "the follower has confirmed only that: it has confirmed %d", found)
+}
+
+// requireCommitInHandler requires that a request arrives at c.time, and that the server's commit index then grows.
+func (c *claim) requireCommitInHandler(sender int, method string) *rpcMessage {
+	request := findFirst(c.requests(sender), func(m *rpcMessage) bool {
+		return m.Peer == c.server && m.method == method && slices.Contains(m.arrivals, c.time)
+	})
+	c.require(request != nil, "that request arrives at that time")
+	c.requireChange("commits", func(old, now *serverState) bool { return now.commit > old.commit })
+	return request
 }

@@ -143,6 +143,9 @@ const hugeOffset = 1_000_000
 // falsified sentence must be rejected.
 func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) {
 	t.Helper()
+	for _, c := range causes {
+		checkPaths(t, c)
+	}
 	for _, c := range claimsOf(t, p, failed, causes...) {
 		if err := c.verify(); err != nil {
 			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v",

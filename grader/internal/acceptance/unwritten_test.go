@@ -144,10 +144,8 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 }
 
 func functionsOf(c *grader.Cause) (names []string) {
-	if c != nil {
-		for _, l := range c.Lines {
-			names = append(names, l.Function)
-		}
+	for _, l := range quotedLines(c) {
+		names = append(names, l.Function)
 	}
 	return names
 }

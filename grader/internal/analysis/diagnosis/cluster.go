@@ -140,7 +140,7 @@ func (r *replay) isElected(s *server, term int64) bool {
 // both isElected and isUnelected return false.
 func (r *replay) isUnelected(s *server, term int64) bool {
 	// A program may carry all its messages in one RPC, which then looks like a leader's request.
-	hiddenVotes := r.unreadableVotes || (r.anyDelivery && !r.anyVoteRequest)
+	hiddenVotes := r.unreadableVotes || (r.anyRequest && !r.anyVoteRequest)
 	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !hiddenVotes
 }
 

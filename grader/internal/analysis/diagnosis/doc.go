@@ -1,15 +1,16 @@
-// Package diagnosis finds the cause of a failed test run, and the lines of the student's code behind it.
+// Package diagnosis finds the cause of a failed test run, and the student's code that ran there.
 //
 // The symptom of a bug often appears seconds after the mistake. For example, a server doesn't save its vote, restarts,
-// votes again, and only then does a term get two leaders. A [Cause] therefore names the first wrong step, that is, the
-// first action that Raft forbids and that can have led to this failure. Here it is the reply that granted the unsaved
+// votes again, and only then does a term get two leaders. A [Cause] therefore names the earliest action that we see
+// to break a rule of Raft, and that can have led to this failure. Here it is the reply that granted the unsaved
 // vote in that term. A diagnosis only explains a failure: no verdict may depend on it.
 //
 // A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
-// package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables. The
-// choice of source lines is a heuristic, so a line's label only describes what the line does. We don't rank lines by
-// coverage or list possible causes, because that rarely points at the bug. Nor do we show where the variables in a
-// condition were last assigned, because that usually leads only to an update of the term.
+// package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables.
+//
+// We can prove that a rule was broken, but not which line is wrong. So a rule supplies only a position in the run, or
+// two if its story has two steps, and [AddPaths] quotes the code that ran around them. In programs that we haven't seen,
+// that path includes the mistake about twice as often as selected lines do, and as often as a backward slice does.
 //
 // # Unwritten code
 //
@@ -40,12 +41,11 @@
 // three phases:
 //
 //  1. A replay walks through the trace (replay.go), maintains a model of the cluster (cluster.go), and passes each
-//     event to the rules (rules_*.go). A rule that detects its mistake reports a finding.
+//     event to the rules (rules_*.go). A rule that detects its mistake reports a finding. So does each wrong step
+//     that package observer sees (observed.go).
 //  2. choose.go drops the findings from which the cluster recovered, and picks the remaining finding that best
 //     explains the violated property.
-//  3. The files lines*.go and backward_slice.go search the trace for the source lines of that finding. There, methods
-//     named findX return a position, methods named showX return lines for the report, and methods named blameX return
-//     a function that finds the lines later.
+//  3. The files lines*.go search the trace for the positions of that finding.
 //
 // Panics and deadlocks are explained mainly from stack traces (rules_faults.go).
 //

@@ -1,6 +1,7 @@
 package diagnosis
 
 import (
+	"encoding/json"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -20,6 +21,16 @@ func TestWrongStepsAreRecognizedInAnyWording(t *testing.T) {
 	} {
 		if got := IsWrongStep(&Cause{Kind: c.kind, Title: i18n.Verbatim(c.title)}); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}
+
+func TestAStoredCauseGetsTheCurrentHeadingOfItsKind(t *testing.T) {
+	for kind, want := range map[string]string{kindWrong: "A rule is broken", "": "First wrong step"} {
+		var c Cause
+		err := json.Unmarshal([]byte(`{"kind": "`+kind+`", "title": {"en": "First wrong step"}}`), &c)
+		if err != nil || c.Title.En != want {
+			t.Errorf("kind %q: got %q, %v", kind, c.Title.En, err)
 		}
 	}
 }

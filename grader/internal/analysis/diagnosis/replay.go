@@ -60,8 +60,8 @@ type replay struct {
 	// unreadableVotes is set once a message that could not be interpreted may have carried a vote. That is possible
 	// for any RPC other than AppendEntries and InstallSnapshot.
 	unreadableVotes bool
-	// anyDelivery is set once a request has arrived, and anyVoteRequest once a request for votes was recognized.
-	anyDelivery, anyVoteRequest bool
+	// anyRequest is set once a request was sent, and anyVoteRequest once a request for votes was recognized.
+	anyRequest, anyVoteRequest bool
 }
 
 // A crash holds a server's state at the time of a crash (old) and at its last save before the crash (saved). saved.at
@@ -328,7 +328,6 @@ func (r *replay) handleMessage(s *server, c *call) {
 	case r.now == c.Sent:
 		r.handleRequestSent(s, c)
 	case r.now == c.Arrived:
-		r.anyDelivery = true
 		s.lastRequest = c
 		s.requests = append(s.requests, c)
 		if c.request.Kind == schema.Snapshot {
@@ -352,6 +351,7 @@ func (r *replay) handleUnreadable(s *server, c *call) {
 }
 
 func (r *replay) handleRequestSent(s *server, c *call) {
+	r.anyRequest = true
 	r.anyVoteRequest = r.anyVoteRequest || c.asksForVote()
 	late := r.Term != "" && c.term() != s.term
 	switch {

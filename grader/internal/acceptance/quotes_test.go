@@ -1,0 +1,121 @@
+package acceptance
+
+// This file tests the code that a cause quotes.
+
+import (
+	"go/token"
+	"go/types"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/report"
+)
+
+// In each of these programs, the symptom appears far from the faulty line. The quoted paths must include that line.
+func TestPathsQuoteTheFaultyLine(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, test, rule string
+		line                string // a prefix of the faulty line
+	}{
+		{"old-snapshot-term", "compaction/crash_points", "leader-refused", "entries := []LogEntry{{Term: rf.baseTerm}}"},
+		{"cut-log-panics-later", "agreement/reordered", "entry-dropped", "rf.log = append(rf.log[:prev+1-rf.baseIndex]"},
+		{"heartbeat-timer-used-up", "election/split_votes", "silent-leader", "<-rf.beat.C"},
+		{"vote-is-a-number", "election/many", "second-vote", "reply.VoteGranted = 1"},
+		{"start-applies-at-once", "agreement/follower_fails", "uncommitted", "rf.applyCh <- "},
+		{"unlock-deferred-in-loop", "election/initial", "locked-twice", "defer rf.mu.Unlock()"},
+		{"applies-from-zero", "compaction/all_crash", "stopped", "rf.baseIndex = base"},
+		{"heartbeat-commits-nothing", "agreement/basic", "commit-ignored", "if len(args.Entries) > 0 && "},
+		{"candidate-sends-term-0", "compaction/late_snapshots", "wrong-request", "if len(rf.log) > 1 {"},
+		{"term-unsaved-and-unsent", "persistence/learned_term", "term-lost", "rf.currentTerm = args.Term"},
+		{"first-leader-unelected", "agreement/basic", "not-applied", "rf.commitIndex = commit"},
+		{"quorum-behind-second-guard", "election/bad_network", "not-elected", "if votes >= "},
+		{"follower-never-commits", "agreement/basic", "commit-ignored", "reply.Success = true"},
+		{"heartbeat-skips-term", "agreement/old_leader", "no-match", "if len(entries) > 0 && "},
+		{"saves-while-restoring", "persistence/crash_points", "entry-dropped", "rf.becomeFollower(term)"},
+		{"applier-gives-up", "compaction/unread", "apply-order", "select {"},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: writeCase(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
+			failed := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
+			if failed == nil {
+				t.Fatal("the test passes")
+			}
+
+			findCauses(t, p, *failed)
+			cause := failed.Failure.Cause
+			if cause == nil || cause.Rule != c.rule || cause.Paths == nil {
+				t.Fatalf("want the rule %s with lines, got %+v", c.rule, cause)
+			}
+			if !quotes(cause, c.line) {
+				t.Errorf("the paths lack %q", c.line)
+			}
+
+			// checkCauses expects VoteGranted to be a bool, so skip the program that declares it as a number.
+			if c.program != "vote-is-a-number" {
+				checkCauses(t, p, failed, cause)
+			}
+		})
+	}
+}
+
+// quotedLines returns the lines of a cause, followed by those of its paths. c may be nil.
+func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
+	if c == nil {
+		return nil
+	}
+	for _, l := range c.Lines {
+		lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text})
+	}
+	for _, p := range c.Paths {
+		lines = append(lines, p.Lines...)
+	}
+	return lines
+}
+
+func quotes(c *grader.Cause, prefix string) bool {
+	return slices.ContainsFunc(quotedLines(c), func(l activity.SourceLine) bool { return strings.HasPrefix(l.Text, prefix) })
+}
+
+// checkPaths checks that a cause's paths are short, include its place, and state no outcome that their values refute.
+func checkPaths(t *testing.T, c *grader.Cause) {
+	t.Helper()
+	if c == nil || c.Paths == nil {
+		return
+	}
+
+	total := 0
+	for _, p := range c.Paths {
+		t.Log(p.Title.En)
+		total += len(p.Lines)
+		for _, l := range p.Lines {
+			t.Logf("  %s:%d %s // %s", l.Function, l.Line, l.Text, l.Values)
+			if refutesOutcome(l) {
+				t.Errorf("%s has the wrong outcome: %s", l.Place(), l.Values)
+			}
+		}
+	}
+	if total > activity.MaxQuoted {
+		t.Errorf("the paths have %d lines", total)
+	}
+	if place := c.Lines[0].Place(); !slices.ContainsFunc(c.Paths, func(p activity.Path) bool { return p.Shows(place) }) {
+		t.Errorf("no path includes %s", place)
+	}
+}
+
+// refutesOutcome evaluates a condition whose operands are all known, and reports whether the stated outcome differs.
+func refutesOutcome(l activity.SourceLine) bool {
+	outcome, values, _ := strings.Cut(l.Values, ", ")
+	_, condition, _ := strings.Cut(strings.TrimSuffix(l.Text, "{"), "if ")
+	for value := range strings.FieldsSeq(values) {
+		name, text, _ := strings.Cut(value, "=")
+		condition = strings.ReplaceAll(condition, name, "("+text+")")
+	}
+	result, err := types.Eval(token.NewFileSet(), nil, token.NoPos, condition)
+	return (outcome == "true" || outcome == "false") && err == nil && result.Value.String() != outcome
+}
