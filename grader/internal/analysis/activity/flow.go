@@ -75,6 +75,9 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt) {
 	from, to := 0, len(r.Marks)
 	for _, p := range seg.positions {
 		s := r.Statement(p)
+		if isLoop(s) && s.Node.End() == body.End() {
+			previous = nil // the body may have only one statement
+		}
 		if !contains(body, s) || r.importance[s] == hidden || s == seg.waitedAt || isLoop(s) {
 			continue
 		}
@@ -97,7 +100,7 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt) {
 }
 
 func contains(n ast.Node, s *exectrace.Statement) bool {
-	return n != nil && n.Pos() <= s.Node.Pos() && s.Node.Pos() < n.End()
+	return n.Pos() <= s.Node.Pos() && s.Node.Pos() < n.End()
 }
 
 // ranInBranch reports whether a row's statement, which the trace may list without cause, certainly ran.

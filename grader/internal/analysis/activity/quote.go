@@ -22,11 +22,13 @@ type Spot struct {
 	At      int       // the position in the execution trace
 	Part    token.Pos // selects a line of a long statement, such as one field of a literal
 	IsFinal bool      // the statement never finished, because it panicked or blocked
+	IsNew   bool      // the trace lists the statement here for the first time, which the title then mentions
 }
 
 // An excerpt is a segment that is being shortened to a Path.
 type excerpt struct {
 	*reader
+	spot Spot // the first one in the segment
 	seg  *segment
 	rows []*candidate
 }
@@ -65,10 +67,13 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 const unrelated = 1 << 30
 
 func (r *reader) newExcerpt(spot Spot) *excerpt {
-	e := &excerpt{reader: r, seg: r.segmentAround(spot)}
+	e := &excerpt{reader: r, spot: spot, seg: r.segmentAround(spot)}
 	for _, row := range r.shownRows(e.seg, hidden) {
 		if r.importanceAt(row.statement, row.at) == hidden && !r.ranInBranch(e.seg, row) {
 			continue
+		}
+		for _, s := range e.untracedConditions(row.statement) {
+			e.rows = append(e.rows, bareCandidate(s, row.at))
 		}
 		e.rows = append(e.rows, &candidate{row: row, distance: unrelated})
 		for _, s := range r.mergedWrites(e.seg, row) {
@@ -76,6 +81,28 @@ func (r *reader) newExcerpt(spot Spot) *excerpt {
 		}
 	}
 	return e
+}
+
+// untracedConditions returns the if statements that the goroutine must have passed on its way from the rows so far to
+// the statement `next`, but that the trace lacks. The compiler can attribute a condition to another line.
+func (e *excerpt) untracedConditions(next *exectrace.Statement) (found []*exectrace.Statement) {
+	var above *exectrace.Statement // the last row in a block around `next`
+	for _, c := range e.rows {
+		if s := c.statement; s.Function == next.Function && (s.Parent == nil || isInside(next, s.Parent)) {
+			above = s
+		}
+	}
+
+	for s := above; s != nil; s = s.Next() {
+		isTraced := slices.ContainsFunc(e.seg.positions, func(at int) bool { return e.Statement(at) == s })
+		if is[*ast.IfStmt](s) && s != above && !isTraced && !IsBoilerplate(s) {
+			found = append(found, s)
+		}
+		if contains(s.Node, next) {
+			return found
+		}
+	}
+	return nil
 }
 
 // bareCandidate returns a candidate that shows no values.
@@ -125,12 +152,21 @@ func (e *excerpt) focusOn(spot Spot) {
 	measure(-1, stepBack)
 	measure(+1, stepForward)
 
-	c := e.rows[center]
-	c.distance = 0
+	e.rows[center].distance = 0
+	e.includePart(e.rows[center], spot.Part)
+	for _, c := range e.rows {
+		if i := slices.Index(stack, c.statement); i > 0 {
+			e.includePart(c, c.statement.Call(stack[i-1].Function.Name.Name).Pos())
+		}
+	}
+}
+
+// includePart makes sure that the lines of c include the given part of its statement.
+func (e *excerpt) includePart(c *candidate, pos token.Pos) {
 	if c.lines == nil {
 		c.lines = e.linesOf(c.row)
 	}
-	if part := sourceLine(e.Code, c.statement, spot.Part); !(Path{Lines: c.lines}).Shows(part.Place()) {
+	if part := sourceLine(e.Code, c.statement, pos); !(Path{Lines: c.lines}).Shows(part.Place()) {
 		c.lines = append(c.lines, part)
 		slices.SortFunc(c.lines, func(a, b SourceLine) int { return cmp.Compare(a.Line, b.Line) })
 	}
@@ -206,6 +242,9 @@ func (e *excerpt) path() Path {
 	p.Title = i18n.Sprintf("%v ran this code at %v.", "%v 在 %v 执行了这段代码。", who, from)
 	if from != to {
 		p.Title = i18n.Sprintf("%v ran this code from %v to %v.", "%v 在 %v 到 %v 之间执行了这段代码。", who, from, to)
+	}
+	if _, line := e.Position(e.spot.Part); e.spot.IsNew {
+		p.Title = p.Title.Add(i18n.Sprintf(" Line %d had not been seen before in this run.", "此前的运行记录中没有出现过第 %d 行。", line))
 	}
 	return p
 }

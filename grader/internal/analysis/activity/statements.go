@@ -162,7 +162,7 @@ func IsBoilerplate(s *exectrace.Statement) bool {
 	const namesInCall = 2 // the identifiers in rf.killed()
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
 	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() ||
-		s.Call("Lock", "Unlock", "RLock", "RUnlock") != nil
+		s.Call("Lock", "Unlock", "RLock", "RUnlock", "lock", "unlock") != nil
 }
 
 func isBoolean(name string) bool { return name == "true" || name == "false" }

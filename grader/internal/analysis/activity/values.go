@@ -34,7 +34,7 @@ func (r *reader) formatValues(seg *segment, reads []read) string {
 	return strings.Join(texts, " ")
 }
 
-// annotate returns all that is known about a quoted row: the outcome of its condition, its values and its durations.
+// annotate returns all that is known about a quoted row: the outcome of its condition, and its values.
 func (r *reader) annotate(seg *segment, row row) string {
 	// A statement such as "rf.log = append(...)" has several basic blocks, and only a later one changes the field.
 	reads := row.reads
@@ -45,24 +45,7 @@ func (r *reader) annotate(seg *segment, row row) string {
 		}
 	}
 
-	texts := append([]string{r.outcome(seg, row.statement), r.formatValues(seg, reads)}, r.formatDurations(row.statement)...)
-	return shorten(strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), ", "))
-}
-
-// formatDurations returns the constants in a statement that sleeps or draws a timeout, as in "interval=time.Second".
-func (r *reader) formatDurations(s *exectrace.Statement) (texts []string) {
-	if !slices.Contains(s.Names, "rand") && s.Call("Sleep", "Reset", "After", "Duration") == nil {
-		return nil
-	}
-	for _, group := range r.Constants {
-		for _, spec := range group.Specs {
-			d := spec.(*ast.ValueSpec)
-			if name := d.Names[0].Name; d.Values != nil && slices.Contains(s.Names, name) && r.Globals[name] == d {
-				texts = append(texts, name+"="+strings.ReplaceAll(types.ExprString(d.Values[0]), " ", ""))
-			}
-		}
-	}
-	return texts
+	return shorten(strings.Trim(r.outcome(seg, row.statement)+", "+r.formatValues(seg, reads), ", "))
 }
 
 // formatRequestField returns a text such as "args.Term=2" if e is a field of a handler's request and still has its

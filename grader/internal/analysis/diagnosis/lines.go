@@ -199,6 +199,11 @@ func lineOf(code *exectrace.Code, file string, line int, role i18n.Text) Line {
 	return l
 }
 
+func declarationLine(code *exectrace.Code, name string, pos token.Pos) Line {
+	file, line := code.Position(pos)
+	return lineOf(code, file, line, i18n.Sprintf("declares %s", "声明 %s", name))
+}
+
 // shortLine cuts a line of code that is too long for a report.
 func shortLine(line string) string {
 	const maxText = 200
@@ -480,4 +485,35 @@ func (r *replay) findBranch(node, from, to int, ok filter) int {
 		}
 		to = at - 1
 	}
+}
+
+// findNewestCode supplies a second position for a stall or a panic that has only one, which shows just the symptom.
+// Many mistakes do their damage as soon as they first run. So the result is the last condition or store that appears
+// in the trace for the first time, up to the cause and outside its own path.
+func (r *replay) findNewestCode(c *Cause) (newest []activity.Spot) {
+	spots := c.spots()
+	if len(spots) != 1 {
+		return nil
+	}
+
+	own := spots[0].At
+	quoted := map[*ast.FuncDecl]bool{}
+	for at, end := r.Since(r.Time(own)), r.StepEnd(own); at <= end; at++ {
+		if s := r.Statement(at); s != nil && r.Marks[at].Goroutine == r.Marks[own].Goroutine {
+			quoted[s.Function] = true
+		}
+	}
+
+	seen := map[*statement]bool{}
+	for at := range r.Since(c.Time + 1) {
+		s := r.Statement(at)
+		if s == nil || seen[s] {
+			continue
+		}
+		seen[s] = true
+		if !quoted[s.Function] && isWork(s) && (is[*ast.IfStmt](s) || s.Stores()) {
+			newest = []activity.Spot{{At: at, Part: s.Node.Pos(), IsNew: true}}
+		}
+	}
+	return newest
 }

@@ -38,6 +38,19 @@ func (r *replay) findTimeout(server, at int) int {
 	return firstFound(r.Last(server, 0, at, draws), r.Last(server, 0, at, passesDuration))
 }
 
+// withConstant appends the declaration of a constant in lines[0], such as a timeout, because no path includes it.
+func (r *replay) withConstant(lines []Line) []Line {
+	if lines == nil {
+		return nil
+	}
+	for _, name := range r.Statement(lines[0].spot.At).Names {
+		if d := r.Globals[name]; d != nil && d.Values != nil && !slices.Contains(exectrace.Names(d.Values[0]), "iota") {
+			return append(lines, declarationLine(r.Code, name, d.Pos()))
+		}
+	}
+	return lines
+}
+
 // showBlockingCall returns the line of a loop that sends RPC c synchronously, and so has to wait for the reply.
 func (r *replay) showBlockingCall(c *call) []Line {
 	return r.showAction(firstFound(r.findInGoroutine(r.findSend(c), inLoop), r.findGoStatement(c.Sent), r.findSend(c)))
@@ -55,7 +68,7 @@ func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 
 		inHelper := func(s *statement) bool { return timerFunction.MatchString(s.Function.Name.Name) }
 		dropped := r.findIgnoredCopy(server, heartbeat.Arrived, heartbeat.Answered, inHelper)
-		return r.showAction(firstFound(dropped, r.findTimeout(server, heartbeat.Answered)), stands)
+		return r.withConstant(r.showAction(firstFound(dropped, r.findTimeout(server, heartbeat.Answered)), stands))
 	}
 }
 
@@ -81,7 +94,7 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 		if st := r.Statement(last); st != nil && st.Call("Call") != nil {
 			return r.showBlockingCall(c)
 		}
-		return r.showLast(last)
+		return r.withConstant(r.showLast(last))
 	}
 }
 

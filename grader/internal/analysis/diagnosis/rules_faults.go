@@ -258,7 +258,6 @@ func Unexported(code *exectrace.Code, warning string, server int, time sim.Time)
 	c := newCause(unexported, kindWrong, time, server)
 	c.What = i18n.Sprintf("Server %d encodes a %s without its field %s, because that name begins with a lower-case letter.",
 		"服务器 %d 编码 %s 时漏掉了字段 %s，因为它的名字以小写字母开头。", server, m[2], m[1])
-	file, line := code.Position(fields[i].Pos())
-	c.Lines = []Line{lineOf(code, file, line, i18n.Sprintf("declares %s", "声明 %s", m[1]))}
+	c.Lines = []Line{declarationLine(code, m[1], fields[i].Pos())}
 	return c
 }

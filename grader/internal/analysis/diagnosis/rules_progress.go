@@ -150,7 +150,8 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 		}
 
 		lines := func() []Line {
-			handles := r.Last(s.id, at, r.StepEnd(at), isWork)
+			end := r.StepEnd(at)
+			handles := firstFound(r.Last(s.id, at, end, r.setting(r.Named.Match)), r.Last(s.id, at, end, isWork))
 			counts := r.findBlockingTest(s.id, at, now, r.setting(commitVariable))
 			return r.showAction(counts, handles)
 		}

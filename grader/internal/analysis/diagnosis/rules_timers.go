@@ -160,7 +160,8 @@ var splitVotes = &rule{
 		})
 		if i >= 0 {
 			lines := func() []Line {
-				return r.showAction(r.findTimeout(s.id, c.Sent), r.Last(s.id, 0, c.Sent, calling("Seed", "NewSource")))
+				seeds := r.Last(s.id, 0, c.Sent, calling("Seed", "NewSource"))
+				return r.withConstant(r.showAction(r.findTimeout(s.id, c.Sent), seeds))
 			}
 			r.report(s, r.now, lines,
 				"Servers %d and %d have both been candidates in term %d. They start the next election %d ms apart.",
