@@ -246,48 +246,22 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 			return s.Tests && readsID && !s.Uses("OK") && s.Function == r.Statement(a.start).Function
 		})
 		if accepts > a.wakeup {
-			return slices.Concat(r.show(i18n.New("accepts the result", "接受结果"), accepts), wakes, r.showEnclosingTest(a.wakeup))
+			return append(r.showAction(accepts), wakes...)
 		}
-		return slices.Concat(wakes, r.showEnclosingTest(a.wakeup), r.showAction(end))
+		return append(wakes, r.showAction(end)...)
 	}
 
 	// The function that waits may be a helper, whose caller fills in the reply.
 	waiter, handler := r.Statement(a.start).Function, r.Statement(r.findInGoroutine(a.answered, anything)).Function
 	fills := r.findInGoroutine(a.answered, func(s *statement) bool { return s.Function == handler && isReplyWrite(s) })
-	var lines []Line
 	if waiter != handler || fills < a.start {
-		lines = append(r.showAction(end), r.showGuardAfterStart(a.proposal, end)...)
+		return r.showAction(end, firstFound(fills, a.start))
 	}
-	starts := r.show(i18n.New("for context: proposes the command", "供参考：提议命令"), a.start)
-	return slices.Concat(lines, r.show(roleReply, fills), r.showGuardAfterStart(a.proposal, fills), starts)
+	return r.showAction(fills, a.start)
 }
 
 // isReplyWrite reports whether s stores something through the second parameter of its function.
 func isReplyWrite(s *statement) bool {
 	parameters := s.Function.Type.Params.List
 	return len(parameters) == 2 && len(parameters[1].Names) == 1 && s.Stores() && slices.Contains(s.Names, parameters[1].Names[0].Name)
-}
-
-// showGuardAfterStart returns the condition that lets p's handler run a statement. It omits a condition that the handler
-// had passed before it waited, such as the test for the leader.
-func (r *serviceRun) showGuardAfterStart(p *proposal, at int) []Line {
-	guard := r.findGuard(at)
-	if guard < p.start {
-		return nil
-	}
-	encloses := r.Statement(at).Node.End() <= r.Statement(guard).Node.End()
-	if !encloses && guard < r.StepEnd(p.start) {
-		return nil
-	}
-	return r.show(roleLeadsThere, guard)
-}
-
-// showEnclosingTest returns the innermost "if" around a statement, even if the trace lacks it, or else its guard.
-func (r *serviceRun) showEnclosingTest(at int) []Line {
-	for outer := r.Statement(at).Parent; outer != nil; outer = outer.Parent {
-		if is[*ast.IfStmt](outer) {
-			return []Line{r.showPart(roleLeadsThere, at, outer.Node.Pos())}
-		}
-	}
-	return r.show(roleLeadsThere, r.findGuard(at))
 }

@@ -241,8 +241,7 @@ func (r *serviceRun) showExit(d *exectrace.Delivery, last int) []Line {
 	// The trace often lacks a plain return or break.
 	for s := r.Statement(last); s != nil && !s.Tests; s = s.Next() {
 		if is[*ast.ReturnStmt](s) || is[*ast.BranchStmt](s) {
-			exit := r.showPart(i18n.New("leaves the loop", "离开循环"), last, s.Node.Pos())
-			return append([]Line{exit}, r.show(roleLeadsThere, r.findGuard(last))...)
+			return []Line{r.showPart(i18n.New("leaves the loop", "离开循环"), last, s.Node.Pos())}
 		}
 	}
 	return r.showLast(last)

@@ -67,12 +67,12 @@ func (r *serviceRun) missesResult(p *proposal) bool {
 // explainWait returns the reason why p's handler still waits at the end, or nil.
 func (r *serviceRun) explainWait(p *proposal) *Cause {
 	name := r.Statement(p.start).Function.Name.Name
-	starts, waits := r.show(roleProposes, p.start), r.show(roleStillWaits, r.findLatest(p.start, len(r.Marks)-1))
+	starts, waits := r.showAction(p.start), r.show(roleStillWaits, r.findLatest(p.start, len(r.Marks)-1))
 	switch {
 	case r.missesResult(p) && !r.distrustsRaft():
 		return r.stallAt(p, resultMissed, i18n.Sprintf(
 			"Server %d calls Start in %s, and Raft delivers the entry, but %[2]s never gets the result.",
-			"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 始终没有得到结果。", p.server, name), starts, r.showMissedResult(p), waits)
+			"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 始终没有得到结果。", p.server, name), starts, r.showMissedResult(p))
 	case r.isOlder(p.deposed, minHandlerWait):
 		return r.stallAt(p, submitWaits, i18n.Sprintf("Server %d stops being the leader while %s waits, and %[2]s keeps waiting.",
 			"%[2]s 等待期间，服务器 %[1]d 不再是领导者，而 %[2]s 仍在等待。", p.server, name), starts, waits)
@@ -109,7 +109,7 @@ func (r *serviceRun) explainTimeouts(retries []*proposal) *Cause {
 	return r.stallAt(p, resultMissed, i18n.Sprintf(
 		"Server %d calls Start in %s, and Raft delivers the entry, but %[2]s waits on and gives up. Each retry ends in the same way.",
 		"服务器 %d 在 %s 中调用了 Start，Raft 也交付了该条目，但 %[2]s 继续等待，最后放弃。每次重试都是如此。",
-		p.server, r.Statement(p.start).Function.Name.Name), r.showApplierDecision(p.delivery), r.show(roleProposes, p.start))
+		p.server, r.Statement(p.start).Function.Name.Name), r.showApplierDecision(p.delivery), r.showAction(p.start))
 }
 
 func (r *serviceRun) stallAt(p *proposal, rule *rule, what i18n.Text, lines ...[]Line) *Cause {

@@ -184,14 +184,10 @@ var lockFreed = &rule{
 			return nil
 		}
 
-		inLock := r.inLockPackage()
-		guard := r.findBranch(w.operation.node, w.operation.begin, w.call, func(s *statement) bool {
-			return s != r.Statement(w.call) && inLock(s)
-		})
 		return r.newFinding(w.tries[0].sent, i18n.Sprintf(
 			"Client %d's %s overwrites the value with which client %d holds the lock. Client %d then gets the lock too.",
 			"客户端 %d 的 %s 覆盖了客户端 %d 用来持有锁的值。随后客户端 %d 也得到了锁。",
-			w.operation.client, method, c.holder.client, c.rival.client), r.show(roleReplaces, w.call), r.show(roleLeadsThere, guard))
+			w.operation.client, method, c.holder.client, c.rival.client), r.show(roleReplaces, w.call))
 	},
 }
 
@@ -250,7 +246,7 @@ var lockTaken = &rule{
 		writes := slices.ContainsFunc(c.writes, func(w *lockWrite) bool { return w.operation == o })
 		switch {
 		case c.hasNamesake(), !writes:
-			lines = append(firstLines(2, lines), r.showMakeLock(o)...)
+			lines = append(firstLines(1, lines), r.showMakeLock(o)...)
 		case endsWithWrite && r.successOf(c, o) == nil && r.showClerkReturn(o) != nil:
 			lines = r.showClerkReturn(o)
 		}

@@ -182,7 +182,7 @@ var sameNumbers = &rule{
 					"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
 					o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
 				firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)),
-				firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)), r.showField(c.sent, numbers[1].Name))
+				firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)))
 		}
 		return nil
 	},
