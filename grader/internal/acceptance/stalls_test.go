@@ -152,7 +152,7 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 	_, do := openDebugger(t, "refuses-unless-at-end", "raft", "agreement", "leader_fails")
 	for _, time := range []string{"1.698 s", "1.698s", "1.698", "1698 ms"} {
 		do("jump 1")
-		checkText(t, do("jump "+time), `S1 gets the reply .* Where progress stops`)
+		checkText(t, do("jump "+time), `S1 gets the reply .* While the test waits`)
 	}
 }
 

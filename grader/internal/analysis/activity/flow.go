@@ -37,6 +37,9 @@ func (r *reader) segmentAround(spot Spot) *segment {
 		seg.sentMessage = nil
 		seg.positions = slices.DeleteFunc(seg.positions, func(at int) bool {
 			s := r.Statement(at)
+			if s == stack[0] {
+				return at != spot.At
+			}
 			return at > spot.At || slices.ContainsFunc(stack, func(stuck *exectrace.Statement) bool {
 				return r.Marks[at].InBlock && s.Function == stuck.Function && s.Node.Pos() > stuck.Node.Pos()
 			})

@@ -42,7 +42,7 @@ type candidate struct {
 }
 
 // Quote returns the paths through one or two spots, in the order of execution. Spots in the same segment share a path.
-// Of q, it uses only Servers and Decode.
+// A spot with IsNew is only a further lead, so its path stays last. Of q, Quote uses only Servers and Decode.
 func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 	var excerpts []*excerpt
 	r := newReader(t, q)
@@ -56,7 +56,9 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 	}
 
 	chooseRows(excerpts)
-	slices.SortStableFunc(excerpts, func(a, b *excerpt) int { return cmp.Compare(a.rows[0].at, b.rows[0].at) })
+	if len(excerpts) == 2 && !excerpts[1].spot.IsNew && excerpts[1].spot.At < excerpts[0].spot.At {
+		slices.Reverse(excerpts)
+	}
 	for _, e := range excerpts {
 		paths = append(paths, e.path())
 	}
@@ -75,12 +77,22 @@ func (r *reader) newExcerpt(spot Spot) *excerpt {
 		for _, s := range e.untracedConditions(row.statement) {
 			e.rows = append(e.rows, bareCandidate(s, row.at))
 		}
-		e.rows = append(e.rows, &candidate{row: row, distance: unrelated})
+		e.add(row)
 		for _, s := range r.mergedWrites(e.seg, row) {
 			e.rows = append(e.rows, bareCandidate(s, row.at))
 		}
 	}
 	return e
+}
+
+// add appends a row. The proof that a case was taken may come late in its body, so a case and its switch go above that.
+func (e *excerpt) add(row row) {
+	s := row.statement
+	i := slices.IndexFunc(e.rows, func(c *candidate) bool { return isInside(c.statement, s) })
+	if i < 0 || !(s.IsCase() || is[*ast.SwitchStmt](s)) {
+		i = len(e.rows)
+	}
+	e.rows = slices.Insert(e.rows, i, &candidate{row: row, distance: unrelated})
 }
 
 // untracedConditions returns the if statements that the goroutine must have passed on its way from the rows so far to
@@ -129,18 +141,25 @@ func (e *excerpt) rowOf(spot Spot) int {
 }
 
 // focusOn measures the distance of each row from a spot. The code that led to the spot counts as nearer than the code
-// after it. Of a function that is not on the spot's call stack, only conditions and changes of state count at all.
+// after it. Outside the spot's function, its callers and its callees, only decisions and changes of state count at all.
 func (e *excerpt) focusOn(spot Spot) {
 	const stepBack, stepForward, helperPenalty = 2, 3, 4
 	center := e.rowOf(spot)
 	stack := e.callStack(e.seg, spot.At)
+	isMain := func(s *exectrace.Statement) bool {
+		// The stack lacks an event loop that calls a function value. The segment begins in that loop.
+		isOutermost := s.Function == e.Statement(e.seg.positions[0]).Function
+		isCallee := stack[0].Call(s.Function.Name.Name) != nil && inLongMethod(s)
+		return isOutermost || isCallee ||
+			slices.ContainsFunc(stack, func(caller *exectrace.Statement) bool { return caller.Function == s.Function })
+	}
 
 	measure := func(direction, step int) {
 		distance := 0
 		for i := center + direction; 0 <= i && i < len(e.rows); i += direction {
 			c := e.rows[i]
 			switch {
-			case slices.ContainsFunc(stack, func(s *exectrace.Statement) bool { return s.Function == c.statement.Function }):
+			case isMain(c.statement):
 				distance += step
 				c.distance = min(c.distance, distance)
 			case mattersInHelper(c.statement):
@@ -174,8 +193,13 @@ func (e *excerpt) includePart(c *candidate, pos token.Pos) {
 
 // mattersInHelper reports whether s decides something or changes the state. Plain functions such as min don't count.
 func mattersInHelper(s *exectrace.Statement) bool {
-	decides := s.Tests && s.Function.Recv != nil && s.Call("Encode") == nil
+	decides := (s.Tests && s.Function.Recv != nil && s.Call("Encode") == nil) || (is[*ast.ReturnStmt](s) && inLongMethod(s))
 	return decides || writesField(s) || usesChannel(s) || is[*ast.GoStmt](s) || s.Call("Reset", "Signal", "Broadcast") != nil
+}
+
+// inLongMethod reports whether s is in a method that is more than a getter such as lastIndex.
+func inLongMethod(s *exectrace.Statement) bool {
+	return s.Function.Recv != nil && len(s.Function.Body.List) > 1
 }
 
 // chooseRows reduces the excerpts to the nearest rows that fit into MaxQuoted lines.
@@ -226,7 +250,8 @@ func (e *excerpt) linesOf(row row) []SourceLine {
 }
 
 func (e *excerpt) path() Path {
-	p := Path{Count: 1, Time: e.Time(e.rows[0].at), Sends: e.describeSend(e.seg)}
+	byPosition := func(a, b *candidate) int { return cmp.Compare(a.at, b.at) }
+	p := Path{Count: 1, Time: e.Time(slices.MinFunc(e.rows, byPosition).at), Sends: e.describeSend(e.seg)}
 	for _, c := range e.rows {
 		p.Lines = append(p.Lines, c.lines...)
 	}
@@ -238,7 +263,7 @@ func (e *excerpt) path() Path {
 
 	// Time passes within a segment if the goroutine waits for a lock, or is paused.
 	seconds := func(t sim.Time) i18n.Text { return i18n.Sprintf("%.3f s", "%.3f s", float64(t)/float64(sim.Second)) }
-	from, to := seconds(p.Time), seconds(e.Time(e.rows[len(e.rows)-1].at))
+	from, to := seconds(p.Time), seconds(e.Time(slices.MaxFunc(e.rows, byPosition).at))
 	p.Title = i18n.Sprintf("%v ran this code at %v.", "%v 在 %v 执行了这段代码。", who, from)
 	if from != to {
 		p.Title = i18n.Sprintf("%v ran this code from %v to %v.", "%v 在 %v 到 %v 之间执行了这段代码。", who, from, to)

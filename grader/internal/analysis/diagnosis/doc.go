@@ -11,6 +11,7 @@
 // We can prove that a rule was broken, but not which line is wrong. So a rule supplies only a position in the run, or
 // two if its story has two steps, and [AddPaths] quotes the code that ran around them. In programs that we haven't seen,
 // that path includes the mistake about twice as often as selected lines do, and as often as a backward slice does.
+// A stall or a panic with only one position gets a second one from findNewestCode.
 //
 // # Unwritten code
 //

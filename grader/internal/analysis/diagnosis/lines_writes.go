@@ -147,7 +147,7 @@ func (r *replay) showRequestField(c *call, field string) []Line {
 	if lines := r.showField(c.Sent, field); lines != nil && (senderSets(field) || !senderSets(c.request.Term.Name())) {
 		return lines
 	}
-	return r.showAction(r.findRequest(c))
+	return r.show(roleSends, r.findSend(c))
 }
 
 // omitsField returns the trace index of the statement that built request c, and reports whether the given field was
