@@ -110,7 +110,7 @@ func TestABrokenLawIsTheFirstWrongStep(t *testing.T) {
 			[]string{`!in apply\b.*│`}},
 		{diagnosisCase{"Release", "kvlock loss/many", "Release", "Release overwrites the value",
 			fromProgram("correct/kvlock").with(`holder != l.me`, "holder == free")},
-			[]string{`Put\(l.name, free, version\).*if holder == free`, `!in Acquire|in MakeLock`}},
+			[]string{`if holder == free.*Put\(l.name, free, version\)`, `!in Acquire|in MakeLock`}},
 		{diagnosisCase{"Release formats its value", "lock leases/paused_holder", "Release", "Release overwrites the value",
 			fromProgram("bugs-kv/unlock-by-non-holder")},
 			[]string{`!in Acquire`}},
