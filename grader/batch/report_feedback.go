@@ -106,17 +106,12 @@ func (g *Grade) explainResult(v view) []byte {
 		shown.Edition = year
 	}
 	o.WholeParts = hidden == 0
-	r := report.New(&b, o)
-	r.Result(shown)
-	// List the data races only after a failure, because r.Result already lists them for a passing result.
-	if shown.Status == grader.Failed {
-		r.Races(shown.Races())
-	}
+	report.New(&b, o).Result(shown)
 
 	if hidden > 0 {
 		b.WriteString("\n" + g.explainHiddenTests(shown, hidden).In(v.lang) + "\n")
 	}
-	// Name the Go release unless r.Result did so, which happens for a failure whose seed is shown.
+	// Name the Go release unless the report did so, which happens for a failure whose seed is shown.
 	if shown.Status != grader.Failed || o.HideSeeds {
 		b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
 			"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")

@@ -7,7 +7,6 @@ package report
 // The file also suggests the debugger command with which the student can investigate a failure further.
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,101 +14,26 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
 
-// isStall reports whether the run failed by making no progress. It returns false if the reason is known to be a
-// deadlock, or an action that Raft forbids.
-func isStall(f *grader.Failure) bool {
-	return len(f.Activity) > 0 && !f.Cause.IsProven() && f.Property != string(check.NoDeadlock)
-}
-
-func hasPaths(f *grader.Failure) bool {
-	return slices.ContainsFunc(f.Activity, func(a grader.Activity) bool { return len(a.Paths) > 0 })
-}
-
-// isShownInPaths reports whether a source line appears in any of the code paths in f.Activity.
-func isShownInPaths(f *grader.Failure, line diagnosis.Line) bool {
+// writeWaits lists the lines at which the goroutines of each stuck node are blocked, with their code if withCode is set.
+func (r *Report) writeWaits(f *grader.Failure, withCode bool) {
 	for _, a := range f.Activity {
-		for _, p := range a.Paths {
-			if p.Shows(line.Place()) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// writePaths writes a section for each stuck node, with the code paths that the node executed.
-func (r *Report) writePaths(f *grader.Failure) {
-	for _, a := range f.Activity {
-		if len(a.Paths) == 0 {
-			continue
-		}
-
-		title := a.PathsTitle(f.Servers)
-		if a.MorePaths > 0 {
-			title = i18n.Sprintf("%v (%d of %d paths)", "%v（%[3]d 条路径中的 %[2]d 条）",
-				title, len(a.Paths), len(a.Paths)+a.MorePaths)
-		}
-
-		r.printf("\n")
-		r.writeText("  ", r.localize(title), r.style.bold)
-		for _, p := range a.Paths {
-			r.writePath(p)
-		}
-	}
-}
-
-// writePath writes a sequence of statements, together with how often it ran and which message it sent.
-func (r *Report) writePath(p activity.Path) {
-	place := func(l activity.SourceLine) string { return sanitize(l.Place()) }
-	r.writeLabeled(r.formatCount(p.Count), r.localize(p.Title))
-
-	column := 0
-	for _, l := range p.Lines {
-		column = max(column, width(place(l)))
-	}
-	for _, l := range p.Lines {
-		values := sanitize(strings.ReplaceAll(l.Values, "→", r.glyph.arrow))
-		r.writeSourceLine("  "+pad(place(l), column), sanitize(l.Text), values, true)
-	}
-
-	if !p.Sends.IsZero() {
-		r.writeText("      ", r.localize(p.Sends), r.style.plain)
-	}
-}
-
-func (r *Report) formatCount(n int) string {
-	if r.opts.ASCII {
-		return fmt.Sprintf("%dx", n)
-	}
-	return fmt.Sprintf("%d×", n)
-}
-
-// writeWaits writes a table for each stuck node, with the lines at which its goroutines are blocked.
-func (r *Report) writeWaits(f *grader.Failure) {
-	for _, a := range f.Activity {
-		if len(a.Waits) == 0 {
-			continue
-		}
-
-		r.writeSection(r.localize(a.WaitsTitle(f.Servers)), "")
-		var countWidth, functionWidth, placeWidth int
+		var lines []opening.Line
 		for _, w := range a.Waits {
-			countWidth = max(countWidth, width(r.formatCount(w.Count)))
-			functionWidth = max(functionWidth, width(sanitize(w.Function)))
-			placeWidth = max(placeWidth, width(sanitize(w.At.Place())))
-		}
-
-		for _, w := range a.Waits {
-			columns := []string{
-				pad(sanitize(w.Function), functionWidth),
-				pad(sanitize(w.At.Place()), placeWidth),
-				r.localize(w.State),
+			l := opening.Line{File: w.At.File, Line: w.At.Line}
+			l.Note = i18n.Sprintf("%d× %s %v", "%d× %s %v", w.Count, w.Function, w.State)
+			if withCode {
+				l.Function, l.Text = w.At.Function, w.At.Text
 			}
-			r.writeLabeled(pad(r.formatCount(w.Count), countWidth), strings.Join(columns, "  "))
+			lines = append(lines, l)
+		}
+		if lines != nil {
+			r.writeSection(r.localize(a.WaitsTitle(f.Servers)), "")
+			r.quote("  ", lines)
 		}
 	}
 }
@@ -151,18 +75,18 @@ func suggestQuery(f *grader.Failure) string {
 	switch c := f.Cause; {
 	case f.Unfinished || f.Time == 0:
 		return ""
-	case isStall(f):
+	case opening.IsStall(f):
 		if node := chooseNodeToInspect(f); node >= 0 {
 			return "paths " + name(node)
 		}
 	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
 		return "paths " + name(f.Server)
-	case hasLines(f) && fieldPath.MatchString(c.Variable):
+	case ranking.HasLines(f) && fieldPath.MatchString(c.Variable):
 		return "when " + name(c.Server) + "." + c.Variable
-	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
+	case ranking.HasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
 		// The cause is in a client. The debugger stops only in servers, so the query must name the client.
 		return "paths " + name(c.Server)
-	case hasLines(f), len(f.History) > 0:
+	case ranking.HasLines(f), len(f.History) > 0:
 		return "paths"
 	}
 	return ""
@@ -190,7 +114,7 @@ func chooseNodeToInspect(f *grader.Failure) int {
 			suspects = append(suspects, a.Node)
 		}
 	}
-	if hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }) {
+	if ranking.HasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }) {
 		suspects = append(suspects, first.Peer)
 	}
 	for _, a := range f.Activity {

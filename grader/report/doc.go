@@ -7,16 +7,16 @@
 //
 // # What a report shows
 //
-// Real code has several bugs, and students fix one at a time. The default report therefore groups the failing tests by
-// cause, explains the failure to fix first in about one screen, and only lists the others. A verbose report explains
-// every failure.
+// Real code has several bugs, and students fix one at a time. Like a compiler, the default report therefore lists the
+// problems. It explains the first one, and gives each other one a row with its place. A verbose report explains every
+// failure.
 //
-// An explanation begins with what went wrong, and continues with the cause and the student's code. The name of the
-// violated property and the suggested command come last.
+// An explanation begins with what went wrong, and continues with the code that ran. The name of the violated property
+// and the suggested command come last.
 //
-// The symptom of a bug often appears seconds after the mistake, so a report points to the first wrong step, which is
-// the first time that a server did something that Raft forbids. Hints that name a likely cause can mislead students. A
-// report therefore relies on the events of the run, and the grade command shows at most one hint by default.
+// The grader can prove that a server broke a rule, but not which line is wrong. So a heading names a mistake only if it
+// is proven, and the quoted code is a path to read. Hints that name a likely cause can mislead students, and the grade
+// command shows at most one by default.
 //
 // # Untrusted text
 //

@@ -88,7 +88,6 @@ func (r *Report) writeBuildError(e *submission.Error) {
 		p := same[0]
 		r.printf("\n")
 		if pos := p.Pos(); pos != "" {
-			r.printf("  %s\n", r.style.accent(sanitize(pos)))
 			r.writeExcerpt(pos)
 		}
 		r.writeText("    ", r.localize(p.Reason), r.style.bold)

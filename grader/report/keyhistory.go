@@ -4,17 +4,20 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // writeKeyHistory writes the few rows of a history that matter most.
 func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
-	short := grader.KeyHistory{Heading: h.Heading}
+	var short grader.KeyHistory
 	for _, row := range h.Rows {
 		if !row.Minor {
 			row.Omitted = 0
@@ -29,18 +32,15 @@ func (r *Report) writeKeyHistory(h *grader.KeyHistory) {
 	r.writeWholeKeyHistory(&short, false)
 }
 
-// writeWholeKeyHistory writes the wrong step, if any, and a table with the time, the actor and the event.
+// writeWholeKeyHistory writes a table with the time, the actor and the event.
 func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 	r.printf("\n")
 	timeWidth, whoWidth := 0, 0
 	for _, row := range h.Rows {
 		timeWidth = max(timeWidth, len(formatMilliseconds(row.Time)))
 		whoWidth = max(whoWidth, width(r.localize(row.Who)))
-		if !row.Mark.IsZero() && !h.Heading.IsZero() {
-			r.writeText("  ", sanitize(r.localize(i18n.Sprintf("%v: %v", "%v：%v", h.Heading, row.Mark))), r.style.bold)
-		}
 	}
-	r.writeText("  ", sanitize(r.localize(h.Title)), r.style.dim)
+	r.writeSentence(h.Title, r.style.bold)
 
 	const indent = "        "
 	for _, row := range h.Rows {
@@ -48,13 +48,13 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 			r.printf("%s%s\n", indent, r.style.dim(fmt.Sprintf(r.msg.omittedRows, row.Omitted)))
 		}
 		r.writeHistoryRow(row, timeWidth, whoWidth, withPlaces)
-		if !row.Mark.IsZero() && h.Heading.IsZero() {
+		if !row.Mark.IsZero() {
 			r.writeText(indent, r.localize(row.Mark), r.style.bad)
 		}
 		for _, detail := range row.Details {
 			r.writeText(indent, r.localize(detail), r.style.plain)
 		}
-		r.writeQuotedLines(row.Lines, indent)
+		r.quote("    ", quotedLines(row))
 	}
 
 	for _, note := range h.Notes {
@@ -88,29 +88,24 @@ func (r *Report) writeHistoryRow(row keyhistory.Row, timeWidth, whoWidth int, wi
 	}
 }
 
-// writeQuotedLines writes code with its values. Only a function's first line has the file and the function's name.
-func (r *Report) writeQuotedLines(lines []keyhistory.Line, indent string) {
-	var previous keyhistory.Line
-	for _, l := range lines {
-		if l.Text == "" {
-			continue
-		}
-		if l.File != previous.File || l.Function != previous.Function {
-			head := i18n.Sprintf("%s, in %s", "%s，%s 中", l.Place(), l.Function)
-			r.writeText(indent, sanitize(r.localize(head)), r.style.accent)
-		}
-		previous = l
-
-		code := l.Text
-		if !l.Values.IsZero() {
-			code += "  // " + r.localize(l.Values)
-		}
-		number := fmt.Sprint(l.Line)
-		for _, part := range wrap(sanitize(code), max(r.opts.Width-len(indent)-7, 20)) {
-			r.printf("%s%s %s\n", indent, r.style.dim(padLeft(number, 4)+" "+r.glyph.bar), part)
-			number = ""
+// quotedLines returns the lines of a row that have their code.
+func quotedLines(row keyhistory.Row) (lines []opening.Line) {
+	for _, l := range row.Lines {
+		if l.Text != "" {
+			lines = append(lines, opening.Line{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: l.Values})
 		}
 	}
+	return lines
+}
+
+// isCauseInHistory reports whether f's key history has a sentence about the cause of f. The rule alone doesn't decide,
+// because the history in a stored result may lack the cause's row.
+func isCauseInHistory(f *grader.Failure) bool {
+	if f.KeyHistory == nil || !diagnosis.IsFromHistory(f.Cause) {
+		return false
+	}
+	isMarked := func(row keyhistory.Row) bool { return !row.Mark.IsZero() }
+	return diagnosis.IsDamage(f.Cause) || slices.ContainsFunc(f.KeyHistory.Rows, isMarked)
 }
 
 // formatMilliseconds formats a time as precisely as the texts of a history do.

@@ -4,7 +4,6 @@ package report
 // "args:". A test checks that no text is missing and that both languages use the same arguments.
 type messages struct {
 	comma         string // separates the items of a list
-	period        string // separates sentences
 	inParentheses string // args: a remark to append to a text
 
 	server, client string // the word before a node's number, as in "server 1"
@@ -19,7 +18,6 @@ type messages struct {
 	failedSoFar      string // args: number of failed tests
 	interrupted      string // args: finished tests, total tests
 	interruptedEarly string // the first test had not begun
-	seenSoFar        string // the title of the failures before an interruption
 
 	// The status of a test and its runs.
 	ok, fail, skip, ungraded string
@@ -34,16 +32,14 @@ type messages struct {
 	// The line that names the violated property.
 	property string
 
-	// The list of failing tests.
-	testsFailed                     string // args: failed tests, total tests
-	evenFirst                       string // args: test name
-	wholePart, restOfPart           string // args: number of tests, part
-	namesInPart                     string // args: part, list of test names
-	explainedAbove, similar, others string
+	// The list of problems.
+	firstProblem string // args: number of problems
+	problem      string // args: the problem's number
+	problemsLeft string // args: number of omitted problems
 
 	// The titles of a failure's sections.
-	timeline, history, events, testLine, yourCode, stack, output string
-	evidence, unread, reproduce, lockHolder, variables           string
+	timeline, history, events, testLine, stack, output string
+	evidence, unread, reproduce, lockHolder, variables string
 
 	// The details of a failure.
 	at              string // args: time
@@ -62,14 +58,9 @@ type messages struct {
 	certain, certainAlways, certainLate string
 
 	// The cause of a failure.
-	causeAt     string // args: title, time in seconds
 	builtAt     string // args: source position
 	builtNearby string // args: line number in the same file
-	inFunction  string // args: source position, function, the line's role in the mistake
-	inFrame     string // args: function
 	printedBy   string // args: node name
-	moreCauses  string // args: number of omitted causes
-	panicAfter  string // args: test name, source position
 	sameStep    string // args: list of source positions
 	firstCause  string // args: test name
 	andMore     string // args: list of test names, number of omitted names
@@ -94,7 +85,6 @@ type messages struct {
 	onReference                string
 
 	// Advice and other remarks that cost no points.
-	extraHead    string
 	extraLine    string // args: list of test names, message
 	nextSentence string // args: a sentence to append to another
 	postponed    string // args: number of skipped tests, part
@@ -124,7 +114,7 @@ type messages struct {
 }
 
 var english = messages{
-	comma: ", ", period: ". ", inParentheses: " (%s)",
+	comma: ", ", inParentheses: " (%s)",
 	server: "server", client: "client", possessive: "'s ",
 
 	phaseCheck:    "reading your files",
@@ -153,14 +143,13 @@ var english = messages{
 
 	property: "Failed check: ",
 
-	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first graded test, %s",
-	explainedAbove: "Explained above", similar: "Similar: ", others: "Other failures:",
-	wholePart: "all %d tests of %s", restOfPart: "the other %d tests of %s", namesInPart: "%s: %s",
+	firstProblem: "Problem 1 of %d: ", problem: "Problem %d: ",
+	problemsLeft: "… and %d more, without failed tests. Add -v to list all problems.",
 
 	at:     "at %s of virtual time",
 	seedAt: "seed %d, at %s of virtual time", onNode: "on %s",
 	expected: "Expected", found: "Found",
-	events: "Event log", testLine: "Test", yourCode: "Your code",
+	events: "Event log", testLine: "Test",
 	stack: "Stack", lockHolder: "The goroutine that holds the lock",
 	builtAt:     ", built at %s",
 	builtNearby: ", built at line %s",
@@ -170,17 +159,15 @@ var english = messages{
 	certain:       "The failure became certain at %s. With %d other network schedules after that, it always happens. After %s, it happens with only %d of them.",
 	certainAlways: "The failure was certain from the start: it also happens with %d other network schedules.",
 	certainLate:   "The failure was not certain until the end: after %s, it happens with only %d of %d other network schedules.",
-	reproduce:     "Reproduce",
+	reproduce:     "Reproduce:",
 	hint:          "Hint %d", moreHints: "(more: --hints %d)",
 	moreLines:      "… lines left out: %d (--verbose shows them)",
 	omittedRows:    "… rows left out: %d",
 	nothingPrinted: "nothing",
 
-	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
-	panicAfter: "In %s, this mistake is followed by a panic at %s.",
-	inFrame:    ", in %s",
-	sameStep:   "The same mistake also occurs at %s.",
-	moreCauses: "and %d more", phaseCause: "%s. Looking for the cause",
+	printedBy:  "Output of %s up to that step",
+	sameStep:   "The same step also occurs at %s.",
+	phaseCause: "%s. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",
 	allPassed:        "PASSED",
@@ -193,7 +180,7 @@ var english = messages{
 	stopped:          "FAILED  stopped after %d of %d tests",
 	stoppedWhy:       "The tests so far took a lot of work. Add --all to run the rest and see your points.",
 	skippedTests:     "%d left out",
-	firstCause:       "%s fails. The other tests are still running.",
+	firstCause:       "%s fails. The full report follows.",
 	labOf:            "Lab %s of %s",
 	andMore:          "%s and %d more",
 	moreDetails:      "More details:",
@@ -201,7 +188,6 @@ var english = messages{
 	ended:            "%s as it was before its last step, because its program has ended",
 	interrupted:      "Interrupted after %d of %d tests, so there is no result.",
 	interruptedEarly: "Interrupted, so there is no result.",
-	seenSoFar:        "Tests that failed so far",
 	detected:         "Detected %s",
 	onReference:      "Graded on the reference Raft, not on the submitted one",
 	skippedFile:      "Skipped %s: %s",
@@ -209,7 +195,6 @@ var english = messages{
 	nextSentence:     " %s",
 	courseTests:      "Your course's tests: %d of %d. ",
 	extraTests:       "Extra tests: %d of %d.",
-	extraHead:        "Advice from extra tests (costs no points)",
 	extraLine:        "%s: %s.",
 	partsDone:        "Done: %s. Next: %s.",
 
@@ -247,7 +232,7 @@ var english = messages{
 }
 
 var chinese = messages{
-	comma: "，", period: "。", inParentheses: "（%s）",
+	comma: "，", inParentheses: "（%s）",
 	server: "服务器", client: "客户端", possessive: " 的 ",
 
 	phaseCheck:    "读取代码",
@@ -271,30 +256,27 @@ var chinese = messages{
 
 	property: "未通过的检查：",
 
-	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分参与评分的第一项测试 %s 也没有通过",
-	explainedAbove: "见上文", similar: "类似的失败：", others: "其他失败：",
-	wholePart: "%[2]s 的全部 %[1]d 项测试", restOfPart: "%[2]s 的其余 %[1]d 项测试", namesInPart: "%s：%s",
+	firstProblem: "问题 1（共 %d 个）：", problem: "问题 %d：",
+	problemsLeft: "…… 另有 %d 个问题，没有导致测试失败。加上 -v 可列出全部问题。",
 
 	at:     "虚拟时间 %s",
 	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",
 	expected: "应为", found: "实为",
-	events: "事件日志", testLine: "测试所在行", yourCode: "你的代码", stack: "调用栈", lockHolder: "持有锁的 goroutine",
+	events: "事件日志", testLine: "测试所在行", stack: "调用栈", lockHolder: "持有锁的 goroutine",
 	builtAt:     "，构造于 %s",
 	builtNearby: "，构造于第 %s 行",
 	output:      "输出", evidence: "另外看到", unread: "分析时未能读懂的内容（不影响得分）", timeline: "事情经过",
 	history:       "能说明问题的客户端操作",
 	certain:       "失败在 %s 已成定局：此后换用另外 %d 种网络调度，每次都失败。从 %s 起换用，只有 %d 种失败。",
 	certainAlways: "失败从一开始就已成定局：换用另外 %d 种网络调度，每次都失败。",
-	certainLate:   "直到最后，失败都未成定局：从 %s 起换用另外 %[3]d 种网络调度，只有 %[2]d 种失败。", reproduce: "重现",
+	certainLate:   "直到最后，失败都未成定局：从 %s 起换用另外 %[3]d 种网络调度，只有 %[2]d 种失败。", reproduce: "重现：",
 	hint: "提示 %d", moreHints: "（更多：--hints %d）", moreLines: "…… 省略 %d 行（--verbose 可显示）",
 	omittedRows:    "…… 省略 %d 条记录",
 	nothingPrinted: "无",
 
-	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
-	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
-	inFrame:    "（%s 中）",
+	printedBy:  "%s 到这一步为止的输出",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",
-	moreCauses: "另有 %d 个", phaseCause: "%s。正在查找原因",
+	phaseCause: "%s。正在查找原因",
 
 	part: "部分", tests: "测试", points: "得分", total: "合计",
 	allPassed:        "通过",
@@ -307,7 +289,7 @@ var chinese = messages{
 	stopped:          "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
 	stoppedWhy:       "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
 	skippedTests:     "略过 %d 项",
-	firstCause:       "%s 未通过。其他测试仍在运行。",
+	firstCause:       "%s 未通过。完整的报告稍后给出。",
 	labOf:            "%[2]s 的实验 %[1]s",
 	andMore:          "%s，另有 %d 项",
 	moreDetails:      "查看详情：",
@@ -315,7 +297,6 @@ var chinese = messages{
 	ended:            "%s 的程序已结束，这里显示的是它最后一步之前的值",
 	interrupted:      "已中断：共 %[2]d 项测试，完成了 %[1]d 项，没有结果。",
 	interruptedEarly: "已中断，没有结果。",
-	seenSoFar:        "到目前为止失败的测试",
 	detected:         "识别为 %s",
 	onReference:      "使用参考 Raft 评分，而不是提交的 Raft",
 	skippedFile:      "跳过 %s：%s",
@@ -323,7 +304,6 @@ var chinese = messages{
 	nextSentence:     "%s",
 	courseTests:      "你的课程也有的测试：通过 %d/%d 项。",
 	extraTests:       "额外测试：通过 %d/%d 项。",
-	extraHead:        "来自额外测试的建议（不扣分）",
 	extraLine:        "%s：%s。",
 	partsDone:        "已完成：%s。下一部分：%s。",
 

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // Unless a report is verbose, it shortens its lists to these lengths.
@@ -27,6 +28,7 @@ func (r *Report) Races(list []grader.Race) {
 		shown = min(shown, shownRaces)
 	}
 	for _, race := range list[:shown] {
+		r.writeSection(r.localize(race.Title()), "")
 		r.writeRace(race)
 	}
 
@@ -34,30 +36,29 @@ func (r *Report) Races(list []grader.Race) {
 		r.printf("\n")
 		text := i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))
 		r.writeText("  ", r.localize(text), r.style.plain)
-		r.writeRaceCommand("  ", i18n.New("See all", "查看全部"), "grade race")
+		r.writeCommand(r.msg.moreDetails, r.withFlags("grade race"))
 	}
 }
 
+// writeRace explains a data race, below its heading.
 func (r *Report) writeRace(race grader.Race) {
-	r.writeSection(r.localize(race.Title()), "")
-	for _, a := range race.Sides() {
-		r.writeSourceLine(r.localize(a.Where()), sanitize(a.Text), "", false)
-		r.writeText("      ", r.localize(a.What), r.style.plain)
+	for side, a := range race.Sides() {
+		r.writeSentence(a.What, r.style.plain)
+		r.quote("  ", []opening.Line{opening.RaceLine(race, side)})
 		// If the variable was accessed without a lock, show the call stack, because the missing Lock often belongs in
 		// a caller.
 		if len(a.Stack) > 1 && (r.opts.Verbose || a.Locks == nil) {
-			text := i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:]))
-			r.writeText("      ", r.localize(text), r.style.dim)
+			r.writeSentence(i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:])), r.style.dim)
 		}
 	}
 
 	if len(race.Others) > 0 {
 		text := i18n.Sprintf("Also without a lock: %s.", "同样没有持有锁的还有：%s。", r.formatPlaces(race.Others))
-		r.writeText("    ", r.localize(text), r.style.plain)
+		r.writeSentence(text, r.style.plain)
 	}
-	r.writeText("    ", r.localize(race.FullAdvice()), r.style.plain)
+	r.writeSentence(race.FullAdvice(), r.style.plain)
 	if !r.opts.HideSeeds {
-		r.writeRaceCommand("    ", i18n.New("Reproduce", "重现"), race.Command())
+		r.writeCommand(r.msg.reproduce, r.withFlags(race.Command()))
 	}
 }
 
@@ -67,11 +68,6 @@ func (r *Report) withFlags(command string) string {
 		return command
 	}
 	return r.opts.WithFlags(command)
-}
-
-func (r *Report) writeRaceCommand(indent string, label i18n.Text, command string) {
-	command = r.withFlags(command)
-	r.printf("%s%s  %s\n", indent, r.style.dim(r.localize(label)), r.style.command(sanitize(command)))
 }
 
 func (r *Report) formatPlaces(list []racedetector.Place) string {
@@ -105,12 +101,11 @@ func (r *Report) joinFirstFew(texts []string) string {
 	return strings.Join(texts, comma)
 }
 
-// RaceNote writes two lines about the data races in res, unless [Report.Result] already shows them. Report.Result
-// omits the races if a test failed and the report is not verbose. The caller can thus print the failure first, and
-// search for races while the student reads it.
+// RaceNote writes two lines about the data races of a failing result, unless the report is verbose. It is for a caller
+// that writes the report first, and searches for races while the student reads it.
 func (r *Report) RaceNote(res *grader.Result) {
 	list := res.Races()
-	if len(list) == 0 || r.showsRaces(res) {
+	if len(list) == 0 || r.opts.Verbose || res.Status != grader.Failed {
 		return
 	}
 
@@ -120,7 +115,7 @@ func (r *Report) RaceNote(res *grader.Result) {
 	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
 		command = list[0].Command()
 	}
-	r.writeRaceCommand("  ", i18n.New("See their lines", "查看代码行"), command)
+	r.writeCommand(r.msg.moreDetails, r.withFlags(command))
 }
 
 func seenInSeveralTests(list []grader.Race) bool {
@@ -132,18 +127,13 @@ func seenInSeveralTests(list []grader.Race) bool {
 	return false
 }
 
-// showsRaces reports whether Report.Result includes the data races of res.
-func (r *Report) showsRaces(res *grader.Result) bool {
-	return r.opts.Verbose || res.Status != grader.Failed
-}
-
-// writeRacesAndVet writes the data races and the findings of vet.
-func (r *Report) writeRacesAndVet(res *grader.Result) {
-	if !r.showsRaces(res) {
+// writeVet writes the findings of vet, and a note if the search for data races was incomplete. Failures matter more, so
+// only a verbose report has both.
+func (r *Report) writeVet(res *grader.Result) {
+	if res.Status == grader.Failed && !r.opts.Verbose {
 		return
 	}
 
-	r.Races(res.Races())
 	if !res.RacesUnchecked.IsZero() {
 		r.printf("\n")
 		r.writeText("  ", r.localize(res.RacesUnchecked), r.style.dim)

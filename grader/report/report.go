@@ -25,14 +25,15 @@ type Options struct {
 	Hints   int  // how many hints to show; see also grader.Failure.GeneralHints
 
 	// WholeParts means that the user selected whole parts of the lab, not individual tests. Only then may the report
-	// say that a passing part is done, or that the first test of a part failed.
+	// say that a passing part is done.
 	WholeParts bool
 	// First, if not nil, is a failing test that was already shown to the student while the grading ran. The short
 	// report then explains First instead of the test that [FixFirst] chooses. The caller must make sure that both
 	// tests fail for the same cause.
 	First *grader.TestResult
-	// Early, if not nil, is a failing test whose cause was shown while the grading ran. If the report wouldn't describe
-	// that cause, it gets an additional row. Nothing else depends on Early.
+	// Early is a failing test whose cause was shown while the grading ran.
+	//
+	// Deprecated: Reports ignore it, because they must not depend on which test finished first.
 	Early *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
@@ -73,8 +74,10 @@ func (r *Report) WithCode(files fs.FS) *Report {
 	return &clone
 }
 
-// localize returns a text in the report's language, safe to print.
-func (r *Report) localize(t i18n.Text) string { return sanitize(t.In(r.opts.Lang)) }
+// localize returns a text in the report's language and character set, safe to print.
+func (r *Report) localize(t i18n.Text) string {
+	return strings.ReplaceAll(sanitize(t.In(r.opts.Lang)), "×", r.glyph.times)
+}
 
 // New returns a Report that writes to w.
 func New(w io.Writer, o Options) *Report {
@@ -96,19 +99,38 @@ func (r *Report) printf(format string, args ...any) {
 
 // Text writes s as a wrapped paragraph. The first line starts with the label, and later lines are indented by the
 // label's width.
-func (r *Report) Text(label, s string) {
-	for i, l := range r.wrap(sanitize(s), r.opts.Width-width(label)) {
-		if i > 0 {
-			label = strings.Repeat(" ", width(label))
-		}
-		r.printf("%s%s\n", label, l)
+func (r *Report) Text(label, s string) { r.writeText(label, sanitize(s), r.style.plain) }
+
+// writeText is like Text, for a styled text that is safe to print. The label is usually just an indent.
+func (r *Report) writeText(label, s string, style func(...any) string) {
+	for _, l := range r.wrap(s, r.opts.Width-width(label)) {
+		r.printf("%s%s\n", label, style(l))
+		label = strings.Repeat(" ", width(label))
 	}
 }
 
-// writeText writes s, wrapped and indented.
-func (r *Report) writeText(indent, s string, style func(...any) string) {
-	for _, l := range r.wrap(s, r.opts.Width-width(indent)) {
-		r.printf("%s%s\n", indent, style(l))
+// writeSentence writes an indented paragraph, unless t is empty.
+func (r *Report) writeSentence(t i18n.Text, style func(...any) string) {
+	if !t.IsZero() {
+		r.writeText("  ", r.localize(t), style)
+	}
+}
+
+// writeLabeled writes a paragraph that begins with a styled label. Its later lines are indented a little further.
+func (r *Report) writeLabeled(indent, label, s string, style func(...any) string) {
+	for i, l := range r.wrap(label+s, r.opts.Width-len(indent)-2) {
+		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
+			r.printf("%s%s%s\n", indent, style(label), rest)
+		} else {
+			r.printf("%s  %s\n", indent, l)
+		}
+	}
+}
+
+// writeCommand suggests a command, unless it is empty. It is never wrapped, so that it can be copied.
+func (r *Report) writeCommand(label, command string) {
+	if command != "" {
+		r.printf("  %s %s\n", r.style.dim(label), r.style.command(sanitize(command)))
 	}
 }
 
@@ -150,17 +172,17 @@ func newPalette(on bool) palette {
 
 // glyphs are the characters that diagrams are drawn with.
 type glyphs struct {
-	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, arrow string
+	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, arrow, times string
 }
 
 var (
 	unicodeGlyphs = glyphs{
 		rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀",
-		mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→",
+		mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→", times: "×",
 	}
 	asciiGlyphs = glyphs{
 		rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<",
-		mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->",
+		mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->", times: "x",
 	}
 )
 
@@ -212,6 +234,6 @@ func (r *Report) Test(t *grader.TestResult) {
 
 	if f := t.Failure; f != nil {
 		_, kindStyle := r.describeKind(f.Kind)
-		r.writeText("        ", r.formatMessage(f), kindStyle)
+		r.writeText("        ", r.formatInLine(f.Message), kindStyle)
 	}
 }

@@ -9,12 +9,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // writeStack writes the stack of the goroutine that panicked or was stopped. `shown` are the source lines that the
 // report has already quoted.
-func (r *Report) writeStack(f *grader.Failure, shown []diagnosis.Line) {
+func (r *Report) writeStack(f *grader.Failure, shown []opening.Quote) {
 	lines := maxStackLines
 	if f.Property == string(check.NoPanic) {
 		lines = maxFullStackLines
@@ -22,14 +22,7 @@ func (r *Report) writeStack(f *grader.Failure, shown []diagnosis.Line) {
 	r.writeStackSection(r.msg.stack, f.Stack, lines, shown)
 }
 
-// writeLockHolder writes the stack of the goroutine that holds the lock in a deadlock.
-func (r *Report) writeLockHolder(c *grader.Cause, shown []diagnosis.Line) {
-	if c != nil {
-		r.writeStackSection(r.msg.lockHolder, c.Stack, maxFullStackLines, shown)
-	}
-}
-
-func (r *Report) writeStackSection(title, stack string, lines int, shown []diagnosis.Line) {
+func (r *Report) writeStackSection(title, stack string, lines int, shown []opening.Quote) {
 	if stack != "" && (r.omitsNothing() || !onlyRepeats(stack, shown)) {
 		r.writeSection(title, "")
 		r.writeBlock(stack, lines, false)
@@ -41,7 +34,7 @@ var stackFrame = regexp.MustCompile(`(?m)^(.*)\n\t(.+\.go:\d+)`)
 
 // onlyRepeats reports whether a stack trace adds nothing to the given source lines. It ignores the go statement that
 // created the goroutine, and the library functions that the innermost of those lines called.
-func onlyRepeats(stack string, shown []diagnosis.Line) bool {
+func onlyRepeats(stack string, shown []opening.Quote) bool {
 	// A failure's message has only the first line of a panic's text. Go itself adds the line about the signal.
 	text, _, _ := strings.Cut(stack, "goroutine ")
 	text, _, _ = strings.Cut(text, "[signal ")
@@ -54,19 +47,11 @@ func onlyRepeats(stack string, shown []diagnosis.Line) bool {
 		function, place := frame[1], frame[2]
 		switch {
 		case strings.HasPrefix(function, "created by "):
-		case slices.ContainsFunc(shown, func(l diagnosis.Line) bool { return l.Place() == place }):
+		case slices.ContainsFunc(opening.Lines(shown), func(l opening.Line) bool { return l.Place() == place }):
 			repeats = true
 		case repeats: // a caller that the report doesn't show
 			return false
 		}
 	}
 	return repeats
-}
-
-// causeLines returns the source lines of f's cause, or nil.
-func causeLines(f *grader.Failure) []diagnosis.Line {
-	if f.Cause == nil {
-		return nil
-	}
-	return f.Cause.Lines
 }

@@ -23,7 +23,7 @@
 //  5. schedule() lists the runs that are still needed, and run() executes one. Up to six web workers do so at once.
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
 //     For a service, compare() then repeats the test on the reference Raft. recording() returns a run for the player.
-//  6. result() combines the outcomes of all runs into the verdict.
+//  6. result() combines the outcomes of all runs into the verdict, and problems() lists what to fix.
 //  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //

@@ -37,26 +37,22 @@ type Opening struct {
 	// Observation is the first piece of evidence, such as a finding of vet, unless that is among the Notes.
 	Observation i18n.Text `json:"observation,omitzero"`
 
+	// Code is the code to quote below the sentences.
+	Code []Quote `json:"code,omitempty"`
 	// Line is the line that an editor should open.
 	Line *Line `json:"line,omitempty"`
 	// Property names the failed check. It is empty if the grader itself failed.
 	Property i18n.Text `json:"property,omitzero"`
 }
 
-// A Line is a position in the student's code.
-type Line struct {
-	File string `json:"file"`
-	Line int    `json:"line"`
-	// Panics is set if the program panics at this line. An editor may then mark it as an error, although the cause
-	// isn't proven.
-	Panics bool `json:"panics,omitempty"`
-}
-
 // Of returns the opening of f.
 func Of(f *grader.Failure) Opening {
 	o := Opening{
 		Message: f.Message, Notes: notes(f), Cause: f.Cause, Proven: f.Cause.IsProven(), Conclusion: conclusion(f),
-		Line: parsePlace(Place(f)), Property: property(f),
+		Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
+	}
+	if lines := CauseLines(f.Cause); lines != nil && o.Line != nil {
+		o.Line.Function = lines[0].Function
 	}
 	if o.Line != nil {
 		o.Line.Panics = f.Property == string(check.NoPanic) && Place(f) == f.Code
@@ -75,6 +71,9 @@ func Of(f *grader.Failure) Opening {
 
 func notes(f *grader.Failure) []i18n.Text {
 	list := slices.Clone(f.KeyEvidence)
+	if f.Cause != nil && f.Cause.Kind == "unrelated" {
+		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))
+	}
 	switch {
 	case f.Kind == check.Engine:
 		list = append(list, i18n.New("The grader failed, not your code.", "评分器出错，不是你的代码有问题。"))
@@ -88,12 +87,8 @@ func notes(f *grader.Failure) []i18n.Text {
 func conclusion(f *grader.Failure) i18n.Text {
 	if h := f.KeyHistory; h != nil {
 		for _, row := range h.Rows {
-			switch {
-			case row.Mark.IsZero():
-			case h.Heading.IsZero() || f.Cause.IsProven(): // a proven cause has the same heading
+			if !row.Mark.IsZero() {
 				return row.Mark
-			default:
-				return i18n.Sprintf("%v: %v", "%v：%v", h.Heading, row.Mark)
 			}
 		}
 	}

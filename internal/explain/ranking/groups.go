@@ -1,5 +1,5 @@
-// Package ranking groups failing tests by cause, and picks the one that the student should fix first. Package explain
-// spends its work on that test, and reports show it in detail.
+// Package ranking lists the problems of a result. It groups failing tests by cause, and picks the one that the student
+// should fix first. Package explain spends its work on that test, and reports show it in detail.
 package ranking
 
 import (
@@ -23,26 +23,40 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 // of each group is the best one to explain.
 func Groups(res *grader.Result) [][]*grader.TestResult {
 	failing := FailingTests(res)
-
-	// The analysis doesn't find the source lines of every failure. A failure without source lines joins the group of a
-	// similar failure that has them. Two failures are similar if they violate the same property or match the same
-	// diagnosis rule. The map below leads from a property or rule to the group of the first failure with source lines.
-	reasons := map[string]string{}
-	for _, t := range slices.Backward(failing) {
-		if opening.Place(t.Failure) != t.Failure.Code {
-			reason := Reason(t.Failure)
-			reasons[symptom(t.Failure)] = reason
-			reasons[t.Failure.Cause.Rule] = reason
-		}
-	}
 	groups := GroupFailures(failing, func(t *grader.TestResult) (string, check.Kind, string) {
-		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
+		return t.Part, t.Failure.Kind, Reason(findSimilar(t, failing).Failure)
 	})
-
 	if len(groups) > 0 {
 		ranking{failing}.sort(groups)
 	}
 	return groups
+}
+
+// ExtraGroups is like Groups, for the extra tests that cost no points.
+func ExtraGroups(res *grader.Result) [][]*grader.TestResult {
+	return Groups(&grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}})
+}
+
+// findSimilar returns the test whose group t joins, which may be t itself.
+//
+// The analysis has no budget for the source lines of every failure. A failure without them joins the first one that has
+// lines, and that violates the same property or matches the same diagnosis rule. In a part with unwritten code, only a
+// proven cause or a panic is a separate problem.
+func findSimilar(t *grader.TestResult, failing []*grader.TestResult) *grader.TestResult {
+	f := t.Failure
+	for _, other := range failing {
+		if other.Failure.Unfinished && other.Part == t.Part && !f.Cause.IsProven() && !isPanic(f) {
+			return other
+		}
+	}
+	for _, other := range failing {
+		g := other.Failure
+		isTraced := opening.Place(g) != g.Code && !g.Unfinished
+		if isTraced && (Reason(f) == symptom(g) || Reason(f) == g.Cause.Rule) {
+			return other
+		}
+	}
+	return t
 }
 
 // GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its
@@ -80,22 +94,36 @@ func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind
 // the key is the violated property.
 func Reason(f *grader.Failure) string {
 	switch c := f.Cause; {
+	case f.Unfinished:
+		return string(Unwritten)
 	case c == nil:
 		return symptom(f)
 	case len(c.Lines) == 0:
 		return c.Rule
-	case c.What.IsZero() && len(c.Lines) > 1:
-		// The lines come from a stack trace. Include the caller, because different bugs can fail in the same helper.
-		return opening.Place(f) + " " + c.Lines[1].Place()
+	case callerOf(f) != "":
+		return f.Code + " " + callerOf(f) // different bugs can fail in the same helper
 	}
 	return opening.Place(f)
 }
+
+// callerOf returns the place of the call that led to f.Code, if the lines of f's cause come from a stack trace.
+func callerOf(f *grader.Failure) string {
+	if c := f.Cause; c != nil && c.What.IsZero() && len(c.Lines) > 1 && opening.Place(f) == f.Code {
+		return c.Lines[1].Place()
+	}
+	return ""
+}
+
+func isPanic(f *grader.Failure) bool { return f.Property == string(check.NoPanic) }
 
 // symptom returns the grouping key for a failure whose cause is unknown. It ignores the failure's message, so that
 // rewording a message can't change the groups.
 func symptom(f *grader.Failure) string {
 	if f.StuckOperation != 0 {
 		return string(check.ClientProgress) // even if the work budget ran out before the operation timed out
+	}
+	if isPanic(f) {
+		return f.Property + f.Code
 	}
 	return f.Property
 }
@@ -115,6 +143,9 @@ func FailingTests(res *grader.Result) []*grader.TestResult {
 
 // HasFailure reports whether the program failed t. The Failure of a test that was not graded is the grader's own.
 func HasFailure(t grader.TestResult) bool { return t.Failure != nil && t.Status != grader.NotGraded }
+
+// HasLines reports whether the analysis found the source lines of f's cause.
+func HasLines(f *grader.Failure) bool { return f.Cause != nil && len(f.Cause.Lines) > 0 }
 
 // HasSentence reports whether f's cause describes the mistake, and doesn't only list source lines.
 func HasSentence(f *grader.Failure) bool { return f.Cause != nil && !f.Cause.What.IsZero() }

@@ -2,8 +2,8 @@ package student
 
 // This file explains one failure while the remaining tests are still running, so that the student can start on the bug
 // sooner. That early explanation is called the first cause. Which test fails first depends on how the workers are
-// scheduled and on the last grading, so the first cause never affects the result, or the failure that the final report
-// explains. That report only makes sure to mention it.
+// scheduled and on the last grading, so the first cause never affects the result or the final report, which replaces
+// it on the screen.
 
 import (
 	"context"
@@ -99,14 +99,14 @@ func (g *grading) explainEarly(ctx context.Context, p *grader.Program, f earlyFa
 	// Tracing a stalled service takes longer than the run itself, and may find no line. So show the symptom first.
 	symptomFirst := isStalledService(f.test)
 	if symptomFirst {
-		g.setFirstCause(copyFailure(f.test))
+		g.showFirstCause(copyFailure(f.test))
 	}
 
 	found := findCauseLines(ctx, p, f.test)
 	switch {
 	case found, symptomFirst && f.test.Failure.KeyHistory != nil:
 		// Even if no cause was found for a stall, the key's history can show the code that blocks progress.
-		g.setFirstCause(f.test)
+		g.showFirstCause(f.test)
 	case f.awaited && !symptomFirst && ctx.Err() == nil:
 		// Even without lines, the student wants to know that the last edit didn't fix the test.
 		g.showCause(f.test)
@@ -114,10 +114,9 @@ func (g *grading) explainEarly(ctx context.Context, p *grader.Program, f earlyFa
 	return found
 }
 
-func (g *grading) setFirstCause(t *grader.TestResult) {
+func (g *grading) showFirstCause(t *grader.TestResult) {
 	// The student may now interrupt the grading to fix the bug, so don't wait for the result.
 	g.rememberFailures(explain.Alone(t))
-	g.firstCause = t
 	g.showCause(t)
 }
 

@@ -90,7 +90,6 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return c.endWithoutVerdict(run, err)
 	}
 	defer program.Close()
-	f.show.Early = g.firstCause
 
 	details := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}
 	if !c.JSON && len(outs) == 0 && f.save == "" && f.html == "" && g.defersWarnings(res, f.show.Verbose) {

@@ -28,8 +28,6 @@ type grading struct {
 
 	// showCause is an optional callback. It receives one explained failure while the other tests are still running.
 	showCause func(*grader.TestResult)
-	// firstCause is the explained failure that showCause received, or nil. It may be read once the tests have ended.
-	firstCause *grader.TestResult
 
 	// The remaining fields are derived from the positional arguments and the course file.
 	lab       *grader.Lab

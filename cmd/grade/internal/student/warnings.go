@@ -1,7 +1,7 @@
 package student
 
 // This file adds warnings to a result: data races and the findings of grade vet. Finding races takes additional runs,
-// so a report of failures is usually shown first, and the races follow.
+// so the student gets to see a failure first.
 
 import (
 	"context"
@@ -29,7 +29,7 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 	return ctx.Err()
 }
 
-// defersWarnings reports whether to show the report before searching for data races. If a test failed, the student
+// defersWarnings reports whether to show a failure before searching for data races. If a test failed, the student
 // normally shouldn't have to wait for that search. But the search must come first if the report depends on it: a
 // verbose report lists the races, and a course file can make them cost points.
 func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
@@ -43,35 +43,24 @@ func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
 func (c *Commands) showResult(
 	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
 ) (shown *grader.Result, hidden int, err error) {
-	out := c.Report(c.HumanOutput(), o)
-
 	later := g.defersWarnings(res, o.Verbose)
-	if later {
-		shown, _ = g.visibleResult(res)
-		run.Stop()
-		out.Result(withElapsed(shown, time.Since(c.Started)))
-		run = c.StartQuietly()
+	shown, _ = g.visibleResult(res)
+	if t := report.FixFirst(shown); later && t != nil && !c.JSON && cli.IsTerminal(c.Stderr) {
+		// The list of problems includes the data races. Let the student read the first cause during the search.
+		run.FirstCause(t)
 	}
 
-	searchBegan := time.Now()
 	err = g.findWarnings(ctx, p, res, run)
 	run.Stop()
-	switch {
-	case err != nil && later:
-		return nil, 0, cli.NoVerdict(err) // the report has already named the failing tests
-	case err != nil:
+	if err != nil && !later {
 		return nil, 0, c.endWithoutVerdict(run, err)
 	}
 
+	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
-	if !later {
-		out.Result(withElapsed(shown, time.Since(c.Started)))
-	}
-	out.RaceNote(shown)
-
-	// The report's time can't include a search that follows it. Scripts read the last line, so tell only a terminal.
-	if took := time.Since(searchBegan); later && took >= time.Second && !c.JSON && cli.IsTerminal(c.Stderr) {
-		c.Note("  The search for data races took another %.1f s.\n", "  查找数据竞争又用了 %.1f s。\n", took.Seconds())
+	c.Report(c.HumanOutput(), o).Result(withElapsed(shown, time.Since(c.Started)))
+	if err != nil {
+		return nil, 0, cli.NoVerdict(err)
 	}
 	return shown, hidden, nil
 }

@@ -50,7 +50,6 @@ func (s *labWatch) prepare(
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
 			r.explainable = r.res
-			r.firstCause = g.firstCause
 			r.err = g.explain(ctx, r.program, r.res, o, run)
 			r.defersWarnings = g.defersWarnings(r.res, verbose) // whether to show the report before finding data races
 		}
@@ -110,7 +109,6 @@ func (s *labWatch) text() string {
 	case s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded):
 		s.last.change.Write(&b, s.options())
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
-		r.RaceNote(s.last.res)
 		b.WriteString(s.c.bundledLabLine(s.g))
 		if next := s.nextPart(); next != "" {
 			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))

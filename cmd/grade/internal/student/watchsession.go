@@ -66,14 +66,13 @@ type watchResult struct {
 	err            error // the reason why there is no result, such as a compile error
 	program        *grader.Program
 	res            *grader.Result
-	explainable    *grader.Result     // the tests of res whose failures can be analyzed and replayed
-	firstCause     *grader.TestResult // the failure that was explained while the tests ran, or nil
-	subject        watchSubject       // the subject that was graded, which the learner may have left since
-	elapsed        time.Duration      // the time from the start of the grading to its report
-	retried        bool               // res contains only the previously failed tests
-	change         progress.Change    // the differences from the results of earlier code
-	defersWarnings bool               // show the report before searching for data races
-	extraHints     int                // the number of hints revealed in addition to --hints
+	explainable    *grader.Result  // the tests of res whose failures can be analyzed and replayed
+	subject        watchSubject    // the subject that was graded, which the learner may have left since
+	elapsed        time.Duration   // the time from the start of the grading to its report
+	retried        bool            // res contains only the previously failed tests
+	change         progress.Change // the differences from the results of earlier code
+	defersWarnings bool            // show the report before searching for data races
+	extraHints     int             // the number of hints revealed in addition to --hints
 }
 
 // testToFix returns the test to fix first, or nil.
@@ -230,7 +229,6 @@ func (s *watchSession) printEvent(what watchEvent, n int) {
 func (s *watchSession) options() report.Options {
 	o := s.c.WithStyle(s.stdout, s.f.show)
 	o.Hints += s.last.extraHints
-	o.Early = s.last.firstCause
 	o.WholeParts = s.g.showsWholeParts()
 	o.WithFlags = s.g.withFlags
 	return o

@@ -1,0 +1,142 @@
+package report
+
+// This file writes the short explanation of a failure: what went wrong, the code that ran, and what to do next. Which
+// sections it has depends on what is known about the failure, and never on their length.
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/internal/explain/ranking"
+)
+
+const (
+	// briefEvents is the length of a timeline that shows a request to a server, two resulting RPCs, and their replies.
+	briefEvents = 5
+	// briefOutputLines limits the program's output in a short explanation.
+	briefOutputLines = 3
+)
+
+// Brief writes a short explanation of a test's failure, about one screen long.
+func (r *Report) Brief(t *grader.TestResult) {
+	brief := *r
+	brief.brief = true
+	brief.writeFailureHeading(t)
+	brief.writeBrief(ranking.Problem{Example: t})
+}
+
+// writeBrief explains the failure of p.Example, below a heading with p.Title.
+func (r *Report) writeBrief(p ranking.Problem) {
+	f := r.withRelevantEvents(p.Example.Failure)
+	o := opening.Of(f)
+	if opening.ShowsStall(f) {
+		f.KeyHistory = nil
+	}
+
+	r.writeStory(f, p.Title)
+	if f.Property != string(check.NoPanic) { // otherwise, the stack has the place
+		r.writeSentence(p.Note, r.style.plain)
+	}
+	r.writeCode(f, o.Code)
+	if f.Property == string(check.NoPanic) {
+		r.writeStack(f, o.Code)
+	}
+	r.writeClues(f, o)
+	if !o.Observation.IsZero() {
+		r.writeEvidence(o.Observation)
+	}
+
+	r.printf("\n")
+	r.writeHints(f)
+	r.writeProperty(f)
+	r.writeCommand(r.msg.moreDetails, r.replayCommand(p.Example))
+}
+
+// writeClues writes the sections that the cause of f and its code leave a need for.
+func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
+	isExplained := f.Unfinished || (ranking.HasSentence(f) && ranking.HasLines(f))
+	hasEvents := len(f.Steps) > 0 || f.KeyHistory != nil
+	if !o.Expected.IsZero() || !o.Found.IsZero() || (len(f.History) > 0 && !hasEvents) {
+		r.writeDifference(f)
+	}
+	r.writeWaits(f, false)
+
+	switch {
+	case f.KeyHistory != nil:
+		r.writeKeyHistory(f.KeyHistory)
+	case len(f.History) > 0, f.Servers > 0 && f.Kind == check.Safety:
+		// A client's wrong result only makes sense together with all earlier operations.
+		r.writeTimelineSection(f)
+	case !isExplained && !opening.ShowsStall(f):
+		// A stall's first events have the request that got stuck. Other failures follow from their last events.
+		short := *f
+		short.Steps = f.Steps[max(0, len(f.Steps)-briefEvents):]
+		if f.Kind == check.Liveness {
+			short.Steps = f.Steps[:len(short.Steps)]
+		}
+		r.writeTimelineSection(&short)
+	}
+
+	if r.opts.State || (o.Code == nil && !f.Unfinished && f.KeyHistory == nil) {
+		r.writeVariables(f)
+	}
+	if !r.writeCausePrints(f) && !isExplained {
+		r.writeOutput(f, briefOutputLines)
+	}
+}
+
+// writeStory writes the cause of f and its symptom, each with its time. It omits the symptom if that is the heading.
+func (r *Report) writeStory(f *grader.Failure, heading i18n.Text) {
+	_, style := r.describeKind(f.Kind)
+	hasCause := ranking.HasSentence(f) && !isCauseInHistory(f)
+	writeEvent := func(at sim.Time, what i18n.Text, style func(...any) string) {
+		label := ""
+		if hasCause && !f.Unfinished {
+			label = padLeft(formatMilliseconds(at), len(formatMilliseconds(f.Time))) + "  "
+		}
+		r.writeText("  "+label, r.localize(what), style)
+	}
+
+	if hasCause {
+		writeEvent(f.Cause.Time, f.Cause.What, r.style.plain)
+	}
+	if f.Message != heading || width(r.localize(heading)) > maxTextWidth {
+		writeEvent(f.Time, f.Message, style)
+	}
+	for _, note := range opening.Of(f).Notes {
+		r.writeSentence(note, r.style.plain)
+	}
+}
+
+// FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run. It
+// quotes single lines instead of paths, because only a text that fits on the screen can be erased again.
+func (r *Report) FirstCause(t *grader.TestResult) {
+	f := *t.Failure
+	if ranking.HasLines(&f) || f.Unfinished {
+		f.KeyHistory = nil
+	}
+
+	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
+	r.writeStory(&f, i18n.Text{})
+	r.quote("  ", opening.CauseLines(f.Cause))
+	if f.KeyHistory != nil {
+		r.writeKeyHistory(f.KeyHistory)
+	}
+}
+
+// writeCausePrints writes the last lines that the server printed up to the cause of f. It reports whether there were
+// any.
+func (r *Report) writeCausePrints(f *grader.Failure) bool {
+	c := f.Cause
+	if c == nil || len(c.Prints) == 0 {
+		return false
+	}
+	r.writeOutputHeading(fmt.Sprintf(r.msg.printedBy, r.nodeName(c.Server, f.Servers)))
+	r.writeBlock(strings.Join(c.Prints, "\n"), len(c.Prints), true)
+	return true
+}

@@ -1,0 +1,142 @@
+package report
+
+// This file quotes the student's code. Causes, stalls, panics, advice, data races and histories all use Report.quote:
+//
+//	raft/election.go:93, in startElection
+//	   93 │ votes++
+//	   94 │ if votes >= len(rf.peers)/2 {  // true
+
+import (
+	"bufio"
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/explain/opening"
+)
+
+// gutterWidth is the number of columns before quoted code: a mark, the line number, and a bar between spaces.
+const gutterWidth = 8
+
+// writeCode writes the given quotes of f. If f has no cause, it adds the source around the line at which it stopped.
+func (r *Report) writeCode(f *grader.Failure, quotes []opening.Quote) {
+	r.writeQuotes(quotes)
+	if f.Cause == nil {
+		if f.Code != "" {
+			r.printf("\n")
+			r.writeExcerpt(f.Code)
+		}
+		return
+	}
+
+	var others []string
+	for _, other := range f.Cause.Others {
+		if len(other.Lines) > 0 {
+			others = append(others, other.Lines[0].Place())
+		}
+	}
+	if others != nil {
+		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.sameStep, strings.Join(others, r.msg.comma))), r.style.plain)
+	}
+	r.writeStackSection(r.msg.lockHolder, f.Cause.Stack, maxFullStackLines, quotes)
+}
+
+func (r *Report) writeQuotes(quotes []opening.Quote) {
+	for _, q := range quotes {
+		r.printf("\n")
+		r.writeSentence(q.Title, r.style.bold)
+		r.quote("  ", q.Lines)
+		r.writeSentence(q.Sends, r.style.plain)
+	}
+}
+
+// quote writes lines in their order, with a place above each run of lines from one function. A line without text gets
+// only its place and its note.
+func (r *Report) quote(indent string, lines []opening.Line) {
+	for len(lines) > 0 {
+		first := lines[0]
+		if first.Text == "" {
+			r.writeLabeled(indent, r.localize(first.Where()), "  "+r.localize(first.Note), r.style.accent)
+			lines = lines[1:]
+			continue
+		}
+
+		end := slices.IndexFunc(lines, func(l opening.Line) bool {
+			return l.File != first.File || l.Function != first.Function || l.Text == ""
+		})
+		if end < 0 {
+			end = len(lines)
+		}
+		// A terminal can't open a place with a line break, so it is never wrapped.
+		r.printf("%s%s\n", indent, r.style.accent(r.localize(first.Where())))
+		r.writeWithGutter(indent, lines[:end])
+		lines = lines[end:]
+	}
+}
+
+// writeWithGutter writes numbered lines. The code gets the whole width, and a note that doesn't fit beside it goes below.
+func (r *Report) writeWithGutter(indent string, lines []opening.Line) {
+	room := r.opts.Width - len(indent) - gutterWidth
+	for _, l := range lines {
+		rows := wrapTruncated(strings.TrimRight(sanitize(l.Text), " "), room)
+		note := "// " + strings.ReplaceAll(r.localize(l.Note), "→", r.glyph.arrow)
+		switch last := len(rows) - 1; {
+		case l.Note.IsZero():
+		case r.width(rows[last]+"  "+note) <= room:
+			rows[last] += "  " + r.style.dim(note)
+		default:
+			for _, row := range wrapTruncated(note, room-2) {
+				rows = append(rows, "  "+r.style.dim(row))
+			}
+		}
+
+		mark, number := " ", strconv.Itoa(l.Line)
+		if l.Panics {
+			mark = r.style.bad(r.glyph.mark)
+		}
+		for _, row := range rows {
+			r.printf("%s%s%s %s\n", indent, mark, r.style.dim(padLeft(number, 4)+" "+r.glyph.bar), row)
+			mark, number = " ", ""
+		}
+	}
+}
+
+// writeExcerpt writes pos, which is "file:line[:col]". If it can read the file, it adds the lines around pos, and marks
+// that line like a panic's.
+func (r *Report) writeExcerpt(pos string) {
+	r.printf("  %s\n", r.style.accent(sanitize(pos)))
+	file, _, _ := strings.Cut(pos, ":")
+	at := lineOf(pos)
+	if r.opts.Code == nil || at < 1 || path.Ext(file) != ".go" {
+		return
+	}
+
+	f, err := r.opts.Code.Open(file)
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
+		return
+	}
+
+	var lines []opening.Line
+	scan := bufio.NewScanner(f)
+	for n := 1; scan.Scan() && n <= at+1; n++ {
+		if n >= at-1 {
+			lines = append(lines, opening.Line{Line: n, Text: scan.Text(), Panics: n == at})
+		}
+	}
+	r.writeWithGutter("  ", lines)
+}
+
+// lineOf returns the line number in "file:line" or "file:line:col", or 0.
+func lineOf(pos string) int {
+	_, rest, _ := strings.Cut(pos, ":")
+	line, _, _ := strings.Cut(rest, ":")
+	n, _ := strconv.Atoi(line)
+	return n
+}

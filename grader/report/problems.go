@@ -1,0 +1,121 @@
+package report
+
+// This file writes the list of problems. Its model is a compiler's list of errors: the first problem is explained, and
+// each other one gets a row with its place.
+//
+//	Problem 2: server 1 panicked: cannot apply (fails 3 tests, including agreement/unread)
+//	  raft/apply.go:39, in applier
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/ranking"
+)
+
+// maxProblems is the number of problems after which the default report omits those that fail no test.
+const maxProblems = 6
+
+// isComplete reports whether the report of res lists everything, including the bookkeeping. A student can't ask for a
+// verbose version of a batch's feedback, and needs it all for an appeal.
+func (r *Report) isComplete(res *grader.Result) bool { return r.opts.Verbose || isStored(res) }
+
+// writeProblems writes the problems of res. If the report is verbose, or only one test ran, all failures come first in
+// full detail.
+func (r *Report) writeProblems(res *grader.Result) {
+	problems := r.withChosenExample(ranking.Problems(res))
+	count := countTests(res.Parts...)
+	isDetailed := r.opts.Verbose || count.ran+count.skipped+len(res.Further) == 1
+	if isDetailed {
+		for _, t := range slices.Concat(slices.Concat(ranking.Groups(res), ranking.ExtraGroups(res))...) {
+			r.writeFailure(t, r.isComplete(res))
+		}
+		if len(problems) == 1 && problems[0].Example != nil && problems[0].Example.Max > 0 && !r.opts.Verbose {
+			return // the only row would repeat the failure
+		}
+	}
+
+	followsRow := false
+	for i, p := range problems {
+		if i >= maxProblems && p.Example == nil && !r.isComplete(res) {
+			r.writeText("", fmt.Sprintf(r.msg.problemsLeft, len(problems)-i), r.style.dim)
+			break
+		}
+
+		explains := i == 0 || r.isComplete(res)
+		if p.Example != nil {
+			explains = i == 0 && !isDetailed
+		}
+		if explains || !followsRow {
+			r.printf("\n")
+		}
+		followsRow = !explains
+
+		r.writeProblemHeading(p, i, len(problems))
+		if explains {
+			r.explainProblem(p)
+		} else {
+			r.writePlace(p)
+		}
+		if r.isComplete(res) && p.Example != nil {
+			r.writeTestNames(p)
+		}
+	}
+}
+
+// withChosenExample applies Options.First.
+func (r *Report) withChosenExample(problems []ranking.Problem) []ranking.Problem {
+	if r.opts.First != nil && len(problems) > 0 && problems[0].Example != nil {
+		problems[0].Example = r.opts.First
+		problems[0].Title = r.opts.First.Failure.Title()
+	}
+	return problems
+}
+
+// writeProblemHeading writes the title of problem i of n. The label is red if the problem fails a test.
+func (r *Report) writeProblemHeading(p ranking.Problem, i, n int) {
+	label := fmt.Sprintf(r.msg.problem, i+1)
+	if i == 0 {
+		label = fmt.Sprintf(r.msg.firstProblem, n)
+	}
+	style := r.style.bad
+	if p.Example == nil {
+		style = r.style.liveness
+	}
+
+	title := strings.TrimRight(r.formatInLine(p.Title), ".。")
+	r.writeLabeled("", label, title+fmt.Sprintf(r.msg.inParentheses, r.localize(p.Effect)), style)
+}
+
+// writePlace completes the row of a problem that isn't explained.
+func (r *Report) writePlace(p ranking.Problem) {
+	r.writeSentence(p.Where, r.style.accent)
+	r.writeSentence(p.Note, r.style.plain)
+	if p.Race != nil && !r.opts.HideSeeds {
+		r.writeCommand(r.msg.moreDetails, r.withFlags(p.Race.Command()))
+	}
+}
+
+func (r *Report) explainProblem(p ranking.Problem) {
+	switch {
+	case p.Race != nil:
+		r.writeRace(*p.Race)
+	case p.Advice != nil:
+		r.writeSentence(p.Advice.Detail, r.style.plain)
+		r.writeQuotes(p.Advice.Code)
+	default:
+		r.writeBrief(p)
+	}
+}
+
+func (r *Report) writeTestNames(p ranking.Problem) {
+	r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", strings.Join(p.Tests, r.msg.comma)), r.style.dim)
+}
+
+// formatInLine returns a text as one line of limited length.
+func (r *Report) formatInLine(t i18n.Text) string {
+	return truncate(strings.Join(strings.Fields(r.localize(t)), " "), maxTextWidth)
+}

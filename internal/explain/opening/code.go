@@ -1,0 +1,240 @@
+package opening
+
+// This file selects the student's code that an explanation quotes.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// MaxQuoted is the number of source lines that a short explanation may quote, including those in the history of a key.
+const MaxQuoted = 16
+
+// A Line is a line of the student's code.
+type Line struct {
+	File     string `json:"file"`
+	Line     int    `json:"line"`
+	Function string `json:"function,omitempty"`
+	Text     string `json:"text,omitempty"`
+	// Note has the known values, or a label such as "takes the lock".
+	Note i18n.Text `json:"note,omitzero"`
+	// Panics is set if the program panics at this line. An editor may mark no other line as an error.
+	Panics bool `json:"panics,omitempty"`
+}
+
+// Place returns the file and the line, such as raft/raft.go:42.
+func (l Line) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
+
+// Where returns the place with its function, such as "raft/raft.go:42, in Start".
+func (l Line) Where() i18n.Text {
+	if l.Function == "" {
+		return i18n.Verbatim(l.Place())
+	}
+	return i18n.Sprintf("%s, in %s", "%s，%s 中", l.Place(), l.Function)
+}
+
+// A Quote is a piece of code, usually a path that one goroutine executed.
+type Quote struct {
+	Title i18n.Text `json:"title,omitzero"`
+	Lines []Line    `json:"lines"`
+	// Sends describes the message at the end of the path, if any.
+	Sends i18n.Text `json:"sends,omitzero"`
+}
+
+// CauseLines returns the few lines that c points to. c may be nil.
+func CauseLines(c *grader.Cause) (lines []Line) {
+	for _, l := range cmp.Or(c, new(grader.Cause)).Lines {
+		lines = append(lines, Line{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: l.Role})
+	}
+	return lines
+}
+
+// RaceLine returns the line of a race's access 0 or 1.
+func RaceLine(race grader.Race, side int) Line {
+	a := race.Accesses[side]
+	l := Line{File: a.At.File, Line: a.At.Line, Function: a.At.Func, Text: a.Text}
+	if _, method, ok := strings.Cut(l.Function, ")."); ok {
+		l.Function = method
+	}
+	if a.Near {
+		l.Note = i18n.New("or a line nearby", "或附近的某一行")
+	}
+	return l
+}
+
+// IsStall reports whether the run failed by making no progress, and neither a deadlock nor a broken rule explains that.
+func IsStall(f *grader.Failure) bool {
+	return len(f.Activity) > 0 && !f.Cause.IsProven() && f.Property != string(check.NoDeadlock)
+}
+
+// ShowsStall reports whether a short explanation of f quotes the paths of its stuck nodes. That requires a cause, a test
+// with clients, or a call such as Submit that failed on a known server. Otherwise, the stuck server is only a guess.
+func ShowsStall(f *grader.Failure) bool {
+	return IsStall(f) && !f.Unfinished && slices.ContainsFunc(f.Activity, func(a grader.Activity) bool {
+		hasFailedCall := f.Property == string(check.ClientProgress) && a.Node == f.Server
+		return len(a.Paths) > 0 && (f.Cause != nil || f.Servers > 0 || hasFailedCall)
+	})
+}
+
+// Code returns the code that explains f: that of its cause, followed by the paths of its stuck nodes. It leaves out the
+// code in the history of a key. Unless `all` is set, it keeps to MaxQuoted lines.
+func Code(f *grader.Failure, all bool) []Quote {
+	var sides, further []Quote
+	if ShowsStall(f) || (all && IsStall(f)) {
+		sides, further = stallPaths(f)
+	}
+	var history []Line
+	if all || !ShowsStall(f) {
+		history = historyLines(f)
+	}
+
+	quotes := causeQuotes(f, history, Lines(sides))
+	for _, q := range sides {
+		if !q.repeats(Lines(quotes)) {
+			quotes = append(quotes, q)
+		}
+	}
+	room := MaxQuoted - len(history)
+	for _, q := range further {
+		shown := Lines(quotes)
+		if all && !slices.ContainsFunc(quotes, q.hasSameLines) {
+			quotes = append(quotes, q)
+		} else if !q.repeats(shown) && len(shown)+len(q.Lines) <= room {
+			quotes = append(quotes, q)
+		}
+	}
+	if !all {
+		trim(quotes, room, CauseLines(f.Cause))
+	}
+
+	for _, q := range quotes {
+		for i, l := range q.Lines {
+			q.Lines[i].Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
+		}
+	}
+	return quotes
+}
+
+// causeQuotes returns the paths of f's cause, or else its single lines. The other arguments are the lines that the
+// history of a key and the paths of a stall show anyway.
+func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
+	c := f.Cause
+	if c == nil || (history != nil && c.What.IsZero()) {
+		// The lines that produced a wrong answer are usually correct. The history is the better lead.
+		return nil
+	}
+
+	caveat := i18n.New("The mistake may also be earlier, or a missing line.", "错误也可能在更早的地方，或是少了某一行。")
+	quotes := slices.DeleteFunc(pathsOf(grader.Activity{Paths: c.Paths}, c), func(q Quote) bool { return q.repeats(history) })
+	if len(quotes) > 0 {
+		quotes[0].Title = i18n.Sprintf("%v %v", "%v%v", quotes[0].Title, caveat)
+		return quotes
+	}
+
+	lines := slices.DeleteFunc(CauseLines(c), func(l Line) bool { return l.isIn(history) || l.isIn(stall) })
+	switch {
+	case len(lines) == 0:
+		return nil
+	case f.Unfinished:
+		return []Quote{{Lines: lines}}
+	}
+	return []Quote{{Title: i18n.Sprintf("Start reading here. %v", "请从这里读起。%v", caveat), Lines: lines}}
+}
+
+// stallPaths returns the most relevant path of each stuck node that the cause has no path for, and all further paths.
+func stallPaths(f *grader.Failure) (sides, further []Quote) {
+	for _, a := range f.Activity {
+		isCovered := f.Cause != nil && len(f.Cause.Paths) > 0 && f.Cause.Server == a.Node
+		for i, q := range pathsOf(a, f.Cause) {
+			node := check.NodeName(a.Node, f.Servers)
+			if count := a.Paths[i].Count; count > 0 {
+				q.Title = i18n.Sprintf("On %v, %d× since %.3f s: %v", "%v 从 %.3[3]f s 起执行了 %[2]d 次：%[4]v",
+					node, count, float64(a.Since)/1e9, q.Title)
+			} else {
+				q.Title = i18n.Sprintf("On %v: %v", "%v：%v", node, q.Title)
+			}
+
+			if i == 0 && !isCovered {
+				sides = append(sides, q)
+			} else {
+				further = append(further, q)
+			}
+		}
+	}
+	return sides, further
+}
+
+// pathsOf converts a.Paths. A line without values gets the label that the cause has for it.
+func pathsOf(a grader.Activity, c *grader.Cause) (quotes []Quote) {
+	labels := map[string]i18n.Text{}
+	for _, l := range CauseLines(c) {
+		labels[l.Place()] = l.Note
+	}
+	for _, p := range a.Paths {
+		q := Quote{Title: p.Title, Sends: p.Sends}
+		for _, l := range p.Lines {
+			note := cmp.Or(i18n.Verbatim(l.Values), labels[l.Place()])
+			q.Lines = append(q.Lines, Line{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: note})
+		}
+		quotes = append(quotes, q)
+	}
+	return quotes
+}
+
+// historyLines returns the places of the code that the short form of f's key history quotes.
+func historyLines(f *grader.Failure) (lines []Line) {
+	for _, row := range cmp.Or(f.KeyHistory, new(grader.KeyHistory)).Rows {
+		for _, l := range row.Lines {
+			if l.Text != "" && !row.Minor {
+				lines = append(lines, Line{File: l.File, Line: l.Line})
+			}
+		}
+	}
+	return lines
+}
+
+// trim shortens the longest quotes until all have `room` lines together. A path loses its beginning first, because its
+// last conditions decide the outcome. If a line in `keep` is in the path's first half, it loses its end instead.
+func trim(quotes []Quote, room int, keep []Line) {
+	for len(Lines(quotes)) > max(room, len(quotes)) {
+		longest := &quotes[0]
+		for i, q := range quotes {
+			if len(q.Lines) >= len(longest.Lines) {
+				longest = &quotes[i]
+			}
+		}
+
+		n := len(longest.Lines)
+		if slices.ContainsFunc(longest.Lines[:n/2], func(l Line) bool { return l.isIn(keep) }) {
+			longest.Lines = longest.Lines[:n-1]
+		} else {
+			longest.Lines = longest.Lines[1:]
+		}
+	}
+}
+
+// Lines returns the lines of all quotes.
+func Lines(quotes []Quote) (lines []Line) {
+	for _, q := range quotes {
+		lines = append(lines, q.Lines...)
+	}
+	return lines
+}
+
+// repeats reports whether most lines of q are among the given ones. Different paths often share a small helper.
+func (q Quote) repeats(shown []Line) bool {
+	fresh := slices.DeleteFunc(slices.Clone(q.Lines), func(l Line) bool { return l.isIn(shown) })
+	return 2*len(fresh) < len(q.Lines)
+}
+
+func (q Quote) hasSameLines(other Quote) bool { return slices.Equal(q.Lines, other.Lines) }
+
+func (l Line) isIn(lines []Line) bool {
+	return slices.ContainsFunc(lines, func(other Line) bool { return other.Place() == l.Place() })
+}

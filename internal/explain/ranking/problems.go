@@ -1,0 +1,150 @@
+package ranking
+
+// This file turns a result into its list of problems, which the terminal, the feedback and the website all show.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/advice"
+	"github.com/raftlab/raftlab/internal/explain/opening"
+)
+
+// A Kind classifies a problem.
+type Kind string
+
+const (
+	Failure   Kind = "failure"
+	Panic     Kind = "panic"
+	Unwritten Kind = "unwritten" // all code that the student has yet to write
+	Race      Kind = "race"
+	Advice    Kind = "advice"
+)
+
+// A Problem is one thing for the student to fix. Its texts can contain a program's output, so the caller must make them
+// safe to print.
+type Problem struct {
+	Kind  Kind      `json:"kind"`
+	Title i18n.Text `json:"title"`
+	// Effect is a phrase such as "fails 8 tests, including TestBackup3B".
+	Effect i18n.Text `json:"effect"`
+	// Note is a further sentence for the problem's row. Most problems have none.
+	Note i18n.Text `json:"note,omitzero"`
+	// Line is where to start reading, or nil. Where describes it, as in "raft/raft.go:42, in Start".
+	Line  *opening.Line `json:"line,omitempty"`
+	Where i18n.Text     `json:"where,omitzero"`
+	// Tests names the tests that show the problem, as "part/test". The first one is the best example.
+	Tests []string `json:"tests"`
+
+	// Exactly one of the remaining fields is set. It has the material for an explanation.
+	Example *grader.TestResult `json:"-"`
+	Race    *grader.Race       `json:"race,omitempty"`
+	Advice  *advice.Item       `json:"advice,omitempty"`
+}
+
+// Problems lists the problems of res in the order in which to fix them. Each failed test belongs to exactly one problem
+// with an Example. The list is never nil.
+func Problems(res *grader.Result) []Problem {
+	problems := []Problem{}
+	for _, tests := range Groups(res) {
+		problems = append(problems, failureProblem(tests))
+	}
+	for _, tests := range ExtraGroups(res) {
+		p := failureProblem(tests)
+		p.Effect = costsNothing(p.Effect)
+		problems = append(problems, p)
+	}
+
+	// A course file can make data races fail a test.
+	racesCount := slices.ContainsFunc(FailingTests(res), func(t *grader.TestResult) bool { return len(t.Races) > 0 })
+	for _, race := range res.Races() {
+		p := raceProblem(race)
+		if !racesCount {
+			p.Effect = costsNothing(p.Effect)
+		}
+		problems = append(problems, p)
+	}
+
+	for _, item := range advice.Items(res) {
+		p := Problem{Kind: Advice, Title: item.Title, Tests: []string{item.Test}, Advice: &item}
+		p.Effect = costsNothing(seenIn(item.Test))
+		p.setLine(item.Line)
+		problems = append(problems, p)
+	}
+	return problems
+}
+
+// failureProblem returns the problem of one of the [Groups].
+func failureProblem(tests []*grader.TestResult) Problem {
+	f := tests[0].Failure
+	p := Problem{Kind: Failure, Title: f.Title(), Effect: describeEffect(tests), Example: tests[0]}
+	p.setLine(opening.Of(f).Line)
+
+	var unwrittenParts []string
+	for _, t := range tests {
+		p.Tests = append(p.Tests, fullName(t))
+		if t.Failure.Unfinished {
+			unwrittenParts = append(unwrittenParts, t.Part)
+		}
+	}
+
+	panicked := slices.IndexFunc(tests, func(t *grader.TestResult) bool { return isPanic(t.Failure) })
+	switch {
+	case f.Unfinished:
+		p.Kind = Unwritten
+		p.Title = i18n.Sprintf("Code is missing for %s", "%s 所需的代码还没有写", strings.Join(slices.Compact(unwrittenParts), ", "))
+	case panicked == 0 && p.Title == f.Message:
+		p.Kind = Panic
+		if caller := callerOf(f); caller != "" {
+			p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
+		}
+	case panicked >= 0 && tests[panicked].Failure.Code != "":
+		t := tests[panicked]
+		p.Note = i18n.Sprintf("%s ends with a panic at %s.", "%s 最后在 %s 处发生 panic。", fullName(t), t.Failure.Code)
+	}
+	return p
+}
+
+// describeEffect counts the tests of a group, and names one that the student can run. It makes no promise for the tests
+// that are in the group only because they look similar.
+func describeEffect(tests []*grader.TestResult) i18n.Text {
+	certain := slices.DeleteFunc(slices.Clone(tests), func(t *grader.TestResult) bool {
+		return Reason(t.Failure) != Reason(tests[0].Failure)
+	})
+	named := certain[max(0, slices.IndexFunc(certain, IsInCourse))]
+	name := cmp.Or(named.MITName, fullName(named))
+
+	switch {
+	case len(tests) == 1:
+		return i18n.Sprintf("fails %s", "%s 失败", name)
+	case len(certain) < len(tests) || tests[0].Failure.Cause == nil:
+		return i18n.Sprintf("fails up to %d tests, including %s", "最多导致 %d 项测试失败，包括 %s", len(tests), name)
+	}
+	return i18n.Sprintf("fails %d tests, including %s", "导致 %d 项测试失败，包括 %s", len(tests), name)
+}
+
+func raceProblem(race grader.Race) Problem {
+	p := Problem{Kind: Race, Title: race.Title(), Effect: seenIn(race.Test), Tests: []string{race.Test}, Race: &race}
+	if race.Sides() != nil {
+		p.setLine(new(opening.RaceLine(race, 0)))
+	}
+	return p
+}
+
+func (p *Problem) setLine(l *opening.Line) {
+	if l != nil {
+		p.Line = l
+		p.Where = l.Where()
+	}
+}
+
+func seenIn(test string) i18n.Text { return i18n.Sprintf("in %s", "见于 %s", test) }
+
+func costsNothing(effect i18n.Text) i18n.Text {
+	return i18n.Sprintf("%v; costs no points", "%v；不扣分", effect)
+}
+
+func fullName(t *grader.TestResult) string { return t.Part + "/" + t.Name }
