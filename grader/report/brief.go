@@ -82,18 +82,18 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 		r.writeTimelineSection(&short)
 	}
 
-	if r.opts.State || (o.Code == nil && !f.Unfinished && f.KeyHistory == nil) {
+	if r.opts.State || (o.Code == nil && !f.Unfinished && !hasEvents) {
 		r.writeVariables(f)
 	}
-	if !r.writeCausePrints(f) && !isExplained {
+	if !isExplained && !r.writeCausePrints(f) {
 		r.writeOutput(f, briefOutputLines)
 	}
 }
 
-// writeStory writes the cause of f and its symptom, each with its time. It omits the symptom if that is the heading.
+// writeStory writes the cause of f and its symptom, each with its time. It omits the one that is the heading.
 func (r *Report) writeStory(f *grader.Failure, heading i18n.Text) {
 	_, style := r.describeKind(f.Kind)
-	hasCause := ranking.HasSentence(f) && !isCauseInHistory(f)
+	hasCause := ranking.HasSentence(f) && !isCauseInHistory(f) && f.Cause.What != heading
 	writeEvent := func(at sim.Time, what i18n.Text, style func(...any) string) {
 		label := ""
 		if hasCause && !f.Unfinished {

@@ -56,10 +56,15 @@ func (r *Report) writeQuotes(quotes []opening.Quote) {
 // quote writes lines in their order, with a place above each run of lines from one function. A line without text gets
 // only its place and its note.
 func (r *Report) quote(indent string, lines []opening.Line) {
+	placeWidth := 0
+	for _, l := range lines {
+		placeWidth = max(placeWidth, width(r.localize(l.Where())))
+	}
+
 	for len(lines) > 0 {
 		first := lines[0]
 		if first.Text == "" {
-			r.writeLabeled(indent, r.localize(first.Where()), "  "+r.localize(first.Note), r.style.accent)
+			r.writeLabeled(indent, pad(r.localize(first.Where()), placeWidth), "  "+r.localize(first.Note), r.style.accent)
 			lines = lines[1:]
 			continue
 		}

@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
 
-// maxProblems is the number of problems after which the default report omits those that fail no test.
-const maxProblems = 6
+// maxWarnings limits the data races in the default report, and also its advice. It lists all problems that fail a test.
+const maxWarnings = 3
 
 // isComplete reports whether the report of res lists everything, including the bookkeeping. A student can't ask for a
 // verbose version of a batch's feedback, and needs it all for an appeal.
@@ -38,13 +38,13 @@ func (r *Report) writeProblems(res *grader.Result) {
 		}
 	}
 
+	total := len(problems)
+	if !r.isComplete(res) {
+		problems = withFewWarnings(problems)
+	}
+
 	followsRow := false
 	for i, p := range problems {
-		if i >= maxProblems && p.Example == nil && !r.isComplete(res) {
-			r.writeText("", fmt.Sprintf(r.msg.problemsLeft, len(problems)-i), r.style.dim)
-			break
-		}
-
 		explains := i == 0 || r.isComplete(res)
 		if p.Example != nil {
 			explains = i == 0 && !isDetailed
@@ -54,16 +54,34 @@ func (r *Report) writeProblems(res *grader.Result) {
 		}
 		followsRow = !explains
 
-		r.writeProblemHeading(p, i, len(problems))
+		r.writeProblemHeading(p, i, total)
 		if explains {
 			r.explainProblem(p)
 		} else {
 			r.writePlace(p)
 		}
+		isLastRace := p.Race != nil && (i+1 == len(problems) || problems[i+1].Race == nil)
+		if isLastRace && !explains {
+			r.writeRacesCommand(res.Races())
+		}
 		if r.isComplete(res) && p.Example != nil {
 			r.writeTestNames(p)
 		}
 	}
+	if left := total - len(problems); left > 0 {
+		r.writeText("", fmt.Sprintf(r.msg.problemsLeft, left), r.style.dim)
+	}
+}
+
+func withFewWarnings(problems []ranking.Problem) (kept []ranking.Problem) {
+	count := map[ranking.Kind]int{}
+	for _, p := range problems {
+		count[p.Kind]++
+		if p.Example != nil || count[p.Kind] <= maxWarnings {
+			kept = append(kept, p)
+		}
+	}
+	return kept
 }
 
 // withChosenExample applies Options.First.
@@ -94,9 +112,6 @@ func (r *Report) writeProblemHeading(p ranking.Problem, i, n int) {
 func (r *Report) writePlace(p ranking.Problem) {
 	r.writeSentence(p.Where, r.style.accent)
 	r.writeSentence(p.Note, r.style.plain)
-	if p.Race != nil && !r.opts.HideSeeds {
-		r.writeCommand(r.msg.moreDetails, r.withFlags(p.Race.Command()))
-	}
 }
 
 func (r *Report) explainProblem(p ranking.Problem) {

@@ -111,6 +111,11 @@ func (r *Report) RaceNote(res *grader.Result) {
 
 	text := i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))
 	r.writeText("  ", r.localize(text), r.style.bold)
+	r.writeRacesCommand(list)
+}
+
+// writeRacesCommand suggests the quickest command that explains all of the races.
+func (r *Report) writeRacesCommand(list []grader.Race) {
 	command := "grade race"
 	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
 		command = list[0].Command()

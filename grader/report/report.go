@@ -119,8 +119,9 @@ func (r *Report) writeSentence(t i18n.Text, style func(...any) string) {
 // writeLabeled writes a paragraph that begins with a styled label. Its later lines are indented a little further.
 func (r *Report) writeLabeled(indent, label, s string, style func(...any) string) {
 	for i, l := range r.wrap(label+s, r.opts.Width-len(indent)-2) {
-		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
-			r.printf("%s%s%s\n", indent, style(label), rest)
+		if i == 0 {
+			end := min(len(label), len(l))
+			r.printf("%s%s%s\n", indent, style(l[:end]), l[end:])
 		} else {
 			r.printf("%s  %s\n", indent, l)
 		}

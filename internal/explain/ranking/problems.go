@@ -50,10 +50,10 @@ type Problem struct {
 func Problems(res *grader.Result) []Problem {
 	problems := []Problem{}
 	for _, tests := range Groups(res) {
-		problems = append(problems, failureProblem(tests))
+		problems = append(problems, failureProblem(tests, len(problems) == 0))
 	}
 	for _, tests := range ExtraGroups(res) {
-		p := failureProblem(tests)
+		p := failureProblem(tests, false)
 		p.Effect = costsNothing(p.Effect)
 		problems = append(problems, p)
 	}
@@ -68,7 +68,9 @@ func Problems(res *grader.Result) []Problem {
 		problems = append(problems, p)
 	}
 
-	for _, item := range advice.Items(res) {
+	items := advice.Items(res)
+	slices.SortStableFunc(items, func(a, b advice.Item) int { return trueFirst(a.Line != nil, b.Line != nil) })
+	for _, item := range items {
 		p := Problem{Kind: Advice, Title: item.Title, Tests: []string{item.Test}, Advice: &item}
 		p.Effect = costsNothing(seenIn(item.Test))
 		p.setLine(item.Line)
@@ -78,9 +80,9 @@ func Problems(res *grader.Result) []Problem {
 }
 
 // failureProblem returns the problem of one of the [Groups].
-func failureProblem(tests []*grader.TestResult) Problem {
+func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
 	f := tests[0].Failure
-	p := Problem{Kind: Failure, Title: f.Title(), Effect: describeEffect(tests), Example: tests[0]}
+	p := Problem{Kind: Failure, Title: f.Title(), Effect: describeEffect(tests, isFirst), Example: tests[0]}
 	p.setLine(opening.Of(f).Line)
 
 	var unwrittenParts []string
@@ -94,8 +96,9 @@ func failureProblem(tests []*grader.TestResult) Problem {
 	panicked := slices.IndexFunc(tests, func(t *grader.TestResult) bool { return isPanic(t.Failure) })
 	switch {
 	case f.Unfinished:
+		parts := strings.Join(slices.Compact(unwrittenParts), ", ")
 		p.Kind = Unwritten
-		p.Title = i18n.Sprintf("Code is missing for %s", "%s 所需的代码还没有写", strings.Join(slices.Compact(unwrittenParts), ", "))
+		p.Title = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
 	case panicked == 0 && p.Title == f.Message:
 		p.Kind = Panic
 		if caller := callerOf(f); caller != "" {
@@ -108,22 +111,29 @@ func failureProblem(tests []*grader.TestResult) Problem {
 	return p
 }
 
-// describeEffect counts the tests of a group, and names one that the student can run. It makes no promise for the tests
-// that are in the group only because they look similar.
-func describeEffect(tests []*grader.TestResult) i18n.Text {
+// describeEffect counts the tests of a group. It makes no promise for the tests that only look similar. It also names a
+// test that the student can run, except for the first problem, whose explanation does that.
+func describeEffect(tests []*grader.TestResult, isFirst bool) i18n.Text {
 	certain := slices.DeleteFunc(slices.Clone(tests), func(t *grader.TestResult) bool {
 		return Reason(t.Failure) != Reason(tests[0].Failure)
 	})
+	if tests[0].Failure.Cause == nil {
+		certain = tests[:1]
+	}
 	named := certain[max(0, slices.IndexFunc(certain, IsInCourse))]
 	name := cmp.Or(named.MITName, fullName(named))
-
-	switch {
-	case len(tests) == 1:
+	if len(tests) == 1 {
 		return i18n.Sprintf("fails %s", "%s 失败", name)
-	case len(certain) < len(tests) || tests[0].Failure.Cause == nil:
-		return i18n.Sprintf("fails up to %d tests, including %s", "最多导致 %d 项测试失败，包括 %s", len(tests), name)
 	}
-	return i18n.Sprintf("fails %d tests, including %s", "导致 %d 项测试失败，包括 %s", len(tests), name)
+
+	effect := i18n.Sprintf("fails %d tests", "%d 项测试失败", len(tests))
+	if len(certain) < len(tests) {
+		effect = i18n.Sprintf("fails up to %d tests", "最多 %d 项测试因此失败", len(tests))
+	}
+	if isFirst {
+		return effect
+	}
+	return i18n.Sprintf("%v, including %s", "%v，包括 %s", effect, name)
 }
 
 func raceProblem(race grader.Race) Problem {
