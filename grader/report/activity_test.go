@@ -16,8 +16,8 @@ import (
 // These tests cover the report of a run that stops making progress. Such a report shows paths (the statements that a
 // stuck node executes), waits (the lines at which its goroutines are blocked), and a debugger command to try next.
 
-func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
-	for lines, fits := range map[int]bool{10: true, 50: false} {
+func TestAStallQuotesAtMost16Lines(t *testing.T) {
+	for lines, quoted := range map[int]int{10: 10, 50: 16} {
 		res := sampleResult()
 		f := report.FixFirst(res).Failure
 		line := activity.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
@@ -29,10 +29,10 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 		}}
 
 		out := renderUnwrapped(report.Options{}, res)
-		if strings.Contains(out, "if stuck") != fits || strings.Contains(out, "\x1b") {
-			t.Errorf("%d lines: want paths %v, and no escape sequence:\n%s", lines, fits, out)
+		if strings.Count(out, "if stuck") != quoted || strings.Contains(out, "\x1b") {
+			t.Errorf("%d lines: want %d quoted, and no escape sequence:\n%s", lines, quoted, out)
 		}
-		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(renderDetails(res), `grade debug --do "paths S2" --run`) {
+		if !strings.Contains(out, "raft/a.go:1 3× ticker sleeps") || !strings.Contains(renderDetails(res), `grade debug --do "paths S2" --run`) {
 			t.Errorf("%d lines: want the waits and the command:\n%s", lines, out)
 		}
 		if out := renderUnwrapped(report.Options{HideSeeds: true}, onlyFirstFailure(res)); strings.Contains(out, "grade debug") {
@@ -41,18 +41,50 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 	}
 }
 
-func TestABackgroundLineIsNeverWhereProgressStops(t *testing.T) {
-	res := sampleResult()
-	f := report.FixFirst(res).Failure
-	f.Cause = &grader.Cause{Kind: "stall", Title: i18n.Verbatim("Where progress stops"), Lines: []diagnosis.Line{
-		{File: "a.go", Line: 9, Text: "if taken {"}, {File: "a.go", Line: 2, Text: "return made"},
-	}}
-	loop := activity.SourceLine{File: "a.go", Line: 9, Text: "if taken {"}
-	f.Activity = []grader.Activity{{Node: 2, Peer: -1, Paths: []activity.Path{{Count: 9, Lines: []activity.SourceLine{loop}}}}}
+// pathThrough returns a path through the lines from `first` to `last` of a function.
+func pathThrough(function string, first, last int) activity.Path {
+	p := activity.Path{Count: 9, Title: i18n.Verbatim("It ran " + function + ".")}
+	for n := first; n <= last; n++ {
+		p.Lines = append(p.Lines, activity.SourceLine{File: "raft/a.go", Line: n, Function: function, Text: "step()"})
+	}
+	return p
+}
 
-	want := regexp.MustCompile(`Where progress stops, at \S+ s a.go:9 if taken { a.go:2 return made .* 9× .*a.go:9`)
-	if out := renderUnwrapped(report.Options{}, res); !want.MatchString(out) {
-		t.Errorf("want %s in:\n%s", want, out)
+func TestAPathIsGroupedByFunction(t *testing.T) {
+	path := pathThrough("elect", 6, 8)
+	path.Lines[1].Values = "true"
+	path.Lines[2].Function = "lead"
+	res := withTests(7, 7)
+	failed := report.FixFirst(res)
+	failed.Failure.Cause.Paths = []activity.Path{path}
+
+	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
+  It ran elect. The mistake may also be earlier, or a missing line.
+  raft/a.go:6, in elect
+      6 │ step()
+      7 │ step()  // true
+  raft/a.go:8, in lead
+      8 │ step()
+`))
+
+	*failed = *failed.WithoutLines()
+	checkReport(t, exported(failed)+string(res.JSON()), `!step\(\)|It ran`)
+}
+
+func TestAStallShowsBothSidesOnce(t *testing.T) {
+	res := withTests(7, 7)
+	res.Parts[0].Tests[1].Failure.Cause = nil
+	f := report.FixFirst(res).Failure
+	f.Cause.Kind, f.Cause.Paths = "stall", []activity.Path{pathThrough("send", 6, 21)}
+	f.Activity = []grader.Activity{
+		{Node: 0, Paths: []activity.Path{pathThrough("send", 5, 21)}},
+		{Node: 1, Paths: []activity.Path{pathThrough("refuse", 30, 45)}},
+	}
+
+	out := renderUnwrapped(report.Options{}, res)
+	checkReport(t, out, `in send .*7 │.* On server 1, 9× .* in refuse .* 45 │`, `!in send .* in send`)
+	if n := strings.Count(out, "│"); n != 16 {
+		t.Errorf("want 16 quoted lines, got %d:\n%s", n, out)
 	}
 }
 
@@ -65,7 +97,7 @@ func TestAReportSuggestsOneCommand(t *testing.T) {
 	for want, out := range map[string]string{
 		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 2)),
 		"Next: grade debug":         renderDetails(withTests(1, 2)),
-		"Reproduce grade --run":     renderDetails(withTests(0, 0)),
+		"Reproduce: grade --run":    renderDetails(withTests(0, 0)),
 	} {
 		if !strings.Contains(out, want) || strings.Count(out, "--seed ") != 1 {
 			t.Errorf("want only %q in:\n%s", want, out)

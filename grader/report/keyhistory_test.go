@@ -15,15 +15,15 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 			"lines": [{"file": "kv/a.go", "line": 7, "function": "Get", "text": "if ok {", "values": {"en": "true"}}]}]}`
 		released = `{"notes": [{"en": "note"}], "rows": [{"what": {"en": "early"}, "omitted": 2},
 			{"what": {"en": "late"}, "mark": {"en": "phrase"}}]}`
-		marked = "▶ 0.000 s late kv/a.go:7, in Get 7 │ if ok { // true"
+		marked = "▶ 0.000 s late Sentence. kv/a.go:7, in Get 7 │ if ok { // true"
 	)
 	for _, c := range []struct {
 		stored string
 		whole  bool
 		want   string
 	}{
-		{current, false, "Heading: Sentence. (excerpt) " + marked},
-		{current, true, "Heading: Sentence. 0.000 s early " + marked},
+		{current, false, "(excerpt) " + marked},
+		{current, true, "0.000 s early " + marked},
 		{released, false, "… rows left out: 2 0.000 s early ▶ 0.000 s late phrase note"},
 	} {
 		var h grader.KeyHistory
@@ -58,7 +58,7 @@ func TestCauseIsLeftOutOnlyIfTheHistoryCoversIt(t *testing.T) {
 		if err := json.Unmarshal([]byte(stored), &f); err != nil {
 			t.Fatal(err)
 		}
-		if shown := causeBesideHistory(&f) != nil; shown != c.shown {
+		if shown := !isCauseInHistory(&f); shown != c.shown {
 			t.Errorf("%+v: got %t", c, shown)
 		}
 	}

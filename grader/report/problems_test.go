@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
 
 // withTests is like withCauses, but puts the tests into one part and names them test0, test1 and so on. The message
@@ -27,12 +28,18 @@ func withTests(lines ...int) *grader.Result {
 	return res
 }
 
-// listIn returns the list of failing tests in a report, without its title.
-func listIn(out string) string {
-	return regexp.MustCompile(`(?:tests failed|项失败).*\n((?: {4}.*\n)+)`).FindStringSubmatch(out)[1]
+// checkReport checks that out matches each regular expression. An expression with the prefix "!" must not match.
+func checkReport(t *testing.T, out string, patterns ...string) {
+	t.Helper()
+	for _, pattern := range patterns {
+		expression, forbidden := strings.CutPrefix(pattern, "!")
+		if regexp.MustCompile(expression).MatchString(out) == forbidden {
+			t.Errorf("want %s in:\n%s", pattern, out)
+		}
+	}
 }
 
-func TestEveryFailingTestIsNamedOnce(t *testing.T) {
+func TestEveryFailingTestBelongsToOneProblem(t *testing.T) {
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		lines := make([]int, 2+random.IntN(60))
@@ -40,7 +47,7 @@ func TestEveryFailingTestIsNamedOnce(t *testing.T) {
 			lines[i] = random.IntN(1 + int(seed%9))
 		}
 
-		// Move some tests into a later part, and vary the options that affect the list.
+		// Move some tests into a later part.
 		res := withTests(lines...)
 		tests := res.Parts[0].Tests
 		split := 1 + random.IntN(len(tests)-1)
@@ -48,15 +55,12 @@ func TestEveryFailingTestIsNamedOnce(t *testing.T) {
 			tests[split+i].Part = "later"
 		}
 		res.Parts = []grader.PartResult{{Name: "part0", Tests: tests[:split]}, {Name: "later", Tests: tests[split:]}}
-		o := report.Options{Lang: []string{"en", "zh"}[seed%2], Hints: 1}
-		if seed%3 == 0 {
-			res.Timing = grader.Timing{}
-		}
-		if seed%5 == 0 {
-			o.First = new(tests[random.IntN(len(tests))])
-		}
+		tests[random.IntN(len(tests))].Failure.Unfinished = seed%3 == 0
 
-		list := listIn(string(render(o, res)))
+		var list string
+		for _, p := range ranking.Problems(res) {
+			list += fmt.Sprintln(p.Tests)
+		}
 		for _, test := range tests {
 			if n := len(regexp.MustCompile(`\b`+test.Name+`\b`).FindAllString(list, -1)); n != 1 {
 				t.Fatalf("seed %d: %s appears %d times:\n%s", seed, test.Name, n, list)
@@ -65,34 +69,22 @@ func TestEveryFailingTestIsNamedOnce(t *testing.T) {
 	}
 }
 
-func TestSimilarTestsDontDisplaceTheExplanation(t *testing.T) {
-	sixty := make([]int, 60)
-	for i := range sixty {
-		sixty[i] = 7
-	}
-	few, _, _ := strings.Cut(string(render(report.Options{Hints: 1}, withTests(7, 7))), "  2 of 2 tests failed")
-	if many := string(render(report.Options{Hints: 1}, withTests(sixty...))); !strings.HasPrefix(many, few) {
-		t.Errorf("want the same explanation:\n%s\n%s", few, many)
-	}
+func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
+	res := withTests(7, 7)
+	res.Parts[0].Tests[1].Points, res.Parts[0].Tests[1].FloorPoints = 2, 2
+	res = res.Only(func(*grader.TestResult) bool { return true })
+	res.PointNotes = append(res.PointNotes, i18n.Verbatim("A cap applies."))
+
+	checkReport(t, renderUnwrapped(report.Options{}, res), `fails 2 tests`, `A cap applies`, `!three quarters|test1`)
+	complete := []string{`Tests: part0/test0, part0/test1`, `three quarters`}
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), complete...)
+	res.Timing = grader.Timing{} // as in a batch
+	checkReport(t, renderUnwrapped(report.Options{}, res), complete...)
 }
 
-// The first test has no known cause, so it is grouped with a test that violates the same property. Its own message
-// must still appear, because the two tests may fail for different reasons.
-func TestAFailingFirstTestIsDescribed(t *testing.T) {
-	res := withTests(0, 1, 2, 3, 4, 5, 6)
-	out := renderUnwrapped(report.Options{Hints: 2, WholeParts: true}, res)
-	for _, want := range []string{"── part0/test1 ", "even the part's first graded test, part0/test0", "part0/test0 symptom 0"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("want %q in:\n%s", want, out)
-		}
-	}
-
-	if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "first graded test") {
-		t.Errorf("the first selected test need not be the first of its part:\n%s", out)
-	}
-	if out := renderUnwrapped(report.Options{WholeParts: true}, sampleResult()); strings.Contains(out, "first graded test") {
-		t.Errorf("the part's first test passed:\n%s", out)
-	}
+// The first test has no known cause, so it is grouped with a test that violates the same property.
+func TestASimilarFailureIsNotClaimedForTheCause(t *testing.T) {
+	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)), `^Problem 1 of 1: .* \(fails up to 2 tests\) symptom 1`)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -108,10 +100,10 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 	run.Interrupted()
 
 	const want = `Interrupted after 4 of 13 tests, so there is no result.
-
-  Tests that failed so far
-    part0/test0  symptom 0. Similar: test1
-    part0/test2  symptom 2
+Problem 1 of 2: symptom 0 (fails up to 2 tests)
+  Tests: part0/test0, part0/test1
+Problem 2: symptom 2 (fails part0/test2)
+  Tests: part0/test2
 `
 	if got := status.String(); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
@@ -126,31 +118,64 @@ func TestAnInterruptedBuildCountsNoTests(t *testing.T) {
 	}
 }
 
-func TestAWholePartIsNamedInOnePhrase(t *testing.T) {
-	res := withTests(7, 7, 7, 7, 7, 7, 7, 7, 7)
-	tests := res.Parts[0].Tests
-	for i := range tests[5:] {
-		tests[5+i].Part = "later"
+func TestUnwrittenPartsAreOneRow(t *testing.T) {
+	res := withCauses(1, 2, 3)
+	for _, p := range res.Parts[1:] {
+		p.Tests[0].Failure.Unfinished = true
 	}
-	res.Parts = []grader.PartResult{{Name: "part0", Tests: tests[:5]}, {Name: "later", Tests: tests[5:]}}
+	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem 1 of 2`,
+		`Problem 2: Tests of part1, part2 need code that is missing \(fails 2 tests, including part1/rejoin\) raft/a.go:2`)
+}
 
-	for wholeParts, want := range map[bool]string{
-		true:  "Similar: the other 4 tests of part0, all 4 tests of later",
-		false: "Similar: part0: test1, test2, test3, test4 later: test5, test6, test7, test8",
+func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
+	res := withCauses(1, 0, 0, 0)
+	for i, place := range []string{"raft/b.go:4", "raft/b.go:9", "raft/b.go:9"} {
+		f := res.Parts[i+1].Tests[0].Failure
+		f.Kind, f.Property, f.Code, f.Message = check.Fault, string(check.NoPanic), place, i18n.Verbatim("panic: no")
+	}
+	course := &res.Parts[2].Tests[0]
+	course.InCourse, course.MITName = new(true), "TestBasic3D"
+
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`Problem 2: panic: no \(.* 2 tests, including TestBasic3D\) raft/b.go:9 Problem 3: panic: no .* raft/b.go:4`)
+}
+
+func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
+	res := withTests(1, 2)
+	passed := &res.Parts[0].Tests[1]
+	passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*passed.Failure.Cause}}}
+	passed.Status, passed.Failure = grader.Passed, nil
+	for _, variable := range strings.Fields("a b c d e") {
+		passed.Races = append(passed.Races, grader.Race{Variable: variable, Test: "part0/test1"})
+	}
+
+	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem 1 of 7`,
+		`Problem 4: Data race on c \(in part0/test1; costs no points\) More details: grade race part0/test1`,
+		`Problem 5: It commits.* raft/a.go:2 … and 2 more`)
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `Problem 7: It commits.* 2 │ rf.commit`, `!and 2 more`)
+
+	// A course file can make races fail their test.
+	res.Parts[0].Tests[0].Races = passed.Races
+	checkReport(t, renderUnwrapped(report.Options{}, res), `Data race on a \(in part0/test1\)`)
+}
+
+func TestAHeadingNamesOnlyAProvenMistake(t *testing.T) {
+	for kind, want := range map[string]string{
+		"wrong":     `^Problem 1 of 1: A server lowers its term .* 0.000 s It commits.* 2.384 s symptom 0 Start reading`,
+		"unrelated": `^Problem 1 of 1: symptom 0 .* 0.000 s It commits.* may not be the cause`,
 	} {
-		if out := renderUnwrapped(report.Options{WholeParts: wholeParts}, res); !strings.Contains(out, want) {
-			t.Errorf("want %q in:\n%s", want, out)
+		res := withTests(7, 7)
+		for _, test := range res.Parts[0].Tests {
+			test.Failure.Cause.Kind, test.Failure.Cause.Rule = kind, "term-falls"
 		}
+		checkReport(t, renderUnwrapped(report.Options{}, res), want, `!First wrong step`)
 	}
 }
 
 func TestALongReportStillDescribesOtherCauses(t *testing.T) {
 	res := withTests(1, 2, 3, 4, 5)
 	res.Parts[0].Tests[0].Failure.Message = i18n.Verbatim(strings.Repeat("a long message ", 200))
-	list := listIn(string(render(report.Options{Hints: 1}, res)))
-	if n := strings.Count(list, "(raft/a.go:"); n != 3 || !strings.Contains(list, "Other failures:  part0/test4") {
-		t.Errorf("want three more causes, and the name of the last test:\n%s", list)
-	}
+	checkReport(t, renderUnwrapped(report.Options{Hints: 1}, res), `Hint 1.* raft/a.go:2 .*:3 .*:4 .*:5 `)
 }
 
 func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
@@ -163,8 +188,5 @@ func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
 		}
 	}
 
-	want := regexp.MustCompile(`test0  Explained above\n.*test1  symptom 1. Similar: test2\n`)
-	if list := listIn(string(render(report.Options{}, res))); !want.MatchString(list) {
-		t.Errorf("want %s in:\n%s", want, list)
-	}
+	checkReport(t, renderUnwrapped(report.Options{}, res), `\(fails part0/test0\).* Problem 2: symptom 1 \(fails up to 2 tests`)
 }

@@ -1,12 +1,12 @@
 package report_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -65,6 +65,7 @@ func TestTheFailureToFixFirst(t *testing.T) {
 		{[]string{"unknown short", "unknown round"}, "test0"},
 		{[]string{"answer", "unknown round"}, "test0"},
 
+		{[]string{"unknown", "stall timeout later"}, "test1"},
 		{[]string{"unknown", "unknown course"}, "test1"},
 		{[]string{"wrong", "wrong course"}, "test1"},
 	} {
@@ -74,49 +75,29 @@ func TestTheFailureToFixFirst(t *testing.T) {
 	}
 }
 
-func TestAnEarlyCauseStaysInTheReport(t *testing.T) {
-	for _, res := range []*grader.Result{withTests(1, 0), withTraits("answer", "unknown")} {
-		for _, verbose := range []bool{false, true} {
-			o := report.Options{Verbose: verbose}
-			plain := renderUnwrapped(o, res)
+func TestTheReportReplacesTheEarlyCause(t *testing.T) {
+	res := withTests(1, 2)
+	var out strings.Builder
+	run := report.New(&out, report.Options{Code: sampleCode}).Start(&out, true)
+	run.FirstCause(&res.Parts[0].Tests[1])
+	early := out.String()
+	checkReport(t, early, `part0/test1 fails`, `It commits`, `raft/a.go:2\n +2 │ rf.commit`)
 
-			o.Early = &withTests(1, 9).Parts[0].Tests[1]
-			if out := renderUnwrapped(o, res); !strings.Contains(out, "It commits (raft/a.go:9)") {
-				t.Errorf("the early cause is missing:\n%s", out)
-			}
-			o.Early = &withTests(1, 1).Parts[0].Tests[1]
-			if out := renderUnwrapped(o, res); out != plain {
-				t.Errorf("a cause that the report has anyway changes it:\n%s", out)
-			}
-		}
+	run.Result(res)
+	erase := fmt.Sprintf("\x1b[%dA\r\x1b[J", strings.Count(early, "\n"))
+	if got := out.String(); !strings.HasPrefix(got, early+erase) || !strings.HasSuffix(got, string(render(report.Options{}, res))) {
+		t.Errorf("want the early cause erased, and then the usual report, got %q", got)
 	}
 }
 
-func TestAnEarlyCauseOfAServiceKeepsItsTitleUnlessProven(t *testing.T) {
-	sentence := i18n.New("It deletes.", "它删除了。")
-	for _, c := range []struct {
-		kind, lang string
-		what       i18n.Text
-		want       string
-	}{
-		{"wrong", "en", sentence, "  It deletes (raft/a.go:1)\n"},
-		{"damage", "en", sentence, "  Title: It deletes (raft/a.go:1, raft/a.go:7)\n"},
-		{"unrelated", "zh", sentence, "  标题：它删除了（raft/a.go:1，raft/a.go:7）\n"},
-		{"stall", "en", i18n.Text{}, "  Title: raft/a.go:1, raft/a.go:7\n"},
-	} {
-		var status strings.Builder
-		run := report.New(&status, report.Options{Lang: c.lang}).Start(&status, false)
-		run.FirstCause(report.FixFirst(withTraits("timeout unknown")))
-		status.Reset()
-
-		traced := report.FixFirst(withTraits("timeout " + c.kind))
-		cause := traced.Failure.Cause
-		cause.Title, cause.What = i18n.New("Title", "标题"), c.what
-		cause.Lines = append(cause.Lines[:1], cause.Lines[0])
-		cause.Lines[1].Line = 7
-		run.FirstCause(traced)
-		if got := status.String(); got != c.want {
-			t.Errorf("%s: after the symptom, got %q, want %q", c.kind, got, c.want)
-		}
+func TestALogGetsOneLineForAnEarlyCause(t *testing.T) {
+	failed := report.FixFirst(withTraits("damage"))
+	var status strings.Builder
+	run := report.New(&status, report.Options{}).Start(&status, false)
+	run.FirstCause(failed)
+	run.FirstCause(failed)
+	run.Stop()
+	if got, want := status.String(), "FAIL  part0/test0  symptom 0 (raft/a.go:1)\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

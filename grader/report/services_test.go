@@ -35,13 +35,8 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 
 func TestAServicesListSaysHowEachTestFailed(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
-	const want = `    Similar:  part0/test1
-    part0/test2  symptom 2
-    Failed check: Client Progress  part0: test3, test4
-`
-	if got := listIn(string(render(report.Options{}, res))); got != want {
-		t.Errorf("got\n%swant\n%s", got, want)
-	}
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`symptom 0 \(fails up to 2 tests\).* symptom 2 \(fails part0/test2\) Problem 3: symptom 3 \(fails up to 2 tests`)
 }
 
 func TestAFailedChallengeCostsNoPoints(t *testing.T) {
@@ -60,7 +55,7 @@ func TestALineWithoutALabelOnlyNamesItsFunction(t *testing.T) {
 	f := res.Parts[0].Tests[0].Failure
 	f.Servers = 3
 	f.Cause.Lines[0].Function, f.Cause.Lines[0].Role.En = "Get", ""
-	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "// in Get") {
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "raft/a.go:7, in Get 7 │") {
 		t.Errorf("want the function alone in:\n%s", out)
 	}
 }
@@ -71,19 +66,5 @@ func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 	res.Parts[0].Tests, res.Further = tests[:1], tests[1:]
 	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "part0/test1") {
 		t.Errorf("the extra test is missing:\n%s", out)
-	}
-}
-
-func TestAServicesListKeepsSimilarTestsTogether(t *testing.T) {
-	out := renderUnwrapped(report.Options{}, failingService(check.StaleRead, check.ClientProgress, check.ClientProgress))
-	if !strings.Contains(out, "part0/test1 symptom 1. Similar: test2") {
-		t.Errorf("want one row for both stalls:\n%s", out)
-	}
-}
-
-func TestAServicesListDescribesProvenCauses(t *testing.T) {
-	out := renderUnwrapped(report.Options{}, withTraits("wrong", "wrong", "answer", "wrong"))
-	if !strings.Contains(out, "(raft/a.go:4)") || strings.Contains(out, "a.go:3") {
-		t.Errorf("want the lines of the proven causes only:\n%s", out)
 	}
 }

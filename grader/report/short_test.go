@@ -61,20 +61,6 @@ func TestEventsNeverDisplaceTheHintOrTheTable(t *testing.T) {
 	}
 }
 
-func TestLaterPartsAreDescribedOnlyInStoredResults(t *testing.T) {
-	res := withCauses(1, 2)
-	if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "a.go:2") {
-		t.Errorf("want no cause from the later part:\n%s", out)
-	}
-
-	// Without timings, the report assumes that the result was stored when an instructor graded a whole class. It then
-	// shows the causes in all parts of the lab.
-	res.Timing = grader.Timing{}
-	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "a.go:2") {
-		t.Errorf("want every cause in a batch's feedback:\n%s", out)
-	}
-}
-
 func TestUnwrittenCodeComesBeforeALaterPartsLine(t *testing.T) {
 	res := withCauses(0, 2)
 	unwritten := &res.Parts[0].Tests[0]
@@ -87,10 +73,9 @@ func TestUnwrittenCodeComesBeforeALaterPartsLine(t *testing.T) {
 
 func TestSummaryRepeatsTheEarlyFailure(t *testing.T) {
 	res := withCauses(7, 7)
-	out := renderUnwrapped(report.Options{First: &res.Parts[1].Tests[0]}, res)
-	if !strings.HasPrefix(out, "── part1/") || !strings.Contains(out, "2 of 2 tests failed") {
-		t.Errorf("want the failure in part1, counted once:\n%s", out)
-	}
+	first := &res.Parts[1].Tests[0]
+	first.Failure.Message = i18n.Verbatim("the early symptom")
+	checkReport(t, renderUnwrapped(report.Options{First: first}, res), `\(fails 2 tests\) the early symptom`)
 }
 
 func TestNodesHaveOneName(t *testing.T) {

@@ -6,11 +6,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-func TestServiceGetsASecondSearch(t *testing.T) {
+func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 	for _, c := range []struct {
 		isService                    bool
 		provable, searched, fixFirst string // names of tests
@@ -18,7 +19,8 @@ func TestServiceGetsASecondSearch(t *testing.T) {
 		{true, "first", "first", "first"},
 		{true, "short", "first short", "short"},
 		{true, "", "first short", "first"},
-		{false, "short", "first", "first"},
+		{false, "first", "first", "first"},
+		{false, "short", "first stall short", "short"},
 	} {
 		failed := func(name string, kind check.Kind, at sim.Time) grader.TestResult {
 			f := &grader.Failure{Kind: kind, Property: name, Time: at}
@@ -35,7 +37,7 @@ func TestServiceGetsASecondSearch(t *testing.T) {
 			first := tests.Parts[0].Tests[0]
 			searched = append(searched, first.Name)
 			if first.Name == c.provable {
-				first.Failure.Cause = &grader.Cause{Kind: "wrong"}
+				first.Failure.Cause = &grader.Cause{Kind: "wrong", What: i18n.Verbatim("It errs.")}
 			}
 			return nil
 		})

@@ -58,23 +58,10 @@ export interface CauseLine {
   breakpoint?: number;
 }
 
-export interface Cause {
-  rule: string;
-  kind?: string;
-  title: Text;
-  time: number;
-  server: number;
-  what?: Text;
-  lines?: CauseLine[];
-  stack?: string;
-  prints?: string[];
-  others?: Cause[];
-  variable?: string;
-}
-
 export interface SourceLine {
   file: string;
   line: number;
+  function?: string;
   text: string;
   values?: string;
 }
@@ -85,6 +72,21 @@ export interface CodePath {
   title: Text;
   lines: SourceLine[];
   sends?: Text;
+}
+
+export interface Cause {
+  rule: string;
+  kind?: string;
+  title: Text;
+  time: number;
+  server: number;
+  what?: Text;
+  lines?: CauseLine[];
+  paths?: CodePath[];
+  stack?: string;
+  prints?: string[];
+  others?: Cause[];
+  variable?: string;
 }
 
 export interface Wait {
@@ -168,7 +170,16 @@ export interface Print {
 export interface OpeningLine {
   file: string;
   line: number;
+  function?: string;
+  text?: string;
+  note?: Text;
   panics?: boolean;
+}
+
+export interface Quote {
+  title?: Text;
+  lines: OpeningLine[];
+  sends?: Text;
 }
 
 export interface Opening {
@@ -180,6 +191,7 @@ export interface Opening {
   expected?: Text;
   found?: Text;
   observation?: Text;
+  code?: Quote[];
   line?: OpeningLine;
   property?: Text;
 }
@@ -584,6 +596,8 @@ export interface Lab {
 export interface AdviceItem {
   test: string;
   text: Text;
+  code?: Quote[];
+  detail?: Text;
 }
 
 export interface Finding {

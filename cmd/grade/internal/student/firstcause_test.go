@@ -54,7 +54,9 @@ func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	o.Progress(grader.Progress{Done: 1, Total: 100, Failed: report.FixFirst(res)})
 
 	var status, stdout strings.Builder
-	report.New(&stdout, report.Options{}).Start(&status, false).FirstCause(<-shown)
+	run := report.New(&stdout, report.Options{}).Start(&status, true)
+	run.FirstCause(<-shown)
+	run.Stop()
 	for _, want := range []string{"persistence/two_candidates fails", "doesn't save its vote", "rf.votedFor = args.CandidateID"} {
 		if !strings.Contains(status.String(), want) {
 			t.Errorf("expected %q in:\n%s", want, status.String())
@@ -106,10 +108,8 @@ func TestAStalledServiceShowsItsSymptomAndThenItsLine(t *testing.T) {
 	}}
 	g.explainEarly(t.Context(), p, earlyFailure{test: copyFailure(report.FixFirst(res)), awaited: true})
 
-	const heading = "service/basic fails"
-	if len(shown) != 2 || !strings.Contains(shown[0], heading) ||
-		strings.Contains(shown[1], heading) || !strings.Contains(shown[1], "kv/client.go:") {
-		t.Errorf("want the symptom, and then the line without a second heading, got %q", shown)
+	if len(shown) != 2 || !strings.Contains(shown[0], "has not returned") || !strings.Contains(shown[1], "kv/client.go:") {
+		t.Errorf("want the symptom, and then the line, got %q", shown)
 	}
 }
 
