@@ -60,7 +60,7 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 
 	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
   It ran elect. The mistake may also be earlier, or a missing line.
-  raft/a.go:6, in elect
+  raft/a.go:7, in elect
       6 │ step()
       7 │ step()  // true
   raft/a.go:8, in lead

@@ -75,8 +75,9 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 		if end < 0 {
 			end = len(lines)
 		}
+		heading := lines[max(0, slices.IndexFunc(lines[:end], func(l opening.Line) bool { return l.IsPlace }))]
 		// A terminal can't open a place with a line break, so it is never wrapped.
-		r.printf("%s%s\n", indent, r.style.accent(r.localize(first.Where())))
+		r.printf("%s%s\n", indent, r.style.accent(r.localize(heading.Where())))
 		r.writeWithGutter(indent, lines[:end])
 		lines = lines[end:]
 	}

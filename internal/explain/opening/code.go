@@ -24,6 +24,8 @@ type Line struct {
 	Text     string `json:"text,omitempty"`
 	// Note has the known values, or a label such as "takes the lock".
 	Note i18n.Text `json:"note,omitzero"`
+	// IsPlace is set for the line that [Place] names. The heading above its function should point to it.
+	IsPlace bool `json:"isPlace,omitempty"`
 	// Panics is set if the program panics at this line. An editor may mark no other line as an error.
 	Panics bool `json:"panics,omitempty"`
 }
@@ -115,6 +117,7 @@ func Code(f *grader.Failure, all bool) []Quote {
 
 	for _, q := range quotes {
 		for i, l := range q.Lines {
+			q.Lines[i].IsPlace = l.Place() == Place(f)
 			q.Lines[i].Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
 		}
 	}

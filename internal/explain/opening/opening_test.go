@@ -52,9 +52,9 @@ func TestChoices(t *testing.T) {
 	}{
 		{"evidence appears once", `"evidence": ["a", "b", "c"], "keyEvidence": ["c"]`, evidence, "[[c] a [b]]"},
 		{"a note replaces the observation", `"evidence": ["a", "b"], "keyEvidence": ["a"]`, evidence, "[[a]  [b]]"},
-		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "&{raft/vote.go 7    false}"},
-		{"a panic's line", panics, line, "&{my lab/a:b.go 3    true}"},
-		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "&{a.go 3    false}"},
+		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "&{raft/vote.go 7    false false}"},
+		{"a panic's line", panics, line, "&{my lab/a:b.go 3    false true}"},
+		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "&{a.go 3    false false}"},
 		{"a malformed place", `"code": "12"`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},
