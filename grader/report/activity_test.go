@@ -59,7 +59,7 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	failed.Failure.Cause.Paths = []activity.Path{path}
 
 	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
-  It ran elect. The mistake may also be earlier, or a missing line.
+  It ran elect. The bug may be earlier, or a missing line.
   raft/a.go:7, in elect
       6 │ step()
       7 │ step()  // true

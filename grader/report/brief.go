@@ -64,7 +64,10 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 	if !o.Expected.IsZero() || !o.Found.IsZero() || (len(f.History) > 0 && !hasEvents) {
 		r.writeDifference(f)
 	}
-	r.writeWaits(f, false)
+	// The paths of a cause with a sentence show enough, except in a deadlock.
+	if !isExplained || f.Cause == nil || len(f.Cause.Paths) == 0 || f.Property == string(check.NoDeadlock) {
+		r.writeWaits(f, false)
+	}
 
 	switch {
 	case f.KeyHistory != nil:

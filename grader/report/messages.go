@@ -166,7 +166,7 @@ var english = messages{
 	nothingPrinted: "nothing",
 
 	printedBy:  "Output of %s up to that step",
-	sameStep:   "The same step also occurs at %s.",
+	sameStep:   "The same mistake also occurs at %s.",
 	phaseCause: "%s. Looking for the cause",
 
 	part: "part", tests: "tests", points: "points", total: "total",

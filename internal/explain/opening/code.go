@@ -128,12 +128,11 @@ func Code(f *grader.Failure, all bool) []Quote {
 // history of a key and the paths of a stall show anyway.
 func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 	c := f.Cause
-	if c == nil || (history != nil && c.What.IsZero()) {
-		// The lines that produced a wrong answer are usually correct. The history is the better lead.
+	if c == nil {
 		return nil
 	}
 
-	caveat := i18n.New("The mistake may also be earlier, or a missing line.", "错误也可能在更早的地方，或是少了某一行。")
+	caveat := i18n.New("The bug may be earlier, or a missing line.", "错误也可能在更早的地方，或是少了某一行。")
 	quotes := slices.DeleteFunc(pathsOf(grader.Activity{Paths: c.Paths}, c), func(q Quote) bool { return q.repeats(history) })
 	if len(quotes) > 0 {
 		quotes[0].Title = i18n.Sprintf("%v %v", "%v%v", quotes[0].Title, caveat)
@@ -153,7 +152,7 @@ func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 // stallPaths returns the most relevant path of each stuck node that the cause has no path for, and all further paths.
 func stallPaths(f *grader.Failure) (sides, further []Quote) {
 	for _, a := range f.Activity {
-		isCovered := f.Cause != nil && len(f.Cause.Paths) > 0 && f.Cause.Server == a.Node
+		isCovered := hasPathOn(f.Cause, a.Node)
 		for i, q := range pathsOf(a, f.Cause) {
 			node := check.NodeName(a.Node, f.Servers)
 			if count := a.Paths[i].Count; count > 0 {
@@ -171,6 +170,21 @@ func stallPaths(f *grader.Failure) (sides, further []Quote) {
 		}
 	}
 	return sides, further
+}
+
+// hasPathOn reports whether c has a path of the given node. Its paths lead through its lines. c may be nil.
+func hasPathOn(c *grader.Cause, node int) bool {
+	if c == nil {
+		return false
+	}
+	for _, p := range c.Paths {
+		for _, l := range c.Lines {
+			if l.Server == node && p.Shows(l.Place()) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // pathsOf converts a.Paths. A line without values gets the label that the cause has for it.
@@ -205,6 +219,7 @@ func historyLines(f *grader.Failure) (lines []Line) {
 // trim shortens the longest quotes until all have `room` lines together. A path loses its beginning first, because its
 // last conditions decide the outcome. If a line in `keep` is in the path's first half, it loses its end instead.
 func trim(quotes []Quote, room int, keep []Line) {
+	whole := slices.Clone(quotes)
 	for len(Lines(quotes)) > max(room, len(quotes)) {
 		longest := &quotes[0]
 		for i, q := range quotes {
@@ -218,6 +233,12 @@ func trim(quotes []Quote, room int, keep []Line) {
 			longest.Lines = longest.Lines[:n-1]
 		} else {
 			longest.Lines = longest.Lines[1:]
+		}
+	}
+
+	for i, q := range quotes {
+		if len(q.Lines) < len(whole[i].Lines) {
+			quotes[i].Title = q.Title.Add(i18n.New(" (excerpt)", "（节选）"))
 		}
 	}
 }
