@@ -26,11 +26,11 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 	}{
 		{"restart-changes-term", "raft", "^compaction/",
 			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
-		{"vote-cleared-later", "raft", "election/(many|duels)", `election.go:54 rf.votedFor = nobody`, `decides`},
+		{"vote-cleared-later", "raft", "election/(many|duels)", `54 │ rf.votedFor = nobody`, `decides`},
 		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120.* No Panic`,
-			`eadlock|Where it stops`},
+			`eadlock|Start reading`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
-			`in entry .*rf.entry\(prev\).* in sendTo .*rf.sendTo\(peer\).* in sendEntries.*` +
+			`in entry .* in sendTo .*rf.entry\(prev\).* in sendEntries .*rf.sendTo\(peer\).*` +
 				` server 0's .*nextIndex\[0\] \d→0 \(\S*replication.go:171\)`, `snapshot|Stack`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
 			`rf.applyCh <- msg // waits to send on a channel .* // takes the lock`, `held since`},
@@ -42,11 +42,10 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`Do never gets the result.*server.go:101, in applier.*server.go:71, in Do` +
 				`.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
-			`^── agreement/basic ─+ only 1 of 3 servers applied .* Expected 3 servers .* Failed check: Agreement, .* ` +
-				`2 of 2 tests failed agreement/basic Explained above. Similar: follower_fails`,
+			`^Problem 1 of 1: .* 2 tests\).* Expected 3 servers .* Failed check: Agreement, .* --run agreement/basic`,
 			`sleeps|took too long|--verbose`},
 		{"submit-waits-one-second", "kvraft", "rsm/(basic|leader_partition)",
-			`─ Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
+			`: Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
 			`sleeps|took too long`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
 			`Fetch\{.*Last:\{\}.*Data\["\d"\] .*adds it to the value a second time`,

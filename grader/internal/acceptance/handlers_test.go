@@ -41,7 +41,7 @@ func TestARaftThatAppliesNothingIsBlamed(t *testing.T) {
 	files := checkout("kvraft2025").with(`rf\.applyCh <- msg`, "if msg.CommandIndex < 0 { $0 }")
 	for _, test := range []string{"rsm/basic", "service/basic"} {
 		failed := diagnosisCase{run: "kvraft " + test, wantText: "Raft delivers nothing", files: files}.check(t)
-		checkText(t, briefReport(failed, "en"), `check your Raft first`, `Where progress stops, at 0\.`)
+		checkText(t, briefReport(failed, "en"), `check your Raft first`, `─ 0\.\d+ s `)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestABrokenLawIsTheFirstWrongStep(t *testing.T) {
 	}{
 		{diagnosisCase{"shared map", "shardkv shards/crashes", "apply", "without copying it",
 			fromProgram("history-shard-shared-with-log")},
-			[]string{`kv.Shards\[in.Number\] = s`, `!\+= args.Value|damage shows`}},
+			[]string{`kv.Shards\[in.Number\] = s`, `!\+= args.Value`}},
 		{diagnosisCase{"applier returns", "kvraft service/old_leader", "applier", "reads applyCh ends",
 			fromProgram("applier-returns")},
 			[]string{`return // leaves the loop`}},

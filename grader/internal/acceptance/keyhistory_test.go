@@ -58,7 +58,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`→ group 2 Move\{Step:"install".*? with "`, `len\(shards\[\d+\].Data\)=0`,
 		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
-			`Only server \d+ changes`, `▶ .*?Data\[`, `in Do .*?\*reply = kv.client\(args\)`,
+			`▶ .*?Data\[`, `Only server \d+ changes`, `in Do .*?\*reply = kv.client\(args\)`,
 		}},
 		// A leader may cache a configuration, so this row is not called wrong.
 		{"bugs-shardkv/configuration-not-in-the-log", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
@@ -191,7 +191,7 @@ func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
 	findCauses(t, p, *failed)
 
 	checkText(t, briefReport(failed, "en"), `Two configurations have the number.*\.Num != new\.Num`,
-		`!▶|First wrong step`, `!shardgrp/server.go:\d+, in move`)
+		`!▶`, `!shardgrp/server.go:\d+, in move`)
 	for _, row := range failed.Failure.KeyHistory.Rows {
 		if strings.HasPrefix(row.What.En, "shards[") && row.Lines != nil && !strings.HasPrefix(row.Lines[0].File, "shardgrp/") {
 			t.Errorf("the write %q is attributed to %s", row.What.En, row.Lines[0].Function)

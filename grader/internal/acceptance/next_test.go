@@ -50,7 +50,7 @@ func TestNextLeadsToTheFault(t *testing.T) {
 		},
 		{
 			program: "submit-waits-one-second", lab: "kvraft", test: "rsm/leader_partition",
-			report: []string{`50× Submit \S+ case <-time.After\(time.Second\):`, `!case r :=`},
+			report: []string{`50× since \S+ s: Submit [^│]*│ case <-time.After\(time.Second\):`, `!case r :=`},
 		},
 		{
 			program: "release-expects-ok", lab: "kvlock", test: "loss/one",
@@ -101,14 +101,14 @@ func TestAPanicAfterARepeatedPutGetsTheHintAboutErrMaybe(t *testing.T) {
 func TestStuckLockShowsTheClient(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kvlock/free-has-two-names", "kvlock", "mutex/one"),
-		`What client 0 does .* if holder == free`, `!What server .* What client`)
+		`On client 0.* if holder == free`, `!^[^│]*On server`)
 }
 
 // This server answers each request too, but with a wrong result. The report has no room for its Put.
 func TestStuckLockKeepsItsServer(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefWithNext(t, "put-never-creates-a-key", "kvlock", "mutex/one"),
-		`What client 0 does .* --do "paths S0"`)
+		`On client 0.* --do "paths S0"`)
 
 	_, do := openDebugger(t, "put-never-creates-a-key", "kvlock", "mutex", "one")
 	checkText(t, do("paths S0"), `Put from client 0 .* case !ok: .* reply.Err = rpc.ErrNoKey`)
@@ -143,11 +143,11 @@ func TestHistoryOmitsACaseThatDidNotMatch(t *testing.T) {
 func TestCauseOmitsACaseThatDidNotMatch(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "acquire-matches-no-case", "kvlock", "mutex/one"),
-		`Where progress stops.* switch holder {`, `!case "free"`)
+		`│ switch holder {`, `!case "free"`)
 }
 
 func TestCauseNamesANilChannel(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "apply-channel-not-kept", "raft", "agreement/basic"),
-		`Where progress stops.* // sends on a nil channel`, `!last recorded line`)
+		`│ rf.applyCh <- .* sends on a nil channel`, `!last recorded line`)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// A report must present the most important cause first. It must fit into 35 lines, and no line may be truncated.
+// A report must present the most important cause first. It may quote at most 16 lines, and none may be truncated.
 func TestReportsPutCausesInOrder(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -22,11 +22,11 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
 			"doesn't conflict with the leader's log.",
 			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {",
-			"Leader Completeness", "tests failed",
+			"Leader Completeness", "Problem 2",
 			"is stuck while its service doesn't read applyCh", "has not returned after", "raft/apply.go:39",
 		}},
 		{"cut-log-panics", "agreement/(reordered|late_requests)", []string{
-			"First wrong step", "raft/replication.go:63 rf.log = append(", "raft/raft.go:186",
+			"removed without a conflict", "panic at raft/raft.go:186", "raft/replication.go:63", "63 │ rf.log = append(",
 		}},
 		{"own-names-timer", "agreement/(basic|old_logs)", []string{
 			"Hint 1 Don't restart the election timer when you refuse a candidate",
@@ -40,8 +40,9 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 
 			var shown strings.Builder
 			report.New(&shown, report.Options{Hints: 2, Width: 80}).Result(res)
-			if strings.Count(shown.String(), "\n") > 35 || strings.Contains(shown.String(), "…") {
-				t.Errorf("want at most 35 lines, and none cut:\n%s", &shown)
+			quoted := regexp.MustCompile(`\d │`).FindAllString(shown.String(), -1)
+			if len(quoted) > 16 || strings.Contains(shown.String(), "…") {
+				t.Errorf("want at most 16 quoted lines, and none cut:\n%s", &shown)
 			}
 			if strings.Contains(shown.String(), "have both been candidates") {
 				t.Errorf("no case has timeouts that split the votes:\n%s", &shown)
@@ -100,7 +101,7 @@ func TestServiceReportsClaimOnlyWhatIsProven(t *testing.T) {
 		want             []string // patterns for checkText
 	}{
 		{"a round before a random run", "shardkv", "fencing/(rivals|sweep_rival)$", rivals, false, []string{
-			`^── fencing/sweep_rival`, `shardctrler.go:\d+`, `!▶|Hint`,
+			`--run fencing/sweep_rival`, `shardctrler.go:\d+`, `!▶|Hint`,
 		}},
 		{"a replay is no retry", "shardkv", "shards/crashes$", fromProgram("history-shard-shared-with-log"), false, []string{
 			`!A retry can|removes the last copy`,

@@ -35,26 +35,26 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 		want               []string // regular expressions for the report; a leading "!" means that it must not match
 	}{
 		{"nil-channel-stops-timer", "raft", "election/initial", []string{
-			`1× clock raft/raft.go:174 sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
-			`leads := rf.GetState`, `!× GetState`, // show the student's calls of GetState, but not the grader's
+			`raft/raft.go:174 1× clock sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
+			`leads := rf.GetState`, `!s: GetState`, // show the student's calls of GetState, but not the grader's
 			`!grade debug`, // the report has all paths
 		}},
 		{"ticker-has-ended", "raft", "election/initial", []string{
-			`ticker raft/raft.go:\d+ was started here, and has ended`,
-			`applier raft/apply.go:32 waits in Cond.Wait`, `!waits here|sleeps`,
+			`raft/raft.go:\d+ 0× ticker was started here, and has ended`,
+			`raft/apply.go:32 1× applier waits in Cond.Wait`, `!waits here|sleeps`,
 		}},
 		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{
-			`\d\d× AppendEntries from server \d \(.*LeaderCommit:1\)`, `the last 8 of 11 lines`, `rf.currentTerm=2`,
-			`replication.go:57 if !rf.fits.* raft/replication.go:93 .* replies \(Term:2 Success:false`,
-			`\d\d× sendEntries, after server \d's reply to AppendEntries`, `!lowers nextIndex`,
+			`\d\d× since \S+ s: AppendEntries from server \d \(.*LeaderCommit:1\)`, `the last 8 of 11 lines`,
+			`rf.currentTerm=2`, `57 │ if !rf.fits.* 93 │.* replies \(Term:2 Success:false`,
+			`\d\d× since \S+ s: sendEntries, after server \d's reply to AppendEntries`, `!lowers nextIndex`,
 		}},
 		{"snapshot-reply-ignored", "raft", "compaction/install", []string{
-			`reply to InstallSnapshot \(Term:\d+\) raft/snapshot.go:67 .* raft/snapshot.go:74 if !ok { \d+×`,
-			`\d\d× sendEntries \S+ waits for Call to return`, `!After a refusal|sets nextIndex`,
+			`reply to InstallSnapshot \(Term:\d+\) .* 67 │ .* 74 │ if !ok {`,
+			`\d\d× sendEntries waits for Call to return`, `!After a refusal|sets nextIndex`,
 		}},
 		{"bugs-kv/handler-never-woken", "kv", "faults/old_leader", []string{
-			`!× MakeClerk`,
-			`Do kv/server.go:\d+ waits to receive`, `Where client \d waits at the end .* Put kv/client.go`, `!raft/`,
+			`!: MakeClerk`,
+			`kv/server.go:\d+ \d+× Do waits to receive`, `Where client \d waits at the end .*kv/client.go:\d+ 1× Put`, `!raft/`,
 		}},
 		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", []string{
 			`gives shard \d to group 101, but client 0 keeps asking group 100.* if ck.config.Num == 0 { // false`,
@@ -202,7 +202,7 @@ func TestDeadlockShowsWaits(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kv/handler-holds-lock", "kv", "service/basic"),
 		`<-w.ch // waits to receive from a channel`,
-		`waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
+		`waits at the end .* kv/server.go:\d+ 1× applier waits for a lock`, `!× since`)
 }
 
 // The debugger must open at the deadlock even in this long run. The run is so long that tracing the statements of all
