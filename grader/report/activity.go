@@ -19,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
 
-// writeWaits lists the lines at which the goroutines of each stuck node are blocked, with their code if withCode is set.
+// writeWaits lists the lines at which the goroutines of each stuck node are blocked, optionally with their code.
 func (r *Report) writeWaits(f *grader.Failure, withCode bool) {
 	for _, a := range f.Activity {
 		var lines []opening.Line
@@ -114,7 +114,8 @@ func chooseNodeToInspect(f *grader.Failure) int {
 			suspects = append(suspects, a.Node)
 		}
 	}
-	if ranking.HasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }) {
+	isOnPeer := func(l diagnosis.Line) bool { return l.Server == first.Peer }
+	if f.Cause != nil && slices.ContainsFunc(f.Cause.Lines, isOnPeer) {
 		suspects = append(suspects, first.Peer)
 	}
 	for _, a := range f.Activity {

@@ -83,7 +83,7 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 	}
 }
 
-// writeWithGutter writes numbered lines. The code gets the whole width, and a note that doesn't fit beside it goes below.
+// writeWithGutter writes numbered lines. The code gets the whole width, and a note that doesn't fit goes below.
 func (r *Report) writeWithGutter(indent string, lines []opening.Line) {
 	room := r.opts.Width - len(indent) - gutterWidth
 	for _, l := range lines {

@@ -84,7 +84,8 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 
 // The first test has no known cause, so it is grouped with a test that violates the same property.
 func TestASimilarFailureIsNotClaimedForTheCause(t *testing.T) {
-	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)), `^Problem 1 of 1: .* \(fails up to 2 tests\) symptom 1`)
+	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)),
+		`^Problem 1 of 1: .* \(fails up to 2 tests\) symptom 1`)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -152,7 +153,8 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem 1 of 7`,
 		`Problem 4: Data race on c \(in part0/test1; costs no points\) More details: grade race part0/test1`,
 		`Problem 5: It commits.* raft/a.go:2 … and 2 more`)
-	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `Problem 7: It commits.* 2 │ rf.commit`, `!and 2 more`)
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res),
+		`Problem 7: It commits.* 2 │ rf.commit`, `!and 2 more`)
 
 	// A course file can make races fail their test.
 	res.Parts[0].Tests[0].Races = passed.Races
@@ -188,5 +190,6 @@ func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
 		}
 	}
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), `\(fails part0/test0\).* Problem 2: symptom 1 \(fails up to 2 tests`)
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`\(fails part0/test0\).* Problem 2: symptom 1 \(fails up to 2 tests`)
 }

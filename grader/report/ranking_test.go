@@ -85,7 +85,8 @@ func TestTheReportReplacesTheEarlyCause(t *testing.T) {
 
 	run.Result(res)
 	erase := fmt.Sprintf("\x1b[%dA\r\x1b[J", strings.Count(early, "\n"))
-	if got := out.String(); !strings.HasPrefix(got, early+erase) || !strings.HasSuffix(got, string(render(report.Options{}, res))) {
+	usual := string(render(report.Options{}, res))
+	if got := out.String(); !strings.HasPrefix(got, early+erase) || !strings.HasSuffix(got, usual) {
 		t.Errorf("want the early cause erased, and then the usual report, got %q", got)
 	}
 }

@@ -75,8 +75,8 @@ func IsStall(f *grader.Failure) bool {
 	return len(f.Activity) > 0 && !f.Cause.IsProven() && f.Property != string(check.NoDeadlock)
 }
 
-// ShowsStall reports whether a short explanation of f quotes the paths of its stuck nodes. That requires a cause, a test
-// with clients, or a call such as Submit that failed on a known server. Otherwise, the stuck server is only a guess.
+// ShowsStall reports whether a short explanation of f quotes the paths of its stuck nodes. That requires a cause, a
+// test with clients, or a call such as Submit that failed on a known server. Otherwise, the stuck server is a guess.
 func ShowsStall(f *grader.Failure) bool {
 	return IsStall(f) && !f.Unfinished && slices.ContainsFunc(f.Activity, func(a grader.Activity) bool {
 		hasFailedCall := f.Property == string(check.ClientProgress) && a.Node == f.Server
@@ -124,7 +124,7 @@ func Code(f *grader.Failure, all bool) []Quote {
 	return quotes
 }
 
-// causeQuotes returns the paths of f's cause, or else its single lines. The other arguments are the lines that the
+// causeQuotes returns the paths of f's cause, and its remaining lines. The other arguments are the lines that the
 // history of a key and the paths of a stall show anyway.
 func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 	c := f.Cause
@@ -133,20 +133,23 @@ func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 	}
 
 	caveat := i18n.New("The bug may be earlier, or a missing line.", "错误也可能在更早的地方，或是少了某一行。")
-	quotes := slices.DeleteFunc(pathsOf(grader.Activity{Paths: c.Paths}, c), func(q Quote) bool { return q.repeats(history) })
-	if len(quotes) > 0 {
-		quotes[0].Title = i18n.Sprintf("%v %v", "%v%v", quotes[0].Title, caveat)
-		return quotes
-	}
+	quotes := pathsOf(grader.Activity{Paths: c.Paths}, c)
+	quotes = slices.DeleteFunc(quotes, func(q Quote) bool { return q.repeats(history) })
 
-	lines := slices.DeleteFunc(CauseLines(c), func(l Line) bool { return l.isIn(history) || l.isIn(stall) })
+	// Some lines are on no path, such as the declaration of a field.
+	shown := slices.Concat(history, stall, Lines(quotes))
+	rest := Quote{Lines: slices.DeleteFunc(CauseLines(c), func(l Line) bool { return l.isIn(shown) })}
 	switch {
-	case len(lines) == 0:
-		return nil
-	case f.Unfinished:
-		return []Quote{{Lines: lines}}
+	case len(quotes) > 0:
+		quotes[0].Title = i18n.Sprintf("%v %v", "%v%v", quotes[0].Title, caveat)
+		rest.Title = i18n.New("Also read:", "另请看：")
+	case !f.Unfinished:
+		rest.Title = i18n.Sprintf("Start reading here. %v", "请从这里读起。%v", caveat)
 	}
-	return []Quote{{Title: i18n.Sprintf("Start reading here. %v", "请从这里读起。%v", caveat), Lines: lines}}
+	if len(rest.Lines) > 0 {
+		quotes = append(quotes, rest)
+	}
+	return quotes
 }
 
 // stallPaths returns the most relevant path of each stuck node that the cause has no path for, and all further paths.
