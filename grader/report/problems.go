@@ -45,10 +45,7 @@ func (r *Report) writeProblems(res *grader.Result) {
 
 	followsRow := false
 	for i, p := range problems {
-		explains := i == 0 || r.isComplete(res)
-		if p.Example != nil {
-			explains = i == 0 && !isDetailed
-		}
+		explains := r.explains(res, p, i == 0) && !(isDetailed && p.Example != nil)
 		if explains || !followsRow {
 			r.printf("\n")
 		}
@@ -71,6 +68,15 @@ func (r *Report) writeProblems(res *grader.Result) {
 	if left := total - len(problems); left > 0 {
 		r.writeText("", fmt.Sprintf(r.msg.problemsLeft, left), r.style.dim)
 	}
+}
+
+// explains reports whether a problem gets more than a row.
+func (r *Report) explains(res *grader.Result, p ranking.Problem, isFirst bool) bool {
+	if p.Race != nil {
+		// The explanation is short, and replaces vet's finding about the same variable.
+		return res.Status != grader.Failed || r.isComplete(res)
+	}
+	return isFirst || (p.Advice != nil && r.isComplete(res))
 }
 
 func withFewWarnings(problems []ranking.Problem) (kept []ranking.Problem) {

@@ -59,7 +59,7 @@ func (c *Commands) testRepair(ctx context.Context, f *clinicFlags, k *clinic.Cas
 			return cli.NoVerdict(err)
 		}
 		if !strings.HasPrefix(v.Failed.Failure.Code, file+":") {
-			// The server stopped in our part of it, such as raft.go. The report would call that line "Your code", and
+			// The server stopped in our part of it, such as raft.go. The report would mark that line, and might
 			// quote it from any raft.go in the current folder.
 			v.Failed.Failure.Code = ""
 		}
