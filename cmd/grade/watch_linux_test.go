@@ -102,8 +102,9 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID")
-	term.press(strings.Repeat("j", 60), "FAILED  1.54 of") // scroll down to the verdict
+	term.awaitGrading("FAILED  tests: 1/2", "doesn't save its vote", "in RequestVote")
+	term.press(strings.Repeat("j", 60), "rf.votedFor = args.CandidateID") // scroll down to the verdict
+	term.await("FAILED  1.54 of")
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 
