@@ -20,8 +20,8 @@ import (
 )
 
 // writeWaits lists the lines at which the goroutines of each stuck node are blocked, optionally with their code.
-func (r *Report) writeWaits(f *grader.Failure, withCode bool) {
-	for _, a := range f.Activity {
+func (r *Report) writeWaits(nodes []grader.Activity, servers int, withCode bool) {
+	for _, a := range nodes {
 		var lines []opening.Line
 		for _, w := range a.Waits {
 			l := opening.Line{File: w.At.File, Line: w.At.Line}
@@ -32,7 +32,7 @@ func (r *Report) writeWaits(f *grader.Failure, withCode bool) {
 			lines = append(lines, l)
 		}
 		if lines != nil {
-			r.writeSection(r.localize(a.WaitsTitle(f.Servers)), "")
+			r.writeSection(r.localize(a.WaitsTitle(servers)), "")
 			r.quote("  ", lines)
 		}
 	}
@@ -96,14 +96,8 @@ func suggestQuery(f *grader.Failure) string {
 // the most suspicious node whose code paths the report didn't show in full, or -1 if there is none.
 func chooseNodeToInspect(f *grader.Failure) int {
 	first := f.Activity[0]
-	last := f.Activity[len(f.Activity)-1]
 
 	var suspects []int
-	if last.Node != first.Node && max(first.Node, last.Node) < f.Servers {
-		// The stuck server is a follower in a group that serves shards, and the last item of f.Activity describes its
-		// leader. The follower can only refuse requests until its leader makes progress.
-		suspects = append(suspects, last.Node)
-	}
 	if len(first.Paths) == 0 {
 		suspects = append(suspects, first.Node)
 	}

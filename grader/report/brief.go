@@ -64,9 +64,13 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 	if !o.Expected.IsZero() || !o.Found.IsZero() || (len(f.History) > 0 && !hasEvents) {
 		r.writeDifference(f)
 	}
-	// The paths of a cause with a sentence show enough, except in a deadlock.
-	if !isExplained || f.Cause == nil || len(f.Cause.Paths) == 0 || f.Property == string(check.NoDeadlock) {
-		r.writeWaits(f, false)
+	switch {
+	case f.Cause.IsProven() && len(f.Cause.Paths) > 0 && f.Property != string(check.NoDeadlock):
+		// The goroutines only wait as a result of the broken rule.
+	case f.Servers == 0 && len(f.Activity) > 1:
+		r.writeWaits(f.Activity[:1], f.Servers, false) // the other server is just the peer of the stuck one
+	default:
+		r.writeWaits(f.Activity, f.Servers, false)
 	}
 
 	switch {

@@ -128,7 +128,7 @@ func Code(f *grader.Failure, all bool) []Quote {
 // history of a key and the paths of a stall show anyway.
 func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 	c := f.Cause
-	if c == nil {
+	if c == nil || (c.Rule == "answer-source" && history != nil) { // only stored results have both
 		return nil
 	}
 
@@ -212,7 +212,7 @@ func historyLines(f *grader.Failure) (lines []Line) {
 	for _, row := range cmp.Or(f.KeyHistory, new(grader.KeyHistory)).Rows {
 		for _, l := range row.Lines {
 			if l.Text != "" && !row.Minor {
-				lines = append(lines, Line{File: l.File, Line: l.Line})
+				lines = append(lines, Line{File: l.File, Line: l.Line, Function: l.Function})
 			}
 		}
 	}
@@ -254,10 +254,10 @@ func Lines(quotes []Quote) (lines []Line) {
 	return lines
 }
 
-// repeats reports whether most lines of q are among the given ones. Different paths often share a small helper.
+// repeats reports whether at least half of q is among the given lines. Different paths often share a small helper.
 func (q Quote) repeats(shown []Line) bool {
 	fresh := slices.DeleteFunc(slices.Clone(q.Lines), func(l Line) bool { return l.isIn(shown) })
-	return 2*len(fresh) < len(q.Lines)
+	return len(q.Lines) > 0 && 2*len(fresh) <= len(q.Lines)
 }
 
 func (q Quote) hasSameLines(other Quote) bool { return slices.Equal(q.Lines, other.Lines) }

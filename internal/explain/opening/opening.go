@@ -51,7 +51,7 @@ func Of(f *grader.Failure) Opening {
 		Message: f.Message, Notes: notes(f), Cause: f.Cause, Proven: f.Cause.IsProven(), Conclusion: conclusion(f),
 		Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
 	}
-	if lines := CauseLines(f.Cause); lines != nil && o.Line != nil {
+	if lines := Leads(f); lines != nil && o.Line != nil {
 		o.Line.Function = lines[0].Function
 	}
 	if o.Line != nil {
@@ -117,10 +117,18 @@ func property(f *grader.Failure) i18n.Text {
 
 // Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
 func Place(f *grader.Failure) string {
-	if f.Cause != nil && len(f.Cause.Lines) > 0 {
-		return f.Cause.Lines[0].Place()
+	if lines := Leads(f); lines != nil {
+		return lines[0].Place()
 	}
 	return f.Code
+}
+
+// Leads returns the lines of f's cause, or else those that the history of its key quotes.
+func Leads(f *grader.Failure) []Line {
+	if lines := CauseLines(f.Cause); lines != nil {
+		return lines
+	}
+	return historyLines(f)
 }
 
 func parsePlace(place string) *Line {

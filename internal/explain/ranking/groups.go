@@ -51,7 +51,7 @@ func findSimilar(t *grader.TestResult, failing []*grader.TestResult) *grader.Tes
 	}
 	for _, other := range failing {
 		g := other.Failure
-		isTraced := opening.Place(g) != g.Code && !g.Unfinished
+		isTraced := HasLines(g) && opening.Place(g) != g.Code && !g.Unfinished
 		if isTraced && (Reason(f) == symptom(g) || Reason(f) == g.Cause.Rule) {
 			return other
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 const (
@@ -147,12 +148,8 @@ func copyFailure(failed *grader.TestResult) *grader.TestResult {
 	return &t
 }
 
-// findCauseLines fills in the cause of a failed test. It reports whether the cause has lines of code.
+// findCauseLines fills in the cause of a failed test. It reports whether it found lines of code.
 func findCauseLines(ctx context.Context, p *grader.Program, t *grader.TestResult) bool {
 	err := explain.Failures(ctx, p, explain.Alone(t), explain.Options{Causes: true})
-	return err == nil && hasCauseLines(t)
-}
-
-func hasCauseLines(t *grader.TestResult) bool {
-	return t.Failure.Cause != nil && len(t.Failure.Cause.Lines) > 0
+	return err == nil && opening.Leads(t.Failure) != nil
 }
