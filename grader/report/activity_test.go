@@ -125,7 +125,7 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 	f := report.FixFirst(res).Failure
 	f.Cause, f.Servers = nil, 9
 	// Server 6 is a stuck follower, node 9 is a client, and server 8 is the leader.
-	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
+	f.Activity = []grader.Activity{{Node: 8, Peer: -1}, {Node: 6, Peer: 9}, {Node: 9, Peer: 6}}
 
 	if out := renderDetails(res); !strings.Contains(out, `--do "paths S8"`) {
 		t.Errorf("want the paths of server 8 as the next step:\n%s", out)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -67,4 +68,11 @@ func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "part0/test1") {
 		t.Errorf("the extra test is missing:\n%s", out)
 	}
+}
+
+func TestARowTakesItsPlaceFromTheHistory(t *testing.T) {
+	res := withTraits("wrong", "unknown timeout")
+	line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
+	res.Parts[0].Tests[1].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
+	checkReport(t, renderUnwrapped(report.Options{}, res), `Problem 2: symptom 1 .* kv/a.go:7, in Get`)
 }

@@ -25,7 +25,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		has, lacks string
 	}{
 		{"restart-changes-term", "raft", "^compaction/",
-			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
+			`in readPersist .* 37 │ .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
 		{"vote-cleared-later", "raft", "election/(many|duels)", `54 │ rf.votedFor = nobody`, `decides`},
 		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120.* No Panic`,
 			`eadlock|Start reading`},

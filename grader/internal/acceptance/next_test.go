@@ -101,7 +101,7 @@ func TestAPanicAfterARepeatedPutGetsTheHintAboutErrMaybe(t *testing.T) {
 func TestStuckLockShowsTheClient(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kvlock/free-has-two-names", "kvlock", "mutex/one"),
-		`On client 0.* if holder == free`, `!^[^│]*On server`)
+		`Client 0 ran .* if holder == free`, `!^[^│]*On server`)
 }
 
 // This server answers each request too, but with a wrong result. The report has no room for its Put.

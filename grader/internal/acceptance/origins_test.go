@@ -31,7 +31,7 @@ func briefFailure(t *testing.T, program, lab, test string) string {
 func TestOriginOfAFieldIsNotAnotherRequest(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "heartbeat-lacks-previous-term", "raft", "agreement/basic"),
-		`with PrevLogTerm 0`, `beat, .* sends the request`, `!sets PrevLogTerm`)
+		`with PrevLogTerm 0`, `beat, .* sends AppendEntries`, `!sets PrevLogTerm`)
 }
 
 // This service reads a value before it waits for Raft. The report must point at that read.

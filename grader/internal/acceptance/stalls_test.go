@@ -44,12 +44,12 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`raft/apply.go:32 1× applier waits in Cond.Wait`, `!waits here|sleeps`,
 		}},
 		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{
-			`\d\d× since \S+ s: AppendEntries from server \d \(.*LeaderCommit:1\)`, `the last 8 of 11 lines`,
-			`rf.currentTerm=2`, `57 │ if !rf.fits.* 93 │.* replies \(Term:2 Success:false`,
-			`\d\d× since \S+ s: sendEntries, after server \d's reply to AppendEntries`, `!lowers nextIndex`,
+			`Server 1 ran .* in send`, `Server 2 ran .* in AppendEntries`, `rf.currentTerm=2`,
+			`57 │ if !rf.fits.* 93 │.* replies \(Term:2 Success:false`,
+			`!lowers nextIndex`,
 		}},
 		{"snapshot-reply-ignored", "raft", "compaction/install", []string{
-			`reply to InstallSnapshot \(Term:\d+\) .* 67 │ .* 74 │ if !ok {`,
+			`in InstallSnapshot .* replies \(Term:\d+\) .* 67 │ .* 74 │ if !ok {`,
 			`\d\d× sendEntries waits for Call to return`, `!After a refusal|sets nextIndex`,
 		}},
 		{"bugs-kv/handler-never-woken", "kv", "faults/old_leader", []string{
