@@ -105,9 +105,9 @@ func Code(f *grader.Failure, all bool) []Quote {
 	room := MaxQuoted - len(history)
 	for _, q := range further {
 		shown := Lines(quotes)
-		if all && !slices.ContainsFunc(quotes, q.hasSameLines) {
-			quotes = append(quotes, q)
-		} else if !q.repeats(shown) && len(shown)+len(q.Lines) <= room {
+		fits := !q.repeats(shown) && len(shown)+len(q.Lines) <= room
+		addsALine := slices.ContainsFunc(q.Lines, func(l Line) bool { return !l.isIn(shown) })
+		if fits || (all && addsALine) {
 			quotes = append(quotes, q)
 		}
 	}
@@ -259,8 +259,6 @@ func (q Quote) repeats(shown []Line) bool {
 	fresh := slices.DeleteFunc(slices.Clone(q.Lines), func(l Line) bool { return l.isIn(shown) })
 	return len(q.Lines) > 0 && 2*len(fresh) <= len(q.Lines)
 }
-
-func (q Quote) hasSameLines(other Quote) bool { return slices.Equal(q.Lines, other.Lines) }
 
 func (l Line) isIn(lines []Line) bool {
 	return slices.ContainsFunc(lines, func(other Line) bool { return other.Place() == l.Place() })
