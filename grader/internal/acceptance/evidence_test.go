@@ -39,7 +39,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
 			`gives index 2 to 200 server 0's log.len 2→3 .*PrevLogIndex:1 PrevLogTerm:2.*replication.go:\d+, built at line 139.*Success:false`, `refuses an entry`},
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
-			`Do never gets the result.*server.go:101, in applier.*server.go:71, in Do` +
+			`Do never gets the result.* in Do .* 71 │.* in applier .* 101 │` +
 				`.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
 			`^Problem 1 of 1: .* 2 tests\).* Expected 3 servers .* Failed check: Agreement, .* --run agreement/basic`,
