@@ -45,9 +45,13 @@ func onlyRepeats(stack string, shown []opening.Quote) bool {
 	repeats := false
 	for _, frame := range stackFrame.FindAllStringSubmatch(stack, -1) {
 		function, place := frame[1], frame[2]
+		// A path has only the first line of a long statement, so the frame's function is enough.
+		isQuoted := func(l opening.Line) bool {
+			return l.Place() == place || (l.Function != "" && strings.Contains(function, "."+l.Function+"("))
+		}
 		switch {
 		case strings.HasPrefix(function, "created by "):
-		case slices.ContainsFunc(opening.Lines(shown), func(l opening.Line) bool { return l.Place() == place }):
+		case slices.ContainsFunc(opening.Lines(shown), isQuoted):
 			repeats = true
 		case repeats: // a caller that the report doesn't show
 			return false
