@@ -30,10 +30,10 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120.* No Panic`,
 			`eadlock|Start reading`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
-			`in entry .* in sendTo .*rf.entry\(prev\).* in sendEntries .*rf.sendTo\(peer\).*` +
+			`in sendEntries .*rf.sendTo\(peer\).* in sendTo .* in entry ▶ 186 │.*` +
 				` server 0's .*nextIndex\[0\] \d→0 \(\S*replication.go:171\)`, `snapshot|Stack`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
-			`rf.applyCh <- msg // waits to send on a channel .* // takes the lock`, `held since`},
+			`// takes the lock .* rf.applyCh <- msg // waits to send on a channel`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
 			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].*replication.go:\d+, built at line 140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
