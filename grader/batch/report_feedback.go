@@ -105,7 +105,6 @@ func (g *Grade) explainResult(v view) []byte {
 	if year := g.record.Spec.Year; courselabs.EasilyConfused(shown.Edition, year) {
 		shown.Edition = year
 	}
-	o.WholeParts = hidden == 0
 	report.New(&b, o).Result(shown)
 
 	if hidden > 0 {

@@ -173,6 +173,7 @@ export interface OpeningLine {
   function?: string;
   text?: string;
   note?: Text;
+  isPlace?: boolean;
   panics?: boolean;
 }
 
