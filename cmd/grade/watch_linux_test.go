@@ -102,7 +102,7 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "doesn't save its vote", "in RequestVote")
+	term.awaitGrading("FAILED  tests: 1/2", "doesn't save its vote", "ran this code")
 	term.press(strings.Repeat("j", 60), "rf.votedFor = args.CandidateID") // scroll down to the verdict
 	term.await("FAILED  1.54 of")
 	term.press("h", "Hint 1")

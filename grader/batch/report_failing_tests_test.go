@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-func TestFeedbackSaysThatThePartsFirstGradedTestFailed(t *testing.T) {
+func TestFeedbackNamesTheVisibleFailedTests(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
 		t.Fatal(err)
@@ -24,14 +24,14 @@ func TestFeedbackSaysThatThePartsFirstGradedTestFailed(t *testing.T) {
 		course Course
 		want   string
 	}{
-		{Course{}, "election/initial"},
-		{Course{Tests: TestRules{Drop: first}}, "election/reelection"},
-		{Course{Feedback: FeedbackRules{Hidden: first}}, ""},
+		{Course{}, "election/initial, election/reelection, election/many"},
+		{Course{Tests: TestRules{Drop: first}}, "election/reelection, election/many"},
+		{Course{Feedback: FeedbackRules{Hidden: first}}, "election/reelection, election/many"},
 	} {
 		text := string(c.course.resolve(lab, false).score(lab, Entry{}, record).feedbackText(view{lang: "en", hideTests: true}))
-		_, rest, _ := strings.Cut(text, "first graded test, ")
+		_, rest, _ := strings.Cut(text, "Tests: ")
 		if got, _, _ := strings.Cut(rest, "\n"); got != c.want {
-			t.Errorf("the first graded test is %q, want %q:\n%s", got, c.want, text)
+			t.Errorf("the failed tests are %q, want %q:\n%s", got, c.want, text)
 		}
 	}
 }

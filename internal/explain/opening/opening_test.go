@@ -22,7 +22,7 @@ func parse(t *testing.T, fields string) *grader.Failure {
 }
 
 const (
-	wrongStep = `"cause": {"kind": "wrong", "title": "Wrong", "what": "votes twice", "server": 2,
+	wrongStep = `"cause": {"kind": "wrong", "title": "A rule is broken", "what": "votes twice", "server": 2,
 		"lines": [{"file": "raft/vote.go", "line": 7}]}`
 	panics     = `"property": "No Panic", "code": "my lab/a:b.go:3"`
 	lostAppend = `"kind": "safety", "property": "Lost Update", "servers": 3, "history": [
@@ -65,7 +65,7 @@ func TestChoices(t *testing.T) {
 		{"the cause explains", wrongStep + `, "found": "3 candidates"`, found, ""},
 		{"a property", `"property": "Stale Read", "section": "§8"`, property, "过时的读取（Stale Read），见 Raft 论文 §8"},
 		{"the grader failed", `"kind": "engine", "property": "Engine"`, property, ""},
-		{"the cause's server", wrongStep, labels, "[2 0 [0.000 s Wrong]]"},
+		{"the cause's server", wrongStep, labels, "[2 0 [0.000 s A rule is broken]]"},
 		{"missing code", wrongStep + `, "unfinished": true`, labels, "[]"},
 		{"a wrong answer", lostAppend, labels, `[-1 9 [answered C0's Get the result lacks "<1.5>"]]`},
 		{"a result that a script rejects", `"kind": "safety", "servers": 3, "property": "Lost Update"`, labels, "[-1 0 [gave the last result]]"},
