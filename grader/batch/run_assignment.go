@@ -59,7 +59,8 @@ func (b *batchRun) chooseAssignment() (year string, err error) {
 			return "", &InputError{i18n.Message(err)}
 		}
 		if name != o.Lab.Name {
-			if o.Lab, err = OpenLab(name); err != nil {
+			o.Lab, err = OpenLab(name)
+			if err != nil {
 				return "", err
 			}
 			b.lab = o.Lab

@@ -51,7 +51,8 @@ func (b *batchRun) openResults() error {
 
 	// A detected lab is built in, so a regrade uses this release's tests, and not the folder's copy.
 	if o.DetectLab && b.old.spec != nil && !b.old.hasDefaultLab() && log.HasDetectedLab() {
-		if o.Lab, err = grader.OpenLab(b.old.spec.Lab); err != nil {
+		o.Lab, err = grader.OpenLab(b.old.spec.Lab)
+		if err != nil {
 			return err
 		}
 	}

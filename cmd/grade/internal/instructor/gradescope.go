@@ -125,7 +125,8 @@ func (c *Commands) labToPack(course *batch.Course, file string) (name string, er
 	class := cli.ClassOf(course)
 	isNamed := c.NamesLab(course)
 	if !isNamed {
-		if course.Lab, err = class.Lab(); err != nil {
+		course.Lab, err = class.Lab()
+		if err != nil {
 			return "", err
 		}
 	}
