@@ -428,8 +428,8 @@ func (c *Course) check() error {
 		return between("limits.work", 1, 1e9, c.Limits.Work)
 	case isOutOfRange(&c.Late.PerDay, 0, 100):
 		return between("late.per_day", 0, 100, c.Late.PerDay)
-	case c.Late.FreeDays < 0 || c.Late.FreeDays > 60:
-		return between("late.free_days", 0, 60, c.Late.FreeDays)
+	case c.Late.FreeDays < 0 || c.Late.FreeDays > maxFreeDays:
+		return between("late.free_days", 0, maxFreeDays, c.Late.FreeDays)
 	case c.Attempts != "" && c.Attempts != "last" && c.Attempts != bestAttempt:
 		return choice("attempts", []string{"last", bestAttempt}, c.Attempts)
 	case c.Groups != "" && c.Groups != "teams" && c.Groups != "sections":

@@ -169,11 +169,10 @@ func (c *Course) formatTime(t time.Time) string {
 
 func (c *Course) latePolicy() policy.Late {
 	return policy.Late{
-		Grace:    c.Late.Grace.Duration,
-		PerDay:   c.Late.PerDay,
-		MaxDays:  c.Late.MaxDays,
-		FreeDays: c.Late.FreeDays,
-		Zone:     c.zone,
+		Grace:   c.Late.Grace.Duration,
+		PerDay:  c.Late.PerDay,
+		MaxDays: c.Late.MaxDays,
+		Zone:    c.zone,
 	}
 }
 

@@ -10,7 +10,7 @@
 //   - An LMS is a learning management system, such as Canvas or Moodle.
 //   - A download is an archive or a folder with the submissions of a class.
 //   - A table is a spreadsheet with a row for each student: a roster, or a grade book that was exported from an LMS.
-//     Tables supply names, teams, submission times and extensions.
+//     Tables supply names, teams, submission times, extensions and remaining free late days.
 //   - A submission is a set of files, identified by its hash.
 //   - An attempt is a submission that a student or a team handed in at a certain time.
 //   - A grading builds and tests one submission. A record is its stored result.
@@ -94,6 +94,7 @@
 //	grade_corrections.go      applies the instructor's corrections to single attempts
 //	grade_extensions.go       applies extensions to deadlines
 //	grade_team_deadlines.go   decides whose extensions apply when teams change between parts
+//	grade_free_days.go        carries free late days from one lab to the next
 //	grade_final.go            chooses the attempts that count, and applies caps and late penalties
 //
 // Listing the grades that may be wrong:

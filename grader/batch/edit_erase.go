@@ -494,5 +494,5 @@ func (s *Store) removeFiles(erased *folder, student string) (err error) {
 
 // isReport matches the names of the class-wide files and folders that Report writes. It doesn't match the grade files
 // for Canvas and Moodle (isUpload), or the files that removePastGrades rewrites.
-var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|similar\.(json|txt)|` +
+var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs|late-days)\.csv|similar\.(json|txt)|` +
 	`feedback-(canvas|moodle)\.zip|report\.html|junit\.xml|summary\.md|(annotations|unresolved)\.txt)$`).MatchString

@@ -91,7 +91,7 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 		}
 	}
 
-	choices := c.chooseAttempts(groups, attempts)
+	choices := c.chooseAttempts(groups, attempts, c.freeDays(s))
 	g := combineAttempts(attempts, groups, choices)
 	withCode := f.attemptsWithCode(s)
 	for i, a := range s.Attempts {
@@ -150,7 +150,7 @@ func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGr
 //
 // A safety violation in one group can cap the total of all groups. The function therefore compares two selections: the
 // best among all attempts, and the best among the attempts without a violation.
-func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []policy.Choice {
+func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade, freeDays int) []policy.Choice {
 	var all, safe [][]policy.Option
 	for _, group := range groups {
 		options := c.attemptOptions(group, attempts, len(groups) == 1)
@@ -162,7 +162,7 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 		}))
 	}
 
-	best := c.latePolicy().Choose(all)
+	best := c.latePolicy().Choose(all, freeDays)
 	isEmpty := func(o []policy.Option) bool { return len(o) == 0 }
 	if c.Safety.TotalCap == nil || len(groups) == 1 || slices.ContainsFunc(safe, isEmpty) {
 		return best
@@ -176,7 +176,7 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 		sum, _ = c.cappedTotal(g.Tests, round(sum), g.Max)
 		return sum
 	}
-	if other := c.latePolicy().Choose(safe); total(other) > total(best) {
+	if other := c.latePolicy().Choose(safe, freeDays); total(other) > total(best) {
 		return other
 	}
 	return best
@@ -221,6 +221,7 @@ func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy
 func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Choice, a *Grade, several bool) {
 	g.Final = round(g.Final + choice.Final)
 	g.LateDays = g.LateDays + choice.Days
+	g.freeDaysUsed += choice.Free
 	for _, part := range group.parts {
 		points, _ := c.cappedPoints(a.Tests, []string{part})
 		kept := partPoints{
@@ -260,7 +261,7 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 		step(i18n.Sprintf("extension until %s", "延期至 %s", c.formatTime(due)))
 	}
 	if choice.Free > 0 {
-		step(i18n.Sprintf("free late days used: %d of %d", "已使用免罚迟交天数：%d 天，共 %d 天", choice.Free, c.Late.FreeDays))
+		step(i18n.Sprintf("free late days used: %d of %d", "已使用免罚迟交天数：%d 天，共 %d 天", choice.Free, c.freeDays(g.student)))
 	}
 	if choice.Final < choice.Points {
 		g.penalized = true

@@ -31,6 +31,7 @@ type Grade struct {
 	Steps []i18n.Text `json:"steps,omitempty"`
 
 	deductedDays int         // equals LateDays if lateness is the only deduction, and is 0 otherwise
+	freeDaysUsed int         // the free late days that this lab took
 	penalized    bool        // whether lateness cost points
 	teamFinal    float64     // Final, before the course file's "points" or "adjust" for this student is applied
 	teamSteps    int         // len(Steps) at the time when teamFinal was taken

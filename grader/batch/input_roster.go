@@ -54,6 +54,7 @@ type Student struct {
 	Extension time.Time `json:"extension,omitzero"`
 
 	localExtension string // set instead of Extension if the roster gives the time without a zone
+	freeDays       *int   // the free late days that earlier labs have left, or nil
 
 	// These fields collect data from all roster rows of the student.
 	commits        []ledger.Commit // the submitted commits, from rows without a path
@@ -137,6 +138,9 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 			rows.add(&s, r.Line)
 			seen[key] = len(all)
 			all = append(all, s)
+		case s.freeDays != nil && *s.freeDays != *all[i].freeDays:
+			return nil, i18n.Errorf("line %d: %s has %d free days left here, and %d in an earlier row. Keep one of them",
+				"第 %d 行：%s 在这里剩余 %d 天免罚天数，而前面一行是 %d 天。请只保留一个", r.Line, s.ID, *s.freeDays, *all[i].freeDays)
 		case mixesZones(&s, &all[i]) || mixesZones(&all[i], &s):
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
 				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
@@ -182,6 +186,9 @@ func checkColumnSpelling(t *table.Table) error {
 		}
 		if t.Column("extension") < 0 && differByTypo(table.Fold(h), "extendeduntil") {
 			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, "extended until")
+		}
+		if t.Column("free days") < 0 && differByTypo(table.Fold(h), table.Fold(freeDaysColumn)) {
+			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, freeDaysColumn)
 		}
 	}
 	return nil
@@ -275,6 +282,9 @@ func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err err
 	}
 	if at := get("extension"); at != "" && err == nil {
 		s.Extension, s.localExtension, err = table.Time(at)
+	}
+	if days := get("free days"); days != "" && err == nil {
+		s.freeDays, err = parseFreeDays(days)
 	}
 	return s, err
 }

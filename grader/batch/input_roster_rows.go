@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"path/filepath"
 	"slices"
 
@@ -50,6 +51,7 @@ func (l *rosterRows) add(s *Student, line int) {
 // keeps the commits and extensions of both. If the rows disagree about the team or the folder, the first row wins.
 func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
+	first.freeDays = cmp.Or(first.freeDays, s.freeDays)
 	if first.Group == "" {
 		first.Group = s.Group
 	}

@@ -47,14 +47,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 
-	// Tests stay hidden until the latest deadline of any student, including students who have no grade yet.
-	var extended time.Time
-	for _, student := range enrolledStudents(f.Roster) {
-		for _, p := range f.lab.Parts {
-			extended = laterTime(extended, f.teamDeadline([]*roster.Student{student}, p))
-		}
-	}
-	v := c.studentView(now, extended)
+	v := c.studentView(now, f.lastDeadline())
 	for _, g := range b.Students {
 		g.partsNotDue = f.partsNotDue(g, now)
 	}
@@ -65,6 +58,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 	b.noteGrades(past)
+	b.noteFreshFreeDays(past)
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}
@@ -83,12 +77,29 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
 
+// lastDeadline returns the latest deadline of any student, including students who have no grade yet. Free late days
+// beyond those of the course file count as an extension.
+func (f *folder) lastDeadline() (last time.Time) {
+	c := f.course
+	extraDays := 0
+	for _, s := range enrolledStudents(f.Roster) {
+		extraDays = max(extraDays, c.freeDays(s)-c.Late.FreeDays)
+		for _, p := range f.lab.Parts {
+			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
+		}
+	}
+	return c.latePolicy().End(last, extraDays)
+}
+
 func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []export.Format) error {
 	b.listFile("grades.csv")
 	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
 		return err
 	}
 	if err := s.writeLists(b); err != nil {
+		return err
+	}
+	if err := s.writeLateDays(b); err != nil {
 		return err
 	}
 	if err := s.detectCopies(b, b.folder.course, lab); err != nil {

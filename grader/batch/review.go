@@ -47,6 +47,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkUnmatched(uploads)
 	r.checkSettings(lab, now)
 	r.checkTables()
+	r.checkFreeDays()
 	r.checkPeople()
 	r.checkMissingCode()
 	r.checkUnreadable()

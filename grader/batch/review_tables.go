@@ -52,7 +52,7 @@ func (f *folder) explainNoEffect(file *ledger.File) i18n.Text {
 		return i18n.Sprintf(
 			`no effect on deadlines, because these columns are not used: %s. Extensions need a roster with the column "extended until". Pass one`,
 			`不影响截止时间，因为这些列没有使用：%s。延期要写在学生名单的 "extended until" 列里。请给出这样的名单`, unused)
-	case !namesAndTimes:
+	case !namesAndTimes || t.HasFreeDays:
 	case t.HasTimes():
 		if !f.course.hasDeadline() && !f.ordersAttempts(file) && !f.identifiesStudents(file) {
 			return i18n.New("no effect, because no course file sets a deadline. Set due, and pass the course file with --course",

@@ -22,6 +22,9 @@ import (
 func (b *batchRun) addInput(ctx context.Context) (announce func(), err error) {
 	o := b.o
 	in := o.Class.input()
+	if err := o.Store.rejectOwnLateDays(in); err != nil {
+		return nil, err
+	}
 	b.entry.Home = absolutePath(o.Store.dir)
 	knownPath := b.old.log.Paths(b.entry.Home)
 

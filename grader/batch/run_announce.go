@@ -109,6 +109,9 @@ func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []
 		if t.HasExtensions() {
 			what = append(what, i18n.New("extensions", "延期"))
 		}
+		if t.HasFreeDays {
+			what = append(what, i18n.New("remaining free late days", "剩余的免罚迟交天数"))
+		}
 	}
 
 	if what == nil {

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -68,9 +69,13 @@ func (b *batchRun) openResults() error {
 	// The lab's tests changed since the first batch. Keep using the old tests if the results folder has a copy of
 	// them.
 	if b.old.spec.Lab != o.Lab.Name {
-		return i18n.Errorf(
-			"%s has results of the lab %s, and this is the lab %s. Name another folder for the results",
-			"%s 里是实验 %s 的结果，而这次是实验 %s。请给出另一个结果文件夹", o.Store.dir, b.old.spec.Lab, o.Lab.Name)
+		return &InputError{i18n.Sprintf(
+			"%s has results of the lab %s, and this is the lab %s. Each lab needs its own results folder, so name "+
+				"another one with --out. If the labs share free late days, also pass %s. If the first lab was "+
+				"a mistake, add --regrade instead",
+			"%s 里是实验 %s 的结果，而这次是实验 %s。每个实验需要单独的结果文件夹，请用 --out 另选一个。"+
+				"如果各实验共用免罚迟交天数，请同时给出 %s。如果之前选错了实验，请改为加上 --regrade",
+			o.Store.dir, b.old.spec.Lab, o.Lab.Name, filepath.Join(o.Store.dir, lateDaysFile))}
 	}
 	lab, err := o.Store.Lab(b.old.spec.Hash)
 	if err == nil {

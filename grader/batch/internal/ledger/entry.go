@@ -185,6 +185,8 @@ type Table struct {
 	UploadOnly bool `json:"uploadOnly,omitempty"`
 	// List means that Source is a roster file, which the instructor can correct by passing an edited version.
 	List bool `json:"list,omitempty"`
+	// HasFreeDays means that the table has a column for Row.FreeDays, even if all its cells are empty.
+	HasFreeDays bool `json:"hasFreeDays,omitempty"`
 	// UnusedColumns names the columns whose data was ignored. UnusedExtensions means that one of them seems to contain
 	// extensions.
 	UnusedColumns    []string `json:"unusedColumns,omitempty"`
@@ -235,6 +237,8 @@ type Row struct {
 	Submitted Stamp  `json:"submitted,omitzero"`
 	Extension Stamp  `json:"extension,omitzero"` // the extended deadline
 	Draft     bool   `json:"draft,omitempty"`
+	// FreeDays is the number of free late days that earlier labs have left the student, or nil if the row has none.
+	FreeDays *int `json:"freeDays,omitempty"`
 	// If a roster file has several rows for the student, they are combined into one Row. MoreExtensions holds the
 	// extensions after the first. OtherTeam is a second, conflicting team, which only causes a warning.
 	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`

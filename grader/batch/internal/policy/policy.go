@@ -9,10 +9,9 @@ import (
 
 // Late is a late policy.
 type Late struct {
-	Grace    time.Duration // subtracted from each submission time
-	PerDay   float64       // the penalty for each late day, in percent of the points
-	MaxDays  int           // work with more late days than this earns nothing; 0 means no limit
-	FreeDays int           // late days without a penalty, shared by all deadlines
+	Grace   time.Duration // subtracted from each submission time
+	PerDay  float64       // the penalty for each late day, in percent of the points
+	MaxDays int           // work with more late days than this earns nothing; 0 means no limit
 	// If Zone is not nil, each late day ends at the deadline's local time of day, even across a change of daylight
 	// saving time. Otherwise each day lasts 24 hours.
 	Zone *time.Location
@@ -66,7 +65,7 @@ type Choice struct {
 // Choose selects one option for each deadline, and distributes the free late days so that the total is as high as
 // possible. In a tie, it prefers fewer free days, then fewer late days, then the later attempt. Each deadline must
 // have at least one option.
-func (l Late) Choose(deadlines [][]Option) []Choice {
+func (l Late) Choose(deadlines [][]Option, freeDays int) []Choice {
 	type plan struct {
 		choices    []Choice
 		sum        float64
@@ -83,7 +82,7 @@ func (l Late) Choose(deadlines [][]Option) []Choice {
 	}
 
 	// This is dynamic programming: best[n] is the best plan for the deadlines so far that spends at most n free days.
-	best := make([]plan, l.FreeDays+1)
+	best := make([]plan, freeDays+1)
 	for i, options := range deadlines {
 		next := make([]plan, len(best))
 		for budget := range next {
@@ -105,5 +104,5 @@ func (l Late) Choose(deadlines [][]Option) []Choice {
 		}
 		best = next
 	}
-	return best[l.FreeDays].choices
+	return best[freeDays].choices
 }

@@ -73,7 +73,9 @@ func (b *builder) markUnmatchedRows() {
 	}
 
 	// Only a grade book or a plain list of names is expected to contain the whole class.
-	isNameList := func(t *inputTable) bool { return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() }
+	isNameList := func(t *inputTable) bool {
+		return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() && !t.HasFreeDays
+	}
 	lists := make(map[*Student][]string) // the paths of the tables that name each student
 	enrolled := make(map[*Student]bool)  // named by a grade book, a download or a plain list of names
 	grouped := make(map[*Student]bool)   // named by a table with a group column

@@ -39,6 +39,8 @@ type Roster struct {
 	Students []*Student    // sorted by ID, including removed students
 	Books    []*Book       // the grade books, the newest first
 	Last     *ledger.Input // the most recent input files that were not withdrawn, or nil
+	// HasFreeDays means that some table has a column of remaining free late days.
+	HasFreeDays bool
 	// Questions describes the ambiguous names and groups that the instructor must resolve. Until then, an ambiguous
 	// name matches nobody, and the members of an ambiguous group don't share submissions.
 	Questions []i18n.Text
@@ -76,6 +78,8 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
+	// FreeDays has the student's remaining free late days according to each table that states them, by its path.
+	FreeDays map[string]int
 	// Active lists the attempts that may be the student's active submission in Gradescope, sorted by label. It
 	// doesn't depend on Options.Unusable, so rosters that were built with and without that option can be compared.
 	Active []*Attempt
@@ -327,12 +331,22 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 		}
 		if t.KeyColumn != "" && row.Name != "" {
 			if ids := normalizeIDs(append(slices.Clip(row.Names), row.Email)); len(ids) > 0 {
-				root.uniqueIDs[t.KeyColumn] = ids[0]
+				root.uniqueIDs[kindOfID(t)] = ids[0]
 			}
 		}
 		rows = append(rows, m)
 	}
 	return rows
+}
+
+// kindOfID returns the key in mention.uniqueIDs for the identifiers in a roster file.
+func kindOfID(t *ledger.Table) string {
+	// The table of late days has an earlier batch's IDs, such as "leeann". If the instructor's roster has "s123" in a
+	// column of the same name, the two may still be one student.
+	if t.HasFreeDays {
+		return "earlier " + t.KeyColumn
+	}
+	return t.KeyColumn
 }
 
 // enroll creates the Students, and gives each a unique ID. The references to one person in different files

@@ -91,6 +91,7 @@ func (b *builder) applyTables() {
 			versions[pathID] = t
 		}
 		b.applyTable(t)
+		b.applyFreeDays(t)
 
 		overruled := !t.fresh && slices.ContainsFunc(b.inputTables[:i], func(x *inputTable) bool {
 			return x.fresh && x.entry > t.freshEntry && x.overrules(t)
@@ -104,13 +105,34 @@ func (b *builder) applyTables() {
 	}
 }
 
+// applyFreeDays adds the remaining free late days in t to the students.
+func (b *builder) applyFreeDays(t *inputTable) {
+	b.HasFreeDays = b.HasFreeDays || t.HasFreeDays
+
+	seen := make(map[*Student]bool)
+	for i, row := range t.Rows {
+		s := t.rows[i].root().student
+		if s == nil || row.FreeDays == nil {
+			continue
+		}
+		if s.FreeDays == nil {
+			s.FreeDays = make(map[string]int)
+		}
+		// A student with two joined accounts has two rows, and the unused account still has all its days.
+		if !seen[s] || *row.FreeDays < s.FreeDays[t.Source] {
+			s.FreeDays[t.Source] = *row.FreeDays
+		}
+		seen[s] = true
+	}
+}
+
 // recordLists sets Student.lists. It skips old versions of a roster file, because the instructor may have corrected
-// them. It also skips tables of times, which list submissions and can have one student under two names.
+// them. It also skips tables of times and of late days, which can have one student under two names.
 func (b *builder) recordLists() {
 	seen := make(map[string]bool)
 	for _, t := range slices.Backward(b.inputTables) {
 		pathID := pathKey(b.log[t.entry], t.Source)
-		if !seen[pathID] && t.List && !t.HasTimes() {
+		if !seen[pathID] && t.List && !t.HasTimes() && !t.HasFreeDays {
 			for s := range t.students() {
 				s.lists = append(s.lists, pathID)
 			}
