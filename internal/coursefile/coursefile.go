@@ -126,6 +126,29 @@ func (s Settings) Gradescope() Finding {
 		i18n.New("Choose submissions and teams there, or set the student's due or points", "请在那里选择提交和小组，或为学生设置 due 或 points")}
 }
 
+// GradescopeNames returns a finding for the exceptions that an autograder may fail to match to their students. A batch
+// knows logins and other spellings from its tables, and reports a name that matches nobody. An autograder can do
+// neither, because it sees only the authors of one submission.
+func (s Settings) GradescopeNames() Finding {
+	var keys []string
+	students := s.table("students")
+	for _, name := range slices.Sorted(maps.Keys(students)) {
+		applied := students.table(name).keysMatching(".+", "due", "deadlines", "points", "adjust")
+		if len(applied) > 0 && !strings.Contains(name, "@") {
+			keys = append(keys, "students."+name)
+		}
+	}
+	return Finding{
+		ID: "not-an-email", Keys: keys,
+		What: i18n.New(
+			"Warning: the autograder knows no logins, and ignores these exceptions unless Gradescope has that full name "+
+				"or student ID",
+			"警告：自动评分器不知道用户名。除非 Gradescope 里有相同的全名或学号，否则这些例外会被忽略"),
+		Remedy: i18n.New(`Use each student's email address in Gradescope, as in [students."ada@example.org"]`,
+			`请改用学生在 Gradescope 里的邮箱，例如 [students."ada@example.org"]`),
+	}
+}
+
 // Message returns the finding as a sentence and its remedy.
 func (f Finding) Message() i18n.Text {
 	return i18n.Sprintf("%s: %s. %s", "%s：%s。%s", f.What, strings.Join(f.Keys, ", "), f.Remedy)

@@ -106,6 +106,11 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		c.Note("Exceptions apply to students with that name, email address or student ID in Gradescope. A team has one score, so points and adjust must be the same for all its members.\n",
 			"例外按 Gradescope 里的姓名、邮箱或学号对应到学生。一个小组只有一个分数，所以全体成员的 points 和 adjust 必须相同。\n")
 	}
+	if course.Late.FreeDays > 0 {
+		c.Note("The autograder grants all free late days again in each assignment. To share them between labs, "+
+			"grade Gradescope's export with grade batch.\n",
+			"自动评分器在每项作业里都重新给出全部免罚迟交天数。要让各实验共用，请用 grade batch 为 Gradescope 的导出文件评分。\n")
+	}
 
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
@@ -156,7 +161,7 @@ func (c *Commands) labToPack(course *batch.Course, file string) (name string, er
 	return cmp.Or(c.Lab, course.Lab), nil
 }
 
-// noteIgnoredSettings warns about the settings of a course file that have no effect in an autograder.
+// noteIgnoredSettings warns about the settings of a course file that may have no effect in an autograder.
 func (c *Commands) noteIgnoredSettings(file string) error {
 	if file == "" {
 		return nil
@@ -168,7 +173,7 @@ func (c *Commands) noteIgnoredSettings(file string) error {
 
 	text, _, _ := table.Text(data) // gradescope.Pack already checked the file
 	settings, err := coursefile.Decode(text)
-	for _, f := range append(settings.Check(), settings.Gradescope()) {
+	for _, f := range append(settings.Check(), settings.Gradescope(), settings.GradescopeNames()) {
 		if len(f.Keys) > 0 {
 			fmt.Fprintln(c.Stderr, cli.Printable(f.Message().In(c.Lang)))
 		}
