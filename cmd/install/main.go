@@ -15,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strings"
 )
 
@@ -31,6 +32,10 @@ func main() {
 		log.Fatal("usage: go run ./cmd/install")
 	}
 
+	if err := dropModuleFlags(); err != nil {
+		log.Fatal(err)
+	}
+
 	var err error
 	// Only a module that Go has downloaded has a checksum.
 	if info, ok := debug.ReadBuildInfo(); ok && info.Main.Sum != "" {
@@ -41,6 +46,21 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+}
+
+// dropModuleFlags removes -mod and -modfile from GOFLAGS for all later go commands. Users set them for their own
+// modules, and Go refuses them in the workspace that has the patched wazero.
+func dropModuleFlags() error {
+	flags, err := runGo(".", "off", "env", "GOFLAGS")
+	if err != nil {
+		return err
+	}
+	kept := slices.DeleteFunc(strings.Fields(flags), func(flag string) bool {
+		name, _, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+		return name == "mod" || name == "modfile"
+	})
+	// An empty variable wouldn't override "go env -w", so add a flag that the build uses anyway.
+	return os.Setenv("GOFLAGS", strings.Join(append(kept, "-trimpath"), " "))
 }
 
 // installVersion installs a published version. Go's module cache is read-only, so the build takes place in a temporary

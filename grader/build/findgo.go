@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	gobuild "go/build"
 	"go/version"
 	"maps"
 	"os"
@@ -18,6 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/facts/goenv"
 	"github.com/raftlab/raftlab/internal/facts/gorelease"
 )
 
@@ -44,7 +44,7 @@ func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 		return tc, nil
 	}
 
-	// The go command may know another place, such as a module cache that was set with "go env -w".
+	// The go command may know another place, such as a command go1.26.1 in PATH.
 	c := exec.CommandContext(ctx, tc.cmd, "env", "GOROOT")
 	c.Dir = os.TempDir()
 	c.Env = append(os.Environ(), "GOTOOLCHAIN="+named, "GOPROXY=off", "GOROOT=")
@@ -158,9 +158,7 @@ func downloadedRoots() map[string]string {
 		}
 	}
 
-	gopath, _, _ := strings.Cut(gobuild.Default.GOPATH, string(os.PathListSeparator))
-	modules := cmp.Or(os.Getenv("GOMODCACHE"), filepath.Join(gopath, "pkg", "mod"))
-	add(filepath.Join(modules, "golang.org"), "toolchain@v0.0.1-", "."+runtime.GOOS+"-"+runtime.GOARCH)
+	add(filepath.Join(goenv.ModCache(), "golang.org"), "toolchain@v0.0.1-", "."+runtime.GOOS+"-"+runtime.GOARCH)
 	// A copy in ~/sdk takes precedence, because native builds can't patch files in the module cache.
 	home, _ := os.UserHomeDir()
 	add(filepath.Join(home, "sdk"), "", "")

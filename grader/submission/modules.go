@@ -13,7 +13,6 @@ import (
 	"io"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"runtime"
@@ -25,6 +24,7 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/facts/goenv"
 	"github.com/raftlab/raftlab/internal/facts/gorelease"
 	"github.com/raftlab/raftlab/internal/facts/thirdparty"
 )
@@ -113,16 +113,10 @@ func (m *moduleResolver) openCache(src *Source) {
 	}
 
 	dir := src.ModCache
-	if dir == "" {
-		dir = os.Getenv("GOMODCACHE")
+	// Most submissions require no module, and needn't wait for the go command.
+	if dir == "" && len(src.Modules)+len(m.layout.mod.requires)+len(m.local) > 0 {
+		dir = goenv.ModCache()
 	}
-	if gopath := filepath.SplitList(os.Getenv("GOPATH")); dir == "" && len(gopath) > 0 {
-		dir = filepath.Join(gopath[0], "pkg", "mod")
-	}
-	if home, err := os.UserHomeDir(); dir == "" && err == nil {
-		dir = filepath.Join(home, "go", "pkg", "mod")
-	}
-
 	if filepath.IsAbs(dir) && f.open(dir, ".") == nil {
 		m.cache = f
 	}

@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/live"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/facts/goenv"
 )
 
 // editorFlags are the flags of grade debug --editor.
@@ -50,16 +51,8 @@ func findDelve() (string, error) {
 		return filepath.Abs(file)
 	}
 
-	gopath := os.Getenv("GOPATH")
-	if home, err := os.UserHomeDir(); gopath == "" && err == nil {
-		gopath = filepath.Join(home, "go")
-	}
-	folders := []string{os.Getenv("GOBIN")}
-	for _, dir := range filepath.SplitList(gopath) {
-		folders = append(folders, filepath.Join(dir, "bin"))
-	}
-	for _, dir := range folders {
-		if file, err := exec.LookPath(filepath.Join(dir, "dlv")); dir != "" && err == nil {
+	for _, dir := range goenv.BinDirs() {
+		if file, err := exec.LookPath(filepath.Join(dir, "dlv")); err == nil {
 			return file, nil
 		}
 	}

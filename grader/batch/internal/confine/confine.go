@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/meter"
+	"github.com/raftlab/raftlab/internal/facts/goenv"
 )
 
 // Limits are the limits for one submission.
@@ -124,12 +125,13 @@ func Environment(tmp string, lim Limits) []string {
 	env := []string{"TMPDIR=" + tmp, "TMP=" + tmp, "TEMP=" + tmp, "GOMAXPROCS=1", "GOTRACEBACK=single",
 		fmt.Sprintf("GOMEMLIMIT=%d", lim.Memory*3/4)}
 	for _, name := range []string{
-		"PATH", "HOME", "GOROOT", "GOTOOLCHAIN", "GOCACHE", "GOPATH", "GOMODCACHE", "XDG_CACHE_HOME",
+		"PATH", "HOME", "GOROOT", "GOTOOLCHAIN", "GOPATH", "XDG_CACHE_HOME",
 		"LocalAppData", "USERPROFILE", "SystemRoot", "windir", "ComSpec", "PATHEXT",
 	} {
 		if v, ok := os.LookupEnv(name); ok {
 			env = append(env, name+"="+v)
 		}
 	}
-	return env
+	// With so few variables, the process might not find the settings of "go env -w".
+	return append(env, "GOCACHE="+goenv.BuildCache(), "GOMODCACHE="+goenv.ModCache())
 }
