@@ -59,13 +59,52 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 	if undecided {
 		b.copyNotes = append(b.copyNotes, undecidedNote())
 	}
+	tutorials := tutorialPrograms(works)
+	if len(tutorials) > 0 {
+		b.copyNotes = append(b.copyNotes, i18n.Sprintf(
+			"Programs that follow raftlab's tutorial: %d. similar.txt lists them",
+			"沿用 raftlab 教程的程序：%d 份。名单见 similar.txt", len(tutorials)))
+	}
 
 	for _, name := range []string{"similar.txt", "similar.json", "jplag/"} {
 		b.listFile(name)
 	}
 	return cmp.Or(
-		disk.Create(textFile, func(w io.Writer) error { return b.writeSimilarText(w, groups, undecided) }),
-		disk.Create(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, groups) }))
+		disk.Create(textFile, func(w io.Writer) error { return b.writeSimilarText(w, groups, tutorials, undecided) }),
+		disk.Create(jsonFile, func(w io.Writer) error { return writeSimilarJSON(w, groups, tutorials) }))
+}
+
+// A tutorialProgram is an attempt that follows the guided steps.
+type tutorialProgram struct {
+	Students   []string `json:"students"`
+	Submission string   `json:"submission"`
+	Percent    int      `json:"percent"` // the share of its code that matches the tutorial
+}
+
+func tutorialPrograms(works []similar.Work) (all []tutorialProgram) {
+	for _, w := range works {
+		if w.Code.FollowsTutorial {
+			all = append(all, tutorialProgram{w.Authors, w.Submission, w.Code.TutorialPercent})
+		}
+	}
+	return all
+}
+
+// describeTutorials returns the last section of similar.txt, or nil. The function `names` formats students' IDs.
+func describeTutorials(all []tutorialProgram, names func([]string) string) []i18n.Text {
+	if len(all) == 0 {
+		return nil
+	}
+	lines := []i18n.Text{i18n.New(
+		"\nThese programs follow raftlab's tutorial (grade init --step N), which supplies most of a Raft and shows the\n"+
+			"solutions. That code was not compared. Whether students may hand it in is up to your course.",
+		"\n这些程序沿用了 raftlab 的教程（grade init --step N）。教程提供 Raft 的大部分代码，也给出答案。\n"+
+			"这部分代码没有参与比较。是否允许提交它，由你的课程决定。")}
+	for _, p := range all {
+		lines = append(lines, i18n.Sprintf("  %s: %d%% of the code matches the tutorial, submissions/%s.zip",
+			"  %s：%d%% 的代码与教程相同，submissions/%s.zip", names(p.Students), p.Percent, p.Submission))
+	}
+	return lines
 }
 
 func undecidedNote() i18n.Text {
@@ -113,7 +152,7 @@ func pairsOf(groups []Similar) (pairs []SimilarPair) {
 	return pairs
 }
 
-func writeSimilarJSON(w io.Writer, groups []Similar) error {
+func writeSimilarJSON(w io.Writer, groups []Similar, tutorials []tutorialProgram) error {
 	type group struct {
 		Students []string `json:"students"`
 		Pairs    []any    `json:"pairs"`
@@ -122,14 +161,18 @@ func writeSimilarJSON(w io.Writer, groups []Similar) error {
 	for _, g := range groups {
 		frames = append(frames, group{g.Students, make([]any, len(g.Pairs))})
 	}
+	frame := map[string]any{"format": RecordFormat, "groups": frames}
+	if len(tutorials) > 0 {
+		frame["tutorial"] = tutorials
+	}
 	// The pairs are nested four levels deep in the JSON.
-	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": frames}, 4, pairsOf(groups))
+	return writeInPieces(w, frame, 4, pairsOf(groups))
 }
 
 // maxShownPassages is the number of passages that similar.txt lists for a pair.
 const maxShownPassages = 20
 
-func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, undecided bool) error {
+func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, tutorials []tutorialProgram, undecided bool) error {
 	w := bufio.NewWriter(out)
 	line := func(t i18n.Text) { fmt.Fprintln(w, t.In(cmp.Or(b.folder.course.Feedback.Lang, "en"))) }
 	if len(groups) > 0 {
@@ -178,6 +221,9 @@ func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, undecided 
 				line(i18n.Sprintf("    and %d more in similar.json", "    还有 %d 处，见 similar.json", n))
 			}
 		}
+	}
+	for _, text := range describeTutorials(tutorials, names) {
+		line(text)
 	}
 	return w.Flush()
 }

@@ -4,11 +4,11 @@ package batch
 // records, so the comparison doesn't depend on the release that graded them.
 
 import (
-	"archive/zip"
 	"errors"
 	"fmt"
 	"io/fs"
 	"math"
+	"os"
 	"path"
 	"slices"
 
@@ -96,20 +96,22 @@ func (r *workReader) read(hash string) (*similar.Code, []submission.SourceFile, 
 		return new(similar.Code), nil, nil
 	}
 	name := r.folder.store.path("submissions", hash, ".zip")
-	archive, err := zip.OpenReader(name)
+	data, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return new(similar.Code), nil, nil
 	} else if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
-	defer archive.Close()
+	stored, err := Unpack("zip", data)
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
 
 	spec := r.folder.spec
-	layout := similar.Layout{Packages: r.lab.Packages, OnReference: spec.Raft.IsReference(), Folder: spec.Folder}
-	if record := r.folder.finalRecord(hash); record != nil && len(record.Functions) > 0 {
-		layout.Folder = path.Dir(record.Functions[0].File)
-	}
-	code, files, err := similar.Read(&archive.Reader, layout, r.given)
+	code, files, err := similar.Read(submission.Source{
+		Files: stored.FS(), Folder: spec.Folder, Edition: spec.Profile,
+		Lab: r.lab.Submission(), OnReference: spec.Raft.IsReference(), GoVersion: spec.Go,
+	}, r.given)
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s: %w", name, err)
 	}
@@ -128,7 +130,8 @@ func (r *workReader) inherit(codes map[string]*similar.Code, s *roster.Student, 
 
 		code := r.codes[a.Submission]
 		if code == nil {
-			if code, _, err = r.read(a.Submission); err != nil {
+			code, _, err = r.read(a.Submission)
+			if err != nil {
 				return err
 			}
 		}

@@ -174,10 +174,35 @@ func TestCopiesExcludeTheCoursesFiles(t *testing.T) {
 			c.submit("class/cy/src", actorRaft)
 			for dir, raft := range map[string]string{"class/ada/src": correctRaft, "class/bob/src": pollingRaft} {
 				c.submit(dir, raft)
+				c.write(dir+"/go.mod", "module 6.5840")
 				c.write(dir+"/shardkv1/a.go", `package shardkv; import ("6.5840/shardkv1/shardcfg"; "6.5840/kvraft1/rsm")`)
 				c.write(dir+"/"+file.path, file.head+longFunction(t))
 			}
 			c.expect(file.want, "class")
+		})
+	}
+}
+
+func TestCopiesAreOnlyInImportedFolders(t *testing.T) {
+	for _, row := range []struct{ goMod, imported, want string }{
+		{"module lab", "math/rand", ""},
+		{"module lab", "lab/other/rand", ""},
+		{"module lab", "lab/lib/rand", "[ada bob]"},
+		{"module lab\nreplace example.org/lib => ./lib", "example.org/lib/rand", "[ada bob]"},
+		{"", "../lib/rand", "[ada bob]"},
+	} {
+		t.Run(row.imported, func(t *testing.T) {
+			c := newCopiesClass(t, "", "")
+			c.submit("class/cy", actorRaft)
+			for dir, raft := range map[string]string{"class/ada": correctRaft, "class/bob": pollingRaft} {
+				c.submit(dir, raft)
+				c.write(dir+"/raft/extra.go", fmt.Sprintf("package raft; import %q", row.imported))
+				c.write(dir+"/lib/rand/rand.go", "package rand"+longFunction(t))
+				if row.goMod != "" {
+					c.write(dir+"/go.mod", row.goMod)
+				}
+			}
+			c.expect(row.want, "class")
 		})
 	}
 }
@@ -226,7 +251,20 @@ func TestCopiesExcludeTheSteps(t *testing.T) {
 				c.write("class/ada/raft/"+filepath.Base(f.Path), edit(string(f.Data)))
 				c.write("class/bob/raft/"+filepath.Base(f.Path), edit(string(f.Data)))
 			}
+			c.submit("class/dan", correctRaft)
+			skeleton, err := goFiles(skeletonOf(c.o.Lab), "class/eve")
+			c.check(err)
+			for _, f := range skeleton {
+				c.write(f.Path, string(f.Data))
+			}
 			c.expect("", "class")
+
+			var found struct{ Tutorial []struct{ Students []string } }
+			c.check(json.Unmarshal([]byte(c.result("similar.json")), &found))
+			text := c.result("similar.txt")
+			if fmt.Sprint(found.Tutorial) != "[{[ada]} {[bob]}]" || strings.Count(text, "matches the tutorial") != 2 {
+				t.Errorf("only ada and bob follow the tutorial, but got %v\n%s", found.Tutorial, text)
+			}
 		})
 	}
 }

@@ -33,7 +33,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		}
 	}
 
-	own := imp == module || strings.HasPrefix(imp, module+"/")
+	own := isInModule(imp, module)
 	if imp[0] == '.' {
 		reason = i18n.New(
 			"relative imports don't work in a module",
@@ -98,6 +98,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"不允许 import %q：%v", imp, reason), advice))
 	}
 }
+
+func isInModule(importPath, module string) bool { return strings.HasPrefix(importPath+"/", module+"/") }
 
 // seedsRand reports whether spec imports math/rand and f uses rand.Seed. imp is the path in spec. Servers with the
 // same seed would choose the same election timeouts. So the caller substitutes the grader's version of rand, which

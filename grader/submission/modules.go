@@ -228,7 +228,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 	notFound := func(k Kind, reason, advice i18n.Text) (location, *Error) {
 		return location{}, fail(k, nil, reason, advice)
 	}
-	inModule := func(mod string) bool { return importPath == mod || strings.HasPrefix(importPath, mod+"/") }
+	inModule := func(mod string) bool { return isInModule(importPath, mod) }
 
 	if direct && m.allowList != nil && !slices.ContainsFunc(m.allowList, inModule) {
 		if len(m.allowList) == 0 {

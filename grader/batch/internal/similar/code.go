@@ -20,16 +20,19 @@ const hashBits = 42
 // These limits bound the time and memory for a submission, which is untrusted and is read in the batch's own process.
 // A long raft.go has about 40 KiB and 3,000 nodes.
 const (
-	maxFileSize   = 1 << 20   // bytes; the build refuses larger files
 	maxCodeSize   = 1 << 20   // bytes parsed of a submission
 	maxParsedSize = 256 << 10 // bytes parsed of a file
 	maxNodes      = 100_000   // in a submission
-	maxModules    = 100       // go.mod files
 	maxNameLength = 100       // characters of a function's name, which each of its passages repeats
 )
 
 // Code is a program in the form in which it is compared.
 type Code struct {
+	// FollowsTutorial means that the program has most of the tutorial's functions, or consists mostly of its code.
+	// TutorialPercent is the share of the program that matches the tutorial.
+	FollowsTutorial bool
+	TutorialPercent int
+
 	functions []Function
 	lines     []int32  // the source line of each node, for all functions in sequence
 	windows   []window // sorted by hash; of several equal windows, only the first

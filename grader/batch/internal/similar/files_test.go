@@ -1,36 +1,27 @@
 package similar
 
 import (
-	"archive/zip"
-	"bytes"
 	"fmt"
-	"io"
 	"strings"
 	"testing"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/labs"
 )
 
 // readRaft returns the code of a submission whose package raft has a file for each source.
 func readRaft(t *testing.T, sources ...string) *Code {
 	t.Helper()
-	check := func(err error) {
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	var data bytes.Buffer
-	w := zip.NewWriter(&data)
+	files := fstest.MapFS{}
 	for i, src := range sources {
-		f, err := w.Create(fmt.Sprintf("raft/%d.go", i))
-		check(err)
-		_, err = io.WriteString(f, "package raft\n"+src)
-		check(err)
+		files[fmt.Sprintf("raft/%d.go", i)] = &fstest.MapFile{Data: []byte("package raft\n" + src)}
 	}
-	check(w.Close())
-
-	archive, err := zip.NewReader(bytes.NewReader(data.Bytes()), int64(data.Len()))
-	check(err)
-	code, _, err := Read(archive, Layout{Packages: []string{"raft"}}, new(Given))
-	check(err)
+	lab := submission.Lab{Packages: []string{"raft"}, Files: labs.Raft()}
+	code, _, err := Read(submission.Source{Files: files, Lab: lab}, new(Given))
+	if err != nil {
+		t.Fatal(err)
+	}
 	return code
 }
 

@@ -9,8 +9,9 @@ import (
 
 // Given is the code that students received, which [Read] leaves out. The zero value has no code.
 type Given struct {
-	code     Code
-	tutorial map[string]bool // the names of the tutorial's functions
+	code         Code
+	tutorial     map[string]bool // the names of the tutorial's functions
+	tutorialCode Code
 }
 
 // Add adds the files to the given code.
@@ -27,9 +28,11 @@ func (g *Given) Add(files []submission.SourceFile) {
 func (g *Given) SetTutorial(files []submission.SourceFile) {
 	g.tutorial = make(map[string]bool)
 	for _, f := range files {
-		_, file := parseFile(f.Path, f.Data)
+		fset, file := parseFile(f.Path, f.Data)
 		addFunctionNames(g.tutorial, file)
+		g.tutorialCode.addFile(fset, file)
 	}
+	g.tutorialCode.compact()
 }
 
 func addFunctionNames(names map[string]bool, file *ast.File) {
@@ -44,8 +47,21 @@ func addFunctionNames(names map[string]bool, file *ast.File) {
 // Rafts have about a third of them, such as Start and persist.
 const minTutorialShare = 0.6
 
-// removeFrom removes the given code from c, which declares functions with the given names.
+// minTutorialWindows is more than an untouched skeleton has in common with the tutorial.
+const minTutorialWindows = 200
+
+// removeFrom removes the given code from c, which declares functions with the given names. It first records
+// how much of c is the tutorial.
 func (g *Given) removeFrom(c *Code, names map[string]bool) {
+	matching := 0
+	for _, w := range c.windows {
+		if g.tutorialCode.has(w.hash) {
+			matching++
+		}
+	}
+	c.TutorialPercent = 100 * matching / max(1, len(c.windows))
+	c.FollowsTutorial = matching >= minTutorialWindows && c.TutorialPercent > 50
+
 	c.windows = c.without(c.windows, g.code.has)
 
 	found := 0
@@ -54,7 +70,8 @@ func (g *Given) removeFrom(c *Code, names map[string]bool) {
 			found++
 		}
 	}
-	if float64(found) >= minTutorialShare*float64(len(g.tutorial)) {
+	if found > 0 && float64(found) >= minTutorialShare*float64(len(g.tutorial)) {
+		c.FollowsTutorial = true
 		c.windows = slices.DeleteFunc(c.windows, func(w window) bool { return g.tutorial[c.functions[w.function].Name] })
 	}
 }
