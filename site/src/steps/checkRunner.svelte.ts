@@ -126,7 +126,7 @@ export class CheckRunner {
     await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
 
     if (isExam && workbench.grading.verdict?.result.status === 'passed')
-      await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
+      await workbench.grade({ lang, seed: 1, lab: 'raft', parts, exam: true }, { files });
   }
 
   /** Whether the page still shows the checked item. For an exercise, the code must be unchanged too. */

@@ -143,7 +143,7 @@ export class ExamState {
     page.lastCheck = undefined;
     this.failed = undefined;
     const recordResult = page.keepRun();
-    await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
+    await workbench.grade({ lang, seed: 1, lab: 'raft', parts, exam: true }, { files });
 
     const { verdict, runs } = grading;
     recordResult(grading, verdict?.result.status === 'passed' ? [item.name] : []);

@@ -107,7 +107,7 @@ export type GradingInput =
 
 export type TestSelection = Pick<
   GradingOptions,
-  'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'all' | 'scenario' | 'lang'
+  'lab' | 'raft' | 'parts' | 'run' | 'seed' | 'seeds' | 'all' | 'exam' | 'scenario' | 'lang'
 >;
 
 /** The result of a hunt, which is a search for a failure in random scenarios. */
@@ -131,6 +131,14 @@ interface LoadedProgram extends BuiltProgram {
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
+}
+
+/** An exam's result after a broken rule has failed it. The Go package internal/repair decides that. */
+interface BrokenRule {
+  result: Result;
+  /** The index of the run in which a server broke the rule. */
+  run: number;
+  failure: Failure;
 }
 
 /** Drops the outcomes of the runs that the result omits. Whether they ran depends on the speed of the workers. */
@@ -509,10 +517,16 @@ export class WorkerPool {
     // The result has changed the list of last failures.
     await updateSchedule(this.grader(0), '[]');
 
+    const broken = program.options.exam ? await this.findBrokenRule(rawOutcomes, turn) : undefined;
+    if (broken) {
+      outcomes[broken.run] = { ...outcomes[broken.run]!, failure: broken.failure };
+      causes.set(broken.run, Promise.resolve(broken.failure));
+    }
+
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
-      result,
+      result: broken?.result ?? result,
       runs: program.runs,
       outcomes: countedOutcomes(result, program.runs, outcomes),
       rawOutcomes,
@@ -523,6 +537,12 @@ export class WorkerPool {
       wasm: program.wasm,
       options: program.options,
     };
+  }
+
+  private async findBrokenRule(rawOutcomes: string[], turn: AbortSignal): Promise<BrokenRule | undefined> {
+    const answer = await this.grader(0).callJson<{ broken?: BrokenRule }>('exam', `[${rawOutcomes.join()}]`);
+    turn.throwIfAborted();
+    return answer.broken;
   }
 
   /** Searches for the cause of a failed run in worker 0. `outcome` is the JSON of the run's outcome. */

@@ -85,6 +85,16 @@ test('a failed rewrite quotes its line, marks it in the editor, and shows its ru
   await page.locator('.live[data-busy=false] [data-test^="election/"]').waitFor();
 });
 
+test('a rewrite that passes the tests but breaks a rule fails with its line', async () => {
+  await steps.fromWorkingCode();
+  await type(`rf.mu.Lock(); defer rf.mu.Unlock(); rf.seeTerm(args.Term)
+if rf.votedFor != nobody && rf.votedFor != args.CandidateId { return }
+rf.votedFor = args.CandidateId; reply.VoteGranted = true`);
+  await steps.check();
+  assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+/);
+  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 0);
+});
+
 test('a rewrite can be skipped or begun again, and comes back from a zip', async () => {
   await steps.fromWorkingCode();
   await type('// my attempt');

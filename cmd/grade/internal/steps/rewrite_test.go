@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/repair"
 )
 
 // exams returns the exercises that an exam follows.
@@ -22,8 +23,12 @@ func exams() []Exercise {
 }
 
 func takeExam(t *testing.T, s Exercise, files Files) (failed []string) {
-	spec := grader.Spec{Parts: s.Exam, FailFast: true}
-	failed, _ = failures(must(grader.Grade(t.Context(), compile(t, "raft", files), spec, grader.Options{})))
+	p := compile(t, "raft", files)
+	res := must(grader.Grade(t.Context(), p, grader.Spec{Parts: s.Exam, FailFast: true}, grader.Options{}))
+	if v := must(repair.JudgeExam(t.Context(), p, res)); v != nil {
+		res = v.Result
+	}
+	failed, _ = failures(res)
 	return failed
 }
 
@@ -68,6 +73,34 @@ var _, _, _ = bytes.NewReader, labgob.NewDecoder, raftapi.ApplyMsg{}
 			})
 		}
 	}
+}
+
+func TestBrokenRuleFailsAnExamWithItsLine(t *testing.T) {
+	s := exams()[0]
+	without := Rewrite{Removed: s.Rewrite.Methods}
+	files := without.emptied(Folder(s.Number, "en"), "en")
+	files["raft/exam.go"] = `package raft
+func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	rf.seeTerm(args.Term)
+	if rf.votedFor == nobody || rf.votedFor == args.CandidateId {
+		rf.votedFor = args.CandidateId
+		reply.VoteGranted = true
+	}
+}`
+	p := compile(t, "raft", files)
+	res := must(grader.Grade(t.Context(), p, grader.Spec{Parts: s.Exam}, grader.Options{}))
+	v := must(repair.JudgeExam(t.Context(), p, res))
+	if v == nil || v.Result.Status != grader.Failed || v.Failed.Failure.Cause == nil {
+		t.Fatalf("the lab's status is %s, and the verdict is %+v", res.Status, v)
+	}
+	for _, line := range v.Failed.Failure.Cause.Lines {
+		if line.File == "raft/exam.go" {
+			return
+		}
+	}
+	t.Errorf("no line is in the learner's function: %+v", v.Failed.Failure.Cause)
 }
 
 func TestExamWorksOnACopy(t *testing.T) {

@@ -120,8 +120,7 @@ func TestChaptersPassTheirExams(t *testing.T) {
 		if s.Exam == nil || s.Number == len(All()) {
 			continue
 		}
-		p := compile(t, "raft", Folder(s.Number, "en"))
-		if failed, _ := failures(must(grader.Grade(t.Context(), p, grader.Spec{Parts: s.Exam}, grader.Options{}))); failed != nil {
+		if failed := takeExam(t, s, Folder(s.Number, "en")); failed != nil {
 			t.Errorf("after %s: %q", s.Name, failed)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/repair"
 )
 
 // gradeExerciseFolder grades the folder's current exercise and the exams that the learner has reached. It prints a
@@ -162,6 +163,12 @@ func (g *grading) firstFailedPart(
 	}
 	defer program.Close()
 
+	// A broken rule fails only the exam that the learner is at. Earlier releases let a learner pass with one.
+	var openParts []string
+	if own, _ := steps.Read(g.source.Dir); exams != nil && own.Reached() <= n {
+		openParts = steps.All()[n-1].Exam
+	}
+
 	spec := g.spec
 	spec.FailFast = true
 	for _, part := range g.lab.Parts {
@@ -170,6 +177,14 @@ func (g *grading) firstFailedPart(
 		switch {
 		case err != nil:
 			return nil, err
+		case res.Status == grader.Passed && slices.Contains(openParts, part.Name):
+			v, err := repair.JudgeExam(ctx, program, res)
+			if err != nil {
+				return nil, err
+			}
+			if v != nil {
+				return v.Result, nil
+			}
 		case res.Status == grader.Passed:
 		case slices.Contains(exams, steps.ExamOf(part.Name)):
 			return res, findExerciseCause(ctx, program, res, n)

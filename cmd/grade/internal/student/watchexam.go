@@ -12,10 +12,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/repair"
 )
 
 // An examWatch implements watchSubject for an exam in an exercise folder. It runs the exam's parts of the Raft lab, and
-// reports their failures just as a labWatch does.
+// reports their failures just as a labWatch does. A broken rule of Raft fails the exam too.
 type examWatch struct {
 	labWatch
 	steps    *stepsWatch
@@ -34,7 +35,18 @@ func (s *examWatch) prepare(
 	}
 	grade := s.labWatch.prepare(g, retry, run)
 	g.showCause = nil // the task stays on the screen
-	return grade
+	return func(ctx context.Context, o explain.Options) watchResult {
+		r := grade(ctx, o)
+		if r.err == nil {
+			r.brokenRule, r.err = repair.JudgeExam(ctx, r.program, r.res)
+		}
+		if r.brokenRule != nil {
+			r.res = r.brokenRule.Result
+			r.explainable = r.res
+			r.defersWarnings = true
+		}
+		return r
+	}
 }
 
 // quietly returns a function that grades without explaining or logging the failures.
@@ -131,6 +143,15 @@ func (s *examWatch) writeFailure(b *strings.Builder) (keys []string) {
 		return nil
 	}
 
+	if v := s.last.brokenRule; v != nil {
+		// The lab's report would show lost points, although the lab deducts none.
+		b.WriteString("\n")
+		out := report.New(b, s.options())
+		out.Text("", c.Tr("FAILED. %v.", "未通过。%v。", v.Headline))
+		out.Failure(v.Failed)
+		return []string{c.Tr("b browser", "b 浏览器")}
+	}
+
 	b.WriteString("\n" + s.labWatch.text())
 	if s.hasHint() {
 		keys = append(keys, c.Tr("h hint", "h 提示"))
@@ -151,9 +172,10 @@ func (s *examWatch) writeTask(b *strings.Builder, r *exerciseReport) {
 
 	rewrite := s.after.Rewrite
 	r.writeText(b, rewrite.In(c.Lang).Task)
-	r.writeText(b, c.Tr("Write in %s, which is a copy of your code. Only the lab's tests judge it, so you may add fields "+
-		"and helpers. The steps continue from your code in raft.",
-		"请写在 %s 里，它是你的代码的副本。只有实验的测试评判它，所以你可以添加字段和辅助函数。之后的步骤仍然使用 raft 里的代码。",
+	r.writeText(b, c.Tr("Write in %s, which is a copy of your code. It must pass the lab's tests without breaking a "+
+		"rule of Raft. You may add fields and helpers. The steps continue from your code in raft.",
+		"请写在 %s 里，它是你的代码的副本。它必须通过实验的测试，并且不违反 Raft 的规则。你可以添加字段和辅助函数。"+
+			"之后的步骤仍然使用 raft 里的代码。",
 		filepath.FromSlash(rewrite.Folder)))
 
 	copied, _ := rewrite.Read(s.g.source.Dir)

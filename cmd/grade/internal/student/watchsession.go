@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
+	"github.com/raftlab/raftlab/internal/repair"
 )
 
 // A watchSession holds the state of grade watch. It grades when the watcher asks it to, displays the results, and
@@ -67,6 +68,7 @@ type watchResult struct {
 	program        *grader.Program
 	res            *grader.Result
 	explainable    *grader.Result  // the tests of res whose failures can be analyzed and replayed
+	brokenRule     *repair.Verdict // set if an exam fails although its runs pass
 	subject        watchSubject    // the subject that was graded, which the learner may have left since
 	elapsed        time.Duration   // the time from the start of the grading to its report
 	retried        bool            // res contains only the previously failed tests
@@ -253,7 +255,7 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 		s.f.show.Verbose = !s.f.show.Verbose
 		s.screen.Show(s.subject.page(), screen.Top)
 		// The details include the time at which the failure became unavoidable. Compute it on first use.
-		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil {
+		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil && s.last.brokenRule == nil {
 			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}
 			err = explain.Failures(ctx, s.last.program, s.last.explainable, o)
 			s.screen.Show(s.subject.page(), screen.Stay)
