@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 )
@@ -41,6 +42,11 @@ const (
 // the submission's hash, so different submissions get different runs.
 func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result,
 	submission string) (*Interview, error) {
+	// All questions are about Raft, so the student must have written one.
+	if !program.Lab().Submission().HasRaft() || res.Raft.IsReference() {
+		return nil, nil
+	}
+
 	var runs []grader.Run
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
@@ -98,9 +104,14 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 	student := sha256.Sum256([]byte(g.ID))
 	questions := grader.ChooseQuestions(interview.Questions, binary.BigEndian.Uint64(student[:]))
 
+	test := *interview.Result
+	if g.lab.Service.Model != "" && g.lab.Submission().HasRaft() {
+		test.Title = test.Title.Add(i18n.New(" · the questions cover only Raft, not the service", " · 问题只涉及 Raft，不涉及服务"))
+	}
+
 	var page bytes.Buffer
 	replay := &report.ReplayPage{
-		Lang: v.lang, Lab: g.lab, Test: interview.Result, Run: &interview.Result.Runs[0],
+		Lang: v.lang, Lab: g.lab, Test: &test, Run: &interview.Result.Runs[0],
 		Trace: interview.Trace, Variables: interview.Variables, Questions: questions,
 	}
 	if err := report.WriteReplayPage(&page, replay); err != nil {
