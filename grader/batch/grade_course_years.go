@@ -97,6 +97,30 @@ func (g *Grade) partNames(year string) []string {
 	return append(mitNames, names...)
 }
 
+// useNamesOfYear gives res the class's year, and that year's names for parts and tests, if the two years are easily
+// confused. Without MIT's test files, a kvraft of 2024 is detected as 2023, in which the part 4A is called 3A.
+func useNamesOfYear(res *grader.Result, lab *grader.Lab, year string) {
+	if res.Edition == year || !courselabs.EasilyConfused(res.Edition, year) {
+		return
+	}
+	res.Edition = year
+
+	names := make(map[string]string)
+	for _, name := range courselabs.PartNames(lab, lab.Submission().Edition(year)) {
+		for _, part := range courselabs.PartsInYear(lab, name, year) {
+			names[part] = name
+		}
+	}
+	for i, p := range res.Parts {
+		res.Parts[i].Course = names[p.Name]
+		for k, t := range p.Tests {
+			if stem, ok := strings.CutSuffix(t.MITName, p.Course); ok && p.Course != "" {
+				p.Tests[k].MITName = stem + names[p.Name]
+			}
+		}
+	}
+}
+
 // withoutParts returns the lab without the named parts. It does not modify lab.
 func withoutParts(lab *grader.Lab, parts []string) *grader.Lab {
 	if len(parts) == 0 {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // MIT's lab of 2020 lacks the part "compaction", which is worth 20 points. It doesn't count in a class of that year. A
@@ -60,5 +61,17 @@ func TestOnlyTheTestsOfASubmissionsYearCount(t *testing.T) {
 		if got := legacyYear(class); got != edition {
 			t.Errorf("the class has the edition %q, want %s", got, edition)
 		}
+	}
+}
+
+func TestFeedbackUsesTheNamesOfTheClassYear(t *testing.T) {
+	lab := mustOpenLab(t, "kvraft")
+	res := &grader.Result{Edition: "6.5840-2023", Parts: []grader.PartResult{{
+		Name: courselabs.PartsInYear(lab, "3A", "6.5840-2023")[0], Course: "3A",
+		Tests: []grader.TestResult{{MITName: "TestBasic3A"}},
+	}}}
+	useNamesOfYear(res, lab, "6.5840-2024")
+	if p := res.Parts[0]; res.Edition != "6.5840-2024" || p.Course != "4A" || p.Tests[0].MITName != "TestBasic4A" {
+		t.Errorf("%s: %+v", res.Edition, p)
 	}
 }

@@ -21,7 +21,6 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.
@@ -101,10 +100,7 @@ func (g *Grade) explainResult(v view) []byte {
 	shown.PointNotes = slices.DeleteFunc(shown.PointNotes, func(note i18n.Text) bool { return slices.Contains(g.Steps, note) })
 	// After a penalty or an exception, the sum of the tests would contradict the grade at the top.
 	o.HideTotal = g.Verdict != Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
-	// Without MIT's test files, code of 2024 is detected as 2023. That guess would contradict the assignment.
-	if year := g.record.Spec.Year; courselabs.EasilyConfused(shown.Edition, year) {
-		shown.Edition = year
-	}
+	useNamesOfYear(shown, g.lab, g.record.Spec.Year)
 	report.New(&b, o).Result(shown)
 
 	if hidden > 0 {
