@@ -148,7 +148,11 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	team.deductedDays = 0
 
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }
-	differs := func(m *Grade) bool { return !slices.EqualFunc(m.countedParts, g.countedParts, samePoints) }
+	differs := func(m *Grade) bool {
+		// The calculation would show the first member's free late days to the others.
+		otherDays := g.freeDaysUsed > 0 && b.folder.course.freeDays(m.student) != b.folder.course.freeDays(g.student)
+		return otherDays || !slices.EqualFunc(m.countedParts, g.countedParts, samePoints)
+	}
 	if slices.ContainsFunc(members, differs) {
 		all := b.folder.candidates(g.student)
 		team = *b.score(g.student, all[len(all)-1])
