@@ -1,4 +1,4 @@
-# Writes the files for docs/instructors/semester.md. Each part of the lab elects a leader in a larger
+# Writes the files for docs/instructors/deadlines.md. Each part of the lab elects a leader in a larger
 # cluster, and a student who has finished n parts supports only the first n sizes.
 set -eu
 server=$(dirname "$0")/server
