@@ -172,7 +172,9 @@ func writeSimilarJSON(w io.Writer, groups []Similar, tutorials []tutorialProgram
 // maxShownPassages is the number of passages that similar.txt lists for a pair.
 const maxShownPassages = 20
 
-func (b *GradeBook) writeSimilarText(out io.Writer, groups []Similar, tutorials []tutorialProgram, undecided bool) error {
+func (b *GradeBook) writeSimilarText(
+	out io.Writer, groups []Similar, tutorials []tutorialProgram, undecided bool,
+) error {
 	w := bufio.NewWriter(out)
 	line := func(t i18n.Text) { fmt.Fprintln(w, t.In(cmp.Or(b.folder.course.Feedback.Lang, "en"))) }
 	if len(groups) > 0 {
