@@ -77,7 +77,16 @@ func (s *examWatch) hasPassed() bool {
 
 // mayAdvance reports whether the key n works. A learner who went back doesn't have to pass again.
 func (s *examWatch) mayAdvance() bool {
-	return s.hasPassed() || examStage(s.after.Number) < s.steps.furthest
+	return s.hasPassed() || s.isBehind() || s.opensFinaleAnyway()
+}
+
+// isBehind reports whether the learner has already moved on from this exam.
+func (s *examWatch) isBehind() bool { return examStage(s.after.Number) < s.steps.furthest }
+
+// opensFinaleAnyway reports whether only a broken rule fails the last exam. Earlier releases passed such code, and a
+// folder doesn't record that its learner has reached the finale.
+func (s *examWatch) opensFinaleAnyway() bool {
+	return s.isLast() && s.last.subject == s && s.last.brokenRule != nil
 }
 
 func (s *examWatch) isLast() bool { return s.after.Number == len(steps.All()) }
@@ -147,7 +156,11 @@ func (s *examWatch) writeFailure(b *strings.Builder) (keys []string) {
 		// The lab's report would show lost points, although the lab deducts none.
 		b.WriteString("\n")
 		out := report.New(b, s.options())
-		out.Text("", c.Tr("FAILED. %v.", "未通过。%v。", v.Headline))
+		if s.mayAdvance() {
+			out.Text("", c.Tr("%v. You may continue anyway.", "%v。你仍然可以继续。", v.Headline))
+		} else {
+			out.Text("", c.Tr("FAILED. %v.", "未通过。%v。", v.Headline))
+		}
 		out.Failure(v.Failed)
 		return []string{c.Tr("b browser", "b 浏览器")}
 	}
