@@ -32,21 +32,15 @@ type Interview struct {
 
 // A run for an interview must have enough events to ask about, and be short enough to repeat quickly.
 const (
-	minSteps     = 200
-	maxSteps     = 6000
-	runsTried    = 4 // the maximum number of candidate runs to repeat
-	minQuestions = 3 // a run with fewer questions is skipped, as happens with an unfinished server
+	minSteps  = 200
+	maxSteps  = 6000
+	runsTried = 4 // the maximum number of candidate runs to repeat
 )
 
-// prepareInterview chooses a run that yields enough questions, or returns nil if it finds none. The choice depends on
+// prepareInterview chooses a run that yields questions, or returns nil if it finds none. The choice depends on
 // the submission's hash, so different submissions get different runs.
 func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result,
 	submission string) (*Interview, error) {
-	// All questions are about Raft, so the student must have written one.
-	if !program.Lab().Submission().HasRaft() || res.Raft.IsReference() {
-		return nil, nil
-	}
-
 	var runs []grader.Run
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
@@ -73,7 +67,7 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 		}
 		askable := len(grader.ChooseQuestions(questions, 0))
 		better := best == nil || len(questions) > len(best.Questions)
-		if askable < minQuestions || !better {
+		if askable == 0 || !better {
 			continue
 		}
 
@@ -93,6 +87,19 @@ func prepareInterview(ctx context.Context, program *grader.Program, res *grader.
 	return best, nil
 }
 
+// interviewScope returns the end of an interview's title, which warns the examiner if the questions miss the code
+// that the lab is about.
+func interviewScope(lab *grader.Lab, onReference bool) i18n.Text {
+	switch {
+	case lab.Service.Model == "" || !lab.Submission().HasRaft():
+		return i18n.Text{}
+	case onReference:
+		return i18n.New(" · the questions cover only the reference Raft, which the student didn't write",
+			" · 问题只涉及参考 Raft，它不是学生写的")
+	}
+	return i18n.New(" · the questions cover only Raft, not the service", " · 问题只涉及 Raft，不涉及服务")
+}
+
 // writeInterview writes the page with the questions and the run for the examiner.
 func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 	kept := s.readTrace(g.Key)
@@ -105,9 +112,7 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 	questions := grader.ChooseQuestions(interview.Questions, binary.BigEndian.Uint64(student[:]))
 
 	test := *interview.Result
-	if g.lab.Service.Model != "" && g.lab.Submission().HasRaft() {
-		test.Title = test.Title.Add(i18n.New(" · the questions cover only Raft, not the service", " · 问题只涉及 Raft，不涉及服务"))
-	}
+	test.Title = test.Title.Add(interviewScope(g.lab, b.folder.spec.Raft.IsReference()))
 
 	var page bytes.Buffer
 	replay := &report.ReplayPage{
