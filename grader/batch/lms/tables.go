@@ -75,6 +75,6 @@ var ClassList = &table.Kind{
 		{Key: "submitted", Names: []string{"submitted", "submission time", "submission_timestamp", "datetime",
 			"submitted_at", "提交时间"}, Times: true},
 		{Key: "extension", Names: []string{"extended until", "延期至"}, Times: true},
-{Key: "free days", Names: []string{"free days left", "late days left", "剩余免罚天数"}},
+		{Key: "free days", Names: []string{"free days left", "剩余免罚天数"}},
 	},
 }
