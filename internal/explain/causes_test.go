@@ -20,7 +20,8 @@ func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 		{true, "short", "first short", "short"},
 		{true, "", "first short", "first"},
 		{false, "first", "first", "first"},
-		{false, "short", "first stall short", "short"},
+		{false, "short", "first short", "short"},
+		{false, "", "first short", "first"},
 	} {
 		failed := func(name string, kind check.Kind, at sim.Time) grader.TestResult {
 			f := &grader.Failure{Kind: kind, Property: name, Time: at}
@@ -44,5 +45,26 @@ func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 		if got := report.FixFirst(res).Name; err != nil || got != c.fixFirst || strings.Join(searched, " ") != c.searched {
 			t.Errorf("%+v: searched %v and chose %s, error %v", c, searched, got, err)
 		}
+	}
+}
+
+// A panic has a line even before the search. That must not cost an earlier part's failure a search of its own.
+func TestALaterPanicDoesNotTakeTheFirstSearch(t *testing.T) {
+	stall := &grader.Failure{Kind: check.Liveness}
+	panics := &grader.Failure{Kind: check.Fault, Property: string(check.NoPanic), Code: "a.go:1"}
+	res := &grader.Result{Parts: []grader.PartResult{
+		{Name: "early", Tests: []grader.TestResult{{Part: "early", Status: grader.Failed, Failure: stall}}},
+		{Name: "late", Tests: []grader.TestResult{{Part: "late", Status: grader.Failed, Failure: panics}}},
+	}}
+
+	var searched []string
+	err := findCauses(res, false, func(tests *grader.Result) error {
+		searched = append(searched, tests.Parts[0].Tests[0].Part)
+		stall.Cause = &grader.Cause{Kind: "wrong", What: i18n.Verbatim("It errs.")}
+		stall.Code = "a.go:2"
+		return nil
+	})
+	if err != nil || strings.Join(searched, " ") != "early" {
+		t.Errorf("searched %v, error %v", searched, err)
 	}
 }

@@ -22,12 +22,24 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 // Groups groups the failing tests of res by cause. The first group is the one to fix first, and the first test
 // of each group is the best one to explain.
 func Groups(res *grader.Result) [][]*grader.TestResult {
-	failing := FailingTests(res)
-	groups := GroupFailures(failing, func(t *grader.TestResult) (string, check.Kind, string) {
-		return t.Part, t.Failure.Kind, Reason(findSimilar(t, failing).Failure)
+	return ranking{failing: FailingTests(res), isExamined: true}.groups()
+}
+
+// ExamineFirst predicts the choice of [FixFirst] before the search for causes. A wrong prediction costs a second search.
+func ExamineFirst(res *grader.Result) *grader.TestResult {
+	groups := ranking{failing: FailingTests(res)}.groups()
+	if len(groups) == 0 {
+		return nil
+	}
+	return groups[0][0]
+}
+
+func (r ranking) groups() [][]*grader.TestResult {
+	groups := GroupFailures(r.failing, func(t *grader.TestResult) (string, check.Kind, string) {
+		return t.Part, t.Failure.Kind, Reason(findSimilar(t, r.failing).Failure)
 	})
 	if len(groups) > 0 {
-		ranking{failing}.sort(groups)
+		r.sort(groups)
 	}
 	return groups
 }
