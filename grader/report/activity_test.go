@@ -51,9 +51,18 @@ func pathThrough(function string, first, last int) activity.Path {
 }
 
 func TestAPathIsGroupedByFunction(t *testing.T) {
-	path := pathThrough("elect", 6, 8)
-	path.Lines[1].Values = "true"
-	path.Lines[2].Function = "lead"
+	path := pathThrough("elect", 5, 10)
+	for i, l := range []struct{ text, values string }{
+		{"\tif rf.term > 0 { // a comment", "true, rf.term=2"},
+		{"\t\trf.role = leader", "rf.role: candidate→leader"},
+		{"\t\tstep(rf.term, rf.next, \"//\")", "rf.term=2 rf.next=[1 2]"},
+		{"\tif isRatherLong(args.FirstValue, args.SecondValue) {", "false, args.FirstValue=1 args.SecondValue=2"},
+		{"\tstep(args.Key)", `args.Key="a rf.term=2"`},
+		{"\trf.term++", "rf.term: 2→3"},
+	} {
+		path.Lines[i].Text, path.Lines[i].Values = l.text, l.values
+	}
+	path.Lines[1].Function = "lead"
 	res := withTests(7, 7)
 	failed := report.FixFirst(res)
 	failed.Failure.Cause.Paths = []activity.Path{path}
@@ -61,14 +70,19 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
   It ran elect. The bug may be earlier, or a missing line.
   raft/a.go:7, in elect
-      6 │ step()
-      7 │ step()  // true
-  raft/a.go:8, in lead
-      8 │ step()
+      5 │ if rf.term > 0 {                   true, rf.term=2
+  ▶   7 │   step(rf.term, rf.next, "//")     rf.next=[1 2]
+      8 │ if isRatherLong(args.FirstValue, args.SecondValue) {  false
+      9 │ step(args.Key)                     args.Key="a rf.term=2"
+     10 │ rf.term++                          rf.term: 2 → 3
+  raft/a.go:6, in lead
+      6 │ rf.role = leader                   candidate → leader
 `))
 
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `args.SecondValue=2`)
+
 	*failed = *failed.WithoutLines()
-	checkReport(t, exported(failed)+string(res.JSON()), `!step\(\)|It ran`)
+	checkReport(t, exported(failed)+string(res.JSON()), `!step\(|It ran`)
 }
 
 func TestAStallShowsBothSidesOnce(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 const (
@@ -38,7 +39,7 @@ func (r *Report) writeBrief(p ranking.Problem) {
 		f.KeyHistory = nil
 	}
 
-	r.writeStory(f, p.Title)
+	r.writeStory(f, p.Title, brokenProperty(f))
 	if f.Property != string(check.NoPanic) { // otherwise, the stack has the place
 		r.writeSentence(p.Note, r.style.plain)
 	}
@@ -53,7 +54,6 @@ func (r *Report) writeBrief(p ranking.Problem) {
 
 	r.printf("\n")
 	r.writeHints(f)
-	r.writeProperty(f)
 	r.writeCommand(r.msg.moreDetails, r.replayCommand(p.Example))
 }
 
@@ -97,8 +97,18 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 	}
 }
 
-// writeStory writes the cause of f and its symptom, each with its time. It omits the one that is the heading.
-func (r *Report) writeStory(f *grader.Failure, heading i18n.Text) {
+// brokenProperty names the failed check if the student can look it up. Other names, such as "No Panic", only negate
+// the message, so a short explanation omits them.
+func brokenProperty(f *grader.Failure) i18n.Text {
+	if f.Unfinished || (f.Kind != check.Safety && !wording.CitesPaper(f)) {
+		return i18n.Text{}
+	}
+	return opening.Of(f).Property
+}
+
+// writeStory writes the cause of f and its symptom, each with its time. It omits the one that is the heading. The
+// name of a property, if given, follows the symptom.
+func (r *Report) writeStory(f *grader.Failure, heading, property i18n.Text) {
 	_, style := r.describeKind(f.Kind)
 	hasCause := ranking.HasSentence(f) && !isCauseInHistory(f) && f.Cause.What != heading
 	writeEvent := func(at sim.Time, what i18n.Text, style func(...any) string) {
@@ -113,7 +123,11 @@ func (r *Report) writeStory(f *grader.Failure, heading i18n.Text) {
 		writeEvent(f.Cause.Time, f.Cause.What, r.style.plain)
 	}
 	if f.Message != heading || width(r.localize(heading)) > maxTextWidth {
-		writeEvent(f.Time, f.Message, style)
+		symptom := f.Message
+		if !property.IsZero() {
+			symptom = i18n.Sprintf("%v (%v)", "%v。未通过的检查：%v", symptom, property)
+		}
+		writeEvent(f.Time, symptom, style)
 	}
 	for _, note := range opening.Of(f).Notes {
 		r.writeSentence(note, r.style.plain)
@@ -129,7 +143,7 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	}
 
 	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
-	r.writeStory(&f, i18n.Text{})
+	r.writeStory(&f, i18n.Text{}, i18n.Text{})
 	r.quote("  ", opening.CauseLines(f.Cause))
 	if f.KeyHistory != nil {
 		r.writeKeyHistory(f.KeyHistory)

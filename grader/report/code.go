@@ -2,9 +2,10 @@ package report
 
 // This file quotes the student's code. Causes, stalls, panics, advice, data races and histories all use Report.quote:
 //
-//	raft/election.go:93, in startElection
+//	raft/election.go:94, in startElection
 //	   93 │ votes++
-//	   94 │ if votes >= len(rf.peers)/2 {  // true
+//	▶  94 │ if votes >= len(rf.peers)/2 {  true
+//	   95 │   rf.role = leader             candidate → leader
 
 import (
 	"bufio"
@@ -15,11 +16,15 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // gutterWidth is the number of columns before quoted code: a mark, the line number, and a bar between spaces.
 const gutterWidth = 8
+
+// noteGap is the least number of spaces between code and its note.
+const noteGap = 2
 
 // writeCode writes the given quotes of f. If f has no cause, it adds the source around the line at which it stopped.
 func (r *Report) writeCode(f *grader.Failure, quotes []opening.Quote) {
@@ -61,6 +66,7 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 		placeWidth = max(placeWidth, width(r.localize(l.Where())))
 	}
 
+	column := r.noteColumn(lines, r.opts.Width-len(indent)-gutterWidth)
 	for len(lines) > 0 {
 		first := lines[0]
 		if first.Text == "" {
@@ -69,45 +75,89 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 			continue
 		}
 
-		end := slices.IndexFunc(lines, func(l opening.Line) bool {
-			return l.File != first.File || l.Function != first.Function || l.Text == ""
-		})
+		end := slices.IndexFunc(lines, func(l opening.Line) bool { return !l.SharesFunction(first) || l.Text == "" })
 		if end < 0 {
 			end = len(lines)
 		}
 		heading := lines[max(0, slices.IndexFunc(lines[:end], func(l opening.Line) bool { return l.IsPlace }))]
 		// A terminal can't open a place with a line break, so it is never wrapped.
 		r.printf("%s%s\n", indent, r.style.accent(r.localize(heading.Where())))
-		r.writeWithGutter(indent, lines[:end])
+		r.writeWithGutter(indent, lines[:end], column)
 		lines = lines[end:]
 	}
 }
 
-// writeWithGutter writes numbered lines. The code gets the whole width, and a note that doesn't fit goes below.
-func (r *Report) writeWithGutter(indent string, lines []opening.Line) {
-	room := r.opts.Width - len(indent) - gutterWidth
-	for _, l := range lines {
-		rows := wrapTruncated(strings.TrimRight(sanitize(l.Text), " "), room)
-		note := "// " + strings.ReplaceAll(r.localize(l.Note), "→", r.glyph.arrow)
-		switch last := len(rows) - 1; {
-		case l.Note.IsZero():
-		case r.width(rows[last]+"  "+note) <= room:
-			rows[last] += "  " + r.style.dim(note)
-		default:
-			for _, row := range wrapTruncated(note, room-2) {
-				rows = append(rows, "  "+r.style.dim(row))
+// noteColumn returns the column in which the most notes fit next to their code.
+func (r *Report) noteColumn(lines []opening.Line, room int) int {
+	best, most := room/2, 0
+	for column := room / 2; column < room; column++ {
+		count := 0
+		for _, l := range lines {
+			note := r.formatNote(l.Note)
+			if note != "" && width(sanitize(l.Text))+noteGap <= column && column+r.width(note) <= room {
+				count++
 			}
 		}
-
-		mark, number := " ", strconv.Itoa(l.Line)
-		if l.Panics {
-			mark = r.style.bad(r.glyph.mark)
+		if count > most {
+			best, most = column, count
 		}
-		for _, row := range rows {
+	}
+	return best
+}
+
+func (r *Report) formatNote(note i18n.Text) string {
+	return strings.ReplaceAll(r.localize(note), "→", r.glyph.arrow)
+}
+
+// writeWithGutter writes numbered lines, and marks the problem's own line. The code gets the whole width.
+func (r *Report) writeWithGutter(indent string, lines []opening.Line, column int) {
+	room := r.opts.Width - len(indent) - gutterWidth
+	for _, l := range lines {
+		mark, style := " ", r.style.plain
+		switch {
+		case l.Panics:
+			mark, style = r.style.bad(r.glyph.mark), r.style.bold
+		case l.IsPlace:
+			mark, style = r.style.accent(r.glyph.mark), r.style.bold
+		}
+
+		number := strconv.Itoa(l.Line)
+		for _, row := range r.formatCode(l, column, room, style) {
 			r.printf("%s%s%s %s\n", indent, mark, r.style.dim(padLeft(number, 4)+" "+r.glyph.bar), row)
 			mark, number = " ", ""
 		}
 	}
+}
+
+// formatCode returns the rows of a line, with its note as near to the column as possible. A note that doesn't fit goes
+// below the code, unless it may be shortened.
+func (r *Report) formatCode(l opening.Line, column, room int, style func(...any) string) (rows []string) {
+	text := strings.TrimRight(sanitize(l.Text), " ")
+	code := strings.TrimLeft(text, " ")
+	indent := text[:min(len(text)-len(code), room/3)]
+	used := 0
+	for _, row := range wrapTruncated(code, room-len(indent)) {
+		rows = append(rows, indent+style(row))
+		used = width(indent + row)
+	}
+
+	note := r.formatNote(l.Note)
+	fits := func() bool { return used+noteGap+r.width(note) <= room }
+	for n := len(l.Optional) - 1; n >= 0 && !fits(); n-- {
+		note = r.formatNote(i18n.Verbatim(strings.Join(l.Optional[:n], ", ")))
+	}
+
+	column = max(noteGap, min(column, room-r.width(note)))
+	switch {
+	case note == "":
+	case fits():
+		rows[len(rows)-1] += pad("", max(noteGap, column-used)) + r.style.dim(note)
+	default:
+		for _, row := range wrapTruncated(note, room-column) {
+			rows = append(rows, pad("", column)+r.style.dim(row))
+		}
+	}
+	return rows
 }
 
 // writeExcerpt writes pos, which is "file:line[:col]". If it can read the file, it adds the lines around pos, and marks
@@ -136,7 +186,7 @@ func (r *Report) writeExcerpt(pos string) {
 			lines = append(lines, opening.Line{Line: n, Text: scan.Text(), Panics: n == at})
 		}
 	}
-	r.writeWithGutter("  ", lines)
+	r.writeWithGutter("  ", lines, 0)
 }
 
 // lineOf returns the line number in "file:line" or "file:line:col", or 0.

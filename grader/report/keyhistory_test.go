@@ -15,7 +15,7 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 			"lines": [{"file": "kv/a.go", "line": 7, "function": "Get", "text": "if ok {", "values": {"en": "true"}}]}]}`
 		released = `{"notes": [{"en": "note"}], "rows": [{"what": {"en": "early"}, "omitted": 2},
 			{"what": {"en": "late"}, "mark": {"en": "phrase"}}]}`
-		marked = "▶ 0.000 s late Sentence. kv/a.go:7, in Get 7 │ if ok { // true"
+		marked = "▶ 0.000 s late Sentence. kv/a.go:7, in Get 7 │ if ok { true"
 	)
 	for _, c := range []struct {
 		stored string

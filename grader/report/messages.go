@@ -33,6 +33,7 @@ type messages struct {
 	property string
 
 	// The list of problems.
+	onlyProblem  string
 	firstProblem string // args: number of problems
 	problem      string // args: the problem's number
 	problemsLeft string // args: number of omitted problems
@@ -143,7 +144,7 @@ var english = messages{
 
 	property: "Failed check: ",
 
-	firstProblem: "Problem 1 of %d: ", problem: "Problem %d: ",
+	onlyProblem: "Problem: ", firstProblem: "Problem 1 of %d: ", problem: "Problem %d: ",
 	problemsLeft: "… and %d more, without failed tests. Add -v to list all problems.",
 
 	at:     "at %s of virtual time",
@@ -256,7 +257,7 @@ var chinese = messages{
 
 	property: "未通过的检查：",
 
-	firstProblem: "问题 1（共 %d 个）：", problem: "问题 %d：",
+	onlyProblem: "问题：", firstProblem: "问题 1（共 %d 个）：", problem: "问题 %d：",
 	problemsLeft: "…… 另有 %d 个问题，没有导致测试失败。加上 -v 可列出全部问题。",
 
 	at:     "虚拟时间 %s",

@@ -51,10 +51,11 @@ func (r *Report) writeProblems(res *grader.Result) {
 		}
 		followsRow = !explains
 
-		r.writeProblemHeading(p, i, total)
 		if explains {
+			r.writeProblemHeading(withProperty(p), i, total)
 			r.explainProblem(p)
 		} else {
+			r.writeProblemHeading(p, i, total)
 			r.writePlace(p)
 		}
 		isLastRace := p.Race != nil && (i+1 == len(problems) || problems[i+1].Race == nil)
@@ -99,10 +100,21 @@ func (r *Report) withChosenExample(problems []ranking.Problem) []ranking.Problem
 	return problems
 }
 
+// withProperty adds the broken property to a heading that is the symptom, because the explanation won't repeat that.
+func withProperty(p ranking.Problem) ranking.Problem {
+	if t := p.Example; t != nil && p.Title == t.Failure.Message && !brokenProperty(t.Failure).IsZero() {
+		p.Effect = i18n.Sprintf("%v; %v", "未通过的检查：%v；%v", brokenProperty(t.Failure), p.Effect)
+	}
+	return p
+}
+
 // writeProblemHeading writes the title of problem i of n. The label is red if the problem fails a test.
 func (r *Report) writeProblemHeading(p ranking.Problem, i, n int) {
 	label := fmt.Sprintf(r.msg.problem, i+1)
-	if i == 0 {
+	switch {
+	case n == 1:
+		label = r.msg.onlyProblem
+	case i == 0:
 		label = fmt.Sprintf(r.msg.firstProblem, n)
 	}
 	style := r.style.bad

@@ -85,7 +85,7 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 // The first test has no known cause, so it is grouped with a test that violates the same property.
 func TestASimilarFailureIsNotClaimedForTheCause(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)),
-		`^Problem 1 of 1: .* \(fails up to 2 tests\) symptom 1`)
+		`^Problem: .* \(fails up to 2 tests\) symptom 1`)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -163,8 +163,8 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 
 func TestAHeadingNamesOnlyAProvenMistake(t *testing.T) {
 	for kind, want := range map[string]string{
-		"wrong":     `^Problem 1 of 1: A server lowers its term .* 0.000 s It commits.* 2.384 s symptom 0 Start reading`,
-		"unrelated": `^Problem 1 of 1: symptom 0 .* 0.000 s It commits.* may not be the cause`,
+		"wrong":     `^Problem: A server lowers its term .* 0.000 s It commits.* 2.384 s symptom 0 \(.*\) Start reading`,
+		"unrelated": `^Problem: symptom 0 .* 0.000 s It commits.* may not be the cause`,
 	} {
 		res := withTests(7, 7)
 		for _, test := range res.Parts[0].Tests {

@@ -37,7 +37,8 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 func TestAServicesListSaysHowEachTestFailed(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 \(fails up to 2 tests\).* symptom 2 \(fails part0/test2\) Problem 3: symptom 3 \(fails up to 2 tests`)
+		`symptom 0 \(Stale Read, [^;]*; fails up to 2 tests\).* `+
+			`symptom 2 \(fails part0/test2\) Problem 3: symptom 3 \(fails up to 2 tests`)
 }
 
 func TestAFailedChallengeCostsNoPoints(t *testing.T) {
@@ -56,7 +57,7 @@ func TestALineWithoutALabelOnlyNamesItsFunction(t *testing.T) {
 	f := res.Parts[0].Tests[0].Failure
 	f.Servers = 3
 	f.Cause.Lines[0].Function, f.Cause.Lines[0].Role.En = "Get", ""
-	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "raft/a.go:7, in Get 7 │") {
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "raft/a.go:7, in Get ▶ 7 │") {
 		t.Errorf("want the function alone in:\n%s", out)
 	}
 }

@@ -21,13 +21,19 @@ type Line struct {
 	File     string `json:"file"`
 	Line     int    `json:"line"`
 	Function string `json:"function,omitempty"`
-	Text     string `json:"text,omitempty"`
+	// Text begins with spaces if the line is nested more deeply than other quoted lines of its function.
+	Text string `json:"text,omitempty"`
 	// Note has the known values, or a label such as "takes the lock".
 	Note i18n.Text `json:"note,omitzero"`
 	// IsPlace is set for the line that [Place] names. The heading above its function should point to it.
 	IsPlace bool `json:"isPlace,omitempty"`
 	// Panics is set if the program panics at this line. An editor may mark no other line as an error.
 	Panics bool `json:"panics,omitempty"`
+	// Optional has the parts of Note, if a narrow view may drop the last ones to save a row.
+	Optional []string `json:"-"`
+
+	values      string // as in a path; they replace the label in Note
+	needsValues bool   // the values are worth an extra row
 }
 
 // Place returns the file and the line, such as raft/raft.go:42.
@@ -41,7 +47,7 @@ func (l Line) Where() i18n.Text {
 	return i18n.Sprintf("%s, in %s", "%s，%s 中", l.Place(), l.Function)
 }
 
-// A Quote is a piece of code, usually a path that one goroutine executed.
+// A Quote is a piece of code, usually a path that one goroutine executed. Its lines are grouped by function.
 type Quote struct {
 	Title i18n.Text `json:"title,omitzero"`
 	Lines []Line    `json:"lines"`
@@ -115,13 +121,28 @@ func Code(f *grader.Failure, all bool) []Quote {
 		trim(quotes, room, CauseLines(f.Cause))
 	}
 
-	for _, q := range quotes {
-		for i, l := range q.Lines {
-			q.Lines[i].IsPlace = l.Place() == Place(f)
-			q.Lines[i].Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
-		}
+	for i, q := range quotes {
+		q.mark(f, all)
+		quotes[i].Lines = arrange(q.Lines)
 	}
 	return quotes
+}
+
+// mark marks the lines that matter most, which are those of f's cause. On a path without any, the last values matter.
+func (q Quote) mark(f *grader.Failure, allValues bool) {
+	var last *Line
+	for i := range q.Lines {
+		l := &q.Lines[i]
+		l.IsPlace = l.Place() == Place(f)
+		l.Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
+		l.needsValues = allValues || l.isIn(CauseLines(f.Cause))
+		if l.values != "" {
+			last = l
+		}
+	}
+	if last != nil && !slices.ContainsFunc(q.Lines, func(l Line) bool { return l.needsValues }) {
+		last.needsValues = true
+	}
 }
 
 // causeQuotes returns the paths of f's cause, and its remaining lines. The other arguments are the lines that the
@@ -199,8 +220,9 @@ func pathsOf(a grader.Activity, c *grader.Cause) (quotes []Quote) {
 	for _, p := range a.Paths {
 		q := Quote{Title: p.Title, Sends: p.Sends}
 		for _, l := range p.Lines {
-			note := cmp.Or(i18n.Verbatim(l.Values), labels[l.Place()])
-			q.Lines = append(q.Lines, Line{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: note})
+			q.Lines = append(q.Lines, Line{
+				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: labels[l.Place()], values: l.Values,
+			})
 		}
 		quotes = append(quotes, q)
 	}

@@ -109,8 +109,8 @@ func property(f *grader.Failure) i18n.Text {
 	}
 	if f.Property == string(check.Linearizability) {
 		name = name.Add(i18n.New(
-			" (clients must get the results that a single server would give)",
-			"（客户端得到的结果必须像是只有一台服务器在回复）"))
+			": clients must get the results that a single server would give",
+			"：客户端得到的结果必须像是只有一台服务器在回复"))
 	}
 	return name
 }

@@ -32,7 +32,12 @@ const (
 
 func TestChoices(t *testing.T) {
 	evidence := func(f *Failure) any { return []any{f.Opening.Notes, f.Opening.Observation, f.MoreEvidence} }
-	line := func(f *Failure) any { return f.Opening.Line }
+	line := func(f *Failure) any {
+		if l := f.Opening.Line; l != nil {
+			return []any{l.File, l.Line, l.Panics}
+		}
+		return nil
+	}
 	proven := func(f *Failure) any { return f.Opening.Proven }
 	conclusion := func(f *Failure) any { return f.Opening.Conclusion }
 	found := func(f *Failure) any { return f.Opening.Found }
@@ -52,9 +57,9 @@ func TestChoices(t *testing.T) {
 	}{
 		{"evidence appears once", `"evidence": ["a", "b", "c"], "keyEvidence": ["c"]`, evidence, "[[c] a [b]]"},
 		{"a note replaces the observation", `"evidence": ["a", "b"], "keyEvidence": ["a"]`, evidence, "[[a]  [b]]"},
-		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "&{raft/vote.go 7    false false}"},
-		{"a panic's line", panics, line, "&{my lab/a:b.go 3    false true}"},
-		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "&{a.go 3    false false}"},
+		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "[raft/vote.go 7 false]"},
+		{"a panic's line", panics, line, "[my lab/a:b.go 3 true]"},
+		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "[a.go 3 false]"},
 		{"a malformed place", `"code": "12"`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},
