@@ -11,7 +11,8 @@ import (
 )
 
 // segmentAround returns the segment that contains a spot. Of the loops around the spot, it keeps only one iteration.
-func (r *reader) segmentAround(spot Spot) *segment {
+// `final` is the position of a statement that never finished, or -1.
+func (r *reader) segmentAround(spot Spot, final int) *segment {
 	segments := splitIntoSegments(r.Trace, r.Node)
 	i := slices.IndexFunc(segments, func(seg *segment) bool { return slices.Contains(seg.positions, spot.At) })
 	if i < 0 {
@@ -19,48 +20,51 @@ func (r *reader) segmentAround(spot Spot) *segment {
 	}
 
 	seg := segments[i]
+	seg.isCutShort = slices.Contains(seg.positions, final)
 	stack := r.callStack(seg, spot.At)
-	for _, s := range slices.Backward(stack) {
-		r.keepOnePass(seg, spot.At, s.Function.Body)
+	for i, s := range slices.Backward(stack) {
+		r.keepOnePass(seg, spot.At, s.Function.Body, stack[i:])
 		for outer := s.Parent; outer != nil; outer = outer.Parent {
 			switch loop := outer.Node.(type) {
 			case *ast.ForStmt:
-				r.keepOnePass(seg, spot.At, loop.Body)
+				r.keepOnePass(seg, spot.At, loop.Body, stack[i:])
 			case *ast.RangeStmt:
-				r.keepOnePass(seg, spot.At, loop.Body)
+				r.keepOnePass(seg, spot.At, loop.Body, stack[i:])
 			}
 		}
 	}
 
-	if spot.IsFinal {
-		// The trace lists a whole basic block in advance, including the statements that the goroutine never reached.
-		seg.sentMessage = nil
-		seg.positions = slices.DeleteFunc(seg.positions, func(at int) bool {
-			s := r.Statement(at)
-			if s == stack[0] {
-				return at != spot.At
-			}
-			return at > spot.At || slices.ContainsFunc(stack, func(stuck *exectrace.Statement) bool {
-				return r.Marks[at].InBlock && s.Function == stuck.Function && s.Node.Pos() > stuck.Node.Pos()
-			})
-		})
-		seg.isCutShort = true
+	if seg.isCutShort {
+		r.cutAfter(seg, spot.At, stack)
 	}
 	return seg
+}
+
+// cutAfter ends seg at a position with the given call stack. The trace lists a whole basic block in advance, and the
+// compiler may start on a later line first. So a statement that was never reached can precede the position.
+func (r *reader) cutAfter(seg *segment, end int, stack []*exectrace.Statement) {
+	seg.sentMessage = nil
+	seg.positions = slices.DeleteFunc(seg.positions, func(at int) bool {
+		s := r.Statement(at)
+		if s == stack[0] {
+			return at != end
+		}
+		return at > end || slices.ContainsFunc(stack, func(stuck *exectrace.Statement) bool {
+			return s.Function == stuck.Function && s.Node.Pos() > stuck.Node.Pos()
+		})
+	})
 }
 
 // callStack returns the statement at a position, followed by its callers as far as seg shows them.
 func (r *reader) callStack(seg *segment, at int) []*exectrace.Statement {
 	stack := []*exectrace.Statement{r.Statement(at)}
-	onStack := map[*ast.FuncDecl]bool{}
 	for {
 		callee := stack[len(stack)-1].Function
-		onStack[callee] = true
 
 		// The trace can list an inlined function before the statement that calls it.
 		var caller *exectrace.Statement
 		for _, p := range seg.positions {
-			if s := r.Statement(p); (p < at || caller == nil) && s.Call(callee.Name.Name) != nil && !onStack[s.Function] {
+			if s := r.Statement(p); (p < at || caller == nil) && s.Call(callee.Name.Name) != nil && !isOnStack(s, stack) {
 				caller = s
 			}
 		}
@@ -72,10 +76,12 @@ func (r *reader) callStack(seg *segment, at int) []*exectrace.Statement {
 }
 
 // keepOnePass removes from seg all passes through the body of a loop or a function, except the one that includes the
-// position `at`. A new pass begins whenever the first statement that ran in the body runs again.
-func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt) {
+// position `at`. A new pass begins whenever the first statement that ran in the body runs again. `stack` is the
+// call stack of the body's function.
+func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt, stack []*exectrace.Statement) {
 	var entry, previous *exectrace.Statement
 	from, to := 0, len(r.Marks)
+	previousAt, loopsFrom := 0, 0 // the head of an inner loop may run just before a pass's first statement
 	for _, p := range seg.positions {
 		s := r.Statement(p)
 		if isLoop(s) && s.Node.End() == body.End() {
@@ -89,17 +95,32 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt) {
 			entry = s
 		case s != entry || s == previous:
 		case p <= at:
-			from = p
+			from, loopsFrom = p, previousAt
 		default:
 			to = min(to, p)
 		}
-		previous = s
+		previous, previousAt = s, p
 	}
 
-	seg.positions = slices.DeleteFunc(seg.positions, func(p int) bool {
+	// The functions that another pass has called go too, or they would show that pass's values.
+	var kept []int
+	inBody := false
+	for _, p := range seg.positions {
 		s := r.Statement(p)
-		return (p < from || p >= to) && contains(body, s) && !isLoop(s)
-	})
+		if isOnStack(s, stack) {
+			inBody = contains(body, s)
+		}
+		inPass := p < to && (p >= from || (p >= loopsFrom && isLoop(s) && contains(body, s)))
+		if inPass || !inBody {
+			kept = append(kept, p)
+		}
+	}
+	seg.positions = kept
+}
+
+// isOnStack reports whether the function of s is in a call stack.
+func isOnStack(s *exectrace.Statement, stack []*exectrace.Statement) bool {
+	return slices.ContainsFunc(stack, func(caller *exectrace.Statement) bool { return caller.Function == s.Function })
 }
 
 func contains(n ast.Node, s *exectrace.Statement) bool {
@@ -155,7 +176,8 @@ func (r *reader) branchTaken(s *exectrace.Statement, next []int) (taken, proven 
 		if !isInside(r.Statement(at), s) {
 			break
 		}
-		if r.provesBranch(at) {
+		// A function literal in the condition is inside s too.
+		if r.provesBranch(at) && r.Statement(at).Node.Pos() > body.Pos() {
 			return contains(body, r.Statement(at)), true
 		}
 	}

@@ -206,6 +206,7 @@ func (r *reader) buildPath(g *group) Path {
 			p.Lines = append(p.Lines, sourceLine(r.Code, s, s.Node.Pos()))
 		}
 	}
+	p.Lines = slices.CompactFunc(p.Lines, func(a, b SourceLine) bool { return a.Place() == b.Place() })
 
 	// The report shows only the messages of the path's last execution. If other executions talked to other peers, list
 	// all peers in the title.

@@ -44,13 +44,18 @@ type candidate struct {
 // Quote returns the paths through one or two spots, in the order of execution. Spots in the same segment share a path.
 // A spot with IsNew is only a further lead, so its path stays last. Of q, Quote uses only Servers and Decode.
 func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
+	final := -1
+	if i := slices.IndexFunc(spots, func(s Spot) bool { return s.IsFinal }); i >= 0 {
+		final = spots[i].At
+	}
+
 	var excerpts []*excerpt
 	r := newReader(t, q)
 	for _, spot := range spots {
 		i := slices.IndexFunc(excerpts, func(e *excerpt) bool { return slices.Contains(e.seg.positions, spot.At) })
 		if i < 0 {
 			i = len(excerpts)
-			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot))
+			excerpts = append(excerpts, r.forNode(int(t.Marks[spot.At].Server)).newExcerpt(spot, final))
 		}
 		excerpts[i].focusOn(spot)
 	}
@@ -68,8 +73,8 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 // unrelated is the distance of a row that isn't worth showing.
 const unrelated = 1 << 30
 
-func (r *reader) newExcerpt(spot Spot) *excerpt {
-	e := &excerpt{reader: r, spot: spot, seg: r.segmentAround(spot)}
+func (r *reader) newExcerpt(spot Spot, final int) *excerpt {
+	e := &excerpt{reader: r, spot: spot, seg: r.segmentAround(spot, final)}
 	for _, row := range r.shownRows(e.seg, hidden) {
 		if r.importanceAt(row.statement, row.at) == hidden && !r.ranInBranch(e.seg, row) {
 			continue
@@ -106,8 +111,8 @@ func (e *excerpt) untracedConditions(next *exectrace.Statement) (found []*exectr
 	}
 
 	for s := above; s != nil; s = s.Next() {
-		isTraced := slices.ContainsFunc(e.seg.positions, func(at int) bool { return e.Statement(at) == s })
-		if is[*ast.IfStmt](s) && s != above && !isTraced && !IsBoilerplate(s) {
+		lists := func(at int) bool { return e.Statement(at) == s }
+		if is[*ast.IfStmt](s) && s != above && !IsBoilerplate(s) && !slices.ContainsFunc(e.seg.positions, lists) {
 			found = append(found, s)
 		}
 		if contains(s.Node, next) {
@@ -146,12 +151,10 @@ func (e *excerpt) focusOn(spot Spot) {
 	const stepBack, stepForward, helperPenalty = 2, 3, 4
 	center := e.rowOf(spot)
 	stack := e.callStack(e.seg, spot.At)
+	outermost := e.functionName(e.seg) // the stack lacks an event loop that calls a function value
 	isMain := func(s *exectrace.Statement) bool {
-		// The stack lacks an event loop that calls a function value. The segment begins in that loop.
-		isOutermost := s.Function == e.Statement(e.seg.positions[0]).Function
 		isCallee := stack[0].Call(s.Function.Name.Name) != nil && inLongMethod(s)
-		return isOutermost || isCallee ||
-			slices.ContainsFunc(stack, func(caller *exectrace.Statement) bool { return caller.Function == s.Function })
+		return s.Function.Name.Name == outermost || isCallee || isOnStack(s, stack)
 	}
 
 	measure := func(direction, step int) {
@@ -199,7 +202,7 @@ func mattersInHelper(s *exectrace.Statement) bool {
 
 // inLongMethod reports whether s is in a method that is more than a getter such as lastIndex.
 func inLongMethod(s *exectrace.Statement) bool {
-	return s.Function.Recv != nil && len(s.Function.Body.List) > 1
+	return s.Function.Recv != nil && !InGetter(s)
 }
 
 // chooseRows reduces the excerpts to the nearest rows that fit into MaxQuoted lines.
@@ -220,11 +223,11 @@ func chooseRows(excerpts []*excerpt) {
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.distance, b.distance) })
 
 	room := MaxQuoted
-	shown := map[*exectrace.Statement]bool{}
+	shown := map[string]bool{} // by place, because a line can hold several statements
 	for _, c := range all {
-		if c.distance == 0 || (len(c.lines) <= room && !shown[c.statement]) {
+		if c.distance == 0 || (len(c.lines) <= room && !shown[c.lines[0].Place()]) {
 			c.isChosen = true
-			shown[c.statement] = true
+			shown[c.lines[0].Place()] = true
 			room -= len(c.lines)
 		}
 	}
@@ -269,7 +272,9 @@ func (e *excerpt) path() Path {
 		p.Title = i18n.Sprintf("%v ran this code from %v to %v.", "%v 在 %v 到 %v 之间执行了这段代码。", who, from, to)
 	}
 	if _, line := e.Position(e.spot.Part); e.spot.IsNew {
-		p.Title = p.Title.Add(i18n.Sprintf(" Line %d had not been seen before in this run.", "此前的运行记录中没有出现过第 %d 行。", line))
+		p.Title = p.Title.Add(i18n.Sprintf(
+			" It may be unrelated, and is shown because the trace first reaches line %d here.",
+			"它未必与失败有关，列出它是因为运行记录在这里第一次出现第 %d 行。", line))
 	}
 	return p
 }

@@ -9,6 +9,7 @@ package activity
 import (
 	"go/ast"
 	"go/token"
+	"go/types"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
@@ -157,12 +158,27 @@ func findResults(code *exectrace.Code) map[*exectrace.Statement]bool {
 	return results
 }
 
-// IsBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed.
+// IsBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed, or belongs to
+// the handout's Persister.
 func IsBoilerplate(s *exectrace.Statement) bool {
 	const namesInCall = 2 // the identifiers in rf.killed()
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
-	return onlyKilled || s.Function.Name.Name == "killed" || s.InPrinter() ||
+	receiver := s.Function.Recv
+	inPersister := receiver != nil && types.ExprString(receiver.List[0].Type) == "*Persister"
+	return onlyKilled || inPersister || s.Function.Name.Name == "killed" || s.InPrinter() ||
 		s.Call("Lock", "Unlock", "RLock", "RUnlock", "lock", "unlock") != nil
+}
+
+// InGetter reports whether s is in a function that only returns a value, possibly after a Lock and a deferred Unlock.
+func InGetter(s *exectrace.Statement) bool {
+	body := s.Function.Body.List
+	if len(body) > 2 {
+		if _, defers := body[1].(*ast.DeferStmt); defers {
+			body = body[2:]
+		}
+	}
+	_, returns := body[0].(*ast.ReturnStmt)
+	return returns && s.Parent == nil
 }
 
 func isBoolean(name string) bool { return name == "true" || name == "false" }

@@ -413,8 +413,7 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 
 // isWork reports whether s is more than locking, printing or answering the grader's calls of GetState.
 func isWork(s *statement) bool {
-	isGetter := len(s.Function.Body.List) == 1 && is[*ast.ReturnStmt](s)
-	return !activity.IsBoilerplate(s) && !isGetter && !inFunction("GetState")(s)
+	return !activity.IsBoilerplate(s) && !activity.InGetter(s) && !inFunction("GetState")(s)
 }
 
 // testsField returns a filter for the conditions that mention one of the fields.
@@ -504,8 +503,13 @@ func (r *replay) findNewestCode(c *Cause) (newest []activity.Spot) {
 		}
 	}
 
+	end := r.Since(c.Time + 1)
+	if spots[0].IsFinal {
+		end = own // other goroutines may go on while the panic unwinds
+	}
+
 	seen := map[*statement]bool{}
-	for at := range r.Since(c.Time + 1) {
+	for at := range end {
 		s := r.Statement(at)
 		if s == nil || seen[s] {
 			continue

@@ -97,7 +97,12 @@ func (r *replay) showWrite(at int) []Line {
 	if r.StepEnd(caller) < at {
 		caller = r.Last(int(r.Marks[at].Server), at, r.StepEnd(at), calling(s.Function.Name.Name))
 	}
-	return r.showAction(firstFound(caller, at))
+
+	// The path through a go statement would not include the assignment.
+	if caller < 0 || is[*ast.GoStmt](r.Statement(caller)) || r.Marks[caller].Goroutine != r.Marks[at].Goroutine {
+		return r.showAction(at)
+	}
+	return r.showAction(caller)
 }
 
 // fieldValue returns the value that a statement gives to a field, in an assignment or a literal, or nil.

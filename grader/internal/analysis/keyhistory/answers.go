@@ -29,14 +29,17 @@ func (s *scope) findLostWrite() *operation {
 	}
 
 	reply := string(s.lastAnswer(get).reply.Data)
+	// With the latest write first, the search for one that may replace a value ends at once.
+	puts := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool {
+		return !o.isWrite || o.key != get.key || o.begin >= get.end || o.method() == "Append"
+	})
+	slices.Reverse(puts)
+
 	named := slices.DeleteFunc(slices.Clone(s.operations), func(o *operation) bool { return !s.isSuspect(o) })
 	for _, o := range slices.Concat(named, s.operations) {
-		mayReplace := func(other *operation) bool {
-			inTime := other.begin < get.end && (other.end < 0 || other.end > o.begin)
-			return other != o && other.isWrite && other.key == o.key && inTime && other.method() != "Append"
-		}
+		mayReplace := func(put *operation) bool { return put != o && (put.end < 0 || put.end > o.begin) }
 		isDue := o.key == get.key && o.hasWritten() && o.end < get.begin
-		if isDue && !strings.Contains(reply, o.value) && !slices.ContainsFunc(s.operations, mayReplace) {
+		if isDue && !slices.ContainsFunc(puts, mayReplace) && !strings.Contains(reply, o.value) {
 			return o
 		}
 	}
