@@ -75,7 +75,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 		t.program.fillFailure(f, nil, c)
 	}
 	if diagnosis.BreaksLaw(f.Cause) && f.KeyHistory != nil && !f.KeyHistory.Heading.IsZero() {
-		f.KeyHistory = nil // a report has only one first wrong step
+		f.KeyHistory = nil // a report explains only one broken rule
 	}
 	if f.Cause.IsSilentRaft() {
 		f.KeyHistory = nil // Raft's messages explain more

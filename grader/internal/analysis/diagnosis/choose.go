@@ -117,8 +117,11 @@ func (r *replay) isLinked(f *finding, symptom Symptom) bool {
 		return r.affectsEntry(f, r.violatedIndex)
 	}
 
-	// A forbidden action can block progress only if its damage lasts. That it happened recently proves nothing.
-	return f.isHarmless != nil
+	// A forbidden action can block progress if its damage lasts, or if it is of a kind that delays elections and its
+	// server's election is overdue. That it happened recently proves nothing.
+	silentSince := r.servers[f.server].timeoutStart
+	isOverdue := silentSince < f.at && r.age(silentSince) >= longestTimeout
+	return f.isHarmless != nil || (f.topics&leaderless != 0 && isOverdue && symptom.Property == check.LeaderElected)
 }
 
 // affectsElection reports whether the mistake f can have given a term a wrong leader. It must concern that term, and

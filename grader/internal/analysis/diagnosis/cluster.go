@@ -19,6 +19,7 @@ type leadership struct {
 	log         map[int64]int64 // the leader's log, as a map from index to term
 	confirmed   []int64         // by follower ID: the highest index whose acknowledgment reached the leader
 	confirmedAt []int           // by follower ID: the index in the execution trace at which that acknowledgment arrived
+	confirmedBy map[int]*call   // by follower ID: the request that it answers
 	commit      int64           // the leader's highest commit index
 }
 
@@ -195,7 +196,7 @@ func (r *replay) updateLeadership(s *server, now state) {
 	if r.leaderships[now.term] == nil {
 		r.leaderships[now.term] = &leadership{
 			leader: s.id, since: now.at, log: map[int64]int64{},
-			confirmed: make([]int64, r.Servers), confirmedAt: make([]int, r.Servers),
+			confirmed: make([]int64, r.Servers), confirmedAt: make([]int, r.Servers), confirmedBy: map[int]*call{},
 		}
 	}
 
@@ -333,6 +334,7 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	if confirms {
 		lead.confirmed[c.To] = c.end()
 		lead.confirmedAt[c.To] = r.now
+		lead.confirmedBy[c.To] = c
 	}
 
 	isFirst := previous == nil || previous.term() != c.term() || previous.asksForVote()

@@ -6,6 +6,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
@@ -91,6 +92,15 @@ var sameRequest = &rule{
 		if c.index() <= 0 { // the leader can't back up any further
 			f.lines = func() []Line { return r.showAction(r.findAnswer(c), r.findRequest(c)) }
 			f.hint = hintMatch
+		} else if earlier := r.leadershipOf(s, c.term()).confirmedBy[c.To]; earlier != nil && earlier.end() >= c.index() {
+			// The follower contradicts its own answer, which the exchange that repeats doesn't include.
+			f.message = f.message.Add(i18n.Sprintf(" That follower has already acknowledged %s up to index %d.",
+				"该跟随者此前已确认过截至索引 %[2]d 的 %[1]s。", earlier.Method, earlier.end()))
+			f.lines = func() []Line { return r.showAction(r.findAnswer(earlier), r.findAnswer(c)) }
+			f.hint = hintMatch
+			if !earlier.isAppend() {
+				f.hint = hintSnapshotReply
+			}
 		}
 	},
 }

@@ -74,6 +74,7 @@ var summaries = []struct{ rules, en, zh string }{
 	{"unwritten", "Required code isn't written yet", "所需的代码还没有写"},
 
 	{"raft-silent", "The service's Raft applies nothing", "服务所用的 Raft 没有应用任何条目"},
+	{"leader-idle", "A new leader starts no entry of its own term", "新的领导者没有发起自己任期的条目"},
 	{"no-reply refusal-returned", "A clerk gives up instead of retrying", "clerk 没有重试就放弃了"},
 	{"clerk-result", "A clerk doesn't return the server's result", "clerk 没有返回服务器给出的结果"},
 	{"missing-maybe", "A retried Put returns ErrVersion instead of ErrMaybe", "重试过的 Put 返回了 ErrVersion 而不是 ErrMaybe"},
