@@ -38,7 +38,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 			asFailed := *passed
 			asFailed.Failure = &grader.Failure{Seed: run.Seed, Time: violation.Time}
 			checkCauses(t, p, &asFailed, violation.Cause)
-			return f.findLineNearBug(t, violation.Cause), violation.Cause.Rule
+			return f.findLineNearBug(t, quotedLines(violation.Cause)), violation.Cause.Rule
 		}
 
 		// The remaining advice comes without a violation. To let checkCauses read the whole run, pretend that the run
@@ -47,7 +47,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 			whole := *passed
 			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}
 			checkCauses(t, p, &whole, &run.Causes[0])
-			return f.findLineNearBug(t, &run.Causes[0]), run.Causes[0].Rule
+			return f.findLineNearBug(t, quotedLines(&run.Causes[0])), run.Causes[0].Rule
 		}
 	}
 	return "", ""

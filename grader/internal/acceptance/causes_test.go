@@ -23,6 +23,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/report"
 )
 
@@ -212,15 +213,15 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 	count.bugs.Add(1)
 
 	findCauses(t, p, *failed)
-	cause := failed.Failure.Cause
-	if cause == nil || cause.Lines == nil {
+	quoted := append(quotedLines(failed.Failure.Cause), historyLines(failed.Failure.KeyHistory)...)
+	if quoted == nil {
 		return "no line"
 	}
-	line := f.findLineNearBug(t, cause)
+	line := f.findLineNearBug(t, quoted)
 	if line != verdicts.Elsewhere {
 		count.found.Add(1)
 	}
-	if f.quotesFaultyFunction(t, cause) {
+	if f.quotesFaultyFunction(t, quoted) {
 		count.inFunction.Add(1)
 	} else {
 		t.Log("the faulty function is not quoted")
@@ -228,15 +229,9 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 	return line
 }
 
-// findLineNearBug looks through the source lines that a cause names, and returns the first line near the planted bug,
-// as "file:line". It returns "elsewhere" if no line is near the bug.
-func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
-	for _, other := range cause.Others {
-		t.Logf("also at %s: %s", other.Lines[0].Place(), other.What)
-	}
-
-	t.Logf("%s: %s", cause.Rule, cause.What)
-	for _, line := range quotedLines(cause) {
+// findLineNearBug returns the first quoted line that is near the planted bug, as "file:line", or else "elsewhere".
+func (f fixture) findLineNearBug(t *testing.T, quoted []activity.SourceLine) string {
+	for _, line := range quoted {
 		if f.isNearBug(t, line.File, line.Line) {
 			return line.Place()
 		}
@@ -249,9 +244,9 @@ func (f fixture) isNearBug(t *testing.T, file string, line int) bool {
 	return verdicts.Near(correct, wrong, line)
 }
 
-// quotesFaultyFunction reports whether a cause quotes a line of a declaration that the planted bug has changed.
-func (f fixture) quotesFaultyFunction(t *testing.T, cause *grader.Cause) bool {
-	for _, line := range quotedLines(cause) {
+// quotesFaultyFunction reports whether a quoted line is in a declaration that the planted bug has changed.
+func (f fixture) quotesFaultyFunction(t *testing.T, quoted []activity.SourceLine) bool {
+	for _, line := range quoted {
 		correct, wrong := f.versionsOf(t, line.File)
 		files := token.NewFileSet()
 		parsed, err := parser.ParseFile(files, line.File, wrong, parser.SkipObjectResolution)

@@ -175,7 +175,7 @@ func TestHistoryShowsTheLostWriteAndWhatRemovedIt(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kv/append-as-put", "kv", "service/concurrent"),
 		`"<0.0>" is missing.* History of key.* Append\("all", "<0.0>"\) returns`,
-		`History of key.* kv/server.go:183`, `!Where the answer comes from`)
+		`History of key.* kv/server.go:183`, `!Before the check fails`)
 }
 
 // Two controllers make different changes with one number. Much later, a group rightly refuses to install a shard.

@@ -38,5 +38,5 @@ func TestOriginOfAFieldIsNotAnotherRequest(t *testing.T) {
 func TestOriginOfAnAnswerEndsAtItsRead(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "kv-reads-before-waiting", "kv", "(service|faults)/.*"),
-		`History of key.* early := \S+`, `!Where the answer comes from`)
+		`History of key.* early := \S+`, `!Before the check fails`)
 }

@@ -91,7 +91,7 @@ func (b brokenRule) checkFailure(t *testing.T, p *grader.Program) {
 	findCauses(t, p, *failed)
 	cause := failed.Failure.Cause
 	checkCauses(t, p, failed, cause)
-	if !b.quotesFaultyFunction(t, cause) {
+	if !b.quotesFaultyFunction(t, quotedLines(cause)) {
 		t.Errorf("the report on %q doesn't quote the faulty function: %+v", failed.Failure.Message.En, cause)
 	}
 }

@@ -3,6 +3,7 @@ package acceptance
 // This file tests the code that a cause quotes.
 
 import (
+	"cmp"
 	"go/token"
 	"go/types"
 	"regexp"
@@ -38,6 +39,7 @@ func TestPathsQuoteTheFaultyLine(t *testing.T) {
 		{"heartbeat-skips-term", "agreement/old_leader", "no-match", "if len(entries) > 0 && "},
 		{"saves-while-restoring", "persistence/crash_points", "entry-dropped", "rf.becomeFollower(term)"},
 		{"applier-gives-up", "compaction/unread", "apply-order", "select {"},
+		{"long-log-ignores-snapshot", "compaction/diverged", "same-request", "if args.LastIncludedIndex <= "},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
@@ -64,6 +66,13 @@ func TestPathsQuoteTheFaultyLine(t *testing.T) {
 	}
 }
 
+// One goroutine calls Snapshot several times. The path must not begin with the helper of an earlier call.
+func TestAPathShowsOneCall(t *testing.T) {
+	t.Parallel()
+	text := briefFailure(t, "bugs/snapshot-loses-term", "raft", "compaction/basic")
+	checkText(t, text, `rf.cutLog\(.* rf.log = entries`, `!ran this code from`)
+}
+
 // quotedLines returns the lines of a cause, followed by those of its paths. c may be nil.
 func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
 	if c == nil {
@@ -74,6 +83,18 @@ func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
 	}
 	for _, p := range c.Paths {
 		lines = append(lines, p.Lines...)
+	}
+	return lines
+}
+
+// historyLines returns the lines that the short form of a key's history quotes. h may be nil.
+func historyLines(h *grader.KeyHistory) (lines []activity.SourceLine) {
+	for _, row := range cmp.Or(h, new(grader.KeyHistory)).Rows {
+		for _, l := range row.Lines {
+			if l.Text != "" && !row.Minor {
+				lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Text: l.Text})
+			}
+		}
 	}
 	return lines
 }
@@ -89,12 +110,16 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 		return
 	}
 
+	t.Logf("%s (%s): %s", c.Rule, c.Kind, c.What)
 	total := 0
 	for _, p := range c.Paths {
 		t.Log(p.Title.En)
 		total += len(p.Lines)
-		for _, l := range p.Lines {
+		for i, l := range p.Lines {
 			t.Logf("  %s:%d %s // %s", l.Function, l.Line, l.Text, l.Values)
+			if (activity.Path{Lines: p.Lines[:i]}).Shows(l.Place()) || strings.HasSuffix(l.File, "persister.go") {
+				t.Errorf("%s is quoted twice, or is not the student's code", l.Place())
+			}
 			if refutesOutcome(l) {
 				t.Errorf("%s has the wrong outcome: %s", l.Place(), l.Values)
 			}

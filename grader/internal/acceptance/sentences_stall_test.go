@@ -152,15 +152,15 @@ var stallSentences = []causeSentence{
 			c.require(len(again) >= minRepeats, "it repeats the request after an answer: it does so %d times", len(again))
 		}},
 	{"same-request", "Server # sends NAME with NAME # again and again, and server # refuses it each time.",
-		func(c *claim, _ int, method, field string, index, follower int) {
-			replies := filter(c.repliesInTerm(follower), func(m *rpcMessage) bool {
-				return m.method == method && m.request.hasValue(field, index)
-			})
-			c.require(len(replies) >= minRepeats, "it repeats the request: there are %d replies", len(replies))
-			// Check only the last replies, because the follower may have accepted a request with the same index
-			// earlier.
-			c.require(!slices.ContainsFunc(replies[len(replies)-minRepeats:], (*rpcMessage).accepts),
-				"the follower refuses it each time")
+		requireRepeatedRefusal},
+	{"same-request", "Server # sends NAME with NAME # again and again, and server # refuses it each time. " +
+		"That follower has already acknowledged NAME up to index #.",
+		func(c *claim, server int, method, field string, index, follower int, earlier string, confirmed int) {
+			requireRepeatedRefusal(c, server, method, field, index, follower)
+			replies := filter(c.repliesInTerm(follower), func(m *rpcMessage) bool { return m.method == earlier })
+			c.require(len(replies) > 0, "the follower has answered such a request")
+			found := c.confirmedIndex(server, follower, replies[0].request.term(), c.time)
+			c.require(found == confirmed && index <= confirmed, "it has confirmed that index, and not %d", found)
 		}},
 	{"sent-again", "Server # sends server # the entries from index # on, although that server has confirmed them up to #.",
 		func(c *claim, server, follower, from, confirmed int) {
@@ -251,4 +251,15 @@ func (c *claim) repliesInTerm(follower int) []*rpcMessage {
 	return filter(c.replies(c.server, c.time), func(m *rpcMessage) bool {
 		return m.Node == follower && m.request.fromLeader() && m.request.term() == term
 	})
+}
+
+func requireRepeatedRefusal(c *claim, _ int, method, field string, index, follower int) {
+	replies := filter(c.repliesInTerm(follower), func(m *rpcMessage) bool {
+		return m.method == method && m.request.hasValue(field, index)
+	})
+	c.require(len(replies) >= minRepeats, "it repeats the request: there are %d replies", len(replies))
+	// Check only the last replies, because the follower may have accepted a request with the same index
+	// earlier.
+	c.require(!slices.ContainsFunc(replies[len(replies)-minRepeats:], (*rpcMessage).accepts),
+		"the follower refuses it each time")
 }
