@@ -130,10 +130,13 @@ func Code(f *grader.Failure, all bool) []Quote {
 
 // mark marks the lines that matter most, which are those of f's cause. On a path without any, the last values matter.
 func (q Quote) mark(f *grader.Failure, allValues bool) {
+	// The clinic clears f.Code if the server stopped in code that the learner didn't write.
+	stoppedElsewhere := f.Kind == check.Fault && f.Code == "" && !f.Cause.IsProven()
+
 	var last *Line
 	for i := range q.Lines {
 		l := &q.Lines[i]
-		l.IsPlace = l.Place() == Place(f)
+		l.IsPlace = l.Place() == Place(f) && !stoppedElsewhere
 		l.Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
 		l.needsValues = allValues || l.isIn(CauseLines(f.Cause))
 		if l.values != "" {
