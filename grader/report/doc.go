@@ -11,8 +11,7 @@
 // problems. It explains the first one, and gives each other one a row with its place. A verbose report explains every
 // failure.
 //
-// An explanation begins with what went wrong, and continues with the code that ran. The name of the violated property
-// and the suggested command come last.
+// An explanation begins with what went wrong, and continues with the code that ran. The suggested command comes last.
 //
 // The grader can prove that a server broke a rule, but not which line is wrong. So a heading names a mistake only if it
 // is proven, and the quoted code is a path to read. Hints that name a likely cause can mislead students, and the grade

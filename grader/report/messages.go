@@ -21,7 +21,6 @@ type messages struct {
 
 	// The status of a test and its runs.
 	ok, fail, skip, ungraded string
-	runs                     func(n int) string
 	seedsFail                string // args: failed runs, total runs, list of failing seeds
 	runsFail                 string // args: failed runs, total runs
 	skippedRuns              string // args: number of skipped runs
@@ -130,12 +129,6 @@ var english = messages{
 	failedSoFar:   "%d failed",
 
 	ok: "ok", fail: "FAIL", skip: "skip", ungraded: "?",
-	runs: func(n int) string {
-		if n == 1 {
-			return "1 run"
-		}
-		return formatNumber(float64(n)) + " runs"
-	},
 	seedsFail:   "failing seeds: %[3]s (%[1]d of %[2]d runs)",
 	runsFail:    "%d of %d runs failed",
 	skippedRuns: "; %d more were skipped, because they can't change the result",
@@ -248,7 +241,6 @@ var chinese = messages{
 	failedSoFar:   "%d 项失败",
 
 	ok: "通过", fail: "失败", skip: "跳过", ungraded: "未评",
-	runs:        func(n int) string { return formatNumber(float64(n)) + " 次" },
 	seedsFail:   "失败的种子：%[3]s（%[2]d 次运行中 %[1]d 次失败）",
 	runsFail:    "%[2]d 次运行中 %[1]d 次失败",
 	skippedRuns: "；其余 %d 次不影响结果，没有运行",

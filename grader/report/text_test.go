@@ -19,9 +19,6 @@ func TestMessagesAreComplete(t *testing.T) {
 			t.Errorf("%s is missing in one language", name)
 			continue
 		}
-		if en.Field(i).Kind() != reflect.String {
-			continue
-		}
 		if a, b := formatVerbs(en.Field(i).String()), formatVerbs(zh.Field(i).String()); !slices.Equal(a, b) {
 			t.Errorf("%s takes %v in English, %v in Chinese", name, a, b)
 		}
