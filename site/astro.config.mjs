@@ -40,6 +40,15 @@ const searchOnMainThread = {
     id.endsWith('virtual:starlight/pagefind-config') ? `${code}; pagefindUserConfig.noWorker = true;` : null,
 };
 
+// Starlight has no option for when to load the search. If its script changes, the test of the size budget fails.
+const searchOnDemand = {
+  name: 'raftlab-search-on-demand',
+  transform: (code, id) =>
+    id.includes('/Search.astro?astro&type=script')
+      ? `import { whenSearchOpens } from '/src/base/whenSearchOpens.ts';${code.replace('onIdle(', 'whenSearchOpens(')}`
+      : null,
+};
+
 // The bundler makes one file for each combination of components that share a module. Many small files need more
 // requests and compress worse, so these groups keep modules together that pages nearly always load together.
 const groups = [
@@ -55,7 +64,7 @@ export default defineConfig({
   trailingSlash: 'always',
   devToolbar: { enabled: false },
   vite: {
-    plugins: [keepStyles(), searchOnMainThread],
+    plugins: [keepStyles(), searchOnMainThread, searchOnDemand],
     // With these targets, the build adds the prefixes that Safari needs, as in -webkit-user-select.
     build: { cssTarget: ['safari16.4', 'chrome111', 'firefox121'] },
     environments: { client: { build: { rolldownOptions: { output: { codeSplitting: { groups } } } } } },
