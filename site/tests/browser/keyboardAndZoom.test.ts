@@ -70,7 +70,7 @@ test('the instructions that follow a prediction are announced', async () => {
 });
 
 test('at 200 % zoom, the text, the cluster and “Next” are in view together', async () => {
-  const page = await openWithProgress('lessons/short/#scene-10', []);
+  const page = await openWithProgress('lessons/10-divergence/#scene-5', []);
   await page.waitForSelector('[data-cluster=on] .node');
   await page.focus('.scenes .next');
 
@@ -85,7 +85,7 @@ test('at 200 % zoom, the text, the cluster and “Next” are in view together',
 });
 
 test('200 % zoom enlarges the labels, and a prediction brings the first instruction into view', async () => {
-  const page = await openWithProgress('lessons/short/#scene-10', []);
+  const page = await openWithProgress('lessons/10-divergence/#scene-5', []);
   await page.waitForSelector('[data-cluster=on] .node');
   await playStory(page);
   await page.locator('.task.mine .choice').first().press('Enter');
@@ -101,15 +101,19 @@ test('200 % zoom enlarges the labels, and a prediction brings the first instruct
     );
   const zoomed = await labelHeights();
   await page.setViewportSize({ width: 2 * ZOOMED.width, height: 2 * ZOOMED.height });
-  // Only the large stage numbers its entries.
-  await page.waitForSelector('.lesson-stage .entry .index');
+  await page.waitForFunction(
+    (width) => document.querySelector('.stage svg')!.clientWidth > width,
+    ZOOMED.width,
+  );
   for (const [i, height] of (await labelHeights()).entries())
     assert.ok(2 * zoomed[i]! > height, `${zoomed[i]} pixels at 200 %, and ${height} at 100 %`);
   await page.close();
 });
 
 test('“Next” shows all text after a solved task before it turns the page', async () => {
-  const page = await openWithProgress('lessons/short/#scene-5', ['06-terms-and-elections/king-maker']);
+  const page = await openWithProgress('lessons/06-terms-and-elections/#scene-1', [
+    '06-terms-and-elections/king-maker',
+  ]);
   await page.waitForSelector('[data-cluster=on] .node');
   await playStory(page);
   const pane = page.locator('.lesson > .text');
@@ -119,7 +123,7 @@ test('“Next” shows all text after a solved task before it turns the page', a
   // The height of the part of the text that the learner has seen without a gap.
   let seen = 0;
   const { height } = await boundsOf(text);
-  while (page.url().endsWith('#scene-5')) {
+  while (page.url().endsWith('#scene-1')) {
     const { top } = await boundsOf(text);
     if (top + seen >= view.top) seen = Math.max(seen, view.bottom - top);
     await page.click('.scenes .next');
