@@ -1,29 +1,21 @@
 <script lang="ts">
-  // The cluster view next to a lesson's text. It shows the simulated cluster of `lessonState` in the playground's
-  // InteractivePlayer, and adds:
-  //
-  // - subtitles for stories, which are narrated animations
-  // - a larger picture, with labels on what the current sentence is about (see player/stage.ts)
-  // - cards next to the nodes, with details such as "voted for: S0"
-  // - the success message of a solved task
+  // The cluster view next to a lesson's text. It shows the simulated cluster of `lessonState` in a LessonStage, and
+  // adds the subtitles of stories, which are narrated animations, and the success message of a solved task.
   //
   // During a task, it also moves the keyboard focus to the control that the learner needs next.
   import { onMount, untrack } from 'svelte';
   import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
-  import { provideStage } from '../player/stage.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import { playgroundMessages } from '../playground/messages.ts';
   import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
   import { renderInlineMarkdown } from './inlineMarkdown.ts';
+  import type LessonStage from './LessonStage.svelte';
   import { highlightMentionedNodes } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
-  import { nextIndexes } from './nextIndexes.ts';
-  import { NodeCards } from './nodeCards.ts';
   import { BLOCK_SELECTOR } from './presenter.ts';
   import Subtitle from './Subtitle.svelte';
   import { type Lesson, quickActionsFor } from './scenarios.ts';
-  import type { SentenceSpotlight } from './spotlight.ts';
   import { lessonState } from './state.svelte.ts';
   import { prefersReducedMotion } from './storyPlayer.svelte.ts';
 
@@ -40,9 +32,7 @@
   const m = $derived(lessonMessages(lang));
   const playgroundText = $derived(playgroundMessages(lang));
   /** The player component, or null until its code is loaded. */
-  let View = $state.raw<typeof InteractivePlayer | null>(null);
-  /** The class that chooses the labels, or null until it is loaded together with the player. */
-  let Spotlight = $state.raw<typeof SentenceSpotlight | null>(null);
+  let View = $state.raw<typeof LessonStage | null>(null);
   let playerError = $state('');
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
@@ -60,42 +50,9 @@
   const narrating = $derived(ready && lessonState.narrating);
 
   const hasLogs = $derived(ready && lessonState.scenario?.script[0] === 'kind raft');
-  /** The index of the sentence that is being narrated, or -1. */
-  const sentence = $derived(narrating ? (lessonState.story?.current ?? -1) : -1);
-  const spotlight = $derived.by(() => {
-    const { session, story } = lessonState;
-    if (!Spotlight || !session || !story || sentence < 0) return null;
-    const text = stories[story.name]![sentence]!;
-    const claims = story.sentences[sentence]!.shows?.['network'] ?? '';
-    return new Spotlight(session.model, { text, claims, ...story.spanOf(sentence) }, lang);
-  });
-  provideStage({
-    get hasLogs() {
-      return hasLogs;
-    },
-    // The task after a story may ask the learner to compare what happens with the story.
-    get showsWholeRun() {
-      return lessonState.story !== null;
-    },
-    spotlight: (state) => spotlight?.at(state) ?? null,
-    nextIndexes(state) {
-      const { session, scenario } = lessonState;
-      return session && scenario?.draws?.includes('nextIndex') ? nextIndexes(session.model, state) : [];
-    },
-  });
 
-  // Tell a new session's model how to compute the card next to each node. This must happen before the player draws the
-  // session.
   $effect.pre(() => {
-    const { session, scenario } = lessonState;
-    if (!session) {
-      selected = -1;
-      return;
-    }
-
-    const cardKinds = scenario?.draws ?? [];
-    const cards = new NodeCards(session.model, (t) => session.settings(t), lang);
-    session.model.card = (node, state, t) => cards.card(cardKinds, node, state, t);
+    if (!lessonState.session) selected = -1;
   });
 
   $effect(() => {
@@ -118,13 +75,11 @@
     };
     ready = true;
     void Promise.all([
-      import('../playground/InteractivePlayer.svelte'),
-      import('./spotlight.ts'),
+      import('./LessonStage.svelte'),
       // lessonState imports this file too, and the player can't start without it.
       import('../cluster/session.ts'),
     ]).then(
-      ([playerModule, spotlightModule]) => {
-        Spotlight = spotlightModule.SentenceSpotlight;
+      ([playerModule]) => {
         View = playerModule.default;
       },
       () => {
@@ -260,7 +215,10 @@
   {:else if ready && lessonState.session && View}
     {#key lessonState.session}
       <View
-        bind:this={player}
+        bind:player
+        scenario={lessonState.scenario!}
+        story={lessonState.story}
+        narration={narrating ? stories[lessonState.story!.name] : undefined}
         session={lessonState.session}
         onact={() => lessonState.onAction()}
         {lang}

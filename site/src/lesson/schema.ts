@@ -209,6 +209,8 @@ const scenario = z.strictObject({
   view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
   /** The kinds of information cards to show next to the nodes. */
   draws: z.array(nodeCardKind).optional(),
+  /** How to draw a Raft cluster (drawings.ts). The other kinds of clusters always have the same drawing. */
+  drawing: z.enum(['clients', 'majorities', 'rows']).optional(),
 });
 export type Scenario = z.infer<typeof scenario>;
 
@@ -244,7 +246,7 @@ const sentence = z.strictObject({
 });
 export type Sentence = z.infer<typeof sentence>;
 
-const script = scenarioOverride.extend({
+export const scriptSchema = scenarioOverride.extend({
   story: z.array(sentence).min(1).optional(),
   shows: assertions.optional(),
 });
@@ -303,7 +305,7 @@ export const lessonSchema = z.preprocess(
        */
       calm: flag.optional(),
       /** Named scenarios. A page can narrate one as a story or show its final state, and a task can start from it. */
-      scripts: z.record(id, script).optional(),
+      scripts: z.record(id, scriptSchema).optional(),
       /**
        * For each page, the numbers N for which the URL fragment #scene-N opens that page. The default is the page's
        * number, starting at 1.

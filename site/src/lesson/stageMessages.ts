@@ -1,5 +1,5 @@
-// The texts that a lesson's stage adds to the player, in English and Chinese: the labels of messages and events, and
-// some cards. `commands` is a list such as "b, d".
+// The texts that a lesson's stage adds to the player, in English and Chinese: the labels of messages and events,
+// some cards, and the drawings. `commands` is a list such as "b, d".
 import type { Lang } from '../base/lang.ts';
 
 const en = {
@@ -53,6 +53,20 @@ const en = {
   chunk: (chunk: string) => `chunk ${chunk}`,
   isOn: (name: string) => `is on ${name}`,
   stores: 'stores',
+
+  master: 'master',
+  judge: 'judge',
+  worker: 'worker',
+  working: 'working…',
+  noWork: 'gets no work',
+  hasChunks: 'has chunks',
+  waiting: (seconds: string) => `waiting ${seconds} s`,
+  sharedLock: (holders: number) => ['1 lock,', `${holders} holders!`],
+  majorityElected: (name: string) => ['majority', `elected ${name}`],
+  majorityStored: (command: string) => ['majority', `stored ${command}`],
+  inBoth: (names: string) => [`${names}: in both`, 'majorities'],
+  index: 'index',
+  overwritten: 'overwritten',
 
   termKey: 'T1 = term 1',
 };
@@ -110,6 +124,20 @@ const zh: StageMessages = {
   chunk: (chunk) => `块 ${chunk}`,
   isOn: (name) => `在 ${name} 上`,
   stores: '存有',
+
+  master: '主节点',
+  judge: '裁判',
+  worker: '工作者',
+  working: '工作中…',
+  noWork: '领不到任务',
+  hasChunks: '存有数据块',
+  waiting: (seconds) => `已等 ${seconds} 秒`,
+  sharedLock: (holders) => ['1 把锁', `${holders} 个持有者！`],
+  majorityElected: (name) => ['多数派', `选出了 ${name}`],
+  majorityStored: (command) => ['多数派', `存下了 ${command}`],
+  inBoth: (names) => [`${names} 同属`, '两个多数派'],
+  index: '索引',
+  overwritten: '被覆盖',
 
   termKey: 'T1 = 任期 1',
 };

@@ -29,13 +29,16 @@
   import NetworkView from './NetworkView.svelte';
   import ServerGroup from './ServerGroup.svelte';
   import ServerIcon from './ServerIcon.svelte';
+  import StageActor from './StageActor.svelte';
   import StageLabels from './StageLabels.svelte';
   import StageLog from './StageLog.svelte';
   import StagePointers from './StagePointers.svelte';
+  import StageScenery from './StageScenery.svelte';
+  import { sceneryBoxes, sceneryFontSize } from './scenery.ts';
   import { getStage, type Spotlight } from './stage.ts';
   import { placeLabels } from './stageLabels.ts';
-  import { computeStageLayout } from './stageLayout.ts';
-  import { describeLog, layOutLog } from './stageLog.ts';
+  import { computeStageLayout, ROW } from './stageLayout.ts';
+  import { alignedIndexes, alignLog, describeLog, layOutLog } from './stageLog.ts';
   import { talliesOf } from './tallies.ts';
   import { Kind, Role } from './trace.ts';
 
@@ -122,19 +125,17 @@
     void cutsKey;
     const cuts = untrack(() => cluster.cut);
     const view = { width, height, inset: toolbarHeight };
-    return computeStageLayout(
-      servers,
-      model.clients,
-      cuts,
-      view,
-      stage?.hasLogs ?? model.hasLogs,
-      model.groupSize,
+    return (
+      stage?.layOut(cuts, view) ??
+      computeStageLayout(servers, model.clients, cuts, view, model.hasLogs, model.groupSize)
     );
   });
+  const aligned = $derived(layout.arrangement === 'rows');
+  const scenery = $derived(stage?.scenery(cluster, layout) ?? {});
 
   /** The pairs of running servers whose link works in both directions. */
   const links = $derived.by(() => {
-    if (stage?.hasLogs === false || model.groupSize > 0) return [];
+    if (layout.arrangement !== 'ring' || model.groupSize > 0) return [];
     const running = [...Array(servers).keys()].filter((i) => cluster.nodes[i]!.up);
     const works = (from: number, to: number): boolean => !cluster.cut[from * model.nodes + to];
     return running.flatMap((i) =>
@@ -148,8 +149,12 @@
       const lit = spotlight?.slots.filter((s) => s.node === i).map((s) => s.index) ?? [];
       if (follow && n.log[follow.index - n.base - 1]?.term === follow.term) lit.push(follow.index);
       const nextIndex = nextIndexes.find((s) => s.node === i)?.index;
+      const through = Math.max(nextIndex ?? 0, ...lit);
       return {
-        row: layOutLog(m, n, Math.max(nextIndex ?? 0, ...lit), layout.logWidth, layout.radius < 25, lit),
+        row: aligned
+          ? alignLog(m, n, through, alignedIndexes(cluster.nodes, layout.logWidth))
+          : layOutLog(m, n, through, layout.logWidth, layout.radius < 25, lit),
+        aligned,
         commit: shownCommit(n),
         radius: layout.radius,
         above: layout.logsAbove[i]!,
@@ -175,13 +180,15 @@
       note: stageLogs[i]?.note ?? clientCaption(i),
     })),
   );
+  const notes = $derived(contents.map((c) => c.note));
+  const reserved = $derived(sceneryBoxes(layout, scenery, notes));
   // Placing the labels is slow, and its inputs are new objects in every frame. So it depends on this string instead.
-  const placementKey = $derived(JSON.stringify([contents, spotlight]));
+  const placementKey = $derived(JSON.stringify([contents, spotlight, reserved]));
   const placement = $derived.by(() => {
     if (!hasLabels) return null;
     void placementKey;
-    const [nodes, labelled] = untrack(() => [contents, spotlight] as const);
-    return placeLabels(layout, servers, nodes, labelled);
+    const [nodes, labelled, boxes] = untrack(() => [contents, spotlight, reserved] as const);
+    return placeLabels(layout, servers, nodes, labelled, boxes);
   });
 
   /**
@@ -416,12 +423,14 @@
             <ServerGroup {m} {area} {number} shardState={model.run?.shardsBefore(cluster.at)} />
           {/each}
         </NetworkView>
+        <StageScenery {scenery} radius={layout.radius} />
         {#each spotlight?.messages ?? [] as { id, from, to, term, lost } (id)}
           <MessageArrow path={messagePath(layout, from, to, servers)} {term} {lost} />
         {/each}
 
         {#each cluster.nodes as n, i (i)}
           {@const p = layout.positions[i]!}
+          {@const actor = scenery.actors?.[i]}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <g
             class="node"
@@ -440,7 +449,15 @@
             onclick={(e) => onSyntheticClick(e, () => onserver(i))}
             onkeydown={(e) => onActivationKey(e, () => onserver(i))}
           >
-            {#if i < servers}
+            {#if actor}
+              <StageActor
+                {actor}
+                name={nodeName(model, i)}
+                note={notes[i]!}
+                fontSize={sceneryFontSize(layout)}
+                {t}
+              />
+            {:else if i < servers}
               <DeferredRender>
                 <ServerIcon
                   {m}
@@ -449,6 +466,7 @@
                   radius={layout.radius}
                   timer={timerLeft(n, t)}
                   tallies={talliesOf(model, cluster, i)}
+                  talliesX={aligned ? ROW.logStart + stageLogs[i]!.row.width + 8 : undefined}
                 />
                 <StageLog {m} {...stageLogs[i]!} />
               </DeferredRender>

@@ -18,7 +18,7 @@
   let { layout, servers, links, children }: Props = $props();
 
   const uid = $props.id();
-  const compact = $derived(layout.width < COMPACT_WIDTH);
+  const compact = $derived(layout.width < COMPACT_WIDTH || layout.arrangement === 'rows');
 
   /**
    * Returns the points of the polyline that shows a link. The line curves around the servers in between, which would
@@ -45,7 +45,7 @@
   <polyline class="wire" points={pathPoints(messagePath(layout, i, j, servers), 0, 1)} />
 {/each}
 {#if layout.partitionBorders.length > 0}
-  <g clip-path="url(#{uid}-land)" style:--wide="{compact ? 12 : 20}px">
+  <g clip-path="url(#{uid}-land)" style:--wide="{layout.arrangement === 'rows' ? 7 : compact ? 12 : 20}px">
     {#each ['shore', 'channel'] as kind (kind)}
       {#each layout.partitionBorders as [a, b], i (i)}
         <line class={kind} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />

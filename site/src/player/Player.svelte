@@ -29,7 +29,7 @@
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import PlaybackBar from './PlaybackBar.svelte';
   import { eventCaption, keyEventsOf, nextEventIndex, Pacer } from './playback.ts';
-  import type { Spotlight } from './stage.ts';
+  import { getStage, type Spotlight } from './stage.ts';
   import { Role } from './trace.ts';
   import type { PanelTab, PickedItem } from './view.ts';
   import './tokens.css';
@@ -145,6 +145,7 @@
   // svelte-ignore state_referenced_locally
   let furthestTime = $state(model.end);
   const pacer = new Pacer();
+  const stage = getStage();
   /** Whether the player paused itself because the cluster was idle. */
   let pausedForIdle = false;
   /**
@@ -524,7 +525,7 @@
     class:fill
     class:details
     class:grouped={model.groupSize > 0}
-    aria-label={m.player}
+    aria-label={stage?.label ?? m.player}
     tabindex="0"
     onkeydown={onKeyDown}
   >

@@ -21,10 +21,12 @@
      * the field `of` is the total number of servers.
      */
     tallies: { yes: number; of: number }[];
+    /** If set, the tallies begin this far to the right of the server, instead of below it. */
+    talliesX?: number | undefined;
     /** Simplifies the icon for the home page: a candidate shows no timer, and a crashed server has no label. */
     simple?: boolean;
   }
-  let { m, node: n, name, radius: r, timer, tallies, simple = false }: Props = $props();
+  let { m, node: n, name, radius: r, timer, tallies, talliesX, simple = false }: Props = $props();
 
   /** A timeout of an hour or more counts as disabled, and is not drawn. */
   const HOUR_NS = 3.6e12;
@@ -52,8 +54,8 @@
   /** The distance from one dot to the next. */
   const step = $derived(small && dots > 6 ? 7 : 11);
   /** The centre of the first dot. The dots and their label are centred together. */
-  const firstDot = $derived(step - (dots * step + textWidth(tallyLabel, 11)) / 2);
-  const tallyY = $derived(r + (showsTimer ? 15 : 13));
+  const firstDot = $derived(talliesX ?? step - (dots * step + textWidth(tallyLabel, 11)) / 2);
+  const tallyY = $derived(talliesX === undefined ? r + (showsTimer ? 15 : 13) : 0);
 
   function timerArc(fraction: number): string {
     const a = 2 * Math.PI * Math.min(fraction, 0.9999);

@@ -3,7 +3,7 @@
   // the term's colour. It is filled once the server knows that it is committed.
   import { termColourIndex } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
-  import { logOffsets, stageSizes } from './stageLayout.ts';
+  import { LARGE, logOffsets, ROW, stageSizes } from './stageLayout.ts';
   import { CELL_FONT_SIZE, isLit, type LogRow } from './stageLog.ts';
 
   interface Props {
@@ -14,6 +14,8 @@
     radius: number;
     /** Whether the log is above the server instead of below it. */
     above?: boolean;
+    /** Whether the log is to the right of the server. The stage then numbers the columns of all logs at once. */
+    aligned?: boolean;
     /** The indexes to highlight. */
     lit?: number[];
     /** The leader's nextIndex for this server, if the lesson shows it. */
@@ -21,12 +23,25 @@
     /** The server's line of text, such as "x = 3". May be empty. */
     note?: string;
   }
-  let { m, row, commit, radius, above = false, lit = [], nextIndex, note = '' }: Props = $props();
+  let {
+    m,
+    row,
+    commit,
+    radius,
+    above = false,
+    aligned = false,
+    lit = [],
+    nextIndex,
+    note = '',
+  }: Props = $props();
 
-  const sizes = $derived(stageSizes(radius));
-  const small = $derived(sizes.indexHeight === 0);
+  const sizes = $derived(aligned ? { ...LARGE, indexHeight: 0 } : stageSizes(radius));
+  const small = $derived(sizes.radius < LARGE.radius);
   const height = $derived(sizes.cellHeight);
-  const y = $derived(logOffsets(sizes, above, row.cells.length === 0));
+  const y = $derived(
+    aligned ? { log: -height / 2, note: height } : logOffsets(sizes, above, row.cells.length === 0),
+  );
+  const textX = $derived(aligned ? ROW.logStart + row.width / 2 : 0);
   const next = $derived(row.cells.find((c) => c.index === nextIndex));
 
   /** The index of a small cell takes the place of the line of text. If that is in use, it moves to a corner. */
@@ -37,7 +52,11 @@
 </script>
 
 <!-- A press between the server and its log counts as a press on the server. -->
-<rect class="reach" x={-radius} y={Math.min(0, y.log)} width={2 * radius} height={Math.abs(y.log)} />
+{#if aligned}
+  <rect class="reach" y={-radius} width={ROW.logStart + row.width} height={2 * radius} />
+{:else}
+  <rect class="reach" x={-radius} y={Math.min(0, y.log)} width={2 * radius} height={Math.abs(y.log)} />
+{/if}
 <g
   class="tail"
   class:small
@@ -79,9 +98,9 @@
           {c.kind === 'entry' ? m.termShort(c.term) : `1–${c.index}`}
         </text>
       {/if}
-      {#if !small && (c.kind === 'entry' || c.kind === 'missing')}
+      {#if sizes.indexHeight > 0 && (c.kind === 'entry' || c.kind === 'missing')}
         <text class="index" class:lit={isLit(c, lit)} y={height + 15}>{c.index}</text>
-      {:else if (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
+      {:else if small && (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
         <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
         <g class="badge" transform="translate({badgePosition(c.width)})">
           <circle r={3.5 + 2 * String(c.index).length} />
@@ -95,7 +114,7 @@
   <g
     class="next-index"
     class:small
-    transform="translate({next ? (next.x + next.width / 2) * row.scale : 0} {y.note})"
+    transform="translate({next ? (next.x + next.width / 2) * row.scale : textX} {y.note})"
   >
     {#if next}
       <path d={above ? 'M-5 -8h10l-5 8z' : 'M-5 -1h10l-5 -8z'} />
@@ -104,7 +123,7 @@
     <text class="value" x={next ? 8 : 34}>{nextIndex}</text>
   </g>
 {:else if note}
-  <text class="say" class:small y={y.note}>{note}</text>
+  <text class="say" class:small x={textX} y={y.note}>{note}</text>
 {/if}
 
 <style>

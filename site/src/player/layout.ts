@@ -10,7 +10,16 @@
 
 import type { Box, Point } from './geometry.ts';
 
+/**
+ * How the nodes stand. Only lessons leave the ring:
+ * - hub: S0 stands between the clients and the other servers.
+ * - facing: a row of servers faces a row of clients.
+ * - rows: the servers form a column, and their logs are aligned next to it, as in the Raft paper's figures.
+ */
+export type Arrangement = 'ring' | 'hub' | 'facing' | 'rows';
+
 export interface Layout {
+  arrangement: Arrangement;
   width: number;
   height: number;
   /** The magnification. One unit of length is this many px. */
@@ -327,6 +336,8 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
         }
       : { x, y: y + 8, width: 96, height: 44 },
   );
+  if (l.arrangement === 'rows')
+    for (const { x, y } of l.positions) nodeBoxes.push({ x: x + 100, y, width: 140, height: 2 * l.radius });
   const overlap = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
 
   let best = { x: 0, y: 0, cost: Number.POSITIVE_INFINITY };
@@ -360,7 +371,9 @@ const INWARD_BENDS = [40, 72, 18];
 /** Returns the path of a message from the sender's edge to the receiver's edge, curving around other servers. */
 export function messagePath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const key = `${from} ${to}`;
-  const known = l.pathCache.get(key) ?? findPath(l, from, to, servers);
+  const known =
+    l.pathCache.get(key) ??
+    (l.arrangement === 'rows' ? arcPath(l, from, to) : findPath(l, from, to, servers));
   l.pathCache.set(key, known);
   return known;
 }
@@ -371,6 +384,18 @@ export function pathPoints(path: MessagePath, from: number, to: number): string 
   return points.map((p) => `${p.x},${p.y}`).join(' ');
 }
 
+/** Returns an arc on the left of a column of servers. A longer way swings out further, so that arcs don't cross. */
+function arcPath(l: Layout, from: number, to: number): MessagePath {
+  const [a, b] = [l.positions[from]!, l.positions[to]!];
+  const start = a.x - l.radius - 8;
+  const reach =
+    Math.min(start - 16, 100) * (Math.abs(to - from) / l.positions.length + (from < to ? 0.2 : 0.1));
+  return (fraction) => ({
+    x: start - reach * Math.sin(Math.PI * fraction),
+    y: a.y + ((b.y - a.y) * (1 - Math.cos(Math.PI * fraction))) / 2,
+  });
+}
+
 /** Returns the straightest path that avoids all other servers, or else the path that stays farthest from them. */
 function findPath(l: Layout, from: number, to: number, servers: number): MessagePath {
   const a = l.positions[from]!;
@@ -379,7 +404,7 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
   const dy = b.y - a.y;
   const d = Math.hypot(dx, dy) || 1;
 
-  const margin = (node: number): number => (node < servers ? l.radius + 16 : 26);
+  const margin = (node: number): number => (node < servers || l.arrangement !== 'ring' ? l.radius + 16 : 26);
   const start = Math.min(margin(from), d / 3) / d;
   const end = 1 - Math.min(margin(to), d / 3) / d;
   const bentPath =
@@ -392,7 +417,11 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
 
   const others = l.positions.slice(0, servers).filter((p) => p !== a && p !== b);
   // The logs are on the outside of the two rows, so a path within a row swerves towards the other row.
-  const inOneRow = l.groupAreas.length === 0 && from < servers && l.logsAbove[from] === l.logsAbove[to];
+  const inOneRow =
+    l.arrangement === 'ring' &&
+    l.groupAreas.length === 0 &&
+    from < servers &&
+    l.logsAbove[from] === l.logsAbove[to];
   const inwards = Math.sign(l.logsAbove[from] ? dx : -dx);
   const bends = inOneRow ? [BENDS[0]!, ...INWARD_BENDS.map((by) => by * inwards)] : BENDS;
 
@@ -404,12 +433,14 @@ function findPath(l: Layout, from: number, to: number, servers: number): Message
     if (path) return path;
   }
 
+  // A hub is larger than the other servers, and has text above and below it.
+  const wantedClearance = l.arrangement === 'hub' ? 2.4 * l.radius : l.radius + 8;
   let best = bentPath(BENDS[0]!);
   let bestClearance = -1;
   for (const by of bends) {
     const path = bentPath(by);
     const pathClearance = clearance(path, others);
-    if (pathClearance > l.radius + 8) return path;
+    if (pathClearance > wantedClearance) return path;
     if (pathClearance > bestClearance) {
       best = path;
       bestClearance = pathClearance;

@@ -2,7 +2,10 @@
 // is about. A lesson directs it by providing a Stage as a Svelte context, so the components between the lesson and the
 // cluster view don't need to know about it.
 import { getContext, setContext } from 'svelte';
+import type { Layout } from './layout.ts';
 import type { ClusterState } from './model.ts';
+import type { Scenery } from './scenery.ts';
+import type { View } from './stageLayout.ts';
 
 /** A message that is drawn as an arrow with a label, also after it has arrived. */
 export interface LabelledMessage {
@@ -33,10 +36,12 @@ export interface Spotlight {
 }
 
 export interface Stage {
-  /** Whether the servers run Raft, and so need room for their logs. */
-  readonly hasLogs: boolean;
+  /** The player's name for screen readers, if the page has several players. */
+  readonly label: string | undefined;
   /** Whether the space-time diagram zooms out to keep the start of the run in view. */
   readonly showsWholeRun: boolean;
+  layOut(cuts: Uint8Array, view: View): Layout;
+  scenery(state: ClusterState, layout: Layout): Scenery;
   /** Returns null unless a sentence is being narrated. */
   spotlight(state: ClusterState): Spotlight | null;
   /** Returns the positions at which to mark the leader's nextIndex for each follower. */

@@ -4,7 +4,7 @@ import type { Box, Point } from './geometry.ts';
 import { type Layout, LOST_AT, messagePath } from './layout.ts';
 import type { CardLine } from './model.ts';
 import type { LabelledMessage, Spotlight } from './stage.ts';
-import { boxAround, findRoom, logOffsets, overlap, stageSizes, textWidth } from './stageLayout.ts';
+import { boxAround, findRoom, logOffsets, overlap, ROW, stageSizes, textWidth } from './stageLayout.ts';
 import type { LogRow } from './stageLog.ts';
 
 /** Everything that is drawn at a node. A client has no log. */
@@ -49,12 +49,14 @@ export function placeLabels(
   servers: number,
   contents: NodeContents[],
   spotlight: Spotlight | null,
+  scenery: Box[] = [],
 ): Placement {
   const messages = spotlight?.messages ?? [];
-  const placer = new Placer(layout, servers, contents, messages);
+  const placer = new Placer(layout, servers, contents, messages, scenery);
   for (const [node, { card, cardAbove = false }] of contents.entries())
     if (card.length > 0) placer.addCard(node, card, cardAbove);
-  for (const group of groupByLabel(messages, placer.scale < 1)) placer.addMessages(group);
+  const crowded = placer.scale < 1 && layout.arrangement !== 'rows';
+  for (const group of groupByLabel(messages, crowded)) placer.addMessages(group);
   for (const { node, lines } of spotlight?.events ?? []) placer.addEvent(node, lines);
   return placer;
 }
@@ -76,13 +78,19 @@ class Placer implements Placement {
   /** Small boxes along the arrows. A label covers them only if it would otherwise have to move far away. */
   private readonly arrows: Box[];
 
-  constructor(layout: Layout, servers: number, contents: NodeContents[], messages: LabelledMessage[]) {
+  constructor(
+    layout: Layout,
+    servers: number,
+    contents: NodeContents[],
+    messages: LabelledMessage[],
+    scenery: Box[],
+  ) {
     this.layout = layout;
     this.servers = servers;
     this.messages = messages;
     this.scale = layout.radius < 25 ? 0.78 : 1;
     this.view = { ...layout.bounds, x: 3, width: layout.width - 6 };
-    this.nodes = contents.flatMap((c, i) => nodeBoxes(layout, i, c));
+    this.nodes = contents.flatMap((c, i) => nodeBoxes(layout, i, c)).concat(scenery);
     this.taken = [...this.nodes];
     this.arrows = messages.flatMap(({ from, to, lost }) => {
       const path = messagePath(layout, from, to, servers);
@@ -107,9 +115,23 @@ class Placer implements Placement {
 
   /** Adds one label for the given messages, and ties it to one of their arrows. */
   addMessages(group: LabelledMessage[]): void {
-    const { lines } = group[0]!;
+    const { lines, from } = group[0]!;
+    const inRows = this.layout.arrangement === 'rows';
+    const versions = [lines, lines.slice(0, 1), ...(inRows ? [wrap(lines[0]!)] : [])];
+
+    // The arcs of several answers run close together, so each answer stands in the row of its sender.
+    if (inRows && group.length === 1 && this.messages.some((other) => other.from !== from)) {
+      const room = this.view.width - this.rowEnd(from).x;
+      const fitting = versions.filter(
+        (v) => v === versions.at(-1) || labelSize(v, 'message', this.scale).x < room,
+      );
+      const box = this.addLabel('message', fitting, (size) => this.nextTo(from, size));
+      if (box) this.tie(box, from);
+      return;
+    }
+
     const anchor = this.anchorFor(group);
-    const box = this.addLabel('message', [lines, lines.slice(0, 1)], () => anchor);
+    const box = this.addLabel('message', versions, () => anchor);
     if (box) this.pointers.push([nearestPoint(box, anchor), anchor]);
   }
 
@@ -163,6 +185,11 @@ class Placer implements Placement {
    */
   private nextTo(node: number, size: Point): Point {
     const { x, y } = this.layout.positions[node]!;
+    if (this.layout.arrangement === 'rows') return { x: this.rowEnd(node).x + 8 + size.x / 2, y };
+    // A hub has wires on both sides, and its title above it.
+    if (this.layout.arrangement === 'hub' && node === 0)
+      return { x, y: y - 2.4 * this.layout.radius - size.y / 2 };
+
     const distance = (node < this.servers ? this.layout.radius + 11 : 28) + size.x / 2;
     const [left, right] = [
       { x: x - distance, y },
@@ -173,13 +200,38 @@ class Placer implements Placement {
     return this.cards.some(({ box }) => overlap(box, boxAround(right, size.x, size.y)) > 0) ? left : right;
   }
 
+  /** Returns the right end of everything that is drawn in a server's row. */
+  private rowEnd(node: number): Point {
+    const { y } = this.layout.positions[node]!;
+    const inRow = this.nodes.filter((box) => box.y < y && y < box.y + box.height);
+    return { x: Math.max(...inRow.map((box) => box.x + box.width)), y };
+  }
+
   private tie(box: Box, node: number): void {
+    // A line to the server would strike out its log.
+    if (this.layout.arrangement === 'rows' && box.x > this.layout.positions[node]!.x) {
+      const end = this.rowEnd(node);
+      this.tethers.push([nearestPoint(box, end), end]);
+      return;
+    }
+
+    // A line to a hub would strike out its title.
+    if (this.layout.arrangement === 'hub' && node === 0) return;
+
     const centre = this.layout.positions[node]!;
     const nearest = nearestPoint(box, centre);
     const [dx, dy] = [nearest.x - centre.x, nearest.y - centre.y];
     const part = (node < this.servers ? this.layout.radius + 3 : 24) / Math.hypot(dx, dy);
     if (part < 1) this.tethers.push([nearest, { x: centre.x + part * dx, y: centre.y + part * dy }]);
   }
+}
+
+/** Breaks a line in two: after its colon, or else at the space that is nearest to its middle. */
+function wrap(line: string): string[] {
+  const spaces = [...line.matchAll(/ /g)].map((space) => space.index);
+  const [nearest] = spaces.sort((a, b) => Math.abs(a - line.length / 2) - Math.abs(b - line.length / 2));
+  const at = line.search(/[:：]/) + 1 || nearest;
+  return at ? [line.slice(0, at), line.slice(at).trim()] : [line];
 }
 
 const nearestPoint = (box: Box, to: Point): Point => ({
@@ -207,14 +259,25 @@ function groupByLabel(messages: LabelledMessage[], crowded: boolean): LabelledMe
 
 function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeContents): Box[] {
   const { x, y } = layout.positions[node]!;
+  // The scenery has the boxes of these nodes.
+  if (layout.arrangement === 'hub' || layout.arrangement === 'facing') return [];
   if (!log) return [boxAround({ x, y }, 50, 38), boxAround({ x, y: y + 29 }, textWidth(note, 13), 16)];
+
+  const tallyWidth = dots > 0 ? 12 * dots + TALLY_LABEL_WIDTH : 0;
+  if (layout.arrangement === 'rows') {
+    const reach = layout.radius + 3;
+    return [
+      { x: x - reach, y: y - reach, width: reach + ROW.logStart + log.width, height: 2 * reach },
+      { x: x + ROW.logStart + log.width, y: y - 8, width: tallyWidth, height: 16 },
+    ];
+  }
 
   const sizes = stageSizes(layout.radius);
   const offsets = logOffsets(sizes, layout.logsAbove[node]!, log.cells.length === 0);
   const logHeight = sizes.cellHeight + sizes.indexHeight;
   return [
     boxAround({ x, y }, 2 * layout.radius + 16, 2 * layout.radius + 16),
-    boxAround({ x, y: y + layout.radius + 14 }, dots > 0 ? 12 * dots + TALLY_LABEL_WIDTH : 0, 14),
+    boxAround({ x, y: y + layout.radius + 14 }, tallyWidth, 14),
     boxAround({ x, y: y + offsets.log + logHeight / 2 }, log.width * log.scale, logHeight + 4),
     boxAround({ x, y: y + offsets.note - 5 }, textWidth(note, sizes.noteHeight - 2), sizes.noteHeight),
   ];

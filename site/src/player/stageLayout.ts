@@ -8,7 +8,7 @@ import { groupsSize, layOutGroupServers, layOutGroups, serverSpacing } from './g
 import { connectNodes, type Layout, layOutPartitions } from './layout.ts';
 
 /** The sizes on a stage. SMALL is for phones, small panes and large clusters. */
-const LARGE = {
+export const LARGE = {
   radius: 33,
   margin: 14,
   /** The distance from a server's edge to a log above it, which leaves room for the timer and the crown. */
@@ -25,7 +25,7 @@ const LARGE = {
   minSpan: 190,
   maxZoom: 1.7,
 };
-const SMALL: typeof LARGE = {
+export const SMALL: typeof LARGE = {
   radius: 21,
   margin: 5,
   gapAbove: 13,
@@ -40,6 +40,9 @@ const SMALL: typeof LARGE = {
 };
 export type StageSizes = typeof LARGE;
 export const SMALL_RADIUS = SMALL.radius;
+
+/** The sizes of the arrangement 'rows'. `logStart` is the distance from a server's centre to its log. */
+export const ROW = { height: 62, headingHeight: 20, logStart: 38, cellWidth: 38, columnWidth: 44 };
 
 export const stageSizes = (radius: number): StageSizes => (radius < LARGE.radius ? SMALL : LARGE);
 
@@ -63,7 +66,7 @@ export function logOffsets(
 }
 
 /** The size of the stage in px. `inset` is the height of the toolbar. */
-interface View {
+export interface View {
   width: number;
   height: number;
   inset: number;
@@ -160,7 +163,7 @@ function fitZoom(view: View, sizes: StageSizes, size: Point, clients: number): n
 }
 
 /** Lays out the bounds and the rows of clients at their bottom. `serverArea` is the rest of the bounds. */
-function layOutFrame(view: View, sizes: StageSizes, zoom: number, clients: number) {
+export function layOutFrame(view: View, sizes: StageSizes, zoom: number, clients: number) {
   const { radius, margin, clientHeight } = sizes;
   const [width, height, inset] = [view.width / zoom, view.height / zoom, view.inset / zoom];
   const bounds = {
@@ -180,7 +183,8 @@ function layOutFrame(view: View, sizes: StageSizes, zoom: number, clients: numbe
   }));
 
   const clientTextLength = Math.min(26, Math.floor(spacing / 6.3));
-  const frame = { width, height, zoom, radius, bounds, clientTextLength, pathCache: new Map() };
+  const arrangement = 'ring' as const;
+  const frame = { arrangement, width, height, zoom, radius, bounds, clientTextLength, pathCache: new Map() };
   return { frame, serverArea, clientPositions };
 }
 

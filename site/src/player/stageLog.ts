@@ -2,7 +2,7 @@
 import { formatEntry, translateOperation } from './describe.ts';
 import type { PlayerMessages } from './messages.ts';
 import { type NodeState, shownCommit } from './model.ts';
-import { textWidth } from './stageLayout.ts';
+import { ROW, textWidth } from './stageLayout.ts';
 
 export interface LogCell {
   /** 'missing' is a position without an entry, and 'gap' is several. 'earlier' stands for entries that don't fit. */
@@ -125,4 +125,30 @@ export function layOutLog(
     x += c.width + GAP;
   }
   return { cells, width, scale: Math.min(1, maxWidth / width) };
+}
+
+/** Returns the indexes that aligned logs show: the newest ones that fit into `maxWidth`. */
+export function alignedIndexes(nodes: readonly NodeState[], maxWidth: number): number[] {
+  const last = Math.max(1, ...nodes.map((n) => n.base + n.log.length));
+  const count = Math.max(1, Math.min(last, Math.floor(maxWidth / ROW.columnWidth)));
+  return Array.from({ length: count }, (_, i) => last - count + 1 + i);
+}
+
+/** Arranges a log to the right of its server, with a column for each of `indexes`. `through` is as in layOutLog. */
+export function alignLog(
+  m: PlayerMessages,
+  { log, base }: NodeState,
+  through: number,
+  indexes: number[],
+): LogRow {
+  const cells = indexes
+    .filter((index) => index <= Math.max(through, base + log.length))
+    .map((index, column): LogCell => {
+      const place = { index, x: ROW.logStart + column * ROW.columnWidth, width: ROW.cellWidth };
+      const entry = log[index - base - 1];
+      if (entry) return { ...place, kind: 'entry', term: entry.term, text: commandText(m, entry.data, 3) };
+      if (index <= base) return { ...place, kind: 'earlier', term: 0, text: '…' };
+      return { ...place, kind: 'missing', term: 0, text: '' };
+    });
+  return { cells, width: cells.length * ROW.columnWidth, scale: 1 };
 }

@@ -10,10 +10,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
 import { actionKind, changesLinks, matchesAction } from '../../src/lesson/actionPatterns.ts';
+import { layOutScenario } from '../../src/lesson/drawings.ts';
 import { scenarioOf, scriptOf, solutionActions, type Task } from '../../src/lesson/scenarios.ts';
+import type { Scenario } from '../../src/lesson/schema.ts';
 import { controlActions, hasControl, settingOf } from '../../src/lesson/settingScales.ts';
 import { nodeName } from '../../src/player/describe.ts';
-import { computeStageLayout } from '../../src/player/stageLayout.ts';
 import { nodeNamesIn, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { SimulatedLearner } from './learner.ts';
@@ -207,14 +208,18 @@ for (const { name, lesson, task } of CHECKLISTS) {
 }
 
 /** Reports whether a straight line can separate the sides of a partition in a cluster view of this size. */
-function isDrawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
-  const { positions } = computeStageLayout(
-    model.servers,
-    model.clients,
-    new Uint8Array(model.nodes ** 2),
-    { width, height, inset: 0 },
-    true,
-  );
+function isDrawable(
+  scenario: Scenario,
+  partition: string,
+  { model }: SimulatedLearner,
+  width: number,
+  height: number,
+): boolean {
+  const { positions } = layOutScenario(scenario, model, new Uint8Array(model.nodes ** 2), {
+    width,
+    height,
+    inset: 0,
+  });
   const nodes = positions.map((place, i) => ({ ...place, name: nodeName(model, i) }));
   const first = partition.split('/')[0]!;
   const one = nodes.filter(({ name }) => first.includes(name));
@@ -237,7 +242,8 @@ test('a straight line can draw each partition that a checklist asks for', async 
       const learner = await SimulatedLearner.open(engine, lesson, task);
       await playUpTo(learner, task, i);
       const fits = (wanted: string): boolean =>
-        isDrawable(wanted, learner, 900, 560) && isDrawable(wanted, learner, 390, 250);
+        isDrawable(scenarioOf(lesson, task), wanted, learner, 900, 560) &&
+        isDrawable(scenarioOf(lesson, task), wanted, learner, 390, 250);
       if (!learner.goal.acceptedActions.some(fits)) impossible.push(name);
     }
   }

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Lang } from '../../src/base/lang.ts';
 import { parseScript } from '../../src/cluster/session.ts';
+import { drawScenery, layOutScenario } from '../../src/lesson/drawings.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
 import { nextIndexes } from '../../src/lesson/nextIndexes.ts';
 import { NodeCards } from '../../src/lesson/nodeCards.ts';
@@ -13,10 +14,11 @@ import { SentenceSpotlight } from '../../src/lesson/spotlight.ts';
 import { nodeName, noteText, serverCaption } from '../../src/player/describe.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import type { ClusterState, Model, NodeState } from '../../src/player/model.ts';
+import { sceneryBoxes } from '../../src/player/scenery.ts';
 import type { Spotlight } from '../../src/player/stage.ts';
 import { MAX_OVERLAP, placeLabels } from '../../src/player/stageLabels.ts';
-import { computeStageLayout, overlap } from '../../src/player/stageLayout.ts';
-import { layOutLog } from '../../src/player/stageLog.ts';
+import { overlap } from '../../src/player/stageLayout.ts';
+import { alignedIndexes, alignLog, layOutLog } from '../../src/player/stageLog.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
 import { readLabFile, readLesson } from './course.ts';
 import { Engine } from './engine.ts';
@@ -152,19 +154,31 @@ for (const [device, view] of Object.entries({
       const m = playerMessages(lang);
       const { settings } = parseScript(scenario.script.join('\n'));
       const nodeCards = new NodeCards(model, () => settings, lang);
-      const hasLogs = scenario.script[0] === 'kind raft';
-      const layout = computeStageLayout(model.servers, model.clients, state.cut, view, hasLogs);
+      const layout = layOutScenario(scenario, model, state.cut, view);
+      const logOf = (n: NodeState) =>
+        layout.arrangement === 'rows'
+          ? alignLog(m, n, 0, alignedIndexes(state.nodes, layout.logWidth))
+          : layOutLog(m, n, 0, layout.logWidth, layout.radius < 25);
       const contents = state.nodes.map((n, i) => ({
-        log: i < model.servers ? layOutLog(m, n, 0, layout.logWidth, layout.radius < 25) : undefined,
+        log: i < model.servers ? logOf(n) : undefined,
         note: i < model.servers ? serverCaption(m, n, noteText(m, model, n)) : 'put x 1 → ok',
         dots: talliesOf(model, state, i).reduce((sum, tally) => sum + tally.of, 0),
         card: nodeCards.card(scenario.draws ?? [], i, state, state.t),
       }));
 
-      const { nodes, cards, labels } = placeLabels(layout, model.servers, contents, spotlight);
+      const scenery = drawScenery(scenario, model, state, layout, lang, true);
+      const reserved = sceneryBoxes(
+        layout,
+        scenery,
+        contents.map((c) => c.note),
+      );
+      const { nodes, cards, labels } = placeLabels(layout, model.servers, contents, spotlight, reserved);
       const boxes = [...cards, ...labels].map((placed) => placed.box);
       const isLabelled = spotlight.messages.length === 0 || labels.some((l) => l.kind === 'message');
       assert.ok(isLabelled, `no room for a label: ${name}`);
+      // The point of this story is who votes and who refuses.
+      if (state === storyOf('protected').at(-1)!.state)
+        assert.equal(labels.filter((l) => l.kind === 'message').length, 3, name);
       if (boxes.some((a) => [...nodes, ...boxes].some((b) => a !== b && overlap(a, b) > MAX_OVERLAP)))
         covered.push(name);
     }
