@@ -4,11 +4,29 @@ import { docsLoader, i18nLoader } from '@astrojs/starlight/loaders';
 import { docsSchema, i18nSchema } from '@astrojs/starlight/schema';
 import { z } from 'astro/zod';
 import { handoutLoader } from './code/handoutLoader.ts';
-import { lessonLoader } from './lesson/loader.ts';
+import { articleLoader, lessonLoader } from './lesson/loader.ts';
 import { lessonSchema } from './lesson/schema.ts';
 import { manualLoader } from './manual/loader.ts';
 
 const section = z.object({ title: z.string(), html: z.string() });
+const lessonText = z.object({
+  name: z.string(),
+  lang: z.enum(['en', 'zh']),
+  title: z.string(),
+  description: z.string(),
+  minutes: z.number().int().positive(),
+  sections: z.array(
+    z.array(
+      z.object({
+        kind: z.string(),
+        id: z.string(),
+        text: z.string(),
+        html: z.string(),
+        sentences: z.array(z.string()),
+      }),
+    ),
+  ),
+});
 
 export const collections = {
   docs: defineCollection({ loader: docsLoader(), schema: docsSchema() }),
@@ -40,24 +58,8 @@ export const collections = {
   // The lessons from labs/lessons, one entry per language, with IDs such as "03-majority/en".
   lessons: defineCollection({
     loader: lessonLoader(),
-    schema: z.object({
-      name: z.string(),
-      lang: z.enum(['en', 'zh']),
-      title: z.string(),
-      description: z.string(),
-      minutes: z.number().int().positive(),
-      sections: z.array(
-        z.array(
-          z.object({
-            kind: z.string(),
-            id: z.string(),
-            text: z.string(),
-            html: z.string(),
-            sentences: z.array(z.string()),
-          }),
-        ),
-      ),
-      lesson: lessonSchema,
-    }),
+    schema: lessonText.extend({ lesson: lessonSchema }),
   }),
+  // The text of "Raft in 30 minutes", with the IDs "short/en" and "short/zh".
+  article: defineCollection({ loader: articleLoader(), schema: lessonText }),
 };

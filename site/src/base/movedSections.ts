@@ -9,6 +9,13 @@ const MOVED: Record<string, string> = {
   '#accessibility': 'manual/teach/#accessibility',
   'lessons/#teach': 'manual/teach/',
   'lessons/#accessibility': 'manual/teach/#accessibility',
+  'lessons/short/#task-crash-the-leader': 'lessons/00-crash-the-leader/#task-crash-the-leader',
+  'lessons/short/#task-old-leader-returns': 'lessons/00-crash-the-leader/#task-old-leader-returns',
+  'lessons/short/#task-follow-a-put': 'lessons/04-replicated-log/#task-follow-a-put',
+  'lessons/short/#task-king-maker': 'lessons/06-terms-and-elections/#task-king-maker',
+  'lessons/short/#task-two-candidates': 'lessons/06-terms-and-elections/#task-two-candidates',
+  'lessons/short/#task-king-without-land': 'lessons/09-old-leader/#task-king-without-land',
+  'lessons/short/#task-figure-eight': 'lessons/10-divergence/#task-figure-eight',
 };
 
 /** Redirects if the URL names a moved section. `path` is the page's path without the language, such as "lessons/". */

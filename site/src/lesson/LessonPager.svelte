@@ -8,32 +8,31 @@
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
-  import { findPageByHash, findResumePage, type LessonPage } from './pages.ts';
+  import { findPageByHash, findResumePage, type Page } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
     lang: Lang;
-    pages: LessonPage[];
+    /** The name of the lesson's folder. */
+    lesson: string;
+    pages: Page[];
     /** The targets of "Back" on the first page and of "Next" on the last page. */
     previousHref: string;
     nextHref: string;
     /** The text that replaces "Next" on the last page. */
     nextLabel: string;
   }
-  let { lang, pages, previousHref, nextHref, nextLabel }: Props = $props();
+  let { lang, lesson, pages, previousHref, nextHref, nextLabel }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  /** Whether there are too many page markers for the space between "Back" and "Next". */
-  const crowded = $derived(pages.length > 9);
   let ready = $state(false);
   let pageIndex = $state(0);
   /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
   let pagesRead = $state<boolean[]>([]);
   /** Returns the IDs of a page's required tasks and questions that the learner has solved. */
-  const solvedOn = (page: LessonPage): string[] =>
-    page.required.filter((id) => lessonState.isDone(page.lesson, id));
+  const solvedOn = (page: Page): string[] => page.required.filter((id) => lessonState.isDone(lesson, id));
   const requiredCount = $derived(pages.flatMap((s) => s.required).length);
   const doneCount = $derived(ready ? pages.flatMap(solvedOn).length : 0);
 
@@ -46,7 +45,7 @@
    */
   function isDone(i: number): boolean {
     if (!ready) return false;
-    const solved = (id: string): boolean => lessonState.isDone(pages[i]!.lesson, id);
+    const solved = (id: string): boolean => lessonState.isDone(lesson, id);
     const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
     return (
@@ -320,7 +319,7 @@
   >
     ← <span>{m.back}</span>
   </a>
-  <ol class:crowded>
+  <ol>
     {#each pages as s, i (i)}
       <li>
         <a
@@ -339,11 +338,6 @@
       </li>
     {/each}
   </ol>
-  {#if crowded}
-    <span class="page-number">
-      {pageIndex < pages.length - 1 ? m.pageNumber(pageIndex + 1, pages.length - 1) : m.summary}
-    </span>
-  {/if}
   <a
     class="step next"
     class:now={storyUnfinished && !reminder}
@@ -369,28 +363,3 @@
   </p>
   <StorageWarning {lang} />
 </nav>
-
-<style>
-  .page-number {
-    display: none;
-    color: var(--quiet);
-    white-space: nowrap;
-  }
-  /* Next to the cluster, the text column is narrow, so many markers get a separate row. */
-  @media (min-width: 1001px) {
-    .crowded {
-      flex-basis: 100%;
-      justify-content: center;
-      order: -1;
-    }
-  }
-  /* On a phone or in a low window, they would be too small to tap. */
-  @media (max-width: 600px), (max-width: 1000px) and (aspect-ratio > 3 / 2) {
-    .crowded {
-      display: none;
-    }
-    .page-number {
-      display: block;
-    }
-  }
-</style>

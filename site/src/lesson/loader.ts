@@ -1,5 +1,6 @@
 // Loads labs/lessons into an Astro content collection when the site is built. There is one entry for each lesson and
-// language, such as "03-majority/en". It contains the front matter, the rendered pages and lesson.json.
+// language, such as "03-majority/en". It contains the front matter, the rendered pages and lesson.json. The
+// article's text has the same format, but no lesson.json.
 
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
@@ -8,14 +9,21 @@ import { parseSections } from './pages.ts';
 
 const folder = new URL('../../../labs/lessons/', import.meta.url);
 
-export function lessonLoader(): Loader {
+export const lessonLoader = (): Loader =>
+  textLoader(lessonNames, async (name) =>
+    JSON.parse(await readFile(new URL(`${name}/lesson.json`, folder), 'utf8')),
+  );
+
+export const articleLoader = (): Loader => textLoader(() => ['short']);
+
+function textLoader(listNames: () => string[], readLesson?: (name: string) => Promise<unknown>): Loader {
   return {
     name: 'raftlab-lessons',
     async load({ store, parseData, renderMarkdown, watcher, logger }) {
       const load = async (): Promise<void> => {
         store.clear();
-        for (const name of lessonNames()) {
-          const lesson: unknown = JSON.parse(await readFile(new URL(`${name}/lesson.json`, folder), 'utf8'));
+        for (const name of listNames()) {
+          const lesson = await readLesson?.(name);
           for (const lang of ['en', 'zh']) {
             const id = `${name}/${lang}`;
             const file = await readFile(new URL(`${id}.md`, folder), 'utf8');

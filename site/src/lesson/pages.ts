@@ -34,11 +34,6 @@ export interface Page {
   previousTask: string;
 }
 
-/** A page with the name of its lesson's folder. The pages of the short path come from several lessons. */
-export interface LessonPage extends Page {
-  lesson: string;
-}
-
 const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
 /** Matches the numbered list after a ::story directive. Each item is one sentence. */
 const LIST = /^\s*(\d+\. .*\n)+/;
@@ -65,6 +60,10 @@ function parseBlocks(section: string): Block[] {
   return blocks;
 }
 
+/** Returns the plain text of a section's heading. The first section has none. */
+export const headingOf = (blocks: readonly Block[]): string | undefined =>
+  /^## (.*)/.exec(blocks[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '');
+
 /** Describes the pages of a lesson. The first page has no heading, so it gets the lesson's title. */
 export function buildPages(lesson: Lesson, sections: Block[][], title: string): Page[] {
   const isRequired = (id: string): boolean => !lesson.tasks.some((t) => t.id === id && t.challenge);
@@ -90,7 +89,7 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
     if (ids('figure16').length > 0 && tasks.length === 0 && !ownScript) picture = 'chart';
 
     pages.push({
-      title: /^## (.*)/.exec(blocks[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '') ?? title,
+      title: headingOf(blocks) ?? title,
       anchors,
       tasks,
       questions: ids('question'),
@@ -114,7 +113,7 @@ export const storiesIn = (blocks: readonly Block[]): Record<string, string[]> =>
  * Returns the index of the page on which a learner continues: the first unfinished page, or the first of the pages
  * without tasks and questions that lead up to it. If every page is finished, the result is 0.
  */
-export function findResumePage<P extends Page>(pages: readonly P[], solvedOn: (page: P) => string[]): number {
+export function findResumePage(pages: readonly Page[], solvedOn: (page: Page) => string[]): number {
   const firstUnfinished = pages.findIndex((p) => solvedOn(p).length < p.required.length);
   if (firstUnfinished < 0) return 0;
 

@@ -8,7 +8,7 @@
 //
 // When the site is built, loader.ts, schema.ts and pages.ts read the lessons. In the browser, LessonPager.svelte turns
 // the pages, and LessonCluster.svelte shows the cluster. progress.ts stores the completed work, and curriculum.ts
-// derives the learner's place in the course from it. shortPath.ts combines pages of several lessons in one document.
+// derives the learner's place in the course from it. article.ts builds one scrolling article from the stories.
 //
 // Each cluster first runs a scripted setup, and the learner then gets control. The player is the component that
 // displays the run, and its playhead can be at any time that was already simulated.
@@ -26,7 +26,7 @@ import { countCompletedActions, targetNodeOf } from '../playground/suggestedActi
 import { type Solution, scoreLearnerSolution } from './challengeScore.ts';
 import { GoalChecker, type Mistake } from './goals.ts';
 import { initialPageScenario, initialTaskScenario } from './initialScenario.ts';
-import type { LessonPage } from './pages.ts';
+import type { Page } from './pages.ts';
 import {
   type Lesson,
   parseTimedAction,
@@ -57,8 +57,6 @@ class LessonState {
   /** The name of the lesson's folder, such as "03-majority". */
   name = '';
   lesson: Lesson | null = null;
-  /** The name of the open page's lesson. On the short path, it changes before `name` does. */
-  pageLesson = $state('');
   /** The active task, or null if the cluster only illustrates the page's text. */
   task = $state.raw<Task | null>(null);
   /** Whether the task's solution is being played, after a press of "Show me". */
@@ -146,7 +144,7 @@ class LessonState {
   /** Counts the calls to loadCluster, so that a slow call can notice that a newer call has started. */
   private loadCount = 0;
   /** The open page. If `atTask` is true, the page's story is skipped, for example because a link led to a task. */
-  private currentPage: { page: LessonPage; atTask: boolean } | undefined;
+  private currentPage: { page: Page; atTask: boolean } | undefined;
   /** The number of leading elements of session.actions that belong to the setup. The rest are the learner's. */
   private setupActionCount = 0;
   /** The time at which the setup ended and the learner got control. */
@@ -193,14 +191,9 @@ class LessonState {
   }
 
   /** Sets up the cluster for a page and its first unsolved task. If `atTask` is true, the story is skipped. */
-  async openPage(page: LessonPage, atTask: boolean): Promise<void> {
+  async openPage(page: Page, atTask: boolean): Promise<void> {
     this.currentPage = { page, atTask };
-    this.pageLesson = page.lesson;
-    if (!this.lesson || page.lesson !== this.name) {
-      // The cluster view of the page's lesson has not mounted yet. When it does, it calls `open`.
-      this.closeCluster();
-      return;
-    }
+    if (!this.lesson) return;
 
     const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
@@ -227,17 +220,6 @@ class LessonState {
     this.setStory(story);
     if (atTask) this.story?.skip();
     await this.loadCluster(task, false, false);
-  }
-
-  /** Stops the cluster and its story, and abandons a cluster that is still loading. */
-  private closeCluster(): void {
-    this.loadCount++;
-    this.setStory(null);
-    void this.session?.close();
-    this.session = null;
-    this.scenario = null;
-    this.playing = false;
-    this.reset(null, false);
   }
 
   /**

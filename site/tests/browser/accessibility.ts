@@ -16,11 +16,12 @@ interface Axe {
 
 /**
  * Returns a description of each serious or critical accessibility violation. The option `rules` lists the axe rules to
- * check. The option `where` is a CSS selector for the part of the page to check.
+ * check. The option `where` is a CSS selector for the part of the page to check. `includeMinor` adds the violations of
+ * lower impact.
  */
 export async function findAxeViolations(
   page: Page,
-  { rules, where }: { rules?: string[]; where?: string } = {},
+  { rules, where, includeMinor }: { rules?: string[]; where?: string; includeMinor?: boolean } = {},
 ): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe);
 
@@ -39,7 +40,7 @@ export async function findAxeViolations(
   );
 
   return found
-    .filter((v) => v.impact === 'serious' || v.impact === 'critical')
+    .filter((v) => includeMinor || v.impact === 'serious' || v.impact === 'critical')
     .map((v) => `${v.id}: ${v.nodes[0]?.html.slice(0, 160)} ${v.nodes[0]?.failureSummary.slice(0, 200)}`);
 }
 

@@ -29,6 +29,7 @@ const PAGES: [path: string, ready: string, downloads: [RegExp, ...RegExp[]]][] =
     '[data-cluster=on]',
     [/InteractivePlayer.*\.js$/, /session.*\.js$/, ...SIMULATOR],
   ],
+  ['lessons/short/#log', '[data-cluster=on]', [/ArticleFigure.*\.js$/]],
   ['playground/', '.raftlab-player .node', [/Playground.*\.js$/, ...SIMULATOR]],
   ['steps/', '.recorded-stage .node', [/\/Player.*\.js$/, /\.run$/]],
   ['code/election/', '.cm-content', [/LabPage.*\.js$/, ...EVERY_PAGE]],

@@ -51,7 +51,7 @@ const chapterRows = async (page: Page): Promise<string[]> => {
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
-test('a new visitor sees one start link and the short path, but no progress and no review', async () => {
+test('a new visitor sees one start link and the article, but no progress and no review', async () => {
   const page = await openWithStorage({});
   assert.equal(await continueHref(page), '/lessons/00-crash-the-leader/');
   assert.deepEqual(await page.locator('.hero a').allInnerTexts(), [

@@ -23,8 +23,6 @@ for (const [path, theme, device] of [
   ['code/', 'dark', 'desktop'],
   ['zh/lessons/', 'light', 'phone'],
   ['lessons/03-majority/', 'dark', 'phone'],
-  ['lessons/short/', 'light', 'phone'],
-  ['zh/lessons/short/', 'dark', 'desktop'],
   ['zh/clinic/', 'dark', 'phone'],
   ['manual/debugging/', 'light', 'desktop'],
   ['zh/manual/shardkv/', 'dark', 'phone'],
@@ -91,7 +89,7 @@ test('a search for nextIndex leads to the page that explains it', async () => {
   for (const path of ['code/', 'zh/code/']) {
     const { page } = await site.open(path);
     await page.click('[data-open-modal]');
-    await page.fill('dialog input', 'nextIndex');
+    await page.fill('dialog input:focus', 'nextIndex');
     await page.locator('dialog', { hasText: path === 'code/' ? /\d results? for/ : /\d 条结果/ }).waitFor();
     await page.locator('dialog a[href*="lessons/"][href*="#"]').first().click();
     await page.locator('.lesson-scene.open', { hasText: 'nextIndex' }).waitFor({ state: 'attached' });

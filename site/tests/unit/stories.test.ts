@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scoreReferenceSolution } from '../../src/lesson/challengeScore.ts';
 import { lessonNames } from '../../src/lesson/names.mjs';
-import { buildPages, findPageByHash, parseSections } from '../../src/lesson/pages.ts';
+import { buildPages, findPageByHash, findResumePage, parseSections } from '../../src/lesson/pages.ts';
 import {
   parseTimedAction,
   scenarioToScriptEnd,
@@ -133,6 +133,16 @@ for (const [number, name] of names.entries()) {
     );
   });
 }
+
+test('a returning learner skips no page that only teaches', () => {
+  const sections = parseSections(readLabFile('lessons/10-divergence/en.md'));
+  const pages = buildPages(readLesson('10-divergence'), sections, '');
+  const resumeAfter = (solved: number[]): number =>
+    findResumePage(pages, (p) => (solved.includes(pages.indexOf(p)) ? p.required : []));
+
+  assert.deepEqual(pages[1]!.required, []);
+  assert.deepEqual([[], [4], [0], [0, 2], [...pages.keys()]].map(resumeAfter), [0, 0, 1, 3, 0]);
+});
 
 test('the lessons take at most 345 minutes', () => {
   for (const lang of ['en', 'zh']) {

@@ -1,0 +1,252 @@
+<script lang="ts">
+  // A figure of the article: a story's sentences next to the lessons' stage. It plays once when it comes into view. The
+  // reader can step through it, or act on the cluster, which then runs freely until the reader returns to the story.
+  //
+  // article.css gives the figure a size that doesn't depend on its state, so the text around it never moves.
+  import { onMount, untrack } from 'svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { NoWasmError } from '../cluster/api.ts';
+  import { asActionTarget, LiveSession, runActions } from '../cluster/session.ts';
+  import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
+  import { playgroundMessages } from '../playground/messages.ts';
+  import type { Figure } from './article.ts';
+  import { articleMessages } from './articleMessages.ts';
+  import LessonStage from './LessonStage.svelte';
+  import { renderRichText } from './mentions.ts';
+  import { parseTimedAction, scriptOf } from './scenarios.ts';
+  import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
+
+  let { title, figure, sentences, lang }: { title: string; figure: Figure; sentences: string[]; lang: Lang } =
+    $props();
+
+  /** The time for which a figure that plays by itself stays at the end of a sentence. */
+  const READING_MS = { base: 900, perCharacter: { en: 30, zh: 70 } };
+  const RAFT_ACTIONS = ['timeOut *', 'propose * 1 x', 'propose * 1 y', 'propose * 1 z'];
+
+  const m = $derived(articleMessages(lang));
+  // svelte-ignore state_referenced_locally
+  const story = new StoryPlayer(title, figure.story, figure.startMs);
+  let root: HTMLElement;
+  let session = $state.raw<LiveSession | null>(null);
+  let player: InteractivePlayer | undefined = $state();
+  let error = $state('');
+  let selected = $state(-1);
+
+  let isNear = $state(false);
+  let isVisible = $state(false);
+  let isCentred = $state(false);
+  let wasOperated = $state(false);
+  /** A figure that only peeks into the window doesn't start by itself, because the reader is still in the text. */
+  const mayPlay = $derived(wasOperated ? isVisible : isCentred);
+  /** Whether the story plays through all its sentences, only to the end of the current one, or not at all. */
+  let mode = $state<'all' | 'sentence' | 'paused'>('paused');
+  /** Whether the cluster runs freely, after the reader has interrupted the story. */
+  let running = $state(false);
+  /** Counts the returns to the story. Each of them needs a new cluster. */
+  let returns = $state(0);
+
+  const { current, atSentenceEnd } = $derived(story);
+  const isOver = $derived(story.time >= story.end);
+  const isMoving = $derived(story.interrupted ? running : story.playing || (mode === 'all' && !isOver));
+  /** Each cluster has a web worker, so a distant figure keeps its cluster only if the reader has changed it. */
+  const needsCluster = $derived(isNear || story.interrupted);
+
+  onMount(() => {
+    if (!prefersReducedMotion()) mode = 'all';
+    const observe = (rootMargin: string, report: (intersects: boolean) => void): IntersectionObserver => {
+      const observer = new IntersectionObserver((entries) => report(entries.at(-1)!.isIntersecting), {
+        rootMargin,
+      });
+      observer.observe(root);
+      return observer;
+    };
+    const observers = [
+      observe('400px 0px', (intersects) => (isNear = intersects)),
+      observe('-52px 0px 0px', (intersects) => (isVisible = intersects)),
+      observe('-25% 0px -55%', (intersects) => (isCentred = intersects)),
+    ];
+    return () => {
+      for (const observer of observers) observer.disconnect();
+    };
+  });
+
+  async function loadCluster(): Promise<LiveSession> {
+    const loaded = await LiveSession.create(scriptOf(figure.scenario));
+    await runActions(asActionTarget(loaded), figure.scenario.actions!.map(parseTimedAction));
+    loaded.freezeActions();
+    // An action in the middle of the story discards the rest of its run, which the labels would still read.
+    loaded.subscribe((forked) => forked && story.interrupt());
+    return loaded;
+  }
+
+  $effect(() => {
+    void returns;
+    if (!needsCluster) return;
+    let isWanted = true;
+    error = '';
+    const loading = loadCluster().catch((e: Error) => {
+      const text = playgroundMessages(lang);
+      error = e instanceof NoWasmError ? text.noWasm : text.failed(e.message);
+      return null;
+    });
+    void loading.then((loaded) => {
+      if (isWanted) session = loaded;
+    });
+    return () => {
+      isWanted = false;
+      story.detach();
+      session = null;
+      selected = -1;
+      void loading.then((loaded) => loaded?.close());
+    };
+  });
+
+  $effect(() => {
+    if (!player || !session) return;
+    const { model } = session;
+    untrack(() => {
+      story.attach(model, (t) => player?.pauseAt(t));
+      story.pause();
+    });
+  });
+
+  // An open menu stops the story, so that the reader's action applies to the picture that they see.
+  $effect(() => {
+    if (selected >= 0) mode = 'paused';
+  });
+  $effect(() => {
+    if (!isVisible) running = false;
+  });
+
+  $effect(() => {
+    if (!story.ready || story.interrupted || !mayPlay || mode === 'paused') return story.pause();
+    if (!atSentenceEnd) return untrack(() => story.play());
+    if (mode !== 'all' || isOver) return;
+
+    const next = current + 1;
+    const ms = READING_MS.base + READING_MS.perCharacter[lang] * sentences[current]!.length;
+    const timer = setTimeout(() => story.playSentence(next), ms);
+    return () => clearTimeout(timer);
+  });
+
+  /** Plays one sentence, and discards the reader's actions. */
+  function goTo(sentence: number): void {
+    if (sentence < 0 || sentence >= sentences.length) return;
+    if (story.interrupted) {
+      story.detach();
+      story.interrupted = false;
+      session = null;
+      running = false;
+      returns++;
+    }
+    wasOperated = true;
+    selected = -1;
+    mode = 'sentence';
+    story.playSentence(sentence);
+  }
+
+  function togglePlaying(): void {
+    wasOperated = true;
+    if (story.interrupted) running = !running;
+    else if (isMoving) mode = 'paused';
+    else {
+      if (atSentenceEnd) goTo(isOver ? 0 : current + 1);
+      mode = 'all';
+    }
+  }
+
+  function takeOver(): void {
+    story.interrupt();
+    running = true;
+  }
+
+  /** Keeps the keys that scroll the page from the player, and lets the left and right arrows step through the story. */
+  function onKey(e: KeyboardEvent): void {
+    const target = e.target as Element;
+    if (e.altKey || e.ctrlKey || e.metaKey || target.closest('input, select')) return;
+
+    const scrolls =
+      e.key === 'Home' || e.key === 'End' || (e.key === ' ' && !target.closest('[role=button]'));
+    const step = story.interrupted ? undefined : { ArrowLeft: -1, ArrowRight: 1 }[e.key];
+    if (scrolls || step) e.stopPropagation();
+    if (step) goTo(current + step);
+  }
+</script>
+
+{#snippet invitation()}
+  <span class="invitation">{m.interfere}</span>
+{/snippet}
+
+<figure
+  bind:this={root}
+  class="live not-content"
+  class:narrating={!story.interrupted}
+  data-cluster={story.ready ? 'on' : undefined}
+  data-playing={story.playing || running || undefined}
+  onkeydowncapture={onKey}
+>
+  <div class="lesson-stage">
+    {#if session}
+      <LessonStage
+        bind:player
+        bind:selected
+        bind:playing={running}
+        {session}
+        {story}
+        {lang}
+        scenario={figure.scenario}
+        narration={story.interrupted ? undefined : sentences}
+        label={m.figure(title)}
+        details={false}
+        showUndo={false}
+        startTime={untrack(() => story.time)}
+        quickActions={session.initialScript.kind === 'raft' ? RAFT_ACTIONS : []}
+        leadingTools={story.interrupted ? undefined : invitation}
+        onact={takeOver}
+        onpick={(picked) => {
+          if ('message' in picked && picked.message) mode = 'paused';
+        }}
+      />
+    {:else if error}
+      <p role="alert">{error}</p>
+    {:else}
+      <p>{playgroundMessages(lang).loading}</p>
+    {/if}
+  </div>
+  <ol>
+    {#each sentences as text, i (i)}
+      <li>
+        <button
+          type="button"
+          data-step={i + 1}
+          tabindex={i === current ? 0 : -1}
+          aria-current={i === current && !story.interrupted ? 'step' : undefined}
+          onclick={() => goTo(i)}
+        >
+          <span>{@html renderRichText(text)}</span>
+        </button>
+      </li>
+    {/each}
+  </ol>
+  <div class="controls">
+    <button type="button" class="btn" onclick={togglePlaying}>
+      {isMoving ? m.pause : isOver && !story.interrupted ? m.again : m.play}
+    </button>
+    <span>{story.interrupted ? '' : `${current + 1} / ${sentences.length}`}</span>
+    {#if !story.interrupted}
+      <button type="button" class="btn" aria-disabled={current === 0} onclick={() => goTo(current - 1)}>
+        {m.back}
+      </button>
+    {/if}
+    <!-- One button has both jobs, so that it keeps the keyboard focus. -->
+    <button
+      type="button"
+      class="btn next"
+      aria-disabled={!story.interrupted && current === sentences.length - 1}
+      onclick={() => goTo(story.interrupted ? current : current + 1)}
+    >
+      {story.interrupted ? m.resume : m.next}
+    </button>
+    <p class="sr-only" aria-live="polite">{@html wasOperated ? renderRichText(sentences[current]!) : ''}</p>
+  </div>
+</figure>

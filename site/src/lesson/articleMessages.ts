@@ -1,0 +1,34 @@
+// The texts around the article "Raft in 30 minutes", in English and Chinese. Its own text is in labs/lessons/short.
+import type { Lang } from '../base/lang.ts';
+
+const en = {
+  contents: 'Contents',
+  figure: (title: string) => `Live figure: ${title}`,
+  play: 'Play',
+  pause: 'Pause',
+  again: 'Replay',
+  back: 'Back',
+  next: 'Next',
+  resume: 'Back to the story',
+  interfere: 'It’s live. Select a server to interfere.',
+  noScript: 'The live figures need JavaScript. Without it, you can read their steps.',
+  practise: (lesson: string) => `More tasks in the lesson “${lesson}”`,
+  yourCode: 'Your four lines go here.',
+};
+
+const zh: typeof en = {
+  contents: '目录',
+  figure: (title) => `交互图：${title}`,
+  play: '播放',
+  pause: '暂停',
+  again: '重播',
+  back: '上一步',
+  next: '下一步',
+  resume: '回到讲解',
+  interfere: '点击服务器，随时可以插手。',
+  noScript: '交互图需要 JavaScript。没有它，你仍然可以阅读每幅图的步骤。',
+  practise: (lesson) => `更多任务见课程《${lesson}》`,
+  yourCode: '你的四行代码写在这里。',
+};
+
+export const articleMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);

@@ -1,0 +1,126 @@
+// Tests the article "Raft in 30 minutes" in the browser. tests/unit/article.test.ts checks what its figures show.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import type { Locator, Page, Request } from 'playwright-core';
+import { findAxeViolations, findOverflow } from './accessibility.ts';
+import { openSite, serveSite } from './browser.ts';
+import { PHONE } from './pages.ts';
+
+const ARTICLE = 'lessons/short/';
+const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+after(() => site.close());
+
+async function showFigure(page: Page, id: string): Promise<Locator> {
+  const figure = page.locator(`#${id} figure`);
+  await figure.evaluate((e) => e.scrollIntoView({ block: 'center' }));
+  await figure.locator('.node .name').first().waitFor();
+  return figure;
+}
+
+const heightOf = (page: Page): Promise<number> => page.locator('article').evaluate((e) => e.clientHeight);
+
+test('without JavaScript, the text, each step and the exercise are there', async (t) => {
+  const plain = await openSite({ javaScriptEnabled: false, viewport: PHONE });
+  t.after(() => plain.close());
+  const { page } = await plain.open(ARTICLE);
+  assert.match(await page.innerText('#figure-8'), /Is the entry safe\?.*S4 overwrites b with c/s);
+  assert.equal(await page.locator('.controls:visible').count(), 0);
+  assert.equal(await page.getAttribute('.exercise a', 'href'), '/steps/#candidate');
+});
+
+test('reading it all on a phone downloads at most 1.6 MB, and moves no text', async (t) => {
+  const server = await serveSite();
+  const phone = await openSite({ viewport: PHONE, hasTouch: true, reducedMotion: 'reduce' }, server.url);
+  t.after(() => phone.close().then(() => server.close()));
+  const requests: Request[] = [];
+  phone.context.on('requestfinished', (r) => requests.push(r));
+  await phone.context.clock.install();
+  const { page, errors } = await phone.open(`zh/${ARTICLE}`);
+  const height = await heightOf(page);
+
+  for (const id of await page
+    .locator('article > section:has(figure)')
+    .evaluateAll((all) => all.map((e) => e.id))) {
+    const figure = await showFigure(page, id);
+    await figure.locator('.next').tap();
+    await figure.locator('[data-step="2"][aria-current]').waitFor();
+    assert.equal(await heightOf(page), height, id);
+    assert.match(
+      await figure.locator('[data-name=S0]').evaluate((e) => getComputedStyle(e).touchAction),
+      /pan-y/,
+    );
+  }
+  assert.ok(
+    (await page.locator('figure[data-cluster=on]').count()) <= 2,
+    'distant figures keep their clusters',
+  );
+  assert.equal(await findOverflow(page), '');
+
+  // Other pages would have begun the offline copy by now.
+  await page.clock.runFor(15_000);
+  assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
+  const sizes = await Promise.all(requests.map((r) => r.sizes()));
+  const bytes = sizes.reduce((sum, s) => sum + s.responseBodySize, 0);
+  t.diagnostic(`${bytes} bytes`);
+  assert.ok(requests.some((r) => r.url().endsWith('.wasm')) && bytes <= 1_600_000);
+  assert.deepEqual(errors, []);
+});
+
+test('the keyboard steps through a figure, interferes, returns to the story, and scrolls on', async (t) => {
+  const { page, errors } = await site.open(ARTICLE);
+  t.after(() => page.close());
+  const figure = await showFigure(page, 'split-brain');
+  const height = await heightOf(page);
+  for (let i = 0; i < 6; i++) await figure.locator('.next').press(i % 2 ? 'Space' : 'ArrowRight');
+  await figure.getByText('2 holders!').waitFor();
+  assert.equal(await figure.getAttribute('data-playing'), null);
+
+  await page.keyboard.press('ArrowLeft');
+  await figure.locator('[data-name=S0]').press('Enter');
+  await figure.getByRole('button', { name: 'Crash', exact: true }).waitFor();
+  await page.keyboard.press('Tab');
+  await page.keyboard.press('Enter');
+  await figure.locator('[data-name=S0].down').waitFor();
+  await figure.getByRole('button', { name: 'Pause' }).press('Enter');
+  assert.equal(await heightOf(page), height);
+  assert.deepEqual(await findAxeViolations(page, { where: '#split-brain', includeMinor: true }), []);
+
+  await figure.getByRole('button', { name: 'Back to the story' }).press('Enter');
+  await figure.locator('[data-name=S0]:not(.down)').waitFor();
+  await page.keyboard.press('Enter');
+  await figure.getByText('2 holders!').waitFor();
+
+  await figure.locator('[data-name=S0]').press('Home');
+  await page.waitForFunction(() => scrollY === 0);
+  assert.deepEqual(errors, []);
+});
+
+test('a figure plays by itself, lets the wheel scroll, and stops out of view', async (t) => {
+  const moving = await openSite({ serviceWorkers: 'block' });
+  t.after(() => moving.close());
+  const { page } = await moving.open(ARTICLE);
+  const figure = await showFigure(page, 'single-point-of-failure');
+  await figure.locator('[data-step="2"][aria-current]').waitFor();
+
+  // Unlike a story, a cluster that the reader has taken over would never stop by itself.
+  await figure.locator('[data-name=S3]').click();
+  await figure.getByRole('button', { name: 'Crash', exact: true }).click();
+  await page.waitForSelector('figure[data-playing]:not(.narrating)');
+  await page.mouse.wheel(0, -5000);
+  await page.waitForSelector('figure[data-playing]', { state: 'detached' });
+});
+
+test('released links lead to their section or their task, and both themes are accessible', async (t) => {
+  const { page } = await site.open(`${ARTICLE}#scene-10`);
+  t.after(() => page.close());
+  await page.waitForSelector('#figure-8 .node .name');
+  assert.deepEqual(await findAxeViolations(page, { includeMinor: true }), []);
+
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await page.getByRole('link', { name: '中文' }).click();
+  await page.waitForSelector(':root:lang(zh)[data-theme=dark] #figure-8 .node .name');
+  assert.deepEqual(await findAxeViolations(page, { includeMinor: true }), []);
+
+  await page.goto(`${site.url}${ARTICLE}#task-king-maker`, { waitUntil: 'commit' });
+  await page.waitForSelector('[data-of=king-maker]');
+});
