@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The player's picture of the cluster at one point in time: the nodes, the messages in flight and the cut links. It
-  // also handles clicks and drags on them. stageLayout.ts and layout.ts compute the geometry.
+  // The player's picture of the cluster at one point in time: the nodes, the messages in flight and the cut links.
+  // stageLayout.ts and layout.ts compute the geometry, and stageGestures.svelte.ts interprets clicks and drags.
   import { type Snippet, untrack } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
   import {
@@ -36,6 +36,7 @@
   import StageScenery from './StageScenery.svelte';
   import { sceneryBoxes, sceneryFontSize } from './scenery.ts';
   import { getStage, type Spotlight } from './stage.ts';
+  import { onActivationKey, onSyntheticClick, StageGestures } from './stageGestures.svelte.ts';
   import { placeLabels } from './stageLabels.ts';
   import { computeStageLayout, ROW } from './stageLayout.ts';
   import { alignedIndexes, alignLog, describeLog, layOutLog } from './stageLog.ts';
@@ -279,17 +280,6 @@
     return text.length <= room ? text : `${text.slice(0, room - 1)}…`;
   }
 
-  /** The drag in progress. `from` is the node at which it started, or -1 if it started on the background. */
-  let drag = $state<{ from: number; start: Point; now: Point } | null>(null);
-
-  function pointerPosition(e: PointerEvent): Point {
-    const box = svg!.getBoundingClientRect();
-    return { x: (e.clientX - box.left) / layout.zoom, y: (e.clientY - box.top) / layout.zoom };
-  }
-
-  const nodeAt = (p: Point): number =>
-    layout.positions.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < layout.radius + 8);
-
   /**
    * Returns the ID of the message nearest to p. Messages can overlap, so the element that receives a click is not
    * always the message that the user meant.
@@ -302,80 +292,22 @@
     );
   }
 
-  /**
-   * The action to run if the current press turns out to be a click. It is chosen when the pointer goes down, because a
-   * message may move away before the pointer is released.
-   */
-  let pendingClick: (() => void) | null = null;
-
   /** Deselects the message or node, which closes its menu. A click on the background calls this. */
   function clearSelection(): void {
     if (selectedMessage > 0) onmessage(selectedMessage);
     else if (selected >= 0) onserver(selected);
   }
 
-  function onPointerDown(e: PointerEvent): void {
-    if (e.button !== 0) return;
-    const { node, message } =
-      (e.target as Element).closest<SVGElement>('[data-node], [data-message]')?.dataset ?? {};
-    const p = pointerPosition(e);
-    const id = message ? messageAt(p) : 0;
-    pendingClick = node ? () => onserver(Number(node)) : message ? () => onmessage(id) : clearSelection;
-
-    const from = nodeAt(p);
-    // A touch on the background scrolls the page instead of starting a drag.
-    if (from < 0 && e.pointerType === 'touch') return;
-    drag = { from, start: p, now: p };
+  function clickAction(target: Element, p: Point): () => void {
+    const { node, message } = target.closest<SVGElement>('[data-node], [data-message]')?.dataset ?? {};
+    if (node) return () => onserver(Number(node));
+    if (!message) return clearSelection;
+    const id = messageAt(p);
+    return () => onmessage(id);
   }
 
-  function onPointerMove(e: PointerEvent): void {
-    if (drag) drag.now = pointerPosition(e);
-  }
-
-  function onPointerUp(e: PointerEvent): void {
-    const click = pendingClick;
-    pendingClick = null;
-    if (!drag) {
-      click?.();
-      return;
-    }
-
-    const d = drag;
-    drag = null;
-    const p = pointerPosition(e);
-    // A movement of less than 25 px counts as a click.
-    if (Math.hypot(p.x - d.start.x, p.y - d.start.y) * layout.zoom < 25) {
-      click?.();
-      return;
-    }
-
-    if (d.from >= 0) {
-      const to = nodeAt(p);
-      if (to >= 0 && to !== d.from) ondrag?.(d.from, to);
-      return;
-    }
-
-    // The user drew a line across the background. The sign of the cross product tells on which side of the line a node
-    // lies.
-    const side = (q: Point) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
-    const groups: [number[], number[]] = [[], []];
-    for (const [i, q] of layout.positions.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
-    if (groups[0].length > 0 && groups[1].length > 0) onpartition?.(groups);
-  }
-
-  /** Handles clicks that come from assistive technology (`detail` is 0). onPointerUp handles ordinary clicks. */
-  function onSyntheticClick(e: MouseEvent, act: () => void): void {
-    e.stopPropagation();
-    if (e.detail === 0) act();
-  }
-
-  function onActivationKey(e: KeyboardEvent, act: () => void): void {
-    if (e.key === 'Enter' || e.key === ' ') {
-      e.preventDefault();
-      e.stopPropagation();
-      act();
-    }
-  }
+  const gestures = new StageGestures(() => ({ svg: svg!, layout, clickAction, ondrag, onpartition }));
+  const { drag } = $derived(gestures);
 
   /**
    * The coordinates of the selected message or node. For a node, this value stays the same object during playback.
@@ -397,12 +329,9 @@
 </script>
 
 <svelte:window
-  onpointerup={onPointerUp}
-  onpointercancel={() => {
-    drag = null;
-    pendingClick = null;
-  }}
-  onpointermove={drag ? onPointerMove : undefined}
+  onpointerup={(e) => gestures.release(e)}
+  onpointercancel={() => gestures.cancel()}
+  onpointermove={drag ? (e) => gestures.move(e) : undefined}
 />
 
 <div class="stage" class:still={reducedMotion} bind:contentRect={containerRect}>
@@ -415,7 +344,7 @@
         viewBox="0 0 {layout.width} {layout.height}"
         role="group"
         aria-label={m.ring}
-        onpointerdown={onPointerDown}
+        onpointerdown={(e) => gestures.press(e)}
       >
         <NetworkView {layout} {servers} {links}>
           {#each layout.groupAreas as area, i (i)}
