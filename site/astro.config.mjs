@@ -8,6 +8,7 @@ import headers from './scripts/headers.mjs';
 import keepStyles from './scripts/keep-styles.mjs';
 import largeFiles from './scripts/large-files.ts';
 import offline from './scripts/offline.mjs';
+import patchSearch from './scripts/patch-search.mjs';
 
 // The website works on any static host. To serve it from a subfolder, set SITE_BASE:
 //   SITE_BASE=/raftlab/ npm run build
@@ -33,22 +34,6 @@ const [pageLoading] = buildSync({
   write: false,
 }).outputFiles;
 
-// src/base/searchDownloads.ts needs Pagefind's option noWorker, which Starlight's configuration doesn't accept.
-const searchOnMainThread = {
-  name: 'raftlab-search-on-main-thread',
-  transform: (code, id) =>
-    id.endsWith('virtual:starlight/pagefind-config') ? `${code}; pagefindUserConfig.noWorker = true;` : null,
-};
-
-// Starlight has no option for when to load the search. If its script changes, the test of the size budget fails.
-const searchOnDemand = {
-  name: 'raftlab-search-on-demand',
-  transform: (code, id) =>
-    id.includes('/Search.astro?astro&type=script')
-      ? `import { whenSearchOpens } from '/src/base/whenSearchOpens.ts';${code.replace('onIdle(', 'whenSearchOpens(')}`
-      : null,
-};
-
 // The bundler makes one file for each combination of components that share a module. Many small files need more
 // requests and compress worse, so these groups keep modules together that pages nearly always load together.
 const groups = [
@@ -64,12 +49,13 @@ export default defineConfig({
   trailingSlash: 'always',
   devToolbar: { enabled: false },
   vite: {
-    plugins: [keepStyles(), searchOnMainThread, searchOnDemand],
+    plugins: [keepStyles()],
     // With these targets, the build adds the prefixes that Safari needs, as in -webkit-user-select.
     build: { cssTarget: ['safari16.4', 'chrome111', 'firefox121'] },
     environments: { client: { build: { rolldownOptions: { output: { codeSplitting: { groups } } } } } },
   },
   integrations: [
+    patchSearch(),
     starlight({
       title: 'raftlab',
       defaultLocale: 'root',

@@ -1,6 +1,6 @@
 // Reports the slow and failed downloads of the search. Its library, Pagefind, has no callback for them: it keeps showing
-// "Searching…", or claims that there are no results. So this file wraps the global fetch function, and astro.config.mjs
-// keeps Pagefind on the main thread, where it calls that function.
+// "Searching…", or claims that there are no results. So this file wraps the global fetch function, and
+// scripts/patch-search.mjs keeps Pagefind on the main thread, where it calls that function.
 
 export function watchSearchDownloads(): void {
   const folder = `${import.meta.env.BASE_URL}pagefind/`;

@@ -1,5 +1,5 @@
 // Starlight downloads the search's interface on every page, although it is a tenth of a lesson's size and most visits
-// don't search. astro.config.mjs makes it call this function instead.
+// don't search. scripts/patch-search.mjs makes it call this function instead.
 
 /** Calls `createInterface` when the search's dialog first opens, and then focuses the new input field. */
 export function whenSearchOpens(createInterface: () => Promise<void>): void {

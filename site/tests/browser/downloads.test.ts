@@ -112,6 +112,19 @@ test('the grader starts after its script broke off', async (t) => {
 
 test('the search offers a reload when a download breaks off', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
+  await t.test('the interface', async (t) => {
+    host.faults = [[/ui-core/, 'cut']];
+    const { page } = await site.open('code/');
+    t.after(() => page.close());
+    await page.click('[data-open-modal]');
+    await notice(page, 'could not be downloaded').waitFor();
+
+    host.faults = [];
+    await reloadAfter(page, 'could not be downloaded');
+    await page.click('[data-open-modal]');
+    await page.waitForSelector('dialog input:focus');
+  });
+
   for (const file of [/pagefind\.js/, /pagefind-entry/, /pf_meta/, /wasm\.en/, /pf_index/, /pf_fragment/]) {
     await t.test(file.source, async (t) => {
       host.faults = [[file, 'cut']];
