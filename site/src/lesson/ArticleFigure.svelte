@@ -27,6 +27,7 @@
   // svelte-ignore state_referenced_locally
   const story = new StoryPlayer(title, figure.story, figure.startMs);
   let root: HTMLElement;
+  let nextButton: HTMLElement;
   let session = $state.raw<LiveSession | null>(null);
   let player: InteractivePlayer | undefined = $state();
   let error = $state('');
@@ -169,7 +170,11 @@
       e.key === 'Home' || e.key === 'End' || (e.key === ' ' && !target.closest('[role=button]'));
     const step = story.interrupted ? undefined : { ArrowLeft: -1, ArrowRight: 1 }[e.key];
     if (scrolls || step) e.stopPropagation();
-    if (step) goTo(current + step);
+    if (!step) return;
+
+    // The focus may be on a message or in a menu, which the next sentence removes.
+    nextButton.focus({ preventScroll: true });
+    goTo(current + step);
   }
 </script>
 
@@ -213,13 +218,14 @@
       <p>{playgroundMessages(lang).loading}</p>
     {/if}
   </div>
+  <!-- The keyboard uses "Back" and "Next". A small window hides a finished sentence, which would lose the focus. -->
   <ol>
     {#each sentences as text, i (i)}
       <li>
         <button
           type="button"
           data-step={i + 1}
-          tabindex={i === current ? 0 : -1}
+          tabindex="-1"
           aria-current={i === current && !story.interrupted ? 'step' : undefined}
           onclick={() => goTo(i)}
         >
@@ -240,6 +246,7 @@
     {/if}
     <!-- One button has both jobs, so that it keeps the keyboard focus. -->
     <button
+      bind:this={nextButton}
       type="button"
       class="btn next"
       aria-disabled={!story.interrupted && current === sentences.length - 1}

@@ -95,6 +95,18 @@ test('the keyboard steps through a figure, interferes, returns to the story, and
   assert.deepEqual(errors, []);
 });
 
+test('the arrow keys keep working in a window that shows one sentence at a time', async (t) => {
+  const { page } = await site.open(ARTICLE);
+  t.after(() => page.close());
+  await page.setViewportSize(PHONE);
+  const figure = await showFigure(page, 'split-brain');
+  await figure.getByRole('button', { name: 'Play', exact: true }).press('Shift+Tab');
+  for (const step of [2, 3, 4]) {
+    await page.keyboard.press('ArrowRight', { delay: 100 });
+    await figure.locator(`[data-step="${step}"][aria-current]`).waitFor();
+  }
+});
+
 test('a figure plays by itself, lets the wheel scroll, and stops out of view', async (t) => {
   const moving = await openSite({ serviceWorkers: 'block' });
   t.after(() => moving.close());
