@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// AddWrongStep adds the first wrong step of a case's failing run to the timeline of t, so that the learner can choose
+// AddWrongStep adds the wrong step of a case's failing run to the timeline of t, so that the learner can choose
 // it. The parameter `event` is the case's description of that step (clinic.Case.Event). If it is empty, the timeline
 // has the step already.
 func AddWrongStep(ctx context.Context, p *grader.Program, t *grader.TestResult, event i18n.Text) error {

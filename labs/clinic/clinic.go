@@ -45,7 +45,7 @@ type Case struct {
 	Property string   `json:"property"` // the property that the run violates
 	Others   []string `json:"others"`   // other properties, offered as wrong answers
 
-	// Event describes the run's first wrong step if the failure's timeline lacks it, and is empty otherwise. The clinic
+	// Event describes the run's wrong step if the failure's timeline lacks it, and is empty otherwise. The clinic
 	// adds it to the timeline after the server's name, as in "server 0 votes for the old leader".
 	Event i18n.Text `json:"event,omitzero"`
 

@@ -23,9 +23,9 @@
 //  5. schedule() lists the runs that are still needed, and run() executes one. Up to six web workers do so at once.
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
 //     For a service, compare() then repeats the test on the reference Raft. recording() returns a run for the player.
-//  6. result() combines the outcomes of all runs into the verdict, and problems() lists what to fix.
+//  6. result() combines the outcomes of all runs into the verdict.
 //     In an exam, exam() may then fail a passed verdict.
-//  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy
+//  7. On a lab page, one more web worker calls review() to list the problems with their causes. That worker has a copy
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //
 // The page for a checkout of MIT's course first calls contents() to list the labs and parts. Instead of review(), it

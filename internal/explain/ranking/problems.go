@@ -29,6 +29,8 @@ const (
 type Problem struct {
 	Kind  Kind      `json:"kind"`
 	Title i18n.Text `json:"title"`
+	// IsTitleRepeated is set if the explanation of Example has Title as a sentence. A page then shows it only there.
+	IsTitleRepeated bool `json:"isTitleRepeated,omitempty"`
 	// Effect is a phrase such as "fails 8 tests, including TestBackup3B".
 	Effect i18n.Text `json:"effect"`
 	// Note is a further sentence for the problem's row. Most problems have none.
@@ -108,6 +110,7 @@ func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
 		t := tests[panicked]
 		p.Note = i18n.Sprintf("%s ends with a panic at %s.", "%s 最后在 %s 处发生 panic。", fullName(t), t.Failure.Code)
 	}
+	p.IsTitleRepeated = p.Title == f.Message || (f.Cause != nil && p.Title == f.Cause.What)
 	return p
 }
 

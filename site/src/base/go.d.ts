@@ -601,6 +601,19 @@ export interface AdviceItem {
   detail?: Text;
 }
 
+export interface ReportProblem {
+  kind: string;
+  title: Text;
+  isTitleRepeated?: boolean;
+  effect: Text;
+  note?: Text;
+  line?: OpeningLine;
+  where?: Text;
+  tests: string[];
+  race?: Race;
+  advice?: AdviceItem;
+}
+
 export interface Finding {
   check: string;
   file: string;

@@ -5,3 +5,6 @@ export type Lang = 'en' | 'zh';
 export function langOf(tag: string | undefined): Lang {
   return tag?.toLowerCase().startsWith('zh') ? 'zh' : 'en';
 }
+
+/** Returns a text that is the same in all languages, such as a variable's value. */
+export const verbatim = (text: string): Record<Lang, string> => ({ en: text, zh: text });

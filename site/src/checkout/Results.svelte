@@ -1,10 +1,11 @@
 <script lang="ts">
-  // Shows a grading of a checkout: the verdict, and tabs for the tests, one run, its prints, and the text report.
+  // Shows a grading of a checkout: the verdict, and tabs for the tests, the problems, one run and the text report.
   import type { Lang } from '../base/lang.ts';
   import { codeMessages } from '../workbench/messages.ts';
-  import Races from '../workbench/Races.svelte';
+  import ProblemHeading from '../workbench/ProblemHeading.svelte';
+  import ProblemList from '../workbench/ProblemList.svelte';
   import TestReplay from '../workbench/TestReplay.svelte';
-  import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
+  import { countLabel, formatPoints, problemOf, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
   import { checkoutMessages } from './messages.ts';
   import Prints from './Prints.svelte';
   import type { ReportLink } from './reportLinks.ts';
@@ -16,18 +17,13 @@
   let { lang, session }: { lang: Lang; session: CheckoutSession } = $props();
   const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
   const { grading, rows, analysis, report, races, files } = $derived(session);
-  const { verdict, outcomes } = $derived(grading);
+  const { verdict, outcomes, earlyRun } = $derived(grading);
+  const problems = $derived(races?.problems ?? analysis?.problems ?? []);
 
   type Tab = keyof typeof m.tabs;
   // The student's choices last for one grading.
   let chosenTab = $derived<Tab | undefined>(void grading);
   let chosenTest = $derived<string | undefined>(void grading);
-  /** The first run that failed. It is explained while the other tests are still running. */
-  let earlyRun = $derived<number>(grading && -1);
-  $effect(() => {
-    if (earlyRun < 0 && grading.earlyCause)
-      earlyRun = outcomes.findIndex((o) => o?.failure && !o.failure.unfinished);
-  });
 
   /** The index of the displayed run, or -1. By default, it is the failure that the report explains. */
   const index = $derived.by(() => {
@@ -54,9 +50,9 @@
 
   const available = $derived<Record<Tab, unknown>>({
     tests: true,
+    problems: problems.length,
     replay: outcomes[index],
     prints: outcomes[index] && verdict,
-    races: races?.races.length,
     report,
   });
   const tabs = $derived((Object.keys(available) as Tab[]).filter((t) => available[t]));
@@ -106,8 +102,9 @@
       case 'replay':
         return jumpTo('replay', link.test);
       case 'prints':
+        return available.prints && jumpTo('prints');
       case 'races':
-        return available[link.kind] && jumpTo(link.kind);
+        return races?.races.length && jumpTo('problems');
       case 'part':
         return session.run({ ...session.lastSelection!, parts: [link.part] });
       case 'reference':
@@ -134,9 +131,6 @@
           ? m.notGraded
           : m.points(formatPoints(result.points), formatPoints(result.max))}
       </p>
-      {#each analysis?.tally.split('\n') ?? [] as line}
-        <p class="remark">{line}</p>
-      {/each}
     {/if}
     {#if result.raft === 'reference'}
       <p class="remark">{m.onCore}</p>
@@ -173,8 +167,8 @@
     {#key run}
       <Prints {lang} pool={session.pool} program={verdict!} run={run!} />
     {/key}
-  {:else if tab === 'races'}
-    <Races {lang} check={races} verbose {ongo} onrun={(test, seed) => session.repeat(test, seed)} />
+  {:else if tab === 'problems'}
+    {@render list('')}
   {:else if tab === 'report'}
     <TextReport
       {lang}
@@ -188,16 +182,45 @@
   {#if run && run === replayed && outcomes[index]}
     <div hidden={tab !== 'replay'}>
       {#key run}
-        <TestReplay {lang} {failure} {withCause} pool={session.pool} {program} {run} {ongo} {actions} />
+        <TestReplay
+          {lang}
+          {failure}
+          {withCause}
+          pool={session.pool}
+          {program}
+          {run}
+          {ongo}
+          {heading}
+          {actions}
+        />
       {/key}
     </div>
   {/if}
 </section>
 
+{#snippet list(shownTest: string)}
+  <ProblemList
+    {lang}
+    {problems}
+    shown={problemOf(problems, shownTest)}
+    busy={session.busy}
+    {ongo}
+    onshow={(test) => jumpTo('replay', test)}
+    onrun={(test, seed) => session.repeat(test, seed)}
+  />
+{/snippet}
+
+{#snippet heading()}
+  <ProblemHeading {lang} {problems} shown={problemOf(problems, name)} {ongo} />
+{/snippet}
+
 {#snippet actions()}
   <div class="strip repeat">
     <button type="button" class="btn" onclick={() => session.repeat(name, run!.seed)}>{m.repeat}</button>
   </div>
+  {#if failure}
+    {@render list(name)}
+  {/if}
 {/snippet}
 
 {#if opened}

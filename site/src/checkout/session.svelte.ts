@@ -9,6 +9,7 @@ import {
   type Files,
   GraderError,
   type RaceCheck,
+  type ReportProblem,
   type Text,
 } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
@@ -49,8 +50,7 @@ interface Analysis {
   /** The test to fix first, and its explained failure. Both are absent if no test failed. */
   test?: string;
   failure?: Failure;
-  /** The report's lines about MIT's tests and about the points. */
-  tally: string;
+  problems: ReportProblem[];
 }
 
 export const MAX_SEEDS = 1000;

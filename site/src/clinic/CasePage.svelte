@@ -10,7 +10,7 @@
   import { onMount, tick } from 'svelte';
   import answers from '../../../labs/clinic/cases/answers.json';
   import { fetchGzippedText } from '../base/fetchFile.ts';
-  import type { Lang } from '../base/lang.ts';
+  import { type Lang, verbatim } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import Question from '../lesson/Question.svelte';
   import StorageWarning from '../lesson/StorageWarning.svelte';
@@ -101,14 +101,13 @@
   });
   const variables = $derived(info?.variables && new Variables(info.variables, ENUM_NAMES));
 
-  const inBothLanguages = (s: string): Text => ({ en: s, zh: s });
   const propertyQuestion = $derived<QuestionData>({
     id: `${name}-property`,
-    prompt: inBothLanguages(m.which),
+    prompt: verbatim(m.which),
     choices: [clinicCase.property, ...clinicCase.others].map((p) => ({
       text: properties[p]!,
       correct: p === clinicCase.property,
-      why: inBothLanguages(p === clinicCase.property ? message && asSentence(message) : m.holds),
+      why: verbatim(p === clinicCase.property ? message && asSentence(message) : m.holds),
     })),
   });
 
@@ -118,11 +117,11 @@
     const correctIndexes = (answers as Record<string, number[]>)[name]!;
     return {
       id: `${name}-moment`,
-      prompt: inBothLanguages(m.moment),
+      prompt: verbatim(m.moment),
       choices: events.map((s, i) => ({
-        text: inBothLanguages(`${Math.round(s.time / 1e6)} ms: ${s.what[lang]}`),
+        text: verbatim(`${Math.round(s.time / 1e6)} ms: ${s.what[lang]}`),
         correct: correctIndexes.includes(i),
-        why: correctIndexes.includes(i) ? clinicCase.moment : inBothLanguages(m.allowed),
+        why: correctIndexes.includes(i) ? clinicCase.moment : verbatim(m.allowed),
       })),
     };
   });

@@ -110,17 +110,21 @@
   }
 
   /** Keeps only the cause and the first hint of a failure, and gives the cause's lines the editor's file name. */
-  function inEditor({ opening: { message, cause, proven = false }, hints }: Failure): BriefFailure {
-    const lines = (cause?.lines ?? []).map((line) => ({ ...line, file: clinicCase.file }));
+  function inEditor({ opening: { message, cause, code: quotes = [], proven = false }, hints }: Failure): BriefFailure {
     return {
       opening: {
         message,
         proven,
-        ...(cause && { cause: { ...cause, lines, others: [] } }),
-        ...(lines[0] && { line: lines[0] }),
+        code: quotes.map((q) => ({ ...q, lines: q.lines.map((line) => ({ ...line, file: clinicCase.file })) })),
+        ...(cause && { cause }),
         ...(hints?.[0] && !cause?.what && { conclusion: hints[0] }),
       },
     };
+  }
+
+  /** The grader quotes only the learner's file, but the server may have stopped in a hidden one. */
+  function highlight({ opening: { line, ...rest } }: Failure): void {
+    workbench.highlightFailure(line?.file === file ? { ...rest, line } : rest);
   }
 
   function scrollIntoView(card: Element): void {
@@ -189,8 +193,7 @@
           {lang}
           failure={inEditor(failure)}
           ongo={(_, line) => workbench.editor.goToLine(line)}
-          oncause={(_, line, isError) =>
-            isError ? workbench.markCause(file, line) : workbench.editor.goToLine(line, false)}
+          oncause={() => highlight(failure)}
         />
       </div>
     {:else if check.verdict}

@@ -2,7 +2,7 @@
   // The section of a lab's full report that compares the latest test results with earlier results. It lists the causes
   // of failures that the learner's edits removed or introduced. The text comes from the grader.
   import type { ChangeSummary } from '../grader/api.ts';
-  import SourceLink from '../workbench/SourceLink.svelte';
+  import LinkedText from '../player/LinkedText.svelte';
 
   interface Props {
     /** The comparison. Nothing is shown if it is null or undefined. */
@@ -22,7 +22,7 @@
       <p class="row" class:gone={row.gone}>
         <b>{row.label}</b>
         {#if row.place}
-          <SourceLink position={row.place} {ongo} />
+          <code><LinkedText text={row.place} {ongo} /></code>
         {/if}
         {row.text}
       </p>

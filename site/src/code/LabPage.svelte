@@ -13,7 +13,7 @@
   import { onMount } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
-  import type { Edit, Files, Lab } from '../grader/api.ts';
+  import type { Edit, Files, Lab, Opening } from '../grader/api.ts';
   import { backupMessages } from '../lesson/backupMessages.ts';
   import { idsForPassedPart } from '../lesson/curriculum.ts';
   import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
@@ -195,17 +195,10 @@
     workbench.editor.goToLine(line, focus);
   }
 
-  /** Opens the line to look at first after a failure, but only if the editor still contains the graded code. */
-  function showCause(file: string, line: number, isError: boolean): void {
+  /** Highlights the code that a failure quotes, but only if the editor still contains the graded code. */
+  function showCause(opening: Opening): void {
     const { graded } = grading;
-    if (graded?.version !== project.version || 'wasm' in graded.subject) return;
-
-    if (isError) {
-      workbench.markCause(file, line);
-    } else {
-      workbench.highlight(undefined, false);
-      goTo(file, line, false);
-    }
+    if (graded?.version === project.version && 'files' in graded.subject) workbench.highlightFailure(opening);
   }
 
   /** Opens the lab's main file at this part's first TODO comment, or else at the first TODO of any part. */

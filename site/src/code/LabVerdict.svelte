@@ -1,18 +1,16 @@
 <script lang="ts">
-  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the cause of
-  // one failure. "Full report" adds the list of tests, the failure's details and a button to save a submission.
+  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the list of
+  // problems. "Full report" adds the list of tests, the failure's details and a button to save a submission.
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
-  import type { Finding, Lab, Review } from '../grader/api.ts';
+  import type { Finding, Lab, Opening, Review } from '../grader/api.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import { ProgressStore } from '../lesson/progress.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
-  import Races from '../workbench/Races.svelte';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
-  import Advice from './Advice.svelte';
   import CauseChanges from './CauseChanges.svelte';
   import PointNotes from './PointNotes.svelte';
   import { encodeSubmission } from './submission.ts';
@@ -38,8 +36,8 @@
     findings: readonly Finding[];
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
-    /** Highlights the line that caused the displayed failure. */
-    oncause: (file: string, line: number, isError: boolean) => void;
+    /** Highlights the code that the displayed failure quotes. */
+    oncause: (opening: Opening) => void;
     /** Reruns one test with one seed. */
     onrun: (test: string, seed: number) => void;
     /** Runs the tests that the grading skipped. */
@@ -88,6 +86,16 @@
     });
   });
 
+  /** Another worker finds the data races. As in the terminal, they go between the failures and the advice. */
+  const problems = $derived.by(() => {
+    const reviewed = review?.result.problems ?? [];
+    return [
+      ...reviewed.filter((p) => !p.advice),
+      ...grading.raceProblems,
+      ...reviewed.filter((p) => p.advice),
+    ];
+  });
+  const stale = $derived(graded !== undefined && 'files' in graded.subject && graded.version !== version);
   const stopped = $derived(verdict && stoppedEarly(verdict.result));
   const isShownInRace = (f: Finding): boolean =>
     races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
@@ -139,7 +147,8 @@
       expanded && hasPoints && m.points(formatPoints(result.points), formatPoints(result.max)),
       warningCount > 0 && m.warnings(warningCount),
       result.raft === 'reference' && m.onCore,
-      graded && 'files' in graded.subject && graded.version !== version && m.stale,
+      stale && m.stale,
+      result.status === 'failed' && review === undefined && m.listingProblems,
     ].filter(Boolean)}
     <div
       class="card verdict"
@@ -177,15 +186,25 @@
   {/if}
 </div>
 {#if runs.length}
-  <TestList {lang} {grading} {lab} {expanded} {ongo} {oncause} {onrun} {controller} {onmoment} />
+  <TestList
+    {lang}
+    {grading}
+    {lab}
+    {problems}
+    {stale}
+    {expanded}
+    {ongo}
+    {oncause}
+    {onrun}
+    {controller}
+    {onmoment}
+  />
 {/if}
 {#if verdict && expanded}
   <CauseChanges change={review?.change} busy={review === undefined} {ongo} />
 {/if}
-<!-- If all tests pass, only races and advice are left to fix, so show them even while the full report is closed. -->
-{#if verdict && (expanded || verdict.result.status === 'passed')}
-  <Races {lang} check={races} verbose={expanded} {ongo} {onrun} />
-  <Advice {lang} result={review?.result ?? verdict.result} {ongo} />
+{#if expanded && races?.unchecked}
+  <p><small>{races.unchecked[lang]}</small></p>
 {/if}
 {#if expanded}
   {#if huntResult || stopped}

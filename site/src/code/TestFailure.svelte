@@ -1,9 +1,11 @@
 <script lang="ts">
   // Shows one failed run on a lab page: the opening, the hints and, in the full report, a timeline of events.
   // Clicking an event moves the cluster's player to that event.
+  import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Failure } from '../grader/api.ts';
+  import type { Failure, Opening } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
+  import { findCauseRecord } from '../player/cause.ts';
   import type { ExplainedFailure } from '../player/decodedRun.ts';
   import FailureEvidence from '../player/FailureEvidence.svelte';
   import FailureView from '../player/FailureView.svelte';
@@ -29,8 +31,8 @@
     controller: ClusterController | undefined;
     /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
-    /** Called with the line that most likely caused the failure, once that line is known. */
-    oncause: (file: string, line: number, isError: boolean) => void;
+    /** Highlights the code that the displayed failure quotes. */
+    oncause: (opening: Opening) => void;
     /** Loads this run into the cluster pane again. */
     onwatch: () => void;
   }
@@ -65,7 +67,7 @@
   });
 
   $effect(() => {
-    if (model) controller!.explanation = { of: failure, labels: explained?.labels };
+    if (model && explained) untrack(() => controller!.explain(failure, explained!));
   });
 </script>
 
@@ -75,7 +77,7 @@
   searching={!explained}
   {ongo}
   {oncause}
-  onmoment={model && ((t, server) => onmoment(model.findRecordAt(t, server)))}
+  onmoment={model && (() => onmoment(findCauseRecord(model, explained ?? failure)))}
 >
   {#if expanded}
     <FailureEvidence

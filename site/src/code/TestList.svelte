@@ -1,15 +1,19 @@
 <script lang="ts">
-  // Lists the tests in the results on a lab page, and shows the failure of the selected test. Selecting a test also
+  // Lists the tests and the problems on a lab page, and shows the failure of the selected test. Selecting a test also
   // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Lab } from '../grader/api.ts';
+  import type { Lab, Opening, ReportProblem } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import ProblemHeading from '../workbench/ProblemHeading.svelte';
+  import ProblemList from '../workbench/ProblemList.svelte';
   import {
     formatPoints,
     hasOutcome,
+    isFailure,
+    problemOf,
     replaysOnRequest,
     shownRunOf,
     statusLabel,
@@ -22,12 +26,15 @@
     lang: Lang;
     grading: Grading;
     lab: Lab | undefined;
+    problems: ReportProblem[];
+    /** Whether the code was edited after the grading. */
+    stale: boolean;
     /**
      * Whether to show the list and the failure's details. Otherwise, only the failure's cause and hints are shown.
      */
     expanded: boolean;
-    /** Highlights the line that caused the displayed failure. */
-    oncause: (file: string, line: number, isError: boolean) => void;
+    /** Highlights the code that the displayed failure quotes. */
+    oncause: (opening: Opening) => void;
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
     /** Reruns one test with one seed. */
@@ -36,8 +43,9 @@
     /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
   }
-  let { lang, grading, lab, expanded, oncause, ongo, onrun, controller, onmoment }: Props = $props();
-  const { runs, outcomes, traces, verdict, earlyCause } = $derived(grading);
+  let { lang, grading, lab, problems, stale, expanded, oncause, ongo, onrun, controller, onmoment }: Props =
+    $props();
+  const { runs, outcomes, traces, verdict, earlyCause, earlyRun } = $derived(grading);
   /** The titles of the lab's tests, by full name ("part/test"). */
   const titles = $derived(
     new Map<string, string>(
@@ -49,27 +57,32 @@
   const rows = $derived(testRows(runs, outcomes, verdict?.result));
   const showsPoints = $derived(verdict && !stoppedEarly(verdict.result));
 
-  /**
-   * The index of the failed run to explain while the other tests are still running, or -1. It is the first failed run,
-   * not counting runs that failed only because some code isn't written yet.
-   */
-  let earlyRun = $state(-1);
-  $effect(() => {
-    if (!earlyCause) earlyRun = -1;
-    else if (earlyRun < 0)
-      earlyRun = outcomes.findIndex((outcome) => outcome?.failure && !outcome.failure.unfinished);
-  });
-
   /** The name of the test that the learner clicked, or ''. */
   let chosenName = $state('');
-  /** The selected test. The default is the first failed test, because each lab lists its simplest tests first. */
+  /** The first problem's best example. If it arrives after an edit, the learner keeps the failure that they work on. */
+  let exampleName = $state<string>();
+  $effect.pre(() => {
+    if (!stale) exampleName = problems.find(isFailure)?.tests[0];
+  });
   const shownRow = $derived(
     rows.find((r) => r.name === chosenName && r.status !== 'skipped') ??
-      rows.find((r) => !verdict && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??
+      rows.find((r) => r.name === exampleName) ??
+      rows.find((r) => r.failedRun >= 0 && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??
       rows.find((r) => r.failedRun >= 0) ??
       (rows.length === 1 ? rows[0] : undefined),
   );
+  const shownName = $derived(shownRow?.name);
+  const shownProblem = $derived(problemOf(problems, shownName));
   let listOpen = $state(false);
+  let explanation: HTMLElement;
+
+  function choose(test: string): void {
+    // Choosing the same test again brings its run back.
+    if (test === shownName) showInCluster();
+    chosenName = test;
+    explanation.focus({ preventScroll: true });
+    explanation.firstElementChild?.scrollIntoView({ block: 'nearest' });
+  }
 
   /**
    * Loads the selected test's run into the cluster pane. Without a selection, the pane returns to the live cluster.
@@ -85,9 +98,13 @@
   }
 
   $effect(() => {
-    // Reading `controller` makes this effect run again when the cluster becomes available.
+    // This effect also runs when the cluster becomes available, and when another test is selected.
     void controller;
-    if (verdict) untrack(() => (replaysOnRequest(failure) ? void controller?.leaveTest() : showInCluster()));
+    void shownName;
+    if (!verdict) return;
+    untrack(() =>
+      replaysOnRequest(failure) && !chosenName ? void controller?.leaveTest() : showInCluster(),
+    );
   });
   const failure = $derived(shownRow && outcomes[shownRow.failedRun]?.failure);
 </script>
@@ -106,10 +123,7 @@
             class="link"
             title={m.watchTest}
             aria-pressed={row === shownRow}
-            onclick={() => {
-              chosenName = row.name;
-              showInCluster();
-            }}
+            onclick={() => choose(row.name)}
           >
             {row.name}
           </button>
@@ -125,27 +139,34 @@
     {/each}
   </ul>
 </details>
-{#if shownRow && failure}
-  {#key failure}
-    <TestFailure
-      {lang}
-      name={shownRow.name}
-      seeded={titles.has(shownRow.name)}
-      {failure}
-      {expanded}
-      withCause={(verdict?.withCause ?? earlyCause)?.(shownRow.failedRun)}
-      trace={verdict && traces.get(shownRow.failedRun)}
-      {ongo}
-      {onrun}
-      {controller}
-      {onmoment}
-      {oncause}
-      onwatch={showInCluster}
-    />
-  {/key}
-{/if}
+<div class="explained" tabindex="-1" bind:this={explanation}>
+  <ProblemHeading {lang} {problems} shown={shownProblem} {ongo} />
+  {#if shownRow && failure}
+    {#key failure}
+      <TestFailure
+        {lang}
+        name={shownRow.name}
+        seeded={titles.has(shownRow.name)}
+        {failure}
+        {expanded}
+        withCause={(verdict?.withCause ?? earlyCause)?.(shownRow.failedRun)}
+        trace={verdict && traces.get(shownRow.failedRun)}
+        {ongo}
+        {onrun}
+        {controller}
+        {onmoment}
+        {oncause}
+        onwatch={showInCluster}
+      />
+    {/key}
+  {/if}
+</div>
+<ProblemList {lang} {problems} shown={shownProblem} busy={!grading.races} {ongo} onshow={choose} {onrun} />
 
 <style>
+  .explained {
+    outline: none;
+  }
   .mark.failed {
     color: var(--broken);
   }

@@ -1,7 +1,18 @@
 // The types of the messages that the website exchanges with the grader (wasm/grader/main.go) and the Go compiler,
 // which both run in web workers. This file also re-exports the types that `make golden` generates from Go.
 
-import type { CodePlace, Edit, Failure, Hover, Item, Problem, Race, Result, Text } from '../base/go.d.ts';
+import type {
+  CodePlace,
+  Edit,
+  Failure,
+  Hover,
+  Item,
+  Problem,
+  Race,
+  ReportProblem,
+  Result,
+  Text,
+} from '../base/go.d.ts';
 
 export type * from '../base/go.d.ts';
 
@@ -64,8 +75,8 @@ export interface ChangeSummary {
 
 /** The result of searching for the causes of all failures in a grading. */
 export interface Review {
-  /** A copy of the grading's result, with the causes filled in. */
-  result: Result;
+  /** A copy of the grading's result, with the causes filled in. Its problems lack the data races. */
+  result: Result & { problems: ReportProblem[] };
   /** The changes since the gradings of earlier versions of the learner's code, or null if nothing changed. */
   change: ChangeSummary | null;
 }
@@ -73,6 +84,8 @@ export interface Review {
 /** The data races found during a grading. At most one race is listed per variable. */
 export interface RaceCheck {
   races: Race[];
+  /** All problems, including the races. Only the checkout page gets them with the causes of the failures. */
+  problems?: ReportProblem[];
   /** The reason why the race check was skipped, entirely or in part. */
   unchecked?: Text;
 }

@@ -10,6 +10,7 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
+  import { markCause } from '../player/cause.ts';
   import { describeRecord } from '../player/describe.ts';
   import { asSentence } from '../player/format.ts';
   import { playerMessages } from '../player/messages.ts';
@@ -135,12 +136,28 @@
 
   /** Pauses at the last record up to time t, without highlighting that record's code. */
   function seek(t: number): void {
+    seekRecord(Math.max(0, model.countAt(t) - 1));
+  }
+
+  function seekRecord(record: number): void {
     seeking = true;
-    player.goToRecord(Math.max(0, model.countAt(t) - 1));
+    player.goToRecord(record);
     seeking = false;
   }
-  /** True while the function `seek` moves the player. highlightPicked then ignores the player's onpick callback. */
+  /** True while the function seekRecord moves the player. highlightPicked then ignores the player's onpick callback. */
   let seeking = false;
+
+  const explained = $derived(
+    controller.explanation?.of === test?.outcome.failure ? controller.explanation?.explained : undefined,
+  );
+  $effect(() => {
+    if (!explained) return;
+    untrack(() => {
+      const record = markCause(model, explained);
+      // A learner who has started to explore the run keeps their place.
+      if (!playing && controller.time === activeRun.startTime) seekRecord(record);
+    });
+  });
 
   /**
    * Continues the guided scenario. The callback `run` simulates up to the next prompt or the result. Playback then
@@ -427,7 +444,7 @@
     until={promptTime}
     customCaption={showsPrompt ? scenarioCaption : undefined}
     onact={onUserAction}
-    labels={controller.explanation?.of === test?.outcome.failure ? controller.explanation?.labels : undefined}
+    labels={explained?.labels}
     locked={test !== undefined}
     view={model.violatingOperations.size > 0 ? 'clients' : 'logs'}
     panel={{ label: reportMessages(lang).servers, body }}

@@ -72,6 +72,8 @@ export interface ClusterRun {
   autoplay: boolean;
   /** Set if this is the run of a test. */
   test?: TestRun;
+  /** The time from which a test's run has the servers' variables. */
+  readFrom?: number;
   /** Set if this is the run of a guided scenario. */
   runner?: ScenarioRunner;
   /** The first event that differs from the run before the last code edit, or null if the two runs agree. */
@@ -80,8 +82,8 @@ export interface ClusterRun {
 
 export class ClusterController {
   activeRun = $state.raw<ClusterRun>();
-  /** The labels for the stage of a failed test. They may arrive after its run, when the cause is found. */
-  explanation = $state.raw<{ of: Failure; labels: Failure['labels'] }>();
+  /** A test's failure, and the same failure with its cause, which may arrive after the run. */
+  explanation = $state.raw<{ of: Failure; explained: Failure }>();
   /** For each piece of Raft state that the player draws, such as the log, the learner's variable that holds it. */
   meanings = $state.raw<Meaning[]>([]);
   /** The number of queued or running changes of `activeRun`. The player ignores input until all have finished. */
@@ -198,6 +200,20 @@ export class ClusterController {
   showTest(program: CompiledProgram, test: TestRun): Promise<void> {
     this.latestProgram ??= program;
     return this.enqueueChange(() => this.runTest(program, test));
+  }
+
+  /** Adds the cause to the failed test on the screen. The player then moves there. */
+  explain(of: Failure, explained: Failure): void {
+    this.explanation = { of, explained };
+    const { program, test, readFrom = 0 } = this.activeRun!;
+    // In a long run, the rule may be broken before the part in which we have read the servers' logs.
+    if (test && this.brokenRuleTime(of) < readFrom) void this.showTest(program, test);
+  }
+
+  /** Returns the time of a failure's proven cause, or Infinity if none is known. */
+  private brokenRuleTime(failure: Failure): number {
+    const opening = this.explanation?.of === failure ? this.explanation.explained.opening : undefined;
+    return opening?.proven ? opening.cause!.time : Infinity;
   }
 
   /** Switches from a test run back to the user's scenario. */
@@ -389,12 +405,13 @@ export class ClusterController {
     await this.openProgram(program);
     const { failure, run } = test.outcome;
     const end = failure?.time ?? run.virtual;
-    const from = failure
-      ? Math.max(0, Math.floor(end - (run.virtual * STEPS_WITH_VARIABLES) / Math.max(1, run.steps)))
+    const span = (run.virtual * STEPS_WITH_VARIABLES) / Math.max(1, run.steps);
+    const readFrom = failure
+      ? Math.max(0, Math.floor(Math.min(end, this.brokenRuleTime(failure)) - span))
       : 0;
 
     const engine = new ProgramEngine(this.worker, failure);
-    await engine.startTest(test.index, from, end);
+    await engine.startTest(test.index, readFrom, end);
     engine.model.failedAt = failure?.time;
     engine.model.stuckOperation = failure?.stuckOperation;
 
@@ -402,7 +419,7 @@ export class ClusterController {
     // placement of the shards is known only from a complete run. Other tests are simulated during playback.
     const until = failure || engine.model.groupSize > 0 ? end : 0;
     const clusterRun = await this.createRun(engine, program, [], until);
-    this.activate({ ...clusterRun, test, startTime: failure ? end : 0, autoplay: !failure });
+    this.activate({ ...clusterRun, test, readFrom, startTime: failure ? end : 0, autoplay: !failure });
   }
 
   /** Advances a started engine to time `until`, and wraps it in a session whose history consists of `actions`. */

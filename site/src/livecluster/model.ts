@@ -3,10 +3,9 @@
 //
 // Parameters named `at` are record indexes, and times are virtual nanoseconds.
 
-import type { Plain, ServerStep, Span } from '../base/go.d.ts';
+import type { Opening, OpeningLine, Plain, ServerStep, Span } from '../base/go.d.ts';
 import { type ClientOperation, DecodedRun } from '../player/decodedRun.ts';
 import { type Mark, type MarkKind, Model } from '../player/model.ts';
-import { nextEventIndex } from '../player/playback.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
 import { Variables } from '../player/variables.ts';
 
@@ -24,8 +23,21 @@ export interface CodeHighlight {
   notes: { file: string; line: number; text: string }[];
   /** The most relevant line. A link to the highlighted code points here. */
   main: Span;
-  /** Whether the lines are highlighted as a mistake. */
-  isError?: boolean;
+  /** Whether the lines explain a failure, rather than an event that the learner selected. */
+  explainsFailure?: boolean;
+  /** The line at which the program panics. No other line is certainly wrong. */
+  panic?: OpeningLine | undefined;
+}
+
+/** Returns the highlight for the code that a failure quotes, or undefined if it has none. */
+export function failureHighlight({
+  line,
+  code = [],
+}: Pick<Opening, 'line' | 'code'>): CodeHighlight | undefined {
+  const lines = [line ?? [], ...code.map((quote) => quote.lines)].flat();
+  const spans = lines.map((l) => ({ file: l.file, from: l.line, to: l.line }));
+  const panic = lines.find((l) => l.panics);
+  return spans[0] && { spans, notes: [], main: spans[0], explainsFailure: true, panic };
 }
 
 export class ProgramModel extends Model {
@@ -88,11 +100,7 @@ export class ProgramModel extends Model {
 
   /** Marks record `at` on the timeline as the first difference from the previous run. */
   markDifference(at: number): void {
-    const r = this.record(at);
-    if (!r) return;
-    if (!this.markAt(at))
-      this.marks.splice(nextEventIndex(this.marks, at), 0, { at, t: r.t, kind: 'difference', node: r.node });
-    this.markAt(at)!.differs = true;
+    if (this.record(at)) this.ensureMark(at, 'difference').differs = true;
   }
 
   /**

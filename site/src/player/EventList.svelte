@@ -59,6 +59,10 @@
     if (follow) return touchesEntry(r, follow.index, follow.term);
     if (followTerm > 0) return (model.run?.termOf(i) || termOf(r)) === followTerm;
 
+    // With 'dump', the grader only reads the stacks of a stalled server, which answers at once.
+    const request = r.kind === Kind.Respond ? model.record(i - 1) : r;
+    if (filter !== 'all' && request?.kind === Kind.Request && request.name === 'dump') return false;
+
     // A client's Respond record is omitted, because the operation's Return record shows the same result.
     if (filter === 'told')
       return (
@@ -124,13 +128,16 @@
         <button
           type="button"
           aria-current={i === currentRecord ? 'step' : undefined}
-          class={mark?.kind ?? ''}
+          class={mark?.cause ? '' : mark?.kind}
           onclick={() => ongo(i)}
         >
           <time>{formatMilliseconds(r.t)}</time>
           <span
             >{mark?.kind === 'witness' ? `${VIOLATION_MARKER} ` : ''}{describeRecord(m, model, r, i)}</span
           >
+          {#if mark?.cause}
+            <span class="is-cause">{mark.cause[m.lang]}</span>
+          {/if}
         </button>
       </li>
     {/each}
@@ -166,7 +173,7 @@
   button {
     display: grid;
     grid-template-columns: 5.2rem 1fr;
-    gap: 0.5rem;
+    gap: 0 0.5rem;
     width: 100%;
     min-block-size: 24px;
     padding: 0.15rem 0.3rem;
@@ -204,6 +211,10 @@
   .fault {
     font-weight: 600;
   }
+  .is-cause {
+    grid-column: 2;
+  }
+  .is-cause,
   .broken {
     font-weight: 700;
     color: var(--rl-bad);

@@ -2,6 +2,7 @@
   // Everything about a failure that its opening leaves out: the events that led to it, the goroutines of the stuck
   // nodes, stacks and output. It goes inside FailureView.
   import type { Lang } from '../base/lang.ts';
+  import { findCauseRecord, timelineOf } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureTimeline from './FailureTimeline.svelte';
   import { formatSeconds } from './format.ts';
@@ -11,7 +12,6 @@
   import { playerMessages } from './messages.ts';
   import type { Model } from './model.ts';
   import { reportMessages } from './reportMessages.ts';
-  import SourcePlace from './SourcePlace.svelte';
   import TimelineEventText from './TimelineEventText.svelte';
   import ViolatingOperations from './ViolatingOperations.svelte';
 
@@ -32,6 +32,7 @@
   let { lang, failure: f, searching, ongo, model, time, onrecord }: Props = $props();
 
   const texts = $derived(reportMessages(lang));
+  const steps = $derived(timelineOf(f));
   const onmoment = $derived(
     model && ((t: number, server: number): void => onrecord(model.findRecordAt(t, server))),
   );
@@ -54,18 +55,30 @@
 <div class="evidence">
   {@render block(texts.holder, f.cause?.stack, true)}
   {#if f.keyHistory}
-    <KeyHistory {lang} history={f.keyHistory} {onmoment} {sourceLink} />
-  {:else if f.steps && onmoment}
-    <FailureTimeline {lang} steps={f.steps} {time} ongo={(s) => onmoment(s.time, s.server)} />
+    <KeyHistory {lang} history={f.keyHistory} {onmoment} {ongo} />
+  {:else if f.steps && model}
+    <FailureTimeline
+      {lang}
+      {steps}
+      {time}
+      ongo={(s) => onrecord(s.isCause ? findCauseRecord(model, f) : model.findRecordAt(s.time, s.server))}
+    />
   {:else if f.steps}
     <ol>
-      {#each f.steps as s, i (i)}
+      {#each steps as s, i (i)}
         <li><small>{formatSeconds(s.time)} s</small> <TimelineEventText {lang} step={s} /></li>
       {/each}
     </ol>
   {/if}
   {#each activity as a (a.node)}
-    <GoroutineActivity {lang} activity={a} name={nodeName(a.node)} open={!f.opening.proven} {sourceLink} />
+    <GoroutineActivity
+      {lang}
+      activity={a}
+      name={nodeName(a.node)}
+      open={!f.opening.proven}
+      isQuoted={!!f.opening.code}
+      {ongo}
+    />
   {/each}
   {#if f.history}
     <ViolatingOperations m={playerMessages(lang)} history={f.history} {model} ongo={model && onrecord} />
@@ -93,10 +106,6 @@
   {@render block(texts.prints, output, false)}
   <p class="kind">{texts.failedAt(formatSeconds(f.time))}{f.server >= 0 ? ` · ${nodeName(f.server)}` : ''}</p>
 </div>
-
-{#snippet sourceLink(file: string, line: number)}
-  <SourcePlace {file} {line} {ongo} />
-{/snippet}
 
 {#snippet block(title: string, text: string | undefined, open: boolean)}
   {#if text}

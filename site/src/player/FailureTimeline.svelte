@@ -2,26 +2,37 @@
   // Lists the events that led to a failure, in the HTML replay and on the coding pages. The event at the playback
   // position is highlighted.
   import type { Lang } from '../base/lang.ts';
-  import type { Failure } from './decodedRun.ts';
+  import type { TimelineRow } from './cause.ts';
   import TimelineEventText from './TimelineEventText.svelte';
 
   interface Props {
     lang: Lang;
     /** The events, in chronological order. */
-    steps: NonNullable<Failure['steps']>;
+    steps: TimelineRow[];
     /** The playback position in virtual ns. */
     time: number;
     /** Moves the player to the event that the user clicked. */
-    ongo: (step: { time: number; server: number }) => void;
+    ongo: (step: TimelineRow) => void;
   }
   let { lang, steps, time, ongo }: Props = $props();
-  const currentIndex = $derived(steps.findLastIndex((s) => s.time <= time));
+  let clicked = $state.raw<TimelineRow>();
+  /** Several events can have the same time, so the time alone doesn't tell which one the player shows. */
+  const current = $derived(
+    steps.find((s) => s.time === time && s === clicked) ??
+      steps.find((s) => s.time === time && s.isCause) ??
+      steps.findLast((s) => s.time <= time),
+  );
+
+  function go(step: TimelineRow): void {
+    clicked = step;
+    ongo(step);
+  }
 </script>
 
 <ol class="chain">
   {#each steps as s, i (i)}
-    <li>
-      <button type="button" aria-current={i === currentIndex ? 'step' : undefined} onclick={() => ongo(s)}>
+    <li class:is-cause={s.isCause}>
+      <button type="button" aria-current={s === current ? 'step' : undefined} onclick={() => go(s)}>
         <small>{(s.time / 1e9).toFixed(3)} s</small>
         <TimelineEventText {lang} step={s} />
       </button>
@@ -59,6 +70,9 @@
   .chain [aria-current] {
     color: var(--on-now);
     background: var(--now);
+  }
+  .is-cause {
+    font-weight: 700;
   }
   .chain small {
     flex: none;

@@ -2,8 +2,9 @@
   // A failure as every page shows it: its opening, and hints on request. Go chooses the opening (internal/explain/opening),
   // and this component draws all of it. A page may add FailureEvidence as a child.
   import { type Snippet, tick, untrack } from 'svelte';
-  import type { Text } from '../base/go.d.ts';
+  import type { Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
+  import CodeQuote from './CodeQuote.svelte';
   import type { BriefFailure } from './decodedRun.ts';
   import { asSentence, formatSeconds } from './format.ts';
   import LinkedText from './LinkedText.svelte';
@@ -19,10 +20,10 @@
     omitsHints?: boolean;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
-    /** Called with the line to look at first, once it is known. Unless `isError` is set, the line may be correct. */
-    oncause?: (file: string, line: number, isError: boolean) => void;
-    /** Moves the player to a server's event at the given time, in ns. */
-    onmoment?: ((time: number, server: number) => void) | undefined;
+    /** Called once the code to look at is known, and whenever it changes. */
+    oncause?: (opening: Opening) => void;
+    /** Moves the player to the cause. */
+    onmoment?: (() => void) | undefined;
     children?: Snippet;
   }
   let {
@@ -40,15 +41,12 @@
   const { opening, hints = [] } = $derived(failure);
   /** A cause without source lines waits for the end of the search, which may find a better one. */
   const cause = $derived(searching && !opening.cause?.lines ? undefined : opening.cause);
+  const code = $derived(searching && !cause ? [] : (opening.code ?? []));
 
-  // These are primitive values, so the editor moves only if one of them changes.
-  const firstFile = $derived(opening.line?.file);
-  const firstLine = $derived(opening.line?.line);
-  const isError = $derived(Boolean((opening.proven && opening.cause?.lines) || opening.line?.panics));
+  // This is a string, so the editor doesn't move again if a later opening has the same code.
+  const codeKey = $derived(opening.line || code.length > 0 ? JSON.stringify([opening.line, code]) : '');
   $effect(() => {
-    if (!firstFile || !firstLine) return;
-    const args = [firstFile, firstLine, isError] as const;
-    untrack(() => oncause?.(...args));
+    if (codeKey) untrack(() => oncause?.({ ...opening, code }));
   });
 
   /**
@@ -75,26 +73,23 @@
   {#if failure.compared}
     <p class="sentence quiet">{texts.comparing}</p>
   {/if}
-  {#if cause}
-    {@const { title, time, server, what, lines = [], others = [] } = cause}
+  {@render sentence(opening.conclusion)}
+  {#if cause?.what || code.length > 0}
     <div class="cause" class:proven={opening.proven}>
-      <p>
-        <strong>{title[lang]}</strong>
-        {#if onmoment && !failure.unfinished}
-          <button type="button" class="link" title={texts.showMoment} onclick={() => onmoment(time, server)}>
-            {formatSeconds(time)} s
-          </button>
-        {/if}
-        {what?.[lang]}
-      </p>
-      {#each lines as l (l)}
-        <p class="line" title={[l.text, l.role[lang]].filter(Boolean).join(' // ')}>
-          <SourcePlace file={l.file} line={l.line} {ongo} />
-          <code>{l.text}</code>
-          <span class="quiet">{l.role[lang]}</span>
+      {#if cause?.what}
+        <p class="finding">
+          {#if onmoment && !failure.unfinished}
+            <button type="button" class="link" title={texts.showMoment} onclick={onmoment}>
+              {formatSeconds(cause.time)} s
+            </button>
+          {/if}
+          {cause.what[lang]}
         </p>
+      {/if}
+      {#each code as quote, i (i)}
+        <CodeQuote {lang} {quote} {ongo} />
       {/each}
-      {#each others as other (other)}
+      {#each cause?.others ?? [] as other (other)}
         {#each other.lines?.slice(0, 1) ?? [] as l (l)}
           <p class="line" title={other.what?.[lang]}>
             {texts.sameStep}
@@ -104,10 +99,9 @@
       {/each}
     </div>
   {/if}
-  {#if opening.line && !cause?.lines}
+  {#if opening.line && !code.some((quote) => quote.lines.some((l) => l.isPlace))}
     <p class="line">{texts.code} <SourcePlace file={opening.line.file} line={opening.line.line} {ongo} /></p>
   {/if}
-  {@render sentence(opening.conclusion)}
   {#if !searching}
     {@render sentence(opening.expected, texts.expected)}
     {@render sentence(opening.found, texts.found)}
@@ -167,12 +161,12 @@
     gap: 0.3rem 0.8rem;
     align-items: center;
   }
-  /* Only a proven mistake is red. Any other cause is a place to start looking. */
-  .cause {
+  /* Only a broken rule is red. The code that ran may be correct. */
+  .finding {
     padding-inline-start: 0.6rem;
     border-inline-start: 3px dotted var(--edge);
   }
-  .cause.proven {
+  .proven .finding {
     border-inline-start: 3px solid var(--broken);
   }
   .cause p {
@@ -182,8 +176,8 @@
   .property {
     font-size: var(--s1);
   }
-  .line > :global(*),
-  :is(.cause, .sentence) strong:not(:empty) {
+  .link,
+  .sentence strong:not(:empty) {
     margin-inline-end: 0.4rem;
   }
   .quiet {

@@ -1,10 +1,11 @@
 <script lang="ts">
   // The part of FailureEvidence that shows the goroutines of a stuck server or client: the code paths that they
   // executed, and the lines at which they are blocked at the end of the run.
-  import type { Snippet } from 'svelte';
-  import type { Lang } from '../base/lang.ts';
+  import { type Lang, verbatim } from '../base/lang.ts';
+  import CodeQuote from './CodeQuote.svelte';
   import type { Failure } from './decodedRun.ts';
   import { reportMessages } from './reportMessages.ts';
+  import SourcePlace from './SourcePlace.svelte';
 
   interface Props {
     lang: Lang;
@@ -13,27 +14,23 @@
     name: string;
     /** Whether the sections start out expanded. */
     open: boolean;
-    /** Renders a source position, given its file and line number. */
-    sourceLink: Snippet<[string, number]>;
+    /** Whether the failure's opening quotes code. It then has the paths that matter, so these start out folded. */
+    isQuoted: boolean;
+    /** Opens a line of the student's code. */
+    ongo: ((file: string, line: number) => void) | undefined;
   }
-  let { lang, activity: a, name, open, sourceLink }: Props = $props();
+  let { lang, activity: a, name, open, isQuoted, ongo }: Props = $props();
   const texts = $derived(reportMessages(lang));
 </script>
 
 <div class="activity">
   {#if a.paths}
-    <details {open}>
+    <details open={open && !isQuoted}>
       <summary>{texts.paths(name, (a.since / 1e9).toFixed(3))}</summary>
       {#each a.paths as path (path)}
-        <p><b>{path.count}×</b> {path.title[lang]}</p>
-        <ul>
-          {#each path.lines as l (l)}
-            <li>{@render sourceLink(l.file, l.line)} <code>{l.text}</code> <span>{l.values}</span></li>
-          {/each}
-          {#if path.sends}
-            <li>{path.sends[lang]}</li>
-          {/if}
-        </ul>
+        {@const title = verbatim(`${path.count}× ${path.title[lang]}`)}
+        {@const lines = path.lines.map((l) => ({ ...l, ...(l.values && { note: verbatim(l.values) }) }))}
+        <CodeQuote {lang} quote={{ ...path, title, lines }} {ongo} />
       {/each}
     </details>
   {/if}
@@ -42,7 +39,7 @@
       <summary>{texts.waits(name)}</summary>
       {#each a.waits as wait (wait)}
         <p title={wait.at.text}>
-          <b>{wait.count}×</b> {wait.function} {@render sourceLink(wait.at.file, wait.at.line)}
+          <b>{wait.count}×</b> {wait.function} <SourcePlace file={wait.at.file} line={wait.at.line} {ongo} />
           {wait.state[lang]}
         </p>
       {/each}
@@ -64,17 +61,8 @@
     font-weight: 600;
     cursor: pointer;
   }
-  p,
-  ul,
-  li {
+  p {
     margin: 0;
-  }
-  ul {
-    padding-inline-start: 1.2rem;
-    list-style: none;
-  }
-  code {
-    margin-inline: 0.4rem;
   }
   span {
     color: var(--quiet);

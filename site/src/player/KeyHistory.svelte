@@ -1,7 +1,7 @@
 <script lang="ts">
   // The part of FailureEvidence that shows what happened to a service's failing key and to its shard.
-  import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import CodeQuote from './CodeQuote.svelte';
   import type { Failure } from './decodedRun.ts';
   import { reportMessages } from './reportMessages.ts';
 
@@ -10,10 +10,10 @@
     history: NonNullable<Failure['keyHistory']>;
     /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;
-    /** Renders a source position, given its file and line number. */
-    sourceLink: Snippet<[string, number]>;
+    /** Opens a line of the student's code. */
+    ongo: ((file: string, line: number) => void) | undefined;
   }
-  let { lang, history, onmoment, sourceLink }: Props = $props();
+  let { lang, history, onmoment, ongo }: Props = $props();
   const texts = $derived(reportMessages(lang));
   let showsAll = $state(false);
   const hasMore = $derived(history.rows.some((row) => row.minor));
@@ -45,19 +45,11 @@
           {#each row.details ?? [] as detail (detail)}
             <p>{detail[lang]}</p>
           {/each}
-          {#each row.lines ?? [] as l (l)}
-            <p class:quiet={!l.text}>
-              {@render sourceLink(l.file, l.line)}
-              {l.function}
-              {#if l.text}
-                <code>{l.text}</code>
-              {/if}
-              {#if l.values}
-                <code class="quiet">// {l.values[lang]}</code>
-              {/if}
-            </p>
-          {/each}
         </div>
+        {#if row.lines}
+          {@const lines = row.lines.map((l) => ({ ...l, ...(l.values && { note: l.values }) }))}
+          <div class="code"><CodeQuote {lang} quote={{ lines }} {ongo} /></div>
+        {/if}
       </li>
     {/each}
   </ol>
@@ -94,8 +86,11 @@
   .row:not([hidden]) {
     display: grid;
     grid-template-columns: 9ch minmax(0, 1fr);
-    gap: 0.6rem;
+    gap: 0 0.6rem;
     align-items: baseline;
+  }
+  .code {
+    grid-column: 1 / -1;
   }
   .marked {
     border-color: var(--broken);

@@ -101,7 +101,7 @@
     const labelWidth = 92;
     const shown: number[] = [];
     const order = keyEvents
-      .flatMap((k, i) => (i === pastEventCount - 1 || LABELLED_KINDS.includes(k.kind) ? [i] : []))
+      .flatMap((k, i) => (i === pastEventCount - 1 || k.cause || LABELLED_KINDS.includes(k.kind) ? [i] : []))
       .filter((i) => Math.abs(i - pastEventCount + 1) * eventSpacing < width);
     order.sort((a, b) => Math.abs(a - pastEventCount + 1) - Math.abs(b - pastEventCount + 1));
     for (const i of order.slice(0, 60)) {
@@ -111,6 +111,7 @@
   });
 
   function eventLabel(k: Mark): string {
+    if (k.cause) return m.marks.cause;
     const r = model.record(k.at);
     const node = k.node >= 0 ? k.node : (r?.peer ?? -1);
     let kind: string = k.kind;
@@ -164,6 +165,8 @@
         {statusText}
       {:else if currentEvent?.kind === 'broken'}
         <span class="violation"><b>{caption.what}{m.stop}</b> {caption.why}</span>
+      {:else if currentEvent?.cause}
+        <span class="violation is-cause">{caption.what}</span>
       {:else}
         <b>{caption.what}{fullStop}</b> {caption.why}
       {/if}
@@ -225,7 +228,7 @@
           {#each keyEvents as k, i (k.at)}
             {#if eventSpacing >= 3 || i % Math.ceil(3 / eventSpacing) === 0}
               <circle
-                class="mark {k.kind}"
+                class="mark {k.cause ? 'is-cause' : k.kind}"
                 class:ahead={i >= pastEventCount}
                 class:differs={k.differs}
                 cx={eventX(i)}
@@ -331,6 +334,10 @@
     white-space: normal;
     overflow-wrap: anywhere;
   }
+  .caption .is-cause {
+    font-size: var(--s2);
+    font-weight: 650;
+  }
   .violation b {
     color: var(--broken);
   }
@@ -406,6 +413,7 @@
     stroke: var(--ink);
     r: 7px;
   }
+  .mark.is-cause,
   .mark.broken {
     fill: var(--broken);
   }

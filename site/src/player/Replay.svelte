@@ -4,7 +4,7 @@
   import { type Snippet, untrack } from 'svelte';
   import type { VariablesInfo } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
-  import { locateCause } from './cause.ts';
+  import { findCauseRecord, markCause } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureEvidence from './FailureEvidence.svelte';
   import FailureView from './FailureView.svelte';
@@ -25,6 +25,8 @@
     /** The playback position in virtual ns, and as the number of records played. */
     time?: number;
     at?: number;
+    /** Precedes the failure. */
+    heading?: Snippet | undefined;
     /** The page's buttons, which follow the failure's opening. */
     actions?: Snippet | undefined;
     // FailureView describes the remaining props.
@@ -41,6 +43,7 @@
     firstRecord,
     time = $bindable(0),
     at = $bindable(0),
+    heading,
     actions,
     searching = false,
     omitsHints = false,
@@ -56,11 +59,11 @@
   function open(run: Model): void {
     run.failedAt = failure?.time;
     run.stuckOperation = failure?.stuckOperation;
-    const cause = failure && locateCause(run, failure);
-    const record = firstRecord ?? cause?.record ?? run.marks.find((k) => k.kind === 'broken')?.at ?? -1;
+    const start = failure ? markCause(run, failure) : run.marks.find((k) => k.kind === 'broken')?.at;
+    const record = firstRecord ?? start ?? -1;
     time = run.record(record)?.t ?? 0;
     at = record + 1;
-    selected = cause?.server ?? failure?.server ?? -1;
+    selected = run.record(start ?? -1)?.node ?? -1;
     if (firstRecord === undefined) view = failure?.history ? 'clients' : 'events';
   }
   $effect.pre(() => {
@@ -78,13 +81,14 @@
   <div class="halves" class:failed={failure}>
     <div class="explanation">
       {#if failure}
+        {@render heading?.()}
         <FailureView
           {lang}
           {failure}
           {searching}
           {omitsHints}
           {ongo}
-          onmoment={model && ((t, server) => goToRecord(model.findRecordAt(t, server)))}
+          onmoment={model && (() => goToRecord(findCauseRecord(model, failure)))}
         >
           {@render actions?.()}
           <FailureEvidence {lang} {failure} {searching} {ongo} {model} {time} onrecord={goToRecord} />

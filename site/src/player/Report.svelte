@@ -348,8 +348,9 @@
   td button {
     padding: 0 0.3rem;
   }
-  .future {
-    opacity: 0.5;
+  .future:not(.bad) {
+    color: var(--quiet);
+    font-style: italic;
   }
   footer p {
     overflow-wrap: anywhere;

@@ -9,6 +9,7 @@ import { VIOLATION_HEADLINES } from './violations.ts';
 const shardList = (l: readonly number[]): string => `${l.length > 1 ? 'shards' : 'shard'} ${l.join(' ')}`;
 
 const en = {
+  lang: 'en' as Lang,
   player: 'Cluster player',
   play: 'Play',
   pause: 'Pause',
@@ -214,6 +215,7 @@ const en = {
     elected: 'leader elected',
     committed: 'entry committed',
     broken: 'property broken',
+    cause: 'look here',
     crash: 'crash',
     restart: 'restart',
     network: 'network change',
@@ -325,6 +327,7 @@ const en = {
 export type PlayerMessages = typeof en;
 
 const zh: PlayerMessages = {
+  lang: 'zh',
   player: '集群播放器',
   play: '播放',
   pause: '暂停',
@@ -531,6 +534,7 @@ const zh: PlayerMessages = {
     elected: '选出领导者',
     committed: '条目被提交',
     broken: '性质被破坏',
+    cause: '请看这里',
     crash: '崩溃',
     restart: '重启',
     network: '网络变化',

@@ -8,7 +8,7 @@
 //
 // Times are in virtual nanoseconds. Records are numbered from 0. So are nodes: first the servers, then the clients.
 
-import type { LogChange } from '../base/go.d.ts';
+import type { LogChange, Text } from '../base/go.d.ts';
 import type { ClientOperation, DecodedRun } from './decodedRun.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
@@ -122,6 +122,7 @@ export interface CardLine {
 /**
  * The kinds of notable events. The less obvious ones are:
  * - broken: a property is violated.
+ * - cause: the step that explains a failure, such as a broken rule of Raft.
  * - request: a server receives a request, such as a call of Start.
  * - client: a client's operation starts or returns.
  * - witness: like client, for an operation in the smallest history that demonstrates the violation.
@@ -133,6 +134,7 @@ export type MarkKind =
   | 'elected'
   | 'committed'
   | 'broken'
+  | 'cause'
   | 'crash'
   | 'restart'
   | 'network'
@@ -156,6 +158,8 @@ export interface Mark {
   node: number;
   /** Whether this is the first event that differs from the run before the learner's last edit. */
   differs?: boolean;
+  /** The grader's sentence, if this event is the cause of the failure. */
+  cause?: Text;
 }
 
 const KEYFRAME_INTERVAL = 512;
@@ -706,6 +710,16 @@ export class Model {
       else hi = mid;
     }
     return this.marks[lo]?.at === at ? this.marks[lo] : undefined;
+  }
+
+  /** Returns the mark of record number `at`, for the caller to change. If there is none, it adds one. */
+  ensureMark(at: number, kind: MarkKind): Mark {
+    const { t, node } = this.record(at)!;
+    const last = this.marks.findLastIndex((k) => k.at <= at);
+    if (this.marks[last]?.at !== at) this.marks.splice(last + 1, 0, { at, t, kind, node });
+    this.version++;
+    // If a record has several marks, the caption shows the last one.
+    return this.marks.findLast((k) => k.at === at)!;
   }
 
   /** Returns the nearest mark of one of the given kinds after (`step` 1) or before (`step` -1) record `at`. */

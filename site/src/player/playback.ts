@@ -34,9 +34,9 @@ export function keyEventsOf(model: Model): Mark[] {
 
   const keyEvents: Mark[] = [];
   for (const k of model.marks) {
-    if (isRoutine(k) && !k.differs) continue;
+    if (isRoutine(k) && !k.differs && !k.cause) continue;
     const last = keyEvents.at(-1);
-    if (last && isSameEvent(model, last, k)) keyEvents[keyEvents.length - 1] = k;
+    if (last && !last.cause && isSameEvent(model, last, k)) keyEvents[keyEvents.length - 1] = k;
     else keyEvents.push(k);
   }
   return keyEvents;
@@ -87,6 +87,7 @@ export function nextEventIndex(keyEvents: readonly Mark[], at: number): number {
 export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): { what: string; why: string } {
   const r = model.record(keyEvent.at);
   if (!r) return { what: '', why: '' };
+  if (keyEvent.cause) return { what: keyEvent.cause[m.lang], why: '' };
   if (r.kind === Kind.Violation) return violationText(m, model, r);
 
   const why = (model.explanationApplies(keyEvent.kind, keyEvent.t) && m.why[keyEvent.kind]) || '';

@@ -18,8 +18,8 @@
   import LiveCluster from '../workbench/LiveCluster.svelte';
   import { PART_TITLES } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
+  import ProblemList from '../workbench/ProblemList.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import Races from '../workbench/Races.svelte';
   import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
@@ -437,7 +437,7 @@
           {failed}
           stale={failed.files !== drafts.files}
           ongo={(file, line) => pageState.showLine(file, line)}
-          oncause={(file, line) => failed.files === drafts.files && workbench.markCause(file, line)}
+          oncause={(opening) => failed.files === drafts.files && workbench.highlightFailure(opening)}
           onwatch={() => pageState.showFailedRun(failed)}
         />
       {:else if passed}
@@ -456,7 +456,13 @@
             <ExamSummary {lang} result={lastCheck!.result!} />
           {/if}
         </div>
-        <Races {lang} check={grading.races} ongo={(file, line) => pageState.showLine(file, line)} />
+        <ProblemList
+          {lang}
+          problems={grading.raceProblems}
+          busy={!grading.races}
+          showsEffects={false}
+          ongo={(file, line) => pageState.showLine(file, line)}
+        />
       {/if}
     </div>
   </EditorPane>

@@ -5,7 +5,7 @@
   import type { BriefFailure } from '../player/decodedRun.ts';
   import FailureView from '../player/FailureView.svelte';
   import { asSentence } from '../player/format.ts';
-  import type { Blame } from './blame.ts';
+  import { type Blame, blamedCode } from './blame.ts';
   import LogRows from './LogRows.svelte';
   import { exerciseMessages } from './messages.ts';
 
@@ -21,7 +21,7 @@
   let { lang, blamed, files, offersHints = false, ongo }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
-  const { failure, kind, lines, shared, exercise } = $derived(blamed);
+  const { failure, kind, shared } = $derived(blamed);
   const message = $derived(asSentence((failure.logs?.event ?? failure.message)[lang]));
 
   const shown = $derived.by((): BriefFailure => {
@@ -30,21 +30,10 @@
       message: { ...failure.message, [lang]: intro + (shared ? t.checkBoth(message, ...shared) : message) },
     };
     const hints = offersHints ? (failure.hints ?? []) : [];
+    const code = blamedCode(blamed, files);
     // Without a faulty line, the cause may be about code that is correct.
-    if (!exercise || lines.length === 0) return { opening: described, hints };
-
-    const { file } = exercise;
-    const { time, server } = failure;
-    const source = files[file]?.split('\n') ?? [];
-    const blank = { en: '', zh: '' };
-    const quoted = lines.map(({ line, role }) => {
-      const text = source[line - 1]?.trim() ?? '';
-      return { file, line, text, role: role ?? blank, time, server };
-    });
-    // The cause has no title, because "First wrong step" would be mistaken for an exercise.
-    const what = failure.cause?.what ?? blank;
-    const cause = { rule: '', title: blank, what, time, server, lines: quoted };
-    return { opening: { ...described, cause, proven: kind === 'wrong' }, hints };
+    const cause = code.length > 0 && failure.cause && { cause: { ...failure.cause, others: [] } };
+    return { opening: { ...described, ...cause, code, proven: kind === 'wrong' }, hints };
   });
 </script>
 

@@ -2,6 +2,7 @@
   // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
   // card blames no exercise. It describes the failure of the lab's test, and links to the lines of its cause.
   import type { Lang } from '../base/lang.ts';
+  import type { Opening } from '../grader/api.ts';
   import FailureView from '../player/FailureView.svelte';
   import { bareFailure } from '../workbench/bareFailure.ts';
   import type { RewriteFailure } from './examState.svelte.ts';
@@ -14,8 +15,8 @@
     stale: boolean;
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
-    /** Highlights the line that caused the failure. */
-    oncause: (file: string, line: number) => void;
+    /** Highlights the code that the failure quotes. */
+    oncause: (opening: Opening) => void;
     /** Shows the failed run in the cluster pane. */
     onwatch: () => void;
   }
@@ -33,7 +34,7 @@
     failure={unwritten.length > 0 ? bareFailure(failure) : failure}
     {searching}
     {ongo}
-    oncause={(file, line, isError) => isError && oncause(file, line)}
+    {oncause}
   />
 </div>
 

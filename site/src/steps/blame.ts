@@ -5,7 +5,7 @@
 // The exercise page sends two requests: one right after the failed check, and one when the failure's cause is known.
 // Each request includes the exercises, so that the grader's WebAssembly module doesn't have to contain the exercises
 // and their solutions.
-import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
+import type { BlameAnswer, BlameQuestion, Failure, Files, Quote } from '../grader/api.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 
@@ -85,6 +85,22 @@ export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answe
     ...(exercise && { exercise: exercise }),
     ...(shared && { shared }),
   };
+}
+
+/** Quotes the lines of the blamed exercise. Their text comes from `files`, if given. */
+export function blamedCode({ exercise, lines, failure }: Blame, files: Files = {}): Quote[] {
+  if (!exercise || lines.length === 0) return [];
+
+  const { file } = exercise;
+  const source = files[file]?.split('\n') ?? [];
+  const quoted = lines.map(({ line, role }) => ({
+    file,
+    line,
+    text: source[line - 1]?.trim() ?? '',
+    panics: failure.property === 'No Panic' && failure.code === `${file}:${line}`,
+    ...(role?.en && { note: role }),
+  }));
+  return [{ lines: quoted }];
 }
 
 /**

@@ -11,10 +11,18 @@ import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
 import type { Files, Result } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
+import { failureHighlight } from '../livecluster/model.ts';
 import type { ResultRecorder } from '../workbench/keepVersion.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { selectTests } from './backgroundTests.svelte.ts';
-import { type Blame, type FailedCheck, failedRuns, fromBlameAnswer, toBlameQuestion } from './blame.ts';
+import {
+  type Blame,
+  blamedCode,
+  type FailedCheck,
+  failedRuns,
+  fromBlameAnswer,
+  toBlameQuestion,
+} from './blame.ts';
 import { type Exercise, isUnitTest } from './exercises.ts';
 import { isUntouched } from './folder.ts';
 import type { ExercisePageState, Layout } from './pageState.svelte.ts';
@@ -254,8 +262,7 @@ export class CheckRunner {
     const exercise = blamed.exercise ?? this.page.suspects[0];
     if (!exercise || !this.page.checkIsCurrent) return;
 
-    const spans = blamed.lines.map(({ line }) => ({ file: exercise.file, from: line, to: line }));
-    this.page.workbench.highlight(spans[0] && { spans, notes: [], main: spans[0], isError: true }, false);
-    this.page.showGap(exercise, false, spans[0]?.from);
+    this.page.workbench.highlight(failureHighlight({ code: blamedCode(blamed) }), false);
+    this.page.showGap(exercise, false, blamed.lines[0]?.line);
   }
 }

@@ -139,7 +139,7 @@
    */
   function highlightCode(highlight: CodeHighlight | undefined, focus: boolean): void {
     // The cluster may start to play by itself just after a failure's cause was marked. That mark must stay.
-    if (!highlight && workbench.marksError) return;
+    if (!highlight && workbench.highlightsFailure) return;
 
     const isUnchanged = ({ file }: { file: string }): boolean =>
       activeRun?.program.options.files?.[file] === files[file];

@@ -27,10 +27,12 @@
     program: CompiledProgram | undefined;
     /** Opens a line of the student's code. */
     ongo: (file: string, line: number) => void;
+    /** Precedes the failure. */
+    heading?: Snippet | undefined;
     /** The page's buttons, which follow the failure's opening. */
     actions?: Snippet;
   }
-  let { lang, run, failure, withCause, pool, program, ongo, actions }: Props = $props();
+  let { lang, run, failure, withCause, pool, program, ongo, heading, actions }: Props = $props();
   const texts = $derived(reportMessages(lang));
 
   let explained = $state.raw<Failure>();
@@ -88,6 +90,7 @@
   model={recording?.model}
   variables={recording?.variables}
   {ongo}
+  {heading}
   {actions}
 >
   {#snippet placeholder()}

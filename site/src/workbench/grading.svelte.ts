@@ -50,6 +50,12 @@ export class Grading {
   verdict = $state.raw<Verdict>();
   /** The data races in the graded code, or undefined until `findRaces` finishes. */
   races = $state.raw<RaceCheck>();
+  readonly raceProblems = $derived(this.races?.problems?.filter((p) => p.race) ?? []);
+  /**
+   * The index of the run that failed first, or -1. A page explains it until Go has chosen the best example. A run that
+   * only needs unwritten code doesn't count.
+   */
+  earlyRun = $state(-1);
   /** Finds the cause of a failed run before the verdict is ready. It is set only while the tests are running. */
   earlyCause = $state.raw<EarlyCauseFinder>();
   error = $state.raw<GradingError>();
@@ -85,6 +91,7 @@ export class Grading {
    */
   private async track(input: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
     this.races = undefined;
+    this.earlyRun = -1;
     this.verdict = undefined;
     this.error = undefined;
     this.outcomes = [];
@@ -171,6 +178,7 @@ export class Grading {
         },
         onOutcome: (i, outcome, trace) => {
           outcomes[i] = outcome;
+          if (this.earlyRun < 0 && outcome.failure && !outcome.failure.unfinished) this.earlyRun = i;
           if (trace) traces.set(i, trace);
           scheduleUpdate();
         },

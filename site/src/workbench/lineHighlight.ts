@@ -54,8 +54,9 @@ export function highlightEffect(
   for (const s of highlight?.spans ?? [])
     for (let n = s.from; s.file === file && n <= Math.min(s.to, doc.lines); n++) lines.add(n);
 
+  const panicLine = highlight?.panic?.file === file ? highlight.panic.line : 0;
   const marks: Range<Decoration>[] = [...lines].map((n) =>
-    Decoration.line({ class: highlight?.isError ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
+    Decoration.line({ class: n === panicLine ? 'cm-wrong' : 'cm-lit' }).range(doc.line(n).from),
   );
   for (const { line, text } of notes)
     marks.push(Decoration.widget({ widget: new NoteWidget(text), side: 1 }).range(doc.line(line).to));

@@ -1,5 +1,5 @@
 // Groups the runs of a grading by test, for the lists of tests on the lab pages and the checkout page.
-import type { Failure, Outcome, Result, Run, TestResult } from '../grader/api.ts';
+import type { Failure, Outcome, ReportProblem, Result, Run, TestResult } from '../grader/api.ts';
 import type { CodeMessages } from './messages.ts';
 
 /** One test of a grading. A test has one run for each seed. */
@@ -59,6 +59,13 @@ export function testRows(
 
 /** Returns the index of the run that stands for a test: its failure, or else its first run. */
 export const shownRunOf = (row: TestRow): number => (row.failedRun < 0 ? row.firstRun : row.failedRun);
+
+/** Reports whether a problem has a failed run to show, unlike advice and data races. */
+export const isFailure = ({ kind }: ReportProblem): boolean => kind !== 'race' && kind !== 'advice';
+
+/** Returns the problem that fails the named test. */
+export const problemOf = (problems: ReportProblem[], test = ''): ReportProblem | undefined =>
+  problems.find((p) => isFailure(p) && p.tests.includes(test));
 
 /** Reports whether a test has a run to look at. */
 export const hasOutcome = ({ status }: TestRow): boolean => status !== 'running' && status !== 'skipped';

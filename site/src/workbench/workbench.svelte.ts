@@ -16,10 +16,10 @@
 
 import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
 import type { Lang } from '../base/lang.ts';
-import { type Edit, type Files, type Fix, GraderError } from '../grader/api.ts';
+import { type Edit, type Files, type Fix, GraderError, type Opening } from '../grader/api.ts';
 import { missingBrowserFeatures } from '../grader/load.ts';
 import { ClusterController } from '../livecluster/controller.svelte.ts';
-import type { CodeHighlight } from '../livecluster/model.ts';
+import { type CodeHighlight, failureHighlight } from '../livecluster/model.ts';
 import { type Cursor, readCursor, writeCursor } from '../storage/cursor.ts';
 import { Checker, type SourceSnapshot } from './checker.svelte.ts';
 import { Downloads } from './downloads.svelte.ts';
@@ -188,10 +188,9 @@ export class Workbench {
       this.editor.select(cursor.anchor, cursor.head);
   }
 
-  /** Opens and highlights the line that caused a failure. */
-  markCause(file: string, line: number): void {
-    const main = { file, from: line, to: line };
-    this.highlight({ spans: [main], notes: [], main, isError: true }, false);
+  /** Opens and highlights the code that a failure quotes. */
+  highlightFailure(opening: Opening): void {
+    this.highlight(failureHighlight(opening), false);
   }
 
   /**
@@ -208,8 +207,8 @@ export class Workbench {
   }
 
   /** Whether the most recent highlight marks the cause of a failure. */
-  get marksError(): boolean {
-    return this.lastHighlight?.highlight?.isError ?? false;
+  get highlightsFailure(): boolean {
+    return this.lastHighlight?.highlight?.explainsFailure ?? false;
   }
 
   /**

@@ -1,0 +1,117 @@
+<script lang="ts">
+  // The problems of a grading, which Go groups and orders as for the terminal (internal/explain/ranking). Each gets a
+  // row with its place. Advice and data races unfold in their row. The page explains one failure, next to its replay.
+  import type { Lang } from '../base/lang.ts';
+  import type { ReportProblem } from '../grader/api.ts';
+  import CodeQuote from '../player/CodeQuote.svelte';
+  import LinkedText from '../player/LinkedText.svelte';
+  import { codeMessages } from './messages.ts';
+  import RaceView from './RaceView.svelte';
+  import { isFailure } from './testRows.ts';
+
+  interface Props {
+    lang: Lang;
+    problems: ReportProblem[];
+    /** The problem that the page explains. It gets no row. */
+    shown?: ReportProblem | undefined;
+    /** Whether more problems may still arrive. */
+    busy: boolean;
+    /** False in the exercises, which show neither points nor the names of tests. */
+    showsEffects?: boolean;
+    /** Opens a line of the student's code. */
+    ongo: (file: string, line: number) => void;
+    /** Explains the failure of a test. */
+    onshow?: (test: string) => void;
+    /** Reruns the test that exposed a race. */
+    onrun?: (test: string, seed: number) => void;
+  }
+  let { lang, problems, shown, busy, showsEffects = true, ongo, onshow, onrun }: Props = $props();
+  const m = $derived(codeMessages(lang));
+
+  /** The rows that the student has folded or unfolded. */
+  let choices = $state.raw(new Map<ReportProblem, boolean>());
+  const isOpen = (p: ReportProblem): boolean => !isFailure(p) && (choices.get(p) ?? p === problems[0]);
+
+  function choose(p: ReportProblem): void {
+    if (isFailure(p)) onshow?.(p.tests[0]!);
+    else choices = new Map(choices).set(p, !isOpen(p));
+  }
+</script>
+
+<div class="problem-list" aria-busy={busy}>
+  {#each problems as p, i (p)}
+    {#if p !== shown}
+      {@const label = m.problemNumber(i + 1)}
+      <div class="listed" class:fails={isFailure(p)} data-kind={p.kind}>
+        <p>
+          {#if p.advice && !p.advice.detail && !p.advice.code}
+            <b>{label}</b>
+          {:else}
+            <button
+              type="button"
+              class="link choose"
+              aria-expanded={isFailure(p) ? undefined : isOpen(p)}
+              onclick={() => choose(p)}
+            >
+              {label}
+            </button>
+          {/if}{m.problemTitle(p.title[lang])}
+          {#if showsEffects}
+            <span class="effect">{m.problemEffect(p.effect[lang])}</span>
+          {/if}
+        </p>
+        {#if !isOpen(p)}
+          {@render sentence(p.where?.[lang])}
+          {@render sentence(p.note?.[lang])}
+        {:else if p.race}
+          <RaceView {lang} race={p.race} {ongo} {onrun} />
+        {:else}
+          {@render sentence(p.advice?.detail?.[lang])}
+          {#each p.advice?.code ?? [] as quote (quote)}
+            <CodeQuote {lang} {quote} {ongo} />
+          {:else}
+            {@render sentence(p.where?.[lang])}
+          {/each}
+        {/if}
+      </div>
+    {/if}
+  {/each}
+</div>
+
+{#snippet sentence(text: string | undefined)}
+  {#if text}
+    <p><LinkedText {text} {ongo} /></p>
+  {/if}
+{/snippet}
+
+<style>
+  .listed {
+    margin-block: 0.4rem;
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px solid var(--now);
+    font-size: var(--s1);
+    overflow-wrap: anywhere;
+  }
+  .fails {
+    border-color: var(--broken);
+  }
+  .listed :global(p) {
+    margin: 0;
+  }
+  .listed :global(button) {
+    min-block-size: 24px;
+  }
+  .listed :global(:is(.choose, .again)) {
+    padding: 0;
+    color: inherit;
+    background: none;
+    border: 0;
+    font: inherit;
+    font-weight: 700;
+    text-decoration: underline;
+    cursor: pointer;
+  }
+  .effect {
+    color: var(--quiet);
+  }
+</style>
