@@ -231,6 +231,9 @@ func syntaxProblem(shown string, src []byte, list scanner.ErrorList) Problem {
 	// The list is sorted by line numbers, which //line comments can change, so compare the offsets.
 	first := slices.MinFunc(list, func(a, b *scanner.Error) int { return a.Pos.Offset - b.Pos.Offset })
 	at := lineCol(src, first.Pos.Offset)
+	if p, found := fullWidthProblem(shown, src, list, at.line); found {
+		return p
+	}
 	reason := i18n.Sprintf("syntax error: %s", "语法错误：%s", first.Msg)
 
 	b, found := unmatchedBrace(src)

@@ -4,7 +4,7 @@
 
 import { isolateHistory } from '@codemirror/commands';
 import { EditorState, type Extension, type Range, type Text, type Transaction } from '@codemirror/state';
-import { Decoration, type DecorationSet, EditorView, keymap, WidgetType } from '@codemirror/view';
+import { Decoration, type DecorationSet, EditorView, keymap, ViewPlugin, WidgetType } from '@codemirror/view';
 
 export interface GapOptions {
   exerciseNumber: number;
@@ -146,6 +146,19 @@ function isEditAllowed(tr: Transaction, { exerciseNumber, folded }: GapOptions):
   return ok;
 }
 
+/**
+ * When an input method's text is refused, Chromium drops the composition without sending compositionend. CodeMirror
+ * would then ignore all keys, and call none of its key handlers. So this plugin sends that event before the next key.
+ */
+const endRefusedComposition = ViewPlugin.define((view) => {
+  const onKeyDown = (e: KeyboardEvent): void => {
+    if (view.compositionStarted && !e.isComposing)
+      view.contentDOM.dispatchEvent(new CompositionEvent('compositionend'));
+  };
+  view.dom.addEventListener('keydown', onKeyDown, true);
+  return { destroy: () => view.dom.removeEventListener('keydown', onKeyDown, true) };
+});
+
 const gapTheme = EditorView.theme({
   '.cm-line.cm-gap': {
     backgroundColor: 'color-mix(in srgb, var(--t1) 9%, transparent)',
@@ -186,6 +199,7 @@ export function gapExtension(options: GapOptions): Extension {
       return [];
     }),
     keymap.of([{ key: 'Mod-a', run: selectGap }]),
+    endRefusedComposition,
     gapTheme,
   ];
 }
