@@ -13,6 +13,11 @@ export class LoadError extends Error {
     super({ en: `${file} could not be downloaded`, zh: `无法下载 ${file}` }[lang], { cause });
     this.file = file;
   }
+
+  /** Whether the host lacks the file. No retry can succeed then, and the page's notice offers a reload. */
+  get needsReload(): boolean {
+    return this.cause === 404;
+  }
 }
 
 export const formatMegabytes = (n: number): string => `${(n / 1e6).toFixed(1)} MB`;

@@ -389,7 +389,7 @@ export class CheckoutSession {
 
   showError(e: unknown): void {
     const { m } = this;
-    if (e instanceof CancelledError) return;
+    if (e instanceof CancelledError || (e instanceof LoadError && e.needsReload)) return;
 
     if (e instanceof FolderError) this.error = { text: m.rejected[e.code] };
     else if (e instanceof LoadError) this.error = { text: m.loadFailed(e.file), canRetry: true };

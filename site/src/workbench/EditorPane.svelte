@@ -160,9 +160,9 @@
   <div class="notices" role="status">{@render notices()}</div>
   {#if missingFeatures.length > 0}
     <p class="told bad" role="alert">{m.missing(missingFeatures.join(', '))}</p>
-  {:else if downloads.error}
+  {:else if downloads.shownError}
     <p class="told bad" role="alert">
-      {downloads.error}
+      {downloads.shownError}
       <button type="button" class="link" onclick={() => workbench.load()}>{m.retry}</button>
     </p>
   {/if}

@@ -27,8 +27,8 @@
     /** Postpones compilation and the simulation of a guided scenario. Whatever is on the screen keeps playing. */
     postponed?: boolean;
     /**
-     * Whether to show a retry button after a failed download. It is needed only while the editor pane is hidden,
-     * because that pane has the same button.
+     * Whether to show a failed download and a retry button. They are needed only while the editor pane is hidden,
+     * because that pane has them too.
      */
     showRetry?: boolean;
     /** The buttons to show when the learner finishes a guided scenario. */
@@ -221,7 +221,7 @@
     <p>
       {workbench.missingFeatures.length > 0
         ? m.missing(workbench.missingFeatures.join(', '))
-        : downloads.error || m.clusterSoon}
+        : (showRetry && downloads.shownError) || m.clusterSoon}
     </p>
     {#if downloads.fetching}
       <progress
@@ -231,7 +231,7 @@
       ></progress>
       <small>{workbench.downloadStatus}</small>
     {/if}
-    {#if downloads.error && showRetry}
+    {#if downloads.shownError && showRetry}
       <button type="button" class="btn" onclick={() => workbench.load()}>{m.retry}</button>
     {:else if downloads.compilerDeferred && !downloads.compilerReady}
       <button type="button" class="btn" onclick={() => workbench.fetchCompiler()}>

@@ -19,6 +19,9 @@ export class Downloads {
   fetching = $state.raw<{ what: 'editor' | 'tools'; done: number; total: number }>();
   /** The error message of a failed download, or ''. */
   error = $state('');
+  private needsReload = $state(false);
+  /** The error to show with a retry button, or '' if the page's notice already offers the only remedy. */
+  readonly shownError = $derived(this.needsReload ? '' : this.error);
   /** Whether the compiler's download is postponed until the compiler is needed. This is the case on phones. */
   compilerDeferred = $state(false);
   /** Whether the compiler is downloaded. */
@@ -70,6 +73,7 @@ export class Downloads {
   /** Shows an error, with a button that retries the downloads. */
   fail(e: unknown): void {
     this.fetching = undefined;
+    this.needsReload = e instanceof LoadError && e.needsReload;
     if (e instanceof LoadError) this.error = this.m().loadFailed(e.file);
     else if (!(e instanceof CancelledError)) this.error = String(e instanceof Error ? e.message : e);
   }

@@ -64,9 +64,12 @@ export class Grading {
   /** The graded code (source files or a compiled module), and the version of the learner's files at that time. */
   graded = $state.raw<{ subject: GradingInput; version: number }>();
   private readonly m: () => CodeMessages;
+  private readonly onLoadError: ((e: LoadError) => void) | undefined;
 
-  constructor(m: () => CodeMessages) {
+  /** `onLoadError` receives failed downloads instead of the field `error`, for a page that shows them elsewhere. */
+  constructor(m: () => CodeMessages, onLoadError?: (e: LoadError) => void) {
     this.m = m;
+    this.onLoadError = onLoadError;
   }
 
   /** A description of the current phase for the learner, such as "3 of 12 runs". */
@@ -107,7 +110,8 @@ export class Grading {
       await work();
     } catch (e) {
       if (e instanceof CancelledError) return false;
-      this.error = { ...this.toGradingError(e), exception: e };
+      if (e instanceof LoadError && this.onLoadError) this.onLoadError(e);
+      else this.error = { ...this.toGradingError(e), exception: e };
     } finally {
       this.phase = '';
       this.endedCount++;
@@ -213,7 +217,6 @@ export class Grading {
 
   private toGradingError(e: unknown): GradingError {
     const m = this.m();
-    if (e instanceof LoadError) return { title: m.loadFailed(e.file), problems: [], text: '' };
     if (!(e instanceof GraderError))
       return { title: m.engineFailed, problems: [], text: String(e instanceof Error ? e.message : e) };
 

@@ -59,7 +59,10 @@ export interface WorkbenchHost {
 
 export class Workbench {
   readonly downloads = new Downloads(() => this.m);
-  readonly grading = new Grading(() => this.m);
+  readonly grading = new Grading(
+    () => this.m,
+    (e) => this.downloads.fail(e),
+  );
   readonly checker: Checker;
   /**
    * The required features that this browser lacks, such as "WebAssembly". The grader and the compiler are downloaded

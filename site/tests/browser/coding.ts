@@ -126,7 +126,7 @@ export async function clickMenuItem(page: Page, name: string): Promise<void> {
 /** Returns the verdict's text with the prefix PASSED or FAILED, or the error if the code could not be graded. */
 const readOutcome = (page: Page): Promise<string> =>
   page
-    .locator('.verdict, .told.refused')
+    .locator('.verdict, .result > .told.bad')
     .first()
     .evaluate((e: HTMLElement) => `${e.dataset['status']?.toUpperCase() ?? ''} ${e.innerText}`);
 

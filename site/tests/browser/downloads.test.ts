@@ -180,6 +180,7 @@ test('the next run retries the pack with the rarely used packages', async (t) =>
     .waitFor();
   await page.locator('.runbar select.what').selectOption('election/initial');
   assert.match(await runTests(page), /more\.pack could not be downloaded/);
+  assert.equal(await page.getByText('could not be downloaded').count(), 1);
 
   host.faults = [];
   assert.match(await runTests(page), /PASSED/);

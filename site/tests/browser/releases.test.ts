@@ -105,6 +105,8 @@ test('a stored page whose toolchain is gone from the host reloads into the new r
   host.read = readNextRelease;
   host.faults = [[/sw\.js/, 'cut']];
   await page.goto(`${site.url}steps/`);
+  await page.locator('#page-notice[data-notice=missing]').waitFor();
+  assert.equal(await page.getByText('Try again').count(), 0, 'no retry can succeed');
   await reloadAfter(page, 'may have been updated');
   await assertGraderWorks(page, 'nowhere');
 });
