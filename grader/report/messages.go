@@ -295,7 +295,7 @@ var chinese = messages{
 	skippedFile:      "跳过 %s：%s",
 	absent:           "不属于这一年的实验",
 	nextSentence:     "%s",
-	courseTests:      "你的课程也有的测试：通过 %d/%d 项。",
+	courseTests:      "课程原有的测试：通过 %d/%d 项。",
 	extraTests:       "额外测试：通过 %d/%d 项。",
 	extraLine:        "%s：%s。",
 	partsDone:        "已完成：%s。下一部分：%s。",

@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -70,6 +71,14 @@ func TestTheServerDeclaresTheListedNames(t *testing.T) {
 		if !declared[name] {
 			t.Errorf("server/names.txt lists %s, which the server doesn't declare", name)
 		}
+	}
+
+	// Only the website uses the translation, so it isn't embedded.
+	namesOf := func(file string) []string {
+		return slices.Sorted(slices.Values(listed.FindAllString(readFile(t, os.DirFS("server"), file), -1)))
+	}
+	if en, zh := namesOf("names.txt"), namesOf("names.zh.txt"); !slices.Equal(en, zh) {
+		t.Errorf("server/names.zh.txt lists %v, want %v", zh, en)
 	}
 }
 

@@ -2,7 +2,8 @@
   // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
   // compiles that function with the rest of the server, and starts a RepairCheck.
   import { onMount, tick, untrack } from 'svelte';
-  import names from '../../../labs/clinic/server/names.txt?raw';
+  import en from '../../../labs/clinic/server/names.txt?raw';
+  import zh from '../../../labs/clinic/server/names.zh.txt?raw';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
   import type { Failure, Files } from '../grader/api.ts';
@@ -42,7 +43,7 @@
   // svelte-ignore state_referenced_locally
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
-  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive), names);
+  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive), { en, zh }[lang]);
   // svelte-ignore state_referenced_locally
   const stored = new StoredRepair(name, buggyCode);
   const { code } = $derived(stored);
@@ -110,12 +111,18 @@
   }
 
   /** Keeps only the cause and the first hint of a failure, and gives the cause's lines the editor's file name. */
-  function inEditor({ opening: { message, cause, code: quotes = [], proven = false }, hints }: Failure): BriefFailure {
+  function inEditor({
+    opening: { message, cause, code: quotes = [], proven = false },
+    hints,
+  }: Failure): BriefFailure {
     return {
       opening: {
         message,
         proven,
-        code: quotes.map((q) => ({ ...q, lines: q.lines.map((line) => ({ ...line, file: clinicCase.file })) })),
+        code: quotes.map((q) => ({
+          ...q,
+          lines: q.lines.map((line) => ({ ...line, file: clinicCase.file })),
+        })),
         ...(cause && { cause }),
         ...(hints?.[0] && !cause?.what && { conclusion: hints[0] }),
       },

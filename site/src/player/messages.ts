@@ -364,7 +364,7 @@ const zh: PlayerMessages = {
   },
   divided: (groups) => `网络被分成：${groups}`,
   healed: '所有链路都恢复了',
-  leads: (n, term) => `${n} 领导任期 ${term}`,
+  leads: (n, term) => `${n} 是任期 ${term} 的领导者`,
   short: {
     elected: (n) => `${n} 当选`,
     campaign: (n) => `${n} 参选`,
@@ -446,8 +446,8 @@ const zh: PlayerMessages = {
   stopFollowing: '停止跟踪',
   filter: '显示',
   filterAll: '全部事件',
-  filterNamed: '命名事件',
-  filterTold: '消息、磁盘与命名事件',
+  filterNamed: '关键事件',
+  filterTold: '消息、磁盘与关键事件',
   filterNode: (name) => `${name} 的事件`,
   noEvents: '还没有发生任何事。',
   noLogs: '还没有日志条目。',
@@ -555,7 +555,7 @@ const zh: PlayerMessages = {
     'Leader Append-Only': (n, _, index, term) => `任期 ${term} 的领导者 ${n} 改动了自己的条目 ${index}`,
     'Log Matching': (n, peer, index, term) =>
       `任期 ${term} 的条目 ${index} 在 ${peer} 与 ${n} 上不同，或其前一条目不同`,
-    'Leader Completeness': (n, _, index, term) => `${n} 领导任期 ${term}，却没有已提交的条目 ${index}`,
+    'Leader Completeness': (n, _, index, term) => `${n} 是任期 ${term} 的领导者，却没有已提交的条目 ${index}`,
     'State Machine Safety': (n, _, index) => `${n} 在索引 ${index} 处的命令与已提交（已应用）的不同`,
     'Fresh Reads': (n, peer) =>
       peer

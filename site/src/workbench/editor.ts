@@ -46,6 +46,7 @@ import { tags } from '@lezer/highlight';
 import type { Lang } from '../base/lang.ts';
 import type { Edit, Files, Finding, Fix, Problem } from '../grader/api.ts';
 import type { CodeHighlight } from '../livecluster/model.ts';
+import { editorPhrases } from './editorPhrases.ts';
 import { type LanguageHooks, languageFeatures } from './languageFeatures.ts';
 import { highlightEffect, lineHighlight } from './lineHighlight.ts';
 import { toEditorChanges, toUtf16Offset } from './offsets.ts';
@@ -174,6 +175,7 @@ const readOnlyText = (path: string): Extension => [
   EditorState.tabSize.of(2),
   EditorView.contentAttributes.of({ 'aria-label': path }),
   path.endsWith('.go') ? go() : [],
+  editorPhrases(),
   colorTheme(),
   baseTheme,
 ];
@@ -292,6 +294,7 @@ export class Editor {
       EditorView.lineWrapping,
       lineHighlight,
       highlightActiveLineGutter(),
+      editorPhrases(),
       lintGutter(),
       history(),
       drawSelection(),

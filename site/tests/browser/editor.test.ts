@@ -220,3 +220,19 @@ test('Run waits for Format, and a rename does not hide the version that passed',
   await press(page, 'Versions');
   assert.match(await page.locator('dialog label:has(:checked)').innerText(), /tests pass/);
 });
+
+test('Tab still indents after an input method’s text was refused, and the search is in Chinese', async (t) => {
+  const site = await openProfile(t);
+  const { page } = await site.open('zh/steps/#candidate');
+  await page.locator('.cm-line', { hasText: 'rf.persist()' }).click();
+  const before = await editorText(page);
+  const devTools = await site.context.newCDPSession(page);
+  await devTools.send('Input.imeSetComposition', { text: 'c', selectionStart: 1, selectionEnd: 1 });
+  await devTools.send('Input.insertText', { text: '存' });
+
+  await page.locator('.cm-gap:not(.cm-mark)').first().click();
+  await page.keyboard.press('Tab');
+  assert.equal((await editorText(page)).length, before.length + 1);
+  await page.keyboard.press('ControlOrMeta+f');
+  assert.doesNotMatch(await page.innerText('.cm-search'), /[a-z]/);
+});

@@ -22,7 +22,7 @@ after(async () => {
 });
 
 const correct = readTxtar(`${root}labs/clinic/server/server.txtar`);
-const names = readFileSync(`${root}labs/clinic/server/names.txt`, 'utf8');
+const NAMES = { en: 'names.txt', zh: 'names.zh.txt' };
 const caseNames = readdirSync(`${root}labs/clinic/cases`)
   .filter((f) => /^\d/.test(f))
   .map((f) => f.replace('.json', ''));
@@ -30,10 +30,11 @@ const caseNames = readdirSync(`${root}labs/clinic/cases`)
 for (const name of cases(['01-no-patience', '20-figure-eight'], caseNames)) {
   test(`${name}: the diagnosis leads to a repair that passes`, async () => {
     const c = readCase(name);
-    const { server, code } = extractBuggyFunction(c, correct, names);
-    const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
+    const repair = (code: string): string =>
+      code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
 
-    for (const lang of cases(['en'], ['zh'])) {
+    for (const lang of cases<'en' | 'zh'>(['en'], ['zh'])) {
+      const names = readFileSync(`${root}labs/clinic/server/${NAMES[lang]}`, 'utf8');
       const { page, errors } = await diagnose(site, lang, name);
       // Read the code through the clipboard, because the editor renders only the visible lines.
       await page.locator('.repair .cm-content').press('Control+a');
@@ -42,12 +43,13 @@ for (const name of cases(['01-no-patience', '20-figure-eight'], caseNames)) {
         editor.dispatchEvent(new ClipboardEvent('copy', { clipboardData, bubbles: true, cancelable: true }));
         return clipboardData.getData('text/plain');
       });
-      assert.equal(shown, fixed);
+      assert.equal(shown, repair(extractBuggyFunction(c, correct, names).code));
       assert.deepEqual(errors, []);
       await page.close();
     }
 
-    const files = { ...server, [`raft/${name}.go`]: withImports(server, fixed) };
+    const { server, code } = extractBuggyFunction(c, correct);
+    const files = { ...server, [`raft/${name}.go`]: withImports(server, repair(code)) };
     const options = { go: grader.manifest.go, files, lang: 'en', run: `^${c.test}$` };
     assert.equal(grader.grade(grader.compile(files), options).status, 'passed');
   });
@@ -83,7 +85,7 @@ for (const { name, change, report } of cases([wrongRepairs[1]!], wrongRepairs)) 
     t.after(() => siteWithCompiler.close());
     const { page, errors } = await diagnose(siteWithCompiler, 'en', name);
     const c = readCase(name);
-    const { code } = extractBuggyFunction(c, correct, names);
+    const { code } = extractBuggyFunction(c, correct);
     const rule = page.locator('[data-rule]');
     const startCheck = async (lines: string): Promise<void> => {
       await page.locator('.repair .cm-content').press('Control+a');

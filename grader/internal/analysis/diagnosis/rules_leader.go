@@ -97,7 +97,7 @@ func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 		if want := leader.log[i]; e.Term > 0 && want > 0 && want != e.Term {
 			r.report(s, r.now, func() []Line { return r.showRequestField(c, "Entries") },
 				"Server %d sends an entry of term %d for index %d. In its log as the leader of term %d, that entry has term %d.",
-				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它领导任期 %[4]d 时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
+				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它担任任期 %[4]d 的领导者时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
 			).isHarmless = r.harmlessIfRegained(r.servers[c.To], i, want)
 			return
 		}
@@ -169,7 +169,7 @@ var matchTooHigh = &rule{
 			if m.kept {
 				r.report(s, at, func() []Line { return r.showAction(r.findWrite(s.id, r.Role, allElements, at)) },
 					"Server %d begins to lead term %d with %s still at %d for server %d, which has confirmed nothing in this term.",
-					"服务器 %d 开始领导任期 %d 时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
+					"服务器 %d 成为任期 %d 的领导者时，服务器 %[5]d 的 %[3]s 仍是 %[4]d，而对方在本任期还没有确认过任何条目。",
 					s.term, nameOf(r.Match), m.index, m.peer,
 				).upTo(m.index).isHarmless = func() bool {
 					// Another goroutine may reset matchIndex right after the election.

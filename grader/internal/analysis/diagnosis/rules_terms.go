@@ -41,7 +41,7 @@ var stepsDown = &rule{
 		// The finding is dropped if the server changes its term right afterwards, or if it stepped down too long ago
 		// to explain the failure.
 		r.report(s, at, r.blameWrite(s, r.Role, allElements),
-			"Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再领导任期 %d，却仍处于该任期。", term,
+			"Server %d stops leading term %d, but stays in that term.", "服务器 %d 不再是任期 %d 的领导者，却仍处于该任期。", term,
 		).isHarmless = func() bool { return r.Number(s.id, r.Term, r.afterPause(at)) != term || r.isLongAgo(at) }
 	},
 }

@@ -100,7 +100,7 @@ func (o *Observer) checkLeaderRequest(c *schema.Call, index int64) {
 		if i := index + 1 + int64(k); log.has(i) && e.Term > 0 && log.at(i) != e {
 			o.reportLog(WrongRequest, c.From, Evidence{Index: i, Call: c}, i18n.Sprintf(
 				"Server %d sends an entry for index %d that differs from the one that it had as the leader of term %d.",
-				"服务器 %d 为索引 %d 发出的条目，与它领导任期 %d 时该处的条目不同。", c.From, i, q.Term.Or(0)))
+				"服务器 %d 为索引 %d 发出的条目，与它担任任期 %d 的领导者时该处的条目不同。", c.From, i, q.Term.Or(0)))
 			break
 		}
 	}
