@@ -192,7 +192,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 
 golden: ## rewrite the expected outputs in testdata
 	$(GO_TEST) ./raft ./grader/submission ./grader/report ./cmd/grade -update
-	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
+	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 
 # $(value TESTS) keeps make from expanding a $ in the regular expression.
 verdicts: ## regenerate grader/testdata/verdicts.txt; BUGS=words selects rows by name, and TESTS=regexp bugs by test

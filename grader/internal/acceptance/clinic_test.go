@@ -63,7 +63,7 @@ func TestClinicRuns(t *testing.T) {
 			}
 
 			if *update {
-				recordCase(t, c, program, test)
+				recordFailure(t, "../labs/clinic/runs/"+c.Name+".run", program, test)
 			}
 
 			events := slices.Clone(test.Failure.Steps)
@@ -207,10 +207,10 @@ func clinicSetup(t *testing.T, c clinic.Case, code string) setup {
 	return setup{Dir: ".", Files: files, Match: regexp.MustCompile("^" + c.Test + "$")}
 }
 
-// recordCase writes the case's failing run to labs/clinic/runs, as gzipped JSON.
-func recordCase(t *testing.T, c clinic.Case, program *grader.Program, test *grader.TestResult) {
+// recordFailure writes the failed run of a test to a file that the website can play.
+func recordFailure(t *testing.T, file string, program *grader.Program, test *grader.TestResult) {
 	t.Helper()
-	rec, err := program.Record(t.Context(), grader.Run{Part: test.Part, Test: test.Name, Seed: c.Seed}, 0)
+	rec, err := program.Record(t.Context(), grader.Run{Part: test.Part, Test: test.Name, Seed: test.Failure.Seed}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -223,11 +223,10 @@ func recordCase(t *testing.T, c clinic.Case, program *grader.Program, test *grad
 		t.Fatal(err)
 	}
 
-	page := report.ReplayPage{Test: test, Run: &test.Runs[0], Trace: trace, Variables: variables}
+	page := report.ReplayPage{Test: test, Run: &rec.Outcome.Run, Trace: trace, Variables: variables}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	if err := errors.Join(page.WriteJSON(z), z.Close(),
-		os.WriteFile("../labs/clinic/runs/"+c.Name+".run", b.Bytes(), 0o666)); err != nil {
+	if err := errors.Join(page.WriteJSON(z), z.Close(), os.WriteFile(file, b.Bytes(), 0o666)); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -65,6 +65,14 @@ for (const [path, ready, downloads] of PAGES) {
   });
 }
 
+test('the home page offers a reload when its example breaks off', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  host.faults = [[/\.run$/, 'cut']];
+  const { page } = await site.open('');
+  await page.locator('.example-replay').scrollIntoViewIfNeeded();
+  await notice(page, 'could not be downloaded').waitFor();
+});
+
 /** The toolchain's downloads in the order in which a page reports their failures. */
 const TOOL_FAULTS: [file: string, Fault][] = [
   ['sizes.json', 'portal'],

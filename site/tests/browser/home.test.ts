@@ -64,6 +64,23 @@ test('a new visitor sees one start link and the article, but no progress and no 
   assert.equal(await page.getByRole('link', { name: 'Review' }).count(), 0);
 });
 
+test('the example quotes its mistake and opens at the broken rule, without the compiler', async () => {
+  const page = await site.context.newPage();
+  const requests: string[] = [];
+  page.on('request', (r) => requests.push(r.url()));
+  const html = await (await page.goto(site.url))!.text();
+  assert.ok(html.includes('= len(rf.peers)/2'), 'the code needs no script');
+
+  await page.locator('.example-replay').scrollIntoViewIfNeeded();
+  assert.equal(await page.innerText('.example .caption'), await page.innerText('.example .finding'));
+  await page.press('.example .raftlab-player', 'End');
+  await page.locator('.example .caption', { hasText: 'Election Safety' }).waitFor();
+  assert.deepEqual(
+    requests.filter((url) => TOOLCHAIN.test(url)),
+    [],
+  );
+});
+
 test('the still picture needs no script, and is the first frame of the live cluster', async () => {
   const look = async (page: Page) => {
     await page.evaluate(() => document.fonts.ready);
@@ -93,7 +110,7 @@ test('the visitor crashes the leader, and restarts it with the keyboard', async 
   await page.getByRole('button', { name: 'Restart S0' }).press('Enter');
   await page.getByText(/S[1-4] leads. The others/).waitFor();
   await page.getByRole('button', { name: 'Pause' }).click();
-  await page.getByRole('button', { name: 'Play' }).waitFor();
+  await page.locator('.hero').getByRole('button', { name: 'Play' }).waitFor();
   assert.deepEqual(errors, []);
 });
 
