@@ -1,6 +1,6 @@
 // A seeded random test of the lab pages, with the real editor and storage. A learner types, undoes, reloads, changes
 // parts and labs, starts over, restores versions, and imports zips and backups. The learner also overwrites a
-// selection by accident, and presses every button of the editor.
+// selection by accident, and presses every button of the editor and of its search.
 //
 // Each edit adds a unique mark to a lab's main file, and the test predicts the marks of every lab. So it also notices
 // if an action changes another lab. A mark that an action has replaced must be in a version.
@@ -20,7 +20,7 @@ import { PENDING_PREFIX } from '../../src/storage/pendingVersions.ts';
 import type { Version } from '../../src/storage/versions.ts';
 import { LAB_PARTS, MAIN_FILES } from '../../src/workbench/labs.ts';
 import { TEST_ALL } from '../cases.ts';
-import { clickMenuItem, importFiles, openFile, waitForSave } from './coding.ts';
+import { clickMenuItem, importFiles, openFile, TOOLCHAIN, waitForCompiler, waitForSave } from './coding.ts';
 import { editorText, openProfile, press, typeLine, undo } from './learner.ts';
 
 const STEPS = 40;
@@ -28,6 +28,7 @@ const LABS = Object.keys(LAB_PARTS);
 
 /** Matches the only buttons that may change the code. */
 const REPLACES_CODE = /^(Start over|Remove|Restore)/;
+const RUNS_TESTS = /^(Run|Find more bugs)/;
 
 const marksIn = (text = ''): string[] => text.match(/<\d+>/g) ?? [];
 
@@ -123,8 +124,10 @@ class Learner {
     const name = (await button.getAttribute('aria-label')) ?? (await button.innerText());
     this.log.push(`press ${name}`);
     const before = await this.page.locator('.coding').getAttribute('data-version');
+    const ended = await this.page.locator('.coding').getAttribute('data-ended');
     await button.click();
 
+    if (RUNS_TESTS.test(name)) await this.page.locator(`.coding:not([data-ended="${ended}"])`).waitFor();
     if (!REPLACES_CODE.test(name)) return false;
     await this.page.locator(`.coding:not([data-version="${before}"])`).waitFor();
     return true;
@@ -146,8 +149,10 @@ class Learner {
     const { page } = this;
     page.on('filechooser', () => {}); // With a listener, Playwright suppresses the dialog.
     await waitForSave(page);
+    await waitForCompiler(page); // Until then, Run and Format are disabled.
+    await page.locator('select.what').selectOption('election/initial');
 
-    const buttons = page.locator('.desk :is(.bar, .runbar) button:enabled');
+    const buttons = page.locator('.desk :is(.bar, .runbar) button');
     for (let i = 0; i < (await buttons.count()); i++) {
       await this.typeMuch();
       const isInMenu = await buttons.nth(i).evaluate((e) => e.closest('.files') !== null);
@@ -165,7 +170,32 @@ class Learner {
       }
       await this.checkStorage();
     }
-    assert.ok(this.log.includes('press Compare with the skeleton'), 'the menu’s buttons were not found');
+    for (const name of ['Compare with the skeleton', 'Format', 'Run'])
+      assert.ok(
+        this.log.some((entry) => entry.startsWith(`press ${name}`)),
+        `${name} was not found`,
+      );
+  }
+
+  /** Presses each button of the search, which is set to replace the latest line with nothing. */
+  async pressSearchButtons(): Promise<void> {
+    const { page } = this;
+    const search = page.locator('.cm-search');
+    for (let i = 0, count = 1; i < count; i++) {
+      await this.typeMuch();
+      const [mark] = this.marks[this.lab]!;
+      await page.keyboard.press('ControlOrMeta+f');
+      await search.getByLabel('regexp').check();
+      await search.getByLabel('Find').fill(`${mark}.*`);
+      // The search reads its field when a key is released. Enter then selects the match.
+      for (const key of ['End', 'Enter']) await page.keyboard.press(key);
+
+      count = await search.getByRole('button').count();
+      await this.pressButton(search.getByRole('button').nth(i));
+      if (this.log.at(-1)!.startsWith('press replace')) this.replaced.push(this.marks[this.lab]!.shift()!);
+      await this.checkStorage();
+    }
+    assert.equal(this.replaced.length, 2, '"replace" and "replace all" were pressed');
   }
 
   private readonly actions: Record<string, (page: Page) => Promise<void>> = {
@@ -278,8 +308,10 @@ async function withLearner(
   t: TestContext,
   seed: number,
   act: (learner: Learner) => Promise<void>,
+  { compiles = false } = {},
 ): Promise<void> {
   const site = await openProfile(t);
+  if (compiles) await site.context.unroute(TOOLCHAIN);
   const { page } = await site.open('code/election/');
   const learner = new Learner(seed, page, site.url);
   try {
@@ -289,7 +321,11 @@ async function withLearner(
   }
 }
 
-test('no button of the editor loses code', (t) => withLearner(t, 1, (learner) => learner.pressEveryButton()));
+test('no button of the editor loses code', (t) =>
+  withLearner(t, 1, (learner) => learner.pressEveryButton(), { compiles: true }));
+
+test('no button of the search loses code', (t) =>
+  withLearner(t, 1, (learner) => learner.pressSearchButtons()));
 
 const [first = 1, last = first] = (process.env['SEEDS'] ?? (TEST_ALL ? '1-3' : '1')).split('-').map(Number);
 for (let seed = first; seed <= last; seed++)
