@@ -131,8 +131,8 @@ try {
   );
   await waitForCompiler(page);
   await page.getByRole('button', { name: 'Run', exact: true }).click();
-  await page.locator('.result:has(.verdict) .failure[aria-busy=false] .cause').waitFor();
-  await page.locator('.live[data-busy=false] [data-test] .node.leader').first().waitFor();
+  await page.locator('.result:has(.problem-heading) .failure[aria-busy=false] .cause').waitFor();
+  await page.locator('.live[data-busy=false] [data-test] .caption .is-cause').waitFor();
   await page.mouse.move(0, 0);
   await page.screenshot({ path: `${root}docs/lab-page.png`, animations: 'disabled' });
 } finally {

@@ -25,7 +25,7 @@ import {
   withPlantedBug,
 } from './coding.ts';
 import { openHost } from './host.ts';
-import { assertOpeningVisible } from './opening.ts';
+import { assertOpeningVisible, assertOpensAtCause } from './opening.ts';
 import { MAX_PAGE_BYTES, PHONE } from './pages.ts';
 
 const PROFILE = { serviceWorkers: 'block', reducedMotion: 'reduce' } as const;
@@ -81,6 +81,7 @@ function assertSameReport(shown: string, dir: string, ...args: string[]): void {
 async function assertSameOpening(page: Page, dir: string, part: string): Promise<void> {
   const [, again] = /grade (--run .*)/.exec(grade(dir, part))!;
   const result = JSON.parse(grade(dir, '--json', ...again!.split(' '))) as Result;
+  await page.locator('.problem-heading').waitFor();
   await assertOpeningVisible(page, result.parts[0]!.tests[0]!.failure!);
 }
 
@@ -159,15 +160,15 @@ test('a student replays a failure, reads its line and its prints, repeats it and
   await assertSameOpening(page, dir, '3A');
   const play = (await page.getByRole('button', { name: 'Play', exact: true }).boundingBox())!;
   assert.ok(play.y > 0 && play.y + play.height <= 657, `Play is at ${play.y}`);
+  await assertOpensAtCause(page);
   assert.doesNotMatch(await page.innerText('.results'), /grade (--|debug|race)/);
   assert.deepEqual(await findAxeViolations(page), []);
 
-  await page
-    .getByRole('button', { name: /election\.go:\d+/ })
-    .first()
-    .click();
+  const place = page.locator('.cause .place').first();
+  const quoted = await page.innerText(`.cause [data-place="${await place.innerText()}"] code`);
+  await place.click();
   await page.keyboard.type('typed');
-  assert.equal((await page.innerText('dialog .cm-lit')).trim(), 'reply.VoteGranted = true');
+  assert.equal((await page.innerText('dialog .cm-lit')).trim(), quoted.trim());
   await page.keyboard.press('Escape');
 
   const [, name, seed] = /(\w+\/\w+), seed (\d+)/.exec(await page.innerText('.tabs .shown'))!;

@@ -144,15 +144,16 @@ for (const [fault, says] of [
   });
 }
 
-test('the simplest failure fits on the screen, at the moment that its text describes', async () => {
+test('the best example fits on the screen, at the moment that its text describes', async () => {
   await replaceCode(page, PART_1.replace(VOTE, `return\n${VOTE}`));
   await waitForNewRun(page, () => runTests(page));
-  assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
+  await page.locator('.explained:has(.problem-heading) .failure[aria-busy=false]').waitFor();
+  await page.locator('.live[data-busy=false] [data-test="election/initial"]').waitFor();
   for (const what of ['.failure h2', '.failure .place', '.live .stage'])
     await assertInView(page.locator(what).first());
   await assertInView(button('Show a hint'));
 
-  const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
+  const seconds = Number(/([\d.]+) s/.exec(await page.innerText('.finding'))![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
 });
 

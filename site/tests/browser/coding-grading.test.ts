@@ -1,6 +1,7 @@
 // Tests editing, compiling and grading on the lab pages, and compares the results with those of the grade command.
 // coding-page.ts opens a fresh `page` for each test.
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -9,6 +10,7 @@ import { MAX_LINK_LENGTH } from '../../src/cluster/share.ts';
 import type { Result } from '../../src/grader/api.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
+import { GRADE } from '../tools.ts';
 import { comparableResult } from '../unit/graders.ts';
 import { captureDownload, openSite } from './browser.ts';
 import { readCase } from './clinic.ts';
@@ -72,7 +74,7 @@ test('a wasteful server passes with advice', async () => {
   await importFiles(page, withPlantedBug(correct, 'retry-at-once').files);
   await selectTest('agreement/lossy_link');
   assert.match(await runTests(page), /PASSED/);
-  assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
+  assert.match(await page.locator('[data-kind=advice]').first().innerText(), /RPCs\/s.*Aim for at most 80/s);
 });
 
 test('data races come after the verdict, and are those that the command finds', async () => {
@@ -84,9 +86,11 @@ test('data races come after the verdict, and are those that the command finds', 
   await importFiles(page, files);
   await selectTest('agreement/old_leader');
   assert.match(await runTests(page), /PASSED/);
-  await page.locator('.races[aria-busy=false]').waitFor();
+  await page.locator('.problem-list[aria-busy=false]').waitFor();
 
-  const shown = await page.locator('.races details').allTextContents();
+  const folded = page.locator('[data-kind=race] [aria-expanded=false]');
+  while (await folded.count()) await folded.first().click();
+  const shown = await page.locator('[data-kind=race]').allTextContents();
   const found = cli.json(cli.folder(files), 'agreement/old_leader').parts[0]!.tests[0]!.races!;
   assert.deepEqual(found.map((r) => r.variable).sort(), ['rf.currentTerm', 'rf.log', 'rf.role']);
   assert.equal(shown.length, found.length);
@@ -98,7 +102,7 @@ test('data races come after the verdict, and are those that the command finds', 
 
   // The static checks of `grade vet` also find one of the three races. The verdict must count that race only once.
   assert.match(await page.locator('.verdict').innerText(), /3 warnings/);
-  await page.locator('.races .access button').first().click();
+  await page.locator('[data-kind=race] .place').first().click();
   await page.locator('.cm-activeLine', { hasText: found[0]!.accesses![0].text }).waitFor();
 });
 
@@ -107,7 +111,7 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
   await importFiles(page, withPlantedBug(correct, 'vote-not-saved').files);
   await selectTest('election/heartbeats');
   assert.match(await runTests(page), /PASSED/);
-  await page.locator('.advice button', { hasText: 'raft/election.go' }).click();
+  await page.locator('[data-kind=advice] .place', { hasText: 'raft/election.go:41' }).first().click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
 
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
@@ -128,8 +132,11 @@ test('a violation that breaks neither safety nor liveness is advice, with its li
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
-  await page.locator('.advice button', { hasText: 'raft/replication.go' }).waitFor();
-  assert.match(await page.locator('.advice').innerText(), /although nothing failed.*Expected: /);
+  await page.locator('[data-kind=advice] .place', { hasText: 'raft/replication.go' }).first().waitFor();
+  assert.match(
+    await page.locator('[data-kind=advice]').first().innerText(),
+    /although nothing failed.*Expected: /s,
+  );
 });
 
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
@@ -138,7 +145,10 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
 
-  assert.match(await page.locator('.advice').innerText(), /vote.*caused no failure in this run/);
+  assert.match(
+    await page.locator('[data-kind=advice]').first().innerText(),
+    /vote.*caused no failure in this run/s,
+  );
   await selectTest('persistence/two_candidates');
   assert.match(await runTests(page), /FAILED/);
 
@@ -151,10 +161,10 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   // opens that line in the editor.
   await assertSameExplanation(page, cliResult);
   const failure = page.locator('.failure');
-  await page.locator('.cm-activeLine.cm-wrong', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
+  await page.locator('.cm-activeLine.cm-lit', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.doesNotMatch(await page.locator('.result').innerText(), /\.star|virtual time|compiled in/);
   await openFile(page, 'raft/raft.go');
-  await failure.locator('.cause .place').first().click();
+  await failure.locator('.cause .place', { hasText: 'election.go:41' }).first().click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.match(await failure.innerText(), /Election Safety/);
 
@@ -226,6 +236,31 @@ async function assertShowsRun(at: Page, hash: string, headline: string): Promise
   assert.match(await at.locator('.about').innerText(), new RegExp(`hash ${hash.slice(0, 16)}`));
   assert.match(await at.locator('.raftlab-player').innerText(), new RegExp(headline));
 }
+
+test('the page lists the terminal’s problems, explains each, and marks only a panic as an error', async () => {
+  const { files } = withPlantedBug(correct, 'election-quorum-too-small');
+  files['raft/raft.go'] = prependToMake('if len(peers) == 7 {\npanic("seven")\n}', files)['raft/raft.go']!;
+  await importFiles(page, files);
+  await runTests(page);
+  const heading = page.locator('.problem-heading');
+  await page.locator('.problem-list[aria-busy=false] .listed').first().waitFor();
+  const args = ['election', '--seeds', '2', '--lang', 'en'];
+  const report = String(spawnSync(GRADE, args, { cwd: cli.folder(files) }).stdout).replace(/\s+/g, ' ');
+  assert.ok(report.includes(await heading.locator('b').innerText()), report);
+  for (const row of await page.locator('.listed.fails p').allInnerTexts())
+    assert.ok(report.includes(row), `${row} in ${report}`);
+
+  for (const [hasText, line, errors] of [
+    ['acts as leader', 'votes++', 0],
+    ['seven', 'panic("seven")', 1],
+  ] as const) {
+    // The problem that is explained has no row.
+    const row = page.locator('.listed.fails', { hasText });
+    if (await row.count()) await row.locator('.choose').first().click();
+    await page.locator('.cm-lit, .cm-wrong').filter({ hasText: line }).waitFor();
+    assert.equal(await page.locator('.cm-wrong').count(), errors);
+  }
+});
 
 test('the first cause appears while the other tests go on', async () => {
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);

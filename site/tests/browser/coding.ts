@@ -167,15 +167,16 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
   for (const want of [...evidence, ...hints])
     if (want) assert.ok(text.includes(want.en), `${want.en} in ${text}`);
   // If the failure has the history of a key, the page shows it instead of the steps.
-  const events = keyHistory
-    ? keyHistory.rows.flatMap((row) => (row.lines ?? []).map((l) => `${l.file}:${l.line}`))
-    : steps.flatMap((s) => [s.code, s.built, s.changes]);
+  const events = keyHistory ? [] : steps.flatMap((s) => [s.code, s.built, s.changes]);
   for (const want of events) if (want) assert.ok(text.includes(want), `${want} in ${text}`);
+
+  const places = await shown
+    .locator('.quoted, .place')
+    .evaluateAll((all) => all.map((e) => e.dataset['place'] ?? e.textContent));
   const otherLines = (cause?.others ?? []).flatMap((other) => other.lines?.slice(0, 1) ?? []);
-  assert.deepEqual(
-    await shown.locator('.cause .place').allInnerTexts(),
-    [...(cause?.lines ?? []), ...otherLines].map((l) => `${l.file}:${l.line}`),
-  );
+  const historyLines = keyHistory?.rows.flatMap((row) => row.lines ?? []) ?? [];
+  for (const { file, line } of [...(cause?.lines ?? []), ...otherLines, ...historyLines])
+    assert.ok(places.includes(`${file}:${line}`), `${file}:${line} in ${places}`);
 }
 
 /** Returns the files of a txtar archive, by name. */

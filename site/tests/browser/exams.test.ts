@@ -80,7 +80,7 @@ test('a failed rewrite quotes its line, marks it in the editor, and shows its ru
   await steps.fromWorkingCode();
   await type('reply.Term = rf.log[99].Term');
   await steps.check();
-  assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+\s+reply\.Term = rf\.log/);
+  assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+.*reply\.Term = rf\.log/s);
   await page.locator('.cm-wrong', { hasText: 'rf.log[99]' }).waitFor();
   await page.locator('.live[data-busy=false] [data-test^="election/"]').waitFor();
 });

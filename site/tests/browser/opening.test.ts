@@ -50,7 +50,7 @@ test('a service’s bug also shows on the reference Raft, and the stage marks th
   assert.deepEqual(await nodesLabelled(page, /answered C\d's Get/), [`S${server}`]);
 
   await page.locator('.cm-activeLine', { hasText: 'kv.change(*op)' }).waitFor();
-  assert.equal(await page.locator('.cm-wrong').count(), 0, 'a guess is opened, but not marked');
+  assert.equal(await page.locator('.cm-wrong').count(), 0, 'only a panic is marked as an error');
 });
 
 test('the learner of a correct service hears that their Raft may be at fault', async (t) => {

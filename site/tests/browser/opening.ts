@@ -22,16 +22,10 @@ export async function assertOpeningVisible(
 
   const { message, keyEvidence = [], cause, keyHistory, conclusion, evidence, code, property } = failure;
   const contradiction = keyHistory?.rows.find((row) => row.mark)?.mark;
-  const sentences = [
-    message,
-    ...keyEvidence,
-    cause?.title,
-    cause?.what,
-    contradiction ?? conclusion,
-    evidence?.[0],
-  ];
-  const places = cause?.lines?.map((l) => `${l.file}:${l.line}`) ?? [code];
-  for (const want of [...sentences.map((s) => s?.[lang]), ...places, property])
+  const sentences = [message, ...keyEvidence, cause?.what, contradiction ?? conclusion, evidence?.[0]];
+  const [first] = cause?.lines ?? [];
+  const place = first ? `${first.file}:${first.line}` : code;
+  for (const want of [...sentences.map((s) => s?.[lang]), place, property])
     if (want) assert.ok(visible.includes(normalize(want)), `"${want}" is not visible in: ${visible}`);
 
   assert.equal(
@@ -39,6 +33,22 @@ export async function assertOpeningVisible(
     cause?.kind === 'wrong' ? 1 : 0,
     'proof or guess',
   );
+}
+
+/** Asserts that the replay has opened at the cause, and that stepping stops there too. */
+export async function assertOpensAtCause(page: Page): Promise<void> {
+  const caption = page.locator('.caption .is-cause');
+  const sentence = await caption.innerText();
+  const finding = await page.innerText('.finding');
+  assert.ok(finding.endsWith(sentence), `${sentence} in ${finding}`);
+  const milliseconds = Number.parseFloat((await page.textContent('.clock'))!);
+  assert.ok(Math.abs(milliseconds - 1000 * Number.parseFloat(finding)) < 1);
+
+  await page.getByRole('button', { name: 'One event back' }).click();
+  await caption.waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'One event forward' }).click();
+  await caption.waitFor();
+  await page.locator('.chain .is-cause [aria-current]', { hasText: sentence }).waitFor();
 }
 
 /** Waits for a label on the stage, and returns the names of the nodes that have it, such as S1. */

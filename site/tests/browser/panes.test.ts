@@ -60,13 +60,14 @@ test('a laptop shows 28 lines of code, and 20 together with a failure’s cause'
 
   await page.locator('.text').press('ControlOrMeta+Enter');
   await page.locator('.failure[aria-busy=false] .cause').waitFor();
+  await page.locator('.problem-heading').waitFor();
   await page.locator('.live [data-test]').waitFor();
   for (const part of [
     '.failure > h2',
     '.cause > p',
-    '.cause .line',
+    '.problem-heading',
     '.failure > .actions button',
-    '.cm-wrong',
+    '.cm-activeLine.cm-lit',
   ])
     assert.ok(await isUncovered(page.locator(part).first()), part);
   await assertLines(20, 'with a failure');

@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import type { ClientOperation } from '../../src/player/decodedRun.ts';
 import { findAxeViolations } from './accessibility.ts';
 import { root } from './coding.ts';
-import { assertOpeningVisible, nodesLabelled } from './opening.ts';
+import { assertOpeningVisible, assertOpensAtCause, nodesLabelled } from './opening.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 
@@ -25,7 +25,7 @@ after(async () => {
 async function assertFirstScreen(page: Page): Promise<void> {
   await page.setViewportSize({ width: 1366, height: 657 });
   const boxes = await Promise.all(
-    ['.cause', '.stage', '.play'].map((part) => page.locator(part).boundingBox()),
+    ['.finding', '.stage', '.play'].map((part) => page.locator(part).boundingBox()),
   );
   for (const box of boxes) assert.ok(box!.y >= 0 && box!.y + box!.height <= 657, JSON.stringify(boxes));
   const [cause, stage] = boxes;
@@ -36,7 +36,7 @@ test('the first screen has the cause next to the stage, which marks the cause’
   const { page } = await views.open('election');
   await assertFirstScreen(page);
   const [, server] = /Server (\d)/.exec(await page.innerText('.cause.proven'))!;
-  assert.deepEqual(await nodesLabelled(page, /First wrong step/), [`S${server}`]);
+  assert.deepEqual(await nodesLabelled(page, /A rule is broken/), [`S${server}`]);
 
   await page.press('.raftlab-player', 'Home');
   await page.locator('.label.about-event').waitFor({ state: 'detached' });
@@ -67,7 +67,9 @@ test('the stage also marks an answer that the test’s own check rejects', async
   assert.equal(failure.history, undefined);
   const { page } = await views.open('append-keeps-version');
   await page.press('.raftlab-player', 'End');
-  assert.deepEqual(await nodesLabelled(page, /gave the last result/), [`S${failure.cause!.server}`]);
+  // No server fails in this test, so the leader has answered.
+  const leader = await page.locator('.stage .node.leader').getAttribute('data-node');
+  assert.deepEqual(await nodesLabelled(page, /gave the last result/), [`S${leader}`]);
   const captions = await page.locator('.client .say').allTextContents();
   assert.equal(captions.filter(Boolean).length, 1);
   await page.close();
@@ -75,8 +77,9 @@ test('the stage also marks an answer that the test’s own check rejects', async
 
 test('the run opens at the cause, and ends with decoded messages, the disk, notes and the test', async () => {
   const { page, errors } = await views.open('election');
-  const cause = Number.parseFloat(await page.innerText('.cause button')) * 1000;
-  assert.ok(Math.abs(Number.parseFloat(await page.innerText('.clock')) - cause) < 1);
+  await assertOpensAtCause(page);
+  await page.locator('[role=tabpanel] [aria-current] .is-cause').waitFor();
+  assert.deepEqual(await findAxeViolations(page, { where: '.report' }), []);
   await page.press('.raftlab-player', 'End');
   await page
     .getByText(/Two servers could lead one term \(Election Safety\)\./)
@@ -135,7 +138,10 @@ test('a click on a timeline event moves the player to its time', async () => {
     sentences.some((s) => /server \d crashes/.test(s)),
     sentences.join('\n'),
   );
-  assert.match(await page.innerText('.cause'), /^First wrong step [\d.]+ s .*vote.*\s+raft\/\w+\.go:\d+/);
+  assert.match(
+    await page.innerText('.cause'),
+    /^[\d.]+ s .*vote.*ran this code.*raft\/\w+\.go:\d+, in RequestVote/s,
+  );
 
   const crash = page.locator('.chain li', { hasText: /server \d crashes/ });
   const server = /server (\d)/.exec(await crash.innerText())![1];
@@ -158,10 +164,10 @@ test('a click on a timeline event moves the player to its time', async () => {
 test('the report of a stall shows its key’s history and blocked goroutines without scrolling', async () => {
   views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
-  const [server, client] = await page.locator('.activity').allInnerTexts();
+  const [server, client] = await page.locator('.activity').allTextContents();
   assert.match(server!, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*waits to receive from a channel/);
   assert.match(client!, /Where C\d waits/);
-  for (const part of ['.key-history', '.activity li']) {
+  for (const part of ['.key-history', '.cause .quoted']) {
     const box = await page.locator(part).first().boundingBox();
     assert.ok(box!.y < page.viewportSize()!.height, part);
   }

@@ -115,12 +115,12 @@ describe('a learner on a laptop', () => {
     await steps.write(`${ownSolution}\ngo func() { println(rf.currentTerm) }()`);
     await steps.check();
     await page.locator('.passed').waitFor();
-    const races = page.locator('.races[aria-busy=false]');
+    const races = page.locator('.problem-list[aria-busy=false]');
     assert.match(
       await races.innerText(),
-      /Data race on rf\.currentTerm.*println.*without a lock.*Take rf\.mu/s,
+      /[Dd]ata race on rf\.currentTerm.*without a lock.*println.*Take rf\.mu/s,
     );
-    await races.getByRole('button').first().click();
+    await races.locator('.place').first().click();
     await page.locator('.cm-activeLine', { hasText: 'println' }).waitFor();
 
     await steps.open('timer');
@@ -196,7 +196,7 @@ describe('a learner on a laptop', () => {
     await steps.write(ownSolution.replace('votes = 1', 'votes = 0'));
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
-    assert.equal(await page.locator('.races').count(), 0);
+    assert.equal(await page.locator('.problem-list').count(), 0);
 
     await steps.write(ownSolution);
     await steps.check();
@@ -229,7 +229,7 @@ describe('a learner on a laptop', () => {
     await steps.check();
     assert.equal(await verdict(), 'The mistake is in step 4');
     assert.match(await page.locator('.cm-gap').first().innerText(), /STEP 4/);
-    assert.match(await page.locator('.cm-wrong').first().innerText(), /rf\.votedFor = nobody/);
+    assert.match(await page.locator('.cm-lit').first().innerText(), /rf\.votedFor = nobody/);
     assert.doesNotMatch(await page.locator('.stepper').innerText(), /\.star|seed|points|grade /);
     const { y, height } = (await page.locator('.failed').boundingBox())!;
     assert.ok(y + height <= 768);

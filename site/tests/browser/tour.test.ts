@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
 import { openCoding, openFile, readFolder, root, runTests, waitForCompiler } from './coding.ts';
 import { completeLesson } from './lessons.ts';
+import { assertOpensAtCause } from './opening.ts';
 
 let site: Site;
 before(async () => {
@@ -22,12 +23,12 @@ test('the tour compiles a bug, and sees its line', async () => {
 
   const failure = page.locator('.failure[aria-busy=false]');
   assert.match(await failure.innerText(), /Election Safety/);
-  const line = failure.locator('.cause .place').first();
-  assert.equal(await line.innerText(), 'raft/election.go:41');
+  const line = failure.locator('.cause .place', { hasText: 'raft/election.go:41' }).first();
   const shown = page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' });
   await shown.waitFor();
   await openFile(page, 'raft/raft.go');
   await line.click();
   await shown.waitFor();
+  await assertOpensAtCause(page);
   assert.deepEqual(errors, []);
 });

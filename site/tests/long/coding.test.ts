@@ -66,7 +66,7 @@ test('after a panic, the editor is at its line, and the step before it has the v
   await importFiles(page, withPlantedBug(correct, 'short-log-panics').files);
   await selectTest('agreement/backup');
   assert.match(await runTests(page), /FAILED/);
-  const line = (await page.locator('.failure .place').first().innerText()).split(':')[1];
+  const line = (await page.locator('.failure .panics').first().getAttribute('data-place'))!.split(':')[1];
   await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
 
   const server = Number(
