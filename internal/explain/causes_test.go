@@ -48,7 +48,7 @@ func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 	}
 }
 
-// A panic has a line even before the search. That must not cost an earlier part's failure a search of its own.
+// A panic has a line even before the search. That must not lead to a second search for an earlier failure.
 func TestALaterPanicDoesNotTakeTheFirstSearch(t *testing.T) {
 	stall := &grader.Failure{Kind: check.Liveness}
 	panics := &grader.Failure{Kind: check.Fault, Property: string(check.NoPanic), Code: "a.go:1"}
