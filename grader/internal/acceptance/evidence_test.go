@@ -27,13 +27,13 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"restart-changes-term", "raft", "^compaction/",
 			`in readPersist .* 37 │ .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
 		{"vote-cleared-later", "raft", "election/(many|duels)", `54 │ rf.votedFor = nobody`, `decides`},
-		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120.* No Panic`,
+		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120`,
 			`eadlock|Start reading`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
 			`in sendEntries .*rf.sendTo\(peer\).* in sendTo .* in entry ▶ 186 │.*` +
 				` server 0's .*nextIndex\[0\] \d→0 \(\S*replication.go:171\)`, `snapshot|Stack`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
-			`// takes the lock .* rf.applyCh <- msg // waits to send on a channel`, `held since`},
+			`takes the lock .* rf.applyCh <- msg waits to send on a channel`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
 			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].*replication.go:\d+, built at line 140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
@@ -42,14 +42,14 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`Do never gets the result.* in Do .* 71 │.* in applier .* 101 │` +
 				`.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
-			`^Problem 1 of 1: .* 2 tests\).* Expected 3 servers .* Failed check: Agreement, .* --run agreement/basic`,
+			`^Problem: .*\(Agreement, .* 2 tests\).* Expected 3 servers .* --run agreement/basic`,
 			`sleeps|took too long|--verbose`},
 		{"submit-waits-one-second", "kvraft", "rsm/(basic|leader_partition)",
 			`: Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
 			`sleeps|took too long`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
 			`Fetch\{.*Last:\{\}.*Data\["\d"\] .*adds it to the value a second time`,
-			`snapshot|▶`},
+			`snapshot|` + markedRow},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()

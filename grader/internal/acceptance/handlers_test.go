@@ -90,7 +90,7 @@ func TestABrokenLawIsTheFirstWrongStep(t *testing.T) {
 			[]string{`kv.Shards\[in.Number\] = s`, `!\+= args.Value`}},
 		{diagnosisCase{"applier returns", "kvraft service/old_leader", "applier", "reads applyCh ends",
 			fromProgram("applier-returns")},
-			[]string{`return // leaves the loop`}},
+			[]string{`return leaves the loop`}},
 		{diagnosisCase{"applier blocks", "kvraft service/old_leader", "applier", "reads applyCh blocks",
 			kvraft.with(`\*reply = <-w.ch`, fmt.Sprintf(timeout, "ErrWrongLeader"), `go kv.watch\(\)`, "",
 				`\*args, make\(chan Reply, 1\)`, "*args, make(chan Reply)", `old.ch <- .*`, "_ = old",

@@ -69,15 +69,15 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		}},
 		{"history-old-shard-refused", "shardkv", "shards/snapshot", 1, onlyFacts, []string{
 			`sends \d+ equal Fetch requests`,
-			`in Fetch .*?// false: request's Num=\d.*?Before.Num=\d`,
+			`in Fetch .*? false: request's Num=\d.*?Before.Num=\d`,
 		}},
 		{"history-shard-copied-by-library", "shardkv", "shards/one_clerk", 1, "late-write", []string{
 			`still writes to it`,
-			`in put .*?// false: shards\[\d+\].Serves=true`,
+			`in put .*? false: shards\[\d+\].Serves=true`,
 		}},
 		{"bugs-shardkv/silent-group-skipped", "shardkv", "recovery/sweep_outage", 1, onlyFacts, []string{
 			`Controller \d+ publishes configuration \d, but shard \d+ has not moved`,
-			`in move .*?8\*time.Second \{ // true`,
+			`in move .*?8\*time.Second \{ (│ )?true`,
 		}},
 		{"bugs-shardkv/lost-race-not-noticed", "shardkv", "fencing/sweep_rival", 1, onlyFacts, []string{
 			`a retry, so this means ErrMaybe`,
@@ -86,7 +86,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		}},
 		{"bugs-shardkv/controller-gives-up", "shardkv", "recovery/group_down", 1, onlyFacts, []string{
 			`ChangeConfigTo returns, but the published configuration is still`,
-			`in move .*?// true`,
+			`in move .*? true`,
 		}},
 		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
 			`to group 101, but client 0 keeps asking group 100`,
@@ -155,7 +155,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			if slices.Contains(markedRules, c.rule) {
 				want = 1
 			}
-			if got := strings.Count(text, "▶"); got != want {
+			if got := len(regexp.MustCompile(markedRow).FindAllString(text, -1)); got != want {
 				t.Fatalf("%d rows are marked, want %d", got, want)
 			}
 			if c.rule != "" {
@@ -191,7 +191,7 @@ func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
 	findCauses(t, p, *failed)
 
 	checkText(t, briefReport(failed, "en"), `Two configurations have the number.*\.Num != new\.Num`,
-		`!▶`, `!shardgrp/server.go:\d+, in move`)
+		`!`+markedRow, `!shardgrp/server.go:\d+, in move`)
 	for _, row := range failed.Failure.KeyHistory.Rows {
 		if strings.HasPrefix(row.What.En, "shards[") && row.Lines != nil && !strings.HasPrefix(row.Lines[0].File, "shardgrp/") {
 			t.Errorf("the write %q is attributed to %s", row.What.En, row.Lines[0].Function)
@@ -205,6 +205,9 @@ func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
 		`without calling Start.* History of key`, `!History of key.*│`)
 }
 
+// markedRow matches the mark of a row in a history. Quoted code has the same mark, before a line number.
+const markedRow = `▶ +\d+\.\d+ s`
+
 func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 	f := result.Failure
 	if (rule == onlyFacts) != (f.Cause == nil) || (f.Cause != nil && f.Cause.Rule != rule) {
@@ -213,7 +216,7 @@ func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 
 	marked := slices.Contains(markedRules, rule)
 	if f.KeyHistory.Heading.IsZero() == marked || (f.Cause != nil && diagnosis.IsWrongStep(f.Cause) != marked) {
-		t.Errorf("got the heading %q and the cause %+v, want a first wrong step: %t", f.KeyHistory.Heading.En, f.Cause, marked)
+		t.Errorf("got the heading %q and the cause %+v, want a broken rule: %t", f.KeyHistory.Heading.En, f.Cause, marked)
 	}
 
 	for lang, replaced := range map[string]string{"en": "What happened", "zh": "事情经过"} {

@@ -20,6 +20,13 @@ const maxAnswerLines = 55
 // briefWithNext returns the short explanation of a failure, followed by the "Next" command of the detailed one.
 func briefWithNext(t *testing.T, program, lab, test string) string {
 	t.Helper()
+	brief, details := bothExplanations(t, program, lab, test)
+	return brief + nextCommand.FindString(details)
+}
+
+// bothExplanations returns the short and the detailed explanation of a failure.
+func bothExplanations(t *testing.T, program, lab, test string) (string, string) {
+	t.Helper()
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
 	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + test + "$"), FailFast: true}))
 	if failed == nil {
@@ -30,7 +37,7 @@ func briefWithNext(t *testing.T, program, lab, test string) string {
 	var brief, details strings.Builder
 	report.New(&brief, report.Options{}).Brief(failed)
 	report.New(&details, report.Options{}).Failure(failed)
-	return brief.String() + nextCommand.FindString(details.String())
+	return brief.String(), details.String()
 }
 
 func TestNextLeadsToTheFault(t *testing.T) {
@@ -41,7 +48,7 @@ func TestNextLeadsToTheFault(t *testing.T) {
 	}{
 		{
 			program: "ticker-switches-on-empty-string", lab: "raft", test: "election/initial",
-			report: []string{`switch rf.phase { // rf.phase=""`, `!case "`, `!grade debug`},
+			report: []string{`switch rf.phase { rf.phase=""`, `!case "`, `!grade debug`},
 		},
 		{
 			program: "only-the-leader-commits", lab: "raft", test: "agreement/basic",
@@ -108,7 +115,7 @@ func TestStuckLockShowsTheClient(t *testing.T) {
 func TestStuckLockKeepsItsServer(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefWithNext(t, "put-never-creates-a-key", "kvlock", "mutex/one"),
-		`On client 0.* --do "paths S0"`)
+		`Client 0 ran .* --do "paths S0"`)
 
 	_, do := openDebugger(t, "put-never-creates-a-key", "kvlock", "mutex", "one")
 	checkText(t, do("paths S0"), `Put from client 0 .* case !ok: .* reply.Err = rpc.ErrNoKey`)
@@ -136,8 +143,8 @@ func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
 // This clerk compares the kind of a Get with "put", and no case matches.
 func TestHistoryOmitsACaseThatDidNotMatch(t *testing.T) {
 	t.Parallel()
-	checkText(t, briefFailure(t, "kv-clerk-moves-only-for-writes", "kv", "faults/lossy"),
-		`History of key .* Get\("all"\) has been waiting .* in do .*if reply, ok :=`, `!case "`)
+	_, details := bothExplanations(t, "kv-clerk-moves-only-for-writes", "kv", "faults/lossy")
+	checkText(t, details, `History of key .* Get\("all"\) has been waiting .* in do .*if reply, ok :=`, `!case "`)
 }
 
 func TestCauseOmitsACaseThatDidNotMatch(t *testing.T) {

@@ -20,9 +20,9 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 		want           []string // substrings of the report, in this order
 	}{
 		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
-			"doesn't conflict with the leader's log.",
+			"doesn't conflict with the leader's log.", "Leader Completeness",
 			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {",
-			"Leader Completeness", "Problem 2",
+			"Problem 2",
 			"is stuck while its service doesn't read applyCh", "has not returned after", "raft/apply.go:39",
 		}},
 		{"cut-log-panics", "agreement/(reordered|late_requests)", []string{

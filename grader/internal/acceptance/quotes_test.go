@@ -70,7 +70,7 @@ func TestPathsQuoteTheFaultyLine(t *testing.T) {
 func TestAPathShowsOneCall(t *testing.T) {
 	t.Parallel()
 	text := briefFailure(t, "bugs/snapshot-loses-term", "raft", "compaction/basic")
-	checkText(t, text, `rf.cutLog\(.* rf.log = entries`, `!ran this code from`)
+	checkText(t, text, `rf.cutLog\(.* entries := `, `!ran this code from`)
 }
 
 // quotedLines returns the lines of a cause, followed by those of its paths. c may be nil.

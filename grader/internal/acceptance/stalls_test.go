@@ -35,7 +35,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 		want               []string // regular expressions for the report; a leading "!" means that it must not match
 	}{
 		{"nil-channel-stops-timer", "raft", "election/initial", []string{
-			`raft/raft.go:174 1× clock sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
+			`raft/raft.go:174 1× clock sends on a nil channel`, `rf.currentTerm=0`, `!random number|sets a timer|has ended`,
 			`leads := rf.GetState`, `!s: GetState`, // show the student's calls of GetState, but not the grader's
 			`!grade debug`, // the report has all paths
 		}},
@@ -57,7 +57,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`kv/server.go:\d+ \d+× Do waits to receive`, `Where client \d waits at the end .*kv/client.go:\d+ 1× Put`, `!raft/`,
 		}},
 		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", []string{
-			`gives shard \d to group 101, but client 0 keeps asking group 100.* if ck.config.Num == 0 { // false`,
+			`gives shard \d to group 101, but client 0 keeps asking group 100.* if ck.config.Num == 0 { false`,
 		}},
 	} {
 		t.Run(c.program, func(t *testing.T) {
@@ -201,7 +201,7 @@ func TestDebuggerExaminesAService(t *testing.T) {
 func TestDeadlockShowsWaits(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kv/handler-holds-lock", "kv", "service/basic"),
-		`<-w.ch // waits to receive from a channel`,
+		`<-w.ch waits to receive from a channel`,
 		`waits at the end .* kv/server.go:\d+ 1× applier waits for a lock`, `!× since`)
 }
 
