@@ -98,8 +98,9 @@ func (t *tracer) serviceSymptom(f *Failure, test *script.Test) diagnosis.Service
 }
 
 // showsShard reports whether a failure has the history of a shard. In a stall, that history replaces the code paths of
-// the stuck nodes, which would take another trace.
+// the stuck nodes, which would take another trace. But no history shows what an idle leader does instead of Start.
 func (t *tracer) showsShard(result *TestResult) bool {
+	f := result.Failure
 	test, err := t.program.lab.test(result.Part, result.Name)
-	return err == nil && test.Groups() > 1 && result.Failure.KeyHistory != nil
+	return err == nil && test.Groups() > 1 && f.KeyHistory != nil && !diagnosis.IsIdleLeader(f.Cause)
 }

@@ -95,6 +95,7 @@ func TestStallShowsALeaderWithoutAnEntryOfItsTerm(t *testing.T) {
 	checkCauses(t, p, failed, f.Cause)
 
 	findCauses(t, p, *failed)
+	t.Log(briefReport(failed, "en"))
 	leader, client := f.Activity[0], f.Activity[len(f.Activity)-1]
 	if leader.Node != f.Cause.Server || len(leader.Paths) == 0 {
 		t.Errorf("want the paths of server %d first, got %+v", f.Cause.Server, leader)
