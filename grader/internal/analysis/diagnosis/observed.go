@@ -55,15 +55,22 @@ func (r ruleContext) reportObserved(s *server, step observer.WrongStep, e observ
 // dropRepeatedSteps removes the observer's findings from the point at which their rule detects the mistake in the
 // variables too. The rule's own findings are more precise about the position and about the damage.
 func (r *replay) dropRepeatedSteps() {
-	first := map[*rule]int{}
+	first, last := map[*rule]int{}, map[*rule]int{}
 	for _, f := range slices.Backward(r.findings) {
 		if f.observed == "" {
 			first[f.rule] = f.at
+			last[f.rule] = max(last[f.rule], f.at)
 		}
 	}
 	r.findings = slices.DeleteFunc(r.findings, func(f *finding) bool {
 		at, detected := first[f.rule]
-		return f.observed != "" && detected && at < r.afterPause(f.at) && !f.rule.isStall()
+		if f.observed == "" || !detected {
+			return false
+		}
+
+		// A stall counts only near the end of the run, so an earlier finding can't replace a later one.
+		isLaterStall := f.rule.isStall() && r.Time(f.at) > r.Time(last[f.rule])
+		return at < r.afterPause(f.at) && !isLaterStall
 	})
 }
 
