@@ -85,7 +85,7 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 // The first test has no known cause, so it is grouped with a test that violates the same property.
 func TestASimilarFailureIsNotClaimedForTheCause(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)),
-		`^Problem: .* \(fails up to 2 tests\) symptom 1`)
+		`^Problem: .* \(2 tests fail similarly\) symptom 1`)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -101,7 +101,7 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 	run.Interrupted()
 
 	const want = `Interrupted after 4 of 13 tests, so there is no result.
-Problem 1 of 2: symptom 0 (fails up to 2 tests)
+Problem 1 of 2: symptom 0 (2 tests fail similarly)
   Tests: part0/test0, part0/test1
 Problem 2: symptom 2 (fails part0/test2)
   Tests: part0/test2
@@ -191,5 +191,5 @@ func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
 	}
 
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`\(fails part0/test0\).* Problem 2: symptom 1 \(fails up to 2 tests`)
+		`\(fails part0/test0\).* Problem 2: symptom 1 \(2 tests fail similarly`)
 }

@@ -37,8 +37,8 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 func TestAServicesListSaysHowEachTestFailed(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 \(Stale Read, [^;]*; fails up to 2 tests\).* `+
-			`symptom 2 \(fails part0/test2\) Problem 3: symptom 3 \(fails up to 2 tests`)
+		`symptom 0 \(Stale Read, [^;]*; 2 tests fail similarly\).* `+
+			`symptom 2 \(fails part0/test2\) Problem 3: symptom 3 \(2 tests fail similarly`)
 }
 
 func TestAFailedChallengeCostsNoPoints(t *testing.T) {

@@ -5,6 +5,7 @@ package opening
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -63,6 +64,9 @@ func CauseLines(c *grader.Cause) (lines []Line) {
 	return lines
 }
 
+// generatedSuffix matches the end of a name that the compiler has made up, as in "ticker.func1" or "vote.deferwrap1".
+var generatedSuffix = regexp.MustCompile(`(\.(func|deferwrap|gowrap)?\d+)+$`)
+
 // RaceLine returns the line of a race's access 0 or 1.
 func RaceLine(race grader.Race, side int) Line {
 	a := race.Accesses[side]
@@ -70,6 +74,7 @@ func RaceLine(race grader.Race, side int) Line {
 	if _, method, ok := strings.Cut(l.Function, ")."); ok {
 		l.Function = method
 	}
+	l.Function = generatedSuffix.ReplaceAllString(l.Function, "")
 	if a.Near {
 		l.Note = i18n.New("or a line nearby", "或附近的某一行")
 	}

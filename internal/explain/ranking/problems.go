@@ -24,6 +24,9 @@ const (
 	Advice    Kind = "advice"
 )
 
+// raceFreedom is the stored Failure.Property of a test that fails only because of a data race.
+const raceFreedom = "Race Freedom"
+
 // A Problem is one thing for the student to fix. Its texts can contain a program's output, so the caller must make them
 // safe to print.
 type Problem struct {
@@ -61,7 +64,9 @@ func Problems(res *grader.Result) []Problem {
 	}
 
 	// A course file can make data races fail a test.
-	racesCount := slices.ContainsFunc(FailingTests(res), func(t *grader.TestResult) bool { return len(t.Races) > 0 })
+	racesCount := slices.ContainsFunc(FailingTests(res), func(t *grader.TestResult) bool {
+		return t.Failure.Property == raceFreedom
+	})
 	for _, race := range res.Races() {
 		p := raceProblem(race)
 		if !racesCount {
@@ -131,7 +136,7 @@ func describeEffect(tests []*grader.TestResult, isFirst bool) i18n.Text {
 
 	effect := i18n.Sprintf("fails %d tests", "%d 项测试失败", len(tests))
 	if len(certain) < len(tests) {
-		effect = i18n.Sprintf("fails up to %d tests", "最多 %d 项测试因此失败", len(tests))
+		effect = i18n.Sprintf("%d tests fail similarly", "%d 项测试以相似的方式失败", len(tests))
 	}
 	if isFirst {
 		return effect

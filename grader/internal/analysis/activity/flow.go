@@ -155,7 +155,8 @@ func (r *reader) outcome(seg *segment, s *exectrace.Statement) (result string) {
 		if result == "" && isInside(r.Statement(at), s) {
 			return "" // the segment begins inside the branch, or the compiler has reordered the code
 		}
-		if r.Statement(at) != s || (i+1 < len(own) && r.Statement(own[i+1]) == s) {
+		isRepeated := i+1 < len(own) && r.Statement(own[i+1]) == s
+		if r.Statement(at) != s || (isRepeated && r.staysInCondition(seg, at)) {
 			continue
 		}
 
@@ -166,6 +167,15 @@ func (r *reader) outcome(seg *segment, s *exectrace.Statement) (result string) {
 		result = strconv.FormatBool(taken)
 	}
 	return result
+}
+
+// staysInCondition reports whether the position after `at` is still part of the condition at `at`, or of a function that
+// the condition calls. Otherwise, an inlined function may have returned without a trace, and the next mark of its
+// condition belongs to another call.
+func (r *reader) staysInCondition(seg *segment, at int) bool {
+	i, _ := slices.BinarySearch(seg.positions, at)
+	condition, next := r.Statement(at), r.Statement(seg.positions[i+1])
+	return next == condition || condition.Call(next.Function.Name.Name) != nil
 }
 
 // branchTaken reports whether the body of the if statement s ran. `next` lists the positions that follow the condition

@@ -249,7 +249,18 @@ func (e *excerpt) linesOf(row row) []SourceLine {
 			lines = append(lines, l)
 		}
 	})
-	return lines
+
+	// Without the line "} else {", the rows below would look like the body of the if statement.
+	if n, ok := s.Node.(*ast.IfStmt); ok {
+		if block, ok := n.Else.(*ast.BlockStmt); ok && e.hasRowIn(block) && !e.hasRowIn(n.Body) {
+			lines = append(lines, sourceLine(e.Code, s, block.Pos()))
+		}
+	}
+	return slices.CompactFunc(lines, func(a, b SourceLine) bool { return a.Line == b.Line })
+}
+
+func (e *excerpt) hasRowIn(block *ast.BlockStmt) bool {
+	return slices.ContainsFunc(e.rows, func(c *candidate) bool { return contains(block, c.statement) })
 }
 
 func (e *excerpt) path() Path {
