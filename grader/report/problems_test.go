@@ -156,8 +156,12 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res),
 		`Problem 7: It commits.* 2 │ rf.commit`, `!and 2 more`)
 
-	// A course file can make races fail their test.
+	// A test with races may fail for another reason.
 	res.Parts[0].Tests[0].Races = passed.Races
+	checkReport(t, renderUnwrapped(report.Options{}, res), `Data race on a \([^)]*; costs no points\)`)
+
+	// A course file can make races fail their test.
+	res.Parts[0].Tests[0].Failure.Property = "Race Freedom"
 	checkReport(t, renderUnwrapped(report.Options{}, res), `Data race on a \(in part0/test1\)`)
 }
 

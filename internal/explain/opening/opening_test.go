@@ -106,3 +106,18 @@ func TestOutcomeSurvivesThePage(t *testing.T) {
 		}
 	}
 }
+
+func TestARaceNamesAFunctionOfTheSource(t *testing.T) {
+	for compiled, want := range map[string]string{
+		"(*Raft).vote.deferwrap1": "vote",
+		"(*Raft).ticker.func1.2":  "ticker",
+		"Make.gowrap2":            "Make",
+		"(*Raft).phase2":          "phase2",
+	} {
+		var race grader.Race
+		race.Accesses[0].At.Func = compiled
+		if got := RaceLine(race, 0).Function; got != want {
+			t.Errorf("%s: got %q, want %q", compiled, got, want)
+		}
+	}
+}

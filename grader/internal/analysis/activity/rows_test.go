@@ -35,3 +35,23 @@ func TestASwitchComesDirectlyBeforeItsCase(t *testing.T) {
 		}
 	}
 }
+
+func TestAnElseBranchIsQuotedWithItsKeyword(t *testing.T) {
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(`package a
+		func f() {
+			if leads() {
+				lead()
+			} else {
+				follow()
+			}
+		}`)}})
+
+	for ran, want := range map[int][]int{4: {3}, 6: {3, 5}} {
+		e := &excerpt{reader: &reader{Trace: &exectrace.Trace{Code: code}}, seg: new(segment)}
+		e.rows = []*candidate{bareCandidate(code.At("a.go", 3), 0), bareCandidate(code.At("a.go", ran), 1)}
+		got := e.linesOf(e.rows[0].row)
+		if !slices.EqualFunc(got, want, func(l SourceLine, line int) bool { return l.Line == line }) {
+			t.Errorf("line %d ran: got %v, want the lines %v", ran, got, want)
+		}
+	}
+}
