@@ -75,7 +75,10 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 
 	group := x.groupOf(call.peer)
 	if leader := x.finalLeader(group); leader != nil {
-		stuck.Idle = x.findIdleLeader(*leader)
+		// A leader that the client doesn't ask has no reason to start an entry, unless it has shards to move.
+		if call.peer == *leader || group > 0 {
+			stuck.Idle = x.findIdleLeader(*leader)
+		}
 		if group > 0 && !x.nodes[call.peer].leads {
 			stuck.Leader = leader
 		}
