@@ -188,10 +188,10 @@ func stallPaths(f *grader.Failure) (sides, further []Quote) {
 		for i, q := range pathsOf(a, f.Cause) {
 			node := check.NodeName(a.Node, f.Servers)
 			if count := a.Paths[i].Count; count > 0 {
-				q.Title = i18n.Sprintf("On %v, %d× since %.3f s: %v", "%v 从 %.3[3]f s 起执行了 %[2]d 次：%[4]v",
+				q.Title = i18n.Sprintf("On %v, %d× since %.3f s: %v", "%v 执行了 %d 次（从 %.3f s 起）：%v",
 					node, count, float64(a.Since)/1e9, q.Title)
 			} else {
-				q.Title = i18n.Sprintf("On %v: %v", "%v：%v", node, q.Title)
+				q.Title = i18n.Sprintf("On %v: %v", "在%v 上：%v", node, q.Title)
 			}
 
 			if i == 0 && !isCovered {

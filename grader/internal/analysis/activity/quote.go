@@ -5,6 +5,7 @@ package activity
 
 import (
 	"cmp"
+	"fmt"
 	"go/ast"
 	"go/token"
 	"slices"
@@ -276,7 +277,7 @@ func (e *excerpt) path() Path {
 	}
 
 	// Time passes within a segment if the goroutine waits for a lock, or is paused.
-	seconds := func(t sim.Time) i18n.Text { return i18n.Sprintf("%.3f s", "%.3f s", float64(t)/float64(sim.Second)) }
+	seconds := func(t sim.Time) string { return fmt.Sprintf("%.3f s", float64(t)/float64(sim.Second)) }
 	from, to := seconds(p.Time), seconds(e.Time(slices.MaxFunc(e.rows, byPosition).at))
 	p.Title = i18n.Sprintf("%v ran this code at %v.", "%v 在 %v 执行了这段代码。", who, from)
 	if from != to {
