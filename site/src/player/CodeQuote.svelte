@@ -42,12 +42,17 @@
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
       <div class="listing" tabindex="0">
         {#each lines as l, j (j)}
-          <div class="quoted" class:panics={l.panics} data-place="{l.file}:{l.line}">
-            <span class="number">{l.panics ? '▶' : ''}{l.line}</span>
+          <div
+            class="quoted"
+            class:is-place={l.isPlace}
+            class:panics={l.panics}
+            data-place="{l.file}:{l.line}"
+          >
+            <span class="number">{l.isPlace || l.panics ? '▶' : ''}{l.line}</span>
             <span class="statement">
               <code>{l.text}</code>
               {#if l.note}
-                <span class="quiet">// {l.note[lang]}</span>
+                <span class="quiet">{l.note[lang]}</span>
               {/if}
             </span>
           </div>
@@ -82,22 +87,26 @@
   .number {
     flex: none;
     box-sizing: content-box;
-    min-inline-size: 4ch;
+    min-inline-size: 5ch;
     padding-inline-end: 1ch;
     color: var(--quiet);
     border-inline-end: 1px solid var(--line);
     text-align: end;
     user-select: none;
   }
-  /* Code never wraps. Values that don't fit next to it go below. */
+  /* Code never wraps. Values that don't fit next to it go below, and must not look like a nested line. */
   .statement {
     display: flex;
+    flex: 0 1 100ch;
     flex-wrap: wrap;
     min-inline-size: 0;
     padding-inline: 1ch;
   }
   .statement span {
+    margin-inline-start: auto;
     padding-inline-start: 2ch;
+    font-style: italic;
+    text-align: end;
   }
   code {
     font: inherit;
@@ -106,6 +115,9 @@
   }
   .quiet {
     color: var(--quiet);
+  }
+  .is-place code {
+    font-weight: 700;
   }
   .panics {
     background: var(--broken-soft);
