@@ -23,6 +23,8 @@
   const controller = new ClusterController(repair.workerPool.createWorker(), lang);
 
   onMount(() => {
+    const { failure } = repair.run.outcome;
+    if (failure) controller.explain(failure, failure); // The verdict already has the cause.
     void controller.showTest(repair.program, repair.run);
     return () => controller.close();
   });

@@ -155,7 +155,7 @@
     untrack(() => {
       const record = markCause(model, explained);
       // A learner who has started to explore the run keeps their place.
-      if (!playing && controller.time === activeRun.startTime) seekRecord(record);
+      if (record >= 0 && !playing && controller.time === activeRun.startTime) seekRecord(record);
     });
   });
 

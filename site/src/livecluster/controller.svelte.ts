@@ -202,12 +202,14 @@ export class ClusterController {
     return this.enqueueChange(() => this.runTest(program, test));
   }
 
-  /** Adds the cause to the failed test on the screen. The player then moves there. */
+  /** Adds the cause to a failed test. The player moves there when it shows that test. */
   explain(of: Failure, explained: Failure): void {
     this.explanation = { of, explained };
-    const { program, test, readFrom = 0 } = this.activeRun!;
+    if (!this.activeRun) return;
+
+    const { program, test, readFrom = 0 } = this.activeRun;
     // In a long run, the rule may be broken before the part in which we have read the servers' logs.
-    if (test && this.brokenRuleTime(of) < readFrom) void this.showTest(program, test);
+    if (test?.outcome.failure === of && this.brokenRuleTime(of) < readFrom) void this.showTest(program, test);
   }
 
   /** Returns the time of a failure's proven cause, or Infinity if none is known. */

@@ -23,11 +23,11 @@
   let { lang, failed, stale, ongo, oncause, onwatch }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
-  const { failure, unwritten, searching, test } = $derived(failed);
+  const { failure, unwritten, searching, test, headline } = $derived(failed);
 </script>
 
 <div class="card failed" class:wrong={unwritten.length === 0 && !stale} aria-busy={searching}>
-  <h2>{unwritten.length > 0 ? t.stillEmpty(unwritten) : t.testFails(test)}</h2>
+  <h2>{unwritten.length > 0 ? t.stillEmpty(unwritten) : (headline?.[lang] ?? t.testFails(test))}</h2>
   <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
   <FailureView
     {lang}

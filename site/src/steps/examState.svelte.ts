@@ -3,7 +3,8 @@
 // the rewrite takes the exam with the exercises' code, which pageState.svelte.ts handles.
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
-import type { Failure, Files, Result } from '../grader/api.ts';
+import type { Files, Result, Text } from '../grader/api.ts';
+import type { Verdict } from '../workbench/workerPool.ts';
 import type { FailedRun } from './blame.ts';
 import type { Exercise } from './exercises.ts';
 import { isUntouched } from './folder.ts';
@@ -14,6 +15,8 @@ import { findMethod, isRaftFile, lineAt } from './source.ts';
 
 /** The first failed run of a rewrite's check. */
 export interface RewriteFailure extends FailedRun {
+  /** Set if the test passed, but broke a rule. */
+  headline: Text | undefined;
   /** The files that were checked. */
   files: Files;
   /** The exam's methods that were still empty. */
@@ -157,7 +160,7 @@ export class ExamState {
     else if (index >= 0) {
       const test = `${runs[index]!.part}/${runs[index]!.test}`;
       const run = { index, test, failure: verdict.outcomes[index]!.failure! };
-      await this.showFailure(files, run, () => verdict.withCause(index));
+      await this.showFailure(files, run, verdict);
     }
   }
 
@@ -176,23 +179,28 @@ export class ExamState {
   }
 
   /** Shows a failure at once, and adds its cause later. An empty method is cause enough. */
-  private async showFailure(
-    files: Files,
-    run: FailedRun,
-    withCause: () => Promise<Failure | undefined>,
-  ): Promise<void> {
+  private async showFailure(files: Files, run: FailedRun, verdict: Verdict): Promise<void> {
     if (this.page.scenarioRequest?.interactive)
       this.page.scenarioRequest = { scenario: IDLE_SCENARIO, interactive: false };
 
     const unwritten = findUnwritten(this.rewrite, files);
-    const preliminary = { ...run, files, unwritten, searching: unwritten.length === 0 };
+    const preliminary = {
+      ...run,
+      headline: verdict.headline,
+      files,
+      unwritten,
+      searching: unwritten.length === 0,
+    };
     this.failed = preliminary;
     await tick();
     this.layout.showResult();
     if (!preliminary.searching) return;
 
     this.page.loadFailedRun(run);
-    const failure = (await withCause()) ?? run.failure;
-    if (this.failed === preliminary) this.failed = { ...preliminary, failure, searching: false };
+    const failure = (await verdict.withCause(run.index)) ?? run.failure;
+    if (this.failed !== preliminary) return;
+
+    this.failed = { ...preliminary, failure, searching: false };
+    this.page.workbench.controller?.explain(run.failure, failure);
   }
 }

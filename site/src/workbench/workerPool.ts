@@ -33,6 +33,7 @@ import {
   type Result,
   type Review,
   type Run,
+  type Text,
 } from '../grader/api.ts';
 import { GraderWorker } from '../grader/grader.ts';
 import { type EditorAssets, loadDocs, loadEditorAssets, type ProgressCallback } from '../grader/load.ts';
@@ -81,6 +82,8 @@ const silentListener: GradingListener = {
 /** The result of a finished grading, with methods that start the slower analyses on demand. */
 export interface Verdict extends CompiledProgram {
   result: Result;
+  /** The headline of an exam that fails although its tests pass. */
+  headline?: Text | undefined;
   runs: Run[];
   /** The outcome of each run, or undefined if the grading skipped the run. */
   outcomes: (Outcome | undefined)[];
@@ -135,6 +138,7 @@ interface LoadedProgram extends BuiltProgram {
 
 /** An exam's result after a broken rule has failed it. The Go package internal/repair decides that. */
 interface BrokenRule {
+  headline: Text;
   result: Result;
   /** The index of the run in which a server broke the rule. */
   run: number;
@@ -527,6 +531,7 @@ export class WorkerPool {
     let races: Promise<RaceCheck> | undefined;
     return {
       result: broken?.result ?? result,
+      headline: broken?.headline,
       runs: program.runs,
       outcomes: countedOutcomes(result, program.runs, outcomes),
       rawOutcomes,

@@ -92,6 +92,8 @@ if rf.votedFor != nobody && rf.votedFor != args.CandidateId { return }
 rf.votedFor = args.CandidateId; reply.VoteGranted = true`);
   await steps.check();
   assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+/);
+  assert.equal(await page.innerText('.caption .is-cause'), await page.innerText('.failure > h2'));
+  assert.match(await page.innerText('.failed > h2'), /^The tests pass, but/);
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 0);
 });
 

@@ -34,6 +34,11 @@ test('the broken rule is a stop with its own caption, and the replay opens there
     ['a restart right after the mistake', [Receive, Send, Crash, Boot], failureAt(9)],
     ['a mistake in the restart', [Crash, Boot], failureAt(9)],
     ['a violation at the same instant', [Receive, Apply], failureAt(5)],
+    [
+      'a rule that fails an exam',
+      [Receive, Send],
+      failureAt(5, { message: what, cause: { time: 5, server: 1 } }),
+    ],
   ];
   for (const [name, kinds, failure] of cases) {
     const model = runWith(kinds, failure);
