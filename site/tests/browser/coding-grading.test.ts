@@ -74,7 +74,7 @@ test('a wasteful server passes with advice', async () => {
   await importFiles(page, withPlantedBug(correct, 'retry-at-once').files);
   await selectTest('agreement/lossy_link');
   assert.match(await runTests(page), /PASSED/);
-  assert.match(await page.locator('[data-kind=advice]').first().innerText(), /RPCs\/s.*Aim for at most 80/s);
+  assert.match(await page.innerText('.problem-list:has(.listed)'), /RPCs\/s\. Aim for at most 80 /);
 });
 
 test('data races come after the verdict, and are those that the command finds', async () => {
