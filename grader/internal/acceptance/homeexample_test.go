@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
@@ -26,7 +27,7 @@ func TestHomeExample(t *testing.T) {
 	}
 	program := setup{Files: files}.mustBuild(t)
 	res := mustGrade(t, program, grader.Spec{Match: regexp.MustCompile("^election/bad_network$")})
-	if err := grader.FindCauses(t.Context(), program, res); err != nil {
+	if err := explain.Failures(t.Context(), program, res, explain.Options{Causes: true}); err != nil {
 		t.Fatal(err)
 	}
 	test := report.FixFirst(res)
