@@ -23,11 +23,11 @@ const PASSIVE_KINDS: ReadonlySet<number> = new Set([
 ]);
 
 /** Returns the cause's sentence if it describes an event. Missing code is none, and a panic is the failure itself. */
-function sentenceOf({ cause, unfinished, opening, time, message }: Failure): Text | undefined {
+function sentenceOf({ cause, unfinished, opening, time, message, property }: Failure): Text | undefined {
   if (!cause || unfinished) return undefined;
   // In an exam and in the bug clinic, the broken rule can be the failure. Only the message describes it then.
-  if (opening.proven) return cause.what ?? message;
-  return cause.time < time ? cause.what : undefined;
+  if (cause.rule === property) return message;
+  return opening.proven || cause.time < time ? cause.what : undefined;
 }
 
 /** Returns the events that led to a failure, including its cause. */

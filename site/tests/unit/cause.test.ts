@@ -13,7 +13,7 @@ const what = { en: 'Server 1 breaks a rule.', zh: '服务器 1 违反了规则�
 const { Apply, Boot, Crash, Receive, Send, Violation } = Kind;
 
 function failureAt(time: number, fields: object = {}): Failure {
-  const cause = { time: 5, server: 1, what };
+  const cause = { rule: 'rule', time: 5, server: 1, what };
   return { kind: 'safety', time, cause, opening: { proven: true }, ...fields } as Failure;
 }
 
@@ -37,7 +37,12 @@ test('the broken rule is a stop with its own caption, and the replay opens there
     [
       'a rule that fails an exam',
       [Receive, Send],
-      failureAt(5, { message: what, cause: { time: 5, server: 1 } }),
+      failureAt(5, {
+        message: what,
+        property: 'rule',
+        opening: {},
+        cause: { rule: 'rule', time: 5, server: 1 },
+      }),
     ],
   ];
   for (const [name, kinds, failure] of cases) {
