@@ -138,7 +138,8 @@ func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
 	course.InCourse, course.MITName = new(true), "TestBasic3D"
 
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`Problem 2: panic: no \(.* 2 tests, including TestBasic3D\) raft/b.go:9 Problem 3: panic: no .* raft/b.go:4`)
+		`Problem 2: panic: no \(2 tests fail similarly, including TestBasic3D\) raft/b.go:9 `+
+			`Problem 3: panic: no .* raft/b.go:4`)
 }
 
 func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
