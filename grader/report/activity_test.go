@@ -97,7 +97,7 @@ func TestAStallShowsBothSidesOnce(t *testing.T) {
 
 	out := renderUnwrapped(report.Options{}, res)
 	checkReport(t, out, `in send .*7 │.* On server 1, 9× .* in refuse .* 45 │`, `!in send .* in send`)
-	if n := strings.Count(out, "│"); n != 16 {
+	if n := len(regexp.MustCompile(`\d │`).FindAllString(out, -1)); n != 16 {
 		t.Errorf("want 16 quoted lines, got %d:\n%s", n, out)
 	}
 }
