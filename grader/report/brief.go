@@ -92,7 +92,9 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 	if r.opts.State || (o.Code == nil && !f.Unfinished && !hasEvents) {
 		r.writeVariables(f)
 	}
-	if !isExplained && !r.writeCausePrints(f) {
+
+	hasPrints := r.writeCausePrints(f)
+	if !isExplained && !hasPrints {
 		r.writeOutput(f, briefOutputLines)
 	}
 }
