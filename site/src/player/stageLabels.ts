@@ -259,7 +259,7 @@ function groupByLabel(messages: LabelledMessage[], crowded: boolean): LabelledMe
 
 function nodeBoxes(layout: Layout, node: number, { log, note, dots }: NodeContents): Box[] {
   const { x, y } = layout.positions[node]!;
-  // The scenery has the boxes of these nodes.
+  // In these arrangements, the nodes are part of the scenery, which supplies their bounding boxes.
   if (layout.arrangement === 'hub' || layout.arrangement === 'facing') return [];
   if (!log) return [boxAround({ x, y }, 50, 38), boxAround({ x, y: y + 29 }, textWidth(note, 13), 16)];
 

@@ -46,7 +46,7 @@ func (c *Commands) showResult(
 	later := g.defersWarnings(res, o.Verbose)
 	shown, _ = g.visibleResult(res)
 	if t := report.FixFirst(shown); later && t != nil && !c.JSON && cli.IsTerminal(c.Stderr) {
-		// The list of problems includes the data races. Let the student read the first cause during the search.
+		// The report must wait for the search for data races, because it lists them. Show the first cause meanwhile.
 		run.FirstCause(t)
 	}
 

@@ -1,6 +1,7 @@
 package diagnosis
 
-// This file finds the positions for mistakes that involve Make, Start and applyCh. lines.go explains the conventions.
+// This file finds where in the execution trace a server made a mistake that involves Make, Start or applyCh.
+// lines.go explains the conventions.
 
 import (
 	"go/ast"

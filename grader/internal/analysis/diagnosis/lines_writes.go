@@ -73,7 +73,7 @@ func (r *replay) findWriteOfChange(v variable, changed int) int {
 	return r.findInGoroutine(changed, anything)
 }
 
-// blameWrite returns a function that finds the line that gave v, or one element of v, its current value on server s.
+// blameWrite returns a lineFinder for the latest write to the variable v on server s, or to one element of v.
 func (r *replay) blameWrite(s *server, v variable, element int) lineFinder {
 	at := s.at
 	return func() []Line { return r.showWrite(r.findWrite(s.id, v, element, at)) }

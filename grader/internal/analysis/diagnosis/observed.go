@@ -37,7 +37,7 @@ func (r ruleContext) reportObserved(s *server, step observer.WrongStep, e observ
 	case r.rule.needsRestart:
 		f.isHarmless = func() bool { return !s.crashesBeforeSave(at) }
 	case c != nil && c.isVote():
-		// The mistake can elect the wrong candidate, or prevent all elections.
+		// A rule that is broken during a vote can elect the wrong candidate, or prevent all elections.
 		f.topics |= leaderless
 		f.inTerm(c.term()).isHarmless = func() bool { return r.harmlessIfUnelected(c)() && r.endsWithLeader() }
 	case e.Index > 0:
