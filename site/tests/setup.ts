@@ -1,5 +1,5 @@
 // The global setup of the website's tests, which the npm scripts load with --test-global-setup. It builds the Go
-// programs, and starts one Chromium and one web server for all test files.
+// programs, and starts the browsers and one web server for all test files.
 //
 // The folders are:
 //   - unit: tests that run in Node.js, without a browser
@@ -8,26 +8,40 @@
 //   - long: comparisons with the grade command, walks through the whole course, and other browsers
 //   - released: data from earlier releases that must stay readable
 //   - bench: benchmarks
-import { launchChromium, SHARED_SERVERS_ENV, serveSite } from './browser/browser.ts';
-import { TEST_ALL } from './cases.ts';
+import {
+  LESS_OPTIMIZATION,
+  launchChromium,
+  SHARED_SERVERS_ENV,
+  type SharedServers,
+  serveSite,
+} from './browser/browser.ts';
+import { launchWarmBrowser } from './browser/warm.ts';
 import { buildTools } from './tools.ts';
+
+/** One for each test file that runs at a time (--test-concurrency in package.json). */
+const WARM_BROWSERS = 2;
 
 let close = async (): Promise<void> => {};
 
 export async function globalSetup(): Promise<void> {
   await buildTools();
-  // Optimizing WebAssembly pays off only in the additional cases, which grade whole labs.
-  const [browser, server] = await Promise.all([
-    launchChromium({ quick: !TEST_ALL }),
+  const [browser, server, ...warm] = await Promise.all([
+    launchChromium([LESS_OPTIMIZATION]),
     serveSite({ quick: true }),
+    ...Array.from({ length: WARM_BROWSERS }, launchWarmBrowser),
   ]);
   close = async () => {
-    await browser.close();
+    await Promise.all([browser, ...warm].map((b) => b.close()));
     server.close();
   };
 
   // Each test file runs in its own process, which inherits the environment.
-  process.env[SHARED_SERVERS_ENV] = JSON.stringify({ browser: browser.wsEndpoint(), site: server.url });
+  const shared: SharedServers = {
+    browser: browser.wsEndpoint(),
+    site: server.url,
+    warmProfiles: warm.map((b) => b.profile),
+  };
+  process.env[SHARED_SERVERS_ENV] = JSON.stringify(shared);
 }
 
 export const globalTeardown = (): Promise<void> => close();

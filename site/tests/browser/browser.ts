@@ -34,7 +34,7 @@ export const FLAGS = [
  * A flag that makes Chromium optimize only the most heavily used WebAssembly functions. In short tests, optimizing
  * more functions takes longer than it saves. Turning optimization off entirely would make the Go compiler too slow.
  */
-const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
+export const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
 
 /**
  * The timeout of each browser operation. It is so long that only a hang reaches it, even on a busy machine. To fail
@@ -42,8 +42,20 @@ const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
  */
 export const TIMEOUT_MS = Number(process.env['HANGS'] ?? 600_000);
 
-/** The environment variable in which tests/setup.ts passes the addresses of the shared Chromium and web server. */
+/** The addresses of the browsers and the web server that tests/setup.ts starts for all test files. */
+export interface SharedServers {
+  browser: string;
+  site: string;
+  /** The profile folders of the warm browsers (see warm.ts). */
+  warmProfiles: string[];
+}
+
+/** The environment variable with the JSON of SharedServers. */
 export const SHARED_SERVERS_ENV = 'SHARED_SERVERS';
+export const sharedServers = (): SharedServers | null =>
+  JSON.parse(process.env[SHARED_SERVERS_ENV] ?? 'null');
+
+export const DEFAULT_VIEWPORT = { width: 1280, height: 900 };
 export const dist = fileURLToPath(new URL('../../dist', import.meta.url));
 
 /** A browser profile, and the address of the website under test. */
@@ -55,13 +67,13 @@ export interface Site {
   close(): Promise<void>;
 }
 
-/** Starts headless Chromium. With the option `quick`, Chromium spends less time on optimizing WebAssembly. */
-export function launchChromium({ quick = false } = {}): Promise<BrowserServer> {
+/** Starts headless Chromium. */
+export function launchChromium(moreFlags: string[] = []): Promise<BrowserServer> {
   if (!EXECUTABLE) throw new Error('Chromium is missing: run `sh .ci/chromium`, or set CHROMIUM to its path');
   return chromium.launchServer({
     executablePath: EXECUTABLE,
     headless: true,
-    args: quick ? [...FLAGS, LESS_OPTIMIZATION] : FLAGS,
+    args: [...FLAGS, ...moreFlags],
   });
 }
 
@@ -76,16 +88,13 @@ export function serveSite({ quick = false } = {}): ReturnType<typeof serve> {
  * and web server if tests/setup.ts started them, and otherwise starts new ones.
  */
 export async function openSite(options: BrowserContextOptions = {}, serverUrl?: string): Promise<Site> {
-  const shared = JSON.parse(process.env[SHARED_SERVERS_ENV] ?? 'null') as {
-    browser: string;
-    site: string;
-  } | null;
+  const shared = sharedServers();
   const own = shared ? null : await launchChromium();
   const server = serverUrl ? null : shared ? null : await serveSite();
   const url = serverUrl ?? shared?.site ?? server!.url;
 
   const browser = await chromium.connect(shared?.browser ?? own!.wsEndpoint());
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
+  const context = await browser.newContext({ viewport: DEFAULT_VIEWPORT, ...options });
   context.setDefaultTimeout(TIMEOUT_MS);
 
   return {
@@ -93,14 +102,7 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
     context,
     async open(path) {
       const page = await context.newPage();
-      const errors: string[] = [];
-      page.on('console', (m) => {
-        // The coding pages look for modules in the HTTP cache, and Chromium logs each miss.
-        const isLookup =
-          m.text().includes('ERR_CACHE_MISS') && /\/toolchain\/.*\.wasm$/.test(m.location().url);
-        if (m.type() === 'error' && !isLookup) errors.push(m.text());
-      });
-      page.on('pageerror', (e) => errors.push(String(e)));
+      const errors = collectErrors(page);
       await page.goto(url + path);
       return { page, errors };
     },
@@ -111,6 +113,18 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
       server?.close();
     },
   };
+}
+
+/** Returns a list that receives the tab's console errors and uncaught exceptions. */
+export function collectErrors(page: Page): string[] {
+  const errors: string[] = [];
+  page.on('console', (m) => {
+    // The coding pages look for modules in the HTTP cache, and Chromium logs each miss.
+    const isLookup = m.text().includes('ERR_CACHE_MISS') && /\/toolchain\/.*\.wasm$/.test(m.location().url);
+    if (m.type() === 'error' && !isLookup) errors.push(m.text());
+  });
+  page.on('pageerror', (e) => errors.push(String(e)));
+  return errors;
 }
 
 /** Opens a blank page on the website's origin, so that a test can fill the browser's storage before a visit. */

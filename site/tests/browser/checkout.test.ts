@@ -27,6 +27,7 @@ import {
 import { openHost } from './host.ts';
 import { assertOpeningVisible, assertOpensAtCause } from './opening.ts';
 import { MAX_PAGE_BYTES, PHONE } from './pages.ts';
+import { openWarmSite } from './warm.ts';
 
 const PROFILE = { serviceWorkers: 'block', reducedMotion: 'reduce' } as const;
 const CORRECT = readFolder(`${root}grader/testdata/correct`);
@@ -56,7 +57,7 @@ function folderWithLargeFiles(files: Files, large = ['.git/old.go', 'src/main/bo
 }
 
 async function openPage(t: TestContext, path: string) {
-  const site = await openSite(PROFILE);
+  const site = await openWarmSite({ reducedMotion: 'reduce' });
   t.after(() => site.close());
   await site.context.addInitScript(recordRuns);
   return { site, ...(await site.open(path)) };
@@ -400,8 +401,10 @@ test('a new test of the course is named, and an unknown year is not graded', asy
 });
 
 test('unusable input is rejected without the grader', async (t) => {
-  const { site, page } = await openPage(t, 'checkout/');
+  const site = await openSite(PROFILE);
+  t.after(() => site.close());
   await stallRequests(site, TOOLCHAIN);
+  const { page } = await site.open('checkout/');
   const notes = cli.folder({ 'notes.txt': 'no code' });
   const manyFolders = Object.fromEntries(Array.from({ length: MAX_FOLDERS }, (_, i) => [`${i}/a.txt`, '']));
 

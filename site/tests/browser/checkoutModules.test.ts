@@ -6,9 +6,9 @@ import { basename } from 'node:path';
 import { after, test } from 'node:test';
 import type { Files } from '../../src/grader/api.ts';
 import { Cli } from '../unit/graders.ts';
-import { openSite } from './browser.ts';
 import { drop, runPart } from './checkout.ts';
 import { readFolder, readTxtar, root } from './coding.ts';
+import { openWarmSite } from './warm.ts';
 
 const cli = new Cli();
 after(() => cli.close());
@@ -33,7 +33,7 @@ function checkoutWithUuid(): Files {
 }
 
 test('a checkout with google/uuid passes, with and without a vendor folder', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  const site = await openWarmSite({ reducedMotion: 'reduce' });
   t.after(() => site.close());
   const { page, errors } = await site.open('checkout/');
   const dir = cli.folder(checkoutWithUuid());

@@ -2,7 +2,7 @@
 // coding-page.ts opens a fresh `page` for each test.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { test } from 'node:test';
+import { beforeEach, test } from 'node:test';
 import type { Locator } from 'playwright-core';
 import { GRADE } from '../tools.ts';
 import { captureDownload } from './browser.ts';
@@ -20,6 +20,8 @@ import {
   waitForNewRun,
 } from './coding.ts';
 import { button, cli, page } from './coding-page.ts';
+
+beforeEach(() => page.locator('.live .node').first().waitFor());
 
 const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();

@@ -1,11 +1,12 @@
-// Importing this module registers hooks that open the election lab in a fresh browser profile before each test, so
+// Importing this module registers hooks that open the election lab with empty storage before each test, so
 // that no test depends on an earlier one. The hooks reassign `site` and `page`, and fail a test whose page logs an
 // error.
 import assert from 'node:assert/strict';
 import { after, afterEach, beforeEach } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { Cli } from '../unit/graders.ts';
-import { openSite, type Site } from './browser.ts';
+import type { Site } from './browser.ts';
+import { openWarmSite } from './warm.ts';
 
 export const cli = new Cli();
 export let site: Site;
@@ -13,9 +14,9 @@ export let page: Page;
 let errors: string[];
 
 beforeEach(async () => {
-  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+  site = await openWarmSite({ viewport: { width: 1366, height: 768 } });
   ({ page, errors } = await site.open('code/election/'));
-  await page.locator('.live .node').first().waitFor();
+  await page.locator('.desk:not([data-saving=opening]) .editor .cm-content').waitFor();
 });
 afterEach(async () => {
   await site.close();

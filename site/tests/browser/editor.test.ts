@@ -18,6 +18,7 @@ import {
 import { downloadFiles, editorShows, editorText, openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 import { exercisePage } from './steps.ts';
+import { openWarmSite } from './warm.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 const tab = (page: Page, name: string) => page.getByRole('tab', { name, exact: true });
@@ -197,7 +198,7 @@ test('a quick fix and a rename edit the right place in a file with Windows line 
 });
 
 test('Run waits for Format, and a rename does not hide the version that passed', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block' });
+  const site = await openWarmSite();
   t.after(() => site.close());
   // This file compiles only after Format has removed its import.
   const files = { ...correct, 'raft/x.go': 'package raft\n\nimport "time"\n' };

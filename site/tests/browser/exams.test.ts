@@ -7,8 +7,9 @@ import { solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { fromZip, toZip } from '../../src/workbench/folder.ts';
 import { findAxeViolations } from './accessibility.ts';
-import { captureDownload, openSite, type Site } from './browser.ts';
+import { captureDownload, type Site } from './browser.ts';
 import { exercisePage } from './steps.ts';
+import { openWarmSite } from './warm.ts';
 
 const exerciseSet = await loadExercises('en', true);
 const ANSWER = `rf.mu.Lock(); defer rf.mu.Unlock(); rf.seeTerm(args.Term); reply.Term = rf.currentTerm
@@ -21,7 +22,7 @@ let errors: string[];
 let steps: ReturnType<typeof exercisePage>;
 
 beforeEach(async () => {
-  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+  site = await openWarmSite({ viewport: { width: 1366, height: 768 } });
   ({ page, errors } = await site.open('steps/#exam-election'));
   steps = exercisePage(page);
 });

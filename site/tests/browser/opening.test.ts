@@ -4,9 +4,9 @@ import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Files } from '../../src/grader/api.ts';
 import { Cli } from '../unit/graders.ts';
-import { openSite } from './browser.ts';
 import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './coding.ts';
 import { assertOpeningVisible, nodesLabelled } from './opening.ts';
+import { openWarmSite } from './warm.ts';
 
 const raft = readFolder(`${root}grader/testdata/correct`);
 const service = { ...raft, ...readFolder(`${root}grader/testdata/correct-kv`) };
@@ -17,7 +17,7 @@ async function compare(t: TestContext, files: Files, lab: string, name: string):
   t.after(() => cli.close());
   const result = cli.json(cli.folder(files), '--lab', lab, '--run', `^${name}$`);
 
-  const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 657 } });
+  const site = await openWarmSite({ viewport: { width: 1366, height: 657 } });
   t.after(() => site.close());
   const { page, errors } = await openCoding(site, `code/${name.split('/')[0]}/`, files);
   await waitForCompiler(page);

@@ -17,6 +17,7 @@ import {
 import { openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 import { STEP_1 } from './steps.ts';
+import { openWarmSite } from './warm.ts';
 
 /** The window of a browser on a screen of 1366×768. */
 const LAPTOP = { width: 1366, height: 657 };
@@ -41,7 +42,7 @@ const isUncovered = (element: Locator): Promise<boolean> =>
   });
 
 test('a laptop shows 28 lines of code, and 20 together with a failure’s cause', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', viewport: LAPTOP });
+  const site = await openWarmSite({ viewport: LAPTOP });
   t.after(() => site.close());
   const { files } = withPlantedBug(readFolder(`${root}grader/testdata/correct`), 'commit-without-followers');
   files['raft/raft.go'] = files['raft/raft.go']!.replace(
@@ -165,7 +166,7 @@ test('panes resize and collapse by mouse and keyboard, and a reload keeps the la
 });
 
 test('with zoom, a step keeps the cursor, the verdict and the focus in view', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', viewport: ZOOMED });
+  const site = await openWarmSite({ viewport: ZOOMED });
   t.after(() => site.close());
   const { page } = await site.open('steps/');
   await page.locator('.runbar .main:enabled').waitFor();

@@ -20,6 +20,7 @@ import { findAxeViolations } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
 import { readFolder, stepTo, TOOLCHAIN } from './coding.ts';
 import { exercisePage, recordFirstMovement } from './steps.ts';
+import { openWarmSite } from './warm.ts';
 
 test('a build without solutions contains none', async () => {
   const without = JSON.stringify(await loadExercises('en', false));
@@ -102,7 +103,7 @@ describe('a learner on a laptop', () => {
   const verdict = () => page.locator('.failed > h2').innerText();
 
   beforeEach(async () => {
-    site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+    site = await openWarmSite({ viewport: { width: 1366, height: 768 } });
     ({ page, errors } = await site.open('steps/#candidate'));
     steps = exercisePage(page);
   });
@@ -426,7 +427,7 @@ describe('a visitor with a link', async () => {
   const follow = (fragment: string | null) => page.goto(`${site.url}steps/#${fragment}`);
 
   beforeEach(async () => {
-    site = await openSite({ serviceWorkers: 'block' });
+    site = await openWarmSite();
     ({ page, errors } = await site.open(`steps/#${link}`));
     steps = exercisePage(page);
   });

@@ -5,12 +5,13 @@ import type { Page } from 'playwright-core';
 import { clinicMessages } from '../../src/clinic/messages.ts';
 import { decodeBackup } from '../../src/lesson/backup.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
-import { captureDownload, openSite } from './browser.ts';
+import { captureDownload } from './browser.ts';
 import { diagnose } from './clinic.ts';
 import { clickMenuItem, importFiles, openCoding, readFolder, root, runTests, waitForSave } from './coding.ts';
 import { downloadFiles, editorShows, fillStorage, openProfile, press, typeLine } from './learner.ts';
 import { PHONE } from './pages.ts';
 import { exercisePage } from './steps.ts';
+import { openWarmSite } from './warm.ts';
 
 /** Restores the newest version with this title. */
 async function restore(page: Page, name: string): Promise<void> {
@@ -28,7 +29,7 @@ async function addedLines(page: Page): Promise<string> {
 }
 
 test('one click shows what has changed since a part or a step passed', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block' });
+  const site = await openWarmSite();
   t.after(() => site.close());
   const { page, errors } = await openCoding(
     site,

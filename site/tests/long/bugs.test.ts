@@ -7,7 +7,7 @@ import type { Page } from 'playwright-core';
 import type { Result } from '../../src/grader/api.ts';
 import { decodeProgress } from '../../src/lesson/progress.ts';
 import { LAB_PARTS } from '../../src/workbench/labs.ts';
-import { captureDownload, openSite, type Site, TIMEOUT_MS } from '../browser/browser.ts';
+import { captureDownload, type Site, TIMEOUT_MS } from '../browser/browser.ts';
 import {
   assertSameExplanation,
   importFiles,
@@ -18,6 +18,7 @@ import {
   waitForCompiler,
   withPlantedBug,
 } from '../browser/coding.ts';
+import { openWarmSite } from '../browser/warm.ts';
 import { cases } from '../cases.ts';
 import { Cli, comparableResult } from '../unit/graders.ts';
 
@@ -68,7 +69,7 @@ let page: Page;
 let cli: Cli;
 before(async () => {
   cli = new Cli();
-  site = await openSite({ serviceWorkers: 'block', acceptDownloads: true });
+  site = await openWarmSite();
   ({ page } = await site.open('code/election/'));
   page.setDefaultTimeout(3 * TIMEOUT_MS); // long enough for all tests of a lab
   await waitForCompiler(page);

@@ -7,6 +7,7 @@ import { extractBuggyFunction, withImports } from '../../src/clinic/serverSource
 import { openSite, type Site } from '../browser/browser.ts';
 import { diagnose, readCase, solve } from '../browser/clinic.ts';
 import { readTxtar, root, stallRequests, TOOLCHAIN } from '../browser/coding.ts';
+import { openWarmSite } from '../browser/warm.ts';
 import { cases } from '../cases.ts';
 import { NodeGrader } from '../unit/graders.ts';
 
@@ -56,7 +57,7 @@ for (const name of cases(['01-no-patience', '20-figure-eight'], caseNames)) {
 }
 
 test('the page tests a repair, and then shows the Raft rule', async (t) => {
-  const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
+  const siteWithCompiler = await openWarmSite();
   t.after(() => siteWithCompiler.close());
   await solve(siteWithCompiler, 'zh', caseNames[0]!);
 });
@@ -81,7 +82,7 @@ const wrongRepairs = [
 
 for (const { name, change, report } of cases([wrongRepairs[1]!], wrongRepairs)) {
   test(`${name}: a repair that only satisfies the case's test neither earns nor loses the tick`, async (t) => {
-    const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
+    const siteWithCompiler = await openWarmSite();
     t.after(() => siteWithCompiler.close());
     const { page, errors } = await diagnose(siteWithCompiler, 'en', name);
     const c = readCase(name);

@@ -16,6 +16,7 @@ import {
   waitForCompiler,
   withPlantedBug,
 } from '../browser/coding.ts';
+import { openWarmSite } from '../browser/warm.ts';
 import { Cli } from '../unit/graders.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
@@ -24,7 +25,7 @@ let site: Site;
 let page: Page;
 let errors: string[];
 before(async () => {
-  site = await openSite({ serviceWorkers: 'block' });
+  site = await openWarmSite();
   ({ page, errors } = await openCoding(site, 'code/election/', correct));
   await waitForCompiler(page);
 });

@@ -5,7 +5,6 @@ import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Lab } from '../../src/grader/api.ts';
 import { decodeProgress } from '../../src/lesson/progress.ts';
 import { partOfPage } from '../../src/workbench/labs.ts';
-import { openSite } from '../browser/browser.ts';
 import {
   openCoding,
   readFolder,
@@ -16,11 +15,12 @@ import {
   waitForCompiler,
   waitForSave,
 } from '../browser/coding.ts';
+import { openWarmSite } from '../browser/warm.ts';
 import { cases } from '../cases.ts';
 import { loadGraderApi } from '../unit/graders.ts';
 
 test('the skeletons build and run in a folder that already has the other lock', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  const site = await openWarmSite({ reducedMotion: 'reduce' });
   t.after(() => site.close());
   const { page, errors } = await openCoding(site, 'code/', {
     ...readSkeleton('raft'),
@@ -67,7 +67,7 @@ function readSolutions(): Record<string, string> {
 }
 
 test('a correct solution finishes the part of its page, and no part of another lab', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  const site = await openWarmSite({ reducedMotion: 'reduce' });
   t.after(() => site.close());
   const { page, errors } = await openCoding(site, 'code/', {
     ...readFolder(`${root}grader/testdata/correct`),
@@ -91,7 +91,7 @@ test('a correct solution finishes the part of its page, and no part of another l
 });
 
 test('the live cluster of shardkv answers a client', async (t) => {
-  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  const site = await openWarmSite({ reducedMotion: 'reduce' });
   t.after(() => site.close());
   const { page } = await openCoding(site, 'code/shards/', {
     ...readFolder(`${root}grader/testdata/correct`),

@@ -11,9 +11,10 @@ import { encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { EXAM_SCENARIOS, EXERCISE_SCENARIOS } from '../../src/steps/scenarios.ts';
 import { fromZip } from '../../src/workbench/folder.ts';
-import { captureDownload, openSite, type Site } from '../browser/browser.ts';
+import { captureDownload, type Site } from '../browser/browser.ts';
 import { setPace } from '../browser/playground.ts';
 import { exercisePage } from '../browser/steps.ts';
+import { openWarmSite } from '../browser/warm.ts';
 import { cases } from '../cases.ts';
 
 const exerciseSet = await loadExercises('en', true);
@@ -25,7 +26,7 @@ let errors: string[];
 let steps: ReturnType<typeof exercisePage>;
 
 beforeEach(async () => {
-  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+  site = await openWarmSite({ viewport: { width: 1366, height: 768 } });
   ({ page, errors } = await site.open('steps/'));
   steps = exercisePage(page);
 });
