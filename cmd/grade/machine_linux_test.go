@@ -74,27 +74,34 @@ type disturbance struct {
 
 // A grading that fails is repeated at once, so many disturbances come twice.
 var (
-	withoutQueue = []disturbance{
-		kill(roleBatch, atStart, 1), kill(roleBatch, linking, 1), kill(roleBatch, testRuns, 1),
-		kill(roleGrading, atStart, 2), kill(roleGrading, compiling, 2), kill(roleGrading, testRuns, 1),
-		kill(roleShell, compiling, 2), kill(roleShell, linking, 1), kill(roleWatcher, compiling, 1),
-		kill(roleGoBuild, compiling, 2), kill(roleGoBuild, linking, 1),
-		kill(roleCache, compiling, 2), kill(roleCache, linking, 1),
-		kill(roleCompile, compiling, 2), kill(roleLink, linking, 2),
+	withoutQueue = slices.Concat([]disturbance{
+		kill(roleBatch, testRuns, 1), kill(roleGrading, compiling, 2), kill(roleGrading, testRuns, 1),
+		kill(roleShell, compiling, 2), kill(roleWatcher, compiling, 1), kill(roleGoBuild, compiling, 2),
+		kill(roleCache, compiling, 2), kill(roleCompile, compiling, 2), kill(roleLink, linking, 2),
 		killGoEnv(1), killGoEnv(2), killGoEnv(3),
 		starve(roleGrading, testRuns, noMemory), starve(roleGrading, testRuns, noCPU),
 		starve(roleCompile, compiling, noMemory), starve(roleCompile, compiling, noCPU), starve(roleLink, linking, noDisk),
 		smallMachine(littleMemory), smallMachine(littleDisk),
 		{"pause the compiler beyond the time limit", pauseCompiler},
-	}
-	withQueue = []disturbance{
-		kill(roleBatch, compiling, 1), kill(roleNATS, atStart, 1), kill(roleNATS, testRuns, 1),
-		kill(roleWorker, compiling, 1), kill(roleWorker, testRuns, 1),
-		kill(roleGrading, atStart, 2), kill(roleShell, compiling, 2), kill(roleGoBuild, compiling, 2),
-		kill(roleCache, compiling, 2), kill(roleCompile, compiling, 2), kill(roleLink, linking, 2),
-		killGoEnv(3),
-		smallMachine(littleMemory), smallMachine(littleDisk),
+	}, tier.Pick(nil, inOtherPhases))
+	withQueue = slices.Concat([]disturbance{
+		kill(roleBatch, compiling, 1), kill(roleNATS, testRuns, 1), kill(roleWorker, compiling, 1),
+		kill(roleGrading, atStart, 2), kill(roleCompile, compiling, 2),
+		smallMachine(littleMemory),
 		{"pause the worker", pauseWorker},
+	}, tier.Pick(nil, againWithQueue))
+)
+
+// These disturbances repeat one from above in another phase or with a queue, so only "make test-all" runs them.
+var (
+	inOtherPhases = []disturbance{
+		kill(roleBatch, atStart, 1), kill(roleBatch, linking, 1), kill(roleGrading, atStart, 2),
+		kill(roleShell, linking, 1), kill(roleGoBuild, linking, 1), kill(roleCache, linking, 1),
+	}
+	againWithQueue = []disturbance{
+		kill(roleNATS, atStart, 1), kill(roleWorker, testRuns, 1),
+		kill(roleShell, compiling, 2), kill(roleGoBuild, compiling, 2), kill(roleCache, compiling, 2),
+		kill(roleLink, linking, 2), killGoEnv(3), smallMachine(littleDisk),
 	}
 )
 

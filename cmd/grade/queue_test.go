@@ -193,7 +193,7 @@ func (p *process) kill() {
 
 // A batch must produce the same results, no matter how it is distributed or interrupted.
 func TestBatchWithAndWithoutQueue(t *testing.T) {
-	c := newClassroom(t, 4)
+	c := newClassroom(t, tier.Pick(2, 4))
 	t.Run("TwoWorkersShareIt", func(t *testing.T) { twoWorkersShareABatch(t, c) })
 	t.Run("WhoeverIsKilled", func(t *testing.T) { batchSurvivesKills(t, c) })
 	t.Run("ABatchThatIsKilledGoesOn", func(t *testing.T) { killedBatchResumes(t, c) })
@@ -249,7 +249,7 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 }
 
 var (
-	killsFlag    = flag.Int("kills", 20, "kill the processes of a batch `N` times")
+	killsFlag    = flag.Int("kills", tier.Pick(6, 20), "kill the processes of a batch `N` times")
 	killSeedFlag = flag.Uint64("kill-seed", 1, "choose who is killed, and when, from this `seed`")
 )
 

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -294,8 +295,8 @@ func TestReleasedTestNamesKeepWorking(t *testing.T) {
 		}
 
 		usual := weights(lab, "")
-		for _, name := range released[labName] {
-			if current[name] && testing.Short() {
+		for i, name := range released[labName] {
+			if current[name] && i > 0 && !tier.All() {
 				continue // each name needs two labs, and only former names are at risk
 			}
 			dropped := weights(extendLab(t, lab, fmt.Sprintf("drop = [%q]", name)), "")

@@ -15,6 +15,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"golang.org/x/tools/txtar"
 )
 
@@ -151,6 +152,8 @@ var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 
 // A wrong solution must fail its exercise's own check. It must not fail the check of an earlier exercise in another
 // function. This is tested twice: with all later exercises unsolved, and with all of them solved.
+//
+// "make check" runs the own check on every mutant, but the other combinations only on each exercise's first mutants.
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	mutants := solutionsIn(t, "wrong.txt")
 	equivalent := map[string]bool{}
@@ -189,7 +192,8 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(withCode(s, panickingCode)), e) == nil
 		})
 
-		for _, m := range of(s) {
+		inFull := len(tier.Cases(3, of(s)))
+		for i, m := range of(s) {
 			fresh := v.with(solvedUpTo(s.Number, withCode(s, m.code)))
 			finished := v.with(withCode(s, m.code))
 			failure := ownFailure(t, fresh, s)
@@ -201,11 +205,14 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			case failure != nil:
 				t.Logf("%v\n%s\n%s", m, failure.Message.En, failure.Message.Zh)
 				checkMessage(t, m, failure)
-				if ownFailure(t, finished, s) == nil {
+				if i < inFull && ownFailure(t, finished, s) == nil {
 					t.Errorf("%v passes in the finished program", m)
 				}
 			}
 			delete(equivalent, m.String())
+			if i >= inFull {
+				continue
+			}
 
 			for _, e := range earlier {
 				for _, p := range []*grader.Program{fresh, finished} {
@@ -220,7 +227,8 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 
 	// A mistake may also fail the checks of later exercises. But those checks must not abort with an error, because
 	// the learner would then get no verdict at all. ownFailure fails the test in that case.
-	for _, m := range mutants[:written] {
+	// TestMistakeInAFinishedRaftNamesItsStep runs all checks on further mistakes.
+	for _, m := range tier.Cases(5, mutants[:written]) {
 		for _, later := range All()[m.step.Number:] {
 			ownFailure(t, v.with(withCode(m.step, m.code)), later)
 		}
@@ -276,7 +284,7 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 	for _, s := range All() {
 		own = append(own, "own/"+s.Name)
 	}
-	for _, f := range check(t, v.with(styles["ours"]), own, 12) {
+	for _, f := range check(t, v.with(styles["ours"]), own, tier.Pick(4, 12)) {
 		t.Error(f)
 	}
 

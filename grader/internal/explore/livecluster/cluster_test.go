@@ -145,7 +145,7 @@ func (d *drawnServer) logText() string {
 // from replaying the same scenario as "grade debug" does.
 func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 	t.Parallel()
-	for _, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
+	for _, design := range tier.Cases(3, []string{"odd-names", "atomics", "json-state", "modern", "replicator"}) {
 		t.Run(design, func(t *testing.T) {
 			t.Parallel()
 			p, s, _ := loadCluster(t, "designs/"+design)
