@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/explain"
 )
@@ -189,7 +190,8 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: os.DirFS("../testdata/example-bug")}, build.Options{})
+	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: os.DirFS("../testdata/example-bug")},
+		build.Options{ModuleDir: testcache.Modules(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -44,7 +45,8 @@ func gradeExampleBug(t *testing.T) *Record {
 func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader.Result {
 	t.Helper()
 	tier.Long(t)
-	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: files}, build.Options{})
+	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: files},
+		build.Options{ModuleDir: testcache.Modules(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

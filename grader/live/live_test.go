@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -68,13 +69,9 @@ func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *S
 	if err != nil {
 		t.Fatal(err)
 	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		t.Fatal(err)
-	}
 
 	s, err := Prepare(t.Context(), lab, submission.Source{Dir: dir}, r,
-		build.Options{GoCmd: goCmd, ModuleDir: filepath.Join(cache, "raftlab", "modules")})
+		build.Options{GoCmd: goCmd, ModuleDir: testcache.Modules(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,8 +3,6 @@ package acceptance
 import (
 	"cmp"
 	"flag"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,17 +18,6 @@ var (
 	update    = flag.Bool("update", false, "rewrite the expected results")
 	soakFlag  = flag.Bool("soak", false, "run the searches on all programs, instead of one")
 )
-
-// cacheDir returns the cache folder of the grade command. Compiled programs are stored there, so that other tests and
-// later invocations of go test can reuse them.
-func cacheDir(t testing.TB) string {
-	t.Helper()
-	dir, err := os.UserCacheDir()
-	if err != nil {
-		t.Fatal(err)
-	}
-	return filepath.Join(dir, "raftlab")
-}
 
 // seedsOf returns the first seed and the number of seeds for grading a correct server. The number is normally
 // `standard`, where 0 lets each of the lab's tests use its default. The flag -short reduces the number to 1, and the

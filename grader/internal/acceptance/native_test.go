@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/live"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -41,7 +42,8 @@ test(freezes)`)},
 
 func checkNativeRun(t *testing.T, lab *grader.Lab, dir string, run grader.Run) {
 	t.Helper()
-	s, err := live.Prepare(t.Context(), lab, submission.Source{Dir: dir}, run, build.Options{})
+	s, err := live.Prepare(t.Context(), lab, submission.Source{Dir: dir}, run,
+		build.Options{ModuleDir: testcache.Modules(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,6 @@ package acceptance
 import (
 	"fmt"
 	"io/fs"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -17,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 )
 
 // A runWithSchema is a run together with its program's message schema, that is, the meanings of the RPCs and fields
@@ -158,7 +158,7 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	for _, hash := range []string{r.Hash, byNames.Run.Hash} {
 		r.Grader = "an earlier one"
 		r.Hash = hash
-		saved, err := r.Program(t.Context(), filepath.Join(cacheDir(t), "modules"))
+		saved, err := r.Program(t.Context(), testcache.Modules(t))
 		if err != nil {
 			t.Fatal(err)
 		}
