@@ -82,7 +82,7 @@ test: bin/runtests ## run the quick Go tests, and each command and lab once; nee
 	@bin/runtests 'quick tests: $(GO_TEST) -json -short -timeout 30m ./...'
 
 # The steps of `make check`. They run one after the other, because the website's tests have timeouts in wall time.
-STEPS = lint site-quick command packages acceptance site-browser site-long verdicts
+STEPS = lint site-quick command packages acceptance verdicts site-long
 WITH_CPU = $(GO_TEST) -json -exec "\"$$PWD/bin/runtests\" -cpu"
 SITE_TEST = $(MAKE) edge && cd site && npm run --silent test:json --
 STEP_lint = $(MAKE) -j2 -k lint typecheck
@@ -91,8 +91,7 @@ STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e 
 STEP_verdicts = $(TABLE) -json
 STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
 STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
-STEP_site-browser = $(SITE_TEST) tests/browser/*.test.ts
-STEP_site-long = $(SITE_TEST) tests/long/*.test.ts
+STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
 CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is no step "$(step)"))')
 
 # Speed up the website's build: compress the toolchain at a low Brotli level, and don't stamp the commit into the
