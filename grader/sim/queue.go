@@ -1,7 +1,5 @@
 package sim
 
-import "sort"
-
 // This file implements the simulator's event queue, which is ordered by virtual time.
 
 type itemKind uint8
@@ -97,8 +95,23 @@ func (q *queue) sorted() []queueItem {
 	for i, p := range q.heap {
 		all[i] = *p
 	}
-	sort.Slice(all, func(i, j int) bool { return all[i].before(&all[j]) })
-	return all
+	return earliestFirst(all)
+}
+
+// earliestFirst moves the items to a new slice, in the order in which a queue delivers them. It sorts with the heap,
+// because package sort would add 6 kB to the download of the website's simulator.
+func earliestFirst(items []queueItem) []queueItem {
+	var q queue
+	for i := range items {
+		q.heap = append(q.heap, &items[i])
+	}
+	q.heapify()
+
+	sorted := make([]queueItem, len(items))
+	for i := range sorted {
+		sorted[i] = q.pop()
+	}
+	return sorted
 }
 
 // remove removes the items that satisfy the predicate, and returns them, earliest first.
@@ -114,11 +127,13 @@ func (q *queue) remove(match func(*queueItem) bool) []queueItem {
 	}
 	clear(q.heap[len(keep):])
 	q.heap = keep
+	q.heapify()
+	return earliestFirst(out)
+}
 
+// heapify turns items in any order into a heap.
+func (q *queue) heapify() {
 	for i := len(q.heap)/2 - 1; i >= 0; i-- {
 		q.siftDown(i)
 	}
-
-	sort.Slice(out, func(i, j int) bool { return out[i].before(&out[j]) })
-	return out
 }
