@@ -85,8 +85,8 @@ var (
 		{"pause the compiler beyond the time limit", pauseCompiler},
 	}, tier.Pick(nil, inOtherPhases))
 	withQueue = slices.Concat([]disturbance{
-		kill(roleBatch, compiling, 1), kill(roleNATS, testRuns, 1), kill(roleWorker, compiling, 1),
-		kill(roleGrading, atStart, 2), kill(roleCompile, compiling, 2),
+		kill(roleBatch, compiling, 1), kill(roleNATS, atStart, 1), kill(roleNATS, testRuns, 1),
+		kill(roleWorker, compiling, 1), kill(roleGrading, atStart, 2), kill(roleCompile, compiling, 2),
 		smallMachine(littleMemory),
 		{"pause the worker", pauseWorker},
 	}, tier.Pick(nil, againWithQueue))
@@ -99,7 +99,7 @@ var (
 		kill(roleShell, linking, 1), kill(roleGoBuild, linking, 1), kill(roleCache, linking, 1),
 	}
 	againWithQueue = []disturbance{
-		kill(roleNATS, atStart, 1), kill(roleWorker, testRuns, 1),
+		kill(roleWorker, testRuns, 1),
 		kill(roleShell, compiling, 2), kill(roleGoBuild, compiling, 2), kill(roleCache, compiling, 2),
 		kill(roleLink, linking, 2), killGoEnv(3), smallMachine(littleDisk),
 	}

@@ -297,7 +297,7 @@ func TestReleasedTestNamesKeepWorking(t *testing.T) {
 		usual := weights(lab, "")
 		for i, name := range released[labName] {
 			if current[name] && i > 0 && !tier.All() {
-				continue // each name needs two labs, and only former names are at risk
+				continue // each name needs two labs, so try only the first name and the former ones, which are at risk
 			}
 			dropped := weights(extendLab(t, lab, fmt.Sprintf("drop = [%q]", name)), "")
 			raised := weights(extendLab(t, lab, fmt.Sprintf("points = {%q: 77}", name)), "")

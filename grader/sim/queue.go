@@ -98,8 +98,8 @@ func (q *queue) sorted() []queueItem {
 	return earliestFirst(all)
 }
 
-// earliestFirst moves the items to a new slice, in the order in which a queue delivers them. It sorts with the heap,
-// because package sort would add 6 kB to the download of the website's simulator.
+// earliestFirst returns the items in the order in which a queue delivers them, and zeroes its argument. It sorts with
+// the heap, because package sort would add 6 kB to the download of the website's simulator.
 func earliestFirst(items []queueItem) []queueItem {
 	var q queue
 	for i := range items {

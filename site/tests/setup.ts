@@ -16,6 +16,7 @@ import {
   serveSite,
 } from './browser/browser.ts';
 import { launchWarmBrowser } from './browser/warm.ts';
+import { TEST_ALL } from './cases.ts';
 import { buildTools } from './tools.ts';
 
 /** One for each test file that runs at a time (--test-concurrency in package.json). */
@@ -25,10 +26,12 @@ let close = async (): Promise<void> => {};
 
 export async function globalSetup(): Promise<void> {
   await buildTools();
+  // Optimizing WebAssembly pays off only in the additional cases, which grade whole labs.
+  const flags = TEST_ALL ? [] : [LESS_OPTIMIZATION];
   const [browser, server, ...warm] = await Promise.all([
-    launchChromium([LESS_OPTIMIZATION]),
+    launchChromium(flags),
     serveSite({ quick: true }),
-    ...Array.from({ length: WARM_BROWSERS }, launchWarmBrowser),
+    ...Array.from({ length: WARM_BROWSERS }, () => launchWarmBrowser(flags)),
   ]);
   close = async () => {
     await Promise.all([browser, ...warm].map((b) => b.close()));

@@ -16,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -120,7 +119,7 @@ func TestCostOfCauses(t *testing.T) {
 		lab := labNamed(t, f.lab)
 		p, err := grader.Build(t.Context(), lab, submission.Source{
 			Dir: ".", Files: f.files(t), OnReference: f.onReference,
-		}, build.Options{ModuleDir: testcache.Modules(t)})
+		}, build.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,7 +19,6 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -209,7 +208,7 @@ func TestNativeBuildWithGosDetectorStarts(t *testing.T) {
 	tier.Long(t)
 	native, err := build.Race(t.Context(), submission.Source{
 		Dir: "testdata/correct", Lab: labNamed(t, "").Submission(),
-	}, build.Options{ModuleDir: testcache.Modules(t)})
+	}, build.Options{})
 	if e, ok := err.(*submission.Error); ok && e.Kind == submission.Detector {
 		t.Skip(err)
 	} else if err != nil {

@@ -24,6 +24,7 @@ import {
   root,
   runTests,
   selectLab,
+  waitForCompiler,
   waitForSave,
   withPlantedBug,
 } from './coding.ts';
@@ -372,6 +373,7 @@ test('compile errors are marked while the learner types, and Run reports them to
 test('the editor completes, explains, finds, fixes and renames', async () => {
   const src = 'package raft\n\nimport "time"\n\nfunc (rf *Raft) x() {\n\trf.\n}\n';
   await importFiles(page, { ...correct, 'raft/x.go': src });
+  await waitForCompiler(page);
   await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'rf.' }).click();
   await page.keyboard.press('End');
@@ -418,6 +420,7 @@ test('a hunt finds a scenario in which the server fails; after the fix, the scen
 
 test('the editor’s menu formats, compares, starts over, restores, and saves a zip', async () => {
   await importFiles(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
+  await waitForCompiler(page);
   await openFile(page, 'raft/x.go');
   await clickMenuItem(page, 'Format');
   await page.locator('.cm-line', { hasText: 'var x = 1' }).waitFor();
@@ -437,6 +440,7 @@ test('the editor’s menu formats, compares, starts over, restores, and saves a 
 
 test('Cancel ends a run at once; in the next one an endless loop ends by itself', async () => {
   await importFiles(page, prependToMake('for {\n\t}', correct));
+  await waitForCompiler(page);
   await selectTest('election/initial');
   await button('Run').click();
   await button('Cancel').click();

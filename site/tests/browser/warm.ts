@@ -4,7 +4,8 @@
 // Chromium shares that machine code between the tabs of a process. So a warm browser has one profile and one process
 // for all tabs, and one tab stays open to hold the modules. A test borrows the whole browser.
 //
-// Use openSite instead for tests of a first visit, of downloads, or of tabs that write at the same time.
+// Use openSite instead for tests of a first visit, of downloads, or of tabs that write at the same time. Here, the
+// toolchain may already be stored, so stallRequests can't hold it back.
 import { mkdirSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BrowserContext, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
@@ -12,7 +13,6 @@ import {
   collectErrors,
   DEFAULT_VIEWPORT,
   dist,
-  LESS_OPTIMIZATION,
   launchChromium,
   openSite,
   type Site,
@@ -27,8 +27,10 @@ const HOLDER_PATH = 'module-holder';
 const LEARNERS_STORAGE = 'local_storage,indexeddb,file_systems';
 
 /** Starts a warm browser. Other processes reach it through the folder `profile`. */
-export async function launchWarmBrowser(): Promise<{ profile: string; close(): Promise<void> }> {
-  const server = await launchChromium([LESS_OPTIMIZATION, '--process-per-site', '--remote-debugging-port=0']);
+export async function launchWarmBrowser(
+  flags: string[],
+): Promise<{ profile: string; close(): Promise<void> }> {
+  const server = await launchChromium([...flags, '--process-per-site', '--remote-debugging-port=0']);
   const flag = '--user-data-dir=';
   const argument = server.process().spawnargs.find((a) => a.startsWith(flag))!;
   return { profile: argument.slice(flag.length), close: () => server.close() };
@@ -67,9 +69,26 @@ async function moduleHolder(context: BrowserContext, url: string): Promise<Page>
   return page;
 }
 
+async function closeTestTabs(context: BrowserContext): Promise<void> {
+  for (const page of context.pages()) if (!page.url().endsWith(HOLDER_PATH)) await page.close();
+}
+
+/** Removes the tabs and the saved work of earlier tests, and blocks service workers. */
+async function reset(context: BrowserContext, url: string): Promise<void> {
+  const holder = await moduleHolder(context, url);
+  await closeTestTabs(context);
+  const devTools = await context.newCDPSession(holder);
+  const { origin } = new URL(url);
+  await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: LEARNERS_STORAGE });
+  await context.addInitScript(() => {
+    if (navigator.serviceWorker) navigator.serviceWorker.register = () => new Promise(() => undefined);
+  });
+}
+
 /**
  * Opens the website without service workers, for a learner who has saved nothing. If no warm browser is free, it uses
  * a fresh profile. A test's routes and init scripts end with its connection, so they can't affect the next test.
+ * The options apply only to the tabs that `open` creates.
  */
 export async function openWarmSite(
   options: Pick<BrowserContextOptions, 'viewport' | 'reducedMotion'> = {},
@@ -85,14 +104,19 @@ export async function openWarmSite(
   const context = browser.contexts()[0]!;
   context.setDefaultTimeout(TIMEOUT_MS);
 
+  const release = async (): Promise<void> => {
+    await browser.close(); // only disconnects
+    rmdirSync(join(profile, LOCK));
+  };
+
   const url = sharedServers()!.site;
-  const holder = await moduleHolder(context, url);
-  const devTools = await context.newCDPSession(holder);
-  const { origin } = new URL(url);
-  await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: LEARNERS_STORAGE });
-  await context.addInitScript(() => {
-    if (navigator.serviceWorker) navigator.serviceWorker.register = () => new Promise(() => undefined);
-  });
+  try {
+    await reset(context, url);
+  } catch (e) {
+    // Keep the lock, so that later tests avoid the broken browser.
+    await browser.close();
+    throw e;
+  }
 
   return {
     url,
@@ -105,10 +129,6 @@ export async function openWarmSite(
       await page.goto(url + path);
       return { page, errors };
     },
-    async close() {
-      for (const page of context.pages()) if (page !== holder) await page.close();
-      await browser.close(); // only disconnects
-      rmdirSync(join(profile, LOCK));
-    },
+    close: () => closeTestTabs(context).finally(release),
   };
 }

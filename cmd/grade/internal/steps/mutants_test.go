@@ -153,7 +153,8 @@ var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 // A wrong solution must fail its exercise's own check. It must not fail the check of an earlier exercise in another
 // function. This is tested twice: with all later exercises unsolved, and with all of them solved.
 //
-// "make check" runs the own check on every mutant, but the other combinations only on each exercise's first mutants.
+// "make check" runs every mutant against its exercise's check, and the other combinations on each exercise's first
+// three mutants.
 func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	mutants := solutionsIn(t, "wrong.txt")
 	equivalent := map[string]bool{}
@@ -192,7 +193,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(withCode(s, panickingCode)), e) == nil
 		})
 
-		inFull := len(tier.Cases(3, of(s)))
+		fullyChecked := len(tier.Cases(3, of(s)))
 		for i, m := range of(s) {
 			fresh := v.with(solvedUpTo(s.Number, withCode(s, m.code)))
 			finished := v.with(withCode(s, m.code))
@@ -205,12 +206,12 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 			case failure != nil:
 				t.Logf("%v\n%s\n%s", m, failure.Message.En, failure.Message.Zh)
 				checkMessage(t, m, failure)
-				if i < inFull && ownFailure(t, finished, s) == nil {
+				if i < fullyChecked && ownFailure(t, finished, s) == nil {
 					t.Errorf("%v passes in the finished program", m)
 				}
 			}
 			delete(equivalent, m.String())
-			if i >= inFull {
+			if i >= fullyChecked {
 				continue
 			}
 
@@ -227,8 +228,12 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 
 	// A mistake may also fail the checks of later exercises. But those checks must not abort with an error, because
 	// the learner would then get no verdict at all. ownFailure fails the test in that case.
-	// TestMistakeInAFinishedRaftNamesItsStep runs all checks on further mistakes.
-	for _, m := range tier.Cases(5, mutants[:written]) {
+	tried := map[string]bool{}
+	for _, m := range mutants[:written] {
+		if tried[m.step.Name] && !tier.All() {
+			continue
+		}
+		tried[m.step.Name] = true
 		for _, later := range All()[m.step.Number:] {
 			ownFailure(t, v.with(withCode(m.step, m.code)), later)
 		}
