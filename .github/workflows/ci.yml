@@ -9,7 +9,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        share: [1, 2]
+        share: [1, 2, 3]
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:

@@ -43,7 +43,7 @@ func TestTheSharesCoverEveryStep(t *testing.T) {
 	want := wordsIn(t, "Makefile", `(?m)^STEPS = lint site-quick (.*)`)
 	for variable, values := range map[string][]string{
 		"SHARE":  wordsIn(t, ".github/workflows/ci.yml", `share: \[(.*)\]`),
-		"COMMIT": {"", "fffffffd" + strings.Repeat("f", 32)},
+		"COMMIT": {"", "0000000a", "fffffffe" + strings.Repeat("f", 32)},
 	} {
 		var got []string
 		for _, value := range values {
