@@ -147,8 +147,16 @@ func TestInstaller(t *testing.T) {
 // saysItIsSlow reports whether a grade command recommends the installer to a new user.
 func saysItIsSlow(t *testing.T, grade string) bool {
 	t.Helper()
+	// In a new home folder, the go command starts a telemetry process that outlives it. The files that this process
+	// writes would make the cleanup of t.TempDir fail.
+	home, err := os.MkdirTemp("", "raftlab-home-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(home) })
+
 	cmd := exec.CommandContext(t.Context(), grade, t.TempDir())
-	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+t.TempDir(), "HOME="+t.TempDir())
+	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+t.TempDir(), "HOME="+home)
 	out, _ := cmd.CombinedOutput() // the folder is empty, so there is no verdict
 	return strings.Contains(string(out), "go run ./cmd/install")
 }
