@@ -92,7 +92,7 @@ var (
 	}, tier.Pick(nil, againWithQueue))
 )
 
-// These disturbances repeat one from above in another phase or with a queue, so only "make test-all" runs them.
+// Only "make test-all" runs these disturbances. Each differs from a case above only in its phase, or in using a queue.
 var (
 	inOtherPhases = []disturbance{
 		kill(roleBatch, atStart, 1), kill(roleBatch, linking, 1), kill(roleGrading, atStart, 2),

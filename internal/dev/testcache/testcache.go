@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// Modules returns the folder in which the grade command caches modules and their machine code. Even a new server loads
-// several times faster with this folder, because most of its code is Go's runtime.
+// Modules returns the folder in which the grade command caches modules and their machine code. The cache also speeds
+// up a server's first build, because all servers share the machine code of Go's runtime.
 func Modules(t testing.TB) string {
 	t.Helper()
 	dir, err := os.UserCacheDir()

@@ -4,8 +4,8 @@
 // Chromium shares that machine code between the tabs of a process. So a warm browser has one profile and one process
 // for all tabs, and one tab stays open to hold the modules. A test borrows the whole browser.
 //
-// Use openSite instead for tests of a first visit, of downloads, or of tabs that write at the same time. Here, the
-// toolchain may already be stored, so stallRequests can't hold it back.
+// Use openSite instead for tests of a first visit, of downloads, or of tabs that write at the same time. A warm
+// browser may have the toolchain in its cache, and then makes no request that a test could delay.
 import { mkdirSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type BrowserContext, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
