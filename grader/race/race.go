@@ -45,7 +45,8 @@ type Race struct {
 // runs once. The compiled module is cached in o.PassedDir.
 //
 // Run returns the same errors as [grader.Grade], and a *submission.Error if the submission does not compile or the
-// detector doesn't work with this Go release.
+// detector doesn't work with this Go release. If ctx is done after some runs have finished, Run returns their result
+// together with ctx's error.
 func Run(
 	ctx context.Context, lab *grader.Lab, src submission.Source, s grader.Spec, o grader.Options,
 ) (*Result, error) {
@@ -65,12 +66,12 @@ func Run(
 	defer program.Close()
 
 	runs, err := grader.CheckRaces(ctx, program, s, o)
-	if err != nil {
+	if err != nil && len(runs) == 0 {
 		return nil, err
 	}
 
 	res := &Result{
-		Grader: grader.Version(), Lab: lab.Name, Runs: len(runs), Tests: len(runs) / s.Seeds,
+		Grader: grader.Version(), Lab: lab.Name, Runs: len(runs), Tests: countTests(runs),
 		Races: []Race{}, Failed: []grader.Run{},
 	}
 	var all []grader.Race
@@ -79,7 +80,16 @@ func Run(
 		all = append(all, run.Races...)
 	}
 	res.Variables = append([]grader.Race{}, racedetector.ByVariable(all)...)
-	return res, nil
+	return res, err
+}
+
+// countTests returns the number of tests that the runs belong to.
+func countTests(runs []grader.RaceRun) int {
+	tests := map[string]bool{}
+	for _, run := range runs {
+		tests[run.Part+"/"+run.Test] = true
+	}
+	return len(tests)
 }
 
 // add merges the races of one run into res. Races with the same lines and kinds of access count as one race, even if

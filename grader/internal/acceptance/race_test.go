@@ -4,6 +4,8 @@ package acceptance
 // and testdata/races-kv, and none in correct programs.
 
 import (
+	"context"
+	"errors"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -229,6 +231,23 @@ func TestRacesDoNotDependOnWorkers(t *testing.T) {
 	again, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{})
 	if err != nil || !slices.ContainsFunc(again[0].Races, want.SameLines) {
 		t.Errorf("%s has not repeated the race: %v", want.Command(), err)
+	}
+}
+
+func TestInterruptedCheckKeepsItsRaces(t *testing.T) {
+	p := readRace(t, "testdata/races/getstate-without-lock.txtar").build(t)
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	interruptAfterOneRun := func(progress grader.Progress) {
+		if progress.Done == 1 {
+			interrupt()
+		}
+	}
+
+	spec := grader.Spec{Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 3}
+	runs, err := grader.CheckRaces(ctx, p, spec, grader.Options{Workers: 1, Progress: interruptAfterOneRun})
+	if !errors.Is(err, context.Canceled) || len(runs) != 1 || len(runs[0].Races) == 0 {
+		t.Errorf("expected one run with a race and context.Canceled, found %+v and %v", runs, err)
 	}
 }
 

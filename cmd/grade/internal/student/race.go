@@ -75,6 +75,11 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 	run.Stop()
 	switch {
 	case errors.Is(err, context.Canceled):
+		// JSON has no field that marks a result as partial, so a program could mistake it for a complete one.
+		if res != nil && !c.JSON {
+			c.printRaces(res, g, full)
+			c.Print("\nInterrupted, so the remaining runs were not checked.\n", "\n已中断，其余的运行没有检查。\n")
+		}
 		return cli.ExitWith(cli.ExitInterrupted)
 	case err != nil:
 		return cli.NoVerdict(err)
