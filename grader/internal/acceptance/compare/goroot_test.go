@@ -25,6 +25,10 @@ const (
 	packSource   = 1 << 20 // bytes
 )
 
+// packedAlone names a program with 8 MB of package variables. In a shared pack, they would count toward the memory
+// limit of every other program.
+const packedAlone = "test/index0.go"
+
 // minGoTests is the number of Go's own test programs that each WebAssembly engine must pass. With Go 1.26, a few more
 // than this pass.
 const minGoTests = 900
@@ -54,6 +58,10 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 		}
 		if reason != "" {
 			c.skip(test.Name, reason)
+			continue
+		}
+		if test.Name == packedAlone {
+			c.compare([]GoTest{test})
 			continue
 		}
 
