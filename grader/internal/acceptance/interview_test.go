@@ -98,8 +98,13 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 	}
 	trace := decodeTrace(t, rec.Outcome.Trace)
 
-	if len(questions) < grader.Questions {
-		t.Errorf("only %d questions", len(questions))
+	// A bug can end a run before enough has happened. Package batch chooses no such run (see its minSteps).
+	want := grader.Questions
+	if rec.Test.Status == grader.Failed && len(rec.Steps) < 200 {
+		want = 3
+	}
+	if len(questions) < want {
+		t.Errorf("only %d questions about %d steps", len(questions), len(rec.Steps))
 	}
 	for _, q := range questions {
 		if q.Record >= len(trace.Records) || trace.Records[q.Record].T != q.Time || len(q.Answer) == 0 || q.Ask.En == q.Ask.Zh {
