@@ -77,8 +77,8 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 	case errors.Is(err, context.Canceled):
 		// JSON has no field that marks a result as partial, so a program could mistake it for a complete one.
 		if res != nil && !c.JSON {
+			c.Print("Interrupted, so this covers only the finished runs.\n", "已中断，以下结果只包括已完成的运行。\n")
 			c.printRaces(res, g, full)
-			c.Print("\nInterrupted, so the remaining runs were not checked.\n", "\n已中断，其余的运行没有检查。\n")
 		}
 		return cli.ExitWith(cli.ExitInterrupted)
 	case err != nil:
