@@ -98,7 +98,8 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 	}
 	trace := decodeTrace(t, rec.Outcome.Trace)
 
-	// A bug can end a run before enough has happened. Package batch chooses no such run (see its minSteps).
+	// A run that fails early has too few events for a full set of questions. "grade batch" uses only runs of at least
+	// 200 steps for its interviews.
 	want := grader.Questions
 	if rec.Test.Status == grader.Failed && len(rec.Steps) < 200 {
 		want = 3

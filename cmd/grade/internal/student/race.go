@@ -75,7 +75,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 	run.Stop()
 	switch {
 	case errors.Is(err, context.Canceled):
-		// JSON has no field that marks a result as partial, so a program could mistake it for a complete one.
+		// With --json, print nothing, because a script couldn't tell a partial result from a complete one.
 		if res != nil && !c.JSON {
 			c.Print("Interrupted, so this covers only the finished runs.\n", "已中断，以下结果只包括已完成的运行。\n")
 			c.printRaces(res, g, full)
