@@ -25,6 +25,7 @@
   import { describeRecord, messageText, nodeName } from './describe.ts';
   import { locateLabels } from './failureLabels.ts';
   import { failureSpotlight, findLogEvidence } from './failureSpotlight.ts';
+  import { frameDuration } from './frameDuration.ts';
   import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import PlaybackBar from './PlaybackBar.svelte';
@@ -384,7 +385,7 @@
     const tick = (now: number) => {
       handle = requestAnimationFrame(tick);
       version = model.version;
-      advancePlayback(Math.min(now - last, 100));
+      advancePlayback(frameDuration(last, now));
       last = now;
     };
     let handle = requestAnimationFrame(tick);
