@@ -35,6 +35,7 @@
   model.append(records, end);
   const hasMessages = records.some((r) => r.kind === Kind.Send);
 
+  let player: Player | undefined = $state();
   /** The playhead, which is the virtual time on display, in nanoseconds. */
   let time = $state(end);
   /** The number of records up to the playhead. */
@@ -51,8 +52,7 @@
   let frame = 0;
 
   function seek(t: number): void {
-    time = Math.min(t, end);
-    at = model.countAt(time);
+    player?.seek(Math.min(t, end));
   }
 
   function play(): void {
@@ -93,6 +93,7 @@
 
 <div class="recorded-stage calm" bind:clientWidth={width}>
   <Player
+    bind:this={player}
     {model}
     {lang}
     {tools}

@@ -79,6 +79,10 @@ test('an exercise plays its problem before the compiler has loaded, and the lear
   await page.locator('.recorded-stage .prompt', { hasText: /S\d and S\d now lead/ }).waitFor();
   assert.equal(await page.locator('.node.leader').count(), 2);
 
+  // This recording ends during the pause at a key event. "Replay" must still go back to before the election.
+  await steps.press('Replay');
+  await page.locator('.recorded-stage .node.candidate').first().waitFor();
+
   // Let the stalled downloads finish. The live cluster must replace the recording, and the edit must survive.
   await steps.open('candidate');
   deliver();
