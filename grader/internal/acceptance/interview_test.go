@@ -99,7 +99,7 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 	trace := decodeTrace(t, rec.Outcome.Trace)
 
 	// A run that fails early has too few events for a full set of questions. "grade batch" uses only runs of at least
-	// 200 steps for its interviews.
+	// 200 steps for its interviews (minSteps in package batch).
 	want := grader.Questions
 	if rec.Test.Status == grader.Failed && len(rec.Steps) < 200 {
 		want = 3

@@ -151,7 +151,10 @@ export class Pacer {
     return this.plan !== null;
   }
 
-  /** Advances by `ms` of real time, and returns the new position. planNext must have returned true. */
+  /**
+   * Advances by `ms` of real time, and returns the new position. planNext must have returned true, and `ms` must not
+   * be negative.
+   */
   advance(model: Model, at: number, time: number, ms: number): { at: number; time: number } {
     const plan = this.plan!;
     let remainingMs = ms * this.pace;
