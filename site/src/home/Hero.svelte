@@ -5,7 +5,6 @@
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { LiveSession } from '../cluster/session.ts';
-  import { frameDuration } from '../player/frameDuration.ts';
   import { playerMessages } from '../player/messages.ts';
   import { playgroundMessages } from '../playground/messages.ts';
   import HeroCluster from './HeroCluster.svelte';
@@ -16,6 +15,8 @@
 
   /** The playback speed in virtual ns per real ms. The cluster runs 28 times slower than real time. */
   const SPEED = 1e6 / 28;
+  /** The limit on the real time that counts between two frames. It keeps the cluster from jumping after a stall. */
+  const MAX_FRAME_MS = 100;
 
   const m = $derived(heroMessages(lang));
   const autopilot = new Autopilot();
@@ -84,7 +85,7 @@
       if (advancing) return;
 
       advancing = true;
-      const elapsedMs = frameDuration(last ?? now, now);
+      const elapsedMs = Math.min(now - (last ?? now), MAX_FRAME_MS);
       advance(cluster, elapsedMs).then(() => {
         advancing = false;
       }, fail);

@@ -2,7 +2,6 @@
 // (section 8 of labs/lessons/FORMAT.md). The cluster runs the whole script first, and StoryPlayer then only moves the
 // playhead through the finished run. The current sentence is derived from the playhead, and storyTiming.ts chooses the
 // speed. Times are virtual and in ns, unless noted.
-import { frameDuration } from '../player/frameDuration.ts';
 import type { Model } from '../player/model.ts';
 import type { Sentence } from './schema.ts';
 import { planSegments, virtualTimeAfter } from './storyTiming.ts';
@@ -167,13 +166,15 @@ export class StoryPlayer {
     }
 
     const segments = planSegments(this.view.model, this.time, sentenceEnd);
-    let elapsedMs = 0;
+    let elapsed = 0;
     let last = Infinity;
     const onFrame = (now: number): void => {
-      elapsedMs += frameDuration(last, now);
+      // `elapsed` is in real ms. A hidden tab gets no frames, so count at most 100 ms per frame. Otherwise the story
+      // would jump ahead when the tab becomes visible again.
+      elapsed += Math.max(0, Math.min(now - last, 100));
       last = now;
 
-      const t = virtualTimeAfter(segments, elapsedMs);
+      const t = virtualTimeAfter(segments, elapsed);
       this.show(t);
       this.playing = t < sentenceEnd;
       if (this.playing) this.frameRequest = requestAnimationFrame(onFrame);

@@ -25,11 +25,10 @@
   import { describeRecord, messageText, nodeName } from './describe.ts';
   import { locateLabels } from './failureLabels.ts';
   import { failureSpotlight, findLogEvidence } from './failureSpotlight.ts';
-  import { frameDuration } from './frameDuration.ts';
   import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import PlaybackBar from './PlaybackBar.svelte';
-  import { eventCaption, keyEventsOf, nextEventIndex, Pacer } from './playback.ts';
+  import { eventCaption, frameDuration, keyEventsOf, nextEventIndex, Pacer } from './playback.ts';
   import { getStage, type Spotlight } from './stage.ts';
   import { Role } from './trace.ts';
   import type { PanelTab, PickedItem } from './view.ts';

@@ -22,6 +22,8 @@ const PAUSE_MS = 1400;
 const PAUSE_MS_PER_CHARACTER = 45;
 /** The maximum time spent on fast-forwarding through an idle period. */
 const MAX_SKIP_MS = 600;
+/** A hidden or stalled tab gets no frames. Without this limit, the playback would jump ahead afterward. */
+const MAX_FRAME_MS = 100;
 /** A running cluster counts as idle if it is simulated this far ahead without reaching a key event. */
 export const LOOKAHEAD_NS = 1.5e9;
 
@@ -120,6 +122,16 @@ interface Plan {
   keyEvent: Mark | null;
   /** The remaining pause after the last segment. */
   pauseMs: number;
+}
+
+/**
+ * Returns the real time in ms by which the playback advances between the timestamps `last` and `now`.
+ *
+ * The result is never negative, although `now` can be the earlier one: requestAnimationFrame passes the time at which
+ * the frame began, which may precede a value that performance.now() has already returned.
+ */
+export function frameDuration(last: number, now: number): number {
+  return Math.max(0, Math.min(now - last, MAX_FRAME_MS));
 }
 
 /** Advances the playback from one key event to the next. In each frame, call planNext() and then advance(). */

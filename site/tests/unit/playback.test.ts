@@ -1,9 +1,8 @@
 // Tests the Pacer, which controls how fast the player moves through a run.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { frameDuration } from '../../src/player/frameDuration.ts';
 import { Model } from '../../src/player/model.ts';
-import { keyEventsOf, Pacer } from '../../src/player/playback.ts';
+import { frameDuration, keyEventsOf, Pacer } from '../../src/player/playback.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { runNative } from './engine.ts';
 
