@@ -286,6 +286,10 @@ test('the Chinese report fits a phone, keeps every client in view, and is access
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0, view);
   }
 
+  // After the resize, a CSS transition moves the clients to their new places.
+  await page.waitForFunction(() =>
+    [...document.querySelectorAll('.stage .client')].every((client) => client.getAnimations().length === 0),
+  );
   const outside = await page.locator('.stage .client').evaluateAll((nodes) => {
     const ring = document.querySelector('.stage')!.getBoundingClientRect();
     return nodes.filter((n) => {
