@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/frozen"
 )
 
 // constants returns the names that are predefined in every file.
@@ -97,14 +98,19 @@ func (ld *loader) declareLab(
 	var parts, packages, drop, first, races starlark.Value
 	var points *starlark.Dict
 	extends, service := "", "" // "service" is the old name of the argument "extends"
+	release := frozen.Default
 	l := ld.lab
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
 		"extends?", &extends, "course_network?", &l.Service.CourseNetwork,
 		"drop?", &drop, "points?", &points, "service?", &service, "first?", &first,
 		"work_per_follower?", &l.workPerFollower, "no_usurper?", &l.NoUsurper, "strikes?", &l.StrikeFile,
-		"only_harm?", &l.OnlyHarm, "course_tester?", &l.CourseTester, "races?", &races); err != nil {
+		"only_harm?", &l.OnlyHarm, "course_tester?", &l.CourseTester, "races?", &races,
+		"release?", &release); err != nil {
 		return nil, err
+	}
+	if release != ld.release {
+		return nil, errors.New(releaseSyntax())
 	}
 	extends = cmp.Or(extends, service)
 

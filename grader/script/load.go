@@ -1,21 +1,18 @@
 package script
 
 // This file loads a lab: it executes the lab's Starlark files and then assigns points to the tests. The functions that
-// those files call, such as lab(...) and test(...), are in declare.go.
+// those files call, such as lab(...) and test(...), are in declare.go, and modules.go finds the files.
 
 import (
 	"crypto/sha256"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"path"
 	"slices"
 	"sort"
 	"strings"
 
-	"go.starlark.net/starlark"
 	"go.starlark.net/syntax"
 
 	"github.com/raftlab/raftlab/grader/internal/replaced"
@@ -39,6 +36,9 @@ const (
 func loadDeclaration(fsys fs.FS, named func(string) (fs.FS, bool)) (*loader, error) {
 	l := &Lab{Hints: -1, sources: map[string][]string{}, Adapters: fsys, files: fsys}
 	ld := &loader{lab: l, fsys: fsys, findLab: named, loaded: map[string]*module{}, labOfFile: map[string]string{}}
+	if err := ld.readRelease(); err != nil {
+		return nil, err
+	}
 	if _, err := ld.load("lab.star"); err != nil {
 		return nil, err
 	}
@@ -301,12 +301,6 @@ func (p *Part) distributePoints() error {
 	return nil
 }
 
-// A module is the cached result of executing a Starlark file.
-type module struct {
-	globals starlark.StringDict
-	err     error
-}
-
 // A loader builds a Lab from the declarations in Starlark files.
 type loader struct {
 	lab       *Lab
@@ -314,6 +308,7 @@ type loader struct {
 	findLab   func(string) (fs.FS, bool) // returns the folder of a built-in lab
 	loaded    map[string]*module         // by file name; the value is nil while the file is executing
 	partFiles []string
+	release   string             // the argument of lab(release = ...), or frozen.Default
 	labOfFile map[string]string  // for files of other labs; maps "raft/election.star" to "raft"
 	drop      []string           // parts and tests that are left out
 	points    map[string]float64 // overridden points, by name of the part or test
@@ -323,106 +318,4 @@ type loader struct {
 
 	legacy            bool // the lab's folder contains replaced.LegacyFile
 	differsFromLegacy bool // the lab may have other tests or points than it would have with that file
-}
-
-// load returns the global variables of a file. It executes each file only once.
-func (ld *loader) load(file string) (starlark.StringDict, error) {
-	if ld.scenario {
-		return nil, &Error{file, "a scenario file stands alone: it cannot load another"}
-	}
-	if m, ok := ld.loaded[file]; ok {
-		if m == nil {
-			return nil, &Error{file, "the file is part of a cycle of load statements"}
-		}
-		return m.globals, m.err
-	}
-
-	ld.loaded[file] = nil
-	g, err := ld.exec(file)
-	ld.loaded[file] = &module{g, err}
-	return g, err
-}
-
-// exec reads and executes a file. If the lab's folder lacks a path such as "raft/election.star", the first element is
-// taken as the name of a built-in lab.
-func (ld *loader) exec(file string) (starlark.StringDict, error) {
-	if !fs.ValidPath(file) || path.Ext(file) != ".star" {
-		return nil, &Error{file, "expected the name of a .star file inside the lab's folder"}
-	}
-
-	src, err := fs.ReadFile(ld.fsys, file)
-	if lab, name, ok := strings.Cut(file, "/"); ok && errors.Is(err, fs.ErrNotExist) {
-		if files, known := ld.findLab(lab); known {
-			src, err = fs.ReadFile(files, name)
-			ld.labOfFile[file] = lab
-			ld.lab.Needs = append(ld.lab.Needs, lab)
-		}
-	}
-	if err != nil {
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil, &Error{file, "no such file in the lab's folder"}
-		}
-		return nil, &Error{file, err.Error()}
-	}
-	return ld.run(file, src)
-}
-
-// run executes the source of a file.
-func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
-	src = repairSource(file, src)
-	ld.lab.sources[file] = strings.Split(strings.ReplaceAll(string(src), "\r\n", "\n"), "\n")
-	th := &starlark.Thread{
-		Name:  file,
-		Print: func(th *starlark.Thread, text string) { ld.lab.printed.add(th, "", text) },
-		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
-			// In a file of the built-in lab raft, load("x.star") means "raft/x.star". But load("kv/x.star") already
-			// names a lab, because built-in labs keep no Starlark files in subfolders.
-			if strings.Contains(m, "/") && ld.labOfFile[file] != "" {
-				return ld.load(m)
-			}
-			return ld.load(path.Join(ld.labOfFile[file], m))
-		},
-	}
-
-	th.SetMaxExecutionSteps(maxLoadSteps)
-	g, err := starlark.ExecFileOptions(dialect, th, file, src, ld.predeclared())
-	if err != nil {
-		return nil, labError(file, err)
-	}
-	g.Freeze()
-	return g, nil
-}
-
-// labError converts a Starlark error into an *Error with a position.
-func labError(file string, err error) error {
-	var own *Error
-	if errors.As(err, &own) {
-		return own
-	}
-
-	var ee *starlark.EvalError
-	if errors.As(err, &ee) {
-		pos := file
-		for i := len(ee.CallStack) - 1; i >= 0; i-- {
-			if p := ee.CallStack[i].Pos; p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
-				pos = fmt.Sprintf("%s:%d:%d", p.Filename(), p.Line, p.Col)
-				break
-			}
-		}
-		return &Error{pos, ee.Msg}
-	}
-
-	var se syntax.Error
-	if errors.As(err, &se) {
-		return &Error{fmt.Sprintf("%s:%d:%d", se.Pos.Filename(), se.Pos.Line, se.Pos.Col), se.Msg}
-	}
-
-	// Other errors have their position only in the text, as in "file:line:column: message".
-	msg := err.Error()
-	if rest, ok := strings.CutPrefix(msg, file+":"); ok {
-		if i := strings.Index(rest, ": "); i > 0 {
-			return &Error{file + ":" + rest[:i], rest[i+2:]}
-		}
-	}
-	return &Error{file, msg}
 }

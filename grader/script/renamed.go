@@ -13,6 +13,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/frozen"
 )
 
 // renamedServices maps each value of the old argument scenario(service = ...) to the equivalent settings.
@@ -84,6 +85,9 @@ func (l *Lab) Renamed() []i18n.Text {
 // the source position, such as "mine.star:12".
 func (l *Lab) visitCalls(visit func(at string, call *syntax.CallExpr)) {
 	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
+		if _, _, isFrozen := frozen.SplitName(name); isFrozen {
+			continue // the lab's author can't edit this file
+		}
 		file, err := dialect.Parse(name, strings.Join(l.sources[name], "\n"), 0)
 		if err != nil {
 			continue // cannot happen, because the file was already loaded

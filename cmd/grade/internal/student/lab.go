@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/frozen"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -207,6 +208,7 @@ func (c *Commands) labInit(dir, from string) error {
 lab(
     name = %q,
     extends = %q,
+    release = %q, # Functions that you load from built-in labs stay as they are in this release.
     parts = [
 %s        # "mine.star",
     ],
@@ -223,6 +225,7 @@ lab(
 lab(
     name = %q,
     extends = %q,
+    release = %q, # 用 load 从内置实验导入的函数始终保持这个版本的行为。
     parts = [
 %s        # "mine.star",
     ],
@@ -234,7 +237,7 @@ lab(
     points = {
 %s    },
 )
-`, from, filepath.Base(abs), from, parts.String(), checks, points.String())
+`, from, filepath.Base(abs), from, frozen.Current(), parts.String(), checks, points.String())
 
 	file := filepath.Join(dir, "lab.star")
 	err = os.MkdirAll(dir, 0o777)

@@ -1,0 +1,166 @@
+package script
+
+// This file finds and executes the Starlark files of a lab. release.go decides which version of a built-in file a load
+// statement gets.
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"strings"
+
+	"go.starlark.net/starlark"
+	"go.starlark.net/syntax"
+
+	"github.com/raftlab/raftlab/internal/frozen"
+)
+
+// A module is the cached result of executing a Starlark file.
+type module struct {
+	globals starlark.StringDict
+	err     error
+}
+
+// load returns the global variables of a file. It executes each file only once.
+func (ld *loader) load(file string) (starlark.StringDict, error) {
+	if m, ok := ld.loaded[file]; ok {
+		if m == nil {
+			return nil, &Error{file, "the file is part of a cycle of load statements"}
+		}
+		return m.globals, m.err
+	}
+
+	ld.loaded[file] = nil
+	g, err := ld.exec(file)
+	ld.loaded[file] = &module{g, err}
+	return g, err
+}
+
+// exec reads and executes a file.
+func (ld *loader) exec(file string) (starlark.StringDict, error) {
+	if !fs.ValidPath(file) || path.Ext(file) != ".star" {
+		return nil, &Error{file, "expected the name of a .star file inside the lab's folder"}
+	}
+
+	src, lab, err := ld.read(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, &Error{file, "no such file in the lab's folder"}
+	}
+	if err != nil {
+		return nil, &Error{file, err.Error()}
+	}
+
+	if lab != "" {
+		ld.labOfFile[file] = lab
+		ld.lab.Needs = append(ld.lab.Needs, lab)
+	}
+	return ld.run(file, src)
+}
+
+// read returns the source of a file. If the lab's folder lacks a path such as "raft/election.star", the first element is
+// taken as the name of a built-in lab. That name is the second result, even if the built-in lab lacks the file too.
+func (ld *loader) read(file string) (src []byte, lab string, err error) {
+	src, err = fs.ReadFile(ld.fsys, file)
+	lab, name, ok := strings.Cut(file, "/")
+	if !ok || !errors.Is(err, fs.ErrNotExist) {
+		return src, "", err
+	}
+	files, known := ld.findLab(lab)
+	if !known {
+		return nil, "", err
+	}
+
+	// A lab in a results folder or a saved failure comes with every file that it loaded. It must load exactly those
+	// again, or its hash would change.
+	if _, err := fs.Stat(ld.fsys, path.Join(frozen.StoredDir, lab, "lab.star")); err != nil {
+		if text, ok := frozen.File(file); ok {
+			return []byte(text), lab, nil
+		}
+	}
+	src, err = fs.ReadFile(files, name)
+	return src, lab, err
+}
+
+// run executes the source of a file.
+func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
+	src = repairSource(file, src)
+	ld.lab.sources[file] = strings.Split(strings.ReplaceAll(string(src), "\r\n", "\n"), "\n")
+
+	predeclared := ld.predeclared()
+	if current, _, isFrozen := frozen.SplitName(file); isFrozen && ld.labOfFile[file] != "" {
+		predeclared = ld.predeclaredInFrozenCopy(current)
+	}
+	tree, program, err := starlark.SourceProgramOptions(dialect, file, src, predeclared.Has)
+	if err != nil {
+		return nil, labError(file, err)
+	}
+
+	th := &starlark.Thread{
+		Name:  file,
+		Print: func(th *starlark.Thread, text string) { ld.lab.printed.add(th, "", text) },
+		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
+			// In a file of the built-in lab raft, load("x.star") means "raft/x.star". But load("kv/x.star") already
+			// names a lab, because built-in labs keep no Starlark files in subfolders.
+			target := path.Clean(m)
+			if !strings.Contains(m, "/") {
+				target = path.Join(ld.labOfFile[file], m)
+			}
+			return ld.loadNames(target, namesLoadedFrom(tree, m), ld.releaseOf(file))
+		},
+	}
+
+	th.SetMaxExecutionSteps(maxLoadSteps)
+	g, err := program.Init(th, predeclared)
+	if err != nil {
+		return nil, labError(file, err)
+	}
+	g.Freeze()
+	return g, nil
+}
+
+// namesLoadedFrom returns the names that a file's load statements take from a module.
+func namesLoadedFrom(file *syntax.File, module string) (names []string) {
+	for _, stmt := range file.Stmts {
+		if load, ok := stmt.(*syntax.LoadStmt); ok && load.ModuleName() == module {
+			for _, id := range load.From {
+				names = append(names, id.Name)
+			}
+		}
+	}
+	return names
+}
+
+// labError converts a Starlark error into an *Error with a position.
+func labError(file string, err error) error {
+	var own *Error
+	if errors.As(err, &own) {
+		return own
+	}
+
+	var ee *starlark.EvalError
+	if errors.As(err, &ee) {
+		pos := file
+		for i := len(ee.CallStack) - 1; i >= 0; i-- {
+			if p := ee.CallStack[i].Pos; p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
+				pos = fmt.Sprintf("%s:%d:%d", p.Filename(), p.Line, p.Col)
+				break
+			}
+		}
+		return &Error{pos, ee.Msg}
+	}
+
+	var se syntax.Error
+	if errors.As(err, &se) {
+		return &Error{fmt.Sprintf("%s:%d:%d", se.Pos.Filename(), se.Pos.Line, se.Pos.Col), se.Msg}
+	}
+
+	// Other errors have their position only in the text, as in "file:line:column: message".
+	msg := err.Error()
+	if rest, ok := strings.CutPrefix(msg, file+":"); ok {
+		if i := strings.Index(rest, ": "); i > 0 {
+			return &Error{file + ":" + rest[:i], rest[i+2:]}
+		}
+	}
+	return &Error{file, msg}
+}

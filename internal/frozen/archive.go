@@ -1,0 +1,8 @@
+//go:build !js
+
+package frozen
+
+import _ "embed"
+
+//go:embed labs.txtar.gz
+var archive []byte

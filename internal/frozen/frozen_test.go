@@ -1,0 +1,66 @@
+package frozen
+
+import (
+	"fmt"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/labs"
+)
+
+func TestSearchOrder(t *testing.T) {
+	for release, want := range map[string]string{
+		Default: "default 0.11 0.10 0.9 0.8 0.7 0.6 0.5 0.4 0.3 0.2 0.1",
+		"0.9":   "0.9 0.10 0.11",
+	} {
+		if got := strings.Join(SearchOrder(release), " "); !strings.HasPrefix(got, want) {
+			t.Errorf("SearchOrder(%q) = %s, want it to begin with %s", release, got, want)
+		}
+	}
+}
+
+// Each heading of the changelog is frozen, except the first. That is "Unreleased", or the release that is being tagged.
+func TestEveryEarlierReleaseIsFrozen(t *testing.T) {
+	changelog, err := os.ReadFile("../../CHANGELOG.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	headings := regexp.MustCompile(`(?m)^## (Unreleased|\d+\.\d+)$`).FindAllStringSubmatch(string(changelog), -1)
+	for _, heading := range headings[1:] {
+		if !slices.Contains(SearchOrder(Default), heading[1]) {
+			t.Errorf("release %s isn't frozen: see docs/maintaining.md", heading[1])
+		}
+	}
+
+	var archived []string
+	for name := range All() {
+		_, release, _ := SplitName(name)
+		archived = append(archived, release)
+	}
+	slices.Sort(archived)
+	if diff := cmp.Diff(slices.Sorted(slices.Values(SearchOrder(Default))), slices.Compact(archived)); diff != "" {
+		t.Errorf("releases in the archive (-want +got):\n%s", diff)
+	}
+}
+
+func TestBuiltInLabsDeclareTheCurrentRelease(t *testing.T) {
+	want := fmt.Sprintf("release = %q", Current())
+	for _, name := range labs.Names {
+		files, _ := labs.Named(name)
+		if text, _ := fs.ReadFile(files, "lab.star"); !strings.Contains(string(text), want) {
+			t.Errorf("labs/%s/lab.star lacks %s", name, want)
+		}
+	}
+}
+
+func TestArchiveIsSmall(t *testing.T) {
+	if limit := 1_000_000; len(archive) > limit {
+		t.Errorf("the archive has %d bytes, want at most %d", len(archive), limit)
+	}
+}
