@@ -14,8 +14,11 @@ import (
 // This file defines the stored form of a ledger entry. Existing results folders contain these JSON keys, so the keys
 // must not change. "LMS" stands for a learning management system such as Canvas.
 
-// Format is the version of an Entry's JSON form. Format 1 has fewer fields, and needs no conversion.
-const Format = 2
+// Format is the version of an Entry's JSON form. Earlier formats have fewer fields, and need no conversion.
+//
+// A release refuses a later format, but silently ignores unknown fields. So a new field that can affect a grade needs a
+// new format. TestLedgerFieldsHaveAFormat in package batch asks for that decision.
+const Format = 3
 
 // An Entry records the changes that one command made to a results folder.
 type Entry struct {
