@@ -67,7 +67,7 @@ func TestAllCommandsGradeTheSameAssignment(t *testing.T) {
 		if files, _ := labs.Named(name); labs.FirstFile(files) != "" && isSampled(name, courseyear.Own) {
 			t.Run("init "+name, func(t *testing.T) {
 				dir := writeSkeletonOf(t, name)
-				compareCommands(t, "", dir, dir)
+				compareCommands(t, fmt.Sprintf("lab = %q", name), dir, dir)
 			})
 		}
 
@@ -151,6 +151,7 @@ func TestEvidenceOfAClass(t *testing.T) {
 	tier.Long(t)
 	code := map[string]string{"raft": writeSkeletonOf(t, "raft"), "kv": writeSkeletonOf(t, "kv"), "junk": t.TempDir()}
 	mustSucceed(t, os.WriteFile(filepath.Join(code["junk"], "raft.go"), []byte("package raft; func Make( {"), 0o666))
+	code["lock"] = writeSkeletonOf(t, "lock")
 	code["nested-kv"] = t.TempDir()
 	mustSucceed(t, os.CopyFS(filepath.Join(code["nested-kv"], "lab2"), os.DirFS(code["kv"])))
 	for _, year := range submission.Editions()[1:] {
@@ -163,14 +164,19 @@ func TestEvidenceOfAClass(t *testing.T) {
 	for _, x := range []struct{ course, class, want string }{
 		{"", "raft 2021 2024? 2026 junk", "Lab raft, parts election, agreement, persistence, partition and compaction, 100 points []"},
 		{"", "2020 junk", "Lab raft of 2020, parts 2A, 2B and 2C, 80 points []"},
-		{"", "nested-kv", "Lab kv, "},
+		{"parts = ['service']", "nested-kv", "Lab kv, "},
+		{"raft = 'reference'", "kv", "Lab kv, "},
 		{"parts = ['election']", "raft kv 2020", "Lab raft, part election, 20 points []"},
 		{"lab = 'kvraft'", "2024 2024?", "Lab kvraft of 2024, parts 4A and 4B, 80 points []"},
 		{"lab = 'kvraft'\npoints = {3A = 50, 3B = 50}", "2024 2024?", "100 points []"},
 		{"lab = 'kvraft'\nparts = ['4A']", "2024?", "Lab kvraft of 2024, part 4A"},
 		{"edition = '6.5840-2023'\nparts = ['3A']", "2023?", "Lab kvraft of 2023, part 3A"},
 
-		{"", "kv kv raft", "kv (s0, s1), raft (s2). Choose the lab"},
+		{"", "kv", "course file:\n\n    lab = \"raft\"\n    lab = \"kv\""},
+		{"", "nested-kv", "raft/kv (s0). Choose the lab"},
+		{"", "kv raft", "raft (s1), raft/kv (s0). Choose the lab"},
+		{"", "kv kv raft", "raft (s2), raft/kv (s0, s1). Choose the lab"},
+		{"raft = 'reference'", "lock", "kv/lock (s0). Choose the lab"},
 		{"parts = ['3A']", "2024?", "kvraft/raft (s0). Choose the lab"},
 		{"parts = ['3A']", "2024? 2024? 2023", "kvraft (s2), kvraft/raft (s0, s1). Choose the lab"},
 		{"", "2024 2020", "6.824-2020 (s1). Write edition"},
@@ -182,7 +188,7 @@ func TestEvidenceOfAClass(t *testing.T) {
 		{"", "2024 2024 2020", "those that count: s2 (6.824-2020)"},
 		{"", "2024? 2024? 2020", "100 points [These grades may be wrong"},
 		{"", "raft; kv", "another lab: s1 (kv)"},
-		{"", "kv; kv", "Lab kv, "},
+		{"parts = ['service']", "kv; kv", "Lab kv, part service, 30 points []"},
 		{"lab = 'raft'", "raft; kv", "100 points []"},
 		{"", "2024; 2020 2020", "100 points [These grades may be wrong"},
 		{"lab = 'kvraft'", "2024; 2025 2025", "80 points [These grades may be wrong"},
@@ -225,7 +231,7 @@ func listSelection(t *testing.T, args ...string) (s selection) {
 }
 
 // labToPack returns the lab of an autograder for the course file. Packing sees no submissions, so the instructor has to
-// name the year of a checkout, or the lab of a skeleton.
+// name the year of a checkout.
 func labToPack(t *testing.T, file, code string) string {
 	course, err := batch.ReadCourse(file)
 	mustSucceed(t, err)
@@ -235,9 +241,6 @@ func labToPack(t *testing.T, file, code string) string {
 
 	co, err := openCheckout(code, "", nil)
 	mustSucceed(t, err)
-	if co.Year() == nil {
-		return co.defaultLab().Name
-	}
 	course.Profile = co.Year().Name
 	name, err := cli.ClassOf(course).Lab()
 	mustSucceed(t, err)
@@ -247,6 +250,13 @@ func labToPack(t *testing.T, file, code string) string {
 func TestASubmissionCannotChooseGradescopesLab(t *testing.T) {
 	want := listSelection(t, writeSkeletonOf(t, "raft"))
 	gradescopeSelection(t, t.TempDir(), writeSkeletonOf(t, "kv"), "raft").expect(t, "Gradescope", want)
+}
+
+func TestASkeletonCannotChooseTheCourseFilesLab(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "grade.toml")
+	mustSucceed(t, os.WriteFile(file, []byte("title = 'no lab'"), 0o666))
+	want := listSelection(t, writeSkeletonOf(t, "raft"))
+	listSelection(t, "--course", file, writeSkeletonOf(t, "kv")).expect(t, "--course", want)
 }
 
 func TestGradescopeKeepsTheBestAttemptsParts(t *testing.T) {
