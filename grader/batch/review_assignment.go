@@ -8,30 +8,63 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
-// checkLab lists the students whose Raft was graded by default, although their code is for another lab.
+// checkLab lists the students whose code may be for another lab, unless the instructor has named the lab.
 func (r *review) checkLab() error {
 	f := r.folder
-	if !f.hasDefaultLab() {
+	isDetected := f.course.Lab == "" && f.log.HasDetectedLab()
+	if !f.hasDefaultLab() && !isDetected {
 		return nil
 	}
-	possible, err := f.evidence().PossibleLabs()
+	fits, err := f.evidence().Fits()
 	if err != nil {
 		return err
 	}
 
+	if f.hasDefaultLab() {
+		r.noteOtherLabs(fits)
+	} else {
+		r.noteGuessedLab(fits)
+	}
+	return nil
+}
+
+// noteOtherLabs lists the students whose Raft was graded by default, although they have begun another lab.
+func (r *review) noteOtherLabs(fits map[string]courselabs.Fit) {
 	r.noteAssumption("other-lab",
 		i18n.New("These grades may be wrong, because only Raft was tested, and the code seems to be for another lab",
 			"这些成绩可能有误，因为只测试了 Raft，而代码似乎属于另一个实验"),
 		i18n.New("To grade another lab, name it with --lab, and add --regrade", "要评另一个实验，请用 --lab 指定，并加上 --regrade"),
 		func(g *Grade) string {
-			if slices.Contains(possible[g.ID], f.spec.Lab) {
+			switch fit := fits[g.ID]; {
+			case fit.SeveralBegun:
+				return fit.Labs[len(fit.Labs)-1] // stored confirmations name only the last lab
+			case slices.Contains(fit.Labs, r.folder.spec.Lab):
 				return ""
+			default:
+				return strings.Join(fit.Labs, "/")
 			}
-			return strings.Join(possible[g.ID], "/")
 		})
-	return nil
+}
+
+// noteGuessedLab lists the students of a service's class who have begun several labs. Release 0.11 graded the last of
+// these labs without asking.
+func (r *review) noteGuessedLab(fits map[string]courselabs.Fit) {
+	lab := r.folder.spec.Lab
+	r.noteAssumption("guessed-lab",
+		i18n.Sprintf("These grades may be wrong, because the lab %s was guessed from the submissions, which contain several labs",
+			"这些成绩可能有误，因为实验 %s 是根据提交猜测的，而提交里含有多个实验", lab),
+		i18n.Sprintf("If you assigned another lab, name it with --lab, and add --regrade. "+
+			"Otherwise write lab = %q at the top of the course file, and pass it with --course",
+			"如果布置的是另一个实验，请用 --lab 指定，并加上 --regrade。否则请在课程文件开头写上 lab = %q，并用 --course 给出", lab),
+		func(g *Grade) string {
+			if fit := fits[g.ID]; fit.SeveralBegun {
+				return strings.Join(fit.Labs, "/")
+			}
+			return ""
+		})
 }
 
 // checkYear lists the students who lose a part that their year lacks, or who got other tests than the class.

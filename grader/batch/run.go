@@ -395,7 +395,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 	b.total = len(todo)
 
 	correctsNames := results.NamesByYear && b.old.log.HasLegacyNames()
-	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash || correctsNames {
+	confirmsLab := results.LabNamed && b.old.log.HasDetectedLab()
+	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash || correctsNames || confirmsLab {
 		b.entry.Results = results
 	}
 	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packedLab), b.updated.setLog(b.old.log.Add(b.entry, time.Now())))

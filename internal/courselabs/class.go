@@ -1,9 +1,11 @@
 package courselabs
 
-// This file chooses the lab of a whole class, by making the student's choice for each submission.
+// This file chooses the lab of a whole class. A submission can rule labs out, but it can't tell which of its labs was
+// assigned: a finished Raft beside an untouched kv/ deserves full marks in one assignment, and none in the other.
 
 import (
 	"cmp"
+	"fmt"
 	"iter"
 	"maps"
 	"path"
@@ -46,8 +48,9 @@ func (c Class) submissions(yield func(string, submission.Source) bool) {
 	}
 }
 
-// Lab returns the name of the built-in lab that fits all submissions, or the Raft lab if most submissions are for it.
-// It ignores submissions that lack the code of the named parts. In any other case, the error asks for the setting "lab".
+// Lab returns the name of the only built-in lab that fits the submissions, or the Raft lab if most submissions fit no
+// other. It ignores submissions that lack the code of the named parts. In any other case, the error asks for the
+// setting "lab".
 func (c Class) Lab() (string, error) {
 	builtins, err := readOnlyBuiltins()
 	if err != nil {
@@ -55,57 +58,85 @@ func (c Class) Lab() (string, error) {
 	}
 
 	common := slices.Clone(labs.Names)
+	var seen []string
 	found := make(findings)
 	total := 0
+	severalBegun := false
 	var doubt *Doubt
 	for student, src := range c.submissions {
-		possible, why := c.possibleLabs(builtins, src)
+		fit, why := c.fit(builtins, src)
 		doubt = cmp.Or(doubt, why)
-		if possible != nil {
-			total++
-			found.add(strings.Join(possible, "/"), student)
-			common = slices.DeleteFunc(common, func(name string) bool { return !slices.Contains(possible, name) })
+		if fit.Labs == nil {
+			continue
 		}
+		total++
+		found.add(strings.Join(fit.Labs, "/"), student)
+		seen = append(seen, fit.Labs...)
+		common = slices.DeleteFunc(common, func(name string) bool { return !slices.Contains(fit.Labs, name) })
+		severalBegun = severalBegun || fit.SeveralBegun
 	}
 
 	switch raft := labs.Names[0]; {
 	case 2*len(found[raft]) > total:
 		// A student who has begun the next lab doesn't stop the batch, which lists that student instead.
 		return raft, nil
-	case len(common) == 1 && 2*len(found[common[0]]) >= total:
-		// If most submissions fit two labs, the few others must not decide for them.
+	case len(common) == 1 && 2*len(found[common[0]]) >= total && !severalBegun:
+		// Students who omit MIT's test files get the year of the others, unless they are the majority. That reasoning
+		// doesn't hold for skeletons, where a student could choose the lab by deleting a folder.
 		return common[0], nil
 	case len(found) > 0:
-		return "", errChooseLab(i18n.Sprintf("the submissions fit different labs: %v", "提交对应不同的实验：%v", found.text()))
+		why := i18n.Sprintf("the submissions could be for several labs: %v", "提交可能属于多个实验：%v", found.text())
+		return "", errChooseLab(why, seen)
 	case doubt != nil:
-		return "", errChooseLab(doubt.Reason)
+		return "", errChooseLab(doubt.Reason, labs.Names)
 	}
 	return c.labWithoutCode(builtins)
 }
 
-// PossibleLabs returns the built-in labs that each submission may be meant for, by student. It omits submissions that
-// fit no lab.
-func (c Class) PossibleLabs() (map[string][]string, error) {
+// LabOfCourseFile is like Lab, for a student who passes the course file. It returns the lab that an autograder tests,
+// which the file alone decides. The code matters only if the file has a name such as 3A, whose lab depends on the
+// course year, or if no autograder could be packed from the file.
+func (c Class) LabOfCourseFile(onReference bool) (string, error) {
+	builtins, err := readOnlyBuiltins()
+	if err != nil {
+		return "", err
+	}
+
+	name, err := c.labWithoutCode(builtins)
+	dependsOnYear := c.Edition == "" && slices.ContainsFunc(c.Names, hasLabNumber)
+	if err != nil || dependsOnYear || (onReference && name == labs.Names[0]) {
+		return c.Lab()
+	}
+	return name, nil
+}
+
+// A Fit lists the built-in labs that a submission may be meant for, given the course file.
+type Fit struct {
+	Labs []string
+	// SeveralBegun means that the submission contains the skeletons of several of these labs. Otherwise, there are
+	// several only if a name such as 3A depends on a year that the code leaves open.
+	SeveralBegun bool
+}
+
+// Fits returns the Fit of each submission, by student.
+func (c Class) Fits() (map[string]Fit, error) {
 	builtins, err := readOnlyBuiltins()
 	if err != nil {
 		return nil, err
 	}
-	all := make(map[string][]string)
+	all := make(map[string]Fit)
 	for student, src := range c.submissions {
-		if possible, _ := c.possibleLabs(builtins, src); possible != nil {
-			all[student] = possible
-		}
+		all[student], _ = c.fit(builtins, src)
 	}
 	return all, nil
 }
 
-// possibleLabs returns the lab that the student's command chooses for src. There can be two, if a name such as 3A
-// depends on a year that the code leaves open. Both results are nil if src has the code of no lab.
-func (c Class) possibleLabs(builtins []Builtin, src submission.Source) (names []string, doubt *Doubt) {
+// fit returns the labs that src may be meant for. Both results are zero if src has the code of no lab.
+func (c Class) fit(builtins []Builtin, src submission.Source) (fit Fit, doubt *Doubt) {
 	src.Edition = c.Edition
 	co := openSubmission(builtins, src)
 	if !slices.ContainsFunc(co.Labs, co.Has) {
-		return nil, nil
+		return Fit{}, nil
 	}
 
 	readings := []*Checkout{co}
@@ -116,13 +147,38 @@ func (c Class) possibleLabs(builtins []Builtin, src submission.Source) (names []
 		}
 	}
 	for _, co := range readings {
-		l, why := c.choose(co)
-		doubt = cmp.Or(doubt, why)
-		if l != nil && !slices.Contains(names, l.Name) {
-			names = append(names, l.Name)
+		chosen := make(map[string]bool)
+		for _, candidate := range co.candidates() {
+			l, why := co.Choose(candidate, c.selectors())
+			doubt = cmp.Or(doubt, why)
+			if l == nil {
+				continue
+			}
+			chosen[l.Name] = true
+			if !slices.Contains(fit.Labs, l.Name) {
+				fit.Labs = append(fit.Labs, l.Name)
+			}
+		}
+		fit.SeveralBegun = fit.SeveralBegun || len(chosen) > 1
+	}
+	return fit, doubt
+}
+
+// candidates returns the labs that a submission may be meant for if no setting selects one: Raft, and each service that
+// the student has begun. MIT's repository contains every lab from the start, so its services don't count as begun.
+func (co *Checkout) candidates() []*CheckoutLab {
+	var services []*CheckoutLab
+	for _, l := range co.Labs[1:] {
+		if l == co.Enclosing || slices.Contains(co.skeletonLabs, l) {
+			services = append(services, l)
 		}
 	}
-	return names, doubt
+
+	// Only a service can run on the reference Raft, so that setting rules out the Raft lab.
+	if services != nil && (co.source.OnReference || !co.Has(co.Raft())) {
+		return services
+	}
+	return append([]*CheckoutLab{co.Raft()}, services...)
 }
 
 // yearPerNumbering returns the detected year, and one lookalike year for each other numbering of the labs.
@@ -143,20 +199,21 @@ func (c Class) labWithoutCode(builtins []Builtin) (string, error) {
 	find := func(lab submission.Lab) (string, *submission.Edition) {
 		return ".", lab.Edition(cmp.Or(c.Edition, courseyear.Own))
 	}
-	l, doubt := c.choose(withLabs(builtins, submission.Source{Edition: c.Edition}, find))
+	co := withLabs(builtins, submission.Source{Edition: c.Edition}, find)
+	l, doubt := co.Choose(co.Raft(), c.selectors())
 	if doubt != nil {
-		return "", errChooseLab(doubt.Reason)
+		return "", errChooseLab(doubt.Reason, labs.Names)
 	}
 	return l.Name, nil
 }
 
-func (c Class) choose(co *Checkout) (*CheckoutLab, *Doubt) {
+func (c Class) selectors() []Selector {
 	var selectors []Selector
 	for _, name := range c.Names {
 		spec := func(*grader.Lab) (grader.Spec, error) { return grader.Spec{Parts: []string{name}}, nil }
 		selectors = append(selectors, Selector{Text: name, Spec: spec})
 	}
-	return co.Choose(cmp.Or(co.Begun(), co.Raft()), selectors)
+	return selectors
 }
 
 // openSubmission is like NewCheckout for code that may be in a subfolder, as it is in most archives.
@@ -180,9 +237,16 @@ func openSubmission(builtins []Builtin, src submission.Source) *Checkout {
 	return co
 }
 
-func errChooseLab(why i18n.Text) error {
-	return i18n.Errorf(`%v. Choose the lab with --lab, or write lab = "NAME" at the top of the course file`,
-		`%v。请用 --lab 选择实验，或在课程文件开头写上 lab = "NAME"`, why)
+// errChooseLab asks for the setting "lab", and shows the line for each of the choices.
+func errChooseLab(why i18n.Text, choices []string) error {
+	var lines strings.Builder
+	for _, name := range labs.Names {
+		if slices.Contains(choices, name) {
+			fmt.Fprintf(&lines, "\n    lab = %q", name)
+		}
+	}
+	return i18n.Errorf("%v. Choose the lab with --lab, or write one of these lines at the top of the course file:\n%s",
+		"%v。请用 --lab 选择实验，或在课程文件开头写上下面的一行：\n%s", why, lines.String())
 }
 
 // findings lists students by the lab or the year of their code.

@@ -60,8 +60,17 @@ func (c *Commands) chooseCourseLab(g *grading, args []string) (err error) {
 	if i := slices.IndexFunc(args, isDir); i >= 0 {
 		dir = args[i]
 	}
-	c.Lab, err = g.class(dir).Lab()
-	return err
+	class := g.class(dir)
+	c.Lab, err = class.LabOfCourseFile(g.sourceIn(dir).OnReference)
+	if err != nil {
+		return err
+	}
+
+	if byCode, _ := class.Lab(); byCode != c.Lab {
+		c.NoteOnce(i18n.Sprintf("The course file names no lab, so it means the lab %s. For another lab, add --lab.",
+			"课程文件没有指定实验，所以按实验 %s 评分。要评其他实验，请加上 --lab。", c.Lab))
+	}
+	return nil
 }
 
 // checkCourse validates the course file for g.lab. If the file lacks the course year, it gets the one that a batch
