@@ -8,6 +8,10 @@ on:
         description: The folder to grade. The course file is grade.toml in this folder or in the root, if it exists.
         type: string
         default: .
+      lab:
+        description: A built-in lab, such as kvraft, or a path in the repository, such as ./_lab. Without it, the student's files decide.
+        type: string
+        default: ''
       parts:
         description: The parts of the lab to grade, separated by spaces. The default is all.
         type: string
@@ -59,10 +63,11 @@ jobs:
           ref: ${{ inputs.grader-ref }}
           path: raftlab
           persist-credentials: false
-      # The action would look for the course file in the root of the workspace, but the repository is in submission/.
+      # The action would look for the course file and the lab in the workspace, but the repository is in submission/.
       - id: settings
         env:
           DIRECTORY: ${{ inputs.directory }}
+          LAB: ${{ inputs.lab }}
         run: |
           course=
           for file in "submission/$DIRECTORY/grade.toml" submission/grade.toml; do
@@ -71,10 +76,13 @@ jobs:
             fi
           done
           echo "course=$course" >>"$GITHUB_OUTPUT"
+          case $LAB in */*) LAB=submission/$LAB ;; esac
+          echo "lab=$LAB" >>"$GITHUB_OUTPUT"
       - id: grade
         uses: ./raftlab/.github/actions/grade
         with:
           directory: submission/${{ inputs.directory }}
+          lab: ${{ steps.settings.outputs.lab }}
           parts: ${{ inputs.parts }}
           seeds: ${{ inputs.seeds }}
           lang: ${{ inputs.lang }}

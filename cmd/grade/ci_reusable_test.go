@@ -18,7 +18,11 @@ func TestReusableWorkflowFindsTheCourseFile(t *testing.T) {
 	for _, step := range lookup(workflow, "jobs", "grade", "steps").([]any) {
 		steps[lookup(step, "id")] = step
 	}
-	for input, want := range map[string]string{"course": "${{ steps.settings.outputs.course }}", "hints": "${{ inputs.hints }}"} {
+	for input, want := range map[string]string{
+		"course": "${{ steps.settings.outputs.course }}",
+		"lab":    "${{ steps.settings.outputs.lab }}",
+		"hints":  "${{ inputs.hints }}",
+	} {
 		if got := lookup(steps["grade"], "with", input); got != want {
 			t.Errorf("the action's input %s is %v", input, got)
 		}
@@ -31,16 +35,16 @@ func TestReusableWorkflowFindsTheCourseFile(t *testing.T) {
 	if err := os.MkdirAll(filepath.Join(dir, "submission", "lab"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	for _, step := range []struct{ added, want string }{
-		{"lab/raft.go", "course="},
-		{"grade.toml", "course=submission/grade.toml"},
-		{"lab/grade.toml", "course=submission/lab/grade.toml"},
+	for _, step := range []struct{ added, lab, want string }{
+		{"lab/raft.go", "", "course= lab="},
+		{"grade.toml", "kv", "course=submission/grade.toml lab=kv"},
+		{"lab/grade.toml", "./_lab", "course=submission/lab/grade.toml lab=submission/./_lab"},
 	} {
 		write(t, filepath.Join(dir, "submission", step.added), "")
 		output := filepath.Join(t.TempDir(), "output")
 		cmd := exec.Command("bash", "-ec", lookup(steps["settings"], "run").(string))
 		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), "DIRECTORY=lab", "GITHUB_OUTPUT="+output)
+		cmd.Env = append(os.Environ(), "DIRECTORY=lab", "LAB="+step.lab, "GITHUB_OUTPUT="+output)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}

@@ -2,6 +2,7 @@
 # Copy this file to .github/workflows/ in the private repository with your
 # grade.toml and your roster or submissions. Everyone who can read the
 # repository can read students' code, seeds and grades in its artifacts.
+# grade.toml must name the lab, as in lab = "raft".
 name: grade
 on:
   workflow_dispatch:

@@ -1,6 +1,6 @@
 # GitLab CI: eight jobs grade one share each, and a ninth job combines them. Include
 # or copy this file in the .gitlab-ci.yml of the private project with your grade.toml
-# and submissions/.
+# and submissions/. grade.toml must name the lab, as in lab = "raft".
 variables:
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
   GRADE_VERSION: main # use a tag or a commit, because all jobs need the same

@@ -6,6 +6,7 @@
 #	kubectl port-forward service/queue 4222 &
 #	QUEUE=nats://grade:PASSWORD@127.0.0.1:4222 grade batch submissions/ --course grade.toml --out results/ --queue env:QUEUE
 #
+# grade.toml must name the lab, as in lab = "raft".
 # To add workers at any time: kubectl scale deployment/grade-worker --replicas=20
 apiVersion: v1
 kind: Service

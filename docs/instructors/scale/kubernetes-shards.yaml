@@ -1,6 +1,7 @@
 # Kubernetes: an indexed Job with eight pods that grade one share each, and a Job that
 # combines them. All pods mount the volume claim "course" (ReadWriteMany), which contains
 # submissions/ and grade.toml. The image needs Go and grade.
+# grade.toml must name the lab, as in lab = "raft".
 #
 #	kubectl apply -f kubernetes-shards.yaml -l step=share
 #	until kubectl get job/grade-share -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 30; done

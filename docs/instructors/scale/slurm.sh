@@ -5,7 +5,7 @@
 #	sh slurm.sh 16
 #
 # Go and grade must be in PATH on all nodes. If a task is lost, run this again. Nothing is
-# graded twice.
+# graded twice. grade.toml must name the lab, as in lab = "raft".
 #SBATCH --job-name=grade
 #SBATCH --cpus-per-task=2
 #SBATCH --mem=5G

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/labs"
 )
 
 //go:embed ci/*.yml
@@ -47,10 +48,6 @@ func (c *Commands) initCI(dir, service string) error {
 	if root != dir {
 		settings.Directory = relativeYAMLPath(root, dir)
 	}
-	settings.Lab, err = c.labForCI(root)
-	if err != nil {
-		return err
-	}
 	courseFile := ""
 	for _, folder := range []string{dir, root} {
 		course := filepath.Join(folder, "grade.toml")
@@ -59,6 +56,15 @@ func (c *Commands) initCI(dir, service string) error {
 			settings.Course = relativeYAMLPath(root, course)
 			break
 		}
+	}
+	course := c.readCICourse(courseFile)
+	lab, err := c.chooseCILab(dir, course)
+	if err != nil {
+		return err
+	}
+	settings.Lab, err = c.labForCI(root, lab)
+	if err != nil {
+		return err
 	}
 
 	var b bytes.Buffer
@@ -87,7 +93,6 @@ func (c *Commands) initCI(dir, service string) error {
 			name = rel
 		}
 	}
-	c.warnAboutCICourse(dir, courseFile, settings.Lab)
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, struct {
 			File    string `json:"file"`
@@ -96,6 +101,8 @@ func (c *Commands) initCI(dir, service string) error {
 	}
 
 	c.Print("Commit %s to grade every push.\n", "提交 %s，之后每次推送都会评分。\n", name)
+	c.Print("The job tests the lab %s. For another lab, change the line \"lab:\" in that file.\n",
+		"CI 任务测试的是实验 %s。要测试其他实验，请修改该文件里的“lab:”一行。\n", settings.Lab)
 	if settings.Version == "main" {
 		c.Print(`This follows raftlab's main branch, because this build isn't a release. So grades can
 change mid-semester. The repository github.com/raftlab/raftlab must be public. Until then,
@@ -116,50 +123,62 @@ docs/instructors/ci.md。
 	return nil
 }
 
-// labForCI returns the value of --lab for a job that runs in the repository's root, quoted for YAML if necessary. It
-// returns "" if the flag isn't set, or if the job couldn't read the lab.
-func (c *Commands) labForCI(root string) (string, error) {
-	if c.Lab == "" || isBuiltinLab(c.Lab) {
-		return c.Lab, nil
+// readCICourse reads the job's course file, and warns if it has private entries. It returns nil if file is "", or if
+// the file has a mistake, which the job reports.
+func (c *Commands) readCICourse(file string) *batch.Course {
+	course, err := batch.ReadCourse(file)
+	if err != nil {
+		return nil
 	}
-	if _, err := c.OpenLab(c.Lab); err != nil {
-		return "", err
+	if len(course.Students) > 0 {
+		c.Note("grade.toml has entries under [students]. Remove them, because students can read this file.\n",
+			"grade.toml 里有 [students] 条目。学生可以阅读这个文件，请删除这些条目。\n")
 	}
-	dir, err := filepath.Abs(c.Lab)
+	return course
+}
+
+// chooseCILab returns the name or the folder of the lab that the job for dir tests. The choice is made now, because a
+// job without a lab would test an easier one after the student deletes a folder. course may be nil.
+func (c *Commands) chooseCILab(dir string, course *batch.Course) (string, error) {
+	switch bundled := filepath.Join(dir, bundledLabDir); {
+	case c.Lab != "":
+		_, err := c.OpenLab(c.Lab)
+		return c.Lab, err
+	case course != nil && course.Lab != "":
+		return course.Lab, nil
+	case isLabDir(bundled):
+		return bundled, nil
+	case course != nil:
+		g := &grading{course: course}
+		g.edition = course.Profile
+		g.raft = string(course.Raft)
+		return g.class(dir).LabOfCourseFile(course.Raft.IsReference())
+	}
+
+	// A template repository may have no code yet.
+	if co, err := openCheckout(dir, "", nil); err == nil && co.defaultLab() != nil {
+		return co.defaultLab().Name, nil
+	}
+	return labs.Names[0], nil
+}
+
+// labForCI returns the value of --lab for a job that runs in the repository's root, quoted for YAML if necessary.
+func (c *Commands) labForCI(root, lab string) (string, error) {
+	if isBuiltinLab(lab) {
+		return lab, nil
+	}
+	dir, err := filepath.Abs(lab)
 	if err != nil {
 		return "", err
 	}
 
 	rel, err := filepath.Rel(root, dir)
 	if err != nil || !filepath.IsLocal(rel) {
-		c.Note("The job can't use --lab %s, which is outside of the repository.\n",
-			"CI 任务无法使用 --lab %s，因为它不在仓库里。\n", cli.Quote(c.Lab))
-		return "", nil
+		c.Note("The job can't use the lab %s, which is outside of the repository. Commit a copy as %s in the root.\n",
+			"CI 任务无法使用实验 %s，因为它不在仓库里。请把它复制到仓库根目录下的 %s 并提交。\n", cli.Quote(lab), bundledLabDir)
+		rel = bundledLabDir
 	}
 	return strconv.Quote("./" + filepath.ToSlash(rel)), nil // without ./, a folder kv would mean the built-in lab
-}
-
-// warnAboutCICourse warns if the CI job for dir would run the wrong lab, or if its course file has private entries.
-// file is "" if there is no course file, and lab is "" if the job names no lab.
-func (c *Commands) warnAboutCICourse(dir, file, lab string) {
-	course := &batch.Course{}
-	if file != "" {
-		var err error
-		course, err = batch.ReadCourse(file)
-		if err != nil {
-			return // the job reports the error
-		}
-	}
-
-	if len(course.Students) > 0 {
-		c.Note("grade.toml has entries under [students]. Remove them, because students can read this file.\n",
-			"grade.toml 里有 [students] 条目。学生可以阅读这个文件，请删除这些条目。\n")
-	}
-	hasOwnLab := !isBuiltinLab(c.Lab) || isLabDir(filepath.Join(dir, bundledLabDir))
-	if hasOwnLab && lab == "" && course.Lab == "" {
-		c.Note("The job runs a built-in lab. To run yours, commit it as %s, next to a grade.toml with lab = %[1]q.\n",
-			"CI 任务运行的是内置实验。要运行你的实验，请把它提交为 %s，并在旁边的 grade.toml 里写上 lab = %[1]q。\n", bundledLabDir)
-	}
 }
 
 // repositoryOf returns the root of the Git repository that contains a folder. Outside of

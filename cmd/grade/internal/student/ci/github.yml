@@ -15,9 +15,7 @@ jobs:
       - uses: raftlab/raftlab/.github/actions/grade@{{.Version}}
         with:
           lang: {{.Lang}}
-{{- if .Lab}}
           lab: {{.Lab}}
-{{- end}}
 {{- if .Directory}}
           directory: {{.Directory}}
 {{- end}}

@@ -6,9 +6,7 @@ include:
       repository: https://github.com/raftlab/raftlab
       grader: {{.Version}}
       lang: {{.Lang}}
-{{- if .Lab}}
       lab: {{.Lab}}
-{{- end}}
 {{- if .Directory}}
       directory: {{.Directory}}
 {{- end}}
