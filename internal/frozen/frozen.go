@@ -35,7 +35,8 @@ func Current() string {
 }
 
 // Default stands for the release of a lab that declares none. Such a lab may have been used with 0.10 or with 0.11, and
-// must not check less than it did. So these files are those of 0.11, plus each check that 0.11 removed from a function.
+// must not check less than it did. So these files are those of 0.11, plus each check that 0.11 removed from a function,
+// unless a correct program could fail it.
 const Default = "default"
 
 // lastUndeclared is the last release in which lab(...) had no argument release.
