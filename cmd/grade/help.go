@@ -179,9 +179,9 @@ submissions are graded with the same tests, until you use --regrade=accept.
 
 To grade on several machines, use shards or a queue:
 
-  grade batch submissions/ --shard 2/8 --out shard2/   grade one eighth
-  grade batch merge --out results/ shard1/ shard2/ ... combine all shards
-  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222
+  grade batch submissions/ --lab raft --shard 2/8 --out shard2/  one eighth
+  grade batch merge --out results/ shard1/ shard2/ ...           combine them
+  grade batch submissions/ --lab raft --out results/ --queue nats://10.0.0.5:4222
 
 Flags:`,
 			`grade batch DIR|ARCHIVE|CSV... --out DIR [flags]
@@ -194,9 +194,9 @@ Flags:`,
 
 要在多台机器上评分，请使用分片或队列：
 
-  grade batch submissions/ --shard 2/8 --out shard2/   只评八分之一
-  grade batch merge --out results/ shard1/ shard2/ ... 合并所有分片
-  grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222
+  grade batch submissions/ --lab raft --shard 2/8 --out shard2/  只评八分之一
+  grade batch merge --out results/ shard1/ shard2/ ...           合并所有分片
+  grade batch submissions/ --lab raft --out results/ --queue nats://10.0.0.5:4222
 
 选项：`) + "\n" + flags}
 }

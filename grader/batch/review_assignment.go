@@ -36,7 +36,7 @@ func (r *review) noteOtherLabs(fits map[string]courselabs.Fit) {
 	r.noteAssumption("other-lab",
 		i18n.New("These grades may be wrong, because only Raft was tested, and the code seems to be for another lab",
 			"这些成绩可能有误，因为只测试了 Raft，而代码似乎属于另一个实验"),
-		i18n.New("To grade another lab, name it with --lab, and add --regrade", "要评另一个实验，请用 --lab 指定，并加上 --regrade"),
+		regradeOtherLab(),
 		func(g *Grade) string {
 			switch fit := fits[g.ID]; {
 			case fit.SeveralBegun:
@@ -56,15 +56,17 @@ func (r *review) noteGuessedLab(fits map[string]courselabs.Fit) {
 	r.noteAssumption("guessed-lab",
 		i18n.Sprintf("These grades may be wrong, because the lab %s was guessed from the submissions, which contain several labs",
 			"这些成绩可能有误，因为实验 %s 是根据提交猜测的，而提交里含有多个实验", lab),
-		i18n.Sprintf("If you assigned another lab, name it with --lab, and add --regrade. "+
-			"Otherwise write lab = %q at the top of the course file, and pass it with --course",
-			"如果布置的是另一个实验，请用 --lab 指定，并加上 --regrade。否则请在课程文件开头写上 lab = %q，并用 --course 给出", lab),
+		regradeOtherLab(),
 		func(g *Grade) string {
 			if fit := fits[g.ID]; fit.SeveralBegun {
 				return strings.Join(fit.Labs, "/")
 			}
 			return ""
 		})
+}
+
+func regradeOtherLab() i18n.Text {
+	return i18n.New("To grade another lab, name it with --lab, and add --regrade", "要评另一个实验，请用 --lab 指定，并加上 --regrade")
 }
 
 // checkYear lists the students who lose a part that their year lacks, or who got other tests than the class.

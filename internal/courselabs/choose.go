@@ -24,6 +24,7 @@ type Selector struct {
 type Doubt struct {
 	Reason i18n.Text
 	Remedy i18n.Text // advice for a student's command line, to append to Reason; may be empty
+	labs   []string  // the labs that fit equally well, or nil if that isn't the reason
 }
 
 // Choose returns the lab in which every selector matches a test. It prefers byFolder, the folder's default lab. Both
@@ -68,8 +69,9 @@ func (co *Checkout) Choose(byFolder *CheckoutLab, selectors []Selector) (*Checko
 	case len(known) > 0:
 		return nil, &Doubt{
 			Reason: i18n.Sprintf("several labs have tests for %s: %s", "有多个实验含有 %s 对应的测试：%s",
-				names, labNames(candidates)),
+				names, strings.Join(labNames(candidates), ", ")),
 			Remedy: i18n.New(". Choose one with --lab", "。请用 --lab 选择一个"),
+			labs:   labNames(candidates),
 		}
 	}
 	return nil, nil
@@ -101,7 +103,7 @@ func (co *Checkout) labsMatching(s Selector) ([]*CheckoutLab, *Doubt) {
 				Reason: i18n.Sprintf(
 					"%s means raft or %s, depending on the year, and Raft's test files are missing",
 					"%s 在不同的年份指 raft 或 %s，而这里缺少 Raft 的测试文件，无法确定年份",
-					s.Text, labNames(present)),
+					s.Text, strings.Join(labNames(present), ", ")),
 				Remedy: i18n.New(". Add --edition or --lab", "。请加上 --edition 或 --lab"),
 			}
 		}
@@ -184,10 +186,10 @@ func SelectedTests(lab *grader.Lab, edition *submission.Edition, spec grader.Spe
 	return tests, err
 }
 
-func labNames(labs []*CheckoutLab) string {
+func labNames(labs []*CheckoutLab) []string {
 	var names []string
 	for _, l := range labs {
 		names = append(names, l.Name)
 	}
-	return strings.Join(names, ", ")
+	return names
 }

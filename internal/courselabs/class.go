@@ -85,10 +85,10 @@ func (c Class) Lab() (string, error) {
 		// doesn't hold for skeletons, where a student could choose the lab by deleting a folder.
 		return common[0], nil
 	case len(found) > 0:
-		why := i18n.Sprintf("the submissions could be for several labs: %v", "提交可能属于多个实验：%v", found.text())
+		why := i18n.Sprintf("the code could be for several labs: %v", "代码可能属于多个实验：%v", found.text())
 		return "", errChooseLab(why, seen)
 	case doubt != nil:
-		return "", errChooseLab(doubt.Reason, labs.Names)
+		return "", errChooseLab(doubt.Reason, doubt.labs)
 	}
 	return c.labWithoutCode(builtins)
 }
@@ -202,7 +202,7 @@ func (c Class) labWithoutCode(builtins []Builtin) (string, error) {
 	co := withLabs(builtins, submission.Source{Edition: c.Edition}, find)
 	l, doubt := co.Choose(co.Raft(), c.selectors())
 	if doubt != nil {
-		return "", errChooseLab(doubt.Reason, labs.Names)
+		return "", errChooseLab(doubt.Reason, doubt.labs)
 	}
 	return l.Name, nil
 }
@@ -237,16 +237,16 @@ func openSubmission(builtins []Builtin, src submission.Source) *Checkout {
 	return co
 }
 
-// errChooseLab asks for the setting "lab", and shows the line for each of the choices.
+// errChooseLab asks for the setting "lab", and shows the line for each of the choices. nil means all labs.
 func errChooseLab(why i18n.Text, choices []string) error {
 	var lines strings.Builder
 	for _, name := range labs.Names {
-		if slices.Contains(choices, name) {
+		if choices == nil || slices.Contains(choices, name) {
 			fmt.Fprintf(&lines, "\n    lab = %q", name)
 		}
 	}
 	return i18n.Errorf("%v. Choose the lab with --lab, or write one of these lines at the top of the course file:\n%s",
-		"%v。请用 --lab 选择实验，或在课程文件开头写上下面的一行：\n%s", why, lines.String())
+		"%v。请用 --lab 选择实验，或在课程文件开头写上下面几行中的一行：\n%s", why, lines.String())
 }
 
 // findings lists students by the lab or the year of their code.

@@ -69,10 +69,10 @@ only the new files. If a batch is interrupted, run the same command again to con
 
 结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
 命令就会继续。`),
-		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --out results/
+		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch --out results/ --explain ada`,
-			`  grade batch submissions.zip gradebook.csv --out results/
+			`  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch --out results/ --explain ada`),
 		Args: func(cmd *cobra.Command, args []string) error {

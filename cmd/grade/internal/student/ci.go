@@ -124,10 +124,15 @@ docs/instructors/ci.md。
 }
 
 // readCICourse reads the job's course file, and warns if it has private entries. It returns nil if file is "", or if
-// the file has a mistake, which the job reports.
+// the file has a mistake.
 func (c *Commands) readCICourse(file string) *batch.Course {
+	if file == "" {
+		return nil
+	}
 	course, err := batch.ReadCourse(file)
 	if err != nil {
+		c.NoteOnce(i18n.Sprintf("%v\nCorrect the course file, and check that the job names the same lab.",
+			"%v\n请改正课程文件，并确认 CI 任务指定的是同一个实验。", i18n.Message(err)))
 		return nil
 	}
 	if len(course.Students) > 0 {
@@ -152,7 +157,8 @@ func (c *Commands) chooseCILab(dir string, course *batch.Course) (string, error)
 		g := &grading{course: course}
 		g.edition = course.Profile
 		g.raft = string(course.Raft)
-		return g.class(dir).LabOfCourseFile(course.Raft.IsReference())
+		err := c.chooseCourseLab(g, []string{dir})
+		return c.Lab, err
 	}
 
 	// A template repository may have no code yet.

@@ -46,7 +46,7 @@ func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 	return course, nil
 }
 
-// class returns a class whose only submission is the code in dir, so that the course file means the same as in a batch.
+// class returns a class whose only submission is the code in dir.
 func (g *grading) class(dir string) courselabs.Class {
 	class := cli.ClassOf(g.course)
 	class.Edition = g.edition
