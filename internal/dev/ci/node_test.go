@@ -10,16 +10,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// mockNode returns a stand-in for Node that runs shell scripts, and passes its version to them in RUNS_ON.
-func mockNode(version string) string {
-	return "#!/bin/sh\nexport RUNS_ON=" + version + `
+// mockNode returns a stand-in for Node that runs shell scripts, and passes its version to them in RUNS_ON. libraries is
+// the folder that it searches besides NODE_PATH.
+func mockNode(version, libraries string) string {
+	return "#!/bin/sh\nexport RUNS_ON=" + version + " SEARCHES=$NODE_PATH" + libraries + `
 [ "$1" = --version ] && exec echo "$RUNS_ON"
+[ "$1" = -p ] && exec echo "$SEARCHES"
 exec sh "$@"`
 }
 
-// debianNpm works only on Debian's Node. It prints the version of the Node that a package's scripts would get.
+// debianNpm works only with Debian's libraries. It prints the version of the Node that runs it.
 const debianNpm = `#!/usr/bin/env node
-[ "$RUNS_ON" = v18.0.0 ] && node --version`
+[ "$SEARCHES" = /debian ] && echo "$RUNS_ON"`
 
 const mockMicromamba = `#!/bin/sh
 mkdir -p bin/node/conda/bin && cp new-node bin/node/conda/bin/node`
@@ -39,8 +41,8 @@ func TestDebiansNpmWorksBesideANewerNode(t *testing.T) {
 		dir := t.TempDir()
 		err := os.CopyFS(dir, fstest.MapFS{
 			".ci/node":       {Data: script},
-			"new-node":       executable(mockNode("v99.0.0")),
-			"usr/node":       executable(mockNode("v18.0.0")),
+			"new-node":       executable(mockNode("v99.0.0", "")),
+			"usr/node":       executable(mockNode("v18.0.0", "/debian")),
 			"usr/npm":        executable(debianNpm),
 			"usr/npx":        executable(debianNpm),
 			"usr/micromamba": executable(mockMicromamba),
@@ -51,12 +53,13 @@ func TestDebiansNpmWorksBesideANewerNode(t *testing.T) {
 
 		cmd := exec.Command("sh", "-ec", `PATH="$PWD/bin/node/bin:$PWD/usr:$PATH"; `+setup+"; sh .ci/node; npm; npx")
 		cmd.Dir = dir
+		cmd.Env = append(os.Environ(), "NODE_PATH=")
 		out, err := cmd.Output()
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 		if diff := cmp.Diff("v99.0.0\nv99.0.0\n", string(out)); diff != "" {
-			t.Errorf("%s: the Node of npm's and npx's scripts (-want +got):\n%s", name, diff)
+			t.Errorf("%s: the Node that runs npm and npx (-want +got):\n%s", name, diff)
 		}
 	}
 }
