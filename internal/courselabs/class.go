@@ -1,7 +1,7 @@
 package courselabs
 
 // This file chooses the lab of a whole class. A submission can rule labs out, but it can't tell which of its labs was
-// assigned: a finished Raft beside an untouched kv/ deserves full marks in one assignment, and none in the other.
+// assigned: a finished Raft next to an untouched kv/ earns all points in one assignment, and none in the other.
 
 import (
 	"cmp"
