@@ -57,6 +57,9 @@ type Reproducer struct {
 	// Sources maps the file names in stack traces to the paths of the student's files.
 	Sources map[string]string `json:"sources,omitempty"`
 
+	// Withheld is a copy of Failure.Withheld. A replay can't work it out again, because it lacks the checkout.
+	Withheld []Withheld `json:"withheld,omitempty"`
+
 	// Rebuild is set if server.wasm only runs on an older grader. The method Program then compiles the student's files
 	// again.
 	Rebuild bool `json:"rebuild,omitempty"`
@@ -106,7 +109,7 @@ func (p *Program) reproducer(t *TestResult) (*Reproducer, error) {
 	r := &Reproducer{
 		Format: ReproducerFormat, Grader: Version(), Kind: p.kind, Raft: p.raft(), Seed: t.Runs[i].Seed,
 		Property: f.Property, Time: f.Time, Message: f.Message, Hash: t.Runs[i].Hash, Edition: p.testerEdition(),
-		files: make(map[string][]byte),
+		Withheld: f.Withheld, files: make(map[string][]byte),
 	}
 	if m := p.module; m != nil {
 		r.Module = m.Hash
@@ -215,6 +218,7 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 		// property NoSharedVariable only for such code, so infer it from that.
 		p.inCourse = r.Property == string(check.NoSharedVariable)
 		p.savedEdition = r.Edition
+		p.savedWithheld = r.Withheld
 		return r.withLegacyBehavior(ctx, p), nil
 	}
 	return nil, fmt.Errorf("%w: the file has a scenario, but no server to run it on", ErrNoTests)

@@ -136,6 +136,9 @@ func (r *Report) writeStory(f *grader.Failure, heading, property i18n.Text) {
 		r.writeText("  "+label, r.localize(what), style)
 	}
 
+	if !r.hasListedWithheld {
+		r.writeWithheld(opening.Withheld(f))
+	}
 	if hasCause {
 		writeEvent(f.Cause.Time, f.Cause.What, r.style.plain)
 	}
@@ -146,8 +149,19 @@ func (r *Report) writeStory(f *grader.Failure, heading, property i18n.Text) {
 		}
 		writeEvent(f.Time, symptom, style)
 	}
-	for _, note := range opening.Of(f).Notes {
+	for _, note := range opening.Notes(f) {
 		r.writeSentence(note, r.style.plain)
+	}
+}
+
+// writeWithheld writes the result of [opening.Withheld].
+func (r *Report) writeWithheld(sentences []i18n.Text) {
+	for i, s := range sentences {
+		if i == 0 {
+			r.writeSentence(s, r.style.bold)
+		} else {
+			r.writeText("    ", r.localize(s), r.style.plain)
+		}
 	}
 }
 

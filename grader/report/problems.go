@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
 
@@ -27,6 +28,7 @@ func (r *Report) isComplete(res *grader.Result) bool { return r.opts.Verbose || 
 // writeProblems writes the problems of res. If the report is verbose, or only one test ran, all failures come first in
 // full detail.
 func (r *Report) writeProblems(res *grader.Result) {
+	r = r.listWithheld(res)
 	problems := r.withChosenExample(ranking.Problems(res))
 	count := countTests(res.Parts...)
 	isDetailed := r.opts.Verbose || count.ran+count.skipped+len(res.Further) == 1
@@ -65,6 +67,24 @@ func (r *Report) writeProblems(res *grader.Result) {
 			r.writeTestNames(p)
 		}
 	}
+}
+
+// listWithheld writes what the sandbox withheld from any failing run, and returns the Report for the problems.
+func (r *Report) listWithheld(res *grader.Result) *Report {
+	var failures []*grader.Failure
+	for _, t := range ranking.FailingTests(res) {
+		failures = append(failures, t.Failure)
+	}
+	sentences := opening.Withheld(failures...)
+	if sentences == nil {
+		return r
+	}
+
+	r.printf("\n")
+	r.writeWithheld(sentences)
+	rest := *r
+	rest.hasListedWithheld = true
+	return &rest
 }
 
 // explains reports whether a problem gets more than a row.

@@ -61,6 +61,8 @@ type Report struct {
 
 	// brief is set during [Report.Brief], which omits unhelpful stacks, events and waits even if opts.Verbose is set.
 	brief bool
+	// hasListedWithheld is set if the report has begun with what the sandbox withheld, so that no failure repeats it.
+	hasListedWithheld bool
 }
 
 // omitsNothing reports whether to show even the stacks, events and waits that would not help the student.

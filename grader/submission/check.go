@@ -284,6 +284,7 @@ func (c *checker) load(p *pkg) bool {
 
 	c.checkCopies(p)
 	for _, file := range p.files {
+		c.embedDataFiles(p, file)
 		c.checkDirectives(file)
 		c.checkPackageName(p, file)
 		for _, spec := range file.ast.Imports {
@@ -392,7 +393,7 @@ func (c *checker) checkDirectives(f *file) {
 		if i := strings.IndexFunc(name, func(r rune) bool { return r < 'a' || r > 'z' }); i >= 0 {
 			name = name[:i]
 		}
-		if allowedDirectives[name] {
+		if allowedDirectives[name] || (name == "embed" && f.handlesEmbed) {
 			continue
 		}
 

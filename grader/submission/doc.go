@@ -26,9 +26,9 @@
 //
 //	read       folder, given
 //	recognize  layout, search, years, unknownyear, testnames, gomod, workspace, adapter, conditions
-//	check      check, rules, imports, syntax, braces, harness, raftapi, modules, port
+//	check      check, rules, imports, syntax, braces, harness, raftapi, modules, port, embed
 //	adapt      adapt, signatures, persister, tester, additions
-//	lay out    tree, kit, kvtest, core, loops, counters
+//	lay out    tree, kit, kvtest, core, loops, counters, datafiles
 //
 // # Finding the code
 //
@@ -59,6 +59,9 @@
 //   - Loops that may be endless let virtual time pass.
 //   - Package variables that serve as counters are shared between nodes that the course runs in one process.
 //   - Code that uses os.Args[0] or flag.Parse sees a program named "server" without arguments.
+//   - A single file that is embedded as a string or as bytes becomes a literal.
+//   - Code that reads files gets its small data files, and runs in the tested package's folder. Calls such as
+//     os.ReadFile go through wrappers, which report what the sandbox lacks (see internal/datafile).
 //
 // The course's "go test" compiles other files than the tree has, and may fail although the tree builds.
 // [GoTestProblems] looks for such errors in a complete checkout.
@@ -70,8 +73,7 @@
 //   - standard packages that [Allowed] rejects;
 //   - cgo, assembly and other sources that are not Go;
 //   - symbolic links;
-//   - all directives that are not known to be harmless, such as go:embed, go:linkname, go:wasmimport, go:debug and
-//     //line;
+//   - all directives that are not known to be harmless, such as go:linkname, go:wasmimport, go:debug and //line;
 //   - code that exceeds the [Limits].
 //
 // # Course years
@@ -105,7 +107,7 @@
 // with Copy or Checkpoint, but data that is saved to a copy is lost in a crash.
 //
 // Other habits of solutions need no changes here, because the sandbox handles them at run time. Log files go to a
-// folder in memory, which holds up to 8 MiB in 1024 files and is empty after each start. The sandbox keeps 256 KiB
+// folder in memory, which holds up to 8 MiB in 1024 files and is reset at each start. The sandbox keeps 256 KiB
 // of output per start, and stops a server that prints 64 MiB. log.Fatal, os.Exit, a panic, a deadlock or an endless
 // loop stops only that server, and the report shows the line and the stack.
 //

@@ -143,6 +143,7 @@ func (t *Tree) restoreNames(msg string) string {
 	}
 	msg = strings.ReplaceAll(t.restoreRaftNames(msg), t.code.kitPath("rand"), "math/rand")
 	msg = strings.ReplaceAll(msg, t.code.kitPath("gob"), "encoding/gob")
+	msg = strings.ReplaceAll(msg, wrapperPrefix, "")
 	return strings.TrimSuffix(strings.ReplaceAll(msg, "; check go.mod)", ")"), " ")
 }
 

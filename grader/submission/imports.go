@@ -87,7 +87,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		replace(c.kitPath("rand"))
 	case imp == "encoding/gob":
 		c.gobImports = append(c.gobImports, gobImport{p, f, spec})
-	case std:
+	case std, imp == "embed" && f.handlesEmbed:
 	case own:
 		c.checkStudentImport(p, f, spec, imp)
 	case imp[0] != '.' && !isStandard(imp):

@@ -22,9 +22,9 @@ type Package struct {
 	Imports []string // sorted import paths, except "unsafe"
 	// Module is the module that the package belongs to, or nil for the student's module.
 	Module *Module
-	// Submitted is set if the package depends on the student's choices: it contains the student's code, is package
-	// main, or belongs to a module that the student picked. Its compiled form must then not be reused for other
-	// submissions.
+	// Submitted is set if the package depends on the student's choices: it contains the student's code or data, is
+	// package main, or belongs to a module that the student picked. Its compiled form must then not be reused for
+	// other submissions.
 	Submitted bool
 }
 
@@ -64,7 +64,7 @@ func (t *Tree) Packages(goVersion string) (map[string]*Package, error) {
 		}
 		p := packages[imp]
 		if p == nil {
-			p = &Package{Path: imp, Dir: dir, Module: t.otherModules[imp], Submitted: dir == t.Main}
+			p = &Package{Path: imp, Dir: dir, Module: t.otherModules[imp], Submitted: dir == t.Main || dir == filesFolder}
 			packages[imp] = p
 		}
 		p.Files = append(p.Files, name)

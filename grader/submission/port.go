@@ -4,7 +4,6 @@ package submission
 // that platform, and students can't change them. The checks for forbidden code run on the ported files.
 
 import (
-	"bytes"
 	"fmt"
 	"go/ast"
 	"go/build"
@@ -13,12 +12,13 @@ import (
 	"go/token"
 	gotypes "go/types"
 	"io"
-	"io/fs"
 	"maps"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // otherSystems lists the GOOS values to try for a package that doesn't support GOOS=wasip1. "js" comes first, because
@@ -127,7 +127,8 @@ func portableName(name string) string {
 // port rewrites a file of another module for the sandbox, and parses the file again. Lines keep their numbers. f.ast
 // is nil afterwards if the result has a syntax error.
 func (c *checker) port(f *file, at location) {
-	edits := slices.Concat(f.dropDirectives(), c.inlineEmbedded(f, at))
+	inlined, _ := c.inlineEmbedded(f, func(name string) ([]byte, i18n.Text) { return c.readFromModule(at, name) })
+	edits := slices.Concat(f.dropDirectives(), inlined)
 	if at.module.Path == deadlockModule {
 		edits = append(edits, f.usePlainMutexes()...)
 	}
@@ -143,7 +144,8 @@ func (c *checker) port(f *file, at location) {
 
 // replacement returns the edit that replaces the source between two positions.
 func (f *file) replacement(from, to token.Pos, text string) edit {
-	return edit{from: f.offset(from), to: f.offset(to), text: text}
+	at := f.fset.PositionFor(from, false)
+	return edit{from: at.Offset, to: f.offset(to), line: at.Line, col: at.Column, text: text}
 }
 
 // dropDirectives returns edits that remove build constraints and //go:nosplit. Outside the runtime, nosplit is only an
@@ -159,62 +161,6 @@ func (f *file) dropDirectives() []edit {
 				edits = append(edits, f.replacement(line.Pos(), line.End(), "//"))
 			}
 		}
-	}
-	return edits
-}
-
-// inlineEmbedded returns edits that turn each //go:embed of a string or byte slice into a literal with the embedded
-// file's contents. The compiler then needs only Go files. The literals count toward Limits.SourceSize. The result is
-// nil if f embeds anything else.
-func (c *checker) inlineEmbedded(f *file, at location) []edit {
-	i := slices.IndexFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
-		return s.Path.Value == `"embed"` && importName(s) == "_"
-	})
-	if i < 0 {
-		return nil
-	}
-
-	// Package embed is forbidden, so point the blank import at an allowed package.
-	imp := f.ast.Imports[i].Path
-	edits := []edit{f.replacement(imp.Pos(), imp.End(), `"errors"`)}
-	left := bytes.Count(f.src, []byte("//go:embed")) // number of directives that are not yet replaced
-	for _, d := range f.ast.Decls {
-		g, ok := d.(*ast.GenDecl)
-		if !ok || g.Tok != token.VAR {
-			continue
-		}
-		for _, spec := range g.Specs {
-			v := spec.(*ast.ValueSpec)
-			doc := g.Doc
-			if g.Lparen.IsValid() {
-				doc = v.Doc
-			}
-			if doc == nil || v.Type == nil {
-				continue
-			}
-			line := doc.List[len(doc.List)-1]
-			name, ok := strings.CutPrefix(line.Text, "//go:embed ")
-			if !ok || !fs.ValidPath(name) {
-				continue
-			}
-
-			name = path.Join(at.dir, name)
-			if ok, _ := at.f.isDir(path.Dir(name)); !ok || c.totalSize > c.folder.limits.SourceSize {
-				return nil
-			}
-			data, err := at.f.readFile(name, c.folder.limits.FileSize)
-			if err != nil {
-				return nil
-			}
-			value := fmt.Sprintf(" = %s(%q)", gotypes.ExprString(v.Type), data)
-			c.totalSize += int64(len(value))
-			edits = append(edits, f.replacement(line.Pos(), line.End(), "//"), f.replacement(v.End(), v.End(), value))
-			left--
-		}
-	}
-
-	if left > 0 {
-		return nil
 	}
 	return edits
 }

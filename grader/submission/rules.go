@@ -33,7 +33,7 @@ type refusal struct {
 }
 
 // allowedPackages holds the standard packages that work in the sandbox and are safe there. It includes os, because
-// students use os.Getenv and os.Exit. The sandbox exposes none of the machine's files, environment variables or users.
+// students use os.Getenv and os.Exit. The sandbox exposes only the program's data files, and nothing of the machine.
 var allowedPackages = wordSet(`
 	bufio bytes cmp context encoding errors fmt hash io iter log maps math os path
 	reflect regexp runtime slices sort strconv strings structs sync time unicode unique unsafe weak
@@ -77,10 +77,10 @@ var refusedPackages = map[string]refusal{
 		"Import the package instead.",
 		"请改为导入那个包。")},
 	"embed": {reason: i18n.New(
-		"a graded server can only contain Go files",
-		"被评分的服务器只能包含 Go 文件"), advice: i18n.New(
-		"Write the data as a Go constant.",
-		"请把数据写成 Go 常量。")},
+		"a graded server can't use embed.FS",
+		"被评分的服务器不能使用 embed.FS"), advice: i18n.New(
+		`Write import _ "embed", and embed each file in a string or a []byte.`,
+		`请写成 import _ "embed"，并把每个文件嵌入一个 string 或 []byte。`)},
 	"testing": {reason: i18n.New(
 		"it is only for test files",
 		"它只能用于测试文件"), advice: i18n.New(
@@ -160,7 +160,7 @@ var refusedPrefixes = []refusal{
 // refusedDirectives maps the name of a forbidden //go: directive to the reason. All other directives are refused too,
 // unless they are in allowedDirectives.
 var refusedDirectives = map[string]i18n.Text{
-	"embed":      i18n.New("a graded server can only contain Go files", "被评分的服务器只能包含 Go 文件"),
+	"embed":      i18n.New(`it works only with import _ "embed"`, `它只能和 import _ "embed" 一起使用`),
 	"linkname":   i18n.New("it gives access to private parts of other packages", "它能访问其他包的私有部分"),
 	"wasmimport": i18n.New("only the lab's framework can call the grader", "只有实验框架可以调用评分器"),
 	"wasmexport": i18n.New("the grader calls only the lab's framework", "评分器只调用实验框架"),

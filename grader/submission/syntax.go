@@ -5,6 +5,7 @@ package submission
 
 import (
 	"bytes"
+	"cmp"
 	"go/ast"
 	"go/parser"
 	"go/scanner"
@@ -27,6 +28,9 @@ type file struct {
 	ast         *ast.File
 	fset        *token.FileSet
 	edits       []edit // in any order, until file.rewritten sorts them by offset
+
+	// handlesEmbed is set if embedDataFiles has replaced or refused the file's //go:embed lines and its import of embed.
+	handlesEmbed bool
 
 	selectionCache map[string]map[string]bool // cached result of file.selections
 }
@@ -79,7 +83,8 @@ func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 
 // rewritten returns the source with all edits applied. Line numbers are unchanged.
 func (f *file) rewritten() []byte {
-	slices.SortStableFunc(f.edits, func(a, b edit) int { return a.from - b.from })
+	// An insertion before a statement must precede a replacement of the statement's first word.
+	slices.SortStableFunc(f.edits, func(a, b edit) int { return cmp.Or(a.from-b.from, a.to-b.to) })
 	return splice(f.src, f.edits)
 }
 

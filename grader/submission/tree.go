@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/datafile"
 )
 
 // Tree is the complete input of the compiler. It is a module that contains the student's packages, a generated package
@@ -27,6 +28,9 @@ type Tree struct {
 	Sources []SourceFile
 	// Skipped lists the files in the student's packages that are not compiled.
 	Skipped []Skipped
+	// Checkout describes the data files that the program gets, and the files that it doesn't. It is nil if the program
+	// reads no files.
+	Checkout *datafile.Checkout
 
 	parsedFiles  map[string]*file   // the files that the grader didn't supply itself, by path in Files
 	otherModules map[string]*Module // the module of each package outside the student's module, by import path
@@ -61,6 +65,7 @@ func layOut(a *adaptedCode) (*Tree, error) {
 	}
 
 	a.shareCounters()
+	t.provideFiles()
 	mainFiles := 0 // number of t.Sources that belong to the first package, usually raft
 	for i, p := range a.pkgs {
 		for k, file := range p.files {

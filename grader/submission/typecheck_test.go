@@ -39,6 +39,8 @@ func TestTypeChecker(t *testing.T) {
 		{"an unused variable", "package raft\n\nfunc f() {\n\tx := 1\n}\n", "raft/x.go:4:2: declared and not used: x"},
 		{"sync is the kit's, columns are the student's", "package raft\n\nimport \"sync\"; var m sync.Mutes\n", "raft/x.go:3:27: undefined: sync.Mutes"},
 		{"an unused import", "package raft\n\nimport \"sync\"\n", `raft/x.go:3:8: "sync" imported and not used`},
+		{"a wrapped function has its own name", "package raft\n\nimport \"os\"\n\nvar a, b = os.ReadFile(1)\n",
+			"raft/x.go:5:24: cannot use 1 (untyped int constant) as string value in argument to os.ReadFile"},
 		{"two errors", "package raft\n\nvar a int = \"\"\nvar b string = 1\n", "raft/x.go:4:16:"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -49,8 +49,8 @@ type Opening struct {
 // Of returns the opening of f.
 func Of(f *grader.Failure) Opening {
 	o := Opening{
-		Message: f.Message, Notes: notes(f), Cause: f.Cause, Proven: f.Cause.IsProven(), Conclusion: conclusion(f),
-		Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
+		Message: f.Message, Notes: append(Withheld(f), Notes(f)...), Cause: f.Cause, Proven: f.Cause.IsProven(),
+		Conclusion: conclusion(f), Code: Code(f, false), Line: parsePlace(Place(f)), Property: property(f),
 	}
 	if lines := Leads(f); lines != nil && o.Line != nil {
 		o.Line.Function = lines[0].Function
@@ -70,7 +70,27 @@ func Of(f *grader.Failure) Opening {
 	return o
 }
 
-func notes(f *grader.Failure) []i18n.Text {
+// Withheld returns the sentences about what the sandbox withheld from the given failing runs. They come before all
+// other notes, because such a failure may be no bug.
+func Withheld(failures ...*grader.Failure) (list []i18n.Text) {
+	const most = 3
+	for _, f := range failures {
+		for _, w := range f.Withheld {
+			if len(list) < most && !slices.Contains(list, w.Text()) {
+				list = append(list, w.Text())
+			}
+		}
+	}
+	if list == nil {
+		return nil
+	}
+	return slices.Insert(list, 0, i18n.New(
+		"The sandbox differs from go test in a way that may have caused a failure:",
+		"沙箱与 go test 有一处不同，失败可能由此造成："))
+}
+
+// Notes returns the rest of f's Opening.Notes.
+func Notes(f *grader.Failure) []i18n.Text {
 	list := slices.Clone(f.KeyEvidence)
 	if f.Cause != nil && f.Cause.Kind == "unrelated" {
 		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))

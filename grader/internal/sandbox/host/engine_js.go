@@ -13,6 +13,7 @@ import (
 	"unsafe"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/datafile"
 )
 
 // engine_js.mjs implements and documents the following functions. It also implements the system calls of the student's
@@ -110,6 +111,8 @@ const (
 	logTrap
 	logFile // the name of a new file
 	logFilesFull
+	logTooManyOpen
+	logReport // a request, as datafile.ParseRequest reads it
 )
 
 // jsEngine runs modules in the JavaScript runtime of the browser or of Node.
@@ -236,6 +239,10 @@ func (in *jsInstance) replay() (err error) {
 			in.p.noticeNewFile(body)
 		case logFilesFull:
 			in.p.noticeFilesFull()
+		case logTooManyOpen:
+			in.p.reportRefusal(datafile.TooManyOpen)
+		case logReport:
+			in.p.reportEncoded(body)
 		case logTrap:
 			return errors.New(string(body))
 		}

@@ -158,6 +158,7 @@ class Program {
   /** Returns the functions that the kit imports. kitFuncs in wasi.go documents them. */
   kit() {
     return this.kitFunctions ??= {
+      ...this.files.dataFunctions(),
       emit: (p, n) => { this.view(); this.burn(n); this.note(EMIT, this.at(p, n)); },
       event: (p, n) => {
         this.view();
@@ -229,13 +230,14 @@ class Program {
   }
 
   write(fd, v, n, p) {
-    if (fd !== 1 && fd !== STDERR) return this.files.writeAt(fd, v, n, undefined, p);
+    if (fd >>> 0 > STDERR) return this.files.writeAt(fd, v, n, undefined, p);
     let total = 0;
     const err = this.files.vectors(v, n, (b) => {
       this.burn(Math.floor(b.length / 16) + 16);
+      total += b.length;
+      if (fd === 0) return; // standard input serves as /dev/null
       this.note(fd === STDERR ? STDERR_LOG : STDOUT, b);
       if ((this.printed += b.length) > this.settings.PrintMax) throw new Stopped(); // engine_js.go reports the fault
-      total += b.length;
     });
     return err || this.put32(p, total >>> 0);
   }

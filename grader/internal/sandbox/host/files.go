@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/datafile"
 )
 
 // This file implements the file system calls of WASI, WebAssembly's system interface, because many students write log
-// files. Each server has its own file system in memory, which is empty at boot, limited in size, and deleted when the
-// server stops. Raft's state belongs in the Persister instead. files_js.mjs implements the same behavior for the
-// browser.
+// files. Each server has its own file system in memory, which is limited in size, and deleted when the server
+// stops. At boot, it has only the program's data files. Raft's state belongs in the Persister instead. files_js.mjs
+// implements the same behavior for the browser.
 //
 // A system call gets its arguments in the slice a, in the order that its comment shows. Arguments whose names end in
 // Ptr are addresses in the program's memory. The result is a WASI error number, or 0 for success.
@@ -188,8 +189,8 @@ func (f *files) node(name string) *node {
 
 func (p *process) wallClock() int64 { return p.clock + epoch + p.clockOffset }
 
-// create creates a file or directory and its missing parents. The file system starts empty, so creating a log file in
-// logs/ or /tmp/ would otherwise fail.
+// create creates a file or directory and its missing parents. Creating a log file in logs/ or /tmp/ would
+// otherwise fail.
 func (p *process) create(name string, dir bool) (*node, uint64) {
 	for at := name; ; at = path.Dir(at) {
 		n := p.files.node(at)
@@ -232,6 +233,7 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 		return errNotDir
 	}
 	if len(p.files.open) >= openMax {
+		p.reportRefusal(datafile.TooManyOpen)
 		return errTooManyOpen
 	}
 
@@ -643,12 +645,14 @@ func (p *process) notice(text string) {
 }
 
 func (p *process) noticeNewFile(name []byte) {
+	p.report(datafile.Request{Kind: datafile.Create, Path: "/" + string(name)})
 	p.notice(strings.ToValidUTF8(string(name), "?") + " is a file in memory: it is gone when this server ends")
 }
 
 func (p *process) noticeFilesFull() {
 	if !p.files.noticedFull {
 		p.files.noticedFull = true
+		p.reportRefusal(datafile.DiskFull)
 		p.notice("this server's files are full (8 MiB, 1024 files): writing to them fails from now on")
 	}
 }

@@ -11,7 +11,7 @@ const CREATE = 1, DIRECTORY = 2, EXCLUSIVE = 4, TRUNCATE = 8;
 const READ = 1n << 1n, WRITE = 1n << 6n;
 const APPEND = 1;
 const ROOT = 4; // descriptor of the root directory
-const FILE = 6, FULL = 7; // kinds of log entries: logFile and logFilesFull in engine_js.go
+const FILE = 6, FULL = 7, OPEN_LIMIT = 8, REPORT = 9; // kinds of log entries: logFile to logReport in engine_js.go
 
 const parent = (name) => (name.includes('/') ? name.slice(0, name.lastIndexOf('/')) : '.');
 const base = (name) => name.slice(name.lastIndexOf('/') + 1);
@@ -237,7 +237,10 @@ export class Files {
     if (node && flags & CREATE && flags & EXCLUSIVE) return EXIST;
     if (node?.dir && (flags & (CREATE | TRUNCATE) || rights & WRITE)) return ISDIR;
     if (node && !node.dir && flags & DIRECTORY) return NOTDIR;
-    if (this.open.size >= this.p.settings.OpenMax) return MANY_OPEN;
+    if (this.open.size >= this.p.settings.OpenMax) {
+      this.p.note(OPEN_LIMIT, new Uint8Array(0));
+      return MANY_OPEN;
+    }
 
     if (!node) {
       node = this.create(name, false);
@@ -302,6 +305,25 @@ export class Files {
       used += piece.length;
     }
     return this.p.put32(out, used);
+  }
+
+  /** Returns the functions that dataFuncs in datafiles.go documents, by name. */
+  dataFunctions() {
+    return {
+      install: (at, n, dataAt, size) => {
+        const name = this.path(ROOT, at, n);
+        if (typeof name === 'number' || !this.p.has(dataAt, size)) return;
+        const node = this.create(name, false);
+        if (typeof node === 'number' || node.dir || !this.resize(node, size >>> 0)) return;
+        node.data.set(this.p.at(dataAt, size));
+        node.mtime = this.p.settings.Epoch;
+      },
+      report: (at, n) => {
+        this.p.view();
+        this.p.burn(n);
+        this.p.note(REPORT, this.p.at(at, n));
+      },
+    };
   }
 
   /** Returns the WASI system calls for files, by name. */

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/datafile"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
@@ -35,8 +36,9 @@ type process struct {
 
 	hostWork      int64 // fuel charged in this step for data passed to the host
 	files         files
-	types         []byte // the program's description of its RPC types, as JSON
-	state         []byte // the program's encoded fields, which it reports during an inspection
+	onRequest     func(datafile.Request) // set by WithMonitor, or nil
+	types         []byte                 // the program's description of its RPC types, as JSON
+	state         []byte                 // the program's encoded fields, which it reports during an inspection
 	internedNames map[string]string
 
 	probe       Probe

@@ -2,7 +2,7 @@ package host
 
 // This file implements the host functions, which a sandboxed program imports. Three of them serve the kit, which is
 // our code inside the student's program. The rest are the system calls of WASI, WebAssembly's system interface.
-// files.go adds the calls for files.
+// files.go adds the calls for files, and datafiles.go those for a program that reads its own files.
 //
 // A host function gets its arguments in the slice a, in the order that its comment shows. Arguments whose names end in
 // Ptr are addresses in the program's memory. The result is a WASI error number, or 0 for success.
@@ -81,6 +81,9 @@ type hostFunc func(p *process, m memory, a []uint64) uint64
 func importFunc(module, name string) hostFunc {
 	if module == "raftlab" {
 		if f := kitFuncs[name]; f != nil {
+			return f
+		}
+		if f := dataFuncs[name]; f != nil {
 			return f
 		}
 	} else if f := wasiFuncs[name]; f != nil {
@@ -236,17 +239,20 @@ func fdRead(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[3], 0)
 }
 
-// fdWrite implements fd_write(fd, vectorsPtr, vectorCount, resultPtr).
+// fdWrite implements fd_write(fd, vectorsPtr, vectorCount, resultPtr). Standard input discards the data, so that it can
+// serve as /dev/null.
 func fdWrite(p *process, m memory, a []uint64) uint64 {
 	fd := uint32(a[0])
-	if fd != fdStdout && fd != fdStderr {
+	if fd > fdStderr {
 		return writeAt(p, m, a, -1, a[3])
 	}
 
 	total := uint32(0)
 	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
-		p.print(fd == fdStderr, b)
+		if fd != fdStdin {
+			p.print(fd == fdStderr, b)
+		}
 		total += uint32(len(b))
 		return false
 	})

@@ -355,6 +355,7 @@ func init() {
 			_, err := os.Create("last")
 			tester.Annotate("", fmt.Sprint("last: ", err), "")
 		},
+		"datafiles": useDataFiles,
 		"fillfiles": func(rf *Raft) {
 			log.SetFlags(0)
 			f, err := os.Create("big.log")
