@@ -108,6 +108,7 @@
 //	review_names.go           lists grades that rest on an earlier release's reading of names
 //	review_settings.go        lists settings that have no effect
 //	review_tables.go          lists tables that have no effect
+//	review_withheld.go        lists failures that the sandbox may have caused
 //
 // Writing the output:
 //

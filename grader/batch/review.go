@@ -53,6 +53,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkUnreadable()
 	r.checkUnsupported()
 	r.checkImports()
+	r.checkWithheld()
 	r.checkReferenceRaft()
 	r.checkMachine()
 	r.checkIncomplete()

@@ -165,6 +165,7 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 			a.Unreadable = hash
 		}
 		a.Submission = files.Hash()
+		a.WithoutData = intake.HashWithoutData(files)
 		b.submissions[a.Submission] = nil
 		b.old.hasCodeCache[a.Submission] = slices.ContainsFunc(intake.Names(files), isGoFile)
 		if b.o.Store.hasSubmission(a.Submission) {

@@ -36,19 +36,24 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if sub != "" {
 		tree = commit + ":" + path.Clean(sub)
 	}
+	unreadable := fmt.Sprintf("git cannot read commit %s of %s", commit, repo)
+	return collect(func(t *importer) error { return t.addTree(ctx, dir, tree, unreadable) })
+}
+
+// addTree adds the files of a tree in the Git folder dir. `unreadable` begins the error if git can't list them.
+func (t *importer) addTree(ctx context.Context, dir, tree, unreadable string) error {
 	list, err := startGit(ctx, dir, "ls-tree", "-r", "-z", "--full-tree", tree)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer list.stop()
 
 	objects, err := startGit(ctx, dir, "cat-file", "--batch")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer objects.stop()
 
-	imp := newImporter()
 	left := int64(MaxUnpacked)
 	for {
 		line, err := list.out.ReadString(0)
@@ -56,17 +61,17 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 			break
 		}
 		if err == nil {
-			err = objects.importFile(imp, strings.TrimSuffix(line, "\x00"), &left)
+			err = objects.importFile(t, strings.TrimSuffix(line, "\x00"), &left)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 
 	if err := list.cmd.Wait(); err != nil {
-		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.stderr.String()))
+		return fmt.Errorf("%s: %s", unreadable, strings.TrimSpace(list.stderr.String()))
 	}
-	return imp.finish()
+	return nil
 }
 
 // gitDir returns the absolute path of repo's .git folder, or of repo itself if it is a bare repository. It rejects a
@@ -177,7 +182,7 @@ func (g *gitCommand) importFile(imp *importer, line string, left *int64) error {
 	switch {
 	case words[0] == submodule:
 		return nil
-	case words[0] != link && !IsSource(name):
+	case words[0] != link && !imp.keeps(name):
 		return imp.add(name, entry{}) // keep only the file's name
 	}
 

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"os"
 	"path"
+
+	"github.com/raftlab/raftlab/internal/archive"
 )
 
 // Extract writes the code in an archive to the folder dir. It never replaces a file, or writes outside of dir.
@@ -11,10 +13,17 @@ import (
 // It reads the archive as ReadSubmission does, but also keeps vendored modules, go.work, and files with the base names
 // in `keep`. Other files are empty.
 func Extract(name, dir string, keep ...string) error {
-	t := newImporter()
-	t.keepsVendor = true
-	t.keptNames = append([]string{"go.work", "modules.txt"}, keep...)
-	files, err := t.readArchive(name)
+	b, err := readArchive(name)
+	if err != nil {
+		return err
+	}
+	var keeps func(name string) bool
+	files, err := collect(func(t *importer) error {
+		t.keepsVendor = true
+		t.keptNames = append([]string{"go.work", "modules.txt"}, keep...)
+		keeps = t.keeps
+		return t.unpack(archive.ByName(name), b)
+	})
 	if err != nil {
 		return err
 	}
@@ -27,7 +36,7 @@ func Extract(name, dir string, keep ...string) error {
 
 	for _, name := range files.names() {
 		// It doesn't matter if this system forbids the name of a lab report, for example.
-		if err := writeEntry(root, name, files.entries[name]); err != nil && t.keeps(name) {
+		if err := writeEntry(root, name, files.entries[name]); err != nil && keeps(name) {
 			return err
 		}
 	}

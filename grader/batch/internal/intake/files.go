@@ -19,14 +19,17 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/archive"
+	"github.com/raftlab/raftlab/internal/datafile"
 )
 
-// Files is an immutable submission in memory. It has the names of all files, but stores contents only for .go files
-// and go.mod.
+// Files is an immutable submission in memory. It has the names of all files, but stores contents only for .go files,
+// go.mod and the data files that the code names.
 type Files struct {
 	entries map[string]entry // by slash-separated path; folders have no entry
 	size    int64            // the total bytes of data in entries
 	hash    string           // set by importer.finish
+
+	hashWithoutData string // see HashWithoutData
 }
 
 // entry is one file of a submission.
@@ -83,6 +86,9 @@ type importer struct {
 	depth         int    // the nesting depth of the archive being unpacked; 0 for the submission itself
 	prefix        string // the folder that is prepended to the names being added, or ""
 
+	folders   map[string]bool // the visible folders, even if they are empty or have only hidden files
+	dataFiles map[string]bool // the paths of the data files to keep; nil in the first pass
+
 	// Extract keeps more than a batch does.
 	keepsVendor bool
 	keptNames   []string // the base names of further files whose contents are kept
@@ -93,6 +99,7 @@ func newImporter() *importer {
 		files:         Files{entries: make(map[string]entry)},
 		innerArchives: make(map[string][]byte),
 		tarBudget:     MaxUnpacked,
+		folders:       make(map[string]bool),
 	}
 }
 
@@ -134,14 +141,18 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 			"名字 %s 指向提交内容之外", quoteName(name)))
 	}
 
-	if strings.HasSuffix(name, `\`) { // a folder, even if the archive doesn't mark it as one
-		return clean, false, nil
-	}
+	visible := t.prefix
 	for dir := range strings.SplitSeq(clean, "/") {
 		switch {
 		case dir[0] == '.', dir == "__MACOSX", dir == "node_modules", dir == "vendor" && !t.keepsVendor:
+			t.folders[visible] = true
 			return clean, false, nil
 		}
+		visible = path.Join(visible, dir)
+	}
+	if strings.HasSuffix(name, `\`) { // a folder, even if the archive doesn't mark it as one
+		t.folders[full] = true
+		return clean, false, nil
 	}
 	return full, true, nil
 }
@@ -161,7 +172,7 @@ func IsSource(name string) bool { return path.Ext(name) == ".go" || path.Base(na
 
 // keeps reports whether the contents of the named file become part of the submission.
 func (t *importer) keeps(name string) bool {
-	return IsSource(name) || slices.Contains(t.keptNames, path.Base(name))
+	return IsSource(name) || t.dataFiles[name] || slices.Contains(t.keptNames, path.Base(name))
 }
 
 // namesOtherFormat reports whether a file's extension claims an archive format that can't be unpacked.
@@ -193,8 +204,8 @@ func (t *importer) add(name string, e entry) error {
 	return nil
 }
 
-// addRegular adds a regular file with the contents in r. Only source files and nested archives are read. For other
-// files, only the name is kept.
+// addRegular adds a regular file with the contents in r. Only source files, data files and nested archives are read.
+// For other files, only the name is kept.
 func (t *importer) addRegular(name string, r io.Reader) error {
 	switch {
 	case !t.needsContents(name):
@@ -234,7 +245,11 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 		return t.add(name, entry{})
 	}
 
-	b, err := io.ReadAll(io.LimitReader(r, maxFile))
+	limit := int64(maxFile)
+	if t.dataFiles[name] {
+		limit = datafile.MaxSize + 1 // enough for the build to see that the file is too large
+	}
+	b, err := io.ReadAll(io.LimitReader(r, limit))
 	if err != nil {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), err))
 	}
@@ -373,5 +388,5 @@ func (f *Files) Zip() []byte {
 // Names returns the names of a submission's files, sorted.
 func Names(f *Files) []string { return f.names() }
 
-// Contents returns the stored contents of a source file, or the target of a link. It returns nil for other files.
+// Contents returns the stored contents of a source or data file, or the target of a link. It returns nil for other files.
 func Contents(f *Files, name string) []byte { return f.entries[name].data }

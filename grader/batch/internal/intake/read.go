@@ -31,11 +31,16 @@ func ReadSubmission(name string) (*Files, error) {
 	if info.IsDir() {
 		return readFolder(name)
 	}
-	return newImporter().readArchive(name)
+
+	b, err := readArchive(name)
+	if err != nil {
+		return nil, err
+	}
+	return Unpack(archive.ByName(name), b)
 }
 
-// readArchive reads a submission that consists of one archive.
-func (t *importer) readArchive(name string) (*Files, error) {
+// readArchive returns the bytes of a submission that consists of one archive.
+func readArchive(name string) ([]byte, error) {
 	info, err := os.Stat(name)
 	switch {
 	case err != nil:
@@ -51,23 +56,12 @@ func (t *importer) readArchive(name string) (*Files, error) {
 		return nil, err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, MaxArchive))
-	if err != nil {
-		return nil, err
-	}
-	if err := t.unpack(archive.ByName(name), b); err != nil {
-		return nil, err
-	}
-	return t.finish()
+	return io.ReadAll(io.LimitReader(f, MaxArchive))
 }
 
 // Unpack reads an archive of the kind "zip", "tar" or "tar.gz". Its errors are of type *verdict.Rejection.
 func Unpack(kind string, b []byte) (*Files, error) {
-	t := newImporter()
-	if err := t.unpack(kind, b); err != nil {
-		return nil, err
-	}
-	return t.finish()
+	return collect(func(t *importer) error { return t.unpack(kind, b) })
 }
 
 // unpack adds the files in an archive. The contents decide its format. The claimed `kind` matters only if they are
@@ -117,12 +111,7 @@ func readFolder(name string) (*Files, error) {
 		return nil, err
 	}
 	defer root.Close()
-
-	t := newImporter()
-	if err := t.addFolder(folderFS{root}, "."); err != nil {
-		return nil, err
-	}
-	return t.finish()
+	return collect(func(t *importer) error { return t.addFolder(folderFS{root}, ".") })
 }
 
 // addFolder adds the files in a folder.
@@ -145,7 +134,10 @@ func (t *importer) addFolder(fsys fs.FS, dir string) error {
 			return err
 		case !wanted && e.IsDir() && p != dir:
 			return fs.SkipDir
-		case !wanted || e.IsDir():
+		case !wanted:
+			return nil
+		case e.IsDir():
+			t.folders[clean] = true
 			return nil
 		case e.Type()&fs.ModeSymlink != 0:
 			target, _ := fs.ReadLink(fsys, p)
@@ -182,8 +174,11 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 		return nil, err
 	}
 	defer closer.Close()
+	return collect(func(t *importer) error { return t.addUploads(fsys, files) })
+}
 
-	t := newImporter()
+// addUploads adds one student's files and folders from the download of a whole class.
+func (t *importer) addUploads(fsys fs.FS, files []lms.File) error {
 	for _, f := range files {
 		t.prefix = f.Name
 		if f.Name == "." {
@@ -193,7 +188,7 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 		info, err := fs.Stat(fsys, f.Path)
 		switch {
 		case err != nil:
-			return nil, cannotRead(f.Path, err)
+			return cannotRead(f.Path, err)
 		case info.IsDir():
 			err = t.addFolder(fsys, f.Path)
 		default:
@@ -201,12 +196,12 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 			err = t.addFile(fsys, f)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 	}
 
 	t.prefix = ""
-	return t.finish()
+	return nil
 }
 
 // addFile adds one file from the download of a whole class. The file gets the name under which the student uploaded
@@ -289,11 +284,10 @@ func (t *importer) addZip(b []byte) error {
 			return err
 		}
 		mode := f.Mode()
-		if !wanted || mode.IsDir() || strings.HasSuffix(f.Name, "/") {
-			continue
-		}
-
 		switch {
+		case !wanted:
+		case mode.IsDir() || strings.HasSuffix(f.Name, "/"):
+			t.folders[name] = true
 		case mode&fs.ModeSymlink == 0 && !mode.IsRegular():
 			err = t.add(name, entry{mode: fs.ModeNamedPipe}) // this mode stands for any special file
 		case mode.IsRegular() && !t.needsContents(name):
@@ -369,11 +363,13 @@ func (t *importer) addTar(r io.Reader) error {
 		if err != nil {
 			return err
 		}
-		if !wanted || h.Typeflag == tar.TypeDir {
+		if !wanted {
 			continue
 		}
 
 		switch h.Typeflag {
+		case tar.TypeDir:
+			t.folders[name] = true
 		case tar.TypeReg:
 			err = t.addRegular(name, in)
 		case tar.TypeSymlink, tar.TypeLink:

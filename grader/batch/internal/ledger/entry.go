@@ -142,6 +142,8 @@ type Attempt struct {
 	ClonedFrom string `json:"clonedFrom,omitempty"`
 	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
 	Committed time.Time `json:"committed,omitzero"`
+	// WithoutData is set if the code has data files. It is the hash that the code had in ledgers of format 2 and older.
+	WithoutData string `json:"withoutData,omitempty"`
 	// Unreadable is "" unless an earlier upload of this student couldn't be opened. It then holds the placeholder hash
 	// that the earlier upload got as its Submission, because this attempt may be a readable copy of that upload.
 	Unreadable string `json:"unreadable,omitempty"`

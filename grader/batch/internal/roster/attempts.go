@@ -31,7 +31,7 @@ type occurrence struct {
 	author        *Student   // nil if the submission is named after a team
 	group         *group     // the submitter's group at that time; nil if there is none or it is ambiguous
 	reported      timeReport // the submission time according to the files of the same command
-	misreadHashes []string   // hashes of wrongly read copies of this submission, which dropMisread removed
+	misreadHashes []string   // hashes of wrongly read copies of this submission (see reread.go)
 
 	// These fields are empty unless a table names the repository that the code was read from.
 	repository string     // as in ledger.Commit

@@ -120,6 +120,8 @@ type builder struct {
 	teamNames      map[string]bool        // the result of findTeamNames
 	teamClones     map[string]bool        // the result of findTeamClones
 	repositories   map[string]string      // the result of findRepositories
+
+	rereadCode map[*ledger.Attempt]*ledger.Attempt // the result of findRereadCode
 }
 
 // A command summarizes the input files that the instructor passed to one command.
@@ -148,6 +150,7 @@ func build(log ledger.Log, o Options) *Roster {
 		contentsByPath: make(map[string][]string),
 		teamNames:      findTeamNames(log),
 		repositories:   findRepositories(log),
+		rereadCode:     findRereadCode(log),
 	}
 	b.teamClones = b.findTeamClones()
 
@@ -215,8 +218,9 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	fileNumbers := make(map[string]int)
 	authors := make(map[string]*mention) // by source and person
 	for i := range in.Attempts {
-		a := &in.Attempts[i]
+		a, formerHashes := b.completed(&in.Attempts[i])
 		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: findCanvasFileID(a)}
+		o.misreadHashes = formerHashes
 		b.occurrences = append(b.occurrences, o)
 		if !a.Failed {
 			codeKey := a.CodeKey()
