@@ -6,12 +6,8 @@ package student
 import (
 	"context"
 	"errors"
-	"fmt"
-	"hash/fnv"
-	"io/fs"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -32,7 +28,7 @@ func (c *Commands) WatchCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "watch [PART...] [DIR] [flags]",
 		Short: c.Tr("Grade again after every save", "每次保存后重新评分"),
-		Long: c.Tr(`Grade the folder, and grade it again each time a Go file changes. Tests that failed last
+		Long: c.Tr(`Grade the folder, and grade it again each time your code changes. Tests that failed last
 time run first. Saving a file cancels the grading in progress.
 
 In a terminal, the report scrolls with the arrow keys and Space, and these keys work:
@@ -45,7 +41,7 @@ The exams and the finale of "Raft in steps" add these keys:
 
   s  skip the rewrite              t    take corrected steps over into the exam's copy
   r  return to the rewrite         1-8  save your Raft for a year of MIT's course`,
-			`为文件夹评分，之后每当 Go 文件有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
+			`为文件夹评分，之后每当代码有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
 
 在终端里，可以用方向键和空格键滚动报告，还可以使用这些按键：
@@ -111,9 +107,10 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 		exercises.readLines(ctx)
 	}
 
+	files := new(watchedFiles)
 	w := &watcher{
 		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
-		fingerprint:  func() uint64 { return fingerprint(g.source.Dir) + s.advances.Load() },
+		fingerprint:  func() uint64 { return files.fingerprint(g.source.Dir) + s.advances.Load() },
 		pollInterval: 200 * time.Millisecond,
 		grade:        s.grade,
 		notify:       s.printEvent,
@@ -264,36 +261,6 @@ func matchExactly(tests []string) *regexp.Regexp {
 		quoted = append(quoted, regexp.QuoteMeta(t))
 	}
 	return regexp.MustCompile("^(?:" + strings.Join(quoted, "|") + ")$")
-}
-
-// fingerprint returns a number that changes when a Go file or a go.mod below dir changes. The watcher polls this
-// number instead of using file notifications. Polling works on every file system, even when an editor replaces a whole
-// folder.
-func fingerprint(dir string) uint64 {
-	h := fnv.New64a()
-	if target, err := filepath.EvalSymlinks(dir); err == nil {
-		dir = target // WalkDir doesn't follow symbolic links
-	}
-
-	filepath.WalkDir(dir, func(p string, e fs.DirEntry, err error) error {
-		if err != nil {
-			return nil // the file may have been deleted during the walk
-		}
-		if e.IsDir() {
-			if p != dir && strings.HasPrefix(e.Name(), ".") {
-				return fs.SkipDir
-			}
-			return nil
-		}
-		if filepath.Ext(p) != ".go" && e.Name() != "go.mod" {
-			return nil
-		}
-		if info, err := os.Stat(p); err == nil {
-			fmt.Fprintf(h, "%s %d %d\n", p, info.Size(), info.ModTime().UnixNano())
-		}
-		return nil
-	})
-	return h.Sum64()
 }
 
 // untilTerminated returns a context that is also canceled by SIGTERM and SIGHUP. Commands use it if they must clean up

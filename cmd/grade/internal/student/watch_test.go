@@ -128,7 +128,8 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 	}
 
 	write("raft/raft.go", "package raft")
-	last := fingerprint(dir)
+	files := new(watchedFiles)
+	last := files.fingerprint(dir)
 	for _, c := range []struct {
 		name, text string
 		news       bool // the fingerprint should change
@@ -138,9 +139,13 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 		{".git/x.go", "package x", false},
 		{"raft/new.go", "package raft", true},
 		{"go.mod", "module x", true},
+		{"raft/config.json", "{}", false},
+		{"raft/new.go", `package raft; import "os"; var config, _ = os.ReadFile("config.json")`, true},
+		{"raft/config.json", "{ }", true},
+		{"raft/notes.txt", "xx", false},
 	} {
 		write(c.name, c.text)
-		now := fingerprint(dir)
+		now := files.fingerprint(dir)
 		if (now != last) != c.news {
 			t.Errorf("%s: news %v, want %v", c.name, now != last, c.news)
 		}
