@@ -1,8 +1,17 @@
-// Reads the Go code of a checkout. Files are selected by name, so .git, logs and data are never opened or unpacked.
-// The limits only protect the page. The grader applies its own to the packages that it compiles.
+// Reads the Go code of a checkout, and the files that this code names, such as config.json. Nothing else is opened or
+// unpacked. The limits only protect the page. The grader applies its own, and decides which files a server gets.
 import { unpackTar } from 'modern-tar';
 import type { Files } from '../grader/api.ts';
-import { FolderError, isIgnoredName, stripTopFolder, unzipText } from '../workbench/folder.ts';
+import {
+  FolderError,
+  isIgnoredName,
+  isText,
+  isVisible,
+  MAX_DATA_SIZE,
+  namedIn,
+  topFolder,
+  unzipText,
+} from '../workbench/folder.ts';
 import type { Source } from './source.ts';
 
 export const MAX_SOURCE_MIB = 32;
@@ -14,43 +23,92 @@ export const MAX_FOLDERS = 2000;
 /** Matches the files that a build can need. */
 const BUILD_INPUT = /\.go$|(^|\/)(go\.mod|go\.work|vendor\/modules\.txt)$/;
 
-const isWanted = (path: string): boolean => BUILD_INPUT.test(path) && !path.split('/').some(isIgnoredName);
+/** A Selection chooses the files of one pass over the checkout. */
+interface Selection {
+  /** Is called with the path of each file, before the file is opened. */
+  wants(path: string): boolean;
+  /** Is called with the size of each wanted file, before the file is read. */
+  fits(size: number): boolean;
+}
 
-/** A Budget counts the wanted files, and throws a FolderError when they exceed a limit. */
-class Budget {
+/** Selects the code, and throws a FolderError if there is too much. */
+class CodeSelection implements Selection {
+  /** The paths of the other files. */
+  readonly others: string[] = [];
   private files = 0;
   private bytes = 0;
 
-  add(size: number): void {
-    this.files++;
+  wants(path: string): boolean {
+    if (BUILD_INPUT.test(path) && isVisible(path)) {
+      if (++this.files > MAX_SOURCE_FILES) throw new FolderError('too-many');
+      return true;
+    }
+    this.others.push(path);
+    return false;
+  }
+
+  fits(size: number): boolean {
     this.bytes += size;
-    if (this.files > MAX_SOURCE_FILES) throw new FolderError('too-many');
     if (this.bytes > MAX_SOURCE_MIB << 20) throw new FolderError('too-large');
+    return true;
   }
 }
 
-/** Returns the checkout's Go code, sorted by path. Throws a FolderError if there is none, or too much. */
+/** Returns the checkout's files, sorted by path. Throws a FolderError if there is no Go code, or too much. */
 export async function readCheckout(source: Source): Promise<Files> {
-  const files = await readSource(source);
-  const paths = Object.keys(files).sort();
-  if (!paths.some((path) => path.endsWith('.go'))) throw new FolderError('no-go');
-  return Object.fromEntries(paths.map((path) => [path, files[path]!]));
+  const selection = new CodeSelection();
+  const code = await readSource(source, selection);
+  if (!Object.keys(code).some((path) => path.endsWith('.go'))) throw new FolderError('no-go');
+
+  const files = { ...(await readData(source, selection.others, code)), ...code };
+  const top = source.kind === 'archive' ? topFolder(code) : '';
+  const paths = Object.keys(files).filter((path) => path.startsWith(top));
+  return Object.fromEntries(paths.sort().map((path) => [path.slice(top.length), files[path]!]));
 }
 
-async function readSource(source: Source): Promise<Files> {
+/**
+ * Returns the files beside the code. A file that isn't read is empty, so that the grader knows of it, and can tell a
+ * student whose server asks for it.
+ */
+async function readData(source: Source, paths: string[], code: Files): Promise<Files> {
+  const isNamed = namedIn(code);
+  const visible = paths.filter(isVisible);
+  const named = new Set(visible.filter(isNamed).slice(0, MAX_SOURCE_FILES));
+  const data: Files = Object.fromEntries(visible.slice(0, MAX_SOURCE_FILES).map((path) => [path, '']));
+
+  // A folder exists only through its files, and a folder for logs often has just a hidden one.
+  for (const path of paths) {
+    const folder = path.slice(0, Math.max(0, path.lastIndexOf('/')));
+    if (folder && !isVisible(path) && isVisible(folder) && isNamed(folder)) data[`${folder}/.keep`] = '';
+  }
+  if (named.size === 0) return data;
+
+  let room = MAX_SOURCE_MIB << 20;
+  const fits = (size: number): boolean => {
+    if (size > Math.min(room, MAX_DATA_SIZE)) return false;
+    room -= size;
+    return true;
+  };
+  const read = await readSource(source, { wants: (path) => named.has(path), fits });
+  for (const [path, text] of Object.entries(read)) data[path] = isText(text) ? text : '';
+  return data;
+}
+
+async function readSource(source: Source, selection: Selection): Promise<Files> {
   switch (source.kind) {
     case 'archive':
-      return stripTopFolder(await readArchive(source.file));
+      return readArchive(source.file, selection);
     case 'handle':
-      return readFiles(await findFiles(listHandle(source.folder)));
+      return readFiles(await findFiles(listHandle(source.folder), selection), selection);
     case 'entry':
-      return readFiles(await findFiles(listEntry(source.folder)));
+      return readFiles(await findFiles(listEntry(source.folder), selection), selection);
     case 'list': {
       const all = source.files.map((file) => ({
         path: file.webkitRelativePath.slice(source.name.length + 1),
         open: async () => file,
       }));
-      return readFiles(all.filter(({ path }) => isWanted(path)));
+      const wanted = all.filter(({ path }) => selection.wants(path));
+      return readFiles(wanted, selection);
     }
   }
 }
@@ -89,29 +147,28 @@ async function* listEntry(folder: FileSystemDirectoryEntry): Listing {
 }
 
 /** Lists the wanted files breadth first, which reaches the limit on folders with the fewest listings. */
-async function findFiles(root: Listing): Promise<FoundFile[]> {
+async function findFiles(root: Listing, selection: Selection): Promise<FoundFile[]> {
   const found: FoundFile[] = [];
   const folders = [{ prefix: '', children: root }];
   for (const { prefix, children } of folders) {
     for await (const child of children) {
-      if (isIgnoredName(child.name)) continue;
-
       const path = prefix + child.name;
-      if ('children' in child) folders.push({ prefix: `${path}/`, children: child.children });
-      else if (isWanted(path)) found.push({ path, open: child.open });
-      if (folders.length > MAX_FOLDERS || found.length > MAX_SOURCE_FILES) throw new FolderError('too-many');
+      if ('open' in child) {
+        if (selection.wants(path)) found.push({ path, open: child.open });
+      } else if (!isIgnoredName(child.name)) {
+        folders.push({ prefix: `${path}/`, children: child.children });
+      }
+      if (folders.length > MAX_FOLDERS) throw new FolderError('too-many');
     }
   }
   return found;
 }
 
-async function readFiles(found: FoundFile[]): Promise<Files> {
+async function readFiles(found: FoundFile[], selection: Selection): Promise<Files> {
   const opened = await Promise.all(found.map(async ({ path, open }) => ({ path, file: await open() })));
-  const budget = new Budget();
-  for (const { file } of opened) budget.add(file.size);
-
+  const fitting = opened.filter(({ file }) => selection.fits(file.size));
   return Object.fromEntries(
-    await Promise.all(opened.map(async ({ path, file }) => [path, await file.text()])),
+    await Promise.all(fitting.map(async ({ path, file }) => [path, await file.text()])),
   );
 }
 
@@ -129,16 +186,13 @@ const cleanPath = (name: string): string =>
     .filter((element) => element !== '' && element !== '.')
     .join('/');
 
-async function readArchive(file: File): Promise<Files> {
+async function readArchive(file: File, selection: Selection): Promise<Files> {
   if (file.size > MAX_ARCHIVE_MIB << 20) throw new FolderError('too-large');
 
-  const budget = new Budget();
   const accept: Accept = (name, size) => {
     const path = cleanPath(name);
     if (path.split('/').includes('..')) throw new FolderError('bad-name');
-    if (!isWanted(path)) return false;
-    budget.add(size);
-    return true;
+    return selection.wants(path) && selection.fits(size);
   };
 
   const files = await unpack(file, accept);

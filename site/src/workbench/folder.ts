@@ -6,6 +6,8 @@ import type { Files } from '../grader/api.ts';
 /** The maximum total size of a folder's text, in bytes. The grader has the same limit for Go files. */
 export const MAX_SIZE = 4 << 20;
 const MAX_FILES = 200;
+/** The maximum size of a data file that a page reads, in bytes. The grader's own limit is lower. */
+export const MAX_DATA_SIZE = 1 << 20;
 
 /** Reports whether a file comes with the lab and is not meant to be edited, such as labrpc, tests or documents. */
 export const isProvidedFile = (name: string): boolean =>
@@ -28,12 +30,26 @@ export class FolderError extends Error {
 export const isIgnoredName = (name: string): boolean =>
   name === 'node_modules' || name === '__MACOSX' || name.startsWith('.');
 
-/** Reports whether to import a file from a zip. Only Go source, go.mod and text documents are imported. */
-function shouldImport(path: string): boolean {
-  const parts = path.split('/');
-  if (parts.some(isIgnoredName)) return false;
-  return /\.(go|md|txt)$/.test(path) || parts.at(-1) === 'go.mod';
+export const isVisible = (path: string): boolean => !path.split('/').some(isIgnoredName);
+
+/** Matches the files that a zip's import always includes: Go source, go.mod and text documents. */
+const ALWAYS_IMPORTED = /\.(go|md|txt)$|(^|\/)go\.mod$/;
+
+/**
+ * Returns a test for the files that the Go code may name in a string or in a //go:embed. The test errs on the generous
+ * side, because package datafile makes the decision.
+ */
+export function namedIn(files: Files): (path: string) => boolean {
+  const names = new Set<string>();
+  for (const [path, text] of Object.entries(files)) {
+    if (!path.endsWith('.go')) continue;
+    for (const piece of text.split(/["`/\n]|go:embed/)) names.add(piece.trim());
+  }
+  return (path) => names.has(path.slice(path.lastIndexOf('/') + 1));
 }
+
+/** Reports whether a file was decoded without loss. The pages can't pass binary files to the grader. */
+export const isText = (decoded: string): boolean => !decoded.includes('\uFFFD');
 
 /** Reports whether a path is relative, not too long, and free of ".." and of characters that Windows forbids. */
 export function isValidPath(path: string): boolean {
@@ -44,14 +60,19 @@ export function isValidPath(path: string): boolean {
 }
 
 /**
- * Strips a top-level folder that contains all files: "lab/raft/raft.go" becomes "raft/raft.go". A folder that directly
- * contains raft.go is kept, because it is the Raft package itself.
+ * Returns the top-level folder that contains all files, such as "lab/", or "". A folder that directly contains raft.go
+ * doesn't count, because it is the Raft package itself.
  */
-export function stripTopFolder(files: Files): Files {
+export function topFolder(files: Files): string {
   const names = Object.keys(files);
-  const top = names[0]?.split('/')[0] ?? '';
-  if (names.some((n) => !n.startsWith(`${top}/`)) || names.some((n) => n === `${top}/raft.go`)) return files;
-  return Object.fromEntries(names.map((n) => [n.slice(top.length + 1), files[n]!]));
+  const top = `${names[0]?.split('/')[0] ?? ''}/`;
+  return names.every((n) => n.startsWith(top) && n !== `${top}raft.go`) ? top : '';
+}
+
+/** Strips the result of topFolder: "lab/raft/raft.go" becomes "raft/raft.go". */
+export function stripTopFolder(files: Files): Files {
+  const top = topFolder(files);
+  return Object.fromEntries(Object.entries(files).map(([name, text]) => [name.slice(top.length), text]));
 }
 
 /** Checks imported files, and returns them without an enclosing folder. Throws a FolderError if they are invalid. */
@@ -68,11 +89,24 @@ export function validateFolder(files: Files): Files {
 export function fromZip(bytes: Uint8Array): Files {
   let total = 0;
   const files = unzipText(bytes, (path, size) => {
-    if (!shouldImport(path)) return false;
+    if (!isVisible(path) || !ALWAYS_IMPORTED.test(path)) return false;
     total += size;
     if (total > MAX_SIZE) throw new FolderError('too-large');
     return true;
   });
+
+  // A data file that doesn't fit must not keep the code from being imported.
+  const isNamed = namedIn(files);
+  const top = topFolder(files);
+  let count = Object.keys(files).length;
+  const data = unzipText(bytes, (path, size) => {
+    const isData = !(path in files) && path.startsWith(top) && isVisible(path) && isValidPath(path) && isNamed(path);
+    if (!isData || count >= MAX_FILES || size > Math.min(MAX_DATA_SIZE, MAX_SIZE - total)) return false;
+    count++;
+    total += size;
+    return true;
+  });
+  for (const [path, text] of Object.entries(data)) files[path] = isText(text) ? text : '';
   return validateFolder(files);
 }
 

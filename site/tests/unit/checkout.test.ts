@@ -16,6 +16,8 @@ const CODE = {
   [`src/${'long/'.repeat(60)}path.go`]: 'package long',
 };
 const CLUTTER = { '.git/a.go': 'x', 'src/book.txt': 'x', 'src/raft/._raft.go': 'x', '__MACOSX/a.go': 'x' };
+/** The grader learns the names of the visible files that aren't read. */
+const READ = { ...CODE, 'src/book.txt': '' };
 
 const toTar = (files: Files) =>
   packTar(
@@ -30,15 +32,27 @@ for (const [format, pack] of Object.entries(FORMATS)) {
   test(`a ${format} yields only the code, without the enclosing folder`, async () => {
     for (const top of ['', './', 'labs/', './labs/', 'labs\\']) {
       const entries = Object.entries({ ...CLUTTER, ...CODE }).map(([name, text]) => [top + name, text]);
-      assert.deepEqual(await read(await pack(Object.fromEntries(entries))), CODE, top);
+      assert.deepEqual(await read(await pack(Object.fromEntries(entries))), READ, top);
     }
+  });
+
+  test(`a ${format} yields the small text files and the folders that the code names`, async () => {
+    const code = 'package raft\n//go:embed words.txt\nvar a = []string{"conf/a.json", "big", "binary", ".env", "logs"}';
+    const named = { 'raft/raft.go': code, 'raft/conf/a.json': '{}', 'raft/words.txt': 'x' };
+    const others = { 'raft/big': 'x'.repeat(2 << 20), 'raft/binary': '\uFFFD', 'raft/.env': 'x', 'raft/logs/.x': 'x' };
+    assert.deepEqual(await read(await pack({ ...named, ...others })), {
+      ...named,
+      'raft/big': '',
+      'raft/binary': '',
+      'raft/logs/.keep': '',
+    });
   });
 
   test(`a truncated ${format} never yields a part of the code`, async () => {
     const whole = await pack({ ...CLUTTER, ...CODE });
     for (let length = 64; length < whole.length; length += 64) {
       await read(whole.subarray(0, length)).then(
-        (files) => assert.deepEqual(files, CODE, `${length} bytes`),
+        (files) => assert.deepEqual(files, READ, `${length} bytes`),
         (e) => assert.equal(e.code, 'not-a-zip', `${length} bytes`),
       );
     }
@@ -55,7 +69,7 @@ test('a folder with too many Go files is rejected', async () => {
   await assert.rejects(readCheckout({ kind: 'list', name: 'labs', files }), { code: 'too-many' });
 });
 
-test('.git is not listed, and data files are not opened', async () => {
+test('.git is not listed, and files that the code doesn’t name are not opened', async () => {
   const children = {
     '.git': { kind: 'directory', entries: () => assert.fail('listed .git') },
     'run.log': { kind: 'file', getFile: () => assert.fail('opened the log') },
@@ -64,6 +78,7 @@ test('.git is not listed, and data files are not opened', async () => {
   const folder = { entries: () => Object.entries(children) } as unknown as FileSystemDirectoryHandle;
   assert.deepEqual(await readCheckout({ kind: 'handle', name: 'labs', folder }), {
     'raft.go': 'package raft',
+    'run.log': '',
   });
 });
 

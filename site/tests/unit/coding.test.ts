@@ -163,6 +163,11 @@ describe('folders', () => {
     assert.deepEqual(toZip(correct), toZip({ ...correct }));
   });
 
+  it('a zip’s data files are imported if the code names them', () => {
+    const named = { 'raft/raft.go': 'package raft\nvar name = "config.json"\n', 'raft/config.json': '{}' };
+    assert.deepEqual(fromZip(toZip({ ...named, 'raft/other.json': '{}' })), named);
+  });
+
   it('a zip’s enclosing folder is removed', () => {
     assert.deepEqual(fromZip(toZip({ 'lab/go.mod': 'module x\n', 'lab/raft/raft.go': 'package raft\n' })), {
       'go.mod': 'module x\n',
