@@ -75,7 +75,7 @@ TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" 
 # These targets run all cases of each test (see internal/dev/tier).
 test-all hostile soak verdicts: export RAFTLAB_TEST_ALL = 1
 
-bin/runtests: bin/wazero/go.work $(wildcard internal/dev/runtests/*.go)
+bin/runtests: bin/wazero/go.work $(wildcard internal/dev/runtests/*.go internal/dev/tier/*.go)
 	@$(GO) build -o $@ ./internal/dev/runtests
 
 test: bin/runtests ## run the quick Go tests, and each command and lab once; needs only Go

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/raft"
 )
 
@@ -101,8 +102,8 @@ func TestLargeSnapshotIsSentOnce(t *testing.T) {
 		name := fmt.Sprintf("%d MiB, %d Mbit, loss %v, reads every %v",
 			c.size>>20, 8000/c.perByte, c.loss, time.Duration(c.readEvery))
 		t.Run(name, func(t *testing.T) {
-			if testing.Short() && c.size > 8<<20 {
-				t.Skip("needs several copies of the snapshot in memory")
+			if c.size > 8<<20 {
+				tier.Long(t) // needs several copies of the snapshot in memory
 			}
 			d := &faultRun{r: sim.NewRNG(1, 99), n: 3}
 			d.cfg.Members.Voters = []raft.ID{1, 2, 3}

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 var (
@@ -610,8 +612,9 @@ func plantedRead(s *Server) uint64 {
 // TestPlantedBugs checks that the tests fail with each planted bug, and that they pass if no bug is active. Without
 // -allbugs, it only tries every eighth bug.
 func TestPlantedBugs(t *testing.T) {
-	if testing.Short() || os.Getenv("RAFT_PLANTED") != "" {
-		t.Skip("builds a program and runs it once for each bug")
+	tier.Long(t) // builds a program and runs it once for each bug
+	if os.Getenv("RAFT_PLANTED") != "" {
+		t.Skip("this process is already a run with a planted bug")
 	}
 
 	program := buildPlanted(t)

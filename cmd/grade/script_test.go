@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/internal/dev/derived"
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // withoutServers are the scripts that compile no server, so they also run with -short.
@@ -33,6 +34,12 @@ func TestScripts(t *testing.T) {
 	t.Parallel()
 	scripts, _ := filepath.Glob("testdata/script/*.txtar")
 	if testing.Short() {
+		// Skip each of the other scripts by name, so that "make test" counts it as a long test.
+		for _, file := range scripts {
+			if name := strings.TrimSuffix(filepath.Base(file), ".txtar"); !slices.Contains(withoutServers, name) {
+				t.Run(name, func(t *testing.T) { tier.Long(t) })
+			}
+		}
 		scripts = nil
 		for _, name := range withoutServers {
 			scripts = append(scripts, "testdata/script/"+name+".txtar")

@@ -5,7 +5,11 @@
 //
 // The first form runs each shell command, also after a failure. A command either prints the events of "go test -json",
 // or counts as a single test, like a linter. Runtests prints a line for each package and step, then the output of each
-// failure, and last a line with the totals.
+// failure, and last the totals:
+//
+//	The tests took 9.5 CPU minutes.
+//	900 long tests are left for make check.
+//	PASSED: 4000 passed, 0 failed, 7 skipped
 //
 // The second form is for the flag -exec of "go test". It runs a test binary, and prints its CPU time for the first
 // form to show. The time that "go test" reports is wall time, which depends on the packages that run alongside.
@@ -67,7 +71,7 @@ func cpuTime(cmd *exec.Cmd) time.Duration {
 
 // runSteps runs steps of the form "NAME: COMMAND", and returns the exit code for this process.
 func runSteps(ctx context.Context, w io.Writer, steps []string) int {
-	s := &summary{w: w}
+	s := newSummary(w)
 	for _, step := range steps {
 		name, command, ok := strings.Cut(step, ": ")
 		if !ok {

@@ -26,6 +26,8 @@ func goTest(events ...event) string {
 func prints(test, line string) event { return event{Action: "output", Test: test, Output: line + "\n"} }
 func ends(test, action string) event { return event{Action: action, Test: test} }
 
+var totalTime = regexp.MustCompile(`The tests took \S+ CPU minutes\.\n`)
+
 func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 	passing := goTest(
 		prints("TestA", "noise"), ends("TestA", "pass"), ends("TestB", "skip"),
@@ -39,46 +41,57 @@ func TestOutputEndsWithFailuresAndTotals(t *testing.T) {
 	}{
 		{
 			"all pass", []string{"lint: echo noise", passing},
-			0, `ok +p +1 passed +1.5 CPU s\n.*\n\nPASSED  2 passed, 0 failed, 1 skipped`,
+			0, `ok +p +1 passed +1.5 CPU s\n.*\n\nPASSED: 2 passed, 0 failed, 1 skipped`,
 		},
 		{
 			"a test fails, and the next step still runs",
 			[]string{goTest(prints("TestA", "got 1"), ends("TestA", "fail"), ends("", "fail")), passing},
-			1, `FAIL  p TestA\ngot 1\n\nFAILED  1 passed, 1 failed, 1 skipped`,
+			1, `FAIL  p TestA\ngot 1\n\nFAILED: 1 passed, 1 failed, 1 skipped`,
 		},
 		{
 			"a pattern selects no test", []string{goTest(ends("", "pass"))},
-			1, `FAIL  Go\nno test ran\n\nFAILED  0 passed, 1 failed, 0 skipped`,
+			1, `FAIL  Go\nno test ran\n\nFAILED: 0 passed, 1 failed, 0 skipped`,
 		},
 		{
 			"a linter fails", []string{"lint: echo unused >&2; exit 3"},
-			1, `FAIL  lint\nunused\nexit status 3\n\nFAILED  0 passed, 1 failed, 0 skipped`,
+			1, `FAIL  lint\nunused\nexit status 3\n\nFAILED: 0 passed, 1 failed, 0 skipped`,
 		},
 		{
 			"the binary crashes after a failure",
 			[]string{goTest(ends("TestA", "fail"), prints("TestB", "panic: nil map"), ends("", "fail"))},
-			1, `FAIL  p\npanic: nil map\n\nFAILED  0 passed, 2 failed, 0 skipped`,
+			1, `FAIL  p\npanic: nil map\n\nFAILED: 0 passed, 2 failed, 0 skipped`,
 		},
 		{
 			"an import doesn't compile",
 			[]string{goTest(
 				event{Action: "build-output", ImportPath: "q", Output: "undefined: x\n"},
 				event{Action: "fail", FailedBuild: "q"})},
-			1, `FAIL  p\nundefined: x\n\nFAILED  0 passed, 1 failed, 0 skipped`,
+			1, `FAIL  p\nundefined: x\n\nFAILED: 0 passed, 1 failed, 0 skipped`,
 		},
 		{
 			"the runner is killed after passing tests", []string{passing + "kill $$"},
-			1, `FAIL  Go\nsignal: terminated\n\nFAILED  1 passed, 1 failed, 1 skipped`,
+			1, `FAIL  Go\nsignal: terminated\n\nFAILED: 1 passed, 1 failed, 1 skipped`,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var out strings.Builder
 			code := runSteps(t.Context(), &out, c.steps)
-			matches := regexp.MustCompile(c.want + `, in \S+ CPU minutes\n$`).MatchString(out.String())
+			matches := regexp.MustCompile(c.want + `\n$`).MatchString(totalTime.ReplaceAllString(out.String(), ""))
 			if code != c.code || !matches || strings.Contains(out.String(), "noise") {
 				t.Errorf("want exit code %d and %q, got %d and:\n%s", c.code, c.want, code, &out)
 			}
 		})
+	}
+}
+
+// This test runs the real "go test", so that it also covers the way from tier.Long to the events.
+func TestLongTestsAndOtherSkipsAreCountedApart(t *testing.T) {
+	var out strings.Builder
+	runSteps(t.Context(), &out, []string{"Go: go test -count=1 -vet=off -json -short ./testdata/skips"})
+
+	want := "\n7 long tests are left for make check.\nPASSED: 3 passed, 0 failed, 4 skipped\n"
+	if !strings.HasSuffix(out.String(), want) {
+		t.Errorf("want the output to end with:%sgot:\n%s", want, &out)
 	}
 }
 
@@ -95,7 +108,7 @@ func FuzzNoOutputHidesAFailedStep(f *testing.F) {
 	f.Add(goTest(prints("TestA", cpuPrefix), ends("TestA", "pass"), ends("", "pass")))
 	f.Add("null\n{}\n{\"Action\":")
 	f.Fuzz(func(t *testing.T, output string) {
-		s := &summary{w: io.Discard}
+		s := newSummary(io.Discard)
 		s.beginStep("step")
 		for line := range strings.Lines(output) {
 			s.addLine(line)

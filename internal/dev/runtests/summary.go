@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -8,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 const module = "github.com/raftlab/raftlab/"
@@ -18,14 +21,25 @@ type event struct {
 
 	ImportPath  string // replaces Package in the compiler's output
 	FailedBuild string // the ImportPath whose errors made Package fail
+	Key         string // the name of a test's attribute, if Action is "attr"
 }
+
+// An outcome is the result of a test that did not fail. A test with subtests has the greatest of their outcomes,
+// because "go test" reports that it passed even if all of them were skipped.
+type outcome int
+
+const (
+	skipped outcome = iota + 1 // for example, because a program is missing
+	long                       // skipped by tier.Long
+	passed
+)
 
 // A summary counts the tests of all steps, and keeps the output of those that fail. A subtest counts as a test.
 type summary struct {
-	w               io.Writer
-	passed, skipped int
-	failures        []string // the heading and the output of each failure
-	cpu             time.Duration
+	w        io.Writer
+	counts   map[outcome]int
+	failures []string // the heading and the output of each failure
+	cpu      time.Duration
 
 	// These fields describe the current step.
 	packages      map[string]*packageRun
@@ -34,10 +48,16 @@ type summary struct {
 	priorFailures int      // the number of failures in earlier steps
 }
 
+func newSummary(w io.Writer) *summary {
+	return &summary{w: w, counts: make(map[outcome]int)}
+}
+
 // A packageRun holds the progress of one package's tests.
 type packageRun struct {
 	running        map[string][]string // the output of each test that has not ended
 	output         []string            // the output that belongs to no test
+	isLong         map[string]bool     // the tests with the attribute tier.LongAttr
+	ofSubtests     map[string]outcome  // for each test, the greatest outcome of its subtests so far
 	passed, failed int
 	cpu            time.Duration // 0 if it wasn't measured
 }
@@ -46,7 +66,7 @@ func (s *summary) beginStep(name string) {
 	fmt.Fprintf(s.w, "== %s\n", name)
 	s.packages = make(map[string]*packageRun)
 	s.otherOutput = nil
-	s.priorPassed = s.passed
+	s.priorPassed = s.counts[passed]
 	s.priorFailures = len(s.failures)
 }
 
@@ -60,8 +80,8 @@ func (s *summary) endStep(name string, cpu time.Duration, err error) {
 		// The runner may have crashed after a test failed.
 		fmt.Fprint(s.w, strings.Join(s.otherOutput, ""))
 	case len(s.packages) == 0:
-		s.passed++
-	case s.passed == s.priorPassed:
+		s.counts[passed]++
+	case s.counts[passed] == s.priorPassed:
 		s.fail(name, []string{"no test ran"})
 	}
 	s.cpu += cpu
@@ -90,7 +110,11 @@ func (s *summary) addLine(line string) {
 
 func (s *summary) packageNamed(name string) *packageRun {
 	if s.packages[name] == nil {
-		s.packages[name] = &packageRun{running: make(map[string][]string)}
+		s.packages[name] = &packageRun{
+			running:    make(map[string][]string),
+			isLong:     make(map[string]bool),
+			ofSubtests: make(map[string]outcome),
+		}
 	}
 	return s.packages[name]
 }
@@ -103,11 +127,19 @@ func (s *summary) addTestEvent(e event) {
 			p.running[e.Test] = append(p.running[e.Test], e.Output)
 		}
 		return
+	case "attr":
+		if e.Key == tier.LongAttr {
+			p.isLong[e.Test] = true
+		}
+		return
 	case "pass":
-		p.passed++
-		s.passed++
+		s.count(p, e.Test, cmp.Or(p.ofSubtests[e.Test], passed))
 	case "skip":
-		s.skipped++
+		if p.isLong[e.Test] {
+			s.count(p, e.Test, long)
+		} else {
+			s.count(p, e.Test, skipped)
+		}
 	case "fail":
 		p.failed++
 		s.fail(e.Package+" "+e.Test, p.running[e.Test])
@@ -116,6 +148,22 @@ func (s *summary) addTestEvent(e event) {
 		return
 	}
 	delete(p.running, e.Test)
+}
+
+// count records the outcome of a test, and passes it on to the test's parents, which end later.
+func (s *summary) count(p *packageRun, test string, o outcome) {
+	s.counts[o]++
+	if o == passed {
+		p.passed++
+	}
+
+	// A subtest's own name may contain slashes, so the parent of TestA/bugs/vote is either TestA/bugs or TestA.
+	for i, c := range test {
+		if c == '/' {
+			parent := test[:i]
+			p.ofSubtests[parent] = max(p.ofSubtests[parent], o)
+		}
+	}
 }
 
 // isProgressLine reports whether e is a line such as "=== RUN   TestName".
@@ -164,13 +212,21 @@ func (s *summary) printRow(passed bool, name, count string, cpu time.Duration) {
 	fmt.Fprintln(s.w, strings.TrimRight(row, " "))
 }
 
-// print writes the failures, and then the line with the totals.
+// print writes the failures, and then the totals.
 func (s *summary) print() {
 	verdict := "PASSED"
 	for _, failure := range s.failures {
 		fmt.Fprintf(s.w, "\n%s\n", failure)
 		verdict = "FAILED"
 	}
-	fmt.Fprintf(s.w, "\n%s  %d passed, %d failed, %d skipped, in %.1f CPU minutes\n",
-		verdict, s.passed, len(s.failures), s.skipped, s.cpu.Minutes())
+
+	fmt.Fprintf(s.w, "\nThe tests took %.1f CPU minutes.\n", s.cpu.Minutes())
+	switch n := s.counts[long]; {
+	case n == 1:
+		fmt.Fprintln(s.w, "1 long test is left for make check.")
+	case n > 1:
+		fmt.Fprintf(s.w, "%d long tests are left for make check.\n", n)
+	}
+	// CI reads this line, so it must contain nothing else.
+	fmt.Fprintf(s.w, "%s: %d passed, %d failed, %d skipped\n", verdict, s.counts[passed], len(s.failures), s.counts[skipped])
 }

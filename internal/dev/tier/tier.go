@@ -13,12 +13,17 @@ import (
 	"testing"
 )
 
+// LongAttr is the key of the attribute that [Long] gives to the tests that it skips. It appears in the events of
+// "go test -json", so that "make test" can count these tests apart from other skips.
+const LongAttr = "long"
+
 // Long skips the test if -short is set. Each helper that compiles a student's server calls Long, so a new test that
 // uses such a helper is skipped automatically. Only the smoke tests in cmd/grade/testdata/tour compile servers with
 // -short.
 func Long(t testing.TB) {
 	t.Helper()
 	if testing.Short() {
+		t.Attr(LongAttr, "true")
 		t.Skip("a long test: make check runs it")
 	}
 }

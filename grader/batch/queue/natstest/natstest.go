@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
 // program returns the path of the nats-server executable. The go command builds the executable on first use, and then
@@ -48,9 +50,7 @@ type Server struct {
 // skips the test.
 func New(t testing.TB, args ...string) *Server {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("compiles the NATS server")
-	}
+	tier.Long(t) // compiles the NATS server
 
 	exe := program(t)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
