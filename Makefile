@@ -19,12 +19,17 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' Makefile
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The
-# linters are included so that they reuse the same compiled packages.
+# linters and the website are included so that they reuse the same compiled packages.
 TESTING = test check test-all hostile soak golden verdicts
-build release lint $(TESTING): bin/wazero/go.work
-build release lint $(TESTING): export GOWORK = $(CURDIR)/bin/wazero/go.work
+build release lint site $(TESTING): bin/wazero/go.work
+build release lint site $(TESTING): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/sandbox/host/fastwazero -type f)
 	GOWORK=off $(GO) run ./grader/internal/sandbox/host/fastwazero $(@D)
+
+# Go's tools and our tests spend much of their time on garbage collection, so let their heaps grow further. The soft
+# limit keeps the few large processes small: without it, the test of a 256 MiB snapshot needs 4 GB instead of 2 GB.
+build lint site $(TESTING): export GOGC ?= 400
+build site $(TESTING): export GOMEMLIMIT ?= 2GiB
 
 ## The grade command
 .PHONY: build install grade release
@@ -121,8 +126,6 @@ ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 BIOME       = site/node_modules/.bin/biome
 GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
-# The Go linters spend much of their time on garbage collection.
-lint: export GOGC = 400
 lint: site/node_modules ## run the linters, and check formatting, wording (.ci/words), and that player.html is up to date
 	$(BIOME) check --error-on-warnings
 	cd site && npm run --silent player -- --check
@@ -165,7 +168,7 @@ SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_ORIGIN) $(SITE_
 SITE_SOURCES = go.* cmd/grade/internal/steps docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
-site: site/node_modules bin/wazero/go.work ## build site/dist, unless it is up to date
+site: site/node_modules ## build site/dist, unless it is up to date
 	@settings="$(SITE_SETTINGS)"; \
 	if [ -d site/dist ] && [ "$$settings" = "$$(cat bin/site.built 2>/dev/null)" ] && \
 		[ -z "$$(find $(SITE_SOURCES) \( $(NOT_SITE_SOURCES) \) -prune -o -newer bin/site.built -print)" ]; then \
