@@ -21,7 +21,7 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 		wasm = m.Wasm
 		code = exectrace.Parse(nil)
 	}
-	p, err := load(ctx, lab, m, wasm, host.Options{Probed: err == nil})
+	p, err := load(ctx, lab, m, wasm, host.Options{CacheDir: livecluster.CacheDir(ctx), Probed: err == nil})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -145,7 +145,7 @@ func testRacy(t *testing.T, s testProgram) {
 
 // testSameRun checks that a run has the same simulator events with and without race detection.
 func testSameRun(t *testing.T, s testProgram) {
-	plain := s.withModule(s.built.Wasm)
+	plain := s.withModule(s.built.Wasm, false)
 	never := func() bool { return false }
 	for _, sc := range []scenario{{servers: clean, seed: 1}, {servers: clean, seed: 2}, {servers: racy, seed: 2}} {
 		p := &pass{Program: s.Program, workLeft: ampleWork, seen: map[[2]origin]bool{}}

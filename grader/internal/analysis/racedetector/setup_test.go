@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -80,12 +81,13 @@ func compile(t *testing.T, src submission.Source) testProgram {
 		files = append(files, File{f.Path, f.Module, f.Data})
 	}
 	s.Program = must(Prepare(s.built.Wasm, files))
-	return s.withModule(s.Wasm)
+	return s.withModule(s.Wasm, true)
 }
 
-// withModule returns a copy of s that runs the given WebAssembly module.
-func (s testProgram) withModule(wasm []byte) testProgram {
-	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{}))
+// withModule returns a copy of s that runs the given WebAssembly module. `races` is set if the module is
+// instrumented for the race detector, because the machine code of such modules is cached separately.
+func (s testProgram) withModule(wasm []byte, races bool) testProgram {
+	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{CacheDir: testcache.Modules(s.t), Races: races}))
 	s.t.Cleanup(func() { s.module.Close() })
 	return s
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/testcache"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -75,14 +76,20 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 	}
 
 	lab := must(grader.OpenLab("raft"))
-	m := must(build.Build(t.Context(), submission.Source{Dir: ".", Files: files, Lab: lab.Submission()}, build.Options{}))
-	p, s, err := grader.LoadStage(t.Context(), lab, m)
+	p, s := buildCluster(t, lab, submission.Source{Dir: ".", Files: files, Lab: lab.Submission()})
+	return p, s, files
+}
+
+// buildCluster compiles a program, and returns it with its live cluster. Both are closed when the test ends.
+func buildCluster(t *testing.T, lab *grader.Lab, src submission.Source) (*grader.Program, *livecluster.Cluster) {
+	ctx := livecluster.WithCacheDir(t.Context(), testcache.Modules(t))
+	p, s, err := grader.LoadStage(ctx, lab, must(build.Build(ctx, src, build.Options{})))
 	check(err)
 	t.Cleanup(func() {
 		s.Close()
 		p.Close()
 	})
-	return p, s, files
+	return p, s
 }
 
 const end = 9 * sim.Second

@@ -10,7 +10,6 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -29,10 +28,7 @@ func TestShardedServiceStartsConfigured(t *testing.T) {
 	}
 	lab := must(grader.OpenLab("shardkv"))
 	source := submission.Source{Dir: ".", Files: files, Lab: lab.Submission(), OnReference: true, Edition: "6.5840-2025"}
-	p, s, err := grader.LoadStage(t.Context(), lab, must(build.Build(t.Context(), source, build.Options{})))
-	check(err)
-	defer p.Close()
-	defer s.Close()
+	_, s := buildCluster(t, lab, source)
 
 	scenario := s.NewScenario(5, 1)
 	keys := []string{"a", "b", "c", "d", "k", "x"}
