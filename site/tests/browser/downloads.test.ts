@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { cases } from '../cases.ts';
 import { findAxeViolations } from './accessibility.ts';
+import { TIMEOUT_MS } from './browser.ts';
 import { diagnose } from './clinic.ts';
 import { COMPILER, openCoding, readFolder, root, runTests, TOOLCHAIN } from './coding.ts';
 import { type Fault, openHost } from './host.ts';
@@ -17,6 +18,18 @@ const notice = (page: Page, hasText: string | RegExp) => page.locator('#page-not
 
 async function reloadAfter(page: Page, text: string): Promise<void> {
   await Promise.all([page.waitForEvent('load'), notice(page, text).getByText('Reload').click()]);
+}
+
+/**
+ * Advances the page's fake clock until `element` is visible. It takes one second at a time, so that the downloads that
+ * don't stall can make progress in between.
+ */
+async function skipTimeUntil(element: Locator): Promise<void> {
+  const deadline = Date.now() + TIMEOUT_MS;
+  while (!(await element.isVisible())) {
+    assert.ok(Date.now() < deadline, `expected ${element} to appear`);
+    await element.page().clock.fastForward(1000);
+  }
 }
 
 const EVERY_PAGE = [/middleware.*\.css$/, /Header.*\.js$/, /client\.svelte.*\.js$/];
@@ -247,22 +260,24 @@ for (const [path, file] of [
   test(`/${path} counts half of a module, and offers a reload when the download stalls`, async (t) => {
     const { host, site } = await openHost(t, PROFILE);
     host.faults = [[file, 'half']];
+    await site.context.clock.install();
     const { page } = await site.open(path);
     await page.waitForFunction(() => {
       const [, done, total] = /([\d.]+) MB of ([\d.]+) MB/.exec(document.body.innerText) ?? [];
       return Math.abs(Number(done) / Number(total) - 0.5) < 0.1;
     });
-    await notice(page, 'longer than usual').getByText('Reload').waitFor();
+    await skipTimeUntil(notice(page, 'longer than usual').getByText('Reload'));
   });
 }
 
 test('a page whose script stalls is not blank, and its notice can be closed', async (t) => {
   const { host, site } = await openHost(t, { ...PROFILE, viewport: PHONE });
   host.faults = [[/\/Player.*\.js$/, 'silent']];
+  await site.context.clock.install();
   const page = await site.context.newPage();
   await page.goto(`${site.url}zh/steps/`, { waitUntil: 'commit' });
   await page.getByText('正在加载').waitFor();
-  await notice(page, '加载时间比平时长').waitFor();
+  await skipTimeUntil(notice(page, '加载时间比平时长'));
   assert.deepEqual(await findAxeViolations(page), []);
   await notice(page, '').getByLabel('关闭').click();
   assert.equal(await notice(page, '').count(), 0);
@@ -271,9 +286,11 @@ test('a page whose script stalls is not blank, and its notice can be closed', as
 test('a page whose HTML breaks off offers a reload', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   host.faults = [[/\.html$/, 'cut']];
+  await site.context.clock.install();
   const page = await site.context.newPage();
   await page.goto(`${site.url}playground/`, { waitUntil: 'commit' });
   host.faults = [];
+  await skipTimeUntil(notice(page, 'Reload'));
   await reloadAfter(page, 'Reload');
   await page.locator('.node').first().waitFor();
 });
