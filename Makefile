@@ -88,15 +88,27 @@ test: bin/runtests ## run the quick Go tests, and each command and lab once; nee
 
 # The steps of `make check`. They run one after the other, because the website's tests have timeouts in wall time.
 STEPS = lint site-quick command packages acceptance verdicts site-long
+# With all cases, two tests dominate the step acceptance, so each becomes a step. .github/workflows/test-all.yml runs
+# each step as a job.
+test-all: STEPS := $(patsubst acceptance,renamed races other-acceptance,$(STEPS)) next-go wazero cross
 WITH_CPU = $(GO_TEST) -json -exec "\"$$PWD/bin/runtests\" -cpu"
 SITE_TEST = $(MAKE) edge && cd site && npm run --silent test:json --
+RENAMED_TEST = TestRenamedDesignsAreNotAccused
+RACES_TEST = TestValidProgramsHaveNoRaces
 STEP_lint = $(MAKE) -j2 -k lint typecheck
 STEP_command = $(WITH_CPU) ./cmd/grade
 STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e /acceptance$$)
 STEP_verdicts = $(TABLE) -json
 STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
+STEP_renamed = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RENAMED_TEST)$$
+STEP_races = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RACES_TEST)$$
+STEP_other-acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
 STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
 STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
+STEP_next-go = sh .ci/other-go --short
+STEP_wazero = sh .ci/wazero
+STEP_cross = $(MAKE) cross
+SITE_STEPS = $(filter site-%,$(STEPS))
 CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is no step "$(step)"))')
 
 # Speed up the website's build: compress the toolchain at a low Brotli level, and don't stamp the commit into the
@@ -104,12 +116,12 @@ CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is
 check test-all: export QUALITY ?= 1
 check test-all: export GOFLAGS += -buildvcs=false
 
-check: $(if $(filter site-%,$(STEPS)),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=packages runs one step
+check: $(if $(SITE_STEPS),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=packages runs one step
 	@bin/runtests $(CHECKS)
 
-test-all: tools bin/runtests ## run the same with all cases, seeds, toolchains and browsers
-	@sh .ci/firefox && sh .ci/webkit
-	@bin/runtests $(CHECKS) 'the next Go release: sh .ci/other-go --short' 'wazero: sh .ci/wazero' 'other systems: make cross'
+test-all: $(if $(SITE_STEPS),tools) bin/runtests ## run the same with all cases, seeds, toolchains and browsers
+	@$(if $(SITE_STEPS),sh .ci/firefox && sh .ci/webkit)
+	@bin/runtests $(CHECKS)
 
 # A missing program should stop the tests before the long builds.
 tools: node

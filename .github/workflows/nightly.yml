@@ -9,12 +9,8 @@ permissions:
   contents: read
 jobs:
   test-all:
-    strategy:
-      fail-fast: false
-      matrix:
-        make:
-          - test-all
-          - soak MINUTES=240
+    uses: ./.github/workflows/test-all.yml
+  soak:
     runs-on: ubuntu-latest
     timeout-minutes: 350
     steps:
@@ -29,6 +25,4 @@ jobs:
         with:
           node-version: 24
       - run: sudo sh -c 'sh .ci/nginx && sh .ci/firefox && sh .ci/webkit'
-      - run: make $TARGETS
-        env:
-          TARGETS: ${{ matrix.make }}
+      - run: make soak MINUTES=240

@@ -1,16 +1,33 @@
 # Builds the command for each system and publishes a release when a version tag, such
 # as v1.2.0, is pushed. `grade version` shows the tag.
-# The actions are pinned to commit hashes, because this job has write permissions.
+# The actions are pinned to commit hashes, because the last job has write permissions.
 name: release
 on:
   push:
     tags: ['v[0-9]*']
 permissions:
-  contents: write
+  contents: read
 jobs:
-  publish:
+  test:
     runs-on: ubuntu-latest
-    timeout-minutes: 350
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: make test
+  test-all:
+    uses: ./.github/workflows/test-all.yml
+  publish:
+    needs: [test, test-all]
+    permissions:
+      contents: write
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -20,12 +37,7 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-      - run: sudo sh -c 'sh .ci/nginx && sh .ci/firefox && sh .ci/webkit'
-      - run: make test
-      - run: make test-all
+          cache: false # the jobs that save the cache run hostile submissions
       - run: make release
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes bin/release/*
         env:

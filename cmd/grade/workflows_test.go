@@ -18,9 +18,9 @@ func repositoryFile(t *testing.T, name string) string {
 	return string(b)
 }
 
-// The nightly workflow runs hostile submissions, so it must have only read permission. The workflow that publishes the
-// website has write permission, so it must never start automatically. Both workflows may use only GitHub's own
-// actions, pinned to commits.
+// The workflows that run hostile submissions must give their jobs only read permission by default. The workflow that
+// publishes the website has write permission, so it must never start automatically. All of them may use only GitHub's
+// own actions, pinned to commits.
 func TestWorkflowPermissions(t *testing.T) {
 	pinned := regexp.MustCompile(`^actions/[\w-]+@[0-9a-f]{40}$`)
 	for _, c := range []struct {
@@ -28,7 +28,10 @@ func TestWorkflowPermissions(t *testing.T) {
 		permissions map[string]any
 		onlyByHand  bool
 	}{
-		{"nightly.yml", "test-all", map[string]any{"contents": "read"}, false},
+		{"nightly.yml", "soak", map[string]any{"contents": "read"}, false},
+		{"test-all.yml", "step", map[string]any{"contents": "read"}, false},
+		{"release.yml", "test", map[string]any{"contents": "read"}, false},
+		{"release.yml", "publish", map[string]any{"contents": "read"}, false},
 		{"pages.yml", "publish", map[string]any{"contents": "read", "pages": "write", "id-token": "write"}, true},
 	} {
 		doc := readYAML(t, ".github/workflows/"+c.file)[0]

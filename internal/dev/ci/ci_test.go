@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 const root = "../../.."
@@ -57,6 +59,37 @@ func TestTheSharesCoverEveryStep(t *testing.T) {
 		if !slices.Equal(got, want) {
 			t.Errorf("%s in %q runs the steps %q, want %q", variable, values, got, want)
 		}
+	}
+}
+
+// stepsOf returns the steps that "make test-all" would run with the given arguments, as 'NAME: COMMAND'.
+func stepsOf(t *testing.T, args ...string) []string {
+	t.Helper()
+	cmd := exec.Command("make", append([]string{"--dry-run", "test-all"}, args...)...)
+	cmd.Dir = root
+	cmd.Env = append(os.Environ(), "MAKEFLAGS=") // the make that runs this test may have set STEPS
+	out, err := cmd.CombinedOutput()
+	_, steps, ok := strings.Cut(string(out), "bin/runtests '")
+	if !ok || err != nil {
+		t.Fatalf("make test-all %s: want a call of bin/runtests, got %q: %v", args, out, err)
+	}
+	return regexp.MustCompile(`'.*?'`).FindAllString("'"+steps, -1)
+}
+
+func TestReleaseWaitsForEveryStepOfTestAll(t *testing.T) {
+	var got []string
+	for _, word := range wordsIn(t, ".github/workflows/test-all.yml", `step:\n((?: +- .*\n)+)`) {
+		if word != "-" {
+			got = append(got, stepsOf(t, "STEPS="+word)...)
+		}
+	}
+	if d := cmp.Diff(stepsOf(t), got); d != "" {
+		t.Errorf("test-all.yml runs other steps than make test-all (- Makefile, + workflow):\n%s", d)
+	}
+
+	needs := wordsIn(t, ".github/workflows/release.yml", `publish:\n +needs: \[(.*)\]`)
+	if want := []string{"test", "test-all"}; !slices.Equal(needs, want) {
+		t.Errorf("the release waits for the jobs %q, want %q", needs, want)
 	}
 }
 
