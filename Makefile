@@ -19,12 +19,17 @@ help: ## list the targets
 	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z-]+:.*## / { printf "  %-14s %s\n", $$1, $$2 }' Makefile
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The
-# linters are included so that they reuse the same compiled packages.
+# linters and the website are included so that they reuse the same compiled packages.
 TESTING = test check test-all hostile soak golden verdicts
-build release lint $(TESTING): bin/wazero/go.work
-build release lint $(TESTING): export GOWORK = $(CURDIR)/bin/wazero/go.work
+build release lint site $(TESTING): bin/wazero/go.work
+build release lint site $(TESTING): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/sandbox/host/fastwazero -type f)
 	GOWORK=off $(GO) run ./grader/internal/sandbox/host/fastwazero $(@D)
+
+# Go's tools and our tests spend much of their time on garbage collection, so let their heaps grow further. The soft
+# limit keeps the few large processes small: without it, the test of a 256 MiB snapshot needs 4 GB instead of 2 GB.
+build lint site $(TESTING): export GOGC ?= 400
+build site $(TESTING): export GOMEMLIMIT ?= 2GiB
 
 ## The grade command
 .PHONY: build install grade release
@@ -75,7 +80,7 @@ TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" 
 # These targets run all cases of each test (see internal/dev/tier).
 test-all hostile soak verdicts: export RAFTLAB_TEST_ALL = 1
 
-bin/runtests: bin/wazero/go.work $(wildcard internal/dev/runtests/*.go)
+bin/runtests: bin/wazero/go.work $(wildcard internal/dev/runtests/*.go internal/dev/tier/*.go)
 	@$(GO) build -o $@ ./internal/dev/runtests
 
 test: bin/runtests ## run the quick Go tests, and each command and lab once; needs only Go
@@ -83,15 +88,27 @@ test: bin/runtests ## run the quick Go tests, and each command and lab once; nee
 
 # The steps of `make check`. They run one after the other, because the website's tests have timeouts in wall time.
 STEPS = lint site-quick command packages acceptance verdicts site-long
+# With all cases, two tests dominate the step acceptance, so each becomes a step. .github/workflows/test-all.yml runs
+# each step as a job.
+test-all: STEPS := $(patsubst acceptance,renamed races other-acceptance,$(STEPS)) next-go wazero cross
 WITH_CPU = $(GO_TEST) -json -exec "\"$$PWD/bin/runtests\" -cpu"
 SITE_TEST = $(MAKE) edge && cd site && npm run --silent test:json --
+RENAMED_TEST = TestRenamedDesignsAreNotAccused
+RACES_TEST = TestValidProgramsHaveNoRaces
 STEP_lint = $(MAKE) -j2 -k lint typecheck
 STEP_command = $(WITH_CPU) ./cmd/grade
 STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e /acceptance$$)
 STEP_verdicts = $(TABLE) -json
 STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
+STEP_renamed = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RENAMED_TEST)$$
+STEP_races = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RACES_TEST)$$
+STEP_other-acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
 STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
 STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
+STEP_next-go = sh .ci/other-go --short
+STEP_wazero = sh .ci/wazero
+STEP_cross = $(MAKE) cross
+SITE_STEPS = $(filter site-%,$(STEPS))
 CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is no step "$(step)"))')
 
 # Speed up the website's build: compress the toolchain at a low Brotli level, and don't stamp the commit into the
@@ -99,12 +116,12 @@ CHECKS = $(foreach step,$(STEPS),'$(step): $(or $(STEP_$(step)),$(error There is
 check test-all: export QUALITY ?= 1
 check test-all: export GOFLAGS += -buildvcs=false
 
-check: $(if $(filter site-%,$(STEPS)),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=packages runs one step
+check: $(if $(SITE_STEPS),tools) bin/runtests ## run the linters and every test, each with at least one case; STEPS=packages runs one step
 	@bin/runtests $(CHECKS)
 
-test-all: tools bin/runtests ## run the same with all cases, seeds, toolchains and browsers
-	@sh .ci/firefox && sh .ci/webkit
-	@bin/runtests $(CHECKS) 'the next Go release: sh .ci/other-go --short' 'wazero: sh .ci/wazero' 'other systems: make cross'
+test-all: $(if $(SITE_STEPS),tools) bin/runtests ## run the same with all cases, seeds, toolchains and browsers
+	@$(if $(SITE_STEPS),sh .ci/firefox && sh .ci/webkit)
+	@bin/runtests $(CHECKS)
 
 # A missing program should stop the tests before the long builds.
 tools: node
@@ -121,8 +138,6 @@ ACTIONLINT  = github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
 BIOME       = site/node_modules/.bin/biome
 GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
-# The Go linters spend much of their time on garbage collection.
-lint: export GOGC = 400
 lint: site/node_modules ## run the linters, and check formatting, wording (.ci/words), and that player.html is up to date
 	$(BIOME) check --error-on-warnings
 	cd site && npm run --silent player -- --check
@@ -165,7 +180,7 @@ SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_ORIGIN) $(SITE_
 SITE_SOURCES = go.* cmd/grade/internal/steps docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
-site: site/node_modules bin/wazero/go.work ## build site/dist, unless it is up to date
+site: site/node_modules ## build site/dist, unless it is up to date
 	@settings="$(SITE_SETTINGS)"; \
 	if [ -d site/dist ] && [ "$$settings" = "$$(cat bin/site.built 2>/dev/null)" ] && \
 		[ -z "$$(find $(SITE_SOURCES) \( $(NOT_SITE_SOURCES) \) -prune -o -newer bin/site.built -print)" ]; then \
