@@ -100,7 +100,8 @@ export function fromZip(bytes: Uint8Array): Files {
   const top = topFolder(files);
   let count = Object.keys(files).length;
   const data = unzipText(bytes, (path, size) => {
-    const isData = !(path in files) && path.startsWith(top) && isVisible(path) && isValidPath(path) && isNamed(path);
+    const isData =
+      !(path in files) && path.startsWith(top) && isVisible(path) && isValidPath(path) && isNamed(path);
     if (!isData || count >= MAX_FILES || size > Math.min(MAX_DATA_SIZE, MAX_SIZE - total)) return false;
     count++;
     total += size;

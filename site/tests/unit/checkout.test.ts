@@ -37,9 +37,15 @@ for (const [format, pack] of Object.entries(FORMATS)) {
   });
 
   test(`a ${format} yields the small text files and the folders that the code names`, async () => {
-    const code = 'package raft\n//go:embed words.txt\nvar a = []string{"conf/a.json", "big", "binary", ".env", "logs"}';
+    const code =
+      'package raft\n//go:embed words.txt\nvar a = []string{"conf/a.json", "big", "binary", ".env", "logs"}';
     const named = { 'raft/raft.go': code, 'raft/conf/a.json': '{}', 'raft/words.txt': 'x' };
-    const others = { 'raft/big': 'x'.repeat(2 << 20), 'raft/binary': '\uFFFD', 'raft/.env': 'x', 'raft/logs/.x': 'x' };
+    const others = {
+      'raft/big': 'x'.repeat(2 << 20),
+      'raft/binary': '\uFFFD',
+      'raft/.env': 'x',
+      'raft/logs/.x': 'x',
+    };
     assert.deepEqual(await read(await pack({ ...named, ...others })), {
       ...named,
       'raft/big': '',
