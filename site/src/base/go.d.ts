@@ -26,6 +26,12 @@ export interface Text {
   zh: string;
 }
 
+export interface Withheld {
+  name: string;
+  code?: string;
+  message: Text;
+}
+
 export interface LogTerms {
   first: number;
   terms: number[];
@@ -217,6 +223,7 @@ export interface Failure {
   server: number;
   servers?: number;
   message: Text;
+  withheld?: Withheld[];
   round?: number;
   expected?: Text;
   found?: Text;
@@ -380,6 +387,7 @@ export interface StoredFailure {
   server: number;
   servers?: number;
   message: Text;
+  withheld?: Withheld[];
   round?: number;
   expected?: Text;
   found?: Text;
