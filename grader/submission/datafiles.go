@@ -44,26 +44,20 @@ func (t *Tree) provideFiles() {
 	for _, f := range own {
 		usage.Add(f.ast)
 	}
-	calls := make(map[*file][]datafile.Call)
-	if usage.NeedsWrappers() {
-		for _, f := range own {
-			calls[f] = datafile.Calls(f.ast)
-		}
-	}
-	// Loggers probe their surroundings, and cope with the answers. But a module that reads a file does so for its
-	// caller, who should learn why that fails.
-	for _, f := range foreign {
-		reads := slices.DeleteFunc(datafile.Calls(f.ast), func(c datafile.Call) bool {
-			return c.Func.Sel.Name != "Open" && c.Func.Sel.Name != "ReadFile"
-		})
-		if len(reads) > 0 {
-			calls[f] = reads
-		}
-	}
-	if len(calls) == 0 {
+	calls := foreignReads(foreign)
+	if !usage.NeedsWrappers() && len(calls) == 0 {
 		return
 	}
+	checkout := datafile.Read(t.code.folder.fsys, t.code.layout.root, usage)
+	if !usage.NeedsWrappers() && !checkout.NamesUnopenedFile() {
+		return // the modules could read files, but the student gives them none
+	}
 
+	// Even a file without a call imports the wrappers. Their package changes the working directory, and must do so
+	// before any of the student's packages is initialized.
+	for _, f := range own {
+		calls[f] = datafile.Calls(f.ast)
+	}
 	used := make(map[string]bool) // the names of the packages that have a wrapped call
 	for f, list := range calls {
 		f.redirect(list, t.Module+"/"+filesFolder)
@@ -77,13 +71,28 @@ func (t *Tree) provideFiles() {
 		}
 	}
 
-	t.Checkout = datafile.Read(t.code.folder.fsys, t.code.layout.root, usage)
+	t.Checkout = checkout
 	t.Files[filesFolder+"/data.go"] = t.dataSource()
+}
+
+// foreignReads returns the calls with which files of other modules may read a file for the student. It leaves out
+// their other calls, because loggers probe their surroundings, and cope with the answers.
+func foreignReads(files []*file) map[*file][]datafile.Call {
+	calls := make(map[*file][]datafile.Call)
+	for _, f := range files {
+		for _, c := range datafile.Calls(f.ast) {
+			if slices.Contains([]string{"Open", "ReadFile", "Stat"}, c.Func.Sel.Name) {
+				calls[f] = append(calls[f], c)
+			}
+		}
+	}
+	return calls
 }
 
 // redirect makes the compiled copy of f call the wrappers in the package with the given import path.
 func (f *file) redirect(calls []datafile.Call, wrappers string) {
 	if len(calls) == 0 {
+		f.insert(f.ast.Name.End(), "; import _ "+strconv.Quote(wrappers))
 		return
 	}
 

@@ -38,7 +38,8 @@ func TestOnlyFilesThatAProgramMayReadChangeItsHash(t *testing.T) {
 }
 
 func TestAProgramThatOnlyWritesLogsIsNotRewritten(t *testing.T) {
-	const code = `package raft; import "os"; var _, _ = os.OpenFile("a.log", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o666)`
+	const code = `package raft; import ("os"; "runtime"); var _ = runtime.GOMAXPROCS(runtime.NumCPU())
+		var _, _ = os.OpenFile("a.log", os.O_CREATE|os.O_RDWR|os.O_APPEND, 0o666)`
 	if got := string(treeWith(t, map[string]string{"raft/x.go": code}).Files["raft/x.go"]); got != code {
 		t.Errorf("got %s, want %s", got, code)
 	}

@@ -5,6 +5,7 @@ package datafile
 import (
 	"io"
 	"io/fs"
+	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -39,6 +40,7 @@ type Reason int
 
 const (
 	unnamed Reason = iota + 1
+	notOpened
 	isSource
 	isLog
 	isEmpty
@@ -57,8 +59,11 @@ func (r Reason) Text() i18n.Text { return reasons[r] }
 
 var reasons = map[Reason]i18n.Text{
 	unnamed: i18n.New(
-		"Servers get only the files whose whole name is in a string of your code, if that code opens files itself.",
-		"只有当你的代码自己打开文件，并且某个字符串里写有完整的文件名时，服务器才会得到这个文件。"),
+		"Servers get only the files that your code names. Write the file's whole name in a string, instead of computing it.",
+		"服务器只会得到代码里写有名字的文件。请在字符串里写出完整的文件名，不要拼接。"),
+	notOpened: i18n.New(
+		"Servers get no files if only another module opens them. Read the file with os.ReadFile, and pass on its contents.",
+		"如果只有别的模块打开文件，服务器不会得到任何文件。请用 os.ReadFile 读取，再把内容传过去。"),
 	isSource: i18n.New("Servers can't read Go files.", "服务器不能读取 Go 文件。"),
 	isLog: i18n.New(
 		"Servers get no files that end in .log or .out. Rename it if it isn't a log.",
@@ -125,17 +130,17 @@ func (c *Checkout) hasRoom(size int) bool {
 // addFile adds a file either to c.Files or to c.withheld.
 func (c *Checkout) addFile(fsys fs.FS, root, name string, mode fs.FileMode, u *Usage) {
 	var data []byte
-	var why Reason
+	why := reasonInName(name)
 	switch {
 	case !mode.IsRegular():
 		why = notRegular
-	case u.reads && u.Names(name):
-		data, why = ReadFile(fsys, root, name)
+	case why != 0:
+	case !u.names[path.Base(name)]:
+		why = unnamed
+	case !u.reads:
+		why = notOpened
 	default:
-		why = reasonInName(name)
-		if why == 0 {
-			why = unnamed
-		}
+		data, why = ReadFile(fsys, root, name)
 	}
 
 	if why == 0 && !c.hasRoom(len(data)) {
@@ -194,6 +199,12 @@ func reasonInName(name string) Reason {
 
 // isHidden reports whether an element of a clean, relative path starts with a dot.
 func isHidden(name string) bool { return name != "." && strings.Contains("/"+name, "/.") }
+
+// NamesUnopenedFile reports whether the code names one of the module's files, although it opens no file itself. It may
+// pass that name to another module.
+func (c *Checkout) NamesUnopenedFile() bool {
+	return slices.Contains(slices.Collect(maps.Values(c.withheld)), notOpened)
+}
 
 // reasonFor returns the reason why servers lack a path of the module. It returns 0 if the module lacks it too.
 func (c *Checkout) reasonFor(name string) Reason {

@@ -36,6 +36,7 @@ func TestWhichFilesAProgramNames(t *testing.T) {
 		{`os.ReadFile("a.txt"); os.Create("out.txt")`, "out.txt", false},
 		{`name := "a.txt"; os.OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_APPEND, 0)`, "a.txt", false},
 		{`os := other(); os.ReadFile("a.txt")`, "a.txt", false},
+		{`os.Stat("a.txt")`, "time", false},
 		{`println("a.txt")`, "a.txt", false},
 	} {
 		if got := usageOf(c.body).Names(c.file); got != c.want {
@@ -51,14 +52,13 @@ func TestOnlyServersCountInACheckout(t *testing.T) {
 		"raft/raft_test.go": []byte("package raft" + reads),
 		"main/mrworker.go":  []byte("package main" + reads),
 		"mr/worker.go":      []byte("package mr" + reads),
-		"tester1/daemon.go": []byte("package tester" + reads),
 	}
 	if Scan(maps.All(files)).Names("a.txt") {
 		t.Error("a.txt is named, although no server reads a file")
 	}
-	files["util/util.go"] = []byte("package util" + reads)
+	files["tester1/util.go"] = []byte("package tester" + reads)
 	if !Scan(maps.All(files)).Names("a.txt") {
-		t.Error("a.txt isn't named, although package util may read it")
+		t.Error("a.txt isn't named, although a helper in package tester may read it")
 	}
 }
 
@@ -147,8 +147,8 @@ func TestMonitorKeepsWhatGoTestWouldHaveFound(t *testing.T) {
 		m := newMonitor()
 		m.Add(Request{Kind: c.kind, Name: "x", Path: c.path, Stack: "raft.go:7"})
 		var got i18n.Text
-		if m.Withheld != nil {
-			got = m.Withheld[0].Text()
+		if m.Withheld() != nil {
+			got = m.Withheld()[0].Text()
 		}
 		isRight := strings.HasPrefix(got.En, "raft.go:7: ") && strings.HasSuffix(got.En, c.want.Text().En)
 		if (c.want == 0 && !got.IsZero()) || (c.want != 0 && !isRight) {
@@ -163,14 +163,34 @@ func TestMonitorNoticesAFileThatVanishedInACrash(t *testing.T) {
 	m.Add(open)
 	m.Add(Request{Kind: Create, Path: open.Path, Boot: 1})
 	m.Add(open) // the server has deleted the file
-	if m.Withheld != nil {
-		t.Fatalf("before the crash, got %v, want nothing", m.Withheld)
+	if m.Withheld() != nil {
+		t.Fatalf("before the crash, got %v, want nothing", m.Withheld())
 	}
 
 	open.Boot = 2
 	m.Add(open)
 	m.Add(open)
-	if diff := cmp.Diff([]Withheld{{"state", "raft.go:7", lacks("state", vanished)}}, m.Withheld); diff != "" {
+	if diff := cmp.Diff([]Withheld{{"state", "raft.go:7", lacks("state", vanished)}}, m.Withheld()); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestChecksNeverHideANeededFile(t *testing.T) {
+	m := newMonitor()
+	for _, r := range []Request{
+		{Kind: Stat, Name: "earlier output", Path: "/src/conf/0.json"},
+		{Kind: Create, Path: "/src/conf/0.json"},
+		{Kind: Refuse, Name: "os.Link"}, {Kind: Refuse, Name: "os.Symlink"}, {Kind: Refuse, Name: "os.Rename"},
+		{Kind: Open, Name: "big", Path: "/src/raft/big"},
+	} {
+		m.Add(r)
+	}
+
+	var got []string
+	for _, w := range m.Withheld() {
+		got = append(got, w.Name)
+	}
+	if diff := cmp.Diff([]string{"big", "os.Link", "os.Symlink"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
@@ -178,8 +198,8 @@ func TestMonitorNoticesAFileThatVanishedInACrash(t *testing.T) {
 func TestMonitorIgnoresALibrarysOwnRequests(t *testing.T) {
 	m := newMonitor()
 	m.Add(Request{Kind: Open, Name: "/proc/self", Path: "/proc/self", Stack: "library.go:1"})
-	if m.Withheld != nil {
-		t.Errorf("got %v, want nothing", m.Withheld)
+	if m.Withheld() != nil {
+		t.Errorf("got %v, want nothing", m.Withheld())
 	}
 }
 
@@ -205,7 +225,7 @@ func FuzzMonitor(f *testing.F) {
 		}
 		m := newMonitor()
 		m.Add(r)
-		for _, w := range m.Withheld {
+		for _, w := range m.Withheld() {
 			if text := w.Name + w.Message.En; len(text) > 4000 || strings.ContainsAny(text, "\x1b\n") {
 				t.Errorf("got %q, want a short, printable text", text)
 			}

@@ -79,18 +79,28 @@ type Monitor struct {
 	// Line returns the student's line in a stack, or "".
 	Line func(stack string) string
 
-	// Withheld lists the first things that the sandbox withheld.
-	Withheld []Withheld
-
+	denied   []denial
 	creators map[string]int // by Request.Path, the first boot that created the file
-	seen     map[Request]bool
+	seen     map[requestKey]bool
 	lists    int
+}
+
+type requestKey struct {
+	kind              Kind
+	name, path, stack string
+	hasVanished       bool
+}
+
+// A denial is a request that "go test" would have granted.
+type denial struct {
+	Request
+	message i18n.Text
 }
 
 // Add examines a request.
 func (m *Monitor) Add(r Request) {
 	if m.seen == nil {
-		m.seen = make(map[Request]bool)
+		m.seen = make(map[requestKey]bool)
 		m.creators = make(map[string]int)
 	}
 	creator, wasCreated := m.creators[r.Path]
@@ -101,38 +111,49 @@ func (m *Monitor) Add(r Request) {
 		return
 	}
 
-	// A check for an earlier log is harmless, and so is a request for a file that this boot has deleted.
+	// A file that this boot has created and deleted would be missing under "go test" too.
 	hasVanished := wasCreated && creator != r.Boot && r.Kind == Open
-	if !hasVanished && !m.isNew(r) {
+	if !m.isNew(r, hasVanished) {
 		return
 	}
+	message := lacks(printable(r.Name), vanished)
+	if !hasVanished {
+		message = m.explain(r, printable(r.Name))
+	}
+	if !message.IsZero() {
+		m.denied = append(m.denied, denial{r, message})
+	}
+}
 
-	w := Withheld{Name: printable(r.Name)}
-	if hasVanished {
-		w.Message = lacks(w.Name, vanished)
-	} else {
-		w.Message = m.explain(r, w.Name)
-	}
-	if w.Message.IsZero() || len(m.Withheld) == maxWithheld || slices.ContainsFunc(m.Withheld, w.hasSameName) {
-		return
-	}
+// Withheld returns the first few things that the sandbox has withheld. Files that the program needed come first.
+func (m *Monitor) Withheld() (list []Withheld) {
+	for _, needed := range []bool{true, false} {
+		for _, d := range m.denied {
+			// A program that checks for a file and then creates it was only looking for its earlier output.
+			_, wasCreated := m.creators[d.Path]
+			if (d.Kind == Open) != needed || (d.Kind == Stat && wasCreated) || len(list) == maxWithheld {
+				continue
+			}
 
-	// A library may probe its surroundings by itself, for example when it is initialized.
-	w.Code = m.Line(r.Stack)
-	if w.Code != "" || r.Stack == "" {
-		m.Withheld = append(m.Withheld, w)
+			// A library may probe its surroundings by itself, for example when it is initialized.
+			w := Withheld{Name: printable(d.Name), Code: m.Line(d.Stack), Message: d.message}
+			if (w.Code != "" || d.Stack == "") && !slices.ContainsFunc(list, w.hasSameName) {
+				list = append(list, w)
+			}
+		}
 	}
+	return list
 }
 
 func (w Withheld) hasSameName(other Withheld) bool { return w.Name == other.Name }
 
 // isNew reports whether r is still to be examined. Each boot repeats the requests of the one before.
-func (m *Monitor) isNew(r Request) bool {
-	r.Boot = 0
-	if m.seen[r] || len(m.seen) >= maxRequests {
+func (m *Monitor) isNew(r Request, hasVanished bool) bool {
+	key := requestKey{r.Kind, r.Name, r.Path, r.Stack, hasVanished}
+	if m.seen[key] || len(m.seen) >= maxRequests {
 		return false
 	}
-	m.seen[r] = true
+	m.seen[key] = true
 	if r.Kind == List {
 		m.lists++
 		return m.lists <= maxLists

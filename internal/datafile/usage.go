@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
 )
 
 // An Effect classifies a function of the standard library that behaves differently in the sandbox.
@@ -53,17 +51,19 @@ type Call struct {
 func Calls(f *ast.File) (calls []Call) {
 	imports := importsByName(f)
 	args := make(map[ast.Expr][]ast.Expr) // by function
+	harmless := make(map[ast.Expr]bool)
 	for n := range ast.Preorder(f) {
 		switch n := n.(type) {
 		case *ast.CallExpr:
 			args[n.Fun] = n.Args
+			harmless[setsProcessors(n)] = true
 		case *ast.SelectorExpr:
 			imp := imports[qualifier(n)]
 			c := Call{Import: imp, Func: n, Effect: wrapped[imp][n.Sel.Name], args: args[n]}
 			if n.Sel.Name == "OpenFile" && c.Effect != 0 && len(c.args) > 1 && opensLog(c.args[1]) {
 				c.Effect = Writes
 			}
-			if c.Effect != 0 {
+			if c.Effect != 0 && !harmless[n] {
 				calls = append(calls, c)
 			}
 		}
@@ -95,6 +95,16 @@ func qualifier(sel *ast.SelectorExpr) string {
 	return ""
 }
 
+// setsProcessors returns the function f in GOMAXPROCS(f()), or nil. With runtime.NumCPU, this idiom does nothing.
+func setsProcessors(call *ast.CallExpr) ast.Expr {
+	if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "GOMAXPROCS" && len(call.Args) == 1 {
+		if inner, ok := call.Args[0].(*ast.CallExpr); ok {
+			return inner.Fun
+		}
+	}
+	return nil
+}
+
 // opensLog reports whether the flags of os.OpenFile create a file whose earlier contents don't matter.
 func opensLog(flags ast.Expr) bool {
 	has := make(map[string]bool)
@@ -117,12 +127,15 @@ type Usage struct {
 
 // Add adds one of the program's files, which must have been parsed with its comments.
 func (u *Usage) Add(f *ast.File) {
-	outputs := make(map[ast.Node]bool) // such as the literal in os.Create("out.txt")
+	notInputs := make(map[ast.Node]bool) // such as the strings in import "log" and in os.Create("out.txt")
+	for _, spec := range f.Imports {
+		notInputs[spec.Path] = true
+	}
 	for _, c := range Calls(f) {
 		u.reads = u.reads || c.Effect == Reads
 		u.asks = u.asks || c.Effect == Asks
 		if c.Effect == Writes && len(c.args) > 0 {
-			outputs[c.args[0]] = true
+			notInputs[c.args[0]] = true
 		}
 	}
 
@@ -137,7 +150,7 @@ func (u *Usage) Add(f *ast.File) {
 				continue
 			}
 			u.asks = u.asks || strings.HasPrefix(text, "/dev/")
-			if !outputs[n] {
+			if !notInputs[n] {
 				u.addPath(text)
 			}
 		}
@@ -213,18 +226,14 @@ func (u *Usage) addSource(src []byte) {
 	}
 }
 
-// mayBeServer reports whether a file can be compiled into a server. MIT's commands, its MapReduce lab and its tester
-// all read files, but are no part of a server.
+// mayBeServer reports whether a file can be compiled into a server. MIT's commands and its MapReduce lab read files,
+// but are no part of a server.
 func mayBeServer(name string, src []byte) bool {
 	if path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
 		return false
 	}
 	f, err := parser.ParseFile(token.NewFileSet(), "", src, parser.PackageClauseOnly)
-	if err != nil {
-		return false
-	}
-	pkg := f.Name.Name
-	return !slices.Contains([]string{"main", "mr", "mapreduce"}, pkg) && !courseyear.IsFolderOf(pkg, "tester")
+	return err == nil && !slices.Contains([]string{"main", "mr", "mapreduce"}, f.Name.Name)
 }
 
 // mayRead reports whether a source file imports a package that reads files.

@@ -49,6 +49,30 @@ func TestModulesArePorted(t *testing.T) {
 	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
 }
 
+// A batch can't know that a module reads files, so no grading provides them. The failure says so.
+func TestFileThatOnlyAModuleOpensIsReported(t *testing.T) {
+	t.Parallel()
+	files := withModules(t)
+	for name, text := range map[string]string{
+		"vendor/example.com/note/load.go": `package note; import "os"
+			func Load(name string) { if _, err := os.Stat(name); err != nil { panic(err) } }`,
+		"raft/load.go":     `package raft; import "example.com/note"; func init() { note.Load("config.json") }`,
+		"raft/config.json": "{}",
+	} {
+		files[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+
+	res := grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1})
+	f := res.Parts[0].Tests[0].Failure
+	if f == nil || len(f.Withheld) != 1 {
+		t.Fatalf("got the failure %+v, want one that lists one withheld file", f)
+	}
+	const want = `raft/load.go:1: Your code asked for "config.json", which the sandbox lacks. Servers get no files if only`
+	if got := f.Withheld[0].Text().En; !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want it to begin with %q", got, want)
+	}
+}
+
 // If a vendored module can't be used, the error must give the reason and the student's line that imports the module.
 func TestModuleProblemNamesTheImport(t *testing.T) {
 	t.Parallel()

@@ -21,7 +21,7 @@ func monitored(t *testing.T, behavior string) (d *driver, withheld []string) {
 	d.step(&sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}})
 	d.start(behavior).run(10 * sim.Millisecond)
 
-	for _, w := range monitor.Withheld {
+	for _, w := range monitor.Withheld() {
 		withheld = append(withheld, w.Name)
 	}
 	return d, withheld

@@ -262,6 +262,9 @@ func pathOpen(p *process, m memory, a []uint64) uint64 {
 // fdClose implements fd_close(fd).
 func fdClose(p *process, m memory, a []uint64) uint64 {
 	fd := uint32(a[0])
+	if fd <= fdStderr {
+		return 0 // these stay open, because they also serve as /dev/null and /dev/stderr
+	}
 	h := p.files.open[fd]
 	if h == nil {
 		return errBadFD
@@ -477,8 +480,11 @@ func (n *node) kind() byte {
 
 // fdFilestatGet implements fd_filestat_get(fd, resultPtr).
 func fdFilestatGet(p *process, m memory, a []uint64) uint64 {
-	if uint32(a[0]) == fdRoot {
+	switch uint32(a[0]) {
+	case fdRoot:
 		return p.files.node(".").stat(m, a[1])
+	case fdStdin:
+		return new(node).stat(m, a[1])
 	}
 	h := p.files.open[uint32(a[0])]
 	if h == nil {

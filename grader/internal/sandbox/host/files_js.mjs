@@ -10,7 +10,7 @@ const KIND_DIR = 3, KIND_FILE = 4;
 const CREATE = 1, DIRECTORY = 2, EXCLUSIVE = 4, TRUNCATE = 8;
 const READ = 1n << 1n, WRITE = 1n << 6n;
 const APPEND = 1;
-const ROOT = 4; // descriptor of the root directory
+const STDIN = 0, STDERR = 2, ROOT = 4; // descriptors; ROOT is the root directory
 const FILE = 6, FULL = 7, OPEN_LIMIT = 8, REPORT = 9; // kinds of log entries: logFile to logReport in engine_js.go
 
 const parent = (name) => (name.includes('/') ? name.slice(0, name.lastIndexOf('/')) : '.');
@@ -351,7 +351,7 @@ export class Files {
         b[0] = 47; // a slash
         return 0;
       },
-      fd_close: (fd) => handle(fd, (h) => {
+      fd_close: (fd) => fd >>> 0 <= STDERR ? 0 : handle(fd, (h) => {
         this.open.delete(fd >>> 0);
         this.forget(h.node);
         return 0;
@@ -361,7 +361,10 @@ export class Files {
       fd_pread: (fd, v, n, at, p) => this.readAt(fd, v, n, at < 0n ? undefined : Number(at), p),
       fd_pwrite: (fd, v, n, at, p) => this.writeAt(fd, v, n, at < 0n ? undefined : Number(at), p),
       fd_sync: sync, fd_datasync: sync,
-      fd_filestat_get: (fd, p) => fd >>> 0 === ROOT ? this.stat(this.nodes.get('.'), p) : handle(fd, (h) => this.stat(h.node, p)),
+      fd_filestat_get: (fd, p) => {
+        if (fd === STDIN) return this.stat(new Node(0, false, 0n), p);
+        return fd >>> 0 === ROOT ? this.stat(this.nodes.get('.'), p) : handle(fd, (h) => this.stat(h.node, p));
+      },
       fd_filestat_set_size: (fd, size) => handle(fd, (h) => !h.write ? BADF : size < 0n ? INVAL : this.resize(h.node, Number(size)) ? 0 : NOSPACE),
       fd_readdir: (fd, at, n, cookie, out) => this.readdir(fd, at, n, cookie, out),
       path_open: (fd, _lookup, at, n, flags, rights, _inherited, fdflags, out) => this.openPath(fd, at, n, flags, rights, fdflags, out),

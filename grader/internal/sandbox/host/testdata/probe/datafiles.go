@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 
@@ -19,6 +20,8 @@ func useDataFiles(*Raft) {
 	data, _ := os.ReadFile("/src/raft/config.json")
 	info, _ := os.Stat("/src/raft/config.json")
 	n, err := os.Stdin.WriteString("discarded")
+	_, statErr := os.Stdin.Stat()
+	err = errors.Join(err, statErr, os.Stdin.Close())
 	tester.Annotate("", fmt.Sprintf("data: %s %d, null: %d %v", data, info.ModTime().UnixNano(), n, err), "")
 	report("refuse\x00os.Executable\x00/\x00")
 }
