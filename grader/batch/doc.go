@@ -103,6 +103,7 @@
 //	review_assignment.go      lists submissions of another lab or year
 //	review_assumptions.go     lists the assumptions that grades rest on
 //	review_canvas.go          compares Canvas's file names with the deadlines and teams
+//	review_free_days.go       lists missing and outdated tables of late days
 //	review_imports.go         lists refused imports
 //	review_lowered.go         lists lowered grades
 //	review_names.go           lists grades that rest on an earlier release's reading of names

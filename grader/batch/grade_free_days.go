@@ -1,8 +1,7 @@
 package batch
 
 // This file carries free late days from one lab to the next. A batch writes each student's remaining days to a roster,
-// which the instructor passes to the next lab's batch. Results folders never read each other, so a folder's grades
-// still follow from its own ledger alone.
+// which the instructor passes to the next lab's batch. A folder's grades therefore follow from its own ledger alone.
 
 import (
 	"bytes"
@@ -13,7 +12,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
@@ -23,12 +21,14 @@ import (
 )
 
 const (
-	lateDaysFile   = "late-days.csv"
-	freeDaysColumn = "free days left"
-	maxFreeDays    = 60
+	lateDaysFile        = "late-days.csv"
+	freeDaysColumn      = "free days left"
+	totalFreeDaysColumn = "free days in all"
+	freeDaysKey         = "late.free_days"
+	maxFreeDays         = 60
 )
 
-// parseFreeDays parses a cell of freeDaysColumn.
+// parseFreeDays parses a cell of freeDaysColumn or totalFreeDaysColumn.
 func parseFreeDays(cell string) (*int, error) {
 	days, ok := table.Number(cell)
 	if !ok || days != math.Trunc(days) || days < 0 || days > maxFreeDays {
@@ -38,13 +38,47 @@ func parseFreeDays(cell string) (*int, error) {
 	return new(int(days)), nil
 }
 
-// freeDays returns the number of free late days with which a student starts this lab. If the instructor passed the
-// tables of several earlier labs, the smallest number is the most recent one.
-func (c *Course) freeDays(s *roster.Student) int {
+// freeDays returns the number of free late days with which a student starts this lab.
+func (c *Course) freeDays(s *roster.Student) int { return c.startingBalance(s).Left }
+
+// startingBalance returns the balance with which a student starts this lab. If the instructor passed the tables of
+// several earlier labs, the lowest balance is the most recent one.
+func (c *Course) startingBalance(s *roster.Student) roster.FreeDays {
 	if len(s.FreeDays) == 0 {
-		return c.Late.FreeDays
+		return roster.FreeDays{Left: c.Late.FreeDays, Total: new(c.Late.FreeDays)}
 	}
-	return slices.Min(slices.Collect(maps.Values(s.FreeDays)))
+	return slices.MinFunc(c.balances(s), roster.FreeDays.Compare)
+}
+
+// balances returns a student's balance according to each table, adjusted to this lab's late.free_days.
+func (c *Course) balances(s *roster.Student) (all []roster.FreeDays) {
+	for _, source := range slices.Sorted(maps.Keys(s.FreeDays)) {
+		all = append(all, c.adjustBalance(s.FreeDays[source]))
+	}
+	return all
+}
+
+// adjustBalance applies this lab's late.free_days to a balance from a table. For example, 1 day left of 3 becomes 3 of
+// 5 with free_days = 5.
+func (c *Course) adjustBalance(d roster.FreeDays) roster.FreeDays {
+	switch {
+	case d.Total == nil && c.Late.FreeDays > 0:
+		// The table's number replaces the setting. Record the setting, so that a change in a later lab counts.
+		return roster.FreeDays{Left: d.Left, Total: new(c.Late.FreeDays)}
+	case d.Total == nil || !c.setsFreeDays():
+		return d
+	}
+
+	// A student may have used more days than this lab grants. The total keeps them, because a later lab may grant more
+	// again. The number is negative if the instructor gave the student extra days.
+	used := *d.Total - d.Left
+	total := max(c.Late.FreeDays, used)
+	return roster.FreeDays{Left: min(total-used, maxFreeDays), Total: &total}
+}
+
+// setsFreeDays reports whether the course sets late.free_days, even to 0.
+func (c *Course) setsFreeDays() bool {
+	return c.Late.FreeDays > 0 || c.rawSettings.Text(freeDaysKey) != ""
 }
 
 // rejectOwnLateDays returns an *InputError if the input includes the folder's own table of late days.
@@ -81,21 +115,28 @@ func (s *Store) writeLateDays(b *GradeBook) error {
 	})
 }
 
-// lateDaysRows returns the header and the rows of late-days.csv. A student without a grade gets an empty cell, which
+// lateDaysRows returns the header and the rows of late-days.csv. A student without a grade gets empty cells, which
 // the next lab's batch reports.
 func (b *GradeBook) lateDaysRows() [][]string {
 	left := make(map[*roster.Student]string)
+	total := make(map[*roster.Student]string)
 	for _, g := range b.Students {
-		if g.Verdict != Ungraded {
-			left[g.student] = strconv.Itoa(b.folder.course.freeDays(g.student) - g.freeDaysUsed)
+		if g.Verdict == Ungraded {
+			continue
+		}
+		start := b.folder.course.startingBalance(g.student)
+		left[g.student] = strconv.Itoa(start.Left - g.freeDaysUsed)
+		if start.Total != nil {
+			total[g.student] = strconv.Itoa(*start.Total)
 		}
 	}
 
 	// Moodle's numbers are left out, because they change with each assignment.
-	rows := [][]string{{"student", "name", "email", "canvas_user_id", freeDaysColumn}}
+	rows := [][]string{{"student", "name", "email", "canvas_user_id", freeDaysColumn, totalFreeDaysColumn}}
 	for _, s := range enrolledStudents(b.folder.Roster) {
 		canvas := s.Numbers[lms.Canvas]
-		rows = append(rows, []string{safeCell(s.ID), safeCell(s.Name), safeCell(s.Email), safeCell(canvas), left[s]})
+		rows = append(rows,
+			[]string{safeCell(s.ID), safeCell(s.Name), safeCell(s.Email), safeCell(canvas), left[s], total[s]})
 	}
 	return rows
 }
@@ -108,38 +149,4 @@ func (b *GradeBook) noteFreshFreeDays(past *pastBook) {
 			"Everyone started this lab with all free late days. If an earlier lab shares them, pass its %s",
 			"所有人在本实验开始时都有全部的免罚迟交天数。如果与之前的实验共用，请给出那个实验的 %s", lateDaysFile), past)
 	}
-}
-
-// checkFreeDays lists the students for whom the tables have no number of free late days, or several. That matters even
-// for a student who is on time, because the number is passed on to the next lab.
-func (r *review) checkFreeDays() {
-	if !r.folder.HasFreeDays {
-		return
-	}
-
-	r.noteAssumption("no-free-days",
-		i18n.New("No table has the remaining free late days of these students, so late.free_days applies",
-			"没有表格给出这些学生剩余的免罚迟交天数，所以按 late.free_days 计算"),
-		i18n.Sprintf("Pass a roster that has them in the column %q", "请给出一份名单，在 %q 列里写上天数", freeDaysColumn),
-		func(g *Grade) string {
-			if len(g.student.FreeDays) > 0 {
-				return ""
-			}
-			return strconv.Itoa(r.folder.course.Late.FreeDays)
-		})
-
-	r.noteAssumption("different-free-days",
-		i18n.New("The tables disagree about the remaining free late days, so the smallest number counts",
-			"各表格里剩余的免罚迟交天数不一致，以最小的为准"),
-		i18n.New("To use another number, --withdraw the outdated table", "要使用别的天数，请用 --withdraw 撤回过时的表格"),
-		func(g *Grade) string {
-			var numbers []string
-			for _, days := range slices.Compact(slices.Sorted(maps.Values(g.student.FreeDays))) {
-				numbers = append(numbers, strconv.Itoa(days))
-			}
-			if len(numbers) < 2 {
-				return ""
-			}
-			return strings.Join(numbers, ", ")
-		})
 }

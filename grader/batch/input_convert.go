@@ -30,7 +30,8 @@ func (s *Student) attempt(source string) ledger.Attempt {
 func (s *Student) row() ledger.Row {
 	return ledger.Row{Person: s.person(), Group: s.Group,
 		Extension:      ledger.Stamp{Time: s.Extension, Local: s.localExtension},
-		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits, FreeDays: s.freeDays}
+		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits,
+		FreeDays: s.freeDays, TotalFreeDays: s.totalFreeDays}
 }
 
 // studentOf converts a roster.Student to the public type Student. If the attempt `a` is not nil, the result includes

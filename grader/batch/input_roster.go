@@ -55,6 +55,7 @@ type Student struct {
 
 	localExtension string // set instead of Extension if the roster gives the time without a zone
 	freeDays       *int   // the free late days that earlier labs have left, or nil
+	totalFreeDays  *int   // freeDays plus the days that those labs used, or nil
 
 	// These fields collect data from all roster rows of the student.
 	commits        []ledger.Commit // the submitted commits, from rows without a path
@@ -141,6 +142,10 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		case s.freeDays != nil && *s.freeDays != *all[i].freeDays:
 			return nil, i18n.Errorf("line %d: %s has %d free days left here, and %d in an earlier row. Keep one of them",
 				"第 %d 行：%s 在这里剩余 %d 天免罚天数，而前面一行是 %d 天。请只保留一个", r.Line, s.ID, *s.freeDays, *all[i].freeDays)
+		case s.totalFreeDays != nil && *s.totalFreeDays != *all[i].totalFreeDays:
+			return nil, i18n.Errorf("line %d: %s has %d free days in all here, and %d in an earlier row. Keep one of them",
+				"第 %d 行：%s 在这里的免罚总天数是 %d 天，而前面一行是 %d 天。请只保留一个",
+				r.Line, s.ID, *s.totalFreeDays, *all[i].totalFreeDays)
 		case mixesZones(&s, &all[i]) || mixesZones(&all[i], &s):
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
 				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
@@ -178,6 +183,10 @@ func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.I
 // checkColumnSpelling returns an error if a header looks like a misspelling of a missing column. For example, ignoring
 // a column "submited" would silently make every student on time.
 func checkColumnSpelling(t *table.Table) error {
+	if t.Column("total free days") >= 0 && t.Column("free days") < 0 {
+		return i18n.Errorf("the column %q needs the column %q. Add it, or check its spelling",
+			"列 %q 必须和列 %q 一起使用。请添加该列，或检查它的拼写", totalFreeDaysColumn, freeDaysColumn)
+	}
 	for _, h := range t.Header {
 		for _, name := range []string{"student", "email", "commit", "folder", "submitted", "group"} {
 			if t.Column(name) < 0 && differByTypo(table.Fold(h), name) {
@@ -189,6 +198,9 @@ func checkColumnSpelling(t *table.Table) error {
 		}
 		if t.Column("free days") < 0 && differByTypo(table.Fold(h), table.Fold(freeDaysColumn)) {
 			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, freeDaysColumn)
+		}
+		if t.Column("total free days") < 0 && differByTypo(table.Fold(h), table.Fold(totalFreeDaysColumn)) {
+			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, totalFreeDaysColumn)
 		}
 	}
 	return nil
@@ -285,6 +297,9 @@ func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err err
 	}
 	if days := get("free days"); days != "" && err == nil {
 		s.freeDays, err = parseFreeDays(days)
+	}
+	if days := get("total free days"); days != "" && err == nil {
+		s.totalFreeDays, err = parseFreeDays(days)
 	}
 	return s, err
 }

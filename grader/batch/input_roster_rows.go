@@ -52,6 +52,7 @@ func (l *rosterRows) add(s *Student, line int) {
 func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
 	first.freeDays = cmp.Or(first.freeDays, s.freeDays)
+	first.totalFreeDays = cmp.Or(first.totalFreeDays, s.totalFreeDays)
 	if first.Group == "" {
 		first.Group = s.Group
 	}

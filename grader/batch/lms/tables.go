@@ -76,5 +76,6 @@ var ClassList = &table.Kind{
 			"submitted_at", "提交时间"}, Times: true},
 		{Key: "extension", Names: []string{"extended until", "延期至"}, Times: true},
 		{Key: "free days", Names: []string{"free days left", "剩余免罚天数"}},
+		{Key: "total free days", Names: []string{"free days in all", "免罚总天数"}},
 	},
 }

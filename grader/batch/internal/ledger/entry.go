@@ -190,6 +190,9 @@ type Table struct {
 	List bool `json:"list,omitempty"`
 	// HasFreeDays means that the table has a column for Row.FreeDays, even if all its cells are empty.
 	HasFreeDays bool `json:"hasFreeDays,omitempty"`
+	// CarriedOver means that the table also has a column for Row.TotalFreeDays, as the table of late days does that an
+	// earlier lab's batch writes. It lists that lab's class, so it doesn't bring removed students back.
+	CarriedOver bool `json:"carriedOver,omitempty"`
 	// UnusedColumns names the columns whose data was ignored. UnusedExtensions means that one of them seems to contain
 	// extensions.
 	UnusedColumns    []string `json:"unusedColumns,omitempty"`
@@ -242,6 +245,9 @@ type Row struct {
 	Draft     bool   `json:"draft,omitempty"`
 	// FreeDays is the number of free late days that earlier labs have left the student, or nil if the row has none.
 	FreeDays *int `json:"freeDays,omitempty"`
+	// TotalFreeDays is FreeDays plus the days that the student has used. It is nil if the row doesn't state it, as in
+	// the tables that release 0.11 wrote.
+	TotalFreeDays *int `json:"totalFreeDays,omitempty"`
 	// If a roster file has several rows for the student, they are combined into one Row. MoreExtensions holds the
 	// extensions after the first. OtherTeam is a second, conflicting team, which only causes a warning.
 	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`

@@ -78,8 +78,8 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
-	// FreeDays has the student's remaining free late days according to each table that states them, by its path.
-	FreeDays map[string]int
+	// FreeDays has the student's free late days according to each table that states them, by its path.
+	FreeDays map[string]FreeDays
 	// Active lists the attempts that may be the student's active submission in Gradescope, sorted by label. It
 	// doesn't depend on Options.Unusable, so rosters that were built with and without that option can be compared.
 	Active []*Attempt
@@ -193,9 +193,9 @@ func (b *builder) addMention(p ledger.Person) *mention {
 	return m
 }
 
-// readInput registers the people, submissions and spreadsheets in the input files of e. It returns the people whom
-// these files enroll in the class. It reads submissions before spreadsheets, because a student's ID comes from the
-// first file that mentions the student.
+// readInput registers the people, submissions and spreadsheets in the input files of e. It returns the people who
+// are in the class now according to these files, even if they were removed. It reads submissions before spreadsheets,
+// because a student's ID comes from the first file that mentions the student.
 func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	var mentions []*mention
 	in := e.Input
@@ -279,7 +279,7 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		if input.fresh {
 			b.freshTables[t.Hash()] = input
 		}
-		if !t.UploadOnly {
+		if !t.UploadOnly && !t.CarriedOver {
 			named = append(named, input.rows...)
 		}
 		b.inputTables = append(b.inputTables, input)

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -32,6 +33,31 @@ type Extension struct {
 	Legacy      bool // an earlier release stored the table, in ledger format 1
 
 	submitted time.Time // the submission time in the same row, or zero; used to recognize an older export
+}
+
+// FreeDays is a student's balance of free late days.
+type FreeDays struct {
+	Left  int
+	Total *int // Left plus the days that the student has used, or nil if that is unknown
+}
+
+// Compare orders two balances so that the more recent one comes first. That is the one with fewer days left or, in a
+// tie, with more days used.
+func (d FreeDays) Compare(other FreeDays) int {
+	return cmp.Or(d.Left-other.Left, other.used()-d.used())
+}
+
+// Differs reports whether two balances contradict each other. An unknown total contradicts nothing.
+func (d FreeDays) Differs(other FreeDays) bool {
+	return d.Left != other.Left || (d.Total != nil && other.Total != nil && *d.Total != *other.Total)
+}
+
+// used returns the number of days that the student has used, or 0 if that is unknown.
+func (d FreeDays) used() int {
+	if d.Total == nil {
+		return 0
+	}
+	return *d.Total - d.Left
 }
 
 // An inputTable is a roster file or a grade book that the instructor passed to one "grade batch" command. Each command
@@ -116,11 +142,12 @@ func (b *builder) applyFreeDays(t *inputTable) {
 			continue
 		}
 		if s.FreeDays == nil {
-			s.FreeDays = make(map[string]int)
+			s.FreeDays = make(map[string]FreeDays)
 		}
 		// A student with two joined accounts has two rows, and the unused account still has all its days.
-		if !seen[s] || *row.FreeDays < s.FreeDays[t.Source] {
-			s.FreeDays[t.Source] = *row.FreeDays
+		days := FreeDays{Left: *row.FreeDays, Total: row.TotalFreeDays}
+		if !seen[s] || days.Compare(s.FreeDays[t.Source]) < 0 {
+			s.FreeDays[t.Source] = days
 		}
 		seen[s] = true
 	}
