@@ -160,7 +160,7 @@ type LimitRules struct {
 type LateRules struct {
 	Grace    Duration `toml:"grace"`     // no penalty within this time after the deadline
 	PerDay   float64  `toml:"per_day"`   // percent of the earned points lost for each started day
-	MaxDays  int      `toml:"max_days"`  // a submission later than this earns nothing; 0 means no limit
+	MaxDays  int      `toml:"max_days"`  // work with more late days, after the free ones, earns nothing; 0 means no limit
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
 
