@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
@@ -18,8 +19,8 @@ import (
 // This file handles submissions that are Git clones. A student can push after submitting, so the checked-out files may
 // not be the submitted code. If a roster names the submitted commits, those commits are graded instead.
 //
-// Git's commit dates are also compared with the submission times. Students can forge commit dates, so a mismatch
-// causes a note for the instructor but never changes a grade.
+// Git's commit dates and Classroom 50's tags are also compared with the submission times. Students can forge both, so
+// a mismatch causes a note for the instructor but never changes a grade.
 
 // readClones replaces each Git clone in in.Attempts with the commits that the student submitted, and adds their commit
 // dates. The caller must already have read the checked-out files. `log` holds the earlier inputs of the results
@@ -139,6 +140,13 @@ func (r *review) checkClones() {
 				r.lateDaysDiffer(g, a, a.OwnTime(g.student), func(byTeam, own int) bool { return own > byTeam })
 		}))
 
+	r.noteAssumption("later-tag",
+		i18n.New("Classroom 50's tag shows more late days than the submission time, which is a commit date that students can set",
+			"按 Classroom 50 的标签算出的迟交天数比按提交时间算出的多，而提交时间取自 commit 的日期，学生可以自己设置"),
+		i18n.New("Look up the time of the push on GitHub, and write a line such as submitted.ID = 2026-10-05T10:00:00Z under [students.NAME] in the course file, with the attempt's ID",
+			"请在 GitHub 上查看推送的时间，并在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-05T10:00:00Z，ID 是这次提交的编号"),
+		r.attemptsWithLaterTag)
+
 	r.noteAssumption("newer-than-time",
 		i18n.New("The graded code was committed after the deadline, and later than its submission time",
 			"评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
@@ -153,6 +161,19 @@ func (r *review) checkClones() {
 			// If a roster names the commit, the roster's time is the submission time, however old the commit is.
 			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0
 		}))
+}
+
+// attemptsWithLaterTag lists the counted attempts that are later by their tag than by their submission time, each with
+// the tag. A student can push a tag too, so its time is a reason to look, and never changes the grade.
+func (r *review) attemptsWithLaterTag(g *Grade) string {
+	var all []string
+	for _, a := range g.student.Attempts {
+		tag, at := a.FirstTag()
+		if g.partsOf(a) != nil && r.lateDaysDiffer(g, a, at, func(byTable, byTag int) bool { return byTag > byTable }) {
+			all = append(all, a.Label+", "+tag)
+		}
+	}
+	return strings.Join(all, "; ")
 }
 
 // displacesRepository reports whether the student also has attempts in another repository than that of the counted

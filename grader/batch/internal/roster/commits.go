@@ -2,6 +2,7 @@ package roster
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -84,6 +85,28 @@ func (a *Attempt) LastChange() (t time.Time) {
 		t = cmp.Or(t, o.Committed)
 	}
 	return t
+}
+
+// submitTag matches the tags that Classroom 50 gives to pushes, such as submit/2026-10-05T10-00-00Z-4f2a91c, and
+// captures the time in UTC. The hyphens are optional.
+var submitTag = regexp.MustCompile(`^submit/(\d{4}(?:-?\d\d){2}T\d\d(?:-?\d\d){2})Z`)
+
+// FirstTag returns the earliest of Classroom 50's tags that were submitted with the attempt's code, and the time in the
+// tag's name. It returns zero values if there is none.
+func (a *Attempt) FirstTag() (tag string, at time.Time) {
+	for _, o := range a.occurrences {
+		for _, name := range append([]string{o.Commit}, o.Commits...) {
+			match := submitTag.FindStringSubmatch(name)
+			if match == nil {
+				continue
+			}
+			t, err := time.Parse("20060102T150405", strings.ReplaceAll(match[1], "-", ""))
+			if err == nil && (tag == "" || t.Before(at)) {
+				tag, at = name, t
+			}
+		}
+	}
+	return tag, at
 }
 
 // markUnreadCommits adds the note UnreadCommit if an input file lists a commit as submitted, but that commit's code
