@@ -57,6 +57,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkMachine()
 	r.checkIncomplete()
 	r.checkAttempts()
+	r.checkEarlierAttempts()
 	r.checkTimes()
 	r.checkClones()
 	r.checkParts()

@@ -305,6 +305,36 @@ func (r *review) checkAttempts() {
 		func(g *Grade) string { return g.student.Redated() })
 }
 
+// checkEarlierAttempts warns if the course counts earlier attempts, but the folder was merged from shards that know only
+// one download. A CI job starts with empty shards each time, so it lacks the attempts that its earlier runs graded.
+func (r *review) checkEarlierAttempts() {
+	var setting string
+	switch c := r.folder.course; {
+	case c.Attempts == bestAttempt:
+		setting = `attempts = "best"`
+	case len(c.deadlines) > 0:
+		setting = "[deadlines]"
+	default:
+		return
+	}
+
+	// A table that names the submitted commits supplies the earlier attempts itself.
+	lacksHistory := func(g *Grade) bool {
+		return slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.Commit == "" })
+	}
+	if !r.folder.log.HasOneMergedDownload() || !slices.ContainsFunc(r.Students, lacksHistory) {
+		return
+	}
+
+	if !r.updateConfirmation(wholeClass, "no-earlier-attempts", setting) {
+		r.addUnresolved(i18n.Sprintf(
+			"Grades may be too low, because earlier attempts count with %s, but the merged folders have only one download. "+
+				"If there were earlier downloads, grade them too, oldest first, and keep the results folders between runs",
+			"成绩可能偏低：设置了 %s，之前的提交也可以计分，但合并的文件夹里只有一次下载的提交。"+
+				"如果之前还下载过，请从最早的一次开始依次评分，并在各次运行之间保留结果文件夹", setting).Add(confirmHint))
+	}
+}
+
 // overruledActiveAttempt returns a text such as "999a3b1e → 34128557" if the student may have activated the first
 // of these attempts in Gradescope, but the second one is later and counts. It returns "" if the course file decides
 // which attempt counts.

@@ -393,6 +393,29 @@ func (l Log) Repeats(in *Input) bool {
 	})
 }
 
+// HasOneMergedDownload reports whether all submissions were merged in from other results folders, and all commands that
+// passed submissions there passed the same ones. That is so after merging the shards of a single batch.
+func (l Log) HasOneMergedDownload() bool {
+	var first []string
+	for _, e := range l.Effective() {
+		var contents []string
+		for _, f := range e.Input.Files() {
+			if f.Attempts != nil {
+				contents = append(contents, f.Contents)
+			}
+		}
+
+		switch {
+		case contents == nil:
+		case e.From == nil, first != nil && !slices.Equal(first, contents):
+			return false
+		default:
+			first = contents
+		}
+	}
+	return first != nil
+}
+
 // Given describes one version of an input file, which several commands may have passed.
 type Given struct {
 	*File
