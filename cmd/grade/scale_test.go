@@ -54,16 +54,23 @@ func newScaleFolder(t *testing.T) *scaleFolder {
 		t.Fatal(err)
 	}
 
+	// Each table adds a student without a submission. Neither Excel's lock file nor a student's file is a table.
+	write(t, filepath.Join(c.dir, "roster.csv"), "student\nabsent\n")
+	write(t, filepath.Join(c.dir, "Section B.TSV"), "student\tname\nill\tIll\n")
+	write(t, filepath.Join(c.dir, "~$roster.xlsx"), "")
+	write(t, filepath.Join(c.dir, "submissions", "data.csv"), "student\nnobody\n")
+
 	cache := filepath.Join(c.scratch, "cache")
 	warmCache(t, cache)
 	if err := os.Symlink(cache, fmt.Sprintf("%s/grade-cache-%d", c.scratch, os.Getuid())); err != nil {
 		t.Fatal(err)
 	}
 
-	c.run(t, cli.ExitInternal, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
+	c.run(t, cli.ExitInternal, nil, "grade", "batch", "submissions/", "roster.csv", "Section B.TSV",
+		"--course", "grade.toml", "--out", "alone")
 	c.csv = c.takeGrades(t, "alone")
-	if n := strings.Count(c.csv, "nothing to grade"); n != 9 || !strings.Contains(c.csv, "not graded") {
-		t.Fatalf("%d empty submissions, expected 9 and an unclear one:\n%s", n, c.csv)
+	if n := strings.Count(c.csv, "nothing to grade"); n != 11 || !strings.Contains(c.csv, "not graded") {
+		t.Fatalf("%d empty submissions, expected 11 and an unclear one:\n%s", n, c.csv)
 	}
 	return c
 }
@@ -327,6 +334,14 @@ func TestScaleFilesWork(t *testing.T) {
 		merge := jobs.at("merge")
 		c.checkMerge(t, nil, "shard-2", "bash", "-eo", "pipefail", "-c", merge.step("merge"))
 
+		// A green job must not hide the open questions, here about the unclear submission.
+		c.runShards(t, 1, func(int) []string { return []string{"SHARD=1", "SHARDS=1"} }, "bash", "-ec", share.step("grade"))
+		if _, out := c.try(t, nil, "bash", "-ec", merge.step("merge")); !strings.Contains(out, "\n::warning::") {
+			t.Errorf("expected a warning about unresolved.txt:\n%s", out)
+		}
+		c.check(t)
+		c.removeShards(t)
+
 		// A single artifact is extracted without an enclosing folder, so each must contain its shard's folder.
 		share.at("steps", 4, "with", "path").expect("shard-*")
 		if merge.at("steps", 3, "with", "merge-multiple").v != true {
@@ -436,8 +451,8 @@ echo '42;cluster'
 				t.Setenv("QUEUE", strings.Replace(nats.URL(), "//", "//grade:s3cret@", 1))
 				box := d.at("spec", "template", "spec", "containers", 0)
 				w := startProcess(t, words(box.at("args"))...)
-				c.run(t, cli.ExitInternal, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/",
-					"--queue", "env:QUEUE")
+				c.run(t, cli.ExitInternal, nil, "grade", "batch", "submissions/", "roster.csv", "Section B.TSV",
+					"--course", "grade.toml", "--out", "results/", "--queue", "env:QUEUE")
 				w.cmd.Process.Signal(syscall.SIGTERM)
 				<-w.ended
 				if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted || strings.Contains(w.output(), "s3cret") {

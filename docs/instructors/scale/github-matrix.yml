@@ -1,8 +1,9 @@
 # GitHub Actions: eight jobs grade one share each, and a ninth job combines them.
 # Copy this file to .github/workflows/ in the private repository with your
-# grade.toml and your roster or submissions. Everyone who can read the
-# repository can read students' code, seeds and grades in its artifacts.
+# grade.toml, submissions/ and tables, such as roster.csv. Everyone who can read
+# the repository can read students' code, seeds and grades in its artifacts.
 # grade.toml must name the lab, as in lab = "raft".
+# Each run starts with empty results, so it doesn't know the attempts of earlier runs.
 name: grade
 on:
   workflow_dispatch:
@@ -38,7 +39,13 @@ jobs:
           COURSE_SEED: ${{ secrets.COURSE_SEED }}
           SHARD: ${{ matrix.shard }}
           SHARDS: ${{ strategy.job-total }}
-        run: grade batch submissions/ --course grade.toml --shard "$SHARD/$SHARDS" --out "shard-$SHARD"
+        run: |
+          # Pass every table in this folder, except for Excel's lock files.
+          set -- submissions/
+          for file in ./[!~]*.*; do
+            case $file in *.[cC][sS][vV] | *.[tT][sS][vV] | *.[xX][lL][sS] | *.[xX][lL][sS][xX] | *.ods) set -- "$@" "$file" ;; esac
+          done
+          grade batch "$@" --course grade.toml --shard "$SHARD/$SHARDS" --out "shard-$SHARD"
       - uses: actions/upload-artifact@v7
         if: always() # so that nothing is graded twice
         with:
@@ -72,6 +79,9 @@ jobs:
           # A share that died at its start has no batch.json.
           shares=$(for file in shard-*/batch.json; do dirname "$file"; done)
           grade batch merge --out results --course grade.toml $shares || code=$?
+          if [ -f results/unresolved.txt ]; then
+            echo "::warning::Some grades may be wrong. Read unresolved.txt in the artifact \"results\"."
+          fi
           case $(grade batch merge --out results --json) in *'"missing":'*)
             echo "The results are incomplete, because a share was lost. Run it again." >&2
             exit 1

@@ -1,6 +1,7 @@
 # GitLab CI: eight jobs grade one share each, and a ninth job combines them. Include
-# or copy this file in the .gitlab-ci.yml of the private project with your grade.toml
-# and submissions/. grade.toml must name the lab, as in lab = "raft".
+# or copy this file in the .gitlab-ci.yml of the private project with your grade.toml,
+# submissions/ and tables, such as roster.csv. grade.toml must name the lab, as in lab = "raft".
+# Each run starts with empty results, so it doesn't know the attempts of earlier runs.
 variables:
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
   GRADE_VERSION: main # use a tag or a commit, because all jobs need the same
@@ -20,7 +21,13 @@ share:
   timeout: 2h
   retry: 1
   script:
-    - grade batch submissions/ --course grade.toml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --out "shard-$CI_NODE_INDEX"
+    - |
+      # Pass every table in this folder, except for Excel's lock files.
+      set -- submissions/
+      for file in ./[!~]*.*; do
+        case $file in *.[cC][sS][vV] | *.[tT][sS][vV] | *.[xX][lL][sS] | *.[xX][lL][sS][xX] | *.ods) set -- "$@" "$file" ;; esac
+      done
+      grade batch "$@" --course grade.toml --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --out "shard-$CI_NODE_INDEX"
   artifacts:
     when: always
     access: developer

@@ -4,7 +4,7 @@
 #	kubectl create secret generic queue --from-literal=password="$(openssl rand -hex 24)"
 #	kubectl apply -f kubernetes-queue.yaml
 #	kubectl port-forward service/queue 4222 &
-#	QUEUE=nats://grade:PASSWORD@127.0.0.1:4222 grade batch submissions/ --course grade.toml --out results/ --queue env:QUEUE
+#	QUEUE=nats://grade:PASSWORD@127.0.0.1:4222 grade batch submissions/ roster.csv --course grade.toml --out results/ --queue env:QUEUE
 #
 # grade.toml must name the lab, as in lab = "raft".
 # To add workers at any time: kubectl scale deployment/grade-worker --replicas=20

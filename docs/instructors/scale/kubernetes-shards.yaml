@@ -1,7 +1,8 @@
 # Kubernetes: an indexed Job with eight pods that grade one share each, and a Job that
 # combines them. All pods mount the volume claim "course" (ReadWriteMany), which contains
-# submissions/ and grade.toml. The image needs Go and grade.
+# grade.toml, submissions/ and tables, such as roster.csv. The image needs Go and grade.
 # grade.toml must name the lab, as in lab = "raft".
+# Keep the folder shards/ between runs, because it has the earlier attempts.
 #
 #	kubectl apply -f kubernetes-shards.yaml -l step=share
 #	until kubectl get job/grade-share -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 30; done
@@ -40,7 +41,12 @@ spec:
             - |
               share=$((JOB_COMPLETION_INDEX + 1))
               mkdir -p shards
-              exec grade batch submissions/ --course grade.toml --shard "$share/8" --out "shards/$share" --workers 2 --cache "$TMPDIR/cache"
+              # Pass every table in this folder, except for Excel's lock files.
+              set -- submissions/
+              for file in ./[!~]*.*; do
+                case $file in *.[cC][sS][vV] | *.[tT][sS][vV] | *.[xX][lL][sS] | *.[xX][lL][sS][xX] | *.ods) set -- "$@" "$file" ;; esac
+              done
+              exec grade batch "$@" --course grade.toml --shard "$share/8" --out "shards/$share" --workers 2 --cache "$TMPDIR/cache"
           env:
             - {name: TMPDIR, value: /scratch}
             - {name: HOME, value: /scratch}

@@ -1,11 +1,13 @@
 #!/bin/sh
 # Slurm: an array of tasks grades one share each, and a last job combines them. Run this in
-# the folder with submissions/ and grade.toml, which all nodes must be able to read:
+# the folder with grade.toml, submissions/ and tables, such as roster.csv. All nodes must be
+# able to read it:
 #
 #	sh slurm.sh 16
 #
 # Go and grade must be in PATH on all nodes. If a task is lost, run this again. Nothing is
 # graded twice. grade.toml must name the lab, as in lab = "raft".
+# Keep the folder shards/ between runs, because it has the earlier attempts.
 #SBATCH --job-name=grade
 #SBATCH --cpus-per-task=2
 #SBATCH --mem=5G
@@ -31,7 +33,12 @@ else
 	# Shares start at 1, but the array may start anywhere.
 	share=$((SLURM_ARRAY_TASK_ID - SLURM_ARRAY_TASK_MIN + 1))
 	mkdir -p shards
+	# Pass every table in this folder, except for Excel's lock files.
+	set -- submissions/
+	for file in ./[!~]*.*; do
+		case $file in *.[cC][sS][vV] | *.[tT][sS][vV] | *.[xX][lL][sS] | *.[xX][lL][sS][xX] | *.ods) set -- "$@" "$file" ;; esac
+	done
 	# Don't share Go's build cache between nodes over the network.
-	grade batch submissions/ --course grade.toml --shard "$share/$SLURM_ARRAY_TASK_COUNT" --out "shards/$share" \
+	grade batch "$@" --course grade.toml --shard "$share/$SLURM_ARRAY_TASK_COUNT" --out "shards/$share" \
 		--workers "${SLURM_CPUS_PER_TASK:-1}" --cache "${TMPDIR:-/tmp}/grade-cache-$(id -u)"
 fi
