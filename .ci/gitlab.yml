@@ -67,7 +67,9 @@ grade:
         tools=$(mktemp -d)
         export GOBIN="$tools/bin" PATH="$tools/bin:$PATH"
         if [ -n "$GRADE_REPOSITORY" ]; then
-          git clone -q "$GRADE_REPOSITORY" "$tools/raftlab"
+          # A private copy on this GitLab needs the job's token. Git sends it to no other server.
+          login='!f() { echo username=gitlab-ci-token; echo "password=$CI_JOB_TOKEN"; }; f'
+          git -c "credential.$CI_SERVER_URL.helper=$login" clone -q "$GRADE_REPOSITORY" "$tools/raftlab"
           if [ "$GRADE_VERSION" != latest ]; then git -C "$tools/raftlab" checkout -q "$GRADE_VERSION"; fi
           make -C "$tools/raftlab" install
         else

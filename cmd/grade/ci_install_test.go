@@ -1,6 +1,8 @@
 package main
 
 import (
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -30,19 +32,41 @@ func fakeFork(t *testing.T, program string) string {
 	return "file://" + dir
 }
 
-func TestTemplatesInstallFromAnyRepository(t *testing.T) {
+// useGrade is a command that runs the grade which a template has installed.
+const useGrade = `"$GOBIN/grade" --lab kvraft`
+
+// gitLabInstallScripts returns the scripts of the GitLab templates that install grade, and then run it.
+func gitLabInstallScripts(t *testing.T) []string {
+	t.Helper()
 	join := func(lines any) (script string) {
 		for _, line := range lines.([]any) {
 			script += line.(string) + "\n"
 		}
 		return script
 	}
-	const useGrade = `"$GOBIN/grade" --lab kvraft`
-	scripts := []string{
+	return []string{
 		"command() { false; }\n" + // hides a grade that is already installed
 			join(lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade", "script")),
 		join(lookup(readYAML(t, "docs/instructors/scale/gitlab-matrix.yml")[0], ".grade", "before_script")) + useGrade,
 	}
+}
+
+// installAndGrade runs a template's script with additional environment variables. It reports whether the script ran
+// the installed grade, which must be /bin/echo.
+func installAndGrade(t *testing.T, script string, env ...string) (graded bool, output []byte) {
+	t.Helper()
+	cmd := exec.Command("sh", "-ec", script)
+	cmd.Dir = t.TempDir()
+	write(t, filepath.Join(cmd.Dir, "raft.go"), "")
+	cmd.Env = append(os.Environ(), "GRADE_LAB=kvraft", "GRADE_DIRECTORY=.", "GOBIN="+t.TempDir(), "TMPDIR="+t.TempDir(),
+		"GOPROXY=off")
+	cmd.Env = append(cmd.Env, env...)
+	out, err := cmd.CombinedOutput()
+	return err == nil && strings.Contains(string(out), "--lab kvraft"), out
+}
+
+func TestTemplatesInstallFromAnyRepository(t *testing.T) {
+	scripts := gitLabInstallScripts(t)
 	for _, job := range []string{"share", "merge"} {
 		steps := lookup(readYAML(t, "docs/instructors/scale/github-matrix.yml")[0], "jobs", job, "steps").([]any)
 		scripts = append(scripts, lookup(steps[2], "run").(string)+useGrade)
@@ -51,14 +75,36 @@ func TestTemplatesInstallFromAnyRepository(t *testing.T) {
 	fork := fakeFork(t, "/bin/echo")
 	for _, script := range scripts {
 		for version, exists := range map[string]bool{"main": true, "v9.9.9": false} {
-			cmd := exec.Command("sh", "-ec", script)
-			cmd.Dir = t.TempDir()
-			write(t, filepath.Join(cmd.Dir, "raft.go"), "")
-			cmd.Env = append(os.Environ(), "GRADE_REPOSITORY="+fork, "GRADE_VERSION="+version, "GRADE_LAB=kvraft",
-				"GRADE_DIRECTORY=.", "GOBIN="+t.TempDir(), "TMPDIR="+t.TempDir(), "GIT_ALLOW_PROTOCOL=file", "GOPROXY=off")
-			out, err := cmd.CombinedOutput()
-			if graded := err == nil && strings.Contains(string(out), "--lab kvraft"); graded != exists {
-				t.Errorf("version %s: %v\n%s\n%s", version, err, out, script)
+			graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+fork, "GRADE_VERSION="+version, "GIT_ALLOW_PROTOCOL=file")
+			if graded != exists {
+				t.Errorf("version %s: graded is %v, expected %v\n%s\n%s", version, graded, exists, out, script)
+			}
+		}
+	}
+}
+
+func TestGitLabTemplatesLogInOnlyToTheirOwnServer(t *testing.T) {
+	gitDir := filepath.Join(strings.TrimPrefix(fakeFork(t, "/bin/echo"), "file://"), ".git")
+	if out, err := exec.Command("git", "-C", gitDir, "update-server-info").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	private := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if user, password, _ := r.BasicAuth(); user != "gitlab-ci-token" || password != "made-up" {
+			w.Header().Set("WWW-Authenticate", `Basic realm="GitLab"`)
+			w.WriteHeader(http.StatusUnauthorized)
+			return
+		}
+		http.FileServer(http.Dir(gitDir)).ServeHTTP(w, r)
+	}))
+	defer private.Close()
+
+	for _, script := range gitLabInstallScripts(t) {
+		for server, want := range map[string]bool{private.URL: true, "https://gitlab.example.org": false} {
+			graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+private.URL, "GRADE_VERSION=main",
+				"CI_SERVER_URL="+server, "CI_JOB_TOKEN=made-up", "no_proxy=127.0.0.1",
+				"GIT_TERMINAL_PROMPT=0", "GIT_ASKPASS=", "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
+			if graded != want {
+				t.Errorf("job on %s: graded is %v, expected %v\n%s\n%s", server, graded, want, out, script)
 			}
 		}
 	}

@@ -11,7 +11,10 @@ variables:
   image: golang:1.26
   before_script:
     - source=$(mktemp -d)
-    - git clone -q "$GRADE_REPOSITORY" "$source"
+    - |
+      # A private copy on this GitLab needs the job's token. Git sends it to no other server.
+      login='!f() { echo username=gitlab-ci-token; echo "password=$CI_JOB_TOKEN"; }; f'
+      git -c "credential.$CI_SERVER_URL.helper=$login" clone -q "$GRADE_REPOSITORY" "$source"
     - git -C "$source" checkout -q "$GRADE_VERSION"
     - make -C "$source" install
 
