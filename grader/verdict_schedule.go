@@ -101,7 +101,7 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 
 	var counted []int
 	for i, t := range pl.tests {
-		if o.CountsTest == nil || o.CountsTest(t.result(Passed)) {
+		if !t.isUnbuilt() && (o.CountsTest == nil || o.CountsTest(t.result(Passed))) {
 			counted = append(counted, i)
 		}
 	}

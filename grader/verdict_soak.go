@@ -46,7 +46,7 @@ type FailureRate struct {
 func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, error) {
 	s.Seeds = max(s.Seeds, 1)
 	s.FailFast, s.StopEarly = false, false
-	pl, err := p.plan(s)
+	pl, err := p.completePlan(s)
 	if err != nil {
 		return nil, err
 	}

@@ -209,7 +209,7 @@ func (c *commands) exitCodesTopic() *cobra.Command {
     0   all tests passed
     1   at least one test failed
     2   usage error, such as an unknown flag, part, folder or lab
-    3   the code was refused or does not compile
+    3   the code that a selected test needs was refused or does not compile
     4   the grader or the machine failed; no points are lost
   130   interrupted`,
 			`退出码：
@@ -217,7 +217,7 @@ func (c *commands) exitCodesTopic() *cobra.Command {
     0   全部测试通过
     1   至少一项测试失败
     2   用法错误，例如选项、部分、文件夹或实验不存在
-    3   代码被拒绝，或无法编译
+    3   所选测试需要的代码被拒绝，或无法编译
     4   评分器或机器出了故障，不扣分
   130   被中断`)}
 }

@@ -93,7 +93,9 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		if t.result != nil {
 			x = export.TestOf(t.result, o)
 		}
-		x.Status = t.Status
+		if t.result == nil || t.result.BuildError == nil {
+			x.Status = t.Status
+		}
 		x.Points = round(g.visibleTest(t, v.hideTests).Points)
 		x.Max = round(t.Max)
 		x.Hidden = t.Hidden

@@ -201,6 +201,8 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 		b.Notes = append(b.Notes, i18n.Sprintf("Late penalty: %s", "迟交扣分：%s", joinFirstTen(penalized)))
 	}
 
+	b.noteUnbuilt()
+
 	isCanvas := func(u *Upload) bool { return u.System == lms.Canvas }
 	if late && b.folder.course.hasLatePenalty() && slices.ContainsFunc(b.Uploads, isCanvas) {
 		note := i18n.New("Turn off the late policy in Canvas before you upload, or it deducts for lateness a second time",

@@ -43,8 +43,8 @@ func (r *review) checkImports() {
 	}
 
 	r.noteAssumption("refused-import",
-		i18n.New("A submission earns no points, because it imports a module that the course doesn't allow",
-			"提交导入了课程未允许的模块，所以没有得分"),
+		i18n.New("A submission loses points, because it imports a module that the course doesn't allow",
+			"提交导入了课程未允许的模块，所以失分"),
 		allowModulesRemedy(f.course.Modules, versions),
 		func(g *Grade) string {
 			slices.Sort(imported[g])
@@ -77,7 +77,8 @@ func allowModulesRemedy(allowed []string, versions map[string]string) i18n.Text 
 // refusedModules returns the third-party modules whose imports a record refuses. It looks the problems up in the
 // stored code, because a record has only their positions and messages.
 func (f *folder) refusedModules(record *Record) []module.Version {
-	if record.Verdict != Refused {
+	problems := record.buildProblems(submission.Refused)
+	if problems == nil {
 		return nil
 	}
 	files, err := f.store.Submission(record.Submission)
@@ -86,7 +87,7 @@ func (f *folder) refusedModules(record *Record) []module.Version {
 	}
 
 	var refused []module.Version
-	for _, p := range record.Problems {
+	for _, p := range problems {
 		imported := importAt(files, p)
 		provides := func(m string) bool {
 			name, _, _ := strings.Cut(m, "@")

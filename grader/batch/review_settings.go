@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
@@ -262,8 +263,8 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 func (r *review) checkReferenceRaft() {
 	f := r.folder
 	r.noteAssumption("reference-raft",
-		i18n.New("A submission earns no points, because it doesn't build on the reference Raft",
-			"提交无法与参考 Raft 一起构建，所以没有得分"),
+		i18n.New("A submission loses points, because it doesn't build on the reference Raft",
+			"提交无法与参考 Raft 一起构建，所以失分"),
 		i18n.New(
 			`The feedback has the error. If the code needs an addition to the student's Raft, such as a field of ApplyMsg, `+
 				`set the student's points, or remove raft = "reference" and add --regrade`,
@@ -275,7 +276,7 @@ func (r *review) checkReferenceRaft() {
 			for i, a := range attempts {
 				_, record := f.entry(g.student, a)
 				matters := (g.partsOf(a) != nil || i == len(attempts)-1) && g.Final < g.Max && !f.setsPoints(g)
-				if matters && record.Verdict == NoBuild && record.Spec.Raft.IsReference() {
+				if matters && record.buildProblems(submission.Compile) != nil && record.Spec.Raft.IsReference() {
 					labels = append(labels, a.Label)
 				}
 			}

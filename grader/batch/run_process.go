@@ -204,6 +204,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 
+	lab = program.Lab() // without the packages that don't build
 	src.Lab = lab.Submission()
 	res.GoTestProblems, err = gotest.Problems(ctx, src, buildOptions)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/sandbox/gocheck"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -135,14 +136,9 @@ func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
 // gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
 func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
 	test string) (*grader.Result, error) {
-	// Avoid grader.Build here. It would also run its self-test of the Go release in the interpreter, and that test
-	// exceeds the interpreter's limit on nested calls.
-	src.Lab = lab.Submission()
-	module, err := build.Build(ctx, src, o)
-	if err != nil {
-		return nil, err
-	}
-	program, err := grader.Load(host.WithInterpreter(ctx), lab, module, "")
+	// The self-test of the Go release needs machine code, because it exceeds the interpreter's limit on nested calls.
+	o.SelfTest = func(_ context.Context, wasm []byte) error { return gocheck.Using(o.ModuleDir)(ctx, wasm) }
+	program, err := grader.Build(host.WithInterpreter(ctx), lab, src, o)
 	if err != nil {
 		return nil, err
 	}

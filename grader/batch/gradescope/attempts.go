@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
@@ -102,6 +103,11 @@ func (o *outcome) shorten(shift uint64) {
 					v := r.Harmless[0]
 					t.Runs[i].Harmless = []grader.HarmlessViolation{{Property: v.Property, Time: v.Time, Message: v.Message}}
 				}
+			}
+
+			if e := t.BuildError; e != nil {
+				more := e.More + len(e.Problems) - 1
+				p.Tests[k].BuildError = &submission.Error{Kind: e.Kind, Problems: e.Problems[:1], More: more}
 			}
 
 			p.Tests[k].WaivedRuns = nil

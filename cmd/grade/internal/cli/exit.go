@@ -13,7 +13,7 @@ const (
 	ExitPassed      = 0
 	ExitFailed      = 1
 	ExitUsage       = 2
-	exitBuild       = 3
+	ExitBuild       = 3
 	ExitInternal    = 4
 	ExitInterrupted = 130 // 128 + SIGINT, following the convention of shells
 )
@@ -59,7 +59,7 @@ func (c *Session) ExitCode(err error, args []string) int {
 		case report.Usage:
 			return ExitUsage
 		case report.Build:
-			return exitBuild
+			return ExitBuild
 		case report.Interrupt:
 			return ExitInterrupted
 		}

@@ -21,7 +21,7 @@ func (g *grading) explain(
 		if shown, _ := g.visibleResult(res); res.Status == grader.Failed && shown.Status == grader.Failed {
 			run.FindingCauses(shown)
 		}
-		o = g.withEvidence(ctx, o)
+		o = g.withEvidence(ctx, p, o)
 		o.Causes = true
 	}
 
@@ -35,9 +35,9 @@ func (g *grading) explain(
 //   - The findings of "grade vet".
 //   - A build of the student's service, such as kvraft, on the reference Raft. If that build fails the test too, the
 //     bug is in the service.
-func (g *grading) withEvidence(ctx context.Context, o explain.Options) explain.Options {
+func (g *grading) withEvidence(ctx context.Context, p *grader.Program, o explain.Options) explain.Options {
 	if !g.hidesLines() {
-		o.Vet = explain.FindingsIn(ctx, g.lab, g.source, build.Options{})
+		o.Vet = explain.FindingsIn(ctx, p.Lab(), g.source, build.Options{})
 	}
 	if source := g.source; !source.OnReference {
 		source.OnReference = true

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/explain/advice"
 )
 
 // SetUpGrading turns cmd into a command that grades a submission, by setting its flags and its RunE function. If dir
@@ -190,6 +191,9 @@ func exitStatus(res *grader.Result) error {
 	case grader.Passed:
 		return nil
 	case grader.Failed:
+		if advice.BuildError(res) != nil {
+			return cli.ExitWith(cli.ExitBuild)
+		}
 		return cli.ExitWith(cli.ExitFailed)
 	}
 	return cli.ExitWith(cli.ExitInternal)

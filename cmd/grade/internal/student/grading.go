@@ -158,11 +158,11 @@ func (g *grading) showsWholeParts() bool {
 
 // grade builds the program and runs the tests. On success, the caller must close the program.
 func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.Program, *grader.Result, error) {
-	goTestProblems := g.startGoTestCheck(ctx)
 	program, err := g.build(ctx, run)
 	if err != nil {
 		return nil, nil, err
 	}
+	goTestProblems := g.startGoTestCheck(ctx, program)
 
 	o, stop := g.withFirstCause(ctx, program, g.options(run))
 	o.First = g.lastFailures()
@@ -180,13 +180,13 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 
 // startGoTestCheck starts to check whether "go test" can build the student's checkout, so that the result is ready
 // when the tests end. The returned function waits for the result.
-func (g *grading) startGoTestCheck(ctx context.Context) (wait func() ([]submission.Problem, error)) {
+func (g *grading) startGoTestCheck(ctx context.Context, p *grader.Program) (wait func() ([]submission.Problem, error)) {
 	if g.reference {
 		return func() ([]submission.Problem, error) { return nil, nil }
 	}
 
 	src := g.source
-	src.Lab = g.lab.Submission()
+	src.Lab = p.Lab().Submission()
 	check := sync.OnceValues(func() ([]submission.Problem, error) { return gotest.Problems(ctx, src, build.Options{}) })
 	go check()
 	return check

@@ -129,7 +129,7 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 		o := explain.Options{
 			Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run),
 		}
-		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, o))
+		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, program, o))
 	}
 	run.Stop()
 	interrupted := ctx.Err() != nil

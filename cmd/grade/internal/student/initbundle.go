@@ -194,7 +194,7 @@ func neededFiles(lab *grader.Lab) (map[string][]byte, error) {
 
 	all, err := lab.GradingFiles()
 	for name, data := range all {
-		if path.Dir(name) == "adapter" && strings.HasSuffix(name, ".go.txt") {
+		if path.Dir(name) == "adapter" && (strings.HasSuffix(name, ".go.txt") || strings.HasSuffix(name, ".partial.txt")) {
 			folder.read[name] = data
 		}
 	}

@@ -229,7 +229,7 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	f.show.Replay = g.fileReplayCommand(file, dirs)
 	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: p.failure, Work: g.options(run)}
 	if !p.savedServer {
-		o = g.withEvidence(ctx, o)
+		o = g.withEvidence(ctx, program, o)
 	}
 	if err := explain.Failures(ctx, program, explain.Alone(p.test), o); err != nil {
 		return cli.NoVerdict(err)

@@ -24,7 +24,7 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 		return err
 	}
 	if shown, _ := g.visibleResult(res); shown.Status == grader.Passed {
-		explain.AddFindings(g.lab, res, explain.FindingsIn(ctx, g.lab, g.source, build.Options{}))
+		explain.AddFindings(g.lab, res, explain.FindingsIn(ctx, p.Lab(), g.source, build.Options{}))
 	}
 	return ctx.Err()
 }

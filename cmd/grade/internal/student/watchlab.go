@@ -136,7 +136,9 @@ func (s *labWatch) headline() string {
 	all := 0
 	for _, p := range res.Parts {
 		for _, t := range p.Tests {
-			count[t.Status]++
+			if t.BuildError == nil {
+				count[t.Status]++
+			}
 			all++
 		}
 	}
@@ -171,7 +173,7 @@ func (s *labWatch) nextPart() string {
 
 	done := slices.IndexFunc(parts, func(p *script.Part) bool { return p.Name == res.Parts[len(res.Parts)-1].Name })
 	for _, p := range parts[done+1:] {
-		if _, err := s.last.program.Runs(grader.Spec{Parts: []string{p.Name}}); err == nil {
+		if _, err := s.last.program.Runs(grader.Spec{Parts: []string{p.Name}}); err == nil || report.CauseOf(err) == report.Build {
 			return p.Name
 		}
 	}

@@ -1,0 +1,38 @@
+package report
+
+import (
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/advice"
+)
+
+// writeUnbuilt explains why some tests couldn't run, if they need a package that doesn't build.
+func (r *Report) writeUnbuilt(res *grader.Result) {
+	e := advice.BuildError(res)
+	if e == nil {
+		return
+	}
+
+	var names []string // a part's name stands for all its tests
+	for _, p := range res.Parts {
+		var tests []string
+		for _, t := range p.Tests {
+			if t.BuildError != nil {
+				tests = append(tests, fullName(&t))
+			}
+		}
+		if len(tests) > 0 && len(tests) == len(p.Tests) {
+			tests = []string{p.Name}
+		}
+		names = append(names, tests...)
+	}
+
+	r.printf("\n")
+	r.writeBuildError(e)
+	r.printf("\n")
+	r.writeSentence(i18n.Sprintf(
+		"These tests need that code, so they didn't run and earn no points: %s.",
+		"以下测试需要这些代码，所以没有运行，也不得分：%s。", strings.Join(names, r.msg.comma)), r.style.plain)
+}
