@@ -7,9 +7,11 @@ import (
 	"flag"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
+	"testing/synctest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -239,6 +241,44 @@ func TestLiveLine(t *testing.T) {
 		shown := line[strings.LastIndex(line, "\r\x1b[K")+1:]
 		if strings.Contains(shown, "testing") {
 			t.Errorf("a redrawn line was not erased: %q", line)
+		}
+	}
+}
+
+// A pass is in the status line from the last test on, and leaves no trace in the report or in a short log.
+func TestLiveLineAnnouncesAPass(t *testing.T) {
+	passed := grader.TestResult{Status: grader.Passed}
+	res := &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Tests: []grader.TestResult{passed, passed}}}}
+	for _, c := range []struct {
+		name     string
+		terminal bool
+		testing  time.Duration
+		want     []string
+	}{
+		{"a terminal", true, 0, []string{
+			"All 2 tests passed.  looking for advice", "All 2 tests passed.  looking for data races  0/5",
+		}},
+		{"a log", false, time.Minute, []string{"All 2 tests passed.  looking for advice"}},
+		{"a short log", false, 0, nil},
+	} {
+		var status, stdout strings.Builder
+		synctest.Test(t, func(*testing.T) {
+			run := report.New(&stdout, report.Options{}).Start(&status, c.terminal)
+			run.Log()
+			run.Progress(grader.Progress{Stage: grader.StageTest, Total: 2, Tests: 2})
+			time.Sleep(c.testing)
+			run.Progress(grader.Progress{Stage: grader.StageTest, Done: 1, Total: 2, TestsDone: 1, Tests: 2})
+			run.FindingCauses(res)
+			run.Progress(grader.Progress{Stage: grader.StageRaces, Total: 5})
+			run.Stop()
+		})
+
+		got := regexp.MustCompile(`All 2[^\r\n]*`).FindAllString(status.String(), -1)
+		if diff := cmp.Diff(c.want, got); diff != "" {
+			t.Errorf("%s: the announcements differ (-want +got):\n%s", c.name, diff)
+		}
+		if stdout.Len() > 0 {
+			t.Errorf("%s: the report has %q, expected nothing", c.name, stdout.String())
 		}
 	}
 }

@@ -18,7 +18,7 @@ func (g *grading) explain(
 ) error {
 	o.Work = g.options(run)
 	if !g.reference {
-		if shown, _ := g.visibleResult(res); res.Status == grader.Failed && shown.Status == grader.Failed {
+		if shown, _ := g.visibleResult(res); g.announces(res, shown) {
 			run.FindingCauses(shown)
 		}
 		o = g.withEvidence(ctx, p, o)
@@ -28,6 +28,15 @@ func (g *grading) explain(
 	err := explain.Failures(ctx, p, g.countedFailures(res), o)
 	g.rememberFailures(res)
 	return err
+}
+
+// announces reports whether to show a verdict before its report is ready. `shown` is the visible part of res.
+func (g *grading) announces(res, shown *grader.Result) bool {
+	if shown.Status == grader.Passed {
+		// A data race could still fail a test. And if all tests are hidden, there is nothing to announce.
+		return !g.enforcesAdvice() && len(shown.Parts) > 0
+	}
+	return res.Status == grader.Failed && shown.Status == grader.Failed
 }
 
 // withEvidence adds two sources of evidence to the options o. Both need the student's source code:

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain"
 )
 
 func gradingFor(t *testing.T, course *batch.Course) *grading {
@@ -64,6 +65,25 @@ func TestSeedsStopAtAFailureUnlessAllRunsAreWanted(t *testing.T) {
 		commands.skipNeedlessRuns(g, &gradeFlags{all: c.all})
 		if g.spec.FailFast != c.stops {
 			t.Errorf("%+v: FailFast is %t", c, g.spec.FailFast)
+		}
+	}
+}
+
+func TestAPassIsAnnouncedOnlyIfItIsFinal(t *testing.T) {
+	passed := explain.Alone(&grader.TestResult{Part: "election", Name: "initial", Status: grader.Passed})
+	passed.Status = grader.Passed
+	for _, c := range []struct {
+		name   string
+		course *batch.Course
+		shown  *grader.Result
+		want   bool
+	}{
+		{"no course file", nil, passed, true},
+		{"a race can cost points", &batch.Course{Tests: batch.TestRules{EnforceAdvice: []string{"election"}}}, passed, false},
+		{"all tests are hidden", &batch.Course{}, &grader.Result{Status: grader.Passed}, false},
+	} {
+		if got := gradingFor(t, c.course).announces(passed, c.shown); got != c.want {
+			t.Errorf("%s: announced is %t, want %t", c.name, got, c.want)
 		}
 	}
 }

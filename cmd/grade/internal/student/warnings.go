@@ -34,8 +34,12 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 // verbose report lists the races, and a course file can make them cost points.
 func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
 	shown, _ := g.visibleResult(res)
-	mayCount := g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
-	return shown.Status == grader.Failed && !verbose && !mayCount
+	return shown.Status == grader.Failed && !verbose && !g.enforcesAdvice()
+}
+
+// enforcesAdvice reports whether the course file lets a data race cost points.
+func (g *grading) enforcesAdvice() bool {
+	return g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
 }
 
 // showResult finds the warnings and prints the report. It returns the result as the student may see it, and the number
