@@ -256,9 +256,9 @@ func TestLiveLineAnnouncesAPass(t *testing.T) {
 		want     []string
 	}{
 		{"a terminal", true, 0, []string{
-			"All 2 tests passed.  looking for advice", "All 2 tests passed.  looking for data races  0/5",
+			"All 2 tests passed; looking for advice", "All 2 tests passed; looking for data races  0/5",
 		}},
-		{"a log", false, time.Minute, []string{"All 2 tests passed.  looking for advice"}},
+		{"a log", false, time.Minute, []string{"All 2 tests passed; looking for advice"}},
 		{"a short log", false, 0, nil},
 	} {
 		var status, stdout strings.Builder
