@@ -411,6 +411,26 @@ export interface StoredFailure {
   stuckSince?: number;
 }
 
+export interface Edition {
+  name: string;
+  module: string;
+  goMod?: string;
+  dir: string;
+  import: string;
+  number?: string;
+  lacks?: string[];
+  onReference?: boolean;
+  why: Text;
+}
+
+export interface Error {
+  kind: string;
+  problems: Problem[];
+  more?: number;
+  unrecognized?: boolean;
+  edition?: Edition;
+}
+
 export interface RacePlace {
   file: string;
   line: number;
@@ -463,6 +483,7 @@ export interface TestResult {
   inCourse?: boolean;
   mitName?: string;
   failure?: StoredFailure;
+  buildError?: Error;
   mistake?: string;
   sameMistakeAs?: string;
   waived?: StoredFailure;
