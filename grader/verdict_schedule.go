@@ -255,7 +255,7 @@ const (
 	serviceRunawayLimit = 960_000_000
 )
 
-// A run stalls if a service never answers, or if a server never leaves a loop. It is simulated up to a limit, which
+// A run stalls if a service never answers, or if a server never leaves a loop or uses up its fuel. It is simulated up to a limit, which
 // costs several times as much as a passing run. One bug often stalls most tests. With Spec.StopEarly, a grading
 // therefore also ends when at least minStalledTests tests have stalled, and their stalled runs have together used more
 // than stalledLimit loop iterations.
@@ -263,6 +263,24 @@ const (
 	minStalledTests = 3
 	stalledLimit    = 120_000_000
 )
+
+// A complete score is worth a short wait. So a grading doesn't stop early if its remaining tests are expected to use at
+// most finishLimit loop iterations. The estimate is the average of the last recentTests tests, because a bug often
+// affects only the later parts, such as those with snapshots.
+const (
+	finishLimit = 120_000_000
+	recentTests = 3
+)
+
+// remainingWork estimates the loop iterations of the next `left` tests. `used` has those of each test so far.
+func remainingWork(used []uint64, left int) uint64 {
+	recent := used[max(0, len(used)-recentTests):]
+	sum := uint64(0)
+	for _, fuel := range recent {
+		sum += fuel
+	}
+	return sum / uint64(len(recent)) * uint64(left)
+}
 
 func (l *Lab) runawayLimit() uint64 {
 	if l.Service.Model != "" {
@@ -283,14 +301,22 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	work := uint64(0) // total loop iterations of the runaway runs
 	stalledTests := 0
 	stalledWork := uint64(0)
+	var used []uint64 // loop iterations of each test
 
-	// Never stop in the last quarter of the tests, where a complete score is worth more than the saved time.
-	for i, t := range pl.tests[:len(pl.tests)*3/4] {
+	// The tests that can't run cost nothing, and say nothing about the others.
+	left := len(slices.DeleteFunc(slices.Clone(pl.tests), plannedTest.isUnbuilt))
+	for i, t := range pl.tests {
+		if t.isUnbuilt() {
+			continue
+		}
 		decisive, complete := pl.decisiveOutcomes(i, outcomes)
 		if !complete {
 			break
 		}
+		left--
+		used = append(used, 0)
 		for _, out := range decisive {
+			used[len(used)-1] += out.Run.Fuel
 			failed = failed || out.hasViolation()
 			// Even the most wasteful correct solutions use only a quarter of the loop iterations that a run may use.
 			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
@@ -304,14 +330,15 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 			stalledTests++
 		}
 
-		if (failed && work > pl.runawayLimit) || (stalledTests >= minStalledTests && stalledWork > stalledLimit) {
+		isSlow := (failed && work > pl.runawayLimit) || (stalledTests >= minStalledTests && stalledWork > stalledLimit)
+		if isSlow && remainingWork(used, left) > finishLimit {
 			return i + 1
 		}
 	}
 	return len(pl.tests)
 }
 
-// stalled reports whether the run failed in an endless loop, or after a long wait for an operation of a service.
+// stalled reports whether the run failed in an endless loop, at its limit of fuel, or after a long wait for an operation of a service.
 func (o *Outcome) stalled() bool {
 	if o.Failure == nil {
 		return false
@@ -319,7 +346,7 @@ func (o *Outcome) stalled() bool {
 	property := check.Property(o.Failure.Property)
 	// A loop that allocates, prints or locks lets other goroutines run. The run then goes on until it misses a deadline.
 	spins := property == check.NoBusyLoop || (o.Failure.Kind == check.Liveness && len(o.Run.BusyLoops) > 0)
-	return spins || (property == check.ClientProgress && o.Run.Virtual >= slowFailure)
+	return spins || o.ranOutOfFuel() || (property == check.ClientProgress && o.Run.Virtual >= slowFailure)
 }
 
 // decisiveOutcomes returns the outcomes that determine a test's verdict, in the order of their seeds, and reports

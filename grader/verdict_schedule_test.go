@@ -65,13 +65,14 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 		}
 
 		// Derive from the complete grading where StopEarly should stop, and compare test by test. It stops once a test
-		// has failed and the expensive runs together exceed raftRunawayLimit, but never in the last quarter of the
-		// tests. A run is expensive if it uses more than a quarter of its allowed loop iterations.
+		// has failed and the expensive runs together exceed raftRunawayLimit, unless the remaining tests look
+		// cheap. A run is expensive if it uses more than a quarter of its allowed loop iterations.
 		failed := false
 		over := false
 		runs := int64(0)
+		var used []uint64
 		for i, want := range whole.Parts[0].Tests {
-			over = over || (failed && runs*work > raftRunawayLimit && i <= len(tests)*3/4)
+			over = over || (failed && runs*work > raftRunawayLimit && remainingWork(used, len(tests)-i) > finishLimit)
 			if over {
 				want = TestResult{Status: Skipped}
 				stopped++
@@ -82,6 +83,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 					work, broken, got.Name, got.Status, len(got.Runs), want.Status, len(want.Runs))
 			}
 			failed = failed || want.Status == Failed
+			used = append(used, uint64(len(want.Runs))*uint64(work))
 			if work > (Spec{}).runFuel(tests[i])/4 {
 				runs += int64(len(want.Runs))
 			}
@@ -317,6 +319,43 @@ func TestRepeatedStallsStopEarly(t *testing.T) {
 	}
 }
 
+// Stalls in the last part stop a grading too, unless the remaining tests would cost little.
+func TestLateStallsStopEarly(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pl, err := Reference(lab).plan(Spec{Seeds: 1, StopEarly: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pl.runawayLimit = serviceRunawayLimit
+
+	for _, c := range []struct {
+		name    string
+		stalls  int // the last tests stall
+		fuel    uint64
+		skipped int
+	}{
+		{"eight busy stalls", 8, 100_000_000, 5},
+		{"five busy stalls", 5, 100_000_000, 2},
+		{"only one test is left", 4, 100_000_000, 0},
+		{"two cheaper tests are left", 5, 50_000_000, 0},
+	} {
+		outcomes := make([]*Outcome, len(pl.runs))
+		for i := range outcomes {
+			outcomes[i] = &Outcome{}
+			if i >= len(outcomes)-c.stalls {
+				outcomes[i].Run = RunResult{Virtual: 20 * sim.Second, Fuel: c.fuel}
+				outcomes[i].Failure = &Failure{Property: string(check.ClientProgress)}
+			}
+		}
+		if got := len(pl.tests) - pl.testsToRun(outcomes); got != c.skipped {
+			t.Errorf("%s: %d tests are skipped, expected %d", c.name, got, c.skipped)
+		}
+	}
+}
+
 func TestEndlessLoopsCountAsStalls(t *testing.T) {
 	spinning := RunResult{BusyLoops: []string{"raft/raft.go:1"}}
 	for _, c := range []struct {
@@ -326,6 +365,7 @@ func TestEndlessLoopsCountAsStalls(t *testing.T) {
 	}{
 		{"a loop that blocks the server", Outcome{Failure: &Failure{Property: string(check.NoBusyLoop)}}, true},
 		{"a loop and a missed deadline", Outcome{Run: spinning, Failure: &Failure{Kind: check.Liveness}}, true},
+		{"a loop that uses up the fuel", Outcome{Failure: &Failure{Property: string(check.Work)}}, true},
 		{"only a missed deadline", Outcome{Failure: &Failure{Kind: check.Liveness}}, false},
 		{"a loop and an unrelated bug", Outcome{Run: spinning, Failure: &Failure{Kind: check.Safety}}, false},
 		{"a harmless loop", Outcome{Run: spinning}, false},

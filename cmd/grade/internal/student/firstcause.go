@@ -101,6 +101,9 @@ func (g *grading) explainEarly(ctx context.Context, p *grader.Program, f earlyFa
 	symptomFirst := isStalledService(f.test)
 	if symptomFirst {
 		g.showFirstCause(copyFailure(f.test))
+		if g.spec.StopEarly && explain.IsRunaway(p.Lab(), f.test) {
+			return false // two more such stalls end the grading, which is sooner than this trace would
+		}
 	}
 
 	found := findCauseLines(ctx, p, f.test)

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -164,5 +165,23 @@ func TestPersistingFailureShowsEarlyWithoutLines(t *testing.T) {
 	})
 	if d := cmp.Diff([]string{failures[1].Name}, shown); d != "" {
 		t.Errorf("want only the first test that fails again:\n%s", d)
+	}
+}
+
+// Tracing a busy stall early would take longer than the rest of a grading that stops early.
+func TestABusyStallShowsOnlyItsSymptomEarly(t *testing.T) {
+	useEmptyCache(t)
+	lab := sharedLab("raft")
+	for stopEarly, want := range map[bool]int{true: 1, false: 2} {
+		test := &grader.TestResult{
+			Part: "election", Name: "initial", Status: grader.Failed, Runs: []grader.RunResult{{Seed: 1, Fuel: 100_000_000}},
+			Failure: &grader.Failure{Property: string(check.ClientProgress), Seed: 1, KeyHistory: new(grader.KeyHistory)},
+		}
+		shown := 0
+		g := &grading{lab: lab, spec: grader.Spec{StopEarly: stopEarly}, showCause: func(*grader.TestResult) { shown++ }}
+		g.explainEarly(t.Context(), grader.Reference(lab), earlyFailure{test: test, awaited: true})
+		if shown != want {
+			t.Errorf("with StopEarly = %t, the failure is shown %d times, want %d", stopEarly, shown, want)
+		}
 	}
 }
