@@ -172,15 +172,3 @@ func (p *Program) buildErrorFor(t *script.Test) *submission.Error {
 	}
 	return p.partial.err
 }
-
-// completePlan is like plan, but returns the build error if any selected test can't run. It serves the results that
-// have no way to list such a test.
-func (p *Program) completePlan(s Spec) (*plan, error) {
-	pl, err := p.plan(s)
-	if err == nil && slices.ContainsFunc(pl.tests, plannedTest.isUnbuilt) {
-		return nil, p.partial.err
-	}
-	return pl, err
-}
-
-func (t plannedTest) isUnbuilt() bool { return t.buildError != nil }
