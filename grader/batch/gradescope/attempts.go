@@ -15,7 +15,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
 )
 
@@ -105,9 +104,11 @@ func (o *outcome) shorten(shift uint64) {
 				}
 			}
 
-			if e := t.BuildError; e != nil {
-				more := e.More + len(e.Problems) - 1
-				p.Tests[k].BuildError = &submission.Error{Kind: e.Kind, Problems: e.Problems[:1], More: more}
+			if t.BuildError != nil {
+				short := *t.BuildError
+				short.More += len(short.Problems) - 1
+				short.Problems = short.Problems[:1]
+				p.Tests[k].BuildError = &short
 			}
 
 			p.Tests[k].WaivedRuns = nil
