@@ -104,6 +104,13 @@ func (o *outcome) shorten(shift uint64) {
 				}
 			}
 
+			if t.BuildError != nil {
+				short := *t.BuildError
+				short.More += len(short.Problems) - 1
+				short.Problems = short.Problems[:1]
+				p.Tests[k].BuildError = &short
+			}
+
 			p.Tests[k].WaivedRuns = nil
 			for _, f := range []*grader.Failure{t.Failure, t.Waived} {
 				if f == nil {

@@ -18,10 +18,10 @@ func (g *grading) explain(
 ) error {
 	o.Work = g.options(run)
 	if !g.reference {
-		if shown, _ := g.visibleResult(res); res.Status == grader.Failed && shown.Status == grader.Failed {
+		if shown, _ := g.visibleResult(res); g.announces(res, shown) {
 			run.FindingCauses(shown)
 		}
-		o = g.withEvidence(ctx, o)
+		o = g.withEvidence(ctx, p, o)
 		o.Causes = true
 	}
 
@@ -30,14 +30,23 @@ func (g *grading) explain(
 	return err
 }
 
+// announces reports whether to show a verdict before its report is ready. `shown` is the visible part of res.
+func (g *grading) announces(res, shown *grader.Result) bool {
+	if shown.Status == grader.Passed {
+		// A data race could still fail a test. And if all tests are hidden, there is nothing to announce.
+		return !g.enforcesAdvice() && len(shown.Parts) > 0
+	}
+	return res.Status == grader.Failed && shown.Status == grader.Failed
+}
+
 // withEvidence adds two sources of evidence to the options o. Both need the student's source code:
 //
 //   - The findings of "grade vet".
 //   - A build of the student's service, such as kvraft, on the reference Raft. If that build fails the test too, the
 //     bug is in the service.
-func (g *grading) withEvidence(ctx context.Context, o explain.Options) explain.Options {
+func (g *grading) withEvidence(ctx context.Context, p *grader.Program, o explain.Options) explain.Options {
 	if !g.hidesLines() {
-		o.Vet = explain.FindingsIn(ctx, g.lab, g.source, build.Options{})
+		o.Vet = explain.FindingsIn(ctx, p.Lab(), g.source, build.Options{})
 	}
 	if source := g.source; !source.OnReference {
 		source.OnReference = true
