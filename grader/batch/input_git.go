@@ -72,9 +72,21 @@ func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []st
 		all = []ledger.Attempt{a}
 	}
 	for i, x := range all {
-		all[i].Committed = intake.LastChange(ctx, repo, cmp.Or(x.Commit, "HEAD"), x.Folder)
+		all[i].Committed = intake.LastChange(ctx, repo, cmp.Or(x.Commit, "HEAD"), x.Folder, b.dataFilesOf(&x))
 	}
 	return all, err
+}
+
+// dataFilesOf returns the names of a stored attempt's data files.
+func (b *batchRun) dataFilesOf(a *ledger.Attempt) []string {
+	if a.WithoutData == "" {
+		return nil
+	}
+	files, err := b.o.Store.Submission(a.Submission)
+	if err != nil {
+		return nil // the grading reports a submission that can't be read
+	}
+	return intake.DataFiles(files)
 }
 
 // readCommits returns an attempt for each commit that changes the code. The commits must be sorted from oldest to

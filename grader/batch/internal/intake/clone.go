@@ -91,17 +91,20 @@ func copyHistory(to string, fsys fs.FS, git string) error {
 	})
 }
 
-// LastChange returns the date on which the Go code in the folder sub last changed, as of the given commit. It returns
-// zero if git fails. It uses "git rev-list", because "git log" can run programs that are named in the repository's
-// untrusted configuration.
-func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
+// LastChange returns the date on which the Go code or one of the data files in the folder sub last changed, as of the
+// given commit. It returns zero if git fails. It uses "git rev-list", because "git log" can run programs that are named
+// in the repository's untrusted configuration.
+func LastChange(ctx context.Context, repo, commit, sub string, dataFiles []string) time.Time {
 	dir, err := gitDir(repo)
 	if err != nil || strings.HasPrefix(commit, "-") {
 		return time.Time{}
 	}
 
-	goFiles := ":(top)" + path.Join(sub, "*.go")
-	list, err := startGit(ctx, dir, "rev-list", "-1", "--first-parent", "--timestamp", commit, "--", goFiles)
+	args := []string{"rev-list", "-1", "--first-parent", "--timestamp", commit, "--", ":(top)" + path.Join(sub, "*.go")}
+	for _, name := range dataFiles {
+		args = append(args, ":(top,literal)"+path.Join(sub, name))
+	}
+	list, err := startGit(ctx, dir, args...)
 	if err != nil {
 		return time.Time{}
 	}

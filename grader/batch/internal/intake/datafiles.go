@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"path"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/internal/datafile"
@@ -81,3 +82,11 @@ func (t *importer) findData() (dataFiles, emptyFolders map[string]bool) {
 // HashWithoutData returns the hash that releases up to 0.11 gave a submission, because they kept no data files. It
 // returns "" if that equals f.Hash().
 func HashWithoutData(f *Files) string { return f.hashWithoutData }
+
+// DataFiles returns the names of the data files that a submission contains.
+func DataFiles(f *Files) []string {
+	return slices.DeleteFunc(f.names(), func(name string) bool {
+		e := f.entries[name]
+		return IsSource(name) || !e.mode.IsRegular() || len(e.data) == 0
+	})
+}

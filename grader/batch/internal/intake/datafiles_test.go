@@ -4,8 +4,11 @@ import (
 	"archive/tar"
 	"bytes"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"testing"
 	"testing/fstest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -91,5 +94,39 @@ func TestSubmissionsOfEarlierReleasesKeepTheirHashes(t *testing.T) {
 	}
 	if got := HashWithoutData(readFromDisk(t, checkoutWithData())); got != want {
 		t.Errorf("HashWithoutData = %s, want %s", got, want)
+	}
+}
+
+func TestACommitOfADataFileChangesTheCode(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("there is no git")
+	}
+	repo := t.TempDir()
+	if err := os.CopyFS(repo, checkoutWithData()); err != nil {
+		t.Fatal(err)
+	}
+	git := func(date string, args ...string) {
+		c := exec.Command("git", append([]string{"-C", repo, "-c", "user.name=a", "-c", "user.email=a@example.com"}, args...)...)
+		c.Env = append(os.Environ(), "GIT_COMMITTER_DATE="+date+"T00:00:00Z", "GIT_CONFIG_GLOBAL="+os.DevNull)
+		if out, err := c.CombinedOutput(); err != nil {
+			t.Fatalf("git %s: %v\n%s", args, err, out)
+		}
+	}
+	git("2026-01-01", "init")
+	git("2026-01-01", "add", ".")
+	git("2026-01-01", "commit", "-m", "code")
+	for _, edit := range [][2]string{{"2026-01-02", "raft/a.json"}, {"2026-01-03", "raft/notes.txt"}} {
+		if err := os.WriteFile(filepath.Join(repo, edit[1]), []byte("new"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		git(edit[0], "commit", "-am", "edit")
+	}
+
+	files := mustRead(t)(ReadCommit(t.Context(), repo, "HEAD", ""))
+	if got, want := files.Hash(), mustRead(t)(ReadSubmission(repo)).Hash(); got != want {
+		t.Errorf("the commit has the hash %s, want the folder's, %s", got, want)
+	}
+	if got := LastChange(t.Context(), repo, "HEAD", "", DataFiles(files)).Format(time.DateOnly); got != "2026-01-02" {
+		t.Errorf("LastChange = %s, want 2026-01-02", got)
 	}
 }
