@@ -61,11 +61,9 @@ func (c *Course) balances(s *roster.Student) (all []roster.FreeDays) {
 // adjustBalance applies this lab's late.free_days to a balance from a table. For example, 1 day left of 3 becomes 3 of
 // 5 with free_days = 5.
 func (c *Course) adjustBalance(d roster.FreeDays) roster.FreeDays {
-	switch {
-	case d.Total == nil && c.Late.FreeDays > 0:
-		// The table's number replaces the setting. Record the setting, so that a change in a later lab counts.
-		return roster.FreeDays{Left: d.Left, Total: new(c.Late.FreeDays)}
-	case d.Total == nil || !c.setsFreeDays():
+	// Without a total, the days that the student has used are unknown. This lab's setting can't stand in for it,
+	// because the earlier labs may have had another.
+	if d.Total == nil || !c.setsFreeDays() {
 		return d
 	}
 
@@ -139,6 +137,19 @@ func (b *GradeBook) lateDaysRows() [][]string {
 			[]string{safeCell(s.ID), safeCell(s.Name), safeCell(s.Email), safeCell(canvas), left[s], total[s]})
 	}
 	return rows
+}
+
+// noteFixedFreeDays tells an instructor that late.free_days can't change the days in a table without totals.
+func (b *GradeBook) noteFixedFreeDays(past *pastBook) {
+	c := b.folder.course
+	lacksTotal := func(g *Grade) bool { return c.startingBalance(g.student).Total == nil }
+	if c.setsFreeDays() && slices.ContainsFunc(b.Students, lacksTotal) {
+		b.noteOnce(i18n.Sprintf(
+			"A table of late days lacks %q, so its days apply instead of late.free_days. "+
+				"If you have changed that setting, run the earlier labs' batches again, and pass the new %s",
+			"免罚迟交天数的表格里没有 %q，所以按表格里的天数计算，而不是 late.free_days。"+
+				"如果你改过这项设置，请重新运行之前各实验的批次，并给出新的 %s", totalFreeDaysColumn, lateDaysFile), past)
+	}
 }
 
 // noteFreshFreeDays reminds an instructor who may have forgotten the previous lab's table.

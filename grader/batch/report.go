@@ -59,6 +59,7 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	}
 	b.noteGrades(past)
 	b.noteFreshFreeDays(past)
+	b.noteFixedFreeDays(past)
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
 	}

@@ -54,7 +54,38 @@ func (r *review) checkFreeDays() {
 		})
 
 	r.checkChangedFreeDays()
+	r.checkRaisedTotals()
 	r.checkStaleFreeDays()
+}
+
+// checkRaisedTotals lists the students whose total is higher than that of others in the same table. The instructor
+// probably meant to grant them days, but late.free_days replaces every total.
+func (r *review) checkRaisedTotals() {
+	if !r.folder.course.setsFreeDays() {
+		return
+	}
+	lowest := make(map[string]int) // by table
+	for _, g := range r.Students {
+		for source, days := range g.student.FreeDays {
+			if total, seen := lowest[source]; days.Total != nil && (!seen || *days.Total < total) {
+				lowest[source] = *days.Total
+			}
+		}
+	}
+
+	r.noteAssumption("raised-free-days",
+		i18n.Sprintf("A higher number in %q grants no days, because late.free_days replaces it",
+			"调高 %q 不会增加天数，因为它会被 late.free_days 取代", totalFreeDaysColumn),
+		i18n.Sprintf("To grant days, raise only %q", "要增加天数，请只调高 %q", freeDaysColumn),
+		func(g *Grade) string {
+			for _, source := range slices.Sorted(maps.Keys(g.student.FreeDays)) {
+				// A batch raises the total itself if a student has used more days, and so has none left.
+				if days := g.student.FreeDays[source]; days.Total != nil && *days.Total > lowest[source] && days.Left > 0 {
+					return strconv.Itoa(*days.Total)
+				}
+			}
+			return ""
+		})
 }
 
 // checkChangedFreeDays lists the students for whom an edit of late.free_days has no effect, because their table doesn't
@@ -121,8 +152,8 @@ func (r *review) checkStaleFreeDays() {
 		if affected != nil && !r.updateConfirmation(wholeClass, "stale-free-days", current.Hash()) {
 			r.addUnresolved(i18n.Sprintf(
 				"%s has changed since you passed it, so these students have outdated free late days: %s. "+
-					"Pass it again, or --withdraw it if it no longer exists",
-				"%s 在给出之后有了变化，所以这些学生的免罚迟交天数已经过时：%s。请再给出一次；如果它已不存在，请用 --withdraw 撤回",
+					"Pass it again, unless it now has the days that are left after this lab. If it no longer exists, --withdraw it",
+				"%s 在给出之后有了变化，所以这些学生的免罚迟交天数已经过时：%s。请再给出一次，除非它现在记的是本实验之后剩余的天数。如果它已不存在，请用 --withdraw 撤回",
 				path, formatStudents(affected...)).Add(confirmHint))
 		}
 	}

@@ -3,6 +3,7 @@
 # grade.toml, submissions/ and tables, such as roster.csv. Everyone who can read
 # the repository can read students' code, seeds and grades in its artifacts.
 # grade.toml must name the lab, as in lab = "raft".
+# Every table in that folder is read, and enrolls the people in it, so keep no others there.
 # Each run starts with empty results, so it doesn't know the attempts of earlier runs.
 name: grade
 on:

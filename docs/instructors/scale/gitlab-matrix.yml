@@ -1,6 +1,7 @@
 # GitLab CI: eight jobs grade one share each, and a ninth job combines them. Include
 # or copy this file in the .gitlab-ci.yml of the private project with your grade.toml,
 # submissions/ and tables, such as roster.csv. grade.toml must name the lab, as in lab = "raft".
+# Every table in that folder is read, and enrolls the people in it, so keep no others there.
 # Each run starts with empty results, so it doesn't know the attempts of earlier runs.
 variables:
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy

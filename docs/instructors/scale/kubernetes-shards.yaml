@@ -1,6 +1,7 @@
 # Kubernetes: an indexed Job with eight pods that grade one share each, and a Job that
 # combines them. All pods mount the volume claim "course" (ReadWriteMany), which contains
 # grade.toml, submissions/ and tables, such as roster.csv. The image needs Go and grade.
+# Every table in that folder is read, and enrolls the people in it, so keep no others there.
 # grade.toml must name the lab, as in lab = "raft".
 # Keep the folder shards/ between runs, because it has the earlier attempts.
 #

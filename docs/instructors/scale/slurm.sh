@@ -5,6 +5,8 @@
 #
 #	sh slurm.sh 16
 #
+# Every table in that folder is read, and enrolls the people in it, so keep no others there.
+#
 # Go and grade must be in PATH on all nodes. If a task is lost, run this again. Nothing is
 # graded twice. grade.toml must name the lab, as in lab = "raft".
 # Keep the folder shards/ between runs, because it has the earlier attempts.
