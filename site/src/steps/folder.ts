@@ -5,6 +5,7 @@
 // cmd/grade/internal/steps/folder.go does the same for the terminal. The logic is repeated in TypeScript so that the
 // editor doesn't have to wait for WebAssembly to load.
 import type { Files } from '../grader/api.ts';
+import { addedLines } from '../storage/files.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 import { isRaftFile } from './source.ts';
 
@@ -104,6 +105,10 @@ export function isUntouched(exercise: Exercise, files: Files): boolean {
   const code = findGap(exercise, files)?.code.trim();
   return code === '' || code === exercise.given.trim();
 }
+
+/** Returns the lines that the learner has written in each gap, by the exercise's name. */
+export const findAnswers = (steps: Exercise[], files: Files): Files =>
+  Object.fromEntries(steps.map((s) => [s.name, addedLines(findGap(s, files)?.code ?? '', s.given)]));
 
 /** Inserts a blank line into each empty gap, so that the learner has a line to type in. */
 export function padEmptyGaps(steps: Exercise[], old: Files): Files {

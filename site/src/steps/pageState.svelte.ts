@@ -45,7 +45,15 @@ import { type Blame, type FailedRun, findSuspects } from './blame.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
-import { addCodeUpTo, findGap, isUntouched, padEmptyGaps, STUBS_FILE, solvedFolder } from './folder.ts';
+import {
+  addCodeUpTo,
+  findAnswers,
+  findGap,
+  isUntouched,
+  padEmptyGaps,
+  STUBS_FILE,
+  solvedFolder,
+} from './folder.ts';
 import { decodeFolderLink, LINK_LIMIT } from './link.ts';
 import { exerciseMessages } from './messages.ts';
 import { recordingUrl } from './recordings.ts';
@@ -119,7 +127,7 @@ export class ExercisePageState {
     this.lastItem = this.items.at(-1)!;
     this.item = $state.raw(this.items[0]!);
 
-    this.drafts = new Drafts(solvedFolder(exerciseSet, 0));
+    this.drafts = new Drafts(solvedFolder(exerciseSet, 0), (files) => findAnswers(exerciseSet.steps, files));
     this.exam = new ExamState(this, lang, layout);
     this.workbench = new Workbench({
       lang,

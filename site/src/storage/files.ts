@@ -32,20 +32,32 @@ function countLostInFile(before = '', after = ''): number {
   while (start < shorter && before[start] === after[start]) start++;
   let end = 0;
   while (start + end < shorter && before.at(-1 - end) === after.at(-1 - end)) end++;
-  const changedLines = (text: string): string[] =>
-    text
-      .slice(start, text.length - end)
-      .replace(/[^\S\n]/g, '')
-      .split('\n');
+  const changedLines = (text: string): string[] => compactLines(text.slice(start, text.length - end));
 
-  const remaining = new Map<string, number>();
-  for (const line of changedLines(after)) remaining.set(line, (remaining.get(line) ?? 0) + 1);
-
-  let lost = 0;
-  for (const line of changedLines(before)) {
-    const copies = remaining.get(line) ?? 0;
-    if (copies === 0) lost += line.length;
-    else remaining.set(line, copies - 1);
-  }
-  return lost;
+  return missingLines(changedLines(before), changedLines(after)).join('').length;
 }
+
+const compactLines = (text: string): string[] => text.replace(/[^\S\n]/g, '').split('\n');
+
+/** Returns the lines that have no copy of their own in `others`. */
+function missingLines(lines: string[], others: string[]): string[] {
+  const remaining = new Map<string, number>();
+  for (const line of others) remaining.set(line, (remaining.get(line) ?? 0) + 1);
+
+  return lines.filter((line) => {
+    const copies = remaining.get(line) ?? 0;
+    if (copies > 0) remaining.set(line, copies - 1);
+    return copies === 0;
+  });
+}
+
+/** Returns the lines of `text` that `given` lacks, without their white space. */
+export function addedLines(text: string, given: string): string {
+  return missingLines(compactLines(text), compactLines(given)).join('\n');
+}
+
+/** Returns the lines that the learner has added to each of the given files. */
+export const addedCode = (files: Files, given: Files): Files =>
+  Object.fromEntries(
+    changedFiles(files, given).map((name) => [name, addedLines(files[name] ?? '', given[name] ?? '')]),
+  );

@@ -7,6 +7,21 @@ import { keepNow, type Snapshot, savePending } from './versions.ts';
 /** The number of deleted characters, without white space, that is worth a version: about four lines of Go. */
 export const LARGE_DELETION = 100;
 
+/** The length of the shortest answer that is worth a version. Anything shorter is a word that the learner is correcting. */
+const SHORTEST_ANSWER = 20;
+
+/** Returns the code that the learner has written for each task, without the provided code. The keys are arbitrary. */
+export type AnswerFinder = (files: Files) => Files;
+
+/** Reports whether more than half of any answer has disappeared. */
+const losesAnswer = (before: Files, after: Files): boolean =>
+  Object.entries(before).some(([name, answer]) => {
+    const length = answer.replace(/\s/g, '').length;
+    return (
+      length >= SHORTEST_ANSWER && countLost({ [name]: answer }, { [name]: after[name] ?? '' }) > length / 2
+    );
+  });
+
 /** Reports whether the code became shorter. White space only breaks a tie, because formatting can remove a lot of it. */
 function hasShrunk(before: Files, after: Files): boolean {
   const length = (text = ''): number => text.replace(/\s/g, '').length;
@@ -26,14 +41,15 @@ export class LossGuard {
     void savePending();
   }
 
-  /** Reports a change in the editor. For small deletions, the editor's undo is enough. */
-  edit(before: Snapshot, after: Files): void {
+  /** Reports a change in the editor. The editor's undo is enough for a small deletion, unless it is most of an answer. */
+  edit(before: Snapshot, after: Files, answersIn: AnswerFinder = () => ({})): void {
     // The page has switched to other code, such as another draft.
     if (!sameFiles(this.latest, before.files)) this.longest = before.files;
     this.latest = after;
 
+    const answers = answersIn(after);
     const endangered = [before.files, this.longest].find(
-      (files) => countLost(files, after) >= LARGE_DELETION,
+      (files) => countLost(files, after) >= LARGE_DELETION || losesAnswer(answersIn(files), answers),
     );
     if (endangered) keepNow({ ...before, files: endangered }, 'deletion');
     if (endangered || !hasShrunk(this.longest, after)) this.longest = after;

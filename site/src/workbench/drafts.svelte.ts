@@ -16,8 +16,8 @@ import {
   writeActiveIndex,
   writeDraft,
 } from '../storage/draftStore.ts';
-import { changedFiles, filterFiles } from '../storage/files.ts';
-import { LossGuard } from '../storage/lossGuard.ts';
+import { addedCode, changedFiles, filterFiles } from '../storage/files.ts';
+import { type AnswerFinder, LossGuard } from '../storage/lossGuard.ts';
 import { type Snapshot, saveVersion } from '../storage/versions.ts';
 
 /** An exam's copy of package raft. */
@@ -82,10 +82,13 @@ export class Drafts {
   /** The indexes of the drafts that another page has changed since this page last edited them. */
   private readonly followed = new Set<number>();
   private readonly pageId = newId();
+  private readonly answersIn: AnswerFinder | undefined;
   private readonly guard = new LossGuard();
 
-  constructor(initialFiles: Files) {
+  /** `answersIn` finds the answers to the exercises in a draft. */
+  constructor(initialFiles: Files, answersIn?: AnswerFinder) {
     this.initialFiles = initialFiles;
+    this.answersIn = answersIn;
     this.sync();
     if (!this.storageFailed) this.activeIndex = readActiveIndex();
   }
@@ -204,7 +207,8 @@ export class Drafts {
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
     const { snapshot } = this;
-    if (!this.sharedFiles) this.guard.edit(snapshot, { ...snapshot.files, [file]: text });
+    if (!this.sharedFiles)
+      this.guard.edit(snapshot, { ...snapshot.files, [file]: text }, this.answerFinder());
 
     let files = { ...this.files, [file]: text };
     if (this.copy) files = { ...select(files, 'raft', false), ...moved(files, 'raft', this.copy.folder) };
@@ -212,6 +216,13 @@ export class Drafts {
     const whole = { ...this.whole, ...files };
     if (this.sharedFiles) this.add(whole);
     else this.saveActive(whole);
+  }
+
+  /** In an exam's copy, the answers are the lines that a new copy lacks. */
+  private answerFinder(): AnswerFinder | undefined {
+    if (!this.copy) return this.answersIn;
+    const given = this.copy.create(select(this.whole, COPIES, false));
+    return (files) => addedCode(files, given);
   }
 
   /** Stores the files as a new draft, and makes that draft active. */

@@ -1,6 +1,8 @@
 // The learner's repair of a bug clinic case, as reactive state that is saved at each edit.
 import { requestPersistentStorage } from '../base/persist.ts';
+import type { Files } from '../grader/api.ts';
 import { newId } from '../storage/database.ts';
+import { addedCode } from '../storage/files.ts';
 import { LossGuard } from '../storage/lossGuard.ts';
 import { readRepairs, repairSnapshot, writeRepair } from '../storage/repairs.ts';
 import { type Snapshot, saveVersion } from '../storage/versions.ts';
@@ -13,12 +15,15 @@ export class StoredRepair {
   private seen: string | undefined;
   /** The ID of the version that holds the edits if localStorage refuses them. */
   private readonly unsavedId = newId();
+  /** The code of the case before any repair. */
+  private readonly given: Files;
   private readonly guard = new LossGuard();
 
   /** Opens the stored repair of the named case, or else `initialCode`. */
   constructor(name: string, initialCode: string) {
     this.name = name;
     this.code = initialCode;
+    this.given = this.snapshot.files;
     this.sync();
   }
 
@@ -28,7 +33,9 @@ export class StoredRepair {
 
   write(code: string): void {
     if (code === this.code) return;
-    this.guard.edit(this.snapshot, repairSnapshot(this.name, code).files);
+    this.guard.edit(this.snapshot, repairSnapshot(this.name, code).files, (files) =>
+      addedCode(files, this.given),
+    );
     this.code = code;
     this.hasUnsavedEdits = true;
     this.sync();

@@ -6,10 +6,11 @@ import { test } from 'node:test';
 import type { Files } from '../../src/grader/api.ts';
 import { findCaller } from '../../src/steps/caller.ts';
 import { convertForCourse } from '../../src/steps/course.ts';
-import { fillGap, solvedFolder } from '../../src/steps/folder.ts';
+import { fillGap, findAnswers, solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { emptied, findDiffering, findObstacle, findUnwritten, takenOver } from '../../src/steps/rewrite.ts';
 import { findMethod } from '../../src/steps/source.ts';
+import { listVersions, readVersion } from '../../src/storage/versions.ts';
 import { fakeBrowser } from './fakeBrowser.ts';
 import { loadGraderApi } from './graders.ts';
 
@@ -133,4 +134,33 @@ test('a download for a course has only the package, without our imports', () => 
       assert.doesNotMatch(code, /raftlab\.example/);
     }
   }
+});
+
+test('each of our answers is kept if a key overwrites it, however much the other steps contain', async () => {
+  for (const step of steps) {
+    fakeBrowser();
+    const solved = solvedFolder(exerciseSet, steps.length);
+    const drafts = new Drafts(solved, (files) => findAnswers(steps, files));
+    drafts.open((files) => files);
+    drafts.write(step.file, fillGap(step, solved[step.file]!, 'c\n'));
+
+    const [version] = await listVersions('steps');
+    assert.deepEqual(
+      version && (await readVersion(version.id)),
+      solved,
+      `a version with step ${step.number}`,
+    );
+  }
+});
+
+test('a short answer in an exam’s copy is kept if a key overwrites it', async () => {
+  fakeBrowser();
+  const drafts = new Drafts({ 'raft/a.go': 'own' });
+  drafts.open((files) => files);
+  drafts.showCopy({ folder: 'exams/x', create: () => ({ 'raft/a.go': 'given\n' }) });
+  const answer = 'given\nreply.Term = rf.currentTerm\n';
+  for (const text of [answer, 'given\nc']) drafts.write('raft/a.go', text);
+
+  const [version] = await listVersions('exams/x');
+  assert.deepEqual(version && (await readVersion(version.id)), { 'raft/a.go': answer });
 });

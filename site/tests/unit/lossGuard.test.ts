@@ -1,7 +1,8 @@
 // Tests which edits leave a version. storage.test.ts checks that each kind of page applies the rule.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LARGE_DELETION, LossGuard } from '../../src/storage/lossGuard.ts';
+import { addedCode } from '../../src/storage/files.ts';
+import { type AnswerFinder, LARGE_DELETION, LossGuard } from '../../src/storage/lossGuard.ts';
 import { REPAIR_FILE, repairSnapshot } from '../../src/storage/repairs.ts';
 import {
   listVersions,
@@ -21,9 +22,9 @@ const KEYSTROKES = Array.from({ length: WORK.length + 1 }, (_, length) => WORK.s
 const code = (text: string): Snapshot => repairSnapshot('x', text);
 
 /** Edits a file so that it has each of the texts in turn. */
-function edit(texts: string[]): void {
+function edit(texts: string[], answersIn?: AnswerFinder): void {
   const guard = new LossGuard();
-  for (let i = 1; i < texts.length; i++) guard.edit(code(texts[i - 1]!), code(texts[i]!).files);
+  for (let i = 1; i < texts.length; i++) guard.edit(code(texts[i - 1]!), code(texts[i]!).files, answersIn);
 }
 
 async function keptTexts(): Promise<string[]> {
@@ -49,6 +50,26 @@ for (const [name, texts, kept] of CASES)
   test(name, async () => {
     fakeBrowser();
     edit(texts);
+    assert.deepEqual(await keptTexts(), kept);
+  });
+
+const GIVEN = 'rf.deadline = time.Now().Add(50 * time.Millisecond)\n';
+const ANSWER = 'rf.currentTerm++\nrf.role = candidate\n';
+const ANSWER_CASES: [name: string, texts: string[], kept: string[]][] = [
+  ['a short answer that is overwritten is kept', [GIVEN + ANSWER, `${GIVEN}c`], [GIVEN + ANSWER]],
+  [
+    'a short answer under a held Backspace key leaves one version',
+    Array.from(ANSWER, (_, i) => GIVEN + ANSWER.slice(0, ANSWER.length - i)),
+    [GIVEN + ANSWER],
+  ],
+  ['correcting a word of a short answer leaves no version', [ANSWER, ANSWER.replace('candidate', 'f')], []],
+  ['deleting the first word of an answer leaves no version', ['rf.currentTerm', ''], []],
+  ['deleting a little provided code leaves no version', [GIVEN + ANSWER, ANSWER], []],
+];
+for (const [name, texts, kept] of ANSWER_CASES)
+  test(name, async () => {
+    fakeBrowser();
+    edit(texts, (files) => addedCode(files, code(GIVEN).files));
     assert.deepEqual(await keptTexts(), kept);
   });
 
