@@ -26,7 +26,7 @@ export type WorkerRequest =
   | { op: 'hash' }
   | { op: 'election'; seed: number; min: number; max: number; limit: number };
 
-/** The web worker's response to a request. Responses arrive in the order of the requests. */
+/** The web worker's response to a request. A cluster's responses arrive in the order of its requests. */
 export interface WorkerResponse {
   /** The error message, or undefined if the request succeeded. */
   error?: string;
@@ -105,32 +105,87 @@ export interface Engine {
   close(): void;
 }
 
-/** A ClusterWorker owns one web worker that runs wasm/cluster, with one cluster at a time. */
-export class ClusterWorker implements Engine {
-  private readonly worker: Worker;
-  private readonly ready: Promise<void>;
-  private nextId = 0;
-  /** The calls that await a response, by request ID. The web worker repeats the ID in its response. */
-  private readonly pendingCalls = new Map<
-    number,
-    { done: (response: WorkerResponse) => void; fail: (e: Error) => void }
-  >();
+/** A message to the web worker. Without `call`, it closes the cluster, and gets no response. */
+export interface WorkerMessage {
+  /** The ID of the call, which the web worker repeats in its response. */
+  id: number;
+  /** The ID of the cluster. Its first call opens it. */
+  cluster: number;
+  call?: WorkerRequest;
+}
 
-  private constructor(worker: Worker) {
-    this.worker = worker;
-    this.ready = sendSimulator(worker);
-    worker.onmessage = (e: MessageEvent<{ id: number; answer: WorkerResponse }>) => {
+interface PendingCall {
+  cluster: number;
+  done(response: WorkerResponse): void;
+  fail(e: Error): void;
+}
+
+/**
+ * The connection to the web worker that runs all clusters of a page. It lasts as long as the page, because another web
+ * worker would request its script again, and the host no longer has that after a new release.
+ */
+class Connection {
+  private static current: Connection | undefined;
+  private readonly worker = new Worker(new URL('./worker.ts', import.meta.url), {
+    type: 'module',
+    name: 'cluster',
+  });
+  readonly ready = sendSimulator(this.worker);
+  private nextId = 0;
+  /** The calls that await a response, by their IDs. */
+  private readonly pendingCalls = new Map<number, PendingCall>();
+
+  /** Returns the page's connection. After a failed download, the next call tries again. */
+  static get(): Connection {
+    Connection.current ??= new Connection();
+    return Connection.current;
+  }
+
+  private constructor() {
+    this.worker.onmessage = (e: MessageEvent<{ id: number; answer: WorkerResponse }>) => {
       const pending = this.pendingCalls.get(e.data.id);
       this.pendingCalls.delete(e.data.id);
       pending?.done(e.data.answer);
     };
-    worker.onerror = (e) => {
+    this.worker.onerror = (e) => {
       e.preventDefault();
-      this.failAll(new Error(e.message));
+      for (const pending of this.pendingCalls.values()) pending.fail(new Error(e.message));
+      this.pendingCalls.clear();
     };
+    this.ready.catch(() => {
+      this.worker.terminate();
+      Connection.current = undefined;
+    });
   }
 
-  /** Starts a web worker and runs `script` in it. */
+  newId(): number {
+    return this.nextId++;
+  }
+
+  call(cluster: number, call: WorkerRequest): Promise<WorkerResponse> {
+    const id = this.newId();
+    return new Promise((done, fail) => {
+      this.pendingCalls.set(id, { cluster, done, fail });
+      this.worker.postMessage({ id, cluster, call } satisfies WorkerMessage);
+    });
+  }
+
+  close(cluster: number): void {
+    for (const [id, pending] of this.pendingCalls)
+      if (pending.cluster === cluster) this.pendingCalls.delete(id);
+    this.worker.postMessage({ id: this.newId(), cluster } satisfies WorkerMessage);
+  }
+}
+
+/** A ClusterWorker owns one instance of wasm/cluster in the page's web worker, with one cluster at a time. */
+export class ClusterWorker implements Engine {
+  private readonly connection = Connection.get();
+  private readonly id = this.connection.newId();
+  private closed = false;
+
+  private constructor() {}
+
+  /** Starts an instance and runs `script` in it. */
   static async create(script: string): Promise<{ cluster: ClusterWorker; update: ClusterUpdate }> {
     const cluster = ClusterWorker.start();
     try {
@@ -142,16 +197,14 @@ export class ClusterWorker implements Engine {
     }
   }
 
-  /** Starts a web worker without a cluster, which is enough for calls of `election`. */
+  /** Starts an instance without a cluster, which is enough for calls of `election`. */
   static start(): ClusterWorker {
     if (typeof WebAssembly !== 'object' || typeof Worker !== 'function')
       throw new NoWasmError('no WebAssembly');
-    return new ClusterWorker(
-      new Worker(new URL('./worker.ts', import.meta.url), { type: 'module', name: 'cluster' }),
-    );
+    return new ClusterWorker();
   }
 
-  /** Replaces the web worker's cluster with a new one and runs `script`. */
+  /** Replaces the cluster with a new one and runs `script`. */
   async create(script: string): Promise<ClusterUpdate> {
     return toUpdate(await this.call({ op: 'create', script }));
   }
@@ -190,30 +243,19 @@ export class ClusterWorker implements Engine {
     return (await this.call({ op: 'election', seed, min, max, limit })).ms ?? 0;
   }
 
-  /** Terminates the web worker. The promises of pending calls never settle. */
+  /** Releases the instance. The promises of pending and later calls never settle. */
   close(): void {
-    this.worker.terminate();
-    this.pendingCalls.clear();
-  }
-
-  private failAll(e: Error): void {
-    for (const pending of this.pendingCalls.values()) pending.fail(e);
-    this.pendingCalls.clear();
+    this.closed = true;
+    this.connection.close(this.id);
   }
 
   private async call(request: WorkerRequest): Promise<WorkerResponse> {
-    await this.ready;
-    const id = this.nextId++;
-    return new Promise((done, fail) => {
-      this.pendingCalls.set(id, {
-        done: (response) => {
-          if (response.error === undefined) done(response);
-          else fail(response.panicked ? new PanicError(response.error) : new ActionError(response.error));
-        },
-        fail,
-      });
-      this.worker.postMessage({ id, call: request });
-    });
+    await this.connection.ready;
+    if (this.closed) return new Promise(() => undefined);
+
+    const response = await this.connection.call(this.id, request);
+    if (response.error === undefined) return response;
+    throw response.panicked ? new PanicError(response.error) : new ActionError(response.error);
   }
 }
 

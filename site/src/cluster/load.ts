@@ -1,4 +1,4 @@
-// Downloads the cluster simulator, and hands it to the web workers that run it.
+// Downloads the cluster simulator, and hands it to the web worker that runs it.
 import { fetchOk, formatMegabytes, LoadError, readModule, waitForNetwork } from '../base/fetchFile.ts';
 import { langOf } from '../base/lang.ts';
 
@@ -6,9 +6,6 @@ const PROGRESS = {
   en: (done: string, total: string) => `Loading the simulator: ${done} of ${total}.`,
   zh: (done: string, total: string) => `模拟器正在下载：${done} / ${total}。`,
 };
-
-/** All clusters of a page share one download. */
-let simulator: Promise<WebAssembly.Module> | undefined;
 
 async function downloadSimulator(): Promise<WebAssembly.Module> {
   const { path, bytes, packed } = SIMULATOR_FILE;
@@ -35,11 +32,9 @@ export async function sendSimulator(worker: Worker): Promise<void> {
   });
 
   try {
-    simulator ??= downloadSimulator();
-    const [module] = await Promise.all([simulator, waitForNetwork(started)]);
+    const [module] = await Promise.all([downloadSimulator(), waitForNetwork(started)]);
     worker.postMessage(module);
   } catch (e) {
-    simulator = undefined;
     if (e instanceof LoadError) pageLoading?.report('failed');
     throw e;
   }

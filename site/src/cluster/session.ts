@@ -164,7 +164,7 @@ export class LiveSession {
     this.applyUpdate(update);
   }
 
-  /** Runs `script` on raftlab's own servers in a new web worker. If the script panics, the run ends before that. */
+  /** Runs `script` on raftlab's own servers in the web worker. If the script panics, the run ends before that. */
   static async create(script: string): Promise<LiveSession> {
     try {
       const { cluster, update } = await ClusterWorker.create(script);

@@ -2,7 +2,7 @@
 
 // Go's loader defines the global class Go.
 import '../../public/wasm/wasm_exec.js';
-import type { WorkerRequest, WorkerResponse } from './api.ts';
+import type { WorkerMessage, WorkerRequest, WorkerResponse } from './api.ts';
 
 /**
  * The API that wasm/cluster/main.go exposes to JavaScript. On success, `create`, `rewind` and `advance` return the new
@@ -58,15 +58,36 @@ async function load(): Promise<WasmCluster> {
 }
 
 let simulator: WebAssembly.Module;
-let engine: Promise<WasmCluster>;
-/** The cluster's current virtual time in nanoseconds. */
-let now = 0;
 
-function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResponse {
-  const response: WorkerResponse = { now };
+/** An instance of the Go program, which has one cluster at a time. */
+interface Instance {
+  engine: Promise<WasmCluster>;
+  /** The cluster's current virtual time in nanoseconds. */
+  now: number;
+}
+
+/** The instances of the open clusters, by the cluster's ID. */
+const instances = new Map<number, Instance>();
+/** The instances of closed clusters. A Go program can't be stopped from outside, so later clusters reuse them. */
+const unused: Instance[] = [];
+
+function instanceFor(cluster: number): Instance {
+  const instance = instances.get(cluster) ?? unused.pop() ?? { engine: load(), now: 0 };
+  instances.set(cluster, instance);
+  return instance;
+}
+
+function close(cluster: number): void {
+  const instance = instances.get(cluster);
+  if (instance) unused.push(instance);
+  instances.delete(cluster);
+}
+
+function handleRequest(instance: Instance, cluster: WasmCluster, request: WorkerRequest): WorkerResponse {
+  const response: WorkerResponse = { now: instance.now };
   const setTimeOrError = (r: number | { error: string }) => {
     if (typeof r === 'object') response.error = r.error;
-    else now = r;
+    else instance.now = r;
   };
 
   switch (request.op) {
@@ -95,7 +116,7 @@ function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResp
       return response;
   }
 
-  response.now = now;
+  response.now = instance.now;
   if (response.error === undefined) {
     response.records = cluster.take();
     const f = cluster.flights();
@@ -104,25 +125,27 @@ function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResp
   return response;
 }
 
-self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest } | WebAssembly.Module>) => {
+self.onmessage = async (m: MessageEvent<WorkerMessage | WebAssembly.Module>) => {
   if (!('id' in m.data)) {
     simulator = m.data;
-    engine = load();
     return;
   }
 
-  const { id, call } = m.data;
+  const { id, cluster, call } = m.data;
+  if (!call) return close(cluster);
+
+  const instance = instanceFor(cluster);
   let response: WorkerResponse;
   try {
-    response = handleRequest(await engine, call);
+    response = handleRequest(instance, await instance.engine, call);
   } catch (e) {
-    response = { error: e instanceof Error ? e.message : String(e), now };
+    response = { error: e instanceof Error ? e.message : String(e), now: instance.now };
   }
 
   if (output !== '') {
     console.warn(output); // includes the stack trace
     response = { error: output.split('\n')[0]!, panicked: true, now: 0 };
-    engine = load();
+    instance.engine = load();
   }
 
   const transfer: Transferable[] = [];

@@ -79,7 +79,7 @@ test('a tab keeps its release until it reloads, and then the old files are delet
   await assertGraderWorks(page, 'after');
   assert.equal(host.requests.filter((r) => r.path.endsWith('export.pack')).length, 1);
 
-  // A new cluster needs the script of a web worker, which the host no longer has.
+  // The old tab can still start a cluster.
   const oldCluster = await playground.locator('.raftlab-player').elementHandle();
   await playground.getByLabel('Scenario').selectOption('0');
   await oldCluster!.waitForElementState('hidden');
@@ -95,6 +95,20 @@ test('a tab keeps its release until it reloads, and then the old files are delet
     [await isStored(page, 'cluster.wasm'), await isStored(page, 'export.pack')],
     [false, true],
   );
+});
+
+test('an open article without an offline copy starts its figures after a new release', async (t) => {
+  const { host, site } = await openHost(t, { ...PROFILE, serviceWorkers: 'block' });
+  const { page } = await site.open('lessons/short/');
+  const figures = await page.locator('section figure').all();
+  for (const figure of figures) {
+    await figure.evaluate((e) => e.scrollIntoView({ block: 'center' }));
+    await figure.locator('.node .name, .lesson-stage > [role=alert]').first().waitFor();
+    const problems = page.locator('.lesson-stage > [role=alert], #page-notice [role=alert]');
+    assert.deepEqual(await problems.allInnerTexts(), []);
+    host.read = readNextRelease;
+  }
+  assert.ok(figures.length > 2, `want several figures, found ${figures.length}`);
 });
 
 test('a stored page whose toolchain is gone from the host reloads into the new release', async (t) => {
