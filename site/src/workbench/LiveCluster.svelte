@@ -83,7 +83,9 @@
   /** Playback pauses while the compiler or the tests need the CPU. */
   const shouldPause = $derived(compiling || suspended);
   $effect(() => {
-    if (shouldPause) untrack(() => player?.pause());
+    // Each run gets a new player, and the run of the previous edit may appear in the middle of a build.
+    const shown = player;
+    if (shouldPause) untrack(() => shown?.pause());
   });
   const holdsScenario = $derived(shouldPause || postponed);
   $effect(() => (holdsScenario ? controller?.holdScenario() : undefined));

@@ -75,6 +75,28 @@ test('a correct part 1 elects a leader, and another one after a crash', async ()
   assert.notEqual(await leader().getAttribute('data-node'), first);
 });
 
+test('the run of the previous edit doesn’t play if it appears while the tests need the CPU', async () => {
+  // Hold back the start of the cluster's next run, and all runs of tests.
+  const held = await page.evaluateHandle(() => {
+    const { postMessage } = Worker.prototype;
+    const start: { release?: () => void } = {};
+    Worker.prototype.postMessage = function (request) {
+      const send = (): void => postMessage.call(this, request);
+      if (request.name === 'stage' && request.args[0].includes('"op":"play"')) start.release = send;
+      else if (request.name !== 'run') send();
+    };
+    return start;
+  });
+  const shown = replaceCode(page, PART_1);
+  await page.waitForFunction((start) => start.release, held);
+  await button('Run').click();
+  await button('Cancel').waitFor();
+
+  await held.evaluate((start) => start.release!());
+  await shown;
+  assert.equal(await page.locator('.live').getByRole('button', { name: 'Play', exact: true }).count(), 1);
+});
+
 test('a message leads to its handler, and a variable to its last change', async () => {
   await replaceTheLeader();
   await stepTo(page, /votes for .* 1/, 'ArrowLeft');
