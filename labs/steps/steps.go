@@ -7,7 +7,8 @@
 //     Raft lab, such as "election", that part is an exam after the exercise.
 //   - exams.txt, with one line per exam: the exercise before it, and the methods that the learner writes again in a
 //     copy of the code. They must have no results, because the copy has them with empty bodies. A method with a
-//     leading "-" is a helper that only those methods call, and the copy lacks it.
+//     leading "-" is a helper that only those methods call, and the copy lacks it. The scripts that check an exam's
+//     rules are in internal/repair/scripts.
 //   - callers.txt, with one line per exercise whose task refers to a caller: the exercise, and the calling method.
 //   - suspects.txt, with one line per property. The line lists the exercises in which a mistake can violate the
 //     property, the likeliest first. The report of a failed exam names them.

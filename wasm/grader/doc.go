@@ -24,7 +24,7 @@
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
 //     For a service, compare() then repeats the test on the reference Raft. recording() returns a run for the player.
 //  6. result() combines the outcomes of all runs into the verdict.
-//     In an exam, exam() may then fail a passed verdict.
+//     In an exam, exam() then runs the exam's scripts and looks for data races, which may fail a passed verdict.
 //  7. On a lab page, one more web worker calls review() to list the problems with their causes. That worker has a copy
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //

@@ -157,7 +157,7 @@ export interface GradingOptions {
   seeds?: number;
   /** Whether to run all tests even if failures make them slow, as `grade --all` does. */
   all?: boolean;
-  /** Whether the tests are an exam, which a broken rule of Raft fails even if all runs pass. */
+  /** Whether the tests are an exam, which a broken rule of Raft or a data race fails even if all runs pass. */
   exam?: boolean;
   /** The runs to start with, as the grader listed them during an earlier grading. */
   lastFailures?: string;

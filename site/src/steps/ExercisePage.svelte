@@ -139,9 +139,9 @@
   });
 
   // After a passed check, the cluster plays a scenario that shows the fix. The race detector would delay that
-  // scenario, so start the detector only once the scenario is loaded.
+  // scenario, so start the detector only once the scenario is loaded. A passed exam has no data race.
   $effect(() => {
-    if (passed && lastCheck?.result && (pageState.interactiveRunner || noSuccessScenario))
+    if (passed && !isExam && lastCheck?.result && (pageState.interactiveRunner || noSuccessScenario))
       untrack(() => grading.findRaces(grading.verdict!));
   });
 
@@ -459,7 +459,7 @@
         <ProblemList
           {lang}
           problems={grading.raceProblems}
-          busy={!grading.races}
+          busy={!isExam && !grading.races}
           showsEffects={false}
           ongo={(file, line) => pageState.showLine(file, line)}
         />

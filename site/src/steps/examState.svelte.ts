@@ -1,11 +1,11 @@
 // The state of an exam's rewrite. In a rewrite, the learner writes whole functions again, in a copy of the code that is
-// stored with the draft. Only the Raft lab's tests judge the copy, and the exercises never read it. A learner who skips
+// stored with the draft. Only runs of whole clusters judge the copy, and the exercises never read it. A learner who skips
 // the rewrite takes the exam with the exercises' code, which pageState.svelte.ts handles.
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
 import type { Files, Result, Text } from '../grader/api.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
-import type { FailedRun } from './blame.ts';
+import { type FailedRun, failedRuns } from './blame.ts';
 import type { Exercise } from './exercises.ts';
 import { isUntouched } from './folder.ts';
 import type { ExercisePageState, Layout } from './pageState.svelte.ts';
@@ -15,7 +15,7 @@ import { findMethod, isRaftFile, lineAt } from './source.ts';
 
 /** The first failed run of a rewrite's check. */
 export interface RewriteFailure extends FailedRun {
-  /** Set if the test passed, but broke a rule. */
+  /** Set if the lab's tests passed, but the code breaks a rule or has a data race. */
   headline: Text | undefined;
   /** The files that were checked. */
   files: Files;
@@ -148,20 +148,16 @@ export class ExamState {
     const recordResult = page.keepRun();
     await workbench.grade({ lang, seed: 1, lab: 'raft', parts, exam: true }, { files });
 
-    const { verdict, runs } = grading;
+    const { verdict } = grading;
     recordResult(grading, verdict?.result.status === 'passed' ? [item.name] : []);
     if (!verdict) return;
     if (verdict.result.status === 'passed') page.saveRewritePass(item);
     // The learner may have opened another item while the tests ran.
     if (drafts.copy !== copy) return;
 
-    const index = verdict.outcomes.findIndex((outcome) => outcome?.failure);
+    const [run] = failedRuns(verdict);
     if (verdict.result.status === 'passed') await this.showPass(files, verdict.result);
-    else if (index >= 0) {
-      const test = `${runs[index]!.part}/${runs[index]!.test}`;
-      const run = { index, test, failure: verdict.outcomes[index]!.failure! };
-      await this.showFailure(files, run, verdict);
-    }
+    else if (run) await this.showFailure(files, run, verdict);
   }
 
   private async showPass(files: Files, result: Result): Promise<void> {

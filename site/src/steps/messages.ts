@@ -18,7 +18,7 @@ const en = {
   examTask:
     'Press “Check” to run the lab’s own tests on the code of your steps. They are harder than the checks so far, and may find a mistake in any step.',
   onCopy:
-    'You work on a copy, which must pass the lab’s tests and break no rule of Raft. Use the helpers, or add your own fields and helpers. The steps continue from your earlier code.',
+    'You work on a copy, which must pass the lab’s tests, break no rule of Raft and have no data race. Use the helpers, or add your own fields and helpers. The steps continue from your earlier code.',
   skipRewrite: 'Skip the rewrite, and test my steps',
   doRewrite: 'Write this chapter’s functions yourself',
   rewriteAgain: 'Start the rewrite again',
@@ -166,7 +166,7 @@ const zh: typeof en = {
   examTask:
     '点击“检查”，用实验本身的测试检验你在各步里写的代码。它们比之前的检查更严格，可能发现任何一步里的错误。',
   onCopy:
-    '你改的是一份副本，它必须通过实验的测试，并且不违反 Raft 的规则。可以使用现有的辅助函数，也可以添加自己的字段和函数。之后的步骤仍然使用你原来的代码。',
+    '你改的是一份副本，它必须通过实验的测试，不违反 Raft 的规则，也没有数据竞争。可以使用现有的辅助函数，也可以添加自己的字段和函数。之后的步骤仍然使用你原来的代码。',
   skipRewrite: '跳过重写，测试我在各步里写的代码',
   doRewrite: '自己写出这一章的函数',
   rewriteAgain: '重新开始重写',

@@ -136,13 +136,15 @@ interface LoadedProgram extends BuiltProgram {
   runs: Run[];
 }
 
-/** An exam's result after a broken rule has failed it. The Go package internal/repair decides that. */
+/** An exam's result after a broken rule or a data race has failed it. The Go package internal/repair decides that. */
 interface BrokenRule {
   headline: Text;
   result: Result;
+  /** The grading's runs, followed by those of the exam's scripts. */
+  runs: Run[];
   /** The index of the run in which a server broke the rule. */
   run: number;
-  failure: Failure;
+  outcome: Outcome;
 }
 
 /** Drops the outcomes of the runs that the result omits. Whether they ran depends on the speed of the workers. */
@@ -521,10 +523,11 @@ export class WorkerPool {
     // The result has changed the list of last failures.
     await updateSchedule(this.grader(0), '[]');
 
+    const counted = countedOutcomes(result, program.runs, outcomes);
     const broken = program.options.exam ? await this.findBrokenRule(rawOutcomes, turn) : undefined;
     if (broken) {
-      outcomes[broken.run] = { ...outcomes[broken.run]!, failure: broken.failure };
-      causes.set(broken.run, Promise.resolve(broken.failure));
+      counted[broken.run] = broken.outcome;
+      causes.set(broken.run, Promise.resolve(broken.outcome.failure));
     }
 
     let review: Promise<Review | undefined> | undefined;
@@ -532,8 +535,8 @@ export class WorkerPool {
     return {
       result: broken?.result ?? result,
       headline: broken?.headline,
-      runs: program.runs,
-      outcomes: countedOutcomes(result, program.runs, outcomes),
+      runs: broken?.runs ?? program.runs,
+      outcomes: counted,
       rawOutcomes,
       started: program.started,
       review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),

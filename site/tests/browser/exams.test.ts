@@ -98,6 +98,23 @@ rf.votedFor = args.CandidateId; reply.VoteGranted = true`);
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 0);
 });
 
+test('a rewrite fails for a script, whose run the cluster shows, and then for a data race', async () => {
+  await steps.fromWorkingCode();
+  await type(`${ANSWER.replace('rf.resetTimer(); ', '')}reply.VoteGranted = true`);
+  await steps.check();
+  assert.match(
+    await page.innerText('.failed > h2'),
+    /breaks this rule: a granted vote restarts the election timer$/,
+  );
+  await page.locator('.live[data-busy=false] [data-test="rules_election/granted_votes"]').waitFor();
+
+  await steps.press('Start the rewrite again');
+  await type(`${ANSWER.replace('rf.mu.Lock(); defer rf.mu.Unlock(); ', '')}reply.VoteGranted = true`);
+  await steps.check();
+  assert.equal(await page.innerText('.failed > h2'), 'The tests pass, but the server has a data race');
+  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 0);
+});
+
 test('a rewrite can be skipped or begun again, and comes back from a zip', async () => {
   await steps.fromWorkingCode();
   await type('// my attempt');

@@ -17,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A Rewrite is the task of an exam: to write whole methods again, in a copy of package raft. Only the runs of the
-// Raft lab judge the copy, so the learner may change anything in it. The later exercises never read it.
+// A Rewrite is the task of an exam: to write whole methods again, in a copy of package raft. Only runs of whole
+// clusters judge the copy, so the learner may change anything in it. The later exercises never read it.
 type Rewrite struct {
 	Folder  string   // the folder of the copy, relative to the learner's folder, such as "exams/election"
 	Methods []string // the methods whose bodies are empty in a new copy

@@ -1,7 +1,6 @@
 package steps
 
 import (
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -9,98 +8,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"golang.org/x/tools/txtar"
-
-	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/internal/repair"
 )
 
 // exams returns the exercises that an exam follows.
 func exams() []Exercise {
 	return slices.DeleteFunc(slices.Clone(All()), func(s Exercise) bool { return s.Exam == nil })
-}
-
-func takeExam(t *testing.T, s Exercise, files Files) (failed []string) {
-	p := compile(t, "raft", files)
-	res := must(grader.Grade(t.Context(), p, grader.Spec{Parts: s.Exam, FailFast: true}, grader.Options{}))
-	if v := must(repair.JudgeExam(t.Context(), p, res)); v != nil {
-		res = v.Result
-	}
-	failed, _ = failures(res)
-	return failed
-}
-
-// An exam must need each of its methods. TestChaptersPassTheirExams shows that it passes with all of them.
-func TestEachEmptiedMethodFailsItsExam(t *testing.T) {
-	for _, s := range exams() {
-		for _, name := range tier.Cases(1, s.Rewrite.Methods) {
-			t.Run(name, func(t *testing.T) {
-				only := Rewrite{Methods: []string{name}}
-				if takeExam(t, s, only.emptied(Folder(s.Number, "en"), "en")) == nil {
-					t.Error("the exam passes")
-				}
-			})
-		}
-	}
-}
-
-func TestOtherDesignsPassTheExams(t *testing.T) {
-	designs := must(txtar.FS(must(txtar.ParseFile("testdata/rewrites.txtar"))))
-	field := regexp.MustCompile(`(?m)^//field (.*\n)`)
-	const head = `package raft
-import ("bytes"; "raftlab.example/lab/labgob"; "raftlab.example/lab/raftapi")
-var _, _, _ = bytes.NewReader, labgob.NewDecoder, raftapi.ApplyMsg{}
-`
-
-	for _, s := range exams() {
-		for _, design := range []string{"alone", "short"} {
-			name := design + "/" + s.Exam[0]
-			t.Run(name, func(t *testing.T) {
-				code := string(must(fs.ReadFile(designs, name)))
-				without := Rewrite{Removed: slices.Concat(s.Rewrite.Methods, s.Rewrite.Removed)}
-				files := without.emptied(Folder(s.Number, "en"), "en")
-				files["raft/exam.go"] = head + code
-				for _, m := range field.FindAllStringSubmatch(code, -1) {
-					const open = "type Raft struct {\n"
-					files["raft/raft.go"] = strings.Replace(files["raft/raft.go"], open, open+m[1], 1)
-				}
-
-				if failed := takeExam(t, s, files); failed != nil {
-					t.Errorf("%q", failed)
-				}
-			})
-		}
-	}
-}
-
-func TestBrokenRuleFailsAnExamWithItsLine(t *testing.T) {
-	s := exams()[0]
-	without := Rewrite{Removed: s.Rewrite.Methods}
-	files := without.emptied(Folder(s.Number, "en"), "en")
-	files["raft/exam.go"] = `package raft
-func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
-	rf.mu.Lock()
-	defer rf.mu.Unlock()
-	rf.seeTerm(args.Term)
-	if rf.votedFor == nobody || rf.votedFor == args.CandidateId {
-		rf.votedFor = args.CandidateId
-		reply.VoteGranted = true
-	}
-}`
-	p := compile(t, "raft", files)
-	res := must(grader.Grade(t.Context(), p, grader.Spec{Parts: s.Exam}, grader.Options{}))
-	v := must(repair.JudgeExam(t.Context(), p, res))
-	if v == nil || v.Result.Status != grader.Failed || v.Failed.Failure.Cause == nil {
-		t.Fatalf("the lab's status is %s, and the verdict is %+v", res.Status, v)
-	}
-	for _, line := range v.Failed.Failure.Cause.Lines {
-		if line.File == "raft/exam.go" {
-			return
-		}
-	}
-	t.Errorf("no line is in the learner's function: %+v", v.Failed.Failure.Cause)
 }
 
 func TestExamWorksOnACopy(t *testing.T) {

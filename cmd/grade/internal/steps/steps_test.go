@@ -47,9 +47,12 @@ func TestMain(m *testing.M) {
 }
 
 func compile(t *testing.T, lab string, files Files) *grader.Program {
+	return compileFor(t, must(grader.OpenLab(lab)), files)
+}
+
+func compileFor(t *testing.T, lab *grader.Lab, files Files) *grader.Program {
 	tier.Long(t)
-	p, err := grader.Build(t.Context(), must(grader.OpenLab(lab)), submission.Source{Dir: write(t, files)},
-		build.Options{ModuleDir: moduleDir})
+	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: write(t, files)}, build.Options{ModuleDir: moduleDir})
 	if err != nil {
 		t.Fatal(err)
 	}

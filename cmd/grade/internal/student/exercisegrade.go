@@ -126,7 +126,7 @@ func (r *exerciseReport) showOutput(
 	// If the exercises pass, an exam has failed. Its tests are in the Raft lab.
 	if res.Status == grader.Passed {
 		run := r.c.StartQuietly()
-		program, err = g.build(ctx, run)
+		program, err = g.buildForExams(ctx, run)
 		run.Stop()
 		if err != nil {
 			return cli.NoVerdict(err)
@@ -151,19 +151,25 @@ func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) 
 	return true, exitStatus(failed)
 }
 
+// buildForExams builds a program that can run the exams' scripts as well as the tests of g.lab.
+func (g grading) buildForExams(ctx context.Context, run *report.LiveProgress) (*grader.Program, error) {
+	g.lab = repair.ExamLab(g.lab)
+	return g.build(ctx, run)
+}
+
 // firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. It
 // stops there because one failure is enough to determine the exit code. If that part belongs to one of the given exams,
 // the result includes the cause of the failure. n is the number of the current exercise.
 func (g *grading) firstFailedPart(
 	ctx context.Context, n int, exams []string, run *report.LiveProgress,
 ) (*grader.Result, error) {
-	program, err := g.build(ctx, run)
+	program, err := g.buildForExams(ctx, run)
 	if err != nil {
 		return nil, err
 	}
 	defer program.Close()
 
-	// A broken rule fails only the exam that the learner is at. Earlier releases let a learner pass with one.
+	// A broken rule or a data race fails only the exam that the learner is at. Earlier releases tolerated them.
 	var openParts []string
 	if own, _ := steps.Read(g.source.Dir); exams != nil && own.Reached() <= n {
 		openParts = steps.All()[n-1].Exam
@@ -178,7 +184,7 @@ func (g *grading) firstFailedPart(
 		case err != nil:
 			return nil, err
 		case res.Status == grader.Passed && slices.Contains(openParts, part.Name):
-			v, err := repair.JudgeExam(ctx, program, res)
+			v, err := repair.JudgeExam(ctx, program, res, g.exerciseOptions(run))
 			if err != nil {
 				return nil, err
 			}

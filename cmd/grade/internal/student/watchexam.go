@@ -16,7 +16,7 @@ import (
 )
 
 // An examWatch implements watchSubject for an exam in an exercise folder. It runs the exam's parts of the Raft lab, and
-// reports their failures just as a labWatch does. A broken rule of Raft fails the exam too.
+// reports their failures just as a labWatch does. A broken rule of Raft or a data race fails the exam too.
 type examWatch struct {
 	labWatch
 	steps    *stepsWatch
@@ -33,12 +33,13 @@ func (s *examWatch) prepare(
 		g.spec.FailFast = true
 		return s.quietly(g, run)
 	}
+	g.lab = repair.ExamLab(g.lab)
 	grade := s.labWatch.prepare(g, retry, run)
 	g.showCause = nil // the task stays on the screen
 	return func(ctx context.Context, o explain.Options) watchResult {
 		r := grade(ctx, o)
 		if r.err == nil {
-			r.brokenRule, r.err = repair.JudgeExam(ctx, r.program, r.res)
+			r.brokenRule, r.err = repair.JudgeExam(ctx, r.program, r.res, o.Work)
 		}
 		if r.brokenRule != nil {
 			r.res = r.brokenRule.Result
@@ -83,8 +84,8 @@ func (s *examWatch) mayAdvance() bool {
 // isBehind reports whether the learner has already moved on from this exam.
 func (s *examWatch) isBehind() bool { return examStage(s.after.Number) < s.steps.furthest }
 
-// opensFinaleAnyway reports whether only a broken rule fails the last exam. Earlier releases passed such code, and a
-// folder doesn't record that its learner has reached the finale.
+// opensFinaleAnyway reports whether only a broken rule or a data race fails the last exam. Earlier releases passed
+// such code, and a folder doesn't record that its learner has reached the finale.
 func (s *examWatch) opensFinaleAnyway() bool {
 	return s.isLast() && s.last.subject == s && s.last.brokenRule != nil
 }
@@ -107,7 +108,6 @@ func (s *examWatch) page() screen.Page {
 	if s.hasPassed() {
 		r.writeText(&b, c.Tr("PASSED. Your code has passed the lab's own tests for this chapter.",
 			"通过。你的代码通过了实验里这一章的测试。"))
-		r.writeRaces(&b, s.last.res)
 	} else {
 		others = s.writeFailure(&b)
 		s.writeTask(&b, r)
@@ -186,8 +186,8 @@ func (s *examWatch) writeTask(b *strings.Builder, r *exerciseReport) {
 	rewrite := s.after.Rewrite
 	r.writeText(b, rewrite.In(c.Lang).Task)
 	r.writeText(b, c.Tr("Write in %s, which is a copy of your code. It must pass the lab's tests without breaking a "+
-		"rule of Raft. You may add fields and helpers. The steps continue from your code in raft.",
-		"请写在 %s 里，它是你的代码的副本。它必须通过实验的测试，并且不违反 Raft 的规则。你可以添加字段和辅助函数。"+
+		"rule of Raft or having a data race. You may add fields and helpers. The steps continue from your code in raft.",
+		"请写在 %s 里，它是你的代码的副本。它必须通过实验的测试，不违反 Raft 的规则，也没有数据竞争。你可以添加字段和辅助函数。"+
 			"之后的步骤仍然使用 raft 里的代码。",
 		filepath.FromSlash(rewrite.Folder)))
 
