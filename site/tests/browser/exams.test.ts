@@ -100,13 +100,13 @@ rf.votedFor = args.CandidateId; reply.VoteGranted = true`);
 
 test('a rewrite fails for a script, whose run the cluster shows, and then for a data race', async () => {
   await steps.fromWorkingCode();
-  await type(`${ANSWER.replace('rf.resetTimer(); ', '')}reply.VoteGranted = true`);
+  await type(`${ANSWER.replace('args.Term < rf.currentTerm || ', '')}reply.VoteGranted = true`);
   await steps.check();
   assert.match(
     await page.innerText('.failed > h2'),
-    /breaks this rule: a granted vote restarts the election timer$/,
+    /breaks this rule: a request of an older term gets no vote/,
   );
-  await page.locator('.live[data-busy=false] [data-test="rules_election/granted_votes"]').waitFor();
+  await page.locator('.live[data-busy=false] [data-test="rules_election/old_request"]').waitFor();
 
   await steps.press('Start the rewrite again');
   await type(`${ANSWER.replace('rf.mu.Lock(); defer rf.mu.Unlock(); ', '')}reply.VoteGranted = true`);
