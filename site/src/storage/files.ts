@@ -39,7 +39,7 @@ function countLostInFile(before = '', after = ''): number {
 
 const compactLines = (text: string): string[] => text.replace(/[^\S\n]/g, '').split('\n');
 
-/** Returns the lines that have no copy of their own in `others`. */
+/** Returns the lines that `others` lacks. A repeated line needs as many copies there. */
 function missingLines(lines: string[], others: string[]): string[] {
   const remaining = new Map<string, number>();
   for (const line of others) remaining.set(line, (remaining.get(line) ?? 0) + 1);
