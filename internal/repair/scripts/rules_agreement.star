@@ -62,6 +62,43 @@ def wrong_entries(c):
 
 test(wrong_entries, title = text("a follower checks the entry before the new ones, and replaces wrong entries", "跟随者检查新条目之前的那个条目，并替换错误的条目"))
 
+def set_links(c, servers, others, kind):
+    """Sets the kind of the links between two groups of servers, in both directions."""
+    for a in servers:
+        for b in others:
+            c.network(kind, source = a, target = b)
+            c.network(kind, source = b, target = a)
+
+def entries_after_conflict(c):
+    if not first_command(c):
+        return
+
+    # Only S0 and S1 get five entries.
+    set_links(c, [0, 1], [2, 3, 4], lost)
+    for _ in range(5):
+        propose(c, 0)
+    c.sleep(HEARTBEATS)
+    leader = c.wait_leader(among = [2, 3, 4], within = 20 * s)
+    helper, outsider = [i for i in [2, 3, 4] if i != leader]
+
+    # The next leader replaces the first of them in the log of S0, and commits its entry with that copy.
+    set_links(c, [0], [1], lost)
+    set_links(c, [outsider], [leader, helper], lost)
+    set_links(c, [0], [leader, helper], reliable)
+    c.commit(servers = 3, within = 20 * s)
+    c.crash(leader)
+    c.crash(helper)
+
+    # If S0 has kept the other four, its log seems no newer than that of S1, which lacks the committed entry.
+    rest = [0, 1, outsider]
+    c.block([0, outsider], rest, "call")
+    set_links(c, [0, 1], [1, outsider], reliable)
+    c.wait_until(lambda: leads(c, 1), within = 5 * s)
+    c.unblock(rest, rest)
+    c.commit(servers = 3, within = 20 * s)
+
+test(entries_after_conflict, title = text("a follower deletes a wrong entry and all entries after it", "跟随者删除错误的条目，以及它之后的所有条目"), servers = 5)
+
 def late_requests(c):
     if not first_command(c):
         return

@@ -141,6 +141,8 @@ var wrongAnswers = map[string][]wrongAnswer{
 			"refused_entries",
 		},
 		{"checks only the length", "!rf.has(args.PrevLogIndex, args.PrevLogTerm)", "args.PrevLogIndex > rf.lastIndex()", "wrong_entries"},
+		{"keeps the entries after a conflict", "rf.deleteFrom(index)\n", "rf.log[index] = entry\n", "entries_after_conflict"},
+		{"trusts LeaderCommit", "checked := args.PrevLogIndex + len(args.Entries)", "checked := args.LeaderCommit", "short_request"},
 		{"always truncates", "for i, entry := range args.Entries", "rf.deleteFrom(args.PrevLogIndex + 1)\nfor i, entry := range args.Entries", "late_requests"},
 		{"counts entries twice", "args.PrevLogIndex+len(args.Entries))", "min(rf.nextIndex[peer]-1+len(args.Entries), rf.lastIndex()))", "confirmed_entries"},
 		{"lowers matchIndex", "if index > rf.matchIndex[peer] {", "{", "reordered_replies"},
