@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/labgob"
@@ -71,11 +72,7 @@ func addScripts(ctx context.Context, p *grader.Program, res *grader.Result) (*gr
 
 	outcomes := make([]*grader.Outcome, len(runs))
 	for i, run := range runs {
-		program := p
-		if run.Test == shortRequest {
-			program = p.WithServers(withoutEntries)
-		}
-		if outcomes[i], err = program.Run(ctx, run); err != nil {
+		if outcomes[i], err = runScript(ctx, p, run); err != nil {
 			return nil, err
 		}
 	}
@@ -89,12 +86,26 @@ func addScripts(ctx context.Context, p *grader.Program, res *grader.Result) (*gr
 	return recount(&both), nil
 }
 
+// runScript executes one run of a script.
+func runScript(ctx context.Context, p *grader.Program, run grader.Run) (*grader.Outcome, error) {
+	if run.Test == shortRequest {
+		// A correct follower can panic on the changed request, if it relies on a field that its leader has added. For
+		// example, "Heartbeat: false" promises at least one entry. Such a design is judged with its own requests.
+		o, err := p.WithServers(withoutEntries).Run(ctx, run)
+		if err != nil || o.Failure == nil || o.Failure.Kind != check.Fault {
+			return o, err
+		}
+	}
+	return p.Run(ctx, run)
+}
+
 func isScript(t *grader.TestResult) bool {
 	return slices.ContainsFunc(scriptParts(), func(p *script.Part) bool { return p.Name == t.Part })
 }
 
 // shortRequest is the only script whose request no leader would send by itself, because most leaders send all entries
-// that a follower lacks. Raft allows any number of them, so a follower must not rely on that.
+// that a follower lacks. Raft allows any number of them, so a follower must not rely on that. The website knows this
+// name too (canReplay in site/src/steps), because it can't replay the changed requests.
 const shortRequest = "short_request"
 
 // withoutEntries returns servers whose AppendEntries requests to server 0 have no entries.
