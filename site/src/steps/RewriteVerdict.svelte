@@ -5,7 +5,7 @@
   import type { Opening } from '../grader/api.ts';
   import FailureView from '../player/FailureView.svelte';
   import { bareFailure } from '../workbench/bareFailure.ts';
-  import type { RewriteFailure } from './examState.svelte.ts';
+  import { canReplay, type RewriteFailure } from './examState.svelte.ts';
   import { exerciseMessages } from './messages.ts';
 
   interface Props {
@@ -28,7 +28,9 @@
 
 <div class="card failed" class:wrong={unwritten.length === 0 && !stale} aria-busy={searching}>
   <h2>{unwritten.length > 0 ? t.stillEmpty(unwritten) : (headline?.[lang] ?? t.testFails(test))}</h2>
-  <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
+  {#if canReplay(failed)}
+    <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
+  {/if}
   <FailureView
     {lang}
     failure={unwritten.length > 0 ? bareFailure(failure) : failure}

@@ -13,6 +13,12 @@ import { emptied, findDiffering, findObstacle, findUnwritten, type Obstacle, tak
 import { EXAM_SCENARIOS, IDLE_SCENARIO } from './scenarios.ts';
 import { findMethod, isRaftFile, lineAt } from './source.ts';
 
+/**
+ * Reports whether the cluster pane can replay a run. The judge changes the requests of one script (see shortRequest in
+ * internal/repair), and a replay would deliver them unchanged, so it wouldn't show the failure.
+ */
+export const canReplay = ({ test }: FailedRun): boolean => test !== 'rules_agreement/short_request';
+
 /** The first failed run of a rewrite's check. */
 export interface RewriteFailure extends FailedRun {
   /** Set if the lab's tests passed, but the code breaks a rule or has a data race. */
@@ -192,7 +198,7 @@ export class ExamState {
     this.layout.showResult();
     if (!preliminary.searching) return;
 
-    this.page.loadFailedRun(run);
+    if (canReplay(run)) this.page.loadFailedRun(run);
     const failure = (await verdict.withCause(run.index)) ?? run.failure;
     if (this.failed !== preliminary) return;
 
