@@ -64,6 +64,8 @@ interface Instance {
   engine: Promise<WasmCluster>;
   /** The cluster's current virtual time in nanoseconds. */
   now: number;
+  /** Whether a call has thrown an exception. The program may then be unusable, for example if it failed to load. */
+  hasThrown?: boolean;
 }
 
 /** The instances of the open clusters, by the cluster's ID. */
@@ -79,7 +81,7 @@ function instanceFor(cluster: number): Instance {
 
 function close(cluster: number): void {
   const instance = instances.get(cluster);
-  if (instance) unused.push(instance);
+  if (instance && !instance.hasThrown) unused.push(instance);
   instances.delete(cluster);
 }
 
@@ -139,6 +141,7 @@ self.onmessage = async (m: MessageEvent<WorkerMessage | WebAssembly.Module>) => 
   try {
     response = handleRequest(instance, await instance.engine, call);
   } catch (e) {
+    instance.hasThrown = true;
     response = { error: e instanceof Error ? e.message : String(e), now: instance.now };
   }
 

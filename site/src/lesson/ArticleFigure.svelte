@@ -49,7 +49,7 @@
   const { current, atSentenceEnd } = $derived(story);
   const isOver = $derived(story.time >= story.end);
   const isMoving = $derived(story.interrupted ? running : story.playing || (mode === 'all' && !isOver));
-  /** Each cluster has its own instance of the simulator, so a distant figure keeps its cluster only if the reader has changed it. */
+  /** Each cluster needs a simulator's memory, so a distant figure keeps its own only if the reader has changed it. */
   const needsCluster = $derived(isNear || story.interrupted);
 
   onMount(() => {
