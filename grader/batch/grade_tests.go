@@ -96,7 +96,7 @@ func factsOf(res *grader.TestResult, maxPoints float64) score.Test {
 		t.Outcome = score.Latent
 	case res.Status == grader.Passed:
 		t.Outcome = score.Passed
-	case res.Status != grader.Skipped:
+	case res.Status != grader.Skipped, res.BuildError != nil:
 		t.Outcome = score.Failed
 	}
 	return t

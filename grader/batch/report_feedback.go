@@ -262,6 +262,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				t = *withoutWaiver(&t)
 				t.Status = grader.Passed
 				t.Failure = nil
+				t.BuildError = nil
 				t.Races = nil
 				if g.hideLines {
 					t = *t.WithoutLines()

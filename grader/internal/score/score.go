@@ -25,8 +25,8 @@ type Outcome int
 
 const (
 	Skipped Outcome = iota
-	Failed
-	Latent // runs failed, but only for latent mistakes (see grader.LatentMistake)
+	Failed          // a run failed, or the test needs a package that doesn't build
+	Latent          // runs failed, but only for latent mistakes (see grader.LatentMistake)
 	Passed
 )
 
