@@ -37,7 +37,7 @@ type partial struct {
 }
 
 // buildModule compiles the whole program or, failing that, the partial one. The *partial is nil for a whole program. If
-// neither builds, the error is that of the whole program.
+// neither builds, the error lists the problems of both.
 func buildModule(ctx context.Context, lab *Lab, src submission.Source, o build.Options) (*build.Module, *partial, error) {
 	src.Lab = lab.Submission()
 	m, err := build.Build(ctx, src, o)
@@ -56,8 +56,8 @@ func buildModule(ctx context.Context, lab *Lab, src submission.Source, o build.O
 
 	src.Lab = part.lab.Submission()
 	m, err = build.Build(ctx, src, o)
-	if mistakeInCode(err) != nil {
-		return nil, nil, whole
+	if first := mistakeInCode(err); first != nil {
+		return nil, nil, withProblemsFirst(whole, first)
 	}
 	if err != nil {
 		// For example, the machine killed the compiler. The whole program's error would turn that into 0 points.
@@ -79,6 +79,21 @@ func mistakeInCode(err error) *submission.Error {
 		return nil
 	}
 	return e
+}
+
+// withProblemsFirst returns a copy of whole that starts with the problems of the partial program. These block every
+// test, but whole may lack them: a syntax error in any package ends the build before types are checked.
+func withProblemsFirst(whole, first *submission.Error) *submission.Error {
+	both := *whole
+	both.Problems = slices.Clone(first.Problems)
+	for _, p := range whole.Problems {
+		isSame := func(q submission.Problem) bool { return q.Pos() == p.Pos() && q.Reason == p.Reason }
+		if !slices.ContainsFunc(first.Problems, isSame) {
+			both.Problems = append(both.Problems, p)
+		}
+	}
+	both.More = max(whole.More, first.More) // the omitted problems may overlap
+	return &both
 }
 
 // brokenFiles lists the files that e names, as left out of a partial program.
