@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // Grade is a student's test results after applying the course's points and late policy. It is computed from stored
@@ -110,6 +111,8 @@ type TestGrade struct {
 
 	result *grader.TestResult // nil if the test did not run, or if FullMarks is set
 	record *Record            // the stored grading that contains this test's result
+
+	buildError *submission.Error // why the test couldn't run, even if FullMarks is set
 }
 
 // round rounds points to four decimals, which removes the floating-point error of adding fractions.

@@ -104,6 +104,9 @@ func factsOf(res *grader.TestResult, maxPoints float64) score.Test {
 
 // setScore sets the points and status of t. It replaces t.result with a copy if the stored result has another verdict.
 func (t *TestGrade) setScore(lab *grader.Lab, s score.Score) {
+	if t.result != nil {
+		t.buildError = t.result.BuildError
+	}
 	t.Points = s.Points
 	t.floorPoints = s.Floor
 	t.FullMarks = s.FullMarks

@@ -101,6 +101,9 @@ func (g *Grade) explainResult(v view) []byte {
 	// After a penalty or an exception, the sum of the tests would contradict the grade at the top.
 	o.HideTotal = g.Verdict != Ungraded && (shown.Points != g.Final || shown.Max != g.Max)
 	useNamesOfYear(shown, g.lab, g.record.Spec.Year)
+	if e := g.unlistedBuildError(shown); e != nil {
+		report.New(&b, o).Error(e)
+	}
 	report.New(&b, o).Result(shown)
 
 	if hidden > 0 {
@@ -190,7 +193,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 }
 
 // Apply returns a copy of res that is scored with the points from the course file. The copy omits the tests that are
-// still hidden from students at the given time. The second result is the number of these tests.
+// still hidden from students at the given time. The second result is the number of these tests. A build error makes
+// the copy fail even if it affects only hidden tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	c = c.resolve(lab, false)
 	lab = withoutParts(lab.ForEdition(res.Edition), absentIn(res))
@@ -296,6 +300,9 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	// Result.Only derives the statuses and the notes anew, for the course's points and the visible tests.
 	summed := res.Only(everyTest)
 	res.Status = summed.Status
+	if res.Status == grader.Passed && g.buildError() != nil {
+		res.Status = grader.Failed // the tests that need the broken package are hidden, or have full marks
+	}
 	res.PointNotes = summed.PointNotes
 	for i := range res.Parts {
 		res.Parts[i].Status = summed.Parts[i].Status

@@ -66,6 +66,11 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		shown, _ := g.visibleResult(v.hideTests)
 		s.Tally = report.Tally(shown, v.lang)
 		s.Further = report.FurtherAdvice(shown, o)
+		if e := g.unlistedBuildError(shown); e != nil {
+			var b bytes.Buffer
+			report.New(&b, o).Error(e)
+			s.Why, s.Where = b.String(), export.Places(e.Problems, v.lang)
+		}
 	case Ungraded:
 		s.State = export.Ungraded
 		s.Why = string(g.explainNoResult(v))

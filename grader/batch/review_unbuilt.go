@@ -3,6 +3,7 @@ package batch
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/explain/advice"
@@ -18,6 +19,25 @@ func (r *Record) buildProblems(kind submission.Kind) []submission.Problem {
 		return r.Problems
 	}
 	return nil
+}
+
+// buildError returns the error that kept some of g's tests from running, or nil.
+func (g *Grade) buildError() *submission.Error {
+	for _, t := range g.Tests {
+		if t.buildError != nil {
+			return t.buildError
+		}
+	}
+	return nil
+}
+
+// unlistedBuildError returns g's build error if no test in shown has it, because those tests are hidden or have full
+// marks. The error itself is no secret.
+func (g *Grade) unlistedBuildError(shown *grader.Result) *submission.Error {
+	if advice.BuildError(shown) != nil {
+		return nil
+	}
+	return g.buildError()
 }
 
 // noteUnbuilt lists the students who lose points because one of their packages doesn't build. Their verdict is Graded,

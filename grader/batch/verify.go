@@ -37,6 +37,8 @@ type Verification struct {
 	// lab is set only when verifying the output of "grade --json". That output may have been adjusted by a course
 	// file, for example by rounding the points. lab is nil when verifying a Record, whose points are never adjusted.
 	lab *grader.Lab
+	// isPartial is set along with lab, if some of the lab's tests need a package that doesn't build.
+	isPartial bool
 }
 
 // Verify grades the submission of the stored result r again, with the same seeds and resource limits. It compares the
@@ -101,7 +103,7 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 		return nil, err
 	}
 
-	v := compareResults(program.Lab(), was, is)
+	v := compareResults(program, was, is)
 	if v.Same || v.Left == 0 || !sharesMistakes(is) {
 		return v, nil
 	}
@@ -114,13 +116,16 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	if err != nil {
 		return nil, err
 	}
-	narrowed := compareResults(program.Lab(), was, is)
+	narrowed := compareResults(program, was, is)
 	narrowed.Left = v.Left
 	return narrowed, nil
 }
 
-func compareResults(lab *grader.Lab, was, is *grader.Result) *Verification {
-	v := &Verification{lab: lab}
+func compareResults(program *grader.Program, was, is *grader.Result) *Verification {
+	v := &Verification{lab: program.Lab()}
+	tests, _ := program.Tests(grader.Spec{}) // after an error, the statuses must match exactly
+	v.isPartial = slices.ContainsFunc(tests, func(t grader.TestResult) bool { return t.BuildError != nil })
+
 	if was.Grader != is.Grader {
 		v.Other = append(v.Other, fmt.Sprintf("grader: the result says %s, this is %s", was.Grader, is.Grader))
 	}
@@ -314,6 +319,10 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	}
 	if v.lab == nil || was.Max != most {
 		v.comparePoints("maximum points", was.Max, is.Max)
+	}
+	// "grade --course" fails for a build error even if it hides all the tests that have it.
+	if was.Status == grader.Failed && is.Status == grader.Passed && v.isPartial {
+		return
 	}
 	v.compareValue("status", was.Status, is.Status)
 }

@@ -39,6 +39,8 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 	c := classroom{Version: 1, Status: "pass", MaxScore: len(s.Tests), Tests: []classroomTest{}}
 	if s.State != Graded {
 		c.Status = "error"
+	} else if s.hasUnlistedBuildError() {
+		c.Status = "fail"
 	}
 
 	hidden := 0

@@ -63,7 +63,7 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 func (s *Sheet) annotations(dir string) []annotation {
 	var list []annotation
 	for _, p := range s.Where {
-		a := annotation{level: "error", title: s.Verdict, message: p.Message}
+		a := annotation{level: "error", title: s.errorTitle(), message: p.Message}
 		if p.File != "" {
 			a.file = path.Join(dir, p.File)
 			a.line = p.Line

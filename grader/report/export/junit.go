@@ -110,13 +110,14 @@ func (s *Sheet) suites() []*suite {
 	if (s.State != Graded && len(s.Tests) == 0) || s.Student != "" {
 		begin(s.name())
 	}
-	if s.State != Graded {
-		// There is no result. Add an artificial test case whose error gives the reason.
+	if s.State != Graded || s.hasUnlistedBuildError() {
+		// Some or all results are missing. Add an artificial test case whose error gives the reason.
 		if current == nil {
 			begin(s.name())
 		}
-		current.add(testcase{Name: safeLine(s.Verdict), Class: safeLine(s.name()), Time: formatSeconds(0),
-			Error: &problem{safeLine(s.briefError()), safeLine(s.Verdict), safeBlock(s.Why)}})
+		title := safeLine(s.errorTitle())
+		current.add(testcase{Name: title, Class: safeLine(s.name()), Time: formatSeconds(0),
+			Error: &problem{safeLine(s.briefError()), title, safeBlock(s.Why)}})
 	}
 
 	part := ""

@@ -23,3 +23,14 @@ func (t *Test) failToBuild(e *submission.Error, o report.Options) {
 	report.New(&b, o).Error(e)
 	t.Story = b.String()
 }
+
+// hasUnlistedBuildError reports whether s.Why has a build error that no visible test shows.
+func (s *Sheet) hasUnlistedBuildError() bool { return s.State == Graded && len(s.Where) > 0 }
+
+// errorTitle returns the title of the problems in s.Why and s.Where.
+func (s *Sheet) errorTitle() string {
+	if s.hasUnlistedBuildError() {
+		return messagesIn(s.Lang).notBuilt
+	}
+	return s.Verdict
+}

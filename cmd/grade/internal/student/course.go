@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/courselabs"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/facts/courseyear"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -125,6 +126,22 @@ func (g *grading) visibleResult(res *grader.Result) (*grader.Result, int) {
 		return res, 0
 	}
 	return g.course.Apply(g.lab, res, time.Now())
+}
+
+// unlistedBuildError returns the build error in res if no visible test has it, because the tests that need the broken
+// package are hidden or have full marks. The error itself is no secret.
+func (g *grading) unlistedBuildError(res *grader.Result) *submission.Error {
+	if g.course == nil || advice.BuildError(res) == nil {
+		return nil
+	}
+	if shown, _ := g.visibleResult(res); advice.BuildError(shown) != nil {
+		return nil
+	}
+
+	course := *g.course
+	course.Feedback.Hidden, course.Tests.FullMarks = nil, nil
+	counted, _ := course.Apply(g.lab, res, time.Now()) // still without the dropped tests
+	return advice.BuildError(counted)
 }
 
 // hiddenTestsLine returns the note on the tests that a course file hides, or "" if there are none.

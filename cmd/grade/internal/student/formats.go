@@ -84,7 +84,7 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 }
 
 // writeOutputs exports the result res to each of the listed outputs. If res is nil, it exports gradeErr, the reason
-// why grading failed.
+// why grading failed. Otherwise, gradeErr is nil or a build error that no test in res has.
 func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
 	if len(list) == 0 {
 		return nil
@@ -97,6 +97,10 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 	var s *export.Sheet
 	if res != nil {
 		s = export.Of(res, o)
+		if gradeErr != nil && s.State == export.Graded { // a build error that no test in res has
+			failed := export.OfError(gradeErr, g.lab, o)
+			s.Why, s.Where = failed.Why, failed.Where
+		}
 	} else {
 		lab := g.lab
 		if edition := recognizeEdition(lab, g.source.Dir, g.edition); edition != nil {

@@ -111,7 +111,11 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	c.showPrinted(res, g.checksLab || f.show.Verbose)
 	fmt.Fprint(c.HumanOutput(), c.hiddenTestsLine(hidden))
 
-	if err := c.writeOutputs(outs, g, f.show, res, nil); err != nil {
+	var unlisted error
+	if e := g.unlistedBuildError(whole); e != nil {
+		unlisted = e
+	}
+	if err := c.writeOutputs(outs, g, f.show, res, unlisted); err != nil {
 		return err
 	}
 	if err := c.writeArtifacts(ctx, program, res, f); err != nil {
@@ -137,6 +141,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		if err := c.showOutput(ctx, &f.prints, program, visible); err != nil {
 			return err
 		}
+	}
+	if unlisted != nil && res.Status == grader.Failed {
+		return cli.ExitWith(cli.ExitBuild)
 	}
 	return exitStatus(res)
 }

@@ -62,6 +62,9 @@ func (c *Commands) showResult(
 
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
+	if e := g.unlistedBuildError(res); e != nil {
+		c.Report(c.HumanOutput(), o).Error(e)
+	}
 	c.Report(c.HumanOutput(), o).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
 		return nil, 0, cli.NoVerdict(err)
@@ -83,6 +86,7 @@ func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) 
 	// Work on a copy, because the goroutine that handles key presses may read the original during the search.
 	s.mu.Lock()
 	res := r.res.Only(func(*grader.TestResult) bool { return true })
+	res.Status = r.res.Status // it may come from a build error that no visible test has
 	s.mu.Unlock()
 
 	o := grader.Options{Workers: g.workers, PassedDir: cli.ModuleDir()}

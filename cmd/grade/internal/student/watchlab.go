@@ -109,6 +109,9 @@ func (s *labWatch) text() string {
 		r.RaceNote(s.last.res)
 	case s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded):
 		s.last.change.Write(&b, s.options())
+		if s.last.unlisted != nil {
+			r.Error(s.last.unlisted)
+		}
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		b.WriteString(s.c.bundledLabLine(s.g))
 		b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
@@ -155,7 +158,7 @@ func (s *labWatch) headline() string {
 		return c.Tr("Tests that still fail: %d of %d", "仍然失败的测试：%d/%d", all-passed, all)
 	}
 	word := c.Tr("PASSED", "通过")
-	if passed < all {
+	if passed < all || s.last.unlisted != nil {
 		word = c.Tr("FAILED", "未通过")
 	}
 	return c.Tr("%s  tests: %d/%d  points: %.4g/%.4g", "%s  测试：%d/%d  得分：%.4g/%.4g",

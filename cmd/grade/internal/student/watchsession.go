@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/progress"
 	"github.com/raftlab/raftlab/internal/repair"
@@ -76,6 +77,8 @@ type watchResult struct {
 	defersWarnings bool            // show the report before searching for data races
 	hidden         int             // the number of tests that the course file hides
 	extraHints     int             // the number of hints revealed in addition to --hints
+
+	unlisted *submission.Error // a build error that no test in res has
 }
 
 // testToFix returns the test to fix first, or nil.
@@ -185,6 +188,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 // applyCourse reduces r to what the course file lets the student see.
 func (r *watchResult) applyCourse(g *grading) {
 	if r.err == nil && g.course != nil {
+		r.unlisted = g.unlistedBuildError(r.res)
 		r.res, r.hidden = g.visibleResult(r.res)
 		r.explainable = r.res
 	}
