@@ -111,7 +111,9 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 		g.Final = final
 		g.Steps = append(g.Steps, step...)
 	}
-	if last.Verdict != Graded && last.Key != g.Key {
+	// With several deadlines, the last attempt may count only for the parts that build. Then g lacks its error.
+	isErrorReplaced := last.buildError() != nil && (last.Key != g.Key || g.buildError() == nil)
+	if (last.Verdict != Graded && last.Key != g.Key) || isErrorReplaced {
 		g.rejectedAttempt = last
 	}
 

@@ -47,7 +47,7 @@ type Grade struct {
 	student         *roster.Student // set by folder.finalGrade
 	attempt         *roster.Attempt // the attempt that Entry describes; nil if nothing was submitted
 	countedParts    []countedPart   // one for each graded part; nil if the verdict is Ungraded
-	rejectedAttempt *Grade          // the last attempt, if it could not be tested and an earlier one counts
+	rejectedAttempt *Grade          // the last attempt, if it could not be fully tested and an earlier one counts
 	partsNotDue     []string        // the parts that aren't due yet, which the feedback omits; set by Report
 
 	record     *Record     // the attempt's stored result; nil after dropRecords

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -34,5 +35,24 @@ func TestAnUnbuiltTestIsScoredLikeAFailedOne(t *testing.T) {
 	got, _ := course.Apply(p.Lab(), res, time.Time{})
 	if b := got.Parts[0].Tests[1]; b.Points != 1 || b.Status != grader.Passed || b.BuildError != nil {
 		t.Errorf("with full_marks, want a passed test with 1 point, got %+v", b)
+	}
+}
+
+func TestFeedbackMentionsALastAttemptThatBuildsInPart(t *testing.T) {
+	p := floorProgram(t, "")
+	res := mustGrade(t, p, grader.Spec{})
+	c := (&Course{Attempts: bestAttempt}).resolve(p.Lab(), false)
+	first, last := Entry{Key: "first"}, Entry{Key: "last"}
+	f := folderOf(c, Entry{Student: Student{ID: "ada"}})
+	g := f.finalGrade(f.Students[0], []*Grade{
+		c.score(p.Lab(), first, &Record{Verdict: Graded, Result: res}),
+		c.score(p.Lab(), last, &Record{Verdict: Graded, Result: withUnbuilt(res, "b")}),
+	})
+
+	text := string(g.feedbackText(view{lang: "en"}))
+	for _, want := range []string{"2 of 8 points", "The last attempt could be tested only in part", "undefined: missing"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the feedback lacks %q:\n%s", want, text)
+		}
 	}
 }

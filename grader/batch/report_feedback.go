@@ -145,8 +145,15 @@ func (g *Grade) otherSteps() []i18n.Text {
 	return g.Steps
 }
 
-// explainRejectedAttempt explains why the last attempt has no result.
+// explainRejectedAttempt explains why the last attempt has no result, or only a partial one.
 func (g *Grade) explainRejectedAttempt(v view) []byte {
+	if e := g.rejectedAttempt.buildError(); e != nil {
+		head := i18n.New("The last attempt could be tested only in part:", "最后一次提交只能运行部分测试：")
+		b := bytes.NewBufferString(head.In(v.lang) + "\n")
+		report.New(b, v.options()).Error(e)
+		return b.Bytes()
+	}
+
 	head := i18n.New("The last attempt could not be tested:", "最后一次提交无法测试：")
 	return append([]byte(head.In(v.lang)+"\n"), g.rejectedAttempt.explainNoResult(v)...)
 }

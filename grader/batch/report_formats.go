@@ -79,7 +79,11 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		s.Why = string(g.explainNoResult(v))
 	}
 	if g.rejectedAttempt != nil {
-		s.Why = string(g.explainRejectedAttempt(v))
+		why := string(g.explainRejectedAttempt(v))
+		if s.Where != nil { // the attempt that counts has a build error too
+			why += "\n" + s.Why
+		}
+		s.Why = why
 	}
 
 	if g.Verdict != Graded {
