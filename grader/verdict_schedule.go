@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/facts/fuel"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay
@@ -255,10 +256,10 @@ const (
 	serviceRunawayLimit = 960_000_000
 )
 
-// A run stalls if a service never answers, or if a server never leaves a loop or uses up its fuel. It is simulated up to a limit, which
-// costs several times as much as a passing run. One bug often stalls most tests. With Spec.StopEarly, a grading
-// therefore also ends when at least minStalledTests tests have stalled, and their stalled runs have together used more
-// than stalledLimit loop iterations.
+// A run stalls if a service never answers, or if a server never leaves a loop or uses up its fuel. It is simulated
+// up to a limit, which costs several times as much as a passing run. One bug often stalls most tests. With
+// Spec.StopEarly, a grading therefore also ends when at least minStalledTests tests have stalled, and their stalled
+// runs have together used more than stalledLimit loop iterations.
 const (
 	minStalledTests = 3
 	stalledLimit    = 120_000_000
@@ -276,8 +277,8 @@ const (
 func remainingWork(used []uint64, left int) uint64 {
 	recent := used[max(0, len(used)-recentTests):]
 	sum := uint64(0)
-	for _, fuel := range recent {
-		sum += fuel
+	for _, n := range recent {
+		sum += n
 	}
 	return sum / uint64(len(recent)) * uint64(left)
 }
@@ -318,8 +319,7 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 		for _, out := range decisive {
 			used[len(used)-1] += out.Run.Fuel
 			failed = failed || out.hasViolation()
-			// Even the most wasteful correct solutions use only a quarter of the loop iterations that a run may use.
-			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
+			if fuel.IsRunaway(out.Run.Fuel, pl.spec.runFuel(t.Test)) {
 				work += out.Run.Fuel
 			}
 			if out.stalled() {
@@ -338,7 +338,8 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	return len(pl.tests)
 }
 
-// stalled reports whether the run failed in an endless loop, at its limit of fuel, or after a long wait for an operation of a service.
+// stalled reports whether the run failed in an endless loop, at its limit of fuel, or after a long wait for an
+// operation of a service.
 func (o *Outcome) stalled() bool {
 	if o.Failure == nil {
 		return false

@@ -7,10 +7,11 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/facts/fuel"
 )
 
-// IsRunaway reports whether the failing run of t used more than a quarter of the fuel that a run may use, which no
-// correct program does. An example is a service that retries a refused request without a pause.
+// IsRunaway reports whether the failing run of t used more fuel than any correct program does (see [fuel.IsRunaway]).
+// An example is a service that retries a refused request without a pause.
 func IsRunaway(lab *grader.Lab, t *grader.TestResult) bool {
 	for _, part := range lab.Parts {
 		for _, test := range part.Tests {
@@ -19,7 +20,7 @@ func IsRunaway(lab *grader.Lab, t *grader.TestResult) bool {
 			}
 			limit := test.WorkLimit(grader.DefaultFuel / 10)
 			return slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool {
-				return r.Seed == t.Failure.Seed && int64(r.Fuel) > limit/4
+				return r.Seed == t.Failure.Seed && fuel.IsRunaway(r.Fuel, limit)
 			})
 		}
 	}
