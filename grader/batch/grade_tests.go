@@ -96,7 +96,7 @@ func factsOf(res *grader.TestResult, maxPoints float64) score.Test {
 		t.Outcome = score.Latent
 	case res.Status == grader.Passed:
 		t.Outcome = score.Passed
-	case res.Status != grader.Skipped:
+	case res.Status != grader.Skipped, res.BuildError != nil:
 		t.Outcome = score.Failed
 	}
 	return t
@@ -104,6 +104,9 @@ func factsOf(res *grader.TestResult, maxPoints float64) score.Test {
 
 // setScore sets the points and status of t. It replaces t.result with a copy if the stored result has another verdict.
 func (t *TestGrade) setScore(lab *grader.Lab, s score.Score) {
+	if t.result != nil {
+		t.buildError = t.result.BuildError
+	}
 	t.Points = s.Points
 	t.floorPoints = s.Floor
 	t.FullMarks = s.FullMarks

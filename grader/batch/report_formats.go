@@ -66,6 +66,11 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		shown, _ := g.visibleResult(v.hideTests)
 		s.Tally = report.Tally(shown, v.lang)
 		s.Further = report.FurtherAdvice(shown, o)
+		if e := g.unlistedBuildError(shown); e != nil {
+			var b bytes.Buffer
+			report.New(&b, o).Error(e)
+			s.Why, s.Where = b.String(), export.Places(e.Problems, v.lang)
+		}
 	case Ungraded:
 		s.State = export.Ungraded
 		s.Why = string(g.explainNoResult(v))
@@ -74,7 +79,11 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 		s.Why = string(g.explainNoResult(v))
 	}
 	if g.rejectedAttempt != nil {
-		s.Why = string(g.explainRejectedAttempt(v))
+		why := string(g.explainRejectedAttempt(v))
+		if s.Where != nil { // the attempt that counts has a build error too
+			why += "\n" + s.Why
+		}
+		s.Why = why
 	}
 
 	if g.Verdict != Graded {
