@@ -67,7 +67,7 @@ export async function readCheckout(source: Source): Promise<Files> {
 }
 
 /**
- * Returns the files beside the code. A file that isn't read is empty, so that the grader knows of it, and can tell a
+ * Returns the files other than code. A file that isn't read is empty, so that the grader knows of it, and can tell a
  * student whose server asks for it.
  */
 async function readData(source: Source, paths: string[], code: Files): Promise<Files> {
