@@ -65,7 +65,7 @@ func TestTheSharesCoverEveryStep(t *testing.T) {
 // stepsOf returns the steps that "make test-all" would run with the given arguments, as 'NAME: COMMAND'.
 func stepsOf(t *testing.T, args ...string) []string {
 	t.Helper()
-	cmd := exec.Command("make", append([]string{"--dry-run", "test-all"}, args...)...)
+	cmd := exec.Command("make", append([]string{"--dry-run", "--no-print-directory", "test-all"}, args...)...)
 	cmd.Dir = root
 	cmd.Env = append(os.Environ(), "MAKEFLAGS=") // the make that runs this test may have set STEPS
 	out, err := cmd.CombinedOutput()
