@@ -111,7 +111,7 @@ func brokenFiles(e *submission.Error) (files []submission.Skipped) {
 // adapter of a partial program: it replaces everything up to the end of the function main.
 const partialSuffix = ".partial.txt"
 
-// partialTests matches the line of such a file that selects the tests, by one of the arguments of their declaration.
+// partialTests matches the line that selects a partial program's tests, such as "// Runs the tests with: groups = 1".
 var partialTests = regexp.MustCompile(`(?m)^// Runs the tests with: (component|groups) = (\w+)\r?$`)
 
 // partialFor returns the partial program of a course year, without its field err. It returns nil if there is none.

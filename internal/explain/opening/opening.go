@@ -89,7 +89,7 @@ func Withheld(failures ...*grader.Failure) (list []i18n.Text) {
 		"沙箱与 go test 有一处不同，失败可能由此造成："))
 }
 
-// Notes returns the rest of f's Opening.Notes.
+// Notes returns the notes of f's opening, except those about what the sandbox withheld.
 func Notes(f *grader.Failure) []i18n.Text {
 	list := slices.Clone(f.KeyEvidence)
 	if f.Cause != nil && f.Cause.Kind == "unrelated" {
