@@ -217,7 +217,12 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 
 	class.Notes = append(class.Notes, b.Scope().In(v.lang))
 	for _, n := range b.Notes {
-		class.Notes = append(class.Notes, n.In(v.lang))
+		if !slices.Contains(b.Unresolved, n) {
+			class.Notes = append(class.Notes, n.In(v.lang))
+		}
+	}
+	for _, n := range b.Unresolved {
+		class.Unresolved = append(class.Unresolved, n.In(v.lang))
 	}
 
 	writeClass := func(w *bytes.Buffer) error { return export.WriteClass(w, class) }

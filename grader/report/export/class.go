@@ -28,6 +28,7 @@ type Class struct {
 	Better, Worse []Row // students whose points changed since the class was last graded
 	Similar       []Similar
 	Notes         []string
+	Unresolved    []string // the open questions: grades that may be wrong until the instructor has checked them
 }
 
 // Bar is one bar of a chart. Its length is the fraction N/Of, where both fields count students.
@@ -38,6 +39,33 @@ type Bar struct {
 
 // Percent returns b.N as a percentage of b.Of.
 func (b Bar) Percent() int { return b.N * 100 / max(b.Of, 1) }
+
+// A partBars holds the bars of the tests of one part, which the class report folds into one line.
+type partBars struct {
+	Name    string
+	Tests   []Bar
+	Hardest Bar // the first test with the lowest pass rate
+}
+
+// testsByPart groups c.Tests by part, in the order of each part's first test.
+func (c *Class) testsByPart() []partBars {
+	var parts []partBars
+	for _, test := range c.Tests {
+		name, _, _ := strings.Cut(test.Name, "/")
+		i := slices.IndexFunc(parts, func(p partBars) bool { return p.Name == name })
+		if i < 0 {
+			i = len(parts)
+			parts = append(parts, partBars{Name: name, Hardest: test})
+		}
+
+		p := &parts[i]
+		p.Tests = append(p.Tests, test)
+		if test.N*p.Hardest.Of < p.Hardest.N*test.Of {
+			p.Hardest = test
+		}
+	}
+	return parts
+}
 
 // Row is one student's entry in the class report.
 type Row struct {
@@ -222,8 +250,9 @@ var classTemplate = template.Must(template.New("class").Funcs(template.FuncMap{"
 func WriteClass(w io.Writer, c *Class) error {
 	return classTemplate.Execute(w, struct {
 		*Class
-		T *classTexts
-	}{c, classTextsIn(c.Lang)})
+		T     *classTexts
+		Parts []partBars
+	}{c, classTextsIn(c.Lang), c.testsByPart()})
 }
 
 // overview returns the class report in Markdown, without the table of students.
@@ -296,6 +325,7 @@ type classTexts struct {
 	HelpWhy, Tests, Test, Passed, Changes       string
 	Better, Worse, Student, Points, Reason, All string
 	Similar, SimilarWhy, Interview              string
+	Unresolved, UnresolvedWhy, Notes, Hardest   string
 }
 
 var classEnglish = classTexts{
@@ -311,6 +341,8 @@ var classEnglish = classTexts{
 	SimilarWhy: "These programs have matching code. Names, comments and the order of functions don't count. " +
 		"It doesn't say who wrote the code, or whether working together was allowed, so talk to the students first. " +
 		"Copies that were rewritten are not found.",
+	Unresolved: "Open questions", UnresolvedWhy: "Check these before you publish the grades.",
+	Notes: "Notes", Hardest: "lowest pass rate:",
 }
 
 var classChinese = classTexts{
@@ -322,6 +354,8 @@ var classChinese = classTexts{
 	Interview: "面谈题目", Similar: "相似的程序",
 	SimilarWhy: "这些程序有雷同的代码。比较时不看命名、注释和函数的顺序。这并不说明代码是谁写的，也不说明是否允许合作，" +
 		"所以请先和学生谈一谈。重写过的抄袭无法发现。",
+	Unresolved: "待核对的问题", UnresolvedWhy: "公布成绩之前，请先核对这些问题。",
+	Notes: "提示", Hardest: "最低通过率：",
 }
 
 func classTextsIn(lang string) *classTexts {

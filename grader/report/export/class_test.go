@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -115,10 +117,13 @@ func TestClassReportAfterSeveralDeadlines(t *testing.T) {
 // checkClass checks that the HTML class report loads no other resources, and that it escapes the students' texts.
 func checkClass(sheets ...*Sheet) error {
 	var b bytes.Buffer
-	if err := WriteClass(&b, ClassOf(sheets[0].Title, sheets)); err != nil {
+	c := ClassOf(sheets[0].Title, sheets)
+	c.Unresolved = []string{sheets[0].Title}
+	if err := WriteClass(&b, c); err != nil {
 		return err
 	}
-	if bad := injectedHTML.Find(b.Bytes()); bad != nil {
+	page := bytes.ReplaceAll(b.Bytes(), []byte(`<details class="part">`), nil) // the template's own folds
+	if bad := injectedHTML.Find(page); bad != nil {
 		return fmt.Errorf("class report: %s", bad)
 	}
 	return nil
@@ -140,5 +145,51 @@ func TestClassReportHeadsAMistakeWithItsMessage(t *testing.T) {
 		if !strings.Contains(text, want) {
 			t.Errorf("want %q in:\n%s", want, text)
 		}
+	}
+}
+
+func TestClassReportBeginsWithOpenQuestionsAndGrades(t *testing.T) {
+	sheets := sampleClass("en")
+	c := ClassOf("Raft", sheets)
+	c.Notes = []string{"a note"}
+	c.Unresolved = []string{"s03 is in two teams"}
+
+	var page strings.Builder
+	if err := WriteClass(&page, c); err != nil {
+		t.Fatal(err)
+	}
+	var headings []string
+	for _, m := range regexp.MustCompile(`<h2[^>]*>([^<]*)`).FindAllStringSubmatch(page.String(), -1) {
+		headings = append(headings, m[1])
+	}
+	want := []string{"Open questions", "All students", "Changes since the last batch", "Notes",
+		"Explain in the next lecture", "Who needs help", "Most frequent mistakes", "Tests", "Distribution of scores"}
+	if diff := cmp.Diff(want, headings); diff != "" {
+		t.Errorf("headings (-want +got):\n%s", diff)
+	}
+	for _, m := range regexp.MustCompile(`href="#(\w+)"`).FindAllStringSubmatch(page.String(), -1) {
+		if !strings.Contains(page.String(), `id="`+m[1]+`"`) {
+			t.Errorf("the link to #%s has no target", m[1])
+		}
+	}
+
+	var summary strings.Builder
+	if err := WriteSummary(&summary, c, sheets, MaxSummary); err != nil {
+		t.Fatal(err)
+	}
+	beginning, _, _ := strings.Cut(summary.String(), "Median")
+	if !strings.Contains(beginning, "- s03 is in two teams\n") {
+		t.Errorf("want the open question before the figures:\n%s", summary.String())
+	}
+}
+
+func TestClassReportFoldsTheTestsByPart(t *testing.T) {
+	// Fewer students count for a part that isn't due for everyone, so the hardest test is chosen by its rate.
+	vote, log, crash := Bar{Name: "a/vote", N: 2, Of: 2}, Bar{Name: "a/log", N: 3, Of: 4}, Bar{Name: "b/crash", Of: 4}
+	c := &Class{Tests: []Bar{vote, crash, log}}
+
+	want := []partBars{{"a", []Bar{vote, log}, log}, {"b", []Bar{crash}, crash}}
+	if diff := cmp.Diff(want, c.testsByPart()); diff != "" {
+		t.Errorf("parts (-want +got):\n%s", diff)
 	}
 }

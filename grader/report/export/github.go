@@ -149,7 +149,8 @@ func escapeProperty(s string) string { return propertyEscaper.Replace(s) }
 const MaxSummary = 1 << 20
 
 // WriteSummary writes a GitHub Actions job summary of at most `room` bytes. For a single submission (one Sheet without
-// a student ID), that is the submission's feedback. For a class, it is the overview c and a row for each student.
+// a student ID), that is the submission's feedback. For a class, it is the open questions, the overview c and a row
+// for each student.
 func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	if len(sheets) == 1 && sheets[0].Student == "" {
 		return sheets[0].writeMarkdown(w, room)
@@ -158,7 +159,15 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	m := messagesIn(c.Lang)
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
 	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + fmt.Sprintf(m.students, len(sheets)) + "\n\n")
-	p.put(c.overview() + "\n## " + classTextsIn(c.Lang).All + "\n\n")
+	t := classTextsIn(c.Lang)
+	if len(c.Unresolved) > 0 {
+		p.put("## " + t.Unresolved + "\n\n" + t.UnresolvedWhy + "\n\n")
+		for _, question := range c.Unresolved {
+			p.put("- " + escapeMarkdown(question) + "\n")
+		}
+		p.put("\n## " + t.Scores + "\n\n")
+	}
+	p.put(c.overview() + "\n## " + t.All + "\n\n")
 
 	p.put(tableRow(m.student, m.verdict, m.pointsHead, m.result) + tableRow(":--", ":--", "--:", ":--"))
 	for _, s := range sheets {
