@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // Each test in this file checks one rule of Raft on a single server, which has the ID 1. The test itself sends the
@@ -51,8 +53,14 @@ func give(t *testing.T, s *Server, m Message) []Message {
 func answer(t *testing.T, s *Server, m Message) Message {
 	t.Helper()
 	out := give(t, s, m)
-	if len(out) != 1 || out[0].To != m.From || !out[0].Kind.IsReply() {
-		t.Fatalf("%v was answered by %+v", m.Kind, out)
+	if len(out) != 1 {
+		t.Fatalf("%v was answered by %+v, want one message", m.Kind, out)
+	}
+	if out[0].To != m.From {
+		t.Fatalf("the answer to %v has To = %d, want %d", m.Kind, out[0].To, m.From)
+	}
+	if !out[0].Kind.IsReply() {
+		t.Fatalf("the answer to %v has Kind = %v, want a reply", m.Kind, out[0].Kind)
 	}
 	return out[0]
 }
@@ -113,8 +121,9 @@ func TestStaleRequestIsRejected(t *testing.T) {
 	for _, kind := range []MessageKind{PreVote, RequestVote, AppendEntries, InstallSnapshot} {
 		s := boot(t, Config{}, diskOf(5))
 		r := answer(t, s, Message{Kind: kind, From: 2, Term: 4, Index: 9, Round: 7})
-		if !r.Reject || r.Term != 5 || r.Round != 0 {
-			t.Errorf("%v of term 4: %+v", kind, r)
+		got := Message{Reject: r.Reject, Term: r.Term, Round: r.Round}
+		if d := cmp.Diff(Message{Reject: true, Term: 5, Round: 0}, got); d != "" {
+			t.Errorf("the reply to %v of term 4 (-want +got):\n%s", kind, d)
 		}
 	}
 
@@ -149,8 +158,14 @@ func TestVoteIsSavedBeforeItIsSent(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx := s.Effects()
-	if !fx.Save || fx.State != (State{Term: 3, Vote: 2}) || len(fx.Messages) != 1 || !fx.Durable() {
-		t.Errorf("effects: %+v", fx)
+	type effects struct {
+		Save, Durable bool
+		State         State
+		Messages      int
+	}
+	want := effects{Save: true, Durable: true, State: State{Term: 3, Vote: 2}, Messages: 1}
+	if d := cmp.Diff(want, effects{fx.Save, fx.Durable(), fx.State, len(fx.Messages)}); d != "" {
+		t.Errorf("the effects of the vote (-want +got):\n%s", d)
 	}
 	if fx = s.Effects(); fx.Durable() {
 		t.Errorf("written twice: %+v", fx)
@@ -258,8 +273,11 @@ func TestCandidateFollowsLeader(t *testing.T) {
 	s.Tick(s.Deadline())
 	s.Effects()
 	r := answer(t, s, Message{Kind: AppendEntries, From: 3, Term: 1})
-	if r.Reject || s.role != Follower || s.lead != 3 {
-		t.Errorf("%v following %d, answered %+v", s.role, s.lead, r)
+	if r.Reject {
+		t.Errorf("the reply is %+v, want Reject = false", r)
+	}
+	if d := cmp.Diff(Status{Role: Follower, Lead: 3}, Status{Role: s.role, Lead: s.lead}); d != "" {
+		t.Errorf("the former candidate (-want +got):\n%s", d)
 	}
 }
 
@@ -300,8 +318,11 @@ func TestPreVoteChangesNothing(t *testing.T) {
 
 	// A server that asks for pre-votes keeps its term until a majority grants them.
 	s.Tick(s.Deadline())
-	if s.role != PreCandidate || s.term != 3 || len(s.Effects().Messages) != 2 {
-		t.Errorf("%v in term %d", s.role, s.term)
+	if d := cmp.Diff(Status{Role: PreCandidate, Term: 3}, Status{Role: s.role, Term: s.term}); d != "" {
+		t.Errorf("after the election timeout (-want +got):\n%s", d)
+	}
+	if out := s.Effects().Messages; len(out) != 2 {
+		t.Errorf("Messages = %+v, want 2 requests", out)
 	}
 	give(t, s, Message{Kind: PreVoteReply, From: 2, Term: 3, Reject: true})
 	give(t, s, Message{Kind: PreVoteReply, From: 2, Term: 9})
@@ -527,8 +548,11 @@ func TestInstallSnapshotReceiverRules(t *testing.T) {
 			t.Errorf("chunk at %d: has %d, done %v; want %d, %v", c.m.Offset, r.Offset, r.Done, c.has, c.done)
 		}
 	}
-	if got := string(s.Snapshot().Data); got != "abcdef" || s.log.commit != 3 || s.log.applied != 3 {
-		t.Errorf("snapshot %q, commit %d", got, s.log.commit)
+	if got := string(s.Snapshot().Data); got != "abcdef" {
+		t.Errorf("the snapshot's Data = %q, want abcdef", got)
+	}
+	if d := cmp.Diff(Status{Commit: 3, Applied: 3}, Status{Commit: s.log.commit, Applied: s.log.applied}); d != "" {
+		t.Errorf("after the snapshot (-want +got):\n%s", d)
 	}
 
 	// This log matches the snapshot at index 3, so entry 4 must be kept.
@@ -537,8 +561,12 @@ func TestInstallSnapshotReceiverRules(t *testing.T) {
 	if err := s.Step(0, &m); err != nil {
 		t.Fatal(err)
 	}
-	if fx := s.Effects(); !fx.Restore || len(fx.Append) != 1 || fx.Append[0].Index != 4 {
-		t.Errorf("entries after the snapshot: %+v", fx)
+	fx := s.Effects()
+	if !fx.Restore {
+		t.Error("Restore = false, want true")
+	}
+	if len(fx.Append) != 1 || fx.Append[0].Index != 4 {
+		t.Errorf("Append = %+v, want only the entry with Index 4", fx.Append)
 	}
 }
 
@@ -583,8 +611,9 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 
 	s.peer(3).next = 1 // as if server 3 had reported an empty log
 	m := only(s.Effects().Messages)
-	if m.Kind != InstallSnapshot || string(m.Data) != "abcd" || m.Done {
-		t.Fatalf("first chunk: %+v", m)
+	first := Message{Kind: InstallSnapshot, Data: []byte("abcd"), Done: false}
+	if d := cmp.Diff(first, Message{Kind: m.Kind, Data: m.Data, Done: m.Done}); d != "" {
+		t.Fatalf("the first chunk (-want +got):\n%s", d)
 	}
 
 	// The first chunk is lost, so server 3 answers the next heartbeat with the offset 0.
@@ -596,11 +625,21 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 		t.Errorf("lost chunk: %+v", m)
 	}
 
-	if m = only(give(t, s, reply(4, false))); string(m.Data) != "ef" || !m.Done || m.Members == nil {
-		t.Errorf("last chunk: %+v", m)
+	m = only(give(t, s, reply(4, false)))
+	if d := cmp.Diff(Message{Data: []byte("ef"), Done: true}, Message{Data: m.Data, Done: m.Done}); d != "" {
+		t.Errorf("the last chunk (-want +got):\n%s", d)
 	}
+	if m.Members == nil {
+		t.Error("the last chunk has Members = nil, want the snapshot's members")
+	}
+
 	give(t, s, reply(0, true))
-	if p := s.peer(3); p.sending != nil || p.match != 1 || !p.streaming {
-		t.Errorf("after the snapshot: %+v", p)
+	type progress struct {
+		Sending, Streaming bool
+		Match              uint64
+	}
+	p := s.peer(3)
+	if d := cmp.Diff(progress{Streaming: true, Match: 1}, progress{p.sending != nil, p.streaming, p.match}); d != "" {
+		t.Errorf("server 3 after the snapshot (-want +got):\n%s", d)
 	}
 }

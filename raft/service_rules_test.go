@@ -2,8 +2,11 @@ package raft
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // This file tests membership changes, reads, leadership transfers and invalid input on a single server, which has the
@@ -60,8 +63,11 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	if err := s.ChangeMembership(s.now, []ID{5, 4}, []ID{6}); err != nil {
 		t.Fatal(err)
 	}
-	if m := s.Members(); !m.Joint() || !m.Contains(6) || !m.IsVoter(1) || m.IsVoter(6) {
-		t.Errorf("members %+v", m)
+	type members struct{ Joint, Contains6, IsVoter1, IsVoter6 bool }
+	m := s.Members()
+	want := members{Joint: true, Contains6: true, IsVoter1: true, IsVoter6: false}
+	if d := cmp.Diff(want, members{m.Joint(), m.Contains(6), m.IsVoter(1), m.IsVoter(6)}); d != "" {
+		t.Errorf("the members %+v (-want +got):\n%s", m, d)
 	}
 	if err := s.ChangeMembership(s.now, []ID{2}, nil); !errors.Is(err, ErrChanging) {
 		t.Error(err)
@@ -73,15 +79,19 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 		t.Error("committed without the new majority")
 	}
 	give(t, s, ack(5, s, 2))
-	if s.log.commit != 2 || s.Members().Joint() || s.log.last() != 3 {
-		t.Errorf("commit %d, members %+v, last %d", s.log.commit, s.Members(), s.log.last())
+	if d := cmp.Diff(Status{Commit: 2, Last: 3}, Status{Commit: s.log.commit, Last: s.log.last()}); d != "" {
+		t.Errorf("with both majorities (-want +got):\n%s", d)
+	}
+	if s.Members().Joint() {
+		t.Errorf("with both majorities, the members are %+v, want Joint() = false", s.Members())
 	}
 
 	// Commit C_new, which has index 3.
 	give(t, s, ack(4, s, 3))
 	give(t, s, ack(5, s, 3))
-	if s.role != Follower || s.log.commit != 3 || s.Deadline() != Never {
-		t.Errorf("%v, commit %d after a C_new without this server", s.role, s.log.commit)
+	got := Status{Role: s.role, Commit: s.log.commit, Deadline: s.Deadline()}
+	if d := cmp.Diff(Status{Role: Follower, Commit: 3, Deadline: Never}, got); d != "" {
+		t.Errorf("after a C_new without this server (-want +got):\n%s", d)
 	}
 }
 
@@ -126,15 +136,20 @@ func TestSingleServerCluster(t *testing.T) {
 	s := boot(t, Config{Members: Membership{Voters: []ID{1}}}, Disk{})
 	s.Tick(s.Deadline())
 	fx := s.Effects()
-	if s.role != Leader || len(fx.Apply) != 1 || s.Deadline() != Never {
-		t.Fatalf("%v, %+v", s.role, fx)
+	if d := cmp.Diff(Status{Role: Leader, Deadline: Never}, Status{Role: s.role, Deadline: s.Deadline()}); d != "" {
+		t.Fatalf("after the election timeout (-want +got):\n%s", d)
+	}
+	if len(fx.Apply) != 1 {
+		t.Fatalf("Apply = %+v, want one entry", fx.Apply)
 	}
 
 	if err := s.ReadIndex(s.now, 7); err != nil {
 		t.Fatal(err)
 	}
-	if fx = s.Effects(); len(fx.Reads) != 1 || !fx.Reads[0].OK || fx.Reads[0].ID != 7 {
-		t.Errorf("reads %+v", fx.Reads)
+	if reads := s.Effects().Reads; len(reads) != 1 {
+		t.Errorf("Reads = %+v, want one", reads)
+	} else if d := cmp.Diff(Read{ID: 7, OK: true}, Read{ID: reads[0].ID, OK: reads[0].OK}); d != "" {
+		t.Errorf("the read (-want +got):\n%s", d)
 	}
 
 	if err := s.ChangeMembership(s.now, []ID{1, 2}, nil); err != nil || s.Deadline() == Never {
@@ -303,8 +318,11 @@ func TestLeadershipTransfer(t *testing.T) {
 	// A server that receives TimeoutNow starts an election immediately, without a pre-vote.
 	s = boot(t, Config{}, diskOf(4))
 	out := give(t, s, Message{Kind: TimeoutNow, From: 2, Term: 4})
-	if s.role != Candidate || s.term != 5 || !out[0].Force {
-		t.Errorf("transferee: %v in term %d, sent %+v", s.role, s.term, out)
+	if d := cmp.Diff(Status{Role: Candidate, Term: 5}, Status{Role: s.role, Term: s.term}); d != "" {
+		t.Errorf("after TimeoutNow (-want +got):\n%s", d)
+	}
+	if len(out) == 0 || !out[0].Force {
+		t.Errorf("after TimeoutNow, the server sent %+v, want a request with Force = true", out)
 	}
 }
 
@@ -389,7 +407,12 @@ func TestInvalidInputIsRejected(t *testing.T) {
 		t.Errorf("propose: %v", err)
 	}
 
-	if MessageKind(99).String() == "" || Leader.String() != "leader" || AppendEntries.String() != "AppendEntries" {
-		t.Error("wrong names")
+	if MessageKind(99).String() == "" {
+		t.Error("MessageKind(99).String() is empty, want a name")
+	}
+	for want, value := range map[string]fmt.Stringer{"leader": Leader, "AppendEntries": AppendEntries} {
+		if got := value.String(); got != want {
+			t.Errorf("%T.String() = %q, want %q", value, got, want)
+		}
 	}
 }

@@ -3,6 +3,8 @@ package raft
 import (
 	"slices"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // This file tests snapshots of servers that join late or fall behind. The helpers are in rules_test.go.
@@ -132,8 +134,9 @@ func TestCompactionDuringTransfer(t *testing.T) {
 	} {
 		s := compactDuringTransfer(t, c.cfg, c.commands)
 		m := give(t, s, Message{Kind: InstallSnapshotReply, From: 3, Term: 1, Index: 1, Round: s.round, Done: c.installed})[0]
-		if m.To != 3 || m.Kind != c.wantKind || m.Index != c.wantIndex || m.LogTerm != 1 {
-			t.Errorf("%s: sent %v at %d.%d to %d", c.name, m.Kind, m.Index, m.LogTerm, m.To)
+		want := Message{To: 3, Kind: c.wantKind, Index: c.wantIndex, LogTerm: 1}
+		if d := cmp.Diff(want, Message{To: m.To, Kind: m.Kind, Index: m.Index, LogTerm: m.LogTerm}); d != "" {
+			t.Errorf("%s: the next message (-want +got):\n%s", c.name, d)
 		}
 	}
 }
