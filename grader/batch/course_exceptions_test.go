@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 )
 
@@ -50,8 +52,21 @@ func TestExceptionsInGuide(t *testing.T) {
 	ada := grade("ada")
 	bob := grade("Bob Smith")
 	cy := grade("cy")
-	if ada.LateDays != 0 || cy.LateDays != 2 || ada.Final != ada.Points || cy.Final >= cy.Points || cy.Points == 0 {
-		t.Errorf("ada %+v, cy %+v", ada, cy)
+	type lateness struct {
+		LateDays int
+		Final    float64
+	}
+	if d := cmp.Diff(lateness{LateDays: 0, Final: ada.Points}, lateness{ada.LateDays, ada.Final}); d != "" {
+		t.Errorf("ada, who has an extension (-want +got):\n%s", d)
+	}
+	if cy.LateDays != 2 {
+		t.Errorf("cy: LateDays = %d, want 2", cy.LateDays)
+	}
+	if cy.Points == 0 {
+		t.Error("cy: Points = 0, want the points of agreement/backup")
+	}
+	if cy.Final >= cy.Points {
+		t.Errorf("cy: Final = %g, want less than the %g points before the deduction", cy.Final, cy.Points)
 	}
 	if bob.Final != 80 || !strings.Contains(fmt.Sprint(bob.Exceptions), "appeal of 12 October") {
 		t.Errorf("%g, %v", bob.Final, bob.Exceptions)
@@ -66,6 +81,9 @@ func TestExceptionsInGuide(t *testing.T) {
 			full++
 		}
 	}
+	if full != 1 {
+		t.Errorf("cy has points for agreement/backup %d times, want once", full)
+	}
 
 	shown, _ := cy.visibleResult(false)
 	for _, p := range shown.Parts {
@@ -77,9 +95,11 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 
 	b := &GradeBook{Students: []*Grade{ada, bob}}
-	if csv := string(b.CSV()); full != 1 || !strings.Contains(csv,
-		"80 points instead of") || !strings.Contains(csv, "extension until 2026-10-08 23:59 -04:00: was ill") {
-		t.Errorf("%d\n%s", full, csv)
+	csv := string(b.CSV())
+	for _, want := range []string{"80 points instead of", "extension until 2026-10-08 23:59 -04:00: was ill"} {
+		if !strings.Contains(csv, want) {
+			t.Errorf("want %q in grades.csv:\n%s", want, csv)
+		}
 	}
 
 	// An exception for a student who isn't in the class is noticed.
@@ -126,7 +146,9 @@ points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
 	for _, x := range c.resolve(lab, false).score(lab, Entry{}, &Record{}).Tests {
 		points[x.Name] = x.Max
 	}
-	if points["two_of_three"] != 0 || points["copies"] != 0 || points["votes_of_old_terms"] != 7 {
-		t.Errorf("the tests have the points %v", points)
+	for name, want := range map[string]float64{"two_of_three": 0, "copies": 0, "votes_of_old_terms": 7} {
+		if points[name] != want {
+			t.Errorf("%s: Max = %g, want %g", name, points[name], want)
+		}
 	}
 }

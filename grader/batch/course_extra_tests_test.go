@@ -117,8 +117,14 @@ func TestFurtherTestsCountByDefault(t *testing.T) {
 			t.Fatal(err)
 		}
 		res, _ := c.Apply(lab, resultFailing(lab, "agreement/half"), time.Time{})
-		if res.Status != grader.Failed || res.Points >= 100 || res.Max != 100 || res.Further != nil {
-			t.Errorf("%q: %s with %g of %g points, and %d tests as advice", text, res.Status, res.Points, res.Max, len(res.Further))
+		if res.Status != grader.Failed {
+			t.Errorf("%q: Status = %s, want %s", text, res.Status, grader.Failed)
+		}
+		if res.Points >= 100 || res.Max != 100 {
+			t.Errorf("%q: Points = %g and Max = %g, want less than 100 of 100", text, res.Points, res.Max)
+		}
+		if res.Further != nil {
+			t.Errorf("%q: Further has %d tests, want nil", text, len(res.Further))
 		}
 	}
 }
@@ -149,9 +155,13 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 		}
 
 		for _, text := range []string{string(g.feedbackText(v)), markdown.String(), gradescope.String()} {
-			if !tally.MatchString(text) || !strings.Contains(text, "agreement/half") ||
-				strings.Contains(text, "election/duels") == secret || strings.Contains(text, "4711") == secret {
-				t.Errorf("secret is %v, but the feedback is:\n%s", secret, text)
+			if !tally.MatchString(text) {
+				t.Errorf("secret is %v: want a match for %q in the feedback:\n%s", secret, tally, text)
+			}
+			for part, want := range map[string]bool{"agreement/half": true, "election/duels": !secret, "4711": !secret} {
+				if got := strings.Contains(text, part); got != want {
+					t.Errorf("secret is %v: the feedback shows %q: %v, want %v:\n%s", secret, part, got, want, text)
+				}
 			}
 		}
 	}

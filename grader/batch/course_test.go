@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -122,9 +124,15 @@ func TestFindStudents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := class.Students
-	if len(all) != 3 || len(class.Unused) != 1 || all[0].ID != "ann" || all[1].ID != "bob" || all[2].ID != "cy" {
-		t.Errorf("%v", all)
+	var ids []string
+	for _, s := range class.Students {
+		ids = append(ids, s.ID)
+	}
+	if d := cmp.Diff([]string{"ann", "bob", "cy"}, ids); d != "" {
+		t.Errorf("the IDs of Students (-want +got):\n%s", d)
+	}
+	if len(class.Unused) != 1 {
+		t.Errorf("Unused = %v, want one file", class.Unused)
 	}
 
 	if _, err = FindStudents([]string{filepath.Join(dir, "ann")}); err == nil || !strings.Contains(err.Error(), "it is a submission") {
@@ -188,8 +196,13 @@ func TestPointsAndLateness(t *testing.T) {
 				election += tg.Points
 			}
 		}
-		if round(election) != 40 || g.Points != g.Max || g.LateDays != k.days || g.Final != round(g.Points*k.left) {
-			t.Errorf("%v late: election %g, %g of %g, %d days, final %g", k.late, election, g.Points, g.Max, g.LateDays, g.Final)
+		type totals struct {
+			Election, Points, Final float64
+			LateDays                int
+		}
+		want := totals{Election: 40, Points: g.Max, Final: round(g.Points * k.left), LateDays: k.days}
+		if d := cmp.Diff(want, totals{round(election), g.Points, g.Final, g.LateDays}); d != "" {
+			t.Errorf("%v late (-want +got):\n%s", k.late, d)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -141,9 +142,16 @@ func TestGroupSubmitsAgain(t *testing.T) {
 		gradeClass(t, &Course{}, out, first, list, book)
 		for _, args := range [][]string{{again}, {again, book}, {book}} {
 			got := gradeClass(t, &Course{}, out, args...)
-			if strings.Count(got, ", graded, ") != 3 || strings.Contains(got, "nothing to grade") ||
-				!strings.Contains(got, "\"Lovelace, Ada\",812,A,50\n\"Li, Chen\",814,A,50\n\"Smith, Bob\",813,A,48.14\n") {
-				t.Errorf("submitted before: %v, %q:\n%s", before, args, got)
+			step := fmt.Sprintf("submitted before: %v, %q", before, args)
+			if n := strings.Count(got, ", graded, "); n != 3 {
+				t.Errorf("%s: %d students are graded, want 3:\n%s", step, n, got)
+			}
+			if strings.Contains(got, "nothing to grade") {
+				t.Errorf("%s: want no student with nothing to grade:\n%s", step, got)
+			}
+			const rows = "\"Lovelace, Ada\",812,A,50\n\"Li, Chen\",814,A,50\n\"Smith, Bob\",813,A,48.14\n"
+			if !strings.Contains(got, rows) {
+				t.Errorf("%s: want the rows\n%sin:\n%s", step, rows, got)
 			}
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/internal/courselabs"
@@ -71,7 +73,10 @@ func TestFeedbackUsesTheNamesOfTheClassYear(t *testing.T) {
 		Tests: []grader.TestResult{{MITName: "TestBasic3A"}},
 	}}}
 	useNamesOfYear(res, lab, "6.5840-2024")
-	if p := res.Parts[0]; res.Edition != "6.5840-2024" || p.Course != "4A" || p.Tests[0].MITName != "TestBasic4A" {
-		t.Errorf("%s: %+v", res.Edition, p)
+
+	type names struct{ Edition, Course, MITName string }
+	got := names{res.Edition, res.Parts[0].Course, res.Parts[0].Tests[0].MITName}
+	if d := cmp.Diff(names{"6.5840-2024", "4A", "TestBasic4A"}, got); d != "" {
+		t.Errorf("the names (-want +got):\n%s", d)
 	}
 }

@@ -16,6 +16,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -318,9 +320,13 @@ func TestUnsafeArchivesAreRejected(t *testing.T) {
 
 	_, err := Unpack("tar.gz", tarred(t, bomb...))
 	var rejection *Rejection
-	if !errors.As(err, &rejection) || rejection.Verdict != TooBig || !strings.Contains(rejection.Reason.En, "unpacks to more") {
-		t.Errorf("a bomb as tar.gz: %v", err)
+	if !errors.As(err, &rejection) {
+		t.Errorf("a bomb as tar.gz: got the error %v, want a *Rejection", err)
+	} else if want := "unpacks to more"; rejection.Verdict != TooBig || !strings.Contains(rejection.Reason.En, want) {
+		t.Errorf("a bomb as tar.gz: Verdict = %q and Reason = %q, want %q and a reason with %q",
+			rejection.Verdict, rejection.Reason, TooBig, want)
 	}
+
 	var bombs []member // each archive unpacks to less than MaxUnpacked, but together they exceed it
 	for i := range 3 {
 		bombs = append(bombs, member{fmt.Sprintf("%d.tar.gz", i), string(tarred(t, bomb[:len(bomb)/2]...)), 0})
@@ -379,10 +385,16 @@ func TestLargeArchiveInADownload(t *testing.T) {
 
 	_, alone := ReadSubmission(name)
 	_, inClass := intake.ReadFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
-	for _, err := range []error{alone, inClass} {
-		var r *Rejection
-		if !errors.As(err, &r) || r.Verdict != TooBig || r.Reason.En != "the archive has 67108881 bytes; the limit is 67108864" {
-			t.Errorf("%v", err)
+	type rejection struct {
+		Verdict Verdict
+		Reason  string
+	}
+	want := rejection{TooBig, "the archive has 67108881 bytes; the limit is 67108864"}
+	for name, err := range map[string]error{"alone": alone, "in a class": inClass} {
+		if r, ok := errors.AsType[*Rejection](err); !ok {
+			t.Errorf("%s: got the error %v, want a *Rejection", name, err)
+		} else if d := cmp.Diff(want, rejection{r.Verdict, r.Reason.En}); d != "" {
+			t.Errorf("%s: the rejection (-want +got):\n%s", name, d)
 		}
 	}
 }

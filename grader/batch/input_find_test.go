@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 )
 
@@ -126,8 +128,15 @@ func TestStudentsWithTheSameName(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s := class.Students; len(s) != 2 || s[0].ID != "leewei 1" || s[0].Name != "Lee, Wei" || s[1].ID != "leewei 2" {
-		t.Errorf("%+v", s)
+	var ids []string
+	for _, s := range class.Students {
+		ids = append(ids, s.ID)
+	}
+	if d := cmp.Diff([]string{"leewei 1", "leewei 2"}, ids); d != "" {
+		t.Errorf("the IDs of Students (-want +got):\n%s", d)
+	}
+	if s, want := class.Students, "Lee, Wei"; len(s) > 0 && s[0].Name != want {
+		t.Errorf("Students[0].Name = %q, want %q", s[0].Name, want)
 	}
 
 	// The name leewei.zip has no user ID and fits both students, so it counts as a third student.

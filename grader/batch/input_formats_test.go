@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
@@ -147,8 +148,10 @@ func TestEncodings(t *testing.T) {
 		t.Fatal(err)
 	}
 	all, err := ReadRoster(strings.NewReader(b), ".")
-	if err != nil || all[0].Name != "李明" || all[1].Name != "王喆" {
-		t.Errorf("%v, %v", all, err)
+	if err != nil {
+		t.Errorf("GB18030: got the error %v, want none", err)
+	} else if d := cmp.Diff([]string{"李明", "王喆"}, []string{all[0].Name, all[1].Name}); d != "" {
+		t.Errorf("GB18030: each student's Name (-want +got):\n%s", d)
 	}
 
 	for name, code := range map[string]*charmap.Charmap{

@@ -29,8 +29,15 @@ func TestContentsDecideTheFormat(t *testing.T) {
 			writeFile(t, filepath.Join(dir, "log.gz"), []byte("no archive"))
 			for _, path := range []string{filepath.Join(dir, name), dir} {
 				f, err := ReadSubmission(path)
-				if err != nil || intake.Contents(f, "Übung3/raft.go") == nil || !slices.Contains(intake.Names(f), "报告.docx") {
-					t.Errorf("%s as %s: %v, %v", format, name, f, err)
+				if err != nil {
+					t.Errorf("%s as %s: got the error %v, want none", format, name, err)
+					continue
+				}
+				if want := "Übung3/raft.go"; intake.Contents(f, want) == nil {
+					t.Errorf("%s as %s: want the contents of %s, among %q", format, name, want, intake.Names(f))
+				}
+				if want := "报告.docx"; !slices.Contains(intake.Names(f), want) {
+					t.Errorf("%s as %s: want %s among the names %q", format, name, want, intake.Names(f))
 				}
 			}
 		}

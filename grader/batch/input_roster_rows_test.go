@@ -48,8 +48,15 @@ func TestPlaceholdersJoinNoStudents(t *testing.T) {
 func TestDotsArePaths(t *testing.T) {
 	for cell, want := range map[string]string{".": "a/b", "./": "a/b", "..": "a", "../..": ".", "...": ""} {
 		all, err := ReadRoster(strings.NewReader("student,path,team\nana,"+cell+","+cell+"\n"), "a/b")
-		if err != nil || len(all) != 1 || filepath.ToSlash(all[0].Path) != want || all[0].Group != "" {
-			t.Errorf("%s: %+v, %v", cell, all, err)
+		if err != nil || len(all) != 1 {
+			t.Errorf("%s: got %+v and the error %v, want one student", cell, all, err)
+			continue
+		}
+		if got := filepath.ToSlash(all[0].Path); got != want {
+			t.Errorf("%s: Path = %q, want %q", cell, got, want)
+		}
+		if all[0].Group != "" {
+			t.Errorf("%s: Group = %q, want none", cell, all[0].Group)
 		}
 	}
 	if _, err := ReadRoster(strings.NewReader("student,path,commit,folder\nana,.,main,..\n"), "."); err == nil {
@@ -122,7 +129,13 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 
 func TestFurtherRowCompletesAStudent(t *testing.T) {
 	all, err := ReadRoster(strings.NewReader("student,team,extended until\nana,,\nana,red,2026-10-05T23:59:00Z\n"), ".")
-	if err != nil || len(all) != 1 || all[0].Group != "red" || !all[0].Extension.Equal(evening(5)) {
-		t.Errorf("%+v, %v", all, err)
+	if err != nil || len(all) != 1 {
+		t.Fatalf("got %+v and the error %v, want one student", all, err)
+	}
+	if all[0].Group != "red" {
+		t.Errorf("Group = %q, want red", all[0].Group)
+	}
+	if want := evening(5); !all[0].Extension.Equal(want) {
+		t.Errorf("Extension = %v, want %v", all[0].Extension, want)
 	}
 }

@@ -134,8 +134,16 @@ func TestCopiesAreFoundInDisguise(t *testing.T) {
 			if p.Code != p.CodeOf || !strings.Contains(p.Evidence().En, "(100% of the code)") {
 				t.Errorf("%d of %d windows: %v", p.Code, p.CodeOf, p.Evidence())
 			}
-			if f := p.Functions; len(f) < 10 || !strings.HasPrefix(f[0][1].Name, f[0][0].Name) || f[0][0].Shape == "" {
-				t.Errorf("functions: %+v", f)
+			if len(p.Functions) < 10 {
+				t.Errorf("Functions = %+v, want at least 10 pairs", p.Functions)
+			} else {
+				original, copied := p.Functions[0][0], p.Functions[0][1]
+				if !strings.HasPrefix(copied.Name, original.Name) {
+					t.Errorf("the first copied function has Name = %q, want the prefix %q", copied.Name, original.Name)
+				}
+				if original.Shape == "" {
+					t.Errorf("the first function is %+v, want a Shape", original)
+				}
 			}
 
 			c.o.Course.Given = correctRaft

@@ -102,8 +102,14 @@ func TestSimilarInABatch(t *testing.T) {
 	}
 	for _, p := range found.Groups[0].Pairs {
 		same := p.Students == [2]string{"ada", "bob"}
-		if p.RunsOf == 0 || same != (p.Runs == p.RunsOf) || p.Code != p.CodeOf {
-			t.Errorf("%v: %d of %d runs, %d of %d nodes", p.Students, p.Runs, p.RunsOf, p.Code, p.CodeOf)
+		if p.RunsOf == 0 {
+			t.Errorf("%v: RunsOf = 0, want some compared runs", p.Students)
+		}
+		if same != (p.Runs == p.RunsOf) {
+			t.Errorf("%v: Runs = %d of %d, want all for ada and bob only", p.Students, p.Runs, p.RunsOf)
+		}
+		if p.Code != p.CodeOf {
+			t.Errorf("%v: Code = %d, want all %d", p.Students, p.Code, p.CodeOf)
 		}
 	}
 

@@ -79,8 +79,14 @@ func TestFeedbackOnLateSubmissions(t *testing.T) {
 		course := &Course{Due: Time{due}, Late: LateRules{PerDay: c.perDay}, Students: map[string]*StudentRules{"ann": {Points: c.points}}}
 		g := gradeOf(course, lab, Entry{Student: Student{ID: "ann", Submitted: due.Add(time.Hour)}}, r)
 		text := string(g.feedbackText(view{lang: "en"}))
-		if g.LateDays != 1 || !strings.Contains(text, c.want) || strings.Contains(text, "deduction") != (c.want != "") {
-			t.Errorf("%g%% a day, %d late days:\n%s", c.perDay, g.LateDays, text)
+		if g.LateDays != 1 {
+			t.Errorf("%g%% a day: LateDays = %d, want 1", c.perDay, g.LateDays)
+		}
+		if !strings.Contains(text, c.want) {
+			t.Errorf("%g%% a day: want %q in the feedback:\n%s", c.perDay, c.want, text)
+		}
+		if got, want := strings.Contains(text, "deduction"), c.want != ""; got != want {
+			t.Errorf("%g%% a day: the feedback mentions a deduction: %v, want %v:\n%s", c.perDay, got, want, text)
 		}
 	}
 }

@@ -70,8 +70,15 @@ func TestKilledLinker(t *testing.T) {
 		go func() { kills <- killLinkers(ctx, t.Name(), step.kills) }()
 		s, err := Run(t.Context(), o)
 		stop()
-		if n := <-kills; err != nil || n != step.kills || s.Verdicts[step.want] != 1 {
-			t.Fatalf("%+v: %d kills, %+v, %v", step, n, s, err)
+		n := <-kills
+		if err != nil {
+			t.Fatalf("%+v: after %d kills, got the error %v, want none", step, n, err)
+		}
+		if n != step.kills {
+			t.Fatalf("killed %d linkers, want %d; the summary is %+v", n, step.kills, s)
+		}
+		if s.Verdicts[step.want] != 1 {
+			t.Fatalf("after %d kills, Verdicts = %v, want one %q", n, s.Verdicts, step.want)
 		}
 	}
 }

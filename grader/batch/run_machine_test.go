@@ -118,9 +118,18 @@ func TestMachineDependentVerdictIsRepeated(t *testing.T) {
 				listed  string
 			}{{PreviewRegrade, test.verdict, listed}, {AcceptRegrade, Graded, ""}} {
 				s, _ := c.run(step.regrade, c.passes, step.verdict, step.listed)
-				if len(s.Changes) != 1 || s.Changes[0].After == 0 || s.Changes[0].Reason.En != "graded again" ||
-					s.Verdicts[step.verdict] != 1 {
-					t.Errorf("--regrade=%s: %+v", step.regrade, s)
+				if s.Verdicts[step.verdict] != 1 {
+					t.Errorf("--regrade=%s: Verdicts = %v, want one %q", step.regrade, s.Verdicts, step.verdict)
+				}
+				if len(s.Changes) != 1 {
+					t.Errorf("--regrade=%s: Changes = %+v, want one", step.regrade, s.Changes)
+					continue
+				}
+				if s.Changes[0].After == 0 {
+					t.Errorf("--regrade=%s: the change has After = 0, want some points", step.regrade)
+				}
+				if got, want := s.Changes[0].Reason.En, "graded again"; got != want {
+					t.Errorf("--regrade=%s: the change has Reason = %q, want %q", step.regrade, got, want)
 				}
 			}
 		})

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -90,8 +92,19 @@ func TestRegrade(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(g.jobs) != 3 || len(s.Changes) != 2 || s.Changes[0].Student != "ann" || s.Changes[0].Before != 20 || s.Changes[0].After >= 20 {
-		t.Errorf("%d jobs, changes %+v", len(g.jobs), s.Changes)
+	if len(g.jobs) != 3 {
+		t.Errorf("the preview ran %d jobs, want 3", len(g.jobs))
+	}
+	if len(s.Changes) != 2 {
+		t.Errorf("the preview has Changes = %+v, want 2", s.Changes)
+	} else {
+		c := s.Changes[0]
+		if d := cmp.Diff(Change{Student: "ann", Before: 20}, Change{Student: c.Student, Before: c.Before}); d != "" {
+			t.Errorf("the preview's first change (-want +got):\n%s", d)
+		}
+		if c.After >= 20 {
+			t.Errorf("the preview's first change has After = %g, want less than 20", c.After)
+		}
 	}
 	if now := readFinalPoints(t, &o); now["ann"] != before["ann"] || now["bob"] != before["bob"] {
 		t.Errorf("the preview changed grades: %v, before %v", now, before)
@@ -99,8 +112,14 @@ func TestRegrade(t *testing.T) {
 
 	o.Regrade = AcceptRegrade
 	s, err = Run(t.Context(), o)
-	if err != nil || len(g.jobs) != 3 || len(s.Changes) != 2 {
-		t.Fatalf("%d jobs, %+v, %v", len(g.jobs), s, err)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(g.jobs) != 3 {
+		t.Fatalf("%d jobs ran in all, want only the 3 of the preview", len(g.jobs))
+	}
+	if len(s.Changes) != 2 {
+		t.Fatalf("the regrade has Changes = %+v, want 2", s.Changes)
 	}
 	if now := readFinalPoints(t, &o); now["ann"] != s.Changes[0].After || now["bob"] != s.Changes[1].After || now["eve"] != 0 {
 		t.Errorf("%v, expected %+v", now, s.Changes)
@@ -129,8 +148,15 @@ func TestRegradeFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if now := readFinalPoints(t, &o); now["ann"] != before["ann"] || now["bob"] == before["bob"] || len(s.Changes) != 1 {
-		t.Errorf("%v, before %v, changes %+v", now, before, s.Changes)
+	now := readFinalPoints(t, &o)
+	if now["ann"] != before["ann"] {
+		t.Errorf("ann, whose regrade failed, has Final = %g, want the earlier %g", now["ann"], before["ann"])
+	}
+	if now["bob"] == before["bob"] {
+		t.Errorf("bob still has Final = %g, want a new grade", now["bob"])
+	}
+	if len(s.Changes) != 1 {
+		t.Errorf("Changes = %+v, want one", s.Changes)
 	}
 }
 

@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -151,8 +153,9 @@ func TestBatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	// Ann and Bob submitted the same code.
-	if s.Students != 9 || s.Distinct != 8 || s.Reused != 0 {
-		t.Errorf("%+v", s)
+	counts := Summary{Students: s.Students, Distinct: s.Distinct, Reused: s.Reused}
+	if d := cmp.Diff(Summary{Students: 9, Distinct: 8, Reused: 0}, counts); d != "" {
+		t.Errorf("the first run (-want +got):\n%s", d)
 	}
 
 	want := map[string]Verdict{
@@ -177,8 +180,10 @@ func TestBatch(t *testing.T) {
 
 	// Repeat the batch. It reuses the results of the five distinct submissions that could be read.
 	s, err = Run(t.Context(), o)
-	if err != nil || s.Graded != 0 || s.Reused != 5 {
-		t.Errorf("run again: %+v %v", s, err)
+	if err != nil {
+		t.Errorf("the second run: got the error %v, want none", err)
+	} else if d := cmp.Diff(Summary{Graded: 0, Reused: 5}, Summary{Graded: s.Graded, Reused: s.Reused}); d != "" {
+		t.Errorf("the second run (-want +got):\n%s", d)
 	}
 	checkSameFiles(t, readRecords(t, out), first)
 
@@ -259,8 +264,15 @@ func TestBatch(t *testing.T) {
 		r.Result.Parts[0].Tests[0].Runs[0].Hash = strings.Repeat("0", 64)
 		r.Result.Parts[0].Tests[1].Points = 99
 		v, err = Verify(t.Context(), o.Command, r, files, o.Lab, "")
-		if err != nil || v.Same || len(v.Differences) != 2 {
-			t.Errorf("verify what was altered: %+v %v", v, err)
+		if err != nil {
+			t.Errorf("verifying an altered result: got the error %v, want none", err)
+			continue
+		}
+		if v.Same {
+			t.Error("verifying an altered result: Same = true, want false")
+		}
+		if len(v.Differences) != 2 {
+			t.Errorf("verifying an altered result: Differences = %q, want 2", v.Differences)
 		}
 	}
 }

@@ -206,8 +206,10 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if c := b.Changes; len(c) != 1 || c[0].Student != "zoe" || c[0].After == 0 {
-			t.Errorf("%v: %+v", r, c)
+		if len(b.Changes) != 1 {
+			t.Errorf("%v: Changes = %+v, want one", r, b.Changes)
+		} else if c := b.Changes[0]; c.Student != "zoe" || c.After == 0 {
+			t.Errorf("%v: the change has Student = %q and After = %g, want zoe with some points", r, c.Student, c.After)
 		}
 	}
 }
@@ -292,8 +294,17 @@ func TestFactsOfFormat1(t *testing.T) {
 		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).") &&
 			!strings.Contains(note.En, "mark the file as late: innesivy (one).")
 	}
-	if b := run(); len(b.Students) != len(want) || len(b.Changes) > 0 || slices.ContainsFunc(b.Unresolved, unexpected) {
-		t.Errorf("%v, %v", b.Changes, b.Unresolved)
+	b := run()
+	if len(b.Students) != len(want) {
+		t.Errorf("got %d Students, want %d", len(b.Students), len(want))
+	}
+	if len(b.Changes) > 0 {
+		t.Errorf("Changes = %+v, want none", b.Changes)
+	}
+	for _, note := range b.Unresolved {
+		if unexpected(note) {
+			t.Errorf("Unresolved has the note %q, want only the three known notes", note)
+		}
 	}
 
 	if err := store.Erase("Eve", lab, func(i18n.Text) bool { return true }); err != nil {

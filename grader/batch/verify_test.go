@@ -201,8 +201,17 @@ func TestVerifyPartOfAResult(t *testing.T) {
 
 	v := &Verification{}
 	v.compareResult(some, all)
-	if len(v.Differences) > 0 || v.Left != len(all.Parts[0].Tests)-1 || some.Points == all.Points || some.Hash == all.Hash {
-		t.Errorf("%+v", v)
+	if len(v.Differences) > 0 {
+		t.Errorf("Differences = %q, want none", v.Differences)
+	}
+	if want := len(all.Parts[0].Tests) - 1; v.Left != want {
+		t.Errorf("Left = %d, want %d", v.Left, want)
+	}
+	if some.Points == all.Points {
+		t.Errorf("one test has Points = %g, want other points than all tests", some.Points)
+	}
+	if some.Hash == all.Hash {
+		t.Errorf("one test has Hash = %s, want another hash than all tests", some.Hash)
 	}
 
 	// Verification must notice if the partial result claims the points of all tests.

@@ -76,8 +76,10 @@ func TestErase(t *testing.T) {
 			t.Errorf("the objects are %q, expected %q", names, want)
 		}
 	}
-	if jobs, err := q.queuedSubjects(t.Context(), workSubjects+".*.*"); err != nil || len(jobs) != 1 || jobs[keptJob] != 1 {
-		t.Errorf("the jobs are %v, %v", jobs, err)
+	jobs, err := q.queuedSubjects(t.Context(), workSubjects+".*.*")
+	must(err)
+	if len(jobs) != 1 || jobs[keptJob] != 1 {
+		t.Errorf("the queued jobs are %v, want only %s, once", jobs, keptJob)
 	}
 }
 

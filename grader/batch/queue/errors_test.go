@@ -56,8 +56,12 @@ func TestLimitsOfTheServer(t *testing.T) {
 
 			_, err := send(t.Context(), o, j)
 			e, ok := errors.AsType[*Error](err)
-			if !ok || e.Kind != c.kind || !strings.Contains(e.Error(), c.setting) || !strings.Contains(i18n.Message(e).Zh, c.setting) {
-				t.Errorf("%v", err)
+			if !ok {
+				t.Fatalf("got the error %v, want an *Error", err)
+			}
+			checkError(t, "the batch", e, c.kind, c.setting)
+			if zh := i18n.Message(e).Zh; !strings.Contains(zh, c.setting) {
+				t.Errorf("want %q in the Chinese message %q", c.setting, zh)
 			}
 			t.Log(err)
 		})

@@ -131,8 +131,9 @@ func TestUnhealthyWorker(t *testing.T) {
 		t.Fatal(err)
 	}
 	receive(t, recovered, "the recovery")
-	if rec := receive(t, result, "the result"); rec == nil || rec.Verdict != batch.Nothing || len(took) != 2 {
-		t.Errorf("%+v after %d tries", rec, len(took))
+	checkNothingToGrade(t, receive(t, result, "the result"))
+	if len(took) != 2 {
+		t.Errorf("the worker took the job %d times, want 2", len(took))
 	}
 }
 
@@ -159,8 +160,11 @@ func TestUnhealthyWorkerGivesUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	err = receive(t, startWorker(t, w), "the worker's exit")
-	if err == nil || !strings.Contains(err.Error(), "fails its self-test: "+cause) || len(took) != 1 {
-		t.Fatalf("%v after %d tries", err, len(took))
+	if want := "fails its self-test: " + cause; err == nil || !strings.Contains(err.Error(), want) {
+		t.Fatalf("the worker exited with the error %v, want one with %q", err, want)
+	}
+	if len(took) != 1 {
+		t.Fatalf("the worker took the job %d times, want once", len(took))
 	}
 
 	g := newTestSender(q, graderID(j.Spec.Grader, j.Spec.Go))
@@ -293,8 +297,23 @@ func TestHealthyWorkerTakesOver(t *testing.T) {
 			startWorker(t, healthy)
 		}
 	}
-	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing || len(took) != 1 {
-		t.Errorf("%+v, %v after %d tries on the broken machine", rec, err, len(took))
+	rec, err := send(t.Context(), o, emptyJob(t, batch.Version()))
+	if err != nil {
+		t.Fatalf("after %d tries on the broken machine, got the error %v, want none", len(took), err)
+	}
+	checkNothingToGrade(t, rec)
+	if len(took) != 1 {
+		t.Errorf("the broken worker took the job %d times, want once", len(took))
+	}
+}
+
+// checkNothingToGrade checks that rec is the result of an emptyJob.
+func checkNothingToGrade(t *testing.T, rec *batch.Record) {
+	t.Helper()
+	if rec == nil {
+		t.Errorf("got no record, want one with the Verdict %q", batch.Nothing)
+	} else if rec.Verdict != batch.Nothing {
+		t.Errorf("Verdict = %q (%s), want %q", rec.Verdict, rec.Reason, batch.Nothing)
 	}
 }
 

@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
@@ -32,6 +33,24 @@ func TestMain(m *testing.M) {
 		os.Exit(0)
 	}
 	os.Exit(m.Run())
+}
+
+// checkError checks that err is an *Error of the given kind, whose message contains all parts.
+func checkError(t *testing.T, name string, err error, kind Kind, parts ...string) {
+	t.Helper()
+	e, ok := errors.AsType[*Error](err)
+	if !ok {
+		t.Errorf("%s: got the error %v, want an *Error with the Kind %q", name, err, kind)
+		return
+	}
+	if e.Kind != kind {
+		t.Errorf("%s: Kind = %q, want %q, in the error: %v", name, e.Kind, kind, err)
+	}
+	for _, want := range parts {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: want %q in the error: %v", name, want, err)
+		}
+	}
 }
 
 // gradingCommand returns the command line that starts the test binary as a grading process.
@@ -183,8 +202,14 @@ func TestIdempotentByKey(t *testing.T) {
 		}
 
 		got, err := send(t.Context(), o, j)
-		if err != nil || got.Reason.En != "a reason" || (rec != nil && !bytes.Equal(rec, got.JSON())) {
-			t.Fatalf("%v %v", got, err)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := "a reason"; got.Reason.En != want {
+			t.Fatalf("Reason = %q, want %q", got.Reason.En, want)
+		}
+		if rec != nil && !bytes.Equal(rec, got.JSON()) {
+			t.Fatalf("the record changed (-want +got):\n%s", cmp.Diff(string(rec), string(got.JSON())))
 		}
 		rec = got.JSON()
 	}
@@ -217,10 +242,8 @@ func TestOtherGraderIsRefused(t *testing.T) {
 	batches.Go(func() { send(t.Context(), o, j) })
 
 	err := <-startWorker(t, newWorker(t, o))
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != OtherGrader || !strings.Contains(err.Error(), "work for grader v0.0.0-other, go1.") || !strings.Contains(err.Error(), "this worker is grader "+batch.Version()) {
-		t.Errorf("worker: %v", err)
-	}
+	checkError(t, "the worker", err, OtherGrader,
+		"work for grader v0.0.0-other, go1.", "this worker is grader "+batch.Version())
 }
 
 // Jobs that an interrupted batch of an earlier release left behind don't stop a new worker. A running batch of that
@@ -246,9 +269,18 @@ func TestJobsOfAnEarlierRelease(t *testing.T) {
 		answer, err = q.nc.RequestWithContext(ctx, pingSubject, nil) // the ping of earlier releases
 		return err
 	})
+	if err != nil {
+		t.Fatalf("got the error %v, want an answer to the ping", err)
+	}
 	var released struct{ ID, Grader, Go string }
-	if err != nil || json.Unmarshal(answer.Data, &released) != nil || released.ID == "" || released.Grader != batch.Version() {
-		t.Fatalf("the answer is %+v, %v", released, err)
+	if err := json.Unmarshal(answer.Data, &released); err != nil {
+		t.Fatalf("the answer is %q, want JSON: %v", answer.Data, err)
+	}
+	if released.ID == "" {
+		t.Fatalf("the answer is %s, want an ID", answer.Data)
+	}
+	if released.Grader != batch.Version() {
+		t.Fatalf("the answer has Grader = %q, want %q", released.Grader, batch.Version())
 	}
 	if err := <-ended; err == nil || !strings.Contains(err.Error(), "work for an earlier release") {
 		t.Errorf("with a batch: %v", err)
@@ -275,14 +307,13 @@ func TestOnlyOthersWork(t *testing.T) {
 		}
 	}
 	_, err := send(t.Context(), o, emptyJob(t, "v0.0.0-other"))
-	if seen.Others != 1 || seen.Workers != 1 || !strings.Contains(seen.Other, batch.Version()) {
-		t.Errorf("%+v", seen)
+	if d := cmp.Diff(Event{Workers: 1, Others: 1}, Event{Workers: seen.Workers, Others: seen.Others}); d != "" {
+		t.Errorf("the Crew event (-want +got):\n%s", d)
 	}
-
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != OnlyOthers || !strings.Contains(err.Error(), batch.Version()) {
-		t.Errorf("batch: %v", err)
+	if !strings.Contains(seen.Other, batch.Version()) {
+		t.Errorf("the Crew event has Other = %q, want %q in it", seen.Other, batch.Version())
 	}
+	checkError(t, "the batch", err, OnlyOthers, batch.Version())
 }
 
 // A job that kills one worker after another is abandoned. Its result is "not graded" instead of zero points, and the
@@ -448,13 +479,13 @@ func TestUnusableServers(t *testing.T) {
 			c.o.Patience = time.Minute
 		}
 		_, err := connect(t.Context(), c.o)
-		var e *Error
-		if !errors.As(err, &e) || e.Kind != c.kind || !strings.Contains(err.Error(), c.contains) {
-			t.Errorf("%s: %v", c.name, err)
-			continue
-		}
-		if all := err.Error() + strings.Join(told, ""); strings.Contains(all, secret) || strings.Contains(all, "wr0ng") || strings.Contains(all, "ann:") {
-			t.Errorf("%s: tells the password: %s", c.name, all)
+		checkError(t, c.name, err, c.kind, c.contains)
+
+		all := fmt.Sprint(err) + strings.Join(told, "")
+		for _, credential := range []string{secret, "wr0ng", "ann:"} {
+			if strings.Contains(all, credential) {
+				t.Errorf("%s: want no %q in the error and the events: %s", c.name, credential, all)
+			}
 		}
 	}
 

@@ -134,8 +134,8 @@ func TestPermissions(t *testing.T) {
 	}
 
 	_, err := connect(t.Context(), as("lacks"))
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != Denied || !strings.Contains(strings.ToLower(err.Error()), "permissions violation") {
-		t.Errorf("%v", err)
+	checkError(t, "without a permission", err, Denied)
+	if want := "permissions violation"; err != nil && !strings.Contains(strings.ToLower(err.Error()), want) {
+		t.Errorf("without a permission: want %q in the error: %v", want, err)
 	}
 }
