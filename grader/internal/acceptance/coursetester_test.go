@@ -83,8 +83,14 @@ func TestACourseTestFailsForTheConsequence(t *testing.T) {
 	t.Parallel()
 	_, res := gradeTest(t, fromCase("start-returns-no-term"), "", "agreement/concurrent")
 	f := res.Failure
-	if f == nil || f.Property != string(check.StartContract) || !strings.Contains(fmt.Sprint(f.Evidence), "the leader changed") {
-		t.Errorf("got the failure %+v", f)
+	if f == nil {
+		t.Fatalf("the test passes, want a violation of %s", check.StartContract)
+	}
+	if f.Property != string(check.StartContract) {
+		t.Errorf("Property = %q, want %q: %s", f.Property, check.StartContract, f.Message)
+	}
+	if want := "the leader changed"; !strings.Contains(fmt.Sprint(f.Evidence), want) {
+		t.Errorf("Evidence = %q, want %q in it", f.Evidence, want)
 	}
 }
 

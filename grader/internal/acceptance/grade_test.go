@@ -159,9 +159,14 @@ func TestNegativeIndexIsReported(t *testing.T) {
 			}
 
 			f := x.Failure
-			if f == nil || f.Property != string(check.ApplyOrder) ||
-				!strings.Contains(f.Message.En, "applied index -1 right after index 0") {
-				t.Fatalf("found %+v", f)
+			if f == nil {
+				t.Fatalf("the test passes, want a violation of %s", check.ApplyOrder)
+			}
+			if f.Property != string(check.ApplyOrder) {
+				t.Fatalf("Property = %q, want %q: %s", f.Property, check.ApplyOrder, f.Message)
+			}
+			if want := "applied index -1 right after index 0"; !strings.Contains(f.Message.En, want) {
+				t.Fatalf("Message = %q, want %q in it", f.Message.En, want)
 			}
 			for _, e := range f.Events {
 				if strings.Contains(e.What.En, "at index -1") {
@@ -177,8 +182,10 @@ func TestNegativeIndexIsReported(t *testing.T) {
 func TestPartsAndRun(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{Parts: []string{"3b"}, Match: regexp.MustCompile("^3B/basic$")})
-	if len(r.Parts) != 1 || len(r.Parts[0].Tests) != 1 || r.Parts[0].Tests[0].Name != "basic" {
-		t.Errorf("asked for 3B/basic, got %+v", r.Parts)
+	if len(r.Parts) != 1 {
+		t.Errorf("Parts = %+v, want only 3B", r.Parts)
+	} else if tests := r.Parts[0].Tests; len(tests) != 1 || tests[0].Name != "basic" {
+		t.Errorf("Tests = %+v, want only basic", tests)
 	}
 
 	for _, o := range []setup{{Parts: []string{"nonsense"}}, {Match: regexp.MustCompile("nonsense")}} {
@@ -201,10 +208,18 @@ func TestOwnLab(t *testing.T) {
 	}
 
 	r := grade(t, setup{Lab: lab(`c.fail("Agreement", "as asked")`)})
-	f := r.Parts[0].Tests[0].Failure
-	if f == nil || f.Property != "Agreement" || f.Test != "p.star:3" ||
-		f.Kind != check.Liveness || r.Points != 0 || r.Max != 3 {
-		t.Errorf("got %+v", r)
+	if r.Points != 0 || r.Max != 3 {
+		t.Errorf("Points = %g and Max = %g, want 0 of 3", r.Points, r.Max)
+	}
+	type failure struct {
+		Property, Test string
+		Kind           check.Kind
+	}
+	want := failure{Property: "Agreement", Test: "p.star:3", Kind: check.Liveness}
+	if f := r.Parts[0].Tests[0].Failure; f == nil {
+		t.Errorf("the test passes, want the failure %+v", want)
+	} else if d := cmp.Diff(want, failure{f.Property, f.Test, f.Kind}); d != "" {
+		t.Errorf("the failure (-want +got):\n%s", d)
 	}
 
 	for _, body := range []string{"c.nothing()", "c.sleep(-1)", "x = 1 // 0", "c.start(9, 1)", `c.fail("No Such Property", "")`, "c.wait_until(lambda: False, within = 3600*s)"} {

@@ -97,8 +97,11 @@ func TestAReportShowsAnIgnoredDecodeError(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "type-registered-in-persist-2026")}.mustBuild(t)
 	f := firstFailure(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^compaction/init$")}))
-	if f == nil || len(f.KeyEvidence) == 0 || !strings.Contains(f.KeyEvidence[0].En, "not registered") {
-		t.Fatalf("got the failure %+v", f)
+	if f == nil {
+		t.Fatal("compaction/init passes, want a failure")
+	}
+	if want := "not registered"; len(f.KeyEvidence) == 0 || !strings.Contains(f.KeyEvidence[0].En, want) {
+		t.Fatalf("KeyEvidence = %q, want %q in its first sentence; the failure is %+v", f.KeyEvidence, want, f)
 	}
 }
 

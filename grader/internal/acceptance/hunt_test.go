@@ -113,7 +113,7 @@ func huntBugs(t *testing.T, bugs []fixture, minFound int) {
 					short++
 				}
 			} else if p.Lab().Service.Model == "" || f.Kind == check.Safety || f.Kind == check.Fault {
-				t.Errorf("UNSHRUNK %s", line)
+				t.Errorf("UNSHRUNK %s\n    ScenariosTried = 0, want a shrunk scenario for the Kind %s", line, f.Kind)
 			}
 			t.Log("found    " + line)
 			if testing.Verbose() {

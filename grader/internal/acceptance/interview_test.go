@@ -108,8 +108,16 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 		t.Errorf("only %d questions about %d steps", len(questions), len(rec.Steps))
 	}
 	for _, q := range questions {
-		if q.Record >= len(trace.Records) || trace.Records[q.Record].T != q.Time || len(q.Answer) == 0 || q.Ask.En == q.Ask.Zh {
-			t.Errorf("%+v", q)
+		if q.Record >= len(trace.Records) {
+			t.Errorf("%q: Record = %d, want less than %d", q.Ask, q.Record, len(trace.Records))
+		} else if at := trace.Records[q.Record].T; q.Time != at {
+			t.Errorf("%q: Time = %d, want %d, the time of record %d", q.Ask, q.Time, at, q.Record)
+		}
+		if len(q.Answer) == 0 {
+			t.Errorf("%q: Answer is empty, want at least one sentence", q.Ask)
+		}
+		if q.Ask.En == q.Ask.Zh {
+			t.Errorf("%q: Ask.Zh equals Ask.En, want a translation", q.Ask)
 		}
 	}
 	return questions

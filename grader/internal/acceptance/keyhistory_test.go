@@ -219,10 +219,17 @@ func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 	}
 
 	for lang, replaced := range map[string]string{"en": "What happened", "zh": "事情经过"} {
-		before, history, found := strings.Cut(briefReport(result, lang), f.KeyHistory.Title.In(lang))
+		text, title := briefReport(result, lang), f.KeyHistory.Title.In(lang)
+		before, history, found := strings.Cut(text, title)
 		history, _, _ = strings.Cut(history, "\n\n")
-		if !found || strings.Contains(before, replaced) || strings.Contains(history, "%!") {
-			t.Errorf("the history in %s is missing or malformed:\n%s", lang, briefReport(result, lang))
+		if !found {
+			t.Errorf("want the history's Title %q in the report:\n%s", title, text)
+		}
+		if strings.Contains(before, replaced) {
+			t.Errorf("want no %q before the history:\n%s", replaced, text)
+		}
+		if strings.Contains(history, "%!") {
+			t.Errorf("want no formatting error (%%!) in the history:\n%s", text)
 		}
 		if n := strings.Count(history, "\n"); n > maxHistoryLines {
 			t.Errorf("the history in %s has %d lines, want at most %d", lang, n, maxHistoryLines)

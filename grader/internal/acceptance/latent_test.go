@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report"
@@ -41,9 +43,16 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			spared := &tests[i]
 			payer := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.Part+"/"+x.Name == spared.SameMistakeAs })
 			advice := strings.Join(report.Advice(spared, "en"), "\n")
-			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 ||
-				!strings.Contains(advice, spared.SameMistakeAs) {
-				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
+			if spared.Points != spared.Max {
+				t.Errorf("%s: Points = %g, want all %g", spared.Name, spared.Points, spared.Max)
+			}
+			if payer < 0 {
+				t.Errorf("%s: SameMistakeAs = %q, want a test of this part", spared.Name, spared.SameMistakeAs)
+			} else if tests[payer].Points != 0 {
+				t.Errorf("%s: Points = %g, want 0", spared.SameMistakeAs, tests[payer].Points)
+			}
+			if !strings.Contains(advice, spared.SameMistakeAs) {
+				t.Errorf("%s: want %q in the advice %q", spared.Name, spared.SameMistakeAs, advice)
 			}
 
 			// If an instructor excludes the failing tests from grading, the mistake must still cost points, and again
@@ -66,8 +75,14 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if alone.Status != grader.Failed || !verified.Same || verified.Left != len(tests)-1 {
-				t.Errorf("alone, %s has %s, and its verification is %+v", spared.Name, alone.Status, verified)
+			type result struct {
+				Status grader.Status
+				Same   bool
+				Left   int
+			}
+			want := result{Status: grader.Failed, Same: true, Left: len(tests) - 1}
+			if d := cmp.Diff(want, result{alone.Status, verified.Same, verified.Left}); d != "" {
+				t.Errorf("%s alone (-want +got):\n%s\nDifferences: %q", spared.Name, d, verified.Differences)
 			}
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
@@ -29,7 +30,12 @@ func TestNewLabIsOnlyAFolder(t *testing.T) {
 	}
 
 	r := grade(t, setup{Dir: ".", Files: sub("student"), Lab: sub("lab")})
-	if r.Lab != "register" || r.Status != grader.Passed || r.Points != 10 {
-		t.Errorf("%s: %s with %g points", r.Lab, r.Status, r.Points)
+	type result struct {
+		Lab    string
+		Status grader.Status
+		Points float64
+	}
+	if d := cmp.Diff(result{"register", grader.Passed, 10}, result{r.Lab, r.Status, r.Points}); d != "" {
+		t.Errorf("the result (-want +got):\n%s", d)
 	}
 }

@@ -156,9 +156,21 @@ func TestTroubleAfterKillIsNotReported(t *testing.T) {
 	tier.Long(t)
 	for _, trouble := range []string{`panic("killed")`, "for { rf.dead.Store(true) }"} {
 		found := racesInOneRun(t, checkout("y2024").with(`rf\.dead\.Store\(true\)`, trouble), "election/initial")
-		if found.Failed || found.Cut || found.Races != nil {
-			t.Errorf("%s: %+v", trouble, found)
-		}
+		checkNoRace(t, trouble, found)
+	}
+}
+
+// checkNoRace checks that a run passed and was checked to its end, without a race.
+func checkNoRace(t *testing.T, name string, run grader.RaceRun) {
+	t.Helper()
+	if run.Failed {
+		t.Errorf("%s: Failed = true, want false", name)
+	}
+	if run.Cut {
+		t.Errorf("%s: Cut = true, want false", name)
+	}
+	if run.Races != nil {
+		t.Errorf("%s: Races = %+v, want nil", name, run.Races)
 	}
 }
 
@@ -177,9 +189,7 @@ func TestOrderlyShutdownHasNoRace(t *testing.T) {
 		},
 	} {
 		found := racesInOneRun(t, checkout("y2025").with(edits...), "agreement/basic")
-		if found.Failed || found.Cut || found.Races != nil {
-			t.Errorf("%s: %+v", name, found)
-		}
+		checkNoRace(t, name, found)
 	}
 }
 

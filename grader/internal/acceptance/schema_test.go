@@ -111,8 +111,14 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 			t.Parallel()
 			w := observedRun(t, x.files)
 			gaps := w.schema.Limitations()
-			if w.Failure != nil || w.Run.WrongSteps != nil || len(gaps) != len(x.gaps) {
-				t.Fatalf("failure %v, wrong steps %v, gaps %v", w.Failure, w.Run.WrongSteps, gaps)
+			if w.Failure != nil {
+				t.Errorf("Failure = %v, want nil", w.Failure)
+			}
+			if w.Run.WrongSteps != nil {
+				t.Errorf("WrongSteps = %v, want nil", w.Run.WrongSteps)
+			}
+			if len(gaps) != len(x.gaps) {
+				t.Fatalf("Limitations() = %q, want %d, with %q", gaps, len(x.gaps), x.gaps)
 			}
 			for i, gap := range gaps {
 				if !strings.Contains(gap.En, x.gaps[i]) {

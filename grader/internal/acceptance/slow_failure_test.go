@@ -29,8 +29,13 @@ func TestAStalledRunSkipsTheRemainingSeeds(t *testing.T) {
 			})
 
 			test := r.Parts[0].Tests[0]
-			if test.Status != grader.Failed || test.Failure.Seed != 1 || test.Points != 0 {
-				t.Errorf("%q: %s with %g points, first with %+v", x.edit[1], test.Status, test.Points, test.Failure)
+			if test.Status != grader.Failed {
+				t.Errorf("%q: Status = %s, want %s", x.edit[1], test.Status, grader.Failed)
+			} else if test.Failure.Seed != 1 {
+				t.Errorf("%q: Failure.Seed = %d, want 1", x.edit[1], test.Failure.Seed)
+			}
+			if test.Points != 0 {
+				t.Errorf("%q: Points = %g, want 0", x.edit[1], test.Points)
 			}
 			if len(test.Runs) != x.runs || test.SkippedRuns != x.left {
 				t.Errorf("%q, %d seeds: %d runs and %d left out, expected %d and %d",

@@ -365,8 +365,14 @@ func TestDebugOutputAndExitsOfACheckout(t *testing.T) {
 			if f == nil {
 				t.Fatal("it passes")
 			}
-			if f.Property != c.property || !strings.Contains(f.Message.En, c.message) || !strings.Contains(f.Stack, c.stack) {
-				t.Errorf("%s: %s\n%s", f.Property, f.Message, f.Stack)
+			if f.Property != c.property {
+				t.Errorf("Property = %q, want %q", f.Property, c.property)
+			}
+			if !strings.Contains(f.Message.En, c.message) {
+				t.Errorf("Message = %q, want %q in it", f.Message.En, c.message)
+			}
+			if !strings.Contains(f.Stack, c.stack) {
+				t.Errorf("want %q in the Stack:\n%s", c.stack, f.Stack)
 			}
 		})
 	}

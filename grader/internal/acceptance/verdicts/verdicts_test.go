@@ -63,8 +63,14 @@ func FuzzParse(f *testing.F) {
 			return
 		}
 		again, err := Parse(table.String())
-		if err != nil || !maps.Equal(again.rows, table.rows) || again.comment != table.comment {
-			t.Errorf("%q is written as %q: %v", text, table, err)
+		if err != nil {
+			t.Fatalf("%q is written as %q: got the error %v, want it to parse again", text, table, err)
+		}
+		if !maps.Equal(again.rows, table.rows) {
+			t.Errorf("%q is written as %q: rows = %q, want %q", text, table, again.rows, table.rows)
+		}
+		if again.comment != table.comment {
+			t.Errorf("%q is written as %q: comment = %q, want %q", text, table, again.comment, table.comment)
 		}
 	})
 }
