@@ -124,8 +124,14 @@ func TestPausesExcuseOnlyDelaysAndCosts(t *testing.T) {
 		if out.Failure != nil {
 			failure = check.Property(out.Failure.Property)
 		}
-		if failure != c.failure || out.Run.NoHolds != c.repeated || len(out.Run.Harmless) > 0 {
-			t.Errorf("%+v: found the failure %q and the advice %v; without holds: %t", c, failure, out.Run.Harmless, out.Run.NoHolds)
+		if failure != c.failure {
+			t.Errorf("%+v: the failure's Property = %q, want %q", c, failure, c.failure)
+		}
+		if out.Run.NoHolds != c.repeated {
+			t.Errorf("%+v: NoHolds = %t, want %t", c, out.Run.NoHolds, c.repeated)
+		}
+		if len(out.Run.Harmless) > 0 {
+			t.Errorf("%+v: Harmless = %v, want none", c, out.Run.Harmless)
 		}
 	}
 }

@@ -88,8 +88,16 @@ func TestARunKeepsItsLastPrintedLines(t *testing.T) {
 		t.Fatal(err)
 	}
 	lines := out.Run.Printed
-	if len(lines) != 101 || !strings.Contains(lines[0].En, "51") || lines[1].En != "p.star:6 (0.000 s): 51" ||
-		len(lines[100].En) > 1100 {
-		t.Errorf("got %v", lines)
+	if len(lines) != 101 {
+		t.Fatalf("Printed has %d lines, want 101: %v", len(lines), lines)
+	}
+	if !strings.Contains(lines[0].En, "51") {
+		t.Errorf("Printed[0] = %q, want the number of omitted lines, 51", lines[0].En)
+	}
+	if want := "p.star:6 (0.000 s): 51"; lines[1].En != want {
+		t.Errorf("Printed[1] = %q, want %q", lines[1].En, want)
+	}
+	if n := len(lines[100].En); n > 1100 {
+		t.Errorf("Printed[100] has %d bytes, want at most 1100", n)
 	}
 }

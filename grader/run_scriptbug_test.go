@@ -7,6 +7,8 @@ import (
 	"testing"
 	"testing/fstest"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/check"
 )
 
@@ -47,9 +49,16 @@ func TestScriptBugKeepsOtherResults(t *testing.T) {
 		t.Fatal(err)
 	}
 	basic, backup := res.Parts[0].Tests[0], res.Parts[0].Tests[1]
-	if res.Status != NotGraded || basic.Status != Passed || backup.Status != NotGraded || backup.Points != 0 ||
-		!strings.Contains(backup.Failure.Message.En, "agreement/backup") {
-		t.Fatalf("%s", res.JSON())
+	type verdict struct {
+		Status, BasicStatus, BackupStatus Status
+		BackupPoints                      float64
+	}
+	want := verdict{Status: NotGraded, BasicStatus: Passed, BackupStatus: NotGraded, BackupPoints: 0}
+	if d := cmp.Diff(want, verdict{res.Status, basic.Status, backup.Status, backup.Points}); d != "" {
+		t.Fatalf("the verdict (-want +got):\n%s\n%s", d, res.JSON())
+	}
+	if f := backup.Failure; f == nil || !strings.Contains(f.Message.En, "agreement/backup") {
+		t.Fatalf("backup has Failure = %+v, want a Message that names agreement/backup", f)
 	}
 	if graded, err := Grade(t.Context(), p, spec, Options{}); err != nil || graded.Hash != res.Hash {
 		t.Errorf("Grade disagrees with Verdict: %v", err)

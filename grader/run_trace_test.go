@@ -5,6 +5,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -41,37 +43,102 @@ func TestATraceContainsItsViolation(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := got.Failure
-	if f == nil || f.Property != "Election Safety" || f.Section != "§5.2" || f.Kind != check.Safety || f.Time != 9 || f.Server != 1 || f.Seed != 4 ||
-		f.Message.En != "two leaders in term 2" || f.Test != "election.star:12" || f.Source != "c.wait_leader()" || len(f.Hints) == 0 {
-		t.Errorf("the failure is %+v", f)
+
+	type test struct {
+		Part, Name, Hash string
+		Virtual          sim.Time
 	}
-	if got.Part != "election" || got.Name != "two_candidates" || got.Title.Zh == "" || got.Runs[0].Hash != tr.Hash.String() || got.Runs[0].Virtual != 9 || lab == nil || lab.File("election.star") == "" {
-		t.Errorf("the test is %+v of lab %v", got, lab)
+	want := test{Part: "election", Name: "two_candidates", Hash: tr.Hash.String(), Virtual: 9}
+	if d := cmp.Diff(want, test{got.Part, got.Name, got.Runs[0].Hash, got.Runs[0].Virtual}); d != "" {
+		t.Errorf("the test (-want +got):\n%s", d)
+	}
+	if got.Title.Zh == "" {
+		t.Error("Title.Zh is empty, want the test's title")
+	}
+	if lab == nil || lab.File("election.star") == "" {
+		t.Errorf("got the lab %v, want one with election.star", lab)
 	}
 
-	// The failure is explained from the trace's records alone.
+	f := got.Failure
+	if f == nil {
+		t.Fatal("Failure = nil, want the violation of Election Safety")
+	}
+	wantFailure := Failure{
+		Property: "Election Safety", Section: "§5.2", Kind: check.Safety, Time: 9, Server: 1, Seed: 4,
+		Test: "election.star:12", Source: "c.wait_leader()",
+	}
+	gotFailure := Failure{
+		Property: f.Property, Section: f.Section, Kind: f.Kind, Time: f.Time, Server: f.Server, Seed: f.Seed,
+		Test: f.Test, Source: f.Source,
+	}
+	if d := cmp.Diff(wantFailure, gotFailure); d != "" {
+		t.Errorf("the failure (-want +got):\n%s", d)
+	}
+	if want := "two leaders in term 2"; f.Message.En != want {
+		t.Errorf("the failure's Message = %q, want %q", f.Message.En, want)
+	}
+	if len(f.Hints) == 0 {
+		t.Error("the failure has no Hints, want some")
+	}
+}
+
+func TestAFailureIsExplainedFromTheRecordsAlone(t *testing.T) {
+	boot := sim.Record{Kind: sim.RecBoot, Node: 0, Peer: -1, ID: 1}
 	apply := func(index uint64) sim.Record {
 		return sim.Record{T: 3, Kind: sim.RecApply, Node: 1, Peer: -1, Index: index, Data: []byte("7")}
 	}
 	order := sim.Record{T: 3, Kind: sim.RecViolation, Node: 1, Peer: -1, Name: "Apply Order"}
-	got, _, err = ReadTrace(traceOf(t, sim.Header{Lab: "raft", Servers: 3}, boot, apply(1), apply(3), order))
-	if err != nil || len(got.Failure.Steps) != 2 || got.Failure.Steps[1].What.En != `server 1 applies "7" at index 3` {
-		t.Errorf("the explanation is %+v, %v", got.Failure, err)
+	got, _, err := ReadTrace(traceOf(t, sim.Header{Lab: "raft", Servers: 3}, boot, apply(1), apply(3), order))
+	if err != nil {
+		t.Fatal(err)
 	}
 
+	steps := got.Failure.Steps
+	if len(steps) != 2 {
+		t.Fatalf("Steps = %+v, want 2", steps)
+	}
+	if want := `server 1 applies "7" at index 3`; steps[1].What.En != want {
+		t.Errorf("Steps[1].What = %q, want %q", steps[1].What.En, want)
+	}
+}
+
+func TestATraceOfTooManyServersIsRefused(t *testing.T) {
 	if _, _, err := ReadTrace(traceOf(t, sim.Header{Servers: 1 << 40})); err == nil {
 		t.Error("a trace of a trillion servers is read")
 	}
+}
 
-	// A trace with an unknown lab or property can still be read.
-	got, lab, err = ReadTrace(traceOf(t, sim.Header{Lab: "../mine", Test: "lesson", Servers: 3}, boot, line))
-	if err != nil || lab != nil || got.Status != Passed || got.Failure != nil || got.Part != "lesson" || got.Name != "" {
-		t.Errorf("a trace of another lab: %+v, %v, %v", got, lab, err)
+func TestATraceOfAnUnknownLabIsRead(t *testing.T) {
+	boot := sim.Record{Kind: sim.RecBoot, Node: 0, Peer: -1, ID: 1}
+	line := sim.Record{T: 5, Kind: sim.RecLine, Node: -1, Peer: -1, Name: "election.star:12"}
+	got, lab, err := ReadTrace(traceOf(t, sim.Header{Lab: "../mine", Test: "lesson", Servers: 3}, boot, line))
+	if err != nil {
+		t.Fatal(err)
 	}
-	got, _, err = ReadTrace(traceOf(t, sim.Header{Servers: 3}, sim.Record{Kind: sim.RecViolation, Node: 0, Peer: -1, Name: "Peace"}))
-	if err != nil || got.Failure.Property != "Peace" || got.Failure.Kind != check.Engine || got.Failure.Section != "" {
-		t.Errorf("a trace with an unknown property: %+v, %v", got.Failure, err)
+
+	if lab != nil {
+		t.Errorf("got the lab %v, want nil", lab)
+	}
+	if got.Failure != nil {
+		t.Errorf("Failure = %+v, want nil", got.Failure)
+	}
+	want := TestResult{Status: Passed, Part: "lesson", Name: ""}
+	if d := cmp.Diff(want, TestResult{Status: got.Status, Part: got.Part, Name: got.Name}); d != "" {
+		t.Errorf("the test (-want +got):\n%s", d)
+	}
+}
+
+func TestATraceWithAnUnknownPropertyIsRead(t *testing.T) {
+	broken := sim.Record{Kind: sim.RecViolation, Node: 0, Peer: -1, Name: "Peace"}
+	got, _, err := ReadTrace(traceOf(t, sim.Header{Servers: 3}, broken))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	f := got.Failure
+	want := Failure{Property: "Peace", Kind: check.Engine, Section: ""}
+	if d := cmp.Diff(want, Failure{Property: f.Property, Kind: f.Kind, Section: f.Section}); d != "" {
+		t.Errorf("the failure (-want +got):\n%s", d)
 	}
 }
 

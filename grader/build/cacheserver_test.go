@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -121,11 +123,21 @@ func TestServeCache(t *testing.T) {
 	if len(got) != 6 || strings.Join(got[0].KnownCommands, " ") != "get close" {
 		t.Fatalf("%+v", got)
 	}
-	if a := got[1]; a.Miss || a.Size != 5 || a.DiskPath != filepath.Join(dir, "cd", output+"-d") {
-		t.Errorf("what is there: %+v", a)
+	a := got[1]
+	hit := answer{Miss: false, Size: 5, DiskPath: filepath.Join(dir, "cd", output+"-d")}
+	if d := cmp.Diff(hit, answer{Miss: a.Miss, Size: a.Size, DiskPath: a.DiskPath}); d != "" {
+		t.Errorf("the answer for a stored entry (-want +got):\n%s", d)
 	}
-	if !got[2].Miss || !got[3].Miss || got[4].Err == "" || got[5].ID != 5 {
-		t.Errorf("%+v", got[2:])
+	for _, i := range []int{2, 3} {
+		if !got[i].Miss {
+			t.Errorf("answer %d is %+v, want Miss = true", i, got[i])
+		}
+	}
+	if got[4].Err == "" {
+		t.Errorf("the answer to put is %+v, want an Err", got[4])
+	}
+	if got[5].ID != 5 {
+		t.Errorf("the answer to close has ID = %d, want 5", got[5].ID)
 	}
 
 	// A truncated file counts as a miss.

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"syscall"
 	"testing"
 )
@@ -104,7 +103,10 @@ func TestLimitedIsTransparent(t *testing.T) {
 	o.setDefaults()
 	tc := &toolchain{cmd: fake, cache: dir, limits: o.Limits}
 	out, _, err := tc.run(t.Context(), dir, dir, "a b", "$x", "*")
-	if err == nil || err.Error() != "exit status 7" || !strings.Contains(out, "<a b><$x><*>") || !strings.Contains(out, "oops") || len(out) != len("<a b><$x><*>oops\n") {
-		t.Errorf("%q %v", out, err)
+	if want := "exit status 7"; err == nil || err.Error() != want {
+		t.Errorf("got the error %v, want %s", err, want)
+	}
+	if want := "<a b><$x><*>oops\n"; out != want {
+		t.Errorf("the output is %q, want %q", out, want)
 	}
 }

@@ -152,8 +152,12 @@ func TestCourseModulesAreCached(t *testing.T) {
 	}
 
 	files, packages := findReusable(tree, tc.version)
-	if !slices.Contains(packages, "example.org/log") || !slices.Contains(packages, "example.com/lab/raftlabkit/guest") || slices.Contains(packages, "example.com/lab/raft") {
-		t.Errorf("reusable are %q", packages)
+	for name, want := range map[string]bool{
+		"example.org/log": true, "example.com/lab/raftlabkit/guest": true, "example.com/lab/raft": false,
+	} {
+		if got := slices.Contains(packages, name); got != want {
+			t.Errorf("%s is reusable: %v, want %v; the reusable packages are %q", name, got, want, packages)
+		}
 	}
 	if !tc.hasMarker(tc.kitMarker(tree, files)) {
 		t.Error("they are not in the cache")

@@ -184,8 +184,14 @@ func TestLimits(t *testing.T) {
 func TestNoGo(t *testing.T) {
 	t.Setenv("PATH", t.TempDir())
 	_, err := Build(context.Background(), submission.Source{Lab: selfTestLab()}, Options{GoCmd: "no-such-go"})
-	if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, "tried no-such-go") || !strings.Contains(text, "https://go.dev/dl/") {
-		t.Errorf("%s: %s", kind, text)
+	kind, text := kindOf(t, err)
+	if kind != submission.Toolchain {
+		t.Errorf("Kind = %q, want %q", kind, submission.Toolchain)
+	}
+	for _, want := range []string{"tried no-such-go", "https://go.dev/dl/"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("want %q in the error: %s", want, text)
+		}
 	}
 }
 

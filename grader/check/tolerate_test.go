@@ -52,8 +52,14 @@ func TestEachTesterJudgesTheOrderOfIndexes(t *testing.T) {
 			if !x.fails[i] && x.check != "" {
 				want = append(want, x.check)
 			}
-			if (ended != nil) != x.fails[i] || (ended != nil && ended.Check != x.check) || !slices.Equal(tolerated, want) {
-				t.Errorf("%s, tester %d: the run ended with %v, and tolerated %q", x.name, i, ended, tolerated)
+			if (ended != nil) != x.fails[i] {
+				t.Errorf("%s, tester %d: the run ended with %v, want a violation: %t", x.name, i, ended, x.fails[i])
+			}
+			if ended != nil && ended.Check != x.check {
+				t.Errorf("%s, tester %d: the violation's Check = %q, want %q", x.name, i, ended.Check, x.check)
+			}
+			if !slices.Equal(tolerated, want) {
+				t.Errorf("%s, tester %d: tolerated %q, want %q", x.name, i, tolerated, want)
 			}
 		}
 	}

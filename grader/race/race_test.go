@@ -3,6 +3,8 @@ package race
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
@@ -24,12 +26,22 @@ func TestEachPairOfLinesCountsOncePerRun(t *testing.T) {
 	if len(res.Races) != 2 || len(res.Failed) != 1 {
 		t.Fatalf("got %+v", res)
 	}
-	if r := res.Races[0]; r.Accesses[0].At.Line != 9 || r.Runs != 1 || r.Run.Seed != 2 {
-		t.Errorf("the first race is %+v", r)
+
+	type race struct {
+		Runs int
+		Seed uint64
+	}
+	first, second := res.Races[0], res.Races[1]
+	got := []race{{first.Runs, first.Run.Seed}, {second.Runs, second.Run.Seed}}
+	if d := cmp.Diff([]race{{Runs: 1, Seed: 2}, {Runs: 2, Seed: 1}}, got); d != "" {
+		t.Errorf("the races (-want +got):\n%s", d)
+	}
+	if line := first.Accesses[0].At.Line; line != 9 {
+		t.Errorf("the first race's first access has Line = %d, want 9", line)
 	}
 
 	const report = "WARNING: DATA RACE\nRead at:\n  f()\n      a.go:20\nWrite at:\n  f()\n      a.go:30"
-	if r := res.Races[1]; r.Report != report || r.Runs != 2 || r.Run.Seed != 1 {
-		t.Errorf("the second race is %+v", r)
+	if d := cmp.Diff(report, second.Report); d != "" {
+		t.Errorf("the second race's Report (-want +got):\n%s", d)
 	}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/reference"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -124,8 +126,12 @@ func TestPauseStopsTheApplyChannel(t *testing.T) {
 	ask(t, c, f, "pause", 0, "")
 	ask(t, c, l, "start", 0, "a")
 	c.RunUntil(c.Now() + sim.Second)
-	if len(a.logs[f]) != 0 || c.Status(f).Applied != 0 || c.Status(f).Commit != 1 {
-		t.Errorf("paused: applied %v, status %+v", a.logs[f], c.Status(f))
+	if len(a.logs[f]) != 0 {
+		t.Errorf("paused: applied %v, want nothing", a.logs[f])
+	}
+	got := sim.Status{Commit: c.Status(f).Commit, Applied: c.Status(f).Applied}
+	if d := cmp.Diff(sim.Status{Commit: 1, Applied: 0}, got); d != "" {
+		t.Errorf("paused: the status (-want +got):\n%s", d)
 	}
 
 	ask(t, c, f, "resume", 0, "")
@@ -194,8 +200,11 @@ func TestReadsTransfersAndMembershipChanges(t *testing.T) {
 	var read *sim.Effect
 	c.Request(l, "read", 0, nil, func(e *sim.Effect) { answer := *e; read = &answer })
 	c.RunUntil(c.Now() + sim.Second)
-	if read == nil || !read.Flag || read.Index != 2 { // index 1 is the leader's no-op entry
-		t.Errorf("read: %+v", read)
+	want := sim.Effect{Flag: true, Index: 2} // index 1 is the leader's no-op entry
+	if read == nil {
+		t.Error("the read got no answer, want one within a second")
+	} else if d := cmp.Diff(want, sim.Effect{Flag: read.Flag, Index: read.Index}); d != "" {
+		t.Errorf("the answer to the read (-want +got):\n%s", d)
 	}
 
 	// A "members" request lists the voters, optionally followed by a semicolon and the learners.

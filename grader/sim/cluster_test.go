@@ -4,9 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
-	"reflect"
 	"slices"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -340,8 +341,14 @@ func TestTraceSurvivesEncoding(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if tr.Hash != rec.Hash() || !reflect.DeepEqual(tr.Header, h) || len(tr.Records) != len(seen) {
-		t.Fatalf("read back %d records of %d, hash %s of %s", len(tr.Records), len(seen), tr.Hash, rec.Hash())
+	if tr.Hash != rec.Hash() {
+		t.Errorf("Hash = %s, want %s", tr.Hash, rec.Hash())
+	}
+	if d := cmp.Diff(h, tr.Header); d != "" {
+		t.Errorf("Header (-want +got):\n%s", d)
+	}
+	if len(tr.Records) != len(seen) {
+		t.Fatalf("read back %d Records, want %d", len(tr.Records), len(seen))
 	}
 	for i := range seen {
 		if a, b := fmt.Sprintf("%+v", seen[i]), fmt.Sprintf("%+v", tr.Records[i]); a != b {

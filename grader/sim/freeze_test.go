@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -55,8 +57,14 @@ func TestCallsToAFrozenNodeWaitAndThenReturn(t *testing.T) {
 
 		x.end(c, 1)
 		c.RunUntil(20 * sim.Second)
-		if len(caller.outcomes) != 4 || caller.replies != x.replies || c.LastFrozen() != 10*sim.Second {
-			t.Errorf("%s: %d replies among %v, frozen until %d", x.name, caller.replies, caller.outcomes, c.LastFrozen())
+		type calls struct {
+			Outcomes   int
+			Replies    uint64
+			LastFrozen sim.Time
+		}
+		want := calls{Outcomes: 4, Replies: x.replies, LastFrozen: 10 * sim.Second}
+		if d := cmp.Diff(want, calls{len(caller.outcomes), caller.replies, c.LastFrozen()}); d != "" {
+			t.Errorf("%s: the calls (-want +got):\n%s", x.name, d)
 		}
 	}
 }

@@ -25,9 +25,16 @@ func TestTooManyFilesAreNoUnknownLayout(t *testing.T) {
 		}
 
 		_, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: files})
-		var e *submission.Error
-		if !errors.As(err, &e) || e.Unrecognized || !strings.Contains(err.Error(), "limit of 200 Go files") {
-			t.Errorf("in %q: %v", dir, err)
+		e, ok := errors.AsType[*submission.Error](err)
+		if !ok {
+			t.Errorf("in %q: got the error %v, want a *submission.Error", dir, err)
+			continue
+		}
+		if e.Unrecognized {
+			t.Errorf("in %q: Unrecognized = true, want false", dir)
+		}
+		if want := "limit of 200 Go files"; !strings.Contains(err.Error(), want) {
+			t.Errorf("in %q: want %q in the error: %v", dir, want, err)
 		}
 	}
 }

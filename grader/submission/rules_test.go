@@ -25,8 +25,8 @@ func TestAllowedPackages(t *testing.T) {
 		if standard != "true" {
 			t.Errorf("%s is not in the standard library", path)
 		}
-		if path == "net" || path == "os/exec" || path == "plugin" || path == "testing" || path == "runtime/cgo" {
-			t.Errorf("an allowed package needs %s", path)
+		if banned := []string{"net", "os/exec", "plugin", "testing", "runtime/cgo"}; slices.Contains(banned, path) {
+			t.Errorf("an allowed package needs %s, want none of %q", path, banned)
 		}
 	}
 }
@@ -40,8 +40,12 @@ func TestRefusals(t *testing.T) {
 	}
 
 	for _, path := range []string{"C", "net", "net/http", "syscall", "go/ast", "crypto/tls", "internal/abi", ""} {
-		if ok, reason, advice := Allowed(path); ok || reason.IsZero() || advice.IsZero() {
-			t.Errorf("%q: %v, %q, %q", path, ok, reason, advice)
+		ok, reason, advice := Allowed(path)
+		if ok {
+			t.Errorf("Allowed(%q) = true, want false", path)
+		}
+		if reason.IsZero() || advice.IsZero() {
+			t.Errorf("Allowed(%q) gives the reason %q and the advice %q, want both", path, reason, advice)
 		}
 	}
 }

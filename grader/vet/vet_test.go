@@ -240,8 +240,14 @@ func TestCompileErrorIsReturned(t *testing.T) {
 	const sender = "func (rf *Raft) sender() {"
 	_, err := check(t, lib, version, editCorrectServer(t, sender, sender+"\n\tundefined()"))
 	e, ok := err.(*submission.Error)
-	if !ok || e.Kind != submission.Compile || !strings.Contains(err.Error(), "undefined: undefined") {
-		t.Errorf("got %v", err)
+	if !ok {
+		t.Fatalf("got the error %v, want a *submission.Error", err)
+	}
+	if e.Kind != submission.Compile {
+		t.Errorf("Kind = %q, want %q", e.Kind, submission.Compile)
+	}
+	if want := "undefined: undefined"; !strings.Contains(err.Error(), want) {
+		t.Errorf("want %q in the error: %v", want, err)
 	}
 }
 

@@ -39,9 +39,17 @@ func TestRandomNamesStayInTheirFolder(t *testing.T) {
 		folder := random() + "/"
 		name := folder + random() + ".go"
 		got := DecodeName(name)
-		inFolder := strings.HasPrefix(got, DecodeName(folder))
-		if !utf8.ValidString(got) || !inFolder || !strings.HasSuffix(got, ".go") || DecodeName(got) != got {
-			t.Fatalf("%q became %q", name, got)
+		if !utf8.ValidString(got) {
+			t.Fatalf("DecodeName(%q) = %q, want valid UTF-8", name, got)
+		}
+		if want := DecodeName(folder); !strings.HasPrefix(got, want) {
+			t.Fatalf("DecodeName(%q) = %q, want it in the folder %q", name, got, want)
+		}
+		if !strings.HasSuffix(got, ".go") {
+			t.Fatalf("DecodeName(%q) = %q, want the suffix .go", name, got)
+		}
+		if again := DecodeName(got); again != got {
+			t.Fatalf("DecodeName(%q) = %q, want no change, since it is the decoding of %q", got, again, name)
 		}
 	}
 }

@@ -44,8 +44,15 @@ func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
 	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), linerole.Caller, linerole.Caller} {
 		failure.Cause.Lines[i].Role = role
 	}
-	if lines := f.linesIn(1, failure); len(lines) != 2 || !lines[0].Role.IsZero() || lines[1].Role.IsZero() {
-		t.Errorf("got %+v", lines)
+	lines := f.linesIn(1, failure)
+	if len(lines) != 2 {
+		t.Fatalf("got the lines %+v, want 2", lines)
+	}
+	if !lines[0].Role.IsZero() {
+		t.Errorf("the first line has Role = %q, want none", lines[0].Role)
+	}
+	if lines[1].Role.IsZero() {
+		t.Error("the second line has no Role, want the caller's")
 	}
 }
 

@@ -51,7 +51,13 @@ func TestTheDefaultRules(t *testing.T) {
 func TestALatentMistakeFailsTheFirstTestWithTheMostPoints(t *testing.T) {
 	tests := part("111")
 	tests[0].Max = 0.5
-	if got := Part(tests, Policy{}); got[0].SameMistakeAs != "p/1" || got[1].Passed || got[2].SameMistakeAs != "p/1" {
-		t.Errorf("got %+v", got)
+	got := Part(tests, Policy{})
+	if got[1].Passed {
+		t.Error("test 1: Passed = true, want false")
+	}
+	for _, i := range []int{0, 2} {
+		if got[i].SameMistakeAs != "p/1" {
+			t.Errorf("test %d: SameMistakeAs = %q, want p/1", i, got[i].SameMistakeAs)
+		}
 	}
 }

@@ -531,9 +531,10 @@ func TestLongScriptIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = session.New(script)
-	if err == nil || !strings.Contains(err.Error(), "lasts 24h0m0s") ||
-		!strings.Contains(err.Error(), "reaches the limit of ") {
-		t.Errorf("%v", err)
+	for _, want := range []string{"lasts 24h0m0s", "reaches the limit of "} {
+		if err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got the error %v, want one with %q", err, want)
+		}
 	}
 	t.Log(err)
 

@@ -49,8 +49,14 @@ func FuzzDecode(f *testing.F) {
 		}
 
 		again, err := share.Decode(kind, run.Body)
-		if err != nil || !bytes.Equal(again.Body, run.Body) || again.ID() != run.ID() {
-			t.Fatalf("the one form is not taken as it is: %v", err)
+		if err != nil {
+			t.Fatalf("decoding the canonical form: got the error %v, want none", err)
+		}
+		if !bytes.Equal(again.Body, run.Body) {
+			t.Fatalf("decoding the canonical form: Body = %q, want %q", again.Body, run.Body)
+		}
+		if again.ID() != run.ID() {
+			t.Fatalf("decoding the canonical form: ID() = %v, want %v", again.ID(), run.ID())
 		}
 		if trace {
 			_, err = sim.DecodeTrace(run.Body)

@@ -6,6 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -70,9 +73,13 @@ c.budget("RPC Budget", "RPCs", c.rpcs() - a - 7, 2, "RPCs")`, `c.rpcs() - before
 			}
 
 			again := candidates[0].Run(t.Context(), referenceServers())
-			if v := again.Violation; v == nil || v.Property != out.Violation.Property ||
-				v.Time != out.Violation.Time || v.Found != out.Violation.Found {
-				t.Errorf("the test broke %v, its scenario %v (%v)", out.Violation, v, again.Err)
+			v, want := again.Violation, out.Violation
+			if v == nil {
+				t.Fatalf("the scenario has no Violation (error %v), want the test's: %v", again.Err, want)
+			}
+			got := check.Violation{Property: v.Property, Time: v.Time, Found: v.Found}
+			if d := cmp.Diff(check.Violation{Property: want.Property, Time: want.Time, Found: want.Found}, got); d != "" {
+				t.Errorf("the scenario's violation (-want +got):\n%s", d)
 			}
 		})
 	}
@@ -127,8 +134,13 @@ c.start(0, 42)`)
 	}
 
 	again := sc.Run(t.Context(), newSilentServer)
-	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Server != out.Violation.Server {
-		t.Errorf("the test broke %v, its scenario %v (%v)\n%s", out.Violation, v, again.Err, s)
+	v, want := again.Violation, out.Violation
+	if v == nil {
+		t.Fatalf("the scenario has no Violation (error %v), want the test's: %v\n%s", again.Err, want, s)
+	}
+	got := check.Violation{Property: v.Property, Server: v.Server}
+	if d := cmp.Diff(check.Violation{Property: want.Property, Server: want.Server}, got); d != "" {
+		t.Errorf("the scenario's violation (-want +got):\n%s\n%s", d, s)
 	}
 }
 

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/reference"
 	"github.com/raftlab/raftlab/grader/script"
@@ -66,9 +68,17 @@ func TestGeneratedScenariosAreValid(t *testing.T) {
 		if err != nil {
 			t.Fatalf("scenario %d: %v\n%s", i, err, sc.Script("", ""))
 		}
-		if test.Scenario.Seed != sc.Seed || test.Scenario.Breaks != check.Agreement || test.Servers != sc.Servers ||
-			test.Config != sc.ServerConfig || test.Link.String() != sc.Net.String() {
-			t.Errorf("scenario %d: its file contains another scenario", i)
+		type settings struct {
+			Seed    uint64
+			Breaks  check.Property
+			Servers int
+			Config  script.ServerConfig
+			Link    string
+		}
+		want := settings{sc.Seed, check.Agreement, sc.Servers, sc.ServerConfig, sc.Net.String()}
+		got := settings{test.Scenario.Seed, test.Scenario.Breaks, test.Servers, test.Config, test.Link.String()}
+		if d := cmp.Diff(want, got); d != "" {
+			t.Errorf("scenario %d, loaded from its file (-want +got):\n%s", i, d)
 		}
 	}
 }
@@ -180,8 +190,13 @@ func TestRecordedRunFailsInTheSameWay(t *testing.T) {
 	}
 
 	again := log.Scenarios(test, 0, out.Violation)[0].Run(t.Context(), withoutDisk())
-	if v := again.Violation; v == nil || v.Property != out.Violation.Property || v.Time != out.Violation.Time {
-		t.Errorf("the test broke %v at %d, its log %v", out.Violation, out.Violation.Time, v)
+	v, want := again.Violation, out.Violation
+	if v == nil {
+		t.Fatalf("the scenario has no Violation (error %v), want the test's: %v", again.Err, want)
+	}
+	got := check.Violation{Property: v.Property, Time: v.Time}
+	if d := cmp.Diff(check.Violation{Property: want.Property, Time: want.Time}, got); d != "" {
+		t.Errorf("the scenario's violation (-want +got):\n%s", d)
 	}
 }
 

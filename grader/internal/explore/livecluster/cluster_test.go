@@ -311,9 +311,14 @@ func TestScenarios(t *testing.T) {
 			return r.Status != nil && r.Status.Vote >= 0 && r.Status.Vote != r.Node
 		})]
 		vote := step.Changes[slices.IndexFunc(step.Changes, func(a livecluster.Assignment) bool { return a.Field == "votedFor" })]
-		if !strings.Contains(line(step.Handler), ") RequestVote(") || vote.Before != "-1" ||
-			!strings.Contains(line(vote.Line), "rf.votedFor = args.CandidateID") {
-			t.Errorf("got %+v", step)
+		if got, want := line(step.Handler), ") RequestVote("; !strings.Contains(got, want) {
+			t.Errorf("the step's Handler is at %q, want a line with %q", got, want)
+		}
+		if vote.Before != "-1" {
+			t.Errorf("the vote has Before = %q, want -1", vote.Before)
+		}
+		if got, want := line(vote.Line), "rf.votedFor = args.CandidateID"; !strings.Contains(got, want) {
+			t.Errorf("the vote's Line is %q, want a line with %q", got, want)
 		}
 
 		for file, lines := range step.Ran {

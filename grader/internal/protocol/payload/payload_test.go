@@ -8,6 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
@@ -84,8 +86,16 @@ func TestOmittedFieldsAreMarked(t *testing.T) {
 		t.Fatal(err)
 	}
 	f := vs[0].Fields
-	if len(f) != 4 || f[0].Value.Omitted || f[0].Value.Text != "3" || !f[1].Value.Omitted || f[1].Value.Text != "0" || f[2].Value.Text != "nil" {
-		t.Errorf("fields are %+v", f)
+	if len(f) != 4 {
+		t.Fatalf("Fields = %+v, want 4", f)
+	}
+	for i, want := range []Value{{Text: "3", Omitted: false}, {Text: "0", Omitted: true}} {
+		if d := cmp.Diff(want, Value{Text: f[i].Value.Text, Omitted: f[i].Value.Omitted}); d != "" {
+			t.Errorf("the field %s (-want +got):\n%s", f[i].Name, d)
+		}
+	}
+	if got := f[2].Value.Text; got != "nil" {
+		t.Errorf("the field %s has Text = %q, want %q", f[2].Name, got, "nil")
 	}
 }
 

@@ -3,6 +3,8 @@ package schema
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
@@ -62,8 +64,12 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 		if got := (summary{[4]int{c.Sent, c.Arrived, c.Answered, c.Returned}, c.Granted(), c.Refused()}); got != step.want {
 			t.Errorf("record %d: got %+v, want %+v", i+1, got, step.want)
 		}
-		if c.From != 1 || c.To != 2 || c.Method != "RequestVote" {
-			t.Errorf("record %d: got %+v", i+1, c)
+		type route struct {
+			From, To int
+			Method   string
+		}
+		if d := cmp.Diff(route{From: 1, To: 2, Method: "RequestVote"}, route{c.From, c.To, c.Method}); d != "" {
+			t.Errorf("record %d: the call (-want +got):\n%s", i+1, d)
 		}
 	}
 
@@ -75,8 +81,11 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 }
 
 func TestUnknownNumberProvesNothing(t *testing.T) {
-	if n := (Number{}); n.Is(0) || n.Below(1) || n.Above(-1) {
-		t.Error("an unknown number is compared as 0")
+	var n Number
+	for call, got := range map[string]bool{"Is(0)": n.Is(0), "Below(1)": n.Below(1), "Above(-1)": n.Above(-1)} {
+		if got {
+			t.Errorf("%s = true for an unknown number, want false", call)
+		}
 	}
 }
 

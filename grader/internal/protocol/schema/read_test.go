@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // A Schema describes what the fields in a student's RPCs mean. It is learned by watching the program run. These tests
@@ -46,8 +48,13 @@ func TestRequestsByTheirNames(t *testing.T) {
 		{"InstallSnapshot", struct{ Term, Offset, Size int }{4, 0, 12}, Snapshot, -1, true},
 	} {
 		q := (*Schema)(nil).Request("Raft."+x.method, mustEncode(x.args))
-		if q.Kind != x.kind || q.End().Or(-1) != x.end || q.Chunk != x.chunk {
-			t.Errorf("%s %+v: got %+v", x.method, x.args, q)
+		type request struct {
+			Kind  Kind
+			End   int64
+			Chunk bool
+		}
+		if d := cmp.Diff(request{x.kind, x.end, x.chunk}, request{q.Kind, q.End().Or(-1), q.Chunk}); d != "" {
+			t.Errorf("%s %+v (-want +got):\n%s", x.method, x.args, d)
 		}
 	}
 }

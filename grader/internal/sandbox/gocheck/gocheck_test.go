@@ -40,9 +40,15 @@ func TestSelfTest(t *testing.T) {
 	}
 
 	err = ask(func(context.Context, []byte) error { return errors.New("the clock runs backwards") })
-	var e *submission.Error
-	if !errors.As(err, &e) || e.Kind != submission.Toolchain || !strings.Contains(e.Error(), "the clock runs backwards") {
-		t.Errorf("a failing release: %v", err)
+	if e, ok := errors.AsType[*submission.Error](err); !ok {
+		t.Errorf("a failing release: got the error %v, want a *submission.Error", err)
+	} else {
+		if e.Kind != submission.Toolchain {
+			t.Errorf("a failing release: Kind = %q, want %q", e.Kind, submission.Toolchain)
+		}
+		if want := "the clock runs backwards"; !strings.Contains(e.Error(), want) {
+			t.Errorf("a failing release: want %q in the error: %v", want, e)
+		}
 	}
 
 	for range 2 {

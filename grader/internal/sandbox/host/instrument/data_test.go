@@ -16,8 +16,11 @@ func memoryOf(t *testing.T, body []byte) (mem []byte, segments uint64) {
 		op := r.byte()
 		at := r.s32()
 		end := r.byte()
-		if flag != 0 || op != 0x41 || end != 0x0b { // a segment's address is encoded as i32.const (0x41), a number, end (0x0b)
-			t.Fatalf("segment with flag %d, opcode %#x, end %#x", flag, op, end)
+		if flag != 0 {
+			t.Fatalf("a segment has the flag %d, want 0", flag)
+		}
+		if op != 0x41 || end != 0x0b {
+			t.Fatalf("a segment's address has the opcodes %#x and %#x, want i32.const (0x41) and end (0xb)", op, end)
 		}
 		copy(mem[at:], r.bytes(r.u32()))
 	}
