@@ -1,13 +1,15 @@
 package raft
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 )
 
-// This file tests snapshots of servers that join late or fall behind. The helpers are in rules_test.go.
+// This file tests the rules for snapshots, also of servers that join late or fall behind. The helpers are in
+// rules_test.go.
 
 func compact(t *testing.T, s *Server, data string) {
 	t.Helper()
@@ -154,5 +156,121 @@ func TestBacklogShrinksAsFollowerCatchesUp(t *testing.T) {
 	give(t, s, ack(3, s, 7))
 	if s.peer(3).backlog != nil {
 		t.Error("the follower has caught up, but still has a backlog")
+	}
+}
+
+// Section 7, Figure 13: a server assembles a snapshot from chunks in order. If its log matches the snapshot, it keeps
+// the entries after the snapshot. It acknowledges an outdated snapshot without installing it.
+func TestInstallSnapshotReceiverRules(t *testing.T) {
+	members := Membership{Voters: []ID{1, 2, 3}}
+	chunk := func(offset uint64, data string, done bool) Message {
+		return Message{Kind: InstallSnapshot, From: 2, Term: 5, Index: 3, LogTerm: 2, Offset: offset,
+			Data: []byte(data), Done: done, Members: &members}
+	}
+
+	s := boot(t, Config{}, Disk{})
+	for _, c := range []struct {
+		m    Message
+		has  uint64 // the expected Offset of the reply: the bytes of an incomplete snapshot so far
+		done bool   // the expected Done of the reply
+	}{{chunk(4, "late", true), 0, false}, {chunk(0, "abcd", false), 4, false}, {chunk(0, "abcd", false), 4, false},
+		{chunk(4, "", false), 4, false}, {chunk(4, "ef", true), 0, true}, {chunk(0, "abcd", false), 0, true}} {
+		if r := answer(t, s, c.m); r.Offset != c.has || r.Done != c.done {
+			t.Errorf("chunk at %d: has %d, done %v; want %d, %v", c.m.Offset, r.Offset, r.Done, c.has, c.done)
+		}
+	}
+	if got := string(s.Snapshot().Data); got != "abcdef" {
+		t.Errorf("the snapshot's Data = %q, want abcdef", got)
+	}
+	if d := cmp.Diff(Status{Commit: 3, Applied: 3}, Status{Commit: s.log.commit, Applied: s.log.applied}); d != "" {
+		t.Errorf("after the snapshot (-want +got):\n%s", d)
+	}
+
+	// This log matches the snapshot at index 3, so entry 4 must be kept.
+	s = boot(t, Config{}, diskOf(5, 1, 2, 2, 3))
+	m := Message{Kind: InstallSnapshot, From: 2, To: 1, Term: 5, Index: 3, LogTerm: 2, Done: true, Members: &members}
+	if err := s.Step(0, &m); err != nil {
+		t.Fatal(err)
+	}
+	fx := s.Effects()
+	if !fx.Restore {
+		t.Error("Restore = false, want true")
+	}
+	if len(fx.Append) != 1 || fx.Append[0].Index != 4 {
+		t.Errorf("Append = %+v, want only the entry with Index 4", fx.Append)
+	}
+}
+
+// Figure 13, rule 7: the server discards a log that conflicts with the snapshot.
+func TestSnapshotReplacesConflictingLog(t *testing.T) {
+	members := Membership{Voters: []ID{1, 2, 3}}
+	s := boot(t, Config{}, diskOf(5, 1, 1, 1, 1))
+	answer(t, s, Message{Kind: InstallSnapshot, From: 2, Term: 5, Index: 3, LogTerm: 2, Done: true, Members: &members})
+	if st := s.Status(); st.First != 4 || st.Last != 3 {
+		t.Errorf("log %d..%d, want it empty after 3", st.First, st.Last)
+	}
+}
+
+// Section 7: if a follower needs entries that were compacted, the leader sends it the snapshot in chunks. If a chunk
+// is lost, the reply to the next heartbeat reveals that, and the leader sends the chunk again.
+func TestLeaderSendsSnapshotInChunks(t *testing.T) {
+	s := boot(t, Config{MaxChunkBytes: 4}, Disk{})
+	lead(t, s)
+	give(t, s, ack(2, s, 1))
+	if err := s.Compact(1, []byte("abcdef")); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Compact(1, nil); !errors.Is(err, ErrNotApplied) {
+		t.Errorf("a second snapshot up to 1: %v", err)
+	}
+
+	// The function `only` returns the first message to server 3.
+	only := func(out []Message) Message {
+		t.Helper()
+		for _, m := range out {
+			if m.To == 3 {
+				return m
+			}
+		}
+		t.Fatalf("no message to server 3 in %+v", out)
+		return Message{}
+	}
+	reply := func(offset uint64, done bool) Message {
+		return Message{Kind: InstallSnapshotReply, From: 3, Term: s.term, Index: 1, LogTerm: 1,
+			Offset: offset, Done: done, Round: s.round}
+	}
+
+	s.peer(3).next = 1 // as if server 3 had reported an empty log
+	m := only(s.Effects().Messages)
+	first := Message{Kind: InstallSnapshot, Data: []byte("abcd"), Done: false}
+	if d := cmp.Diff(first, Message{Kind: m.Kind, Data: m.Data, Done: m.Done}); d != "" {
+		t.Fatalf("the first chunk (-want +got):\n%s", d)
+	}
+
+	// The first chunk is lost, so server 3 answers the next heartbeat with the offset 0.
+	s.Tick(s.Deadline())
+	if m = only(s.Effects().Messages); len(m.Data) != 0 || m.Done {
+		t.Errorf("heartbeat: %+v", m)
+	}
+	if m = only(give(t, s, reply(0, false))); string(m.Data) != "abcd" {
+		t.Errorf("lost chunk: %+v", m)
+	}
+
+	m = only(give(t, s, reply(4, false)))
+	if d := cmp.Diff(Message{Data: []byte("ef"), Done: true}, Message{Data: m.Data, Done: m.Done}); d != "" {
+		t.Errorf("the last chunk (-want +got):\n%s", d)
+	}
+	if m.Members == nil {
+		t.Error("the last chunk has Members = nil, want the snapshot's members")
+	}
+
+	give(t, s, reply(0, true))
+	type progress struct {
+		Sending, Streaming bool
+		Match              uint64
+	}
+	p := s.peer(3)
+	if d := cmp.Diff(progress{Streaming: true, Match: 1}, progress{p.sending != nil, p.streaming, p.match}); d != "" {
+		t.Errorf("server 3 after the snapshot (-want +got):\n%s", d)
 	}
 }
