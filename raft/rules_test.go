@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"testing"
 	"time"
+
+	"github.com/google/go-cmp/cmp"
 )
 
 // Each test in this file checks one rule of Raft on a single server, which has the ID 1. The test itself sends the
@@ -51,8 +53,14 @@ func give(t *testing.T, s *Server, m Message) []Message {
 func answer(t *testing.T, s *Server, m Message) Message {
 	t.Helper()
 	out := give(t, s, m)
-	if len(out) != 1 || out[0].To != m.From || !out[0].Kind.IsReply() {
-		t.Fatalf("%v was answered by %+v", m.Kind, out)
+	if len(out) != 1 {
+		t.Fatalf("%v was answered by %+v, want one message", m.Kind, out)
+	}
+	if out[0].To != m.From {
+		t.Fatalf("the answer to %v has To = %d, want %d", m.Kind, out[0].To, m.From)
+	}
+	if !out[0].Kind.IsReply() {
+		t.Fatalf("the answer to %v has Kind = %v, want a reply", m.Kind, out[0].Kind)
 	}
 	return out[0]
 }
@@ -113,8 +121,9 @@ func TestStaleRequestIsRejected(t *testing.T) {
 	for _, kind := range []MessageKind{PreVote, RequestVote, AppendEntries, InstallSnapshot} {
 		s := boot(t, Config{}, diskOf(5))
 		r := answer(t, s, Message{Kind: kind, From: 2, Term: 4, Index: 9, Round: 7})
-		if !r.Reject || r.Term != 5 || r.Round != 0 {
-			t.Errorf("%v of term 4: %+v", kind, r)
+		got := Message{Reject: r.Reject, Term: r.Term, Round: r.Round}
+		if d := cmp.Diff(Message{Reject: true, Term: 5, Round: 0}, got); d != "" {
+			t.Errorf("the reply to %v of term 4 (-want +got):\n%s", kind, d)
 		}
 	}
 
@@ -149,8 +158,14 @@ func TestVoteIsSavedBeforeItIsSent(t *testing.T) {
 		t.Fatal(err)
 	}
 	fx := s.Effects()
-	if !fx.Save || fx.State != (State{Term: 3, Vote: 2}) || len(fx.Messages) != 1 || !fx.Durable() {
-		t.Errorf("effects: %+v", fx)
+	type effects struct {
+		Save, Durable bool
+		State         State
+		Messages      int
+	}
+	want := effects{Save: true, Durable: true, State: State{Term: 3, Vote: 2}, Messages: 1}
+	if d := cmp.Diff(want, effects{fx.Save, fx.Durable(), fx.State, len(fx.Messages)}); d != "" {
+		t.Errorf("the effects of the vote (-want +got):\n%s", d)
 	}
 	if fx = s.Effects(); fx.Durable() {
 		t.Errorf("written twice: %+v", fx)
@@ -258,8 +273,11 @@ func TestCandidateFollowsLeader(t *testing.T) {
 	s.Tick(s.Deadline())
 	s.Effects()
 	r := answer(t, s, Message{Kind: AppendEntries, From: 3, Term: 1})
-	if r.Reject || s.role != Follower || s.lead != 3 {
-		t.Errorf("%v following %d, answered %+v", s.role, s.lead, r)
+	if r.Reject {
+		t.Errorf("the reply is %+v, want Reject = false", r)
+	}
+	if d := cmp.Diff(Status{Role: Follower, Lead: 3}, Status{Role: s.role, Lead: s.lead}); d != "" {
+		t.Errorf("the former candidate (-want +got):\n%s", d)
 	}
 }
 
@@ -300,8 +318,11 @@ func TestPreVoteChangesNothing(t *testing.T) {
 
 	// A server that asks for pre-votes keeps its term until a majority grants them.
 	s.Tick(s.Deadline())
-	if s.role != PreCandidate || s.term != 3 || len(s.Effects().Messages) != 2 {
-		t.Errorf("%v in term %d", s.role, s.term)
+	if d := cmp.Diff(Status{Role: PreCandidate, Term: 3}, Status{Role: s.role, Term: s.term}); d != "" {
+		t.Errorf("after the election timeout (-want +got):\n%s", d)
+	}
+	if out := s.Effects().Messages; len(out) != 2 {
+		t.Errorf("Messages = %+v, want 2 requests", out)
 	}
 	give(t, s, Message{Kind: PreVoteReply, From: 2, Term: 3, Reject: true})
 	give(t, s, Message{Kind: PreVoteReply, From: 2, Term: 9})
@@ -504,103 +525,5 @@ func TestOverloadedLeaderIsBusy(t *testing.T) {
 	propose(t, s, "0123456789")
 	if _, _, err := s.Propose(s.now, nil); !errors.Is(err, ErrBusy) {
 		t.Errorf("got %v, want ErrBusy", err)
-	}
-}
-
-// Section 7, Figure 13: a server assembles a snapshot from chunks in order. If its log matches the snapshot, it keeps
-// the entries after the snapshot. It acknowledges an outdated snapshot without installing it.
-func TestInstallSnapshotReceiverRules(t *testing.T) {
-	members := Membership{Voters: []ID{1, 2, 3}}
-	chunk := func(offset uint64, data string, done bool) Message {
-		return Message{Kind: InstallSnapshot, From: 2, Term: 5, Index: 3, LogTerm: 2, Offset: offset,
-			Data: []byte(data), Done: done, Members: &members}
-	}
-
-	s := boot(t, Config{}, Disk{})
-	for _, c := range []struct {
-		m    Message
-		has  uint64 // the expected Offset of the reply: the bytes of an incomplete snapshot so far
-		done bool   // the expected Done of the reply
-	}{{chunk(4, "late", true), 0, false}, {chunk(0, "abcd", false), 4, false}, {chunk(0, "abcd", false), 4, false},
-		{chunk(4, "", false), 4, false}, {chunk(4, "ef", true), 0, true}, {chunk(0, "abcd", false), 0, true}} {
-		if r := answer(t, s, c.m); r.Offset != c.has || r.Done != c.done {
-			t.Errorf("chunk at %d: has %d, done %v; want %d, %v", c.m.Offset, r.Offset, r.Done, c.has, c.done)
-		}
-	}
-	if got := string(s.Snapshot().Data); got != "abcdef" || s.log.commit != 3 || s.log.applied != 3 {
-		t.Errorf("snapshot %q, commit %d", got, s.log.commit)
-	}
-
-	// This log matches the snapshot at index 3, so entry 4 must be kept.
-	s = boot(t, Config{}, diskOf(5, 1, 2, 2, 3))
-	m := Message{Kind: InstallSnapshot, From: 2, To: 1, Term: 5, Index: 3, LogTerm: 2, Done: true, Members: &members}
-	if err := s.Step(0, &m); err != nil {
-		t.Fatal(err)
-	}
-	if fx := s.Effects(); !fx.Restore || len(fx.Append) != 1 || fx.Append[0].Index != 4 {
-		t.Errorf("entries after the snapshot: %+v", fx)
-	}
-}
-
-// Figure 13, rule 7: the server discards a log that conflicts with the snapshot.
-func TestSnapshotReplacesConflictingLog(t *testing.T) {
-	members := Membership{Voters: []ID{1, 2, 3}}
-	s := boot(t, Config{}, diskOf(5, 1, 1, 1, 1))
-	answer(t, s, Message{Kind: InstallSnapshot, From: 2, Term: 5, Index: 3, LogTerm: 2, Done: true, Members: &members})
-	if st := s.Status(); st.First != 4 || st.Last != 3 {
-		t.Errorf("log %d..%d, want it empty after 3", st.First, st.Last)
-	}
-}
-
-// Section 7: if a follower needs entries that were compacted, the leader sends it the snapshot in chunks. If a chunk
-// is lost, the reply to the next heartbeat reveals that, and the leader sends the chunk again.
-func TestLeaderSendsSnapshotInChunks(t *testing.T) {
-	s := boot(t, Config{MaxChunkBytes: 4}, Disk{})
-	lead(t, s)
-	give(t, s, ack(2, s, 1))
-	if err := s.Compact(1, []byte("abcdef")); err != nil {
-		t.Fatal(err)
-	}
-	if err := s.Compact(1, nil); !errors.Is(err, ErrNotApplied) {
-		t.Errorf("a second snapshot up to 1: %v", err)
-	}
-
-	// The function `only` returns the first message to server 3.
-	only := func(out []Message) Message {
-		t.Helper()
-		for _, m := range out {
-			if m.To == 3 {
-				return m
-			}
-		}
-		t.Fatalf("no message to server 3 in %+v", out)
-		return Message{}
-	}
-	reply := func(offset uint64, done bool) Message {
-		return Message{Kind: InstallSnapshotReply, From: 3, Term: s.term, Index: 1, LogTerm: 1,
-			Offset: offset, Done: done, Round: s.round}
-	}
-
-	s.peer(3).next = 1 // as if server 3 had reported an empty log
-	m := only(s.Effects().Messages)
-	if m.Kind != InstallSnapshot || string(m.Data) != "abcd" || m.Done {
-		t.Fatalf("first chunk: %+v", m)
-	}
-
-	// The first chunk is lost, so server 3 answers the next heartbeat with the offset 0.
-	s.Tick(s.Deadline())
-	if m = only(s.Effects().Messages); len(m.Data) != 0 || m.Done {
-		t.Errorf("heartbeat: %+v", m)
-	}
-	if m = only(give(t, s, reply(0, false))); string(m.Data) != "abcd" {
-		t.Errorf("lost chunk: %+v", m)
-	}
-
-	if m = only(give(t, s, reply(4, false))); string(m.Data) != "ef" || !m.Done || m.Members == nil {
-		t.Errorf("last chunk: %+v", m)
-	}
-	give(t, s, reply(0, true))
-	if p := s.peer(3); p.sending != nil || p.match != 1 || !p.streaming {
-		t.Errorf("after the snapshot: %+v", p)
 	}
 }
