@@ -20,7 +20,8 @@ func JudgeExam(ctx context.Context, p *grader.Program, res *grader.Result, o gra
 	// A broken rule comes with its line, which a failed script may lack. So the scripts run only if there is none yet.
 	var err error
 	if firstTest(res, breaksAnyRule) == nil {
-		if res, err = addScripts(ctx, p, res); err != nil {
+		res, err = addScripts(ctx, p, res)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -32,8 +33,11 @@ func JudgeExam(ctx context.Context, p *grader.Program, res *grader.Result, o gra
 	var v *Verdict
 	if failed != nil {
 		v = failedVerdict(res, failed, breaksRule)
-	} else if v, err = findMistake(ctx, p, res, o); v == nil {
-		return nil, err
+	} else {
+		v, err = findMistake(ctx, p, res, o)
+		if v == nil {
+			return nil, err
+		}
 	}
 	if t := v.Failed; isScript(t) {
 		t.Failure.Replay = "" // no command runs a script

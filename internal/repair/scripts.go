@@ -72,7 +72,8 @@ func addScripts(ctx context.Context, p *grader.Program, res *grader.Result) (*gr
 
 	outcomes := make([]*grader.Outcome, len(runs))
 	for i, run := range runs {
-		if outcomes[i], err = runScript(ctx, p, run); err != nil {
+		outcomes[i], err = runScript(ctx, p, run)
+		if err != nil {
 			return nil, err
 		}
 	}
