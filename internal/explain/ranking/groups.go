@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/explain/mistake"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
@@ -20,9 +21,32 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 }
 
 // Groups groups the failing tests of res by cause. The first group is the one to fix first, and the first test
-// of each group is the best one to explain.
-func Groups(res *grader.Result) [][]*grader.TestResult {
-	return ranking{failing: FailingTests(res), isExamined: true}.groups()
+// of each group is the best one to explain. A test without a known cause is alone in its group.
+func Groups(res *grader.Result) (groups [][]*grader.TestResult) {
+	failing := FailingTests(res)
+	for _, tests := range (ranking{failing: failing, isExamined: true}).groups() {
+		if isExplained(tests[0].Failure, failing) {
+			groups = append(groups, tests)
+		} else {
+			groups = slices.AppendSeq(groups, slices.Chunk(tests, 1))
+		}
+	}
+	return groups
+}
+
+// isExplained reports whether the report knows more about f than that its test failed. `failing` has all failing tests.
+func isExplained(f *grader.Failure, failing []*grader.TestResult) bool {
+	switch {
+	case f.Unfinished, mistake.Key(f) != "", isPanic(f):
+		return true
+	case f.Kind == check.Safety, f.Kind == check.Liveness, f.Property == string(check.Work):
+		return false // almost any bug can lead to a wrong result or a timeout
+	}
+
+	// An exceeded limit or a fault describes itself. But if another test has a cause for it, that may be its cause too.
+	return !slices.ContainsFunc(failing, func(t *grader.TestResult) bool {
+		return symptom(t.Failure) == symptom(f) && mistake.Key(t.Failure) != ""
+	})
 }
 
 // ExamineFirst predicts the choice of [FixFirst] before the search for causes. A wrong prediction costs a second search.
@@ -51,9 +75,9 @@ func ExtraGroups(res *grader.Result) [][]*grader.TestResult {
 
 // findSimilar returns the test whose group t joins, which may be t itself.
 //
-// The analysis has no budget for the source lines of every failure. A failure without them joins the first one that has
-// lines, and that violates the same property or matches the same diagnosis rule. In a part with unwritten code, only a
-// proven cause or a panic is a separate problem.
+// The analysis has no budget for the source lines of every failure. If t's own run broke a rule at an unknown line, t
+// joins the first failure that has lines for that rule. In a part with unwritten code, only a proven cause or a panic is
+// a separate problem.
 func findSimilar(t *grader.TestResult, failing []*grader.TestResult) *grader.TestResult {
 	f := t.Failure
 	for _, other := range failing {
@@ -64,7 +88,7 @@ func findSimilar(t *grader.TestResult, failing []*grader.TestResult) *grader.Tes
 	for _, other := range failing {
 		g := other.Failure
 		isTraced := HasLines(g) && opening.Place(g) != g.Code && !g.Unfinished
-		if isTraced && (Reason(f) == symptom(g) || Reason(f) == g.Cause.Rule) {
+		if isTraced && Reason(f) == g.Cause.Rule {
 			return other
 		}
 	}
@@ -105,25 +129,10 @@ func GroupFailures[T any](tests []T, about func(T) (part string, kind check.Kind
 // Reason returns a key for grouping failures. Failures with the same cause have the same key. If the cause is unknown,
 // the key is the violated property.
 func Reason(f *grader.Failure) string {
-	switch c := f.Cause; {
-	case f.Unfinished:
+	if f.Unfinished {
 		return string(Unwritten)
-	case c == nil:
-		return symptom(f)
-	case len(c.Lines) == 0:
-		return c.Rule
-	case callerOf(f) != "":
-		return f.Code + " " + callerOf(f) // different bugs can fail in the same helper
 	}
-	return opening.Place(f)
-}
-
-// callerOf returns the place of the call that led to f.Code, if the lines of f's cause come from a stack trace.
-func callerOf(f *grader.Failure) string {
-	if c := f.Cause; c != nil && c.What.IsZero() && len(c.Lines) > 1 && opening.Place(f) == f.Code {
-		return c.Lines[1].Place()
-	}
-	return ""
+	return cmp.Or(mistake.Key(f), symptom(f))
 }
 
 func isPanic(f *grader.Failure) bool { return f.Property == string(check.NoPanic) }

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/advice"
+	"github.com/raftlab/raftlab/internal/explain/mistake"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/facts/propertyname"
 )
@@ -50,25 +51,17 @@ type Problem struct {
 	Advice  *advice.Item       `json:"advice,omitempty"`
 }
 
-// Problems lists the problems of res in the order in which to fix them. Each failed test belongs to exactly one problem
-// with an Example. The list is never nil.
+// Problems lists the problems of res in the order in which to fix them. Each failed test either belongs to exactly one
+// problem with an Example, or is among the [Unexplained]. The list is never nil.
 func Problems(res *grader.Result) []Problem {
-	problems := []Problem{}
-	for _, tests := range Groups(res) {
-		problems = append(problems, failureProblem(tests, len(problems) == 0))
-	}
-	for _, tests := range ExtraGroups(res) {
-		p := failureProblem(tests, false)
-		p.Effect = costsNothing(p.Effect)
-		problems = append(problems, p)
-	}
+	problems, _ := splitFailures(res)
 
 	// A course file can make data races fail a test.
 	racesCount := slices.ContainsFunc(FailingTests(res), func(t *grader.TestResult) bool {
 		return t.Failure.Property == propertyname.RaceFreedom
 	})
 	for _, race := range res.Races() {
-		p := raceProblem(race)
+		p := RaceProblem(race)
 		if !racesCount {
 			p.Effect = costsNothing(p.Effect)
 		}
@@ -76,7 +69,9 @@ func Problems(res *grader.Result) []Problem {
 	}
 
 	items := advice.Items(res)
-	slices.SortStableFunc(items, func(a, b advice.Item) int { return trueFirst(a.Line != nil, b.Line != nil) })
+	slices.SortStableFunc(items, func(a, b advice.Item) int {
+		return cmp.Or(trueFirst(a.BreaksRule, b.BreaksRule), trueFirst(a.Line != nil, b.Line != nil))
+	})
 	for _, item := range items {
 		p := Problem{Kind: Advice, Title: item.Title, Tests: []string{item.Test}, Advice: &item}
 		p.Effect = costsNothing(seenIn(item.Test))
@@ -84,6 +79,35 @@ func Problems(res *grader.Result) []Problem {
 		problems = append(problems, p)
 	}
 	return problems
+}
+
+// Unexplained returns the failed tests of res that belong to no problem, because nothing is known about their causes.
+// They may fail for one of the problems, or for another reason. The test to fix first is never among them.
+func Unexplained(res *grader.Result) []*grader.TestResult {
+	_, tests := splitFailures(res)
+	return tests
+}
+
+// splitFailures returns the problems that fail tests, including extra tests, and the tests that belong to none.
+func splitFailures(res *grader.Result) (problems []Problem, unexplained []*grader.TestResult) {
+	problems = []Problem{}
+	add := func(groups [][]*grader.TestResult, areExtra bool) {
+		failing := slices.Concat(groups...)
+		for _, tests := range groups {
+			if len(problems) > 0 && !isExplained(tests[0].Failure, failing) {
+				unexplained = append(unexplained, tests...)
+				continue
+			}
+			p := failureProblem(tests, len(problems) == 0 && !areExtra)
+			if areExtra {
+				p.Effect = costsNothing(p.Effect)
+			}
+			problems = append(problems, p)
+		}
+	}
+	add(Groups(res), false)
+	add(ExtraGroups(res), true)
+	return problems, unexplained
 }
 
 // failureProblem returns the problem of one of the [Groups].
@@ -108,7 +132,7 @@ func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
 		p.Title = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
 	case panicked == 0 && p.Title == f.Message:
 		p.Kind = Panic
-		if caller := callerOf(f); caller != "" {
+		if caller := mistake.Caller(f); caller != "" {
 			p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
 		}
 	case panicked >= 0 && tests[panicked].Failure.Code != "":
@@ -128,7 +152,7 @@ func describeEffect(tests []*grader.TestResult, isFirst bool) i18n.Text {
 	certain := slices.DeleteFunc(slices.Clone(tests), func(t *grader.TestResult) bool {
 		return Reason(t.Failure) != Reason(tests[0].Failure)
 	})
-	if tests[0].Failure.Cause == nil {
+	if mistake.Key(tests[0].Failure) == "" {
 		certain = tests[:1]
 	}
 	named := certain[max(0, slices.IndexFunc(certain, IsInCourse))]
@@ -147,7 +171,8 @@ func describeEffect(tests []*grader.TestResult, isFirst bool) i18n.Text {
 	return i18n.Sprintf("%v, including %s", "%v，包括 %s", effect, name)
 }
 
-func raceProblem(race grader.Race) Problem {
+// RaceProblem returns the problem of a data race.
+func RaceProblem(race grader.Race) Problem {
 	p := Problem{Kind: Race, Title: race.Title(), Effect: seenIn(race.Test), Tests: []string{race.Test}, Race: &race}
 	if race.Sides() != nil {
 		p.setLine(new(opening.RaceLine(race, 0)))

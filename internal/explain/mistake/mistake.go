@@ -1,0 +1,53 @@
+// Package mistake decides whether two findings show the same mistake. Failures and advice share its key, so a mistake
+// is listed once, whether or not it costs points.
+package mistake
+
+import (
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/internal/facts/linerole"
+)
+
+// Key identifies the mistake behind f by its rule and its function, or by a panic's place and caller. It ignores the
+// line within the function, because two runs can break a rule at different lines for one reason. A cause without lines
+// has only its rule. Key returns "" if nothing is known about the cause.
+//
+// For advice, f is a Failure that has only a Cause.
+func Key(f *grader.Failure) string {
+	c, leads := f.Cause, opening.Leads(f)
+	switch {
+	case c == nil && leads == nil:
+		return ""
+	case c == nil: // only the history of a key quotes code
+		return f.Property + " " + function(leads[0])
+	case len(c.Lines) == 0:
+		return c.Rule
+	case isBarePanic(f):
+		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
+	}
+	return c.Rule + " " + function(leads[0])
+}
+
+// function identifies the function of l. Results of early releases name no functions, so the line stands in.
+func function(l opening.Line) string {
+	if l.Function == "" {
+		return l.Place()
+	}
+	return l.File + " " + l.Function
+}
+
+// isBarePanic reports whether f is a panic whose cause only shows where the program stopped.
+func isBarePanic(f *grader.Failure) bool {
+	c := f.Cause
+	return f.Property == string(check.NoPanic) && c != nil && c.What.IsZero() && opening.Place(f) == f.Code
+}
+
+// Caller returns the place of the call that led to a panic, or "" if the stack has no such frame. The second line of a
+// cause can also be an assignment that explains a bad index.
+func Caller(f *grader.Failure) string {
+	if !isBarePanic(f) || len(f.Cause.Lines) < 2 || f.Cause.Lines[1].Role != linerole.Caller {
+		return ""
+	}
+	return f.Cause.Lines[1].Place()
+}
