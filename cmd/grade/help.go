@@ -229,7 +229,7 @@ func (c *commands) flagsTopic(root *cobra.Command) *cobra.Command {
 		Long: c.Tr(`grade [PART...] [DIR] [flags]
 
 PART is a part of the lab, such as election or 3A, or a test, such as
-election/initial. grade list shows them all.
+election/initial or TestBackup3B. grade list shows them all.
 DIR is a folder made by grade init, or a checkout of MIT 6.824 or 6.5840 from 2016
 or later. It can also be an archive. Without DIR, grade uses the current folder.
 
@@ -237,7 +237,7 @@ Flags:`,
 			`grade [PART...] [DIR] [flags]
 
 PART 是实验的一个部分，例如 election 或 3A，也可以是一项测试，例如
-election/initial；grade list 会把它们全部列出。DIR 是
+election/initial 或 TestBackup3B；grade list 会把它们全部列出。DIR 是
 grade init 生成的文件夹，或 2016 年以来 MIT 6.824 / 6.5840 的代码仓库，也可以是压缩包；
 省略时为当前文件夹。
 

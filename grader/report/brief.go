@@ -34,12 +34,32 @@ func (r *Report) Brief(t *grader.TestResult) {
 // writeBrief explains the failure of p.Example, below a heading with p.Title. Unless isComplete is set, it omits a
 // symptom that only restates the cause.
 func (r *Report) writeBrief(p ranking.Problem, isComplete bool) {
-	f := r.withRelevantEvents(p.Example.Failure)
+	f, o := r.openBrief(p.Example)
+	r.writeBriefStory(p, f, isComplete)
+	r.writeCode(f, o.Code)
+	r.writeLockHolder(f, o.Code)
+	if f.Property == string(check.NoPanic) {
+		r.writeStack(f, o.Code)
+	}
+	r.writeClues(f, o, true)
+
+	r.printf("\n")
+	r.writeHints(f)
+	r.writeCommand(r.msg.moreDetails, r.replayCommand(p.Example))
+}
+
+// openBrief returns a copy of t's failure with only the material for a short explanation, and its opening.
+func (r *Report) openBrief(t *grader.TestResult) (*grader.Failure, opening.Opening) {
+	f := r.withRelevantEvents(t.Failure)
 	o := opening.Of(f)
 	if opening.ShowsStall(f) {
 		f.KeyHistory = nil
 	}
+	return f, o
+}
 
+// writeBriefStory writes the sentences below the heading of p.
+func (r *Report) writeBriefStory(p ranking.Problem, f *grader.Failure, isComplete bool) {
 	story := *f
 	if !isComplete && failsAtItsCause(f) && p.Title != f.Cause.What {
 		// The cause takes the symptom's place, so that the name of the failed check follows it.
@@ -50,18 +70,6 @@ func (r *Report) writeBrief(p ranking.Problem, isComplete bool) {
 	if !p.IsNoteRepeated && f.Property != string(check.NoPanic) { // a panic's stack has the place
 		r.writeSentence(p.Note, r.style.plain)
 	}
-	r.writeCode(f, o.Code)
-	if f.Property == string(check.NoPanic) {
-		r.writeStack(f, o.Code)
-	}
-	r.writeClues(f, o)
-	if !o.Observation.IsZero() {
-		r.writeEvidence(o.Observation)
-	}
-
-	r.printf("\n")
-	r.writeHints(f)
-	r.writeCommand(r.msg.moreDetails, r.replayCommand(p.Example))
 }
 
 // failsAtItsCause reports whether a check of Raft failed at the very step that broke a rule. The symptom then only
@@ -72,8 +80,9 @@ func failsAtItsCause(f *grader.Failure) bool {
 	return isSameStep && ranking.HasSentence(f) && f.Kind == check.Safety && f.Round == 0 && !ranking.IsInService(f)
 }
 
-// writeClues writes the sections that the cause of f and its code leave a need for.
-func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
+// writeClues writes the sections that the cause of f and its code leave a need for. Without withHistory, the caller
+// writes the history of a key.
+func (r *Report) writeClues(f *grader.Failure, o opening.Opening, withHistory bool) {
 	isExplained := f.Unfinished || (ranking.HasSentence(f) && ranking.HasLines(f))
 	hasEvents := len(f.Steps) > 0 || f.KeyHistory != nil
 	if !o.Expected.IsZero() || !o.Found.IsZero() || (len(f.History) > 0 && !hasEvents) {
@@ -90,7 +99,9 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 
 	switch {
 	case f.KeyHistory != nil:
-		r.writeKeyHistory(f.KeyHistory)
+		if withHistory {
+			r.writeKeyHistory(f.KeyHistory)
+		}
 	case len(f.History) > 0, f.Servers > 0 && f.Kind == check.Safety:
 		// A client's wrong result only makes sense together with all earlier operations.
 		r.writeTimelineSection(f)
@@ -111,6 +122,9 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
 	hasPrints := r.writeCausePrints(f)
 	if !isExplained && !hasPrints {
 		r.writeOutput(f, briefOutputLines)
+	}
+	if !o.Observation.IsZero() {
+		r.writeEvidence(o.Observation)
 	}
 }
 

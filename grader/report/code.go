@@ -46,7 +46,6 @@ func (r *Report) writeCode(f *grader.Failure, quotes []opening.Quote) {
 	if others != nil {
 		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.sameStep, strings.Join(others, r.msg.comma))), r.style.plain)
 	}
-	r.writeStackSection(r.msg.lockHolder, f.Cause.Stack, maxFullStackLines, quotes)
 }
 
 func (r *Report) writeQuotes(quotes []opening.Quote) {

@@ -8,10 +8,11 @@
 // # What a report shows
 //
 // Real code has several bugs, and students fix one at a time. Like a compiler, the default report therefore lists the
-// problems. It explains the first one, and gives each other one a row with its place. A verbose report explains every
-// failure.
+// problems. It explains the first one, and gives each other one a row with its place and a command. A verbose report
+// explains every problem.
 //
-// An explanation begins with what went wrong, and continues with the code that ran. The suggested command comes last.
+// A file is read from the top, so a report begins with the first problem. A terminal keeps only the last rows, so with
+// Options.Ending the report ends with that problem's code, and a block with its title, a command and the verdict.
 //
 // The grader can prove that a server broke a rule, but not which line is wrong. So a heading names a mistake only if it
 // is proven, and the quoted code is a path to read. Hints that name a likely cause can mislead students, and the grade

@@ -51,8 +51,10 @@ func (r *Report) Error(err error) {
 	switch {
 	case errors.Is(err, context.Canceled):
 		r.writeHeadline(r.msg.cancelled)
+	case errors.As(err, &be) && CauseOf(err) == Build && r.opts.Ending != nil:
+		r.endWithBuildError(be)
 	case errors.As(err, &be):
-		r.writeBuildError(be)
+		r.writeBuildError(be, false)
 	case errors.As(err, &se) && CauseOf(err) == Usage:
 		r.writeHeadline(r.msg.labBroken)
 		r.printf("\n  %s\n", r.style.accent(sanitize(se.Pos)))
@@ -70,8 +72,8 @@ func (r *Report) Error(err error) {
 
 func (r *Report) writeHeadline(s string) { r.printf("%s\n", r.style.bad(s)) }
 
-func (r *Report) writeBuildError(e *submission.Error) {
-	head := map[submission.Kind]string{
+func (r *Report) buildHeadline(e *submission.Error) string {
+	return map[submission.Kind]string{
 		submission.Usage:     r.msg.buildUsage,
 		submission.Refused:   r.msg.buildRefused,
 		submission.Compile:   r.msg.buildCompile,
@@ -82,9 +84,30 @@ func (r *Report) writeBuildError(e *submission.Error) {
 
 		submission.Unsupported: r.localize(i18n.New("Not graded", "未评分")),
 	}[e.Kind]
-	r.writeHeadline(head)
+}
 
-	for _, same := range groupProblems(e.Problems) {
+// writeBuildError lists the errors in e. With firstIsLast, the first one moves to the end.
+func (r *Report) writeBuildError(e *submission.Error, firstIsLast bool) {
+	r.writeHeadline(r.buildHeadline(e))
+	groups := groupProblems(e.Problems)
+	var last [][]submission.Problem
+	if firstIsLast && len(groups) > 0 {
+		last, groups = groups[:1], groups[1:]
+	}
+
+	r.writeBuildProblems(groups)
+	if e.More > 0 {
+		r.printf("\n  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreProblems, e.More)))
+	}
+	r.writeBuildProblems(last)
+	if e.Kind == submission.Internal {
+		r.printf("\n")
+		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
+	}
+}
+
+func (r *Report) writeBuildProblems(groups [][]submission.Problem) {
+	for _, same := range groups {
 		p := same[0]
 		r.printf("\n")
 		if pos := p.Pos(); pos != "" {
@@ -95,14 +118,6 @@ func (r *Report) writeBuildError(e *submission.Error) {
 			r.writeText("    ", r.localize(p.Advice), r.style.plain)
 		}
 		r.writeRepetitions("    ", same[1:])
-	}
-
-	if e.More > 0 {
-		r.printf("\n  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreProblems, e.More)))
-	}
-	if e.Kind == submission.Internal {
-		r.printf("\n")
-		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
 	}
 }
 

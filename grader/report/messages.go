@@ -72,7 +72,7 @@ type messages struct {
 	skippedTests               string // args: number of skipped tests
 	allPassed, someFailed      string
 	totalPoints                string // args: points, maximum points
-	notGraded                  string
+	notGraded, notGradedWhy    string
 	counts                     string // args: failed tests, total tests, counts by kind of failure
 	courseTests, extraTests    string // args: passed tests, total tests
 	courseTestsBroken          string // args: the position of the first error
@@ -168,11 +168,12 @@ var english = messages{
 	allPassed:        "PASSED",
 	someFailed:       "FAILED",
 	totalPoints:      "%s of %s points",
-	notGraded:        "NOT GRADED  The grader failed. You lose no points.",
+	notGraded:        "NOT GRADED",
+	notGradedWhy:     "The grader failed. You lose no points.",
 	counts:           "%d of %d tests failed (%s)",
 	timings:          "build %s, compile %s, run %s",
 	cachedRuns:       " (runs that passed before with the same code: %d)",
-	stopped:          "FAILED  stopped after %d of %d tests",
+	stopped:          "stopped after %d of %d tests",
 	stoppedWhy:       "The tests so far took a lot of work. Add --all to run the rest and see your points.",
 	skippedTests:     "%d left out",
 	firstCause:       "%s fails. The full report follows.",
@@ -277,11 +278,12 @@ var chinese = messages{
 	allPassed:        "通过",
 	someFailed:       "未通过",
 	totalPoints:      "%s 分（满分 %s）",
-	notGraded:        "未能评分  评分器出错，不扣分。",
+	notGraded:        "未能评分",
+	notGradedWhy:     "评分器出错，不扣分。",
 	counts:           "%[2]d 项测试中 %[1]d 项失败（%[3]s）",
 	timings:          "构建 %s，编译成机器码 %s，运行 %s",
 	cachedRuns:       "（用同样的代码之前已通过的运行：%d 次）",
-	stopped:          "未通过  共 %[2]d 项测试，运行 %[1]d 项后停止",
+	stopped:          "共 %[2]d 项测试，运行 %[1]d 项后停止",
 	stoppedWhy:       "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
 	skippedTests:     "略过 %d 项",
 	firstCause:       "%s 未通过。完整的报告稍后给出。",

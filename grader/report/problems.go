@@ -1,10 +1,12 @@
 package report
 
 // This file writes the list of problems. Its model is a compiler's list of errors: the first problem is explained, and
-// each other one gets a row with its place. Data races share a row, and so does advice.
+// each other one gets a row with its place and a command. Data races share a row, and so does advice. So do the failures
+// without a known cause, which count as no problem.
 //
 //	Problem 2: server 1 panicked: cannot apply (fails 3 tests, including agreement/unread)
 //	  raft/apply.go:39, in applier
+//	  More details: grade --run agreement/unread --seed 1 --seeds 1
 //	Problems 3-5: Advice that costs no points. Add -v to read it.
 
 import (
@@ -25,24 +27,30 @@ const maxWarnings = 3
 // verbose version of a batch's feedback, and needs it all for an appeal.
 func (r *Report) isComplete(res *grader.Result) bool { return r.opts.Verbose || isStored(res) }
 
-// writeProblems writes the problems of res. If the report is verbose, or only one test ran, all failures come first in
-// full detail.
-func (r *Report) writeProblems(res *grader.Result) {
-	r = r.listWithheld(res)
-	problems := r.withChosenExample(ranking.Problems(res))
+// hasOneTest reports whether the student has selected a single test.
+func hasOneTest(res *grader.Result) bool {
 	count := countTests(res.Parts...)
-	isDetailed := r.opts.Verbose || count.ran+count.skipped+len(res.Further) == 1
-	if isDetailed {
-		for _, t := range slices.Concat(slices.Concat(ranking.Groups(res), ranking.ExtraGroups(res))...) {
-			r.writeFailure(t, r.isComplete(res))
+	return count.ran+count.skipped+len(res.Further) == 1
+}
+
+// isDetailed reports whether the failures of res are explained in full detail.
+func (r *Report) isDetailed(res *grader.Result) bool { return r.opts.Verbose || hasOneTest(res) }
+
+// writeProblems writes the problems of res from the given index on, and the failures that belong to none. A detailed
+// report first explains one failure for each of these problems.
+func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, from int) {
+	isDetailed := r.isDetailed(res)
+	for i, p := range problems {
+		if isDetailed && i >= from && p.Example != nil {
+			r.writeFailure(p.Example, r.isComplete(res))
 		}
-		if len(problems) == 1 && problems[0].Example != nil && problems[0].Example.Max > 0 && !r.opts.Verbose {
-			return // the only row would repeat the failure
-		}
+	}
+	if isDetailed && len(problems) == 1 && problems[0].Example != nil && problems[0].Example.Max > 0 && !r.opts.Verbose {
+		return // the only row would repeat the failure
 	}
 
 	followsRow := false
-	for i := 0; i < len(problems); i++ {
+	for i := from; i < len(problems); i++ {
 		p := problems[i]
 		folded := r.foldedAt(res, problems, i)
 		explains := folded == nil && r.explains(res, p, i == 0) && !(isDetailed && p.Example != nil)
@@ -60,31 +68,94 @@ func (r *Report) writeProblems(res *grader.Result) {
 		default:
 			r.writeProblemRow(p, r.problemLabel(i, len(problems)))
 		}
-		if p.Race != nil && !explains {
-			r.writeRacesCommand(res.Races())
-		}
 		if r.isComplete(res) && p.Example != nil {
-			r.writeTestNames(p)
+			r.writeTestNames(p.Tests)
 		}
+
+		switch {
+		case explains:
+		case p.Race != nil:
+			r.writeRacesCommand(res.Races())
+		case folded == nil && !isDetailed:
+			r.writeCommand(r.msg.moreDetails, r.commandFor(p))
+		}
+	}
+
+	if tests := ranking.Unexplained(res); tests != nil {
+		if !followsRow {
+			r.printf("\n")
+		}
+		r.writeUnexplained(tests, r.isComplete(res))
 	}
 }
 
-// listWithheld writes what the sandbox withheld from any failing run, and returns the Report for the problems.
-func (r *Report) listWithheld(res *grader.Result) *Report {
-	var failures []*grader.Failure
+// commandFor returns the command that explains p in detail, or "" if seeds are hidden.
+func (r *Report) commandFor(p ranking.Problem) string {
+	switch {
+	case r.opts.HideSeeds:
+		return ""
+	case p.Race != nil:
+		return r.withFlags(p.Race.Command())
+	case p.Example != nil:
+		return r.replayCommand(p.Example)
+	case r.opts.Replay == nil:
+		return "" // a passing run has no command of its own, and only the caller knows the flags for one
+	}
+
+	// Options.Replay reads the run from a Failure.
+	t := &grader.TestResult{Failure: &grader.Failure{Seed: p.Advice.Seed}}
+	t.Part, t.Name, _ = strings.Cut(p.Advice.Test, "/")
+	t.Failure.Replay = fmt.Sprintf("grade --run %s --seed %d --seeds 1", p.Advice.Test, p.Advice.Seed)
+	return r.replayCommand(t)
+}
+
+// Limits for the row of unexplained failures, unless the report is complete.
+const (
+	maxUnexplainedMessages = 3 // with more tests, the row has only their names
+	maxUnexplainedNames    = 10
+)
+
+// writeUnexplained writes one row for the failing tests that belong to no problem.
+func (r *Report) writeUnexplained(tests []*grader.TestResult, isComplete bool) {
+	text := i18n.New("1 more test fails. Run it alone to look for its cause.",
+		"另有 1 项测试失败。单独运行它，可以查找原因。")
+	if len(tests) > 1 {
+		text = i18n.Sprintf("%d more tests fail. Run one alone to look for its cause.",
+			"另有 %d 项测试失败。单独运行其中一项，可以查找原因。", len(tests))
+	}
+	r.writeLabeled("", r.localize(i18n.New("Not explained: ", "未查明原因：")), r.localize(text), r.style.bad)
+
+	if isComplete || len(tests) <= maxUnexplainedMessages {
+		for _, t := range tests {
+			r.writeLabeled("  ", fullName(t)+": ", r.formatInLine(t.Failure.Message), r.style.plain)
+		}
+	} else {
+		r.writeText("  ", r.msg.joinAtMost(maxUnexplainedNames, fullNames(tests)), r.style.plain)
+	}
+	r.writeCommand(r.msg.moreDetails, r.replayCommand(tests[0]))
+}
+
+// failuresOf returns the failures of the tests that count.
+func failuresOf(res *grader.Result) (failures []*grader.Failure) {
 	for _, t := range ranking.FailingTests(res) {
 		failures = append(failures, t.Failure)
 	}
-	sentences := opening.Withheld(failures...)
-	if sentences == nil {
-		return r
-	}
+	return failures
+}
 
-	r.printf("\n")
-	r.writeWithheld(sentences)
-	rest := *r
-	rest.hasListedWithheld = true
-	return &rest
+// listWithheld writes what the sandbox withheld from any of the failing runs.
+func (r *Report) listWithheld(failures []*grader.Failure) {
+	if sentences := opening.Withheld(failures...); sentences != nil {
+		r.printf("\n")
+		r.writeWithheld(sentences)
+	}
+}
+
+// skippingWithheld returns a Report whose explanations don't repeat what listWithheld writes for the failures.
+func (r *Report) skippingWithheld(failures []*grader.Failure) *Report {
+	clone := *r
+	clone.hasListedWithheld = opening.Withheld(failures...) != nil
+	return &clone
 }
 
 // explains reports whether a problem gets more than a row.
@@ -93,7 +164,7 @@ func (r *Report) explains(res *grader.Result, p ranking.Problem, isFirst bool) b
 		// The explanation is short, and replaces vet's finding about the same variable.
 		return res.Status != grader.Failed || r.isComplete(res)
 	}
-	return isFirst || (p.Advice != nil && r.isComplete(res))
+	return isFirst || (p.Advice != nil && (r.isComplete(res) || hasOneTest(res)))
 }
 
 // foldedAt returns the problems from index i on that share one row, or nil. A problem that fails a test is never
@@ -178,16 +249,20 @@ func (r *Report) explainProblem(res *grader.Result, p ranking.Problem, label str
 	switch {
 	case p.Race != nil:
 		r.writeRace(*p.Race)
+		r.writeCommand(r.msg.reproduce, r.commandFor(p))
 	case p.Advice != nil:
 		r.writeSentence(p.Advice.Detail, r.style.plain)
 		r.writeQuotes(p.Advice.Code)
+		if !hasOneTest(res) {
+			r.writeCommand(r.msg.reproduce, r.commandFor(p))
+		}
 	default:
 		r.writeBrief(p, r.isComplete(res))
 	}
 }
 
-func (r *Report) writeTestNames(p ranking.Problem) {
-	r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", strings.Join(p.Tests, r.msg.comma)), r.style.dim)
+func (r *Report) writeTestNames(names []string) {
+	r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", strings.Join(names, r.msg.comma)), r.style.dim)
 }
 
 // formatInLine returns a text as one line of limited length.

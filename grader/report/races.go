@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/internal/explain/ranking"
 )
 
 // Unless a report is verbose, it shortens its lists to these lengths.
@@ -23,6 +24,14 @@ const (
 // Races describes the first few data races in the list. For the remaining races, it only names the variables. A
 // verbose report describes all races, with their stacks.
 func (r *Report) Races(list []grader.Race) {
+	if r.opts.Ending != nil {
+		r.endWithRaces(list)
+	} else {
+		r.listRaces(list)
+	}
+}
+
+func (r *Report) listRaces(list []grader.Race) {
 	shown := len(list)
 	if !r.opts.Verbose {
 		shown = min(shown, shownRaces)
@@ -30,6 +39,7 @@ func (r *Report) Races(list []grader.Race) {
 	for _, race := range list[:shown] {
 		r.writeSection(r.localize(race.Title()), "")
 		r.writeRace(race)
+		r.writeCommand(r.msg.reproduce, r.commandFor(ranking.RaceProblem(race)))
 	}
 
 	if rest := list[shown:]; len(rest) > 0 {
@@ -57,9 +67,6 @@ func (r *Report) writeRace(race grader.Race) {
 		r.writeSentence(text, r.style.plain)
 	}
 	r.writeSentence(race.FullAdvice(), r.style.plain)
-	if !r.opts.HideSeeds {
-		r.writeCommand(r.msg.reproduce, r.withFlags(race.Command()))
-	}
 }
 
 // withFlags completes a suggested command with Options.WithFlags.

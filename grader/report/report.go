@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
 // Options control how a report looks.
@@ -19,7 +20,7 @@ type Options struct {
 	Width   int    // in terminal columns, limited to 40–120; 0 means 80
 	Color   bool
 	ASCII   bool // draw with ASCII instead of line-drawing characters
-	Verbose bool // show all failures in full
+	Verbose bool // list all tests, and explain each problem in full
 	Budgets bool // add a table of the tests' limits, such as RPC counts, and the measured values
 	State   bool // show all variables of the servers, not only the most relevant ones
 	Hints   int  // how many hints to show; see also grader.Failure.GeneralHints
@@ -49,6 +50,9 @@ type Options struct {
 	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
 	// student's lab and folder.
 	WithFlags func(command string) string
+	// Ending, if not nil, orders the output of [Report.Result], [Report.Races] and [Report.Error] for a terminal: the
+	// first problem comes last, followed by a closing block. It serves the grade command, and its type is internal.
+	Ending *ending.Ending
 }
 
 // A Report renders results and errors to an io.Writer, with fixed [Options].
@@ -61,7 +65,7 @@ type Report struct {
 
 	// brief is set during [Report.Brief], which omits unhelpful stacks, events and waits even if opts.Verbose is set.
 	brief bool
-	// hasListedWithheld is set if the report has begun with what the sandbox withheld, so that no failure repeats it.
+	// hasListedWithheld is set if the report has its own section on what the sandbox withheld, so that no failure repeats it.
 	hasListedWithheld bool
 }
 

@@ -22,6 +22,13 @@ func (r *Report) writeStack(f *grader.Failure, shown []opening.Quote) {
 	r.writeStackSection(r.msg.stack, f.Stack, lines, shown)
 }
 
+// writeLockHolder writes the stack of the goroutine that holds the lock in a deadlock.
+func (r *Report) writeLockHolder(f *grader.Failure, shown []opening.Quote) {
+	if f.Cause != nil {
+		r.writeStackSection(r.msg.lockHolder, f.Cause.Stack, maxFullStackLines, shown)
+	}
+}
+
 func (r *Report) writeStackSection(title, stack string, lines int, shown []opening.Quote) {
 	if stack != "" && (r.omitsNothing() || !onlyRepeats(stack, shown)) {
 		r.writeSection(title, "")

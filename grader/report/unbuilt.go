@@ -5,12 +5,11 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/advice"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// writeUnbuilt explains why some tests couldn't run, if they need a package that doesn't build.
-func (r *Report) writeUnbuilt(res *grader.Result) {
-	e := advice.BuildError(res)
+// writeUnbuilt explains why some tests couldn't run, if they need a package that doesn't build. e may be nil.
+func (r *Report) writeUnbuilt(res *grader.Result, e *submission.Error, firstIsLast bool) {
 	if e == nil {
 		return
 	}
@@ -30,7 +29,10 @@ func (r *Report) writeUnbuilt(res *grader.Result) {
 	}
 
 	r.printf("\n")
-	r.writeBuildError(e)
+	r.writeBuildError(e, firstIsLast)
+	if names == nil { // a course file hides the tests
+		return
+	}
 	r.printf("\n")
 	r.writeSentence(i18n.Sprintf(
 		"These tests need that code, so they didn't run and earn no points: %s.",

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -50,24 +49,6 @@ func (c *Session) Args(least, most int) cobra.PositionalArgs {
 		use := strings.TrimSuffix(cmd.CommandPath(), " "+cmd.Name()) + " " + cmd.Use
 		return i18n.Errorf("%s takes %s, %s; usage: %s", "%s %s，%s；用法：%s", cmd.CommandPath(), want, found, use)
 	}
-}
-
-// TranslateGoFlags returns a copy of args in which the flags of "go test" are replaced by this command's equivalents.
-// For example, -count=5 becomes --seeds=5. A leading --version becomes the subcommand "version".
-func TranslateGoFlags(args []string) []string {
-	args = slices.Clone(args)
-	for i, arg := range args {
-		name, _, _ := strings.Cut(arg, "=")
-		switch {
-		case arg == "--":
-			return args
-		case i == 0 && (arg == "--version" || arg == "-version"):
-			args[i] = "version"
-		case goTestFlags[name] != "" && (i == 0 || args[i-1] != "--run"):
-			args[i] = goTestFlags[name] + arg[len(name):]
-		}
-	}
-	return args
 }
 
 // FlagError is cobra's hook for flag errors. For an unknown flag, it suggests the flags with a similar name. For -race,
@@ -127,6 +108,3 @@ func IsTypo(a, b string) bool {
 	}
 	return false
 }
-
-// goTestFlags maps flags of go test to the equivalent flags of grade.
-var goTestFlags = map[string]string{"-run": "--run", "-count": "--seeds", "-json": "--json", "-help": "--help"}

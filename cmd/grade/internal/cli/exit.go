@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
 // Exit codes. `grade help exit-codes` explains them.
@@ -37,9 +38,15 @@ func NoVerdict(err error) error {
 	return noVerdict{err}
 }
 
-// ExitCode prints the error that a command returned, if any, and returns the exit code for the process. args is the
-// command line.
-func (c *Session) ExitCode(err error, args []string) int {
+// ExitCode prints the end of the final report and the error that a command returned, if any. It returns the exit code
+// for the process.
+func (c *Session) ExitCode(err error) int {
+	// An interruption leaves a finished report valid, so the report stays last. Any other error matters more.
+	if report.CauseOf(err) != report.Interrupt {
+		c.WriteEnding()
+	}
+	defer c.WriteEnding()
+
 	var code ExitWith
 	var nv noVerdict
 	switch {
@@ -52,7 +59,8 @@ func (c *Session) ExitCode(err error, args []string) int {
 		if c.JSON {
 			c.Stdout.Write(report.ErrorJSON(err))
 		} else {
-			c.Report(c.Stderr, report.Options{}).Error(err)
+			end := &ending.Ending{Out: c.Stderr, Command: c.CommandLine()}
+			c.Report(c.Stderr, report.Options{Ending: end}).Error(err)
 		}
 
 		switch report.CauseOf(err) {
@@ -68,7 +76,7 @@ func (c *Session) ExitCode(err error, args []string) int {
 
 	// Any other error is a mistake in the command line. Cobra stops parsing at the first mistake, so it may have
 	// missed a later --json or --lang.
-	c.readCommonFlags(args)
+	c.readCommonFlags(c.args)
 	message := i18n.Message(err).In(c.Lang)
 	if c.JSON {
 		c.Stdout.Write(report.UsageJSON(errors.New(message)))

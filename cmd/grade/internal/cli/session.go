@@ -8,6 +8,7 @@
 package cli
 
 import (
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -33,12 +34,14 @@ type Session struct {
 	Code         *Code          // the student's folder, from which reports quote code; may be nil
 	CodeDir      string         // the path of Code; "" for the current folder or a temporary copy
 	tempDirs     []string
+	args         []string     // the command line
+	ending       bytes.Buffer // the end of the final report, until WriteEnding prints it
 }
 
 // NewSession returns the session for the command line args. The language comes from --lang, or else from the system's
 // locale.
 func NewSession(args []string, stdout, stderr io.Writer) *Session {
-	c := &Session{Stdout: stdout, Stderr: stderr, Lang: locale("LC_MESSAGES"), Started: time.Now()}
+	c := &Session{Stdout: stdout, Stderr: stderr, Lang: locale("LC_MESSAGES"), Started: time.Now(), args: args}
 
 	// Read --lang now, without waiting for cobra. The help texts are translated when the commands are built, which
 	// happens before cobra parses the flags.

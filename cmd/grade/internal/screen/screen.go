@@ -24,13 +24,16 @@ import (
 type Page struct {
 	Head, Body, Keys string
 	More             string // appended to Keys if Body continues below the visible lines
+
+	FromEnd bool   // the end of Body matters most, so the page opens there
+	Earlier string // appended to Keys if the screen shows the end of Body, but not its beginning
 }
 
 // A ScrollTarget selects the part of a new page that Show scrolls to.
 type ScrollTarget int
 
 const (
-	Top    ScrollTarget = iota // the first line
+	Start  ScrollTarget = iota // the first line, or the last one for a page with FromEnd
 	Stay                       // the current scroll position
 	Change                     // the first line that differs from the previous page
 )
@@ -48,6 +51,7 @@ type Screen struct {
 	page          Page
 	lines         []string // page.Body, wrapped to the terminal's width
 	top           int      // index in lines of the first visible line
+	showsEnd      bool     // the last line stays visible if the page or the terminal changes
 	status        string
 	drawn         []string // the rows that the terminal currently shows
 }
@@ -169,6 +173,7 @@ func (s *Screen) scroll(key string) bool {
 		return false
 	}
 
+	s.showsEnd = false
 	s.draw()
 	return true
 }
@@ -182,9 +187,10 @@ func (s *Screen) Show(p Page, at ScrollTarget) {
 	s.lines = wrap(strings.Trim(p.Body, "\n"), s.columns)
 
 	switch at {
-	case Top:
-		s.top = 0
+	case Start:
+		s.top, s.showsEnd = 0, p.FromEnd
 	case Change:
+		s.showsEnd = false
 		i := 0
 		for i < min(len(old), len(s.lines)) && old[i] == s.lines[i] {
 			i++
@@ -218,11 +224,16 @@ func (s *Screen) height() int { return max(0, s.rows-2-len(s.statusLines())) }
 // frame returns the text for every row of the terminal. It also clamps s.top to the valid range.
 func (s *Screen) frame() []string {
 	body := make([]string, s.height())
+	if s.showsEnd {
+		s.top = len(s.lines)
+	}
 	s.top = max(0, min(s.top, len(s.lines)-len(body)))
 	keys := s.page.Keys
 	visible := copy(body, s.lines[s.top:])
 	if s.top+visible < len(s.lines) {
 		keys += "   " + s.page.More
+	} else if s.top > 0 && s.page.Earlier != "" {
+		keys += "   " + s.page.Earlier
 	}
 
 	// A bar is one full row in reverse video.

@@ -41,10 +41,27 @@ func TestScrolling(t *testing.T) {
 	// Each case maps the typed keys to the numbers of the two lines that are then visible.
 	for keys, want := range map[string]string{"": "12", "k": "12", "\x1b[B": "23", " ": "34", "G\x1bOA": "56", "jqj": "23"} {
 		s := &Screen{out: io.Discard, columns: 10, rows: 5}
-		s.Show(Page{Body: "1\n2\n3\n4\n5\n6\n7\n"}, Top)
+		s.Show(Page{Body: "1\n2\n3\n4\n5\n6\n7\n"}, Start)
 		s.readKeys(strings.NewReader(keys), nil)
 		if got := s.drawn[1] + s.drawn[2]; got != want {
 			t.Errorf("%q shows the lines %s, expected %s", keys, got, want)
 		}
 	}
+}
+
+func TestAPageFromTheEndStaysThereUntilTheUserScrolls(t *testing.T) {
+	s := &Screen{out: io.Discard, columns: 10, rows: 5}
+	check := func(when, want string) {
+		t.Helper()
+		if got := s.drawn[1] + s.drawn[2]; got != want {
+			t.Errorf("%s: got the lines %s, expected %s", when, got, want)
+		}
+	}
+
+	s.Show(Page{Body: "3\n4\n5\n6", FromEnd: true}, Start)
+	check("at first", "56")
+	s.Show(Page{Body: "1\n2\n3\n4\n5\n6", FromEnd: true}, Stay)
+	check("with more lines above", "56")
+	s.readKeys(strings.NewReader("k"), nil)
+	check("after scrolling up", "45")
 }

@@ -1,7 +1,7 @@
 package student
 
 // This file interprets positional arguments. In any order, they can name parts of a lab (election or 3A), single tests
-// (election/initial), and the folder to grade.
+// (election/initial or TestInitialElection3A), and the folder to grade.
 
 import (
 	"os"
@@ -41,6 +41,14 @@ func testNamed(lab *grader.Lab, word string) *script.Test {
 	return successor
 }
 
+// goTestName matches the name of a function that "go test" runs. Such a name needs no quoting in a pattern.
+var goTestName = regexp.MustCompile(`^Test\w+$`)
+
+// isCourseTest reports whether word is a name that some year of the MIT course has for a test of the lab.
+func isCourseTest(lab *grader.Lab, word string) bool {
+	return goTestName.MatchString(word) && grader.Spec{Match: regexp.MustCompile("(?i)^" + word + "$")}.Check(lab) == nil
+}
+
 // exactPattern returns a value for --run that matches a single test of the part p. The parameter `typed` is the part's
 // name as the user typed it. The pattern normally uses p.Name instead. But it keeps an alias such as 5A if the alias
 // means different parts in different years of the MIT course.
@@ -65,13 +73,17 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	var tests, parts []string
 	for _, arg := range args {
 		switch t := testNamed(lab, arg); {
-		case isDir(arg) || (t == nil && partNamed(lab, arg) == nil):
+		case isDir(arg):
 			rest = append(rest, arg)
 		case t != nil:
 			part, _, _ := strings.Cut(arg, "/")
 			tests = append(tests, exactPattern(t.Part, part, t.Name))
-		default:
+		case partNamed(lab, arg) != nil:
 			parts = append(parts, "^"+regexp.QuoteMeta(arg)+"/")
+		case isCourseTest(lab, arg):
+			tests = append(tests, "^"+arg+"$")
+		default:
+			rest = append(rest, arg)
 		}
 	}
 

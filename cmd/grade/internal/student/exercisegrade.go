@@ -72,6 +72,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 		if err := c.grade(ctx, g, f, nil, nil); err != nil {
 			return true, err
 		}
+		c.WriteEnding()
 		r.writeText(c.Stdout, c.Tr("Your Raft is complete. %s has the last exam, and then saves your code for your year of "+
 			"MIT's course.", "你的 Raft 完成了。%s 里有最后一场测验，之后可以按 MIT 课程的年份保存你的代码。",
 			c.continueCommand(g)))

@@ -123,6 +123,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 
 	if g.checksLab && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
+		c.WriteEnding() // the verdict is not the command's last word
 		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe tests pass, but the lab has a mistake, which is described above.\n",
 			"\n测试都通过了，但实验本身有错，见上面的说明。\n"))
 		return cli.ExitWith(cli.ExitFailed)

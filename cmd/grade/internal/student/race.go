@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/race"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
 // RaceCommand returns grade race, which runs tests under the grader's data race detector.
@@ -77,8 +78,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 	case errors.Is(err, context.Canceled):
 		// With --json, print nothing, because a script couldn't tell a partial result from a complete one.
 		if res != nil && !c.JSON {
-			c.Print("Interrupted, so this covers only the finished runs.\n", "已中断，以下结果只包括已完成的运行。\n")
-			c.printRaces(res, g, full)
+			c.printRaces(res, g, full, true)
 		}
 		return cli.ExitWith(cli.ExitInterrupted)
 	case err != nil:
@@ -88,7 +88,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 			return err
 		}
 	default:
-		c.printRaces(res, g, full)
+		c.printRaces(res, g, full, false)
 	}
 
 	if len(res.Races) > 0 {
@@ -97,20 +97,28 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 	return nil
 }
 
-// printRaces prints the result of grade race. If full is set, it includes the stacks of each race.
-func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
+// summarizeRaces returns the last line of grade race.
+func (c *Commands) summarizeRaces(res *race.Result) string {
 	switch {
 	case len(res.Races) > 0:
-		c.Print("Data races: %d\n", "数据竞争：%d 处\n", len(res.Variables))
+		return c.Tr("Data races: %d", "数据竞争：%d 处", len(res.Variables))
 	case len(res.Cut) > 0:
-		c.Print("The check stopped early in %d of %d runs, and found no data races in the part that it checked.\n",
-			"检查在 %d 次运行（共 %d 次）中提前停止，已检查的部分没有数据竞争。\n", len(res.Cut), res.Runs)
-	default:
-		c.Print("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.\n",
-			"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。\n", res.Runs, res.Tests)
+		return c.Tr("The check stopped early in %d of %d runs, and found no data races in the part that it checked.",
+			"检查在 %d 次运行（共 %d 次）中提前停止，已检查的部分没有数据竞争。", len(res.Cut), res.Runs)
+	}
+	return c.Tr("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.",
+		"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。", res.Runs, res.Tests)
+}
+
+// printRaces prints the result of grade race. If full is set, it includes the stacks of each race.
+func (c *Commands) printRaces(res *race.Result, g *grading, full, interrupted bool) {
+	end := ending.Ending{Summary: c.summarizeRaces(res)}
+	if interrupted {
+		end.Summary = c.Tr("Interrupted, so this covers only the finished runs. %s",
+			"已中断，结果只包括已完成的运行。%s", end.Summary)
 	}
 
-	c.Report(c.Stdout, report.Options{Verbose: true, WithFlags: g.withFlags}).Races(res.Variables)
+	c.FinalReport(report.Options{Verbose: true, WithFlags: g.withFlags}, end).Races(res.Variables)
 	if full {
 		for _, r := range res.Races {
 			fmt.Fprintln(c.Stdout)

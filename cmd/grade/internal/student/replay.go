@@ -23,6 +23,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
+	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
 // replayFlags are the flags of grade replay.
@@ -227,6 +228,18 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	}
 
 	f.show.Replay = g.fileReplayCommand(file, dirs)
+	if p.test.Status == grader.Passed && !c.JSON {
+		if err := p.findAdvice(ctx); err != nil {
+			return cli.NoVerdict(err)
+		}
+		// Any of the runs may have the advice.
+		f.show.Replay = func(t *grader.TestResult) string {
+			one := *g
+			one.seed, one.seeds = t.Failure.Seed, 1
+			return one.fileReplayCommand(file, dirs)(t)
+		}
+	}
+
 	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: p.failure, Work: g.options(run)}
 	if !p.savedServer {
 		o = g.withEvidence(ctx, program, o)
@@ -256,6 +269,28 @@ func (p *replayOutcome) tryMoreSeeds(ctx context.Context, g *grading, run *repor
 	p.failure = p.failure.WithSeed(last.Seed)
 	p.test, _, err = grader.Replay(ctx, p.program, p.failure)
 	return err
+}
+
+// findAdvice finds the source lines of the rules that the passing runs of a saved failure break.
+func (p *replayOutcome) findAdvice(ctx context.Context) error {
+	if p.countRunsWithWrongSteps() == 0 {
+		return nil
+	}
+	program, _, err := p.failure.On(p.program) // the file has its own version of the test
+	if err != nil {
+		return err
+	}
+	return grader.FindCauses(ctx, program, explain.Alone(p.test))
+}
+
+// countRunsWithWrongSteps counts the runs in which a server breaks a rule of Raft.
+func (p *replayOutcome) countRunsWithWrongSteps() (n int) {
+	for _, run := range p.test.Runs {
+		if len(run.WrongSteps) > 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // replayTest repeats the first failing run of the test that the flags and the arguments select.
@@ -309,7 +344,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 			return cli.NoVerdict(err)
 		}
 	}
-	f.show.Replay = g.replayCommand
+	f.show.Replay, f.show.WithFlags = g.replayCommand, g.withFlags
 	return c.reportReplay(ctx, f, p, run)
 }
 
@@ -346,7 +381,7 @@ type replayOutcome struct {
 // conclusion says what was run and found. It never calls a bug fixed, because no number of passing runs proves that.
 func (p *replayOutcome) conclusion() i18n.Text {
 	f := p.test.Failure
-	runs := len(p.test.Runs)
+	runs, broken := len(p.test.Runs), p.countRunsWithWrongSteps()
 	switch {
 	case f != nil && p.passedFirst != nil:
 		return i18n.Sprintf("Seed %d passes, but seed %d fails at %.6f s of virtual time.",
@@ -354,6 +389,11 @@ func (p *replayOutcome) conclusion() i18n.Text {
 	case f != nil:
 		return i18n.Sprintf("The run fails at %.6f s of virtual time.",
 			"运行在虚拟时间 %.6f s 时失败。", time.Duration(f.Time).Seconds())
+	case broken == 1 && runs == 1:
+		return i18n.New("The run passed, but it breaks a rule of Raft.", "运行通过了，但它违反了 Raft 的规则。")
+	case broken > 0:
+		return i18n.Sprintf("%d runs passed, but a rule of Raft is broken in %d of them.",
+			"%d 次运行通过，但其中 %d 次违反了 Raft 的规则。", runs, broken)
 	case p.savedServer:
 		return i18n.Sprintf("Runs that passed: %d. They used the saved server. To run your own code, name its folder.",
 			"%d 次运行通过，用的是保存的服务器。要运行你自己的代码，请指定它的文件夹。", runs)
@@ -389,7 +429,7 @@ func (c *Commands) reportReplay(
 	}
 
 	out := c.HumanOutput()
-	rep := c.Report(out, f.show)
+	rep := c.FinalReport(f.show, ending.Ending{Summary: p.conclusion().In(c.Lang)})
 	if p.savedServer {
 		code, err := r.Code()
 		if err != nil {
@@ -397,13 +437,12 @@ func (c *Commands) reportReplay(
 		}
 		rep = rep.WithCode(code)
 	}
-	if tr.Failure != nil {
-		rep.Failure(tr)
-		fmt.Fprintln(out)
-	} else {
+	if tr.Failure == nil {
 		rep.Test(tr)
 	}
-	rep.Text("", p.conclusion().In(c.Lang))
+	res := withElapsed(explain.Alone(tr), time.Since(c.Started))
+	res.Status = tr.Status
+	rep.Result(res)
 	if tr.Failure == nil && r.Scenario() != nil && len(tr.Runs) < f.seeds {
 		rep.Text("", c.Tr("The remaining seeds don't count, because the script's checks may hold only for its own seed.",
 			"其余的种子不计入结果，因为脚本中的检查可能只对它自己的种子成立。"))

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
 // findWarnings adds data races to res. If all visible tests passed, it also adds the findings of grade vet.
@@ -62,10 +63,7 @@ func (c *Commands) showResult(
 
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
-	if e := g.unlistedBuildError(res); e != nil {
-		c.Report(c.HumanOutput(), o).Error(e)
-	}
-	c.Report(c.HumanOutput(), o).Result(withElapsed(shown, time.Since(c.Started)))
+	c.FinalReport(o, ending.Ending{BuildError: g.unlistedBuildError(res)}).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
 		return nil, 0, cli.NoVerdict(err)
 	}
@@ -102,7 +100,9 @@ func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) 
 	case s.screen != nil:
 		s.screen.Show(s.subject.page(), screen.Stay)
 	default:
-		s.subject.printRaces(res)
+		if exercise, ok := r.subject.(*exerciseWatch); ok { // without the screen, no other report precedes the search
+			exercise.printRaces(res)
+		}
 	}
 	return res
 }

@@ -54,7 +54,7 @@ func (s *finaleWatch) page() screen.Page {
 		head = c.Tr("You have built Raft", "你实现了 Raft")
 		r.writeText(&b, s.headline())
 	} else if s.last.subject == s {
-		b.WriteString("\n" + s.labWatch.text())
+		b.WriteString("\n" + s.labWatch.section())
 		r.writeText(&b, s.warning())
 	} else if s.saved != "" {
 		// The tests are still running. That deserves a warning only if the learner has already taken the code.
@@ -107,7 +107,7 @@ func (s *finaleWatch) save(course steps.Course) error {
 			"需要 Go 1.24 或更新的版本。",
 		file, strings.Join(slices.Sorted(maps.Keys(files)), s.c.Tr(", ", "、")))
 	if s.screen != nil {
-		s.screen.Show(s.page(), screen.Top)
+		s.screen.Show(s.page(), screen.Start)
 	} else {
 		fmt.Fprintln(s.c.Stdout, s.saved)
 		if !s.hasPassed() {

@@ -3,7 +3,6 @@ package student
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -12,6 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
@@ -45,14 +46,15 @@ func (s *labWatch) prepare(
 		g.showCause = s.showCause
 	}
 
-	verbose := s.f.show.Verbose
+	verbose, redraws := s.f.show.Verbose, s.screen != nil
 	return func(ctx context.Context, o explain.Options) (r watchResult) {
 		r.program, r.res, r.err = g.grade(ctx, run)
 		if r.err == nil {
 			r.explainable = r.res
 			r.err = g.explain(ctx, r.program, r.res, o, run)
-			// A course file is applied only once, so the data races must be known by then.
-			r.defersWarnings = g.course == nil && g.defersWarnings(r.res, verbose)
+			// A course file is applied only once, so the data races must be known by then. And only the full-screen
+			// display can add them to a report later.
+			r.defersWarnings = g.course == nil && redraws && g.defersWarnings(r.res, verbose)
 		}
 		return r
 	}
@@ -69,8 +71,6 @@ func (s *labWatch) compare(r *watchResult) {
 		r.change.From = r.change.To
 	}
 }
-
-func (s *labWatch) printRaces(res *grader.Result) { report.New(s.c.Stdout, s.options()).RaceNote(res) }
 
 func (s *labWatch) revealHint() bool {
 	if !s.hasHint() {
@@ -89,41 +89,80 @@ func (s *labWatch) navigate(key rune) error {
 	return nil
 }
 
-// text returns the report of the last result. After a retry of the failed tests, it omits the points, which the
-// student could mistake for the full grade.
+// text returns the report of the last result, which ends like that of a grading. After a retry of the failed tests, it
+// omits the points, which the student could mistake for the full grade.
 func (s *labWatch) text() string {
-	var b bytes.Buffer
-	r := report.New(&b, s.options())
-	switch t := s.last.testToFix(); {
+	var b, last strings.Builder
+	o := s.options()
+	o.Ending = &ending.Ending{
+		Out: &last, Command: s.c.CommandLine(), Remark: s.summarizeChange(), BuildError: s.last.unlisted,
+	}
+	switch r := report.New(&b, o); {
 	case s.last.err != nil:
 		r.Error(s.last.err)
-	case s.last.retried && t != nil:
+	case s.last.retried && s.last.testToFix() != nil:
+		o.Ending.Summary = s.c.Tr("Tests that still fail: %d", "仍然失败的测试：%d 项", len(ranking.FailingTests(s.last.res)))
+		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		s.last.change.Write(&b, s.options())
-		if s.f.show.Verbose {
-			r.Failure(t)
-			r.Races(s.last.res.Races())
-		} else {
-			r.Brief(t)
-		}
-		fmt.Fprintf(&b, "\n  %s\n", s.headline())
-		r.RaceNote(s.last.res)
-	case s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded):
+	case s.hasWholeResult():
+		r.Result(withElapsed(s.last.res, s.last.elapsed))
+		s.last.change.Write(&b, s.options())
+		s.writeNotes(&b)
+	}
+	return b.String() + s.environmentNote() + last.String()
+}
+
+// section returns the report of the last result as a part of a longer page, which is read from the top.
+func (s *labWatch) section() string {
+	var b strings.Builder
+	switch r := report.New(&b, s.options()); {
+	case s.last.err != nil:
+		r.Error(s.last.err)
+	case s.hasWholeResult():
 		s.last.change.Write(&b, s.options())
 		if s.last.unlisted != nil {
 			r.Error(s.last.unlisted)
 		}
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
-		b.WriteString(s.c.bundledLabLine(s.g))
-		b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
-		if next := s.nextPart(); next != "" {
-			b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
-		}
-		b.WriteString(s.c.nextLabLine(s.g, s.last.res))
+		s.writeNotes(&b)
 	}
-	if s.last.program != nil {
-		b.WriteString(s.c.environmentNote(s.last.program))
+	return b.String() + s.environmentNote()
+}
+
+// hasWholeResult reports whether the last result deserves a report with points.
+func (s *labWatch) hasWholeResult() bool {
+	return s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded)
+}
+
+// writeNotes writes which tests the last result covers, and what comes next.
+func (s *labWatch) writeNotes(b *strings.Builder) {
+	b.WriteString(s.c.bundledLabLine(s.g))
+	b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
+	if next := s.nextPart(); next != "" {
+		b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
 	}
-	return b.String()
+	b.WriteString(s.c.nextLabLine(s.g, s.last.res))
+}
+
+func (s *labWatch) environmentNote() string {
+	if s.last.program == nil {
+		return ""
+	}
+	return s.c.environmentNote(s.last.program)
+}
+
+// summarizeChange returns the effect of the last edit in one line, or "" if it had none.
+func (s *labWatch) summarizeChange() string {
+	change := s.last.change
+	summary := change.Summary(s.c.Lang)
+	switch {
+	case summary == nil:
+		return ""
+	case len(summary.Rows) == 0:
+		return summary.Head
+	}
+	return s.c.Tr("%s (causes gone: %d, new: %d)", "%s（不再出现的原因 %d 个，新出现的 %d 个）",
+		summary.Head, len(change.Gone), len(change.New))
 }
 
 // headline sums up the last result in a line.
@@ -218,5 +257,8 @@ func (s *labWatch) page() screen.Page {
 		Body: s.text(),
 		Keys: strings.Join(keys, "   "),
 		More: c.Tr("Space more", "空格 更多"),
+
+		FromEnd: true,
+		Earlier: c.Tr("k scroll up", "k 向上滚动"),
 	}
 }

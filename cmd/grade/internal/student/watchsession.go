@@ -54,8 +54,6 @@ type watchSubject interface {
 	text() string
 	// page formats the last result and the available keys for the screen.
 	page() screen.Page
-	// printRaces prints the data races that were found after the report was printed.
-	printRaces(*grader.Result)
 
 	// revealHint makes one more hint visible, and reports whether the screen needs an update.
 	revealHint() bool
@@ -99,7 +97,7 @@ func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 		s.stderr = s.c.Stderr
 		s.c.Stdout = s.screen
 		s.c.Stderr = s.screen
-		s.screen.Show(s.subject.page(), screen.Top)
+		s.screen.Show(s.subject.page(), screen.Start)
 	}
 }
 
@@ -175,7 +173,11 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	}
 
 	r.elapsed = time.Since(begin)
-	s.show(r)
+	if err == nil && !later && s.screen == nil {
+		defer s.show(r) // after the extras, so that nothing follows the report
+	} else {
+		s.show(r)
+	}
 	if err != nil {
 		return nil, nil
 	}
@@ -222,7 +224,7 @@ func (s *watchSession) show(r watchResult) {
 	s.setLast(r)
 	switch {
 	case s.screen != nil:
-		s.screen.Show(s.subject.page(), screen.Top)
+		s.screen.Show(s.subject.page(), screen.Start)
 	case !c.JSON:
 		fmt.Fprint(c.Stdout, s.subject.text())
 	case err != nil:
@@ -235,7 +237,7 @@ func (s *watchSession) showCause(t *grader.TestResult) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.firstCause = t
-	s.screen.Show(s.subject.page(), screen.Top)
+	s.screen.Show(s.subject.page(), screen.Start)
 }
 
 func (s *watchSession) printEvent(what watchEvent, n int) {
@@ -281,7 +283,7 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 		}
 	case key == 'd' && s.last.res != nil:
 		s.f.show.Verbose = !s.f.show.Verbose
-		s.screen.Show(s.subject.page(), screen.Top)
+		s.screen.Show(s.subject.page(), screen.Start)
 		// The details include the time at which the failure became unavoidable. Compute it on first use.
 		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil && s.last.brokenRule == nil {
 			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}

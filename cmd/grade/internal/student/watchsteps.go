@@ -130,7 +130,7 @@ func (w *stepsWatch) open(subject watchSubject, at stage) {
 	w.subject = subject
 	w.advances.Add(1)
 	if w.screen != nil {
-		w.screen.Show(subject.page(), screen.Top)
+		w.screen.Show(subject.page(), screen.Start)
 	}
 }
 

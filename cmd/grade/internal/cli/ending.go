@@ -1,0 +1,31 @@
+package cli
+
+// This file keeps the end of a report on the screen. A command may print notes after it has rendered its report, such as
+// the names of saved files. So the session holds back the first problem and the closing block until the command ends.
+
+import (
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/ending"
+)
+
+// FinalReport returns the Report with which a command ends. It sets e.Out and e.Command.
+func (c *Session) FinalReport(o report.Options, e ending.Ending) *report.Report {
+	e.Out, e.Command = &c.ending, c.CommandLine()
+	o.Ending = &e
+	return c.Report(c.HumanOutput(), o)
+}
+
+// WriteEnding prints the part of the final report that was held back. ExitCode calls it, so a command needs it only if
+// something must follow the report.
+func (c *Session) WriteEnding() { c.ending.WriteTo(c.HumanOutput()) }
+
+// CommandLine returns the command that the user typed, quoted for a shell.
+func (c *Session) CommandLine() string {
+	words := []string{"grade"}
+	for _, arg := range c.args {
+		words = append(words, Quote(arg))
+	}
+	return strings.Join(words, " ")
+}

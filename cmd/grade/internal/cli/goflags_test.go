@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+)
+
+func TestGoFlagsWithoutAnEquivalent(t *testing.T) {
+	root := &cobra.Command{Use: "grade", Args: cobra.ArbitraryArgs}
+	root.AddCommand(&cobra.Command{Use: "race"}, &cobra.Command{Use: "watch"})
+	for _, cmd := range append(root.Commands(), root) {
+		cmd.Flags().String("run", "", "")
+	}
+	root.AddCommand(&cobra.Command{Use: "batch"})
+
+	for _, c := range []struct{ typed, want, note string }{
+		{"-run 3A -race", "race --run 3A", "-race runs grade race"},
+		{"-v -race mylab", "race --report mylab", "-race runs grade race"},
+		{"-race=false 3A", "3A", ""},
+		{"race -race", "race", ""},
+		{"watch -race", "watch -race", ""}, // the error suggests grade race
+		{"-timeout 10m 3A", "3A", "time is simulated"},
+		{"watch -timeout=10m", "watch", "time is simulated"},
+		{"-failfast -count 5", "--seeds 5", "-failfast is ignored"},
+		{"batch -timeout 10m", "batch -timeout 10m", ""},
+		{"-run -race", "--run -race", ""},
+		{"-- -race", "-- -race", ""},
+	} {
+		var notes strings.Builder
+		s := &Session{Stderr: &notes}
+		got := strings.Join(s.ApproximateGoFlags(root, TranslateGoFlags(strings.Fields(c.typed))), " ")
+		if got != c.want {
+			t.Errorf("%s: got %q, want %q", c.typed, got, c.want)
+		}
+		if !strings.Contains(notes.String(), c.note) || (c.note == "" && notes.Len() > 0) {
+			t.Errorf("%s: got the note %q, want %q", c.typed, notes.String(), c.note)
+		}
+	}
+}

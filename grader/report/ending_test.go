@@ -1,0 +1,166 @@
+package report_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/wording"
+)
+
+// renderForTerminal returns the output of write, with a note of the command between the report and its ending.
+func renderForTerminal(o report.Options, e ending.Ending, write func(*report.Report)) string {
+	var out, last strings.Builder
+	e.Out, e.Command = &last, "grade 'my lab'"
+	o.Ending = &e
+	o.Replay = func(t *grader.TestResult) string {
+		return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", t.Part, t.Name, t.Failure.Seed)
+	}
+	write(report.New(&out, o))
+	return out.String() + "Saved a file\n" + last.String()
+}
+
+func renderResultForTerminal(o report.Options, res *grader.Result) string {
+	return renderForTerminal(o, ending.Ending{}, func(r *report.Report) { r.Result(res) })
+}
+
+// closingBlock returns the last paragraph of out.
+func closingBlock(out string) string { return out[strings.LastIndex(out, "\n\n")+2:] }
+
+func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
+
+func buildError(lines ...int) *submission.Error {
+	e := &submission.Error{Kind: submission.Compile}
+	for _, n := range lines {
+		reason := i18n.Verbatim(fmt.Sprint("undefined: x", n))
+		e.Problems = append(e.Problems, submission.Problem{File: "kv/b.go", Line: n, Reason: reason})
+	}
+	return e
+}
+
+// pass lets the tests of res pass. Their causes become broken rules.
+func pass(res *grader.Result) {
+	res.Status = grader.Passed
+	for i := range res.Parts[0].Tests {
+		t := &res.Parts[0].Tests[i]
+		t.Runs = []grader.RunResult{{Seed: 9, Status: grader.Passed}}
+		if c := t.Failure.Cause; c != nil {
+			c.Rule = "vote-unsaved"
+			t.Runs[0].Causes = []grader.Cause{*c}
+			t.Runs[0].WrongSteps = []grader.WrongStep{{Rule: "vote-unsaved", What: i18n.Verbatim("It loses its vote.")}}
+		}
+		t.Status, t.Failure = grader.Passed, nil
+	}
+}
+
+func TestClosingBlock(t *testing.T) {
+	const runIt = `Run it: grade --run part0/test0 --seed 4 --seeds 1 `
+	first := func(res *grader.Result) *grader.Failure { return res.Parts[0].Tests[0].Failure }
+	unbuilt := grader.TestResult{Part: "part0", Name: "later", Status: grader.Skipped, BuildError: buildError(5, 6)}
+
+	for _, c := range []struct {
+		name   string
+		lines  []int // for withTests
+		change func(*grader.Result)
+		want   string // matches the English block
+	}{
+		{"several problems", []int{7, 8, 7, 0, 9}, nil, `^Fix first: It commits.* \(raft/a.go:7; fails 2 tests\) ` + runIt +
+			`FAILED 10 of 30 points, 2 more problems above, 1 failure not explained 3.0 s$`},
+		{"one test", []int{7}, nil, `^Fix first: It commits.* \(raft/a.go:7\) (Next|Run it): grade .* FAILED 10 of 30`},
+		{"no place", []int{0, 0}, nil, `^Fix first: symptom 0 \(fails part0/test0\) ` + runIt + `FAILED`},
+		{"long title", []int{0, 0}, func(res *grader.Result) {
+			first(res).Message = i18n.New(strings.Repeat("long\n", 500), strings.Repeat("很长", 500))
+			first(res).Code = "raft/a.go:3"
+		}, `^Fix first: long .*… \(raft/a.go:3; fails part0/test0\) ` + runIt},
+		{"withheld from another run", []int{7, 8}, func(res *grader.Result) {
+			res.Parts[0].Tests[1].Failure.Withheld = []grader.Withheld{{Name: "big.json", Message: i18n.Verbatim("no")}}
+		}, `Sandbox: It differs from go test for big.json.* ` + runIt},
+		{"note", []int{7, 7}, func(res *grader.Result) {
+			first(res).KeyEvidence = []i18n.Text{i18n.Verbatim("Check your Raft.")}
+		}, `Note: Check your Raft. ` + runIt},
+		{"early stop", []int{7, 7}, func(res *grader.Result) {
+			res.Parts[0].Tests[1] = grader.TestResult{Status: grader.Skipped}
+		}, runIt + `FAILED stopped after 1 of 2 tests \(--all runs the rest\)`},
+		{"failure and partial build", []int{7, 7}, func(res *grader.Result) { res.Parts[0].Tests[1] = unbuilt },
+			`raft/a.go:7.* ` + runIt + `FAILED 10 of 30 points, some code doesn't build`},
+		{"partial build", []int{0, 0}, func(res *grader.Result) {
+			pass(res)
+			res.Status, res.Parts[0].Tests[1] = grader.Failed, unbuilt
+		}, `^Fix first: undefined: x5 \(kv/b.go:5\) Run it: grade 'my lab' FAILED 10 of 30 points, 1 more problem above`},
+		{"pass", []int{0, 0}, pass, `^PASSED 10 of 30 points 3.0 s$`},
+		{"pass with a broken rule", []int{0, 7}, pass, `^Warning: It loses its vote \(raft/a.go:7; in part0/test1; ` +
+			`costs no points\) Run it: grade --run part0/test1 --seed 9 --seeds 1 PASSED 10 of 30 points`},
+		{"pass with a race and a broken rule", []int{0, 7}, func(res *grader.Result) {
+			pass(res)
+			res.Parts[0].Tests[0].Races = []grader.Race{{Variable: "rf.log", Test: "part0/test0", Seed: 2}}
+		}, `^Warning: Data race on rf.log .* Run it: grade race part0/test0 --seed 2 PASSED .* including a broken rule`},
+		{"not graded", []int{0, 0}, func(res *grader.Result) {
+			pass(res)
+			res.Status = grader.NotGraded
+		}, `^NOT GRADED The grader failed`},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			res := withTests(c.lines...)
+			if c.change != nil {
+				c.change(res)
+			}
+			checkReport(t, oneLine(closingBlock(renderResultForTerminal(report.Options{}, res))), c.want)
+
+			for _, o := range []report.Options{{Lang: "en"}, {Lang: "zh"}, {Lang: "zh", Width: 120}, {Verbose: true}} {
+				checkFitsScreen(t, closingBlock(renderResultForTerminal(o, res)), max(o.Width, 80))
+			}
+		})
+	}
+}
+
+// checkFitsScreen checks that a closing block leaves room for code, even on a screen of 15 rows.
+func checkFitsScreen(t *testing.T, block string, columns int) {
+	t.Helper()
+	const maxRows = 9
+	if rows := strings.Count(block, "\n"); rows > maxRows {
+		t.Errorf("got %d rows, want at most %d:\n%s", rows, maxRows, block)
+	}
+	for line := range strings.SplitSeq(block, "\n") {
+		if wording.Width(line) > columns && !strings.Contains(line, "grade ") {
+			t.Errorf("wider than %d columns: %s", columns, line)
+		}
+	}
+}
+
+func TestATerminalEndsWithTheCodeOfTheFirstProblem(t *testing.T) {
+	const code = `▶ 7 │ rf.commit = n \S+ Fix first`
+	out := oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7, 8)))
+	checkReport(t, out, `Problem 2: .* raft/a.go:8 More details: grade --run part0/test1 .* Saved a file `+
+		`Problem 1 of 2: .* Hint 1 .* `+code)
+
+	out = oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7)))
+	checkReport(t, out, `Saved a file ── part0/test0 .* Event log .* symptom 0 .* Hint 1 .* `+code)
+}
+
+func TestAHistoryWithTheCodeComesLast(t *testing.T) {
+	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
+		res := withTests(0, 0)
+		line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
+		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
+		checkReport(t, oneLine(renderResultForTerminal(o, res)), `Hint 1 .* 7 │ if ok { Fix first`, `!if ok.*if ok`)
+	}
+}
+
+func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
+	out := renderResultForTerminal(report.Options{Verbose: true}, withTests(7, 7, 8, 7, 8))
+	if rows, explanations := strings.Count(out, "  FAIL  "), strings.Count(out, "Event log"); rows != 5 || explanations != 2 {
+		t.Errorf("got %d rows and %d explanations, want 5 and 2:\n%s", rows, explanations, out)
+	}
+}
+
+func TestTheFirstBuildErrorComesLast(t *testing.T) {
+	out := renderForTerminal(report.Options{}, ending.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
+	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) Run it: grade 'my lab' `+
+		`FAILED no tests ran, 2 more problems above$`)
+}
