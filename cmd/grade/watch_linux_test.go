@@ -102,9 +102,8 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "doesn't save its vote", "ran this code")
-	term.press(strings.Repeat("j", 60), "rf.votedFor = args.CandidateID") // scroll down to the verdict
-	term.await("FAILED  1.54 of")
+	term.awaitGrading("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID", "Fix first:", "Run it:", "1.54 of")
+	term.press(strings.Repeat("k", 60), "doesn't save its vote")
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 
@@ -126,7 +125,7 @@ func TestWatchShowsProgress(t *testing.T) {
 	term := startInTerminal(t, "watch", "persistence/one_vote", dir)
 	term.awaitGrading("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
-	term.awaitGrading("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ")
+	term.awaitGrading("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ", "PASSED")
 	term.press("q", "\x1b[?1049l")
 }
 

@@ -110,7 +110,7 @@ func renderDetails(res *grader.Result) string {
 
 func TestAReportSuggestsOneCommand(t *testing.T) {
 	for want, out := range map[string]string{
-		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 2)),
+		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 1)),
 		"Next: grade debug":         renderDetails(withTests(1, 2)),
 		"Reproduce: grade --run":    renderDetails(withTests(0, 0)),
 	} {

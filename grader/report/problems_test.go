@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/internal/facts/linerole"
 )
 
 // withTests is like withCauses, but puts the tests into one part and names them test0, test1 and so on. The message
@@ -39,7 +40,7 @@ func checkReport(t *testing.T, out string, patterns ...string) {
 	}
 }
 
-func TestEveryFailingTestBelongsToOneProblem(t *testing.T) {
+func TestEveryFailingTestIsListedOnce(t *testing.T) {
 	for seed := range uint64(60) {
 		random := rand.New(rand.NewPCG(seed, 0))
 		lines := make([]int, 2+random.IntN(60))
@@ -60,6 +61,9 @@ func TestEveryFailingTestBelongsToOneProblem(t *testing.T) {
 		var list string
 		for _, p := range ranking.Problems(res) {
 			list += fmt.Sprintln(p.Tests)
+		}
+		for _, test := range ranking.Unexplained(res) {
+			list += fmt.Sprintln(test.Name)
 		}
 		for _, test := range tests {
 			if n := len(regexp.MustCompile(`\b`+test.Name+`\b`).FindAllString(list, -1)); n != 1 {
@@ -82,10 +86,66 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res), complete...)
 }
 
-// The first test has no known cause, so it is grouped with a test that violates the same property.
-func TestASimilarFailureIsNotClaimedForTheCause(t *testing.T) {
+// The first test has no known cause, and violates the same property as the second one.
+func TestAFailureNeverTakesTheCauseOfAnother(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)),
-		`^Problem: .* \(2 tests fail similarly\) symptom 1`)
+		`^Problem: .* \(fails part0/test1\) symptom 1`, `Not explained: 1 more test fails.* part0/test0: symptom 0`)
+}
+
+func TestManyUnexplainedFailuresShareARow(t *testing.T) {
+	res := withTests(make([]int, 13)...)
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`^Problem: symptom 0`, `Not explained: 12 more tests fail.* part0/test1, .*test10 and 2 more More details`)
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `part0/test12: symptom 12`)
+}
+
+func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
+	res := withTests(7, 7)
+	for _, test := range res.Parts[0].Tests {
+		test.Failure.Cause.Rule = "vote-unsaved"
+	}
+	res.Parts[0].Tests[0].Failure.Cause.Lines = nil
+	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem: .* \(2 tests fail similarly\) .* symptom 1`)
+}
+
+func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
+	for _, c := range []struct {
+		rule, function string
+		want           int
+	}{
+		{"entry-dropped", "AppendEntries", 1},
+		{"entry-dropped", "InstallSnapshot", 2},
+		{"log-gap", "AppendEntries", 2},
+	} {
+		res := withTests(65, 70)
+		first, second := res.Parts[0].Tests[0].Failure.Cause, res.Parts[0].Tests[1].Failure.Cause
+		first.Rule, first.Lines[0].Function = "entry-dropped", "AppendEntries"
+		second.Rule, second.Lines[0].Function = c.rule, c.function
+		if got := len(ranking.Problems(res)); got != c.want {
+			t.Errorf("with a failure for %s in %s: got %d problems, want %d", c.rule, c.function, got, c.want)
+		}
+
+		passed := &res.Parts[0].Tests[1]
+		passed.Status, passed.Failure = grader.Passed, nil
+		passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*second}}}
+		if got := len(ranking.Problems(res)); got != c.want {
+			t.Errorf("with advice for %s in %s: got %d problems, want %d", c.rule, c.function, got, c.want)
+		}
+	}
+}
+
+func TestOnlyAStackFrameIsACaller(t *testing.T) {
+	for role, want := range map[i18n.Text]string{
+		linerole.Caller:                 `Problem 2: .* raft/a.go:18, called from raft/b.go:38`,
+		i18n.Verbatim("sets baseIndex"): `!called from raft`,
+	} {
+		res := withTests(1, 18)
+		f := res.Parts[0].Tests[1].Failure
+		f.Kind, f.Property, f.Code = check.Fault, string(check.NoPanic), "raft/a.go:18"
+		f.Cause.What = i18n.Text{}
+		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", 38, role
+		checkReport(t, renderUnwrapped(report.Options{}, res), want)
+	}
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -100,15 +160,10 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 	}
 	run.Interrupted()
 
-	const want = `Interrupted after 4 of 13 tests, so there is no result.
-Problem 1 of 2: symptom 0 (2 tests fail similarly)
-  Tests: part0/test0, part0/test1
-Problem 2: symptom 2 (fails part0/test2)
-  Tests: part0/test2
-`
-	if got := status.String(); got != want {
-		t.Errorf("got:\n%s\nwant:\n%s", got, want)
-	}
+	checkReport(t, strings.Join(strings.Fields(status.String()), " "),
+		`^Problem 2: symptom 2 .* Not explained: .* part0/test1: symptom 1 Problem 1 of 2: symptom 0 .* `+
+			`Fix first: symptom 0 \(fails part0/test0\) Interrupted after 4 of 13 tests, so there is no result\. `+
+			`\(1 more problem above, 1 failure not explained\)$`)
 }
 
 func TestAnInterruptedBuildCountsNoTests(t *testing.T) {
@@ -138,7 +193,7 @@ func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
 	course.InCourse, course.MITName = new(true), "TestBasic3D"
 
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`Problem 2: panic: no \(2 tests fail similarly, including TestBasic3D\) raft/b.go:9 `+
+		`Problem 2: panic: no \(2 tests fail similarly, including TestBasic3D\) raft/b.go:9 More details: [^:]* `+
 			`Problem 3: panic: no .* raft/b.go:4`)
 }
 
@@ -197,7 +252,7 @@ func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
 	}
 
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`\(fails part0/test0\).* Problem 2: symptom 1 \(2 tests fail similarly`)
+		`\(fails part0/test0\).* Not explained: 2 more tests fail`)
 }
 
 func TestAdviceIsCountedOnceForEachOrigin(t *testing.T) {

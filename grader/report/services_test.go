@@ -37,8 +37,9 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 func TestAServicesListSaysHowEachTestFailed(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 \(Stale Read, [^;]*; 2 tests fail similarly\).* `+
-			`symptom 2 \(fails part0/test2\) Problem 3: symptom 3 \(2 tests fail similarly`)
+		`symptom 0 \(Stale Read, [^;]*; fails part0/test0\).* Not explained: 4 more tests fail`)
+	res.Timing = grader.Timing{} // as in a batch
+	checkReport(t, renderUnwrapped(report.Options{}, res), `test1: symptom 1 .*test2: symptom 2 .*test3: symptom 3`)
 }
 
 func TestAFailedChallengeCostsNoPoints(t *testing.T) {

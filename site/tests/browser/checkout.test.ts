@@ -71,16 +71,28 @@ function grade(dir: string, ...args: string[]): string {
   return spawnSync(GRADE, args, { cwd: dir, env, encoding: 'utf8', maxBuffer: 64 << 20 }).stdout;
 }
 
-/** Asserts that the grade command prints the same report, apart from the wall time next to the verdict. */
+/**
+ * Asserts that the grade command prints the same lines, commands and verdict. Their order differs, because the command
+ * ends with the first problem and a closing block.
+ */
 function assertSameReport(shown: string, dir: string, ...args: string[]): void {
-  const withoutDuration = (report: string) =>
-    report.replace(/((?:PASSED|FAILED).*) {2}[\d.]+ s$/m, '$1').trim();
-  assert.equal(withoutDuration(shown), withoutDuration(grade(dir, ...args)));
+  const report = grade(dir, ...args);
+  const closing = report.slice(report.lastIndexOf('\n\n'));
+  const [verdictLine, verdict] = /^ +((?:PASSED|FAILED).*?)(?: {2}[\d.]+ s)?$/m.exec(shown)!;
+  assert.ok(closing.replace(/\s+/g, ' ').includes(verdict!.replace(/\s+/g, ' ')), closing);
+
+  const withoutLabel = (line: string) => line.replace(/^ *(More details|Reproduce|Run it|Next): +/, '');
+  const linesOf = (text: string) => new Set(text.split('\n').filter(Boolean).map(withoutLabel));
+  const commands = closing.match(/^(Run it|Next): .*/gm) ?? [];
+  assert.deepEqual(
+    linesOf(shown.replace(verdictLine, '')),
+    linesOf([report.slice(0, -closing.length), ...commands].join('\n')),
+  );
 }
 
 /** Asserts that the page shows the opening of the failure that the grade command explains. */
 async function assertSameOpening(page: Page, dir: string, part: string): Promise<void> {
-  const [, again] = /grade (--run .*)/.exec(grade(dir, part))!;
+  const [, again] = /^Run it: +grade (--run .*)/m.exec(grade(dir, part))!;
   const result = JSON.parse(grade(dir, '--json', ...again!.split(' '))) as Result;
   await page.locator('.problem-heading').waitFor();
   await assertOpeningVisible(page, result.parts[0]!.tests[0]!.failure!);

@@ -33,6 +33,7 @@ func gradeBug(t *testing.T, dir string, asJSON bool) string {
 	if err := cmd.ExecuteContext(t.Context()); !errors.Is(err, cli.ExitWith(cli.ExitFailed)) {
 		t.Fatalf("ended with %v:\n%s", err, out.String())
 	}
+	c.WriteEnding()
 	return out.String()
 }
 
