@@ -101,10 +101,9 @@ func TestManyUnexplainedFailuresShareARow(t *testing.T) {
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
 	res := withTests(7, 7)
-	for _, test := range res.Parts[0].Tests {
-		test.Failure.Cause.Rule = "vote-unsaved"
-	}
-	res.Parts[0].Tests[0].Failure.Cause.Lines = nil
+	observed, traced := res.Parts[0].Tests[0].Failure.Cause, res.Parts[0].Tests[1].Failure.Cause
+	observed.Rule, observed.Lines = "vote-unsaved", nil
+	traced.Rule = "vote-lost" // the same mistake, after a crash
 	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem: .* \(2 tests fail similarly\) .* symptom 1`)
 }
 

@@ -11,7 +11,7 @@ import (
 
 // Key identifies the mistake behind f by its rule and its function, or by a panic's place and caller. It ignores the
 // line within the function, because two runs can break a rule at different lines for one reason. A cause without lines
-// has only its rule. Key returns "" if nothing is known about the cause.
+// has only its rule. Rules with one title count as the same. Key returns "" if nothing is known about the cause.
 //
 // For advice, f is a Failure that has only a Cause.
 func Key(f *grader.Failure) string {
@@ -22,11 +22,11 @@ func Key(f *grader.Failure) string {
 	case c == nil: // only the history of a key quotes code
 		return f.Property + " " + function(leads[0])
 	case len(c.Lines) == 0:
-		return c.Rule
+		return c.Requirement()
 	case isBarePanic(f):
 		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
 	}
-	return c.Rule + " " + function(leads[0])
+	return c.Requirement() + " " + function(leads[0])
 }
 
 // function identifies the function of l. Results of early releases name no functions, so the line stands in.

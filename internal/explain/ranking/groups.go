@@ -88,7 +88,7 @@ func findSimilar(t *grader.TestResult, failing []*grader.TestResult) *grader.Tes
 	for _, other := range failing {
 		g := other.Failure
 		isTraced := HasLines(g) && opening.Place(g) != g.Code && !g.Unfinished
-		if isTraced && Reason(f) == g.Cause.Rule {
+		if isTraced && Reason(f) == g.Cause.Requirement() {
 			return other
 		}
 	}
