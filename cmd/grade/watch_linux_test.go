@@ -102,8 +102,9 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID", "Fix first:", "Run it:", "1.54 of")
-	term.press(strings.Repeat("k", 60), "doesn't save its vote")
+	term.awaitGrading("FAILED  tests: 1/2", "Fix first:", "Run it:", "1.54 of")
+	term.press(strings.Repeat("k", 60), "rf.votedFor = args.CandidateID") // scroll up to the story
+	term.await("doesn't save its vote")
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 

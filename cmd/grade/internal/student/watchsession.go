@@ -283,7 +283,11 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 		}
 	case key == 'd' && s.last.res != nil:
 		s.f.show.Verbose = !s.f.show.Verbose
-		s.screen.Show(s.subject.page(), screen.Start)
+		at := screen.Start
+		if s.f.show.Verbose {
+			at = screen.Change // the end of a report looks the same with and without details
+		}
+		s.screen.Show(s.subject.page(), at)
 		// The details include the time at which the failure became unavoidable. Compute it on first use.
 		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil && s.last.brokenRule == nil {
 			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}
