@@ -99,7 +99,7 @@ func (r *Report) commandFor(p ranking.Problem) string {
 	case p.Example != nil:
 		return r.replayCommand(p.Example)
 	case r.opts.Replay == nil:
-		return "" // a passing run has no command of its own, and only the caller knows the flags for one
+		return "" // a result stores commands only for failing runs
 	}
 
 	// Options.Replay reads the run from a Failure.
