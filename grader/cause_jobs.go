@@ -164,6 +164,7 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 				} else {
 					t.addStuckHandler(f, test, trace)
 				}
+				t.addFlood(f, test, trace)
 				t.quote(f.Cause, test, trace)
 			},
 		})

@@ -69,7 +69,8 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	failed.Failure.Cause.Paths = []activity.Path{path}
 
 	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
-  It ran elect. The bug may be earlier, or a missing line.
+  It ran elect.
+  ▶ marks where to start reading. The bug may be elsewhere, or a missing line.
   raft/a.go:7, in elect
       5 │ if rf.term > 0 {                   true, rf.term=2
   ▶   7 │   step(rf.term, rf.next, "//")     rf.next=[1 2]
@@ -223,8 +224,9 @@ func TestTheDefaultReportDropsTheLeastRelevantLines(t *testing.T) {
 	res := withTests(20, 20)
 	report.FixFirst(res).Failure.Cause.Paths = []activity.Path{path}
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), ` 15 │`, `! 2 │`, `!lastIndex`)
-	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), ` 2 │`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), ` 15 │`, `! 2 │`, `!in lastIndex`,
+		`in commit \(also ran: 1-3, lastIndex\)`)
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), ` 2 │`, `in lastIndex`, `!also ran`)
 }
 
 func TestAStallShowsThePeerOfACauseWithTwoPaths(t *testing.T) {
@@ -239,5 +241,38 @@ func TestAStallShowsThePeerOfACauseWithTwoPaths(t *testing.T) {
 	peer := pathThrough("refuse", 30, 33)
 	peer.Lines[0].Function, peer.Lines[0].Text = "lastIndex", "return n"
 	f.Activity = []grader.Activity{{Node: 1, Paths: []activity.Path{peer}}}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `On server 1.*\(excerpt\) .* in refuse`, `!lastIndex`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `On server 1.* in refuse \(also ran: lastIndex\)`, `!in lastIndex`)
+}
+
+func TestTheMarkOfACutTakesNoRow(t *testing.T) {
+	path := pathThrough("commit", 5, 12)
+	for i, function := range []string{"persist", "resetElectionTimer", "lastIndex"} {
+		path.Lines[5+i].Function, path.Lines[5+i].IsDetail = function, true
+	}
+	res := withTests(7, 7)
+	failed := report.FixFirst(res)
+	failed.Failure.Cause.Paths = []activity.Path{path}
+
+	for columns, want := range map[int]string{
+		80: "(also ran: persist, resetElectionTimer, lastIndex)",
+		60: "(also ran: persist, +2)",
+		40: "(excerpt)",
+	} {
+		checkReport(t, string(render(report.Options{Width: columns}, res)), regexp.QuoteMeta("in commit "+want+"\n"))
+	}
+
+	*failed = *failed.WithoutLines()
+	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, onlyFirstFailure(res)), `!resetElectionTimer`)
+}
+
+func TestAGuessAndAPanicHaveDifferentMarks(t *testing.T) {
+	res := withTests(7, 7)
+	f := report.FixFirst(res).Failure
+	f.Cause.Paths = []activity.Path{pathThrough("commit", 5, 9)}
+	f.Property, f.Code = "No Panic", "raft/a.go:9"
+
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`✗ marks the line that panics. ▶ marks where to start reading.* ▶ 7 │.* ✗ 9 │`)
+	checkReport(t, renderUnwrapped(report.Options{ASCII: true}, res),
+		` ! marks the line that panics. > marks where to start reading.* > 7 \|.* ! 9 \|`)
 }

@@ -2,7 +2,7 @@ package report
 
 // This file quotes the student's code. Causes, stalls, panics, advice, data races and histories all use Report.quote:
 //
-//	raft/election.go:94, in startElection
+//	raft/election.go:94, in startElection (also ran: 90-91, lastIndex)
 //	   93 │ votes++
 //	▶  94 │ if votes >= len(rf.peers)/2 {  true
 //	   95 │   rf.role = leader             candidate → leader
@@ -53,9 +53,19 @@ func (r *Report) writeQuotes(quotes []opening.Quote) {
 	for _, q := range quotes {
 		r.printf("\n")
 		r.writeSentence(q.Title, r.style.bold)
-		r.quote("  ", q.Lines)
+		marks := strings.NewReplacer(unicodeGlyphs.mark, r.glyph.mark, unicodeGlyphs.pointer, r.glyph.pointer)
+		r.writeSentence(i18n.Verbatim(marks.Replace(r.localize(q.Legend))), r.style.plain)
+		r.quote("  ", r.linesToQuote(q))
 		r.writeSentence(q.Sends, r.style.plain)
 	}
+}
+
+// linesToQuote returns the lines of q. A verbose report also has those that were cut.
+func (r *Report) linesToQuote(q opening.Quote) []opening.Line {
+	if r.omitsNothing() {
+		return q.Whole
+	}
+	return q.Lines
 }
 
 // quote writes lines in their order, with a place above each run of lines from one function. A line without text gets
@@ -81,10 +91,34 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 		}
 		heading := lines[max(0, slices.IndexFunc(lines[:end], func(l opening.Line) bool { return l.IsPlace }))]
 		// A terminal can't open a place with a line break, so it is never wrapped.
-		r.printf("%s%s\n", indent, r.style.accent(r.localize(heading.Where())))
+		where := r.localize(heading.Where())
+		r.printf("%s%s%s\n", indent, r.style.accent(where), r.formatCuts(lines[:end], r.opts.Width-width(indent+where)))
 		r.writeWithGutter(indent, lines[:end], column)
 		lines = lines[end:]
 	}
+}
+
+// formatCuts returns the end of the heading above the lines, which names the code that ran but isn't quoted. It names
+// as much as fits into `room` columns, because a row of its own would push the code off a small screen.
+func (r *Report) formatCuts(lines []opening.Line, room int) string {
+	var cuts []string
+	for _, l := range lines {
+		cuts = append(cuts, l.AlsoRan...)
+	}
+	if cuts == nil {
+		return ""
+	}
+
+	for n := len(cuts); n > 0; n-- {
+		list := strings.Join(cuts[:n], r.msg.comma)
+		if n < len(cuts) {
+			list += fmt.Sprintf("%s+%d", r.msg.comma, len(cuts)-n)
+		}
+		if text := r.localize(i18n.Sprintf(" (also ran: %s)", "（还执行了：%s）", sanitize(list))); r.width(text) <= room {
+			return r.style.dim(text)
+		}
+	}
+	return r.style.dim(r.localize(i18n.New(" (excerpt)", "（节选）")))
 }
 
 // noteColumn returns the column in which the most notes fit next to their code.
@@ -118,7 +152,7 @@ func (r *Report) writeWithGutter(indent string, lines []opening.Line, column int
 		case l.Panics:
 			mark, style = r.style.bad(r.glyph.mark), r.style.bold
 		case l.IsPlace:
-			mark, style = r.style.accent(r.glyph.mark), r.style.bold
+			mark, style = r.style.accent(r.glyph.pointer), r.style.bold
 		}
 
 		number := strconv.Itoa(l.Line)

@@ -18,7 +18,7 @@ const laneWidth = 4
 //	              server
 //	              0   1   2
 //	  1.204000 s  ●───▶   │   Raft.AppendEntries
-//	▶ 2.384012 s  │   │   ●   applies "x7" at index 5
+//	✗ 2.384012 s  │   │   ●   applies "x7" at index 5
 func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 	events, nodes := assignLanes(f.Events)
 	n, digits := len(nodes), 0

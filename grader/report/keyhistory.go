@@ -54,7 +54,7 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 		for _, detail := range row.Details {
 			r.writeText(indent, r.localize(detail), r.style.plain)
 		}
-		r.quote("    ", opening.RowCode(h, i))
+		r.quote("    ", r.linesToQuote(opening.RowCode(h, i)))
 	}
 
 	for _, note := range h.Notes {

@@ -15,7 +15,7 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 			"lines": [{"file": "kv/a.go", "line": 7, "function": "Get", "text": "if ok {", "values": {"en": "true"}}]}]}`
 		released = `{"notes": [{"en": "note"}], "rows": [{"what": {"en": "early"}, "omitted": 2},
 			{"what": {"en": "late"}, "mark": {"en": "phrase"}}]}`
-		marked = "▶ 0.000 s late Sentence. kv/a.go:7, in Get 7 │ if ok { true"
+		marked = "✗ 0.000 s late Sentence. kv/a.go:7, in Get 7 │ if ok { true"
 	)
 	for _, c := range []struct {
 		stored string
@@ -24,7 +24,7 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 	}{
 		{current, false, "(excerpt) " + marked},
 		{current, true, "0.000 s early " + marked},
-		{released, false, "… rows left out: 2 0.000 s early ▶ 0.000 s late phrase note"},
+		{released, false, "… rows left out: 2 0.000 s early ✗ 0.000 s late phrase note"},
 	} {
 		var h grader.KeyHistory
 		if err := json.Unmarshal([]byte(c.stored), &h); err != nil {

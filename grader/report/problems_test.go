@@ -169,7 +169,7 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 
 func TestAHeadingNamesOnlyAProvenMistake(t *testing.T) {
 	for kind, want := range map[string]string{
-		"wrong":     `^Problem: A server lowers its term .* 0.000 s It commits.* 2.384 s symptom 0 \(.*\) Start reading`,
+		"wrong":     `^Problem: A server lowers its term .* 0.000 s It commits.* 2.384 s symptom 0 \(.*\) ▶ marks where to start`,
 		"unrelated": `^Problem: symptom 0 .* 0.000 s It commits.* may not be the cause`,
 	} {
 		res := withTests(7, 7)

@@ -181,16 +181,19 @@ func newPalette(on bool) palette {
 // glyphs are the characters that diagrams are drawn with.
 type glyphs struct {
 	rule, lane, dot, dash, right, left, mark, bar, barBegin, barEnd, arrow, times string
+
+	// pointer marks the line to read first, which may be correct. A proven fault gets `mark` instead.
+	pointer string
 }
 
 var (
 	unicodeGlyphs = glyphs{
 		rule: "─", lane: "│", dot: "●", dash: "─", right: "▶", left: "◀",
-		mark: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→", times: "×",
+		mark: "✗", pointer: "▶", bar: "│", barBegin: "├", barEnd: "┤", arrow: "→", times: "×",
 	}
 	asciiGlyphs = glyphs{
 		rule: "-", lane: ".", dot: "o", dash: "-", right: ">", left: "<",
-		mark: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->", times: "x",
+		mark: "!", pointer: ">", bar: "|", barBegin: "[", barEnd: "]", arrow: "->", times: "x",
 	}
 )
 

@@ -37,18 +37,18 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		want      []string // regular expressions for the report, in the order of their appearance
 	}{
 		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 1, "wrong-restore", []string{
-			`▶ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
+			`✗ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
 		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 2, "last-copy", []string{
 			`→ group 101 Arrive.*?\(in lead\)`, `group 101 +Old\[\d\]\[\d\] removed`, `Group 101 removes the last copy`,
 		}},
 		{"bugs-shardkv/old-controllers-obeyed", "shardkv", "fencing/replaced", 1, "number-goes-back", []string{
-			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `▶ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,
+			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `✗ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,
 		}},
 		// The value is lost later, but that is only a consequence, and gets no mark.
 		{"bugs-shardkv/restore-forgets-the-shards", "shardkv", "shards/group_crashes", 1, "wrong-restore", []string{
-			`▶ .* restarts from the snapshot`, `in Restore .*?kv.shards\[i\].Data = saved\[i\].Data`,
+			`✗ .* restarts from the snapshot`, `in Restore .*?kv.shards\[i\].Data = saved\[i\].Data`,
 		}},
 		{"bugs-shardkv/deleted-when-sent", "shardkv", "shards/unreliable", 1, "last-copy", []string{
 			`but the reply does not arrive`, `Old\[\d\]\[\d\] removed`, `in Fetch .*?kv.rf.Start\(Command\{Delete: args\}\)`,
@@ -57,14 +57,14 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`→ group 2 Move\{Step:"install".*? with "`, `len\(shards\[\d+\].Data\)=0`,
 		}},
 		{"append-outside-the-log", "shardkv", "shards/snapshot", 1, "one-replica", []string{
-			`▶ .*?Data\[`, `Only server \d+ changes`, `in Do .*?\*reply = kv.client\(args\)`,
+			`✗ .*?Data\[`, `Only server \d+ changes`, `in Do .*?\*reply = kv.client\(args\)`,
 		}},
 		// A leader may cache a configuration, so this row is not called wrong.
 		{"bugs-shardkv/configuration-not-in-the-log", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
 			`Config.Num 0→1.*\(only on server \d\)`, `in change .*?kv.Before, kv.Config = kv.Config, next`,
 		}},
 		{"bugs-kvraft/2024-a-restart-forgets-the-snapshot", "kvraft", "snapshots/recover", 1, "not-restored", []string{
-			`History of key`, `▶ .* restarts from the snapshot`, `now: no such entry`,
+			`History of key`, `✗ .* restarts from the snapshot`, `now: no such entry`,
 		}},
 		{"history-old-shard-refused", "shardkv", "shards/snapshot", 1, onlyFacts, []string{
 			`sends \d+ equal Fetch requests`,
@@ -205,7 +205,7 @@ func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
 }
 
 // markedRow matches the mark of a row in a history. Quoted code has the same mark, before a line number.
-const markedRow = `▶ +\d+\.\d+ s`
+const markedRow = `✗ +\d+\.\d+ s`
 
 func checkHistory(t *testing.T, result *grader.TestResult, rule string) {
 	f := result.Failure

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // In each of these programs, the symptom appears far from the faulty line. The quoted paths must include that line.
@@ -73,7 +74,7 @@ func TestAPathShowsOneCall(t *testing.T) {
 	checkText(t, text, `rf.cutLog\(.* entries := `, `!ran this code from`)
 }
 
-// quotedLines returns the lines of a cause, followed by those of its paths. c may be nil.
+// quotedLines returns the lines of a cause, followed by those of its paths that survive the cut. c may be nil.
 func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
 	if c == nil {
 		return nil
@@ -81,18 +82,23 @@ func quotedLines(c *grader.Cause) (lines []activity.SourceLine) {
 	for _, l := range c.Lines {
 		lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Function: l.Function, Text: l.Text})
 	}
+	shown := opening.Lines(opening.Code(&grader.Failure{Cause: c}, true))
 	for _, p := range c.Paths {
-		lines = append(lines, p.Lines...)
+		for _, l := range p.Lines {
+			if !l.IsDetail && slices.ContainsFunc(shown, func(other opening.Line) bool { return other.Place() == l.Place() }) {
+				lines = append(lines, l)
+			}
+		}
 	}
 	return lines
 }
 
 // historyLines returns the lines that the short form of a key's history quotes. h may be nil.
 func historyLines(h *grader.KeyHistory) (lines []activity.SourceLine) {
-	for _, row := range cmp.Or(h, new(grader.KeyHistory)).Rows {
-		for _, l := range row.Lines {
-			if l.Text != "" && !row.Minor {
-				lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Text: l.Text})
+	for i, row := range cmp.Or(h, new(grader.KeyHistory)).Rows {
+		for _, l := range opening.RowCode(h, i).Lines {
+			if !row.Minor {
+				lines = append(lines, activity.SourceLine{File: l.File, Line: l.Line, Text: strings.TrimSpace(l.Text)})
 			}
 		}
 	}
@@ -103,7 +109,7 @@ func quotes(c *grader.Cause, prefix string) bool {
 	return slices.ContainsFunc(quotedLines(c), func(l activity.SourceLine) bool { return strings.HasPrefix(l.Text, prefix) })
 }
 
-// checkPaths checks that a cause's paths are short, include its place, and state no outcome that their values refute.
+// checkPaths checks that a cause's paths are cut short, include its place, and state no outcome that their values refute.
 func checkPaths(t *testing.T, c *grader.Cause) {
 	t.Helper()
 	if c == nil || c.Paths == nil {
@@ -111,10 +117,8 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 	}
 
 	t.Logf("%s (%s): %s", c.Rule, c.Kind, c.What)
-	total := 0
 	for _, p := range c.Paths {
 		t.Log(p.Title.En)
-		total += len(p.Lines)
 		for i, l := range p.Lines {
 			t.Logf("  %s:%d %s // %s", l.Function, l.Line, l.Text, l.Values)
 			if (activity.Path{Lines: p.Lines[:i]}).Shows(l.Place()) || strings.HasSuffix(l.File, "persister.go") {
@@ -125,8 +129,8 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 			}
 		}
 	}
-	if total > activity.MaxQuoted {
-		t.Errorf("the paths have %d lines", total)
+	if n := len(opening.Lines(opening.Code(&grader.Failure{Cause: c}, false))); n > opening.MaxQuoted {
+		t.Errorf("a report quotes %d lines", n)
 	}
 	if place := c.Lines[0].Place(); !slices.ContainsFunc(c.Paths, func(p activity.Path) bool { return p.Shows(place) }) {
 		t.Errorf("no path includes %s", place)
@@ -143,4 +147,31 @@ func refutesOutcome(l activity.SourceLine) bool {
 	}
 	result, err := types.Eval(token.NewFileSet(), nil, token.NoPos, condition)
 	return (outcome == "true" || outcome == "false") && err == nil && result.Value.String() != outcome
+}
+
+// Each of these failures needs other code than that of its symptom.
+func TestReportsQuoteTheCodeThatMatters(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, lab, test string
+		want               []string
+	}{
+		{"bugs/vote-not-saved", "raft", "persistence/crash_points",
+			[]string{`args.CandidateID \{ (│ )?false`, `in becomeFollower .* rf.persist\(\)`}},
+		{"resends-after-success", "raft", "agreement/counts",
+			[]string{`\d{3}× since .* No other path starts RPCs more often.* ▶ \d+ │ rf.sendTo\(peer\)`}},
+		{"applier-drops-earlier-terms", "kvraft", "service/persist_one",
+			[]string{`gets Append.* from Raft.* in applier .* now != args.Term \{ (│ )?true`, `!in Do`}},
+		{"first-append-dropped", "kvraft", "service/basic",
+			[]string{`gets Append.* from Raft.* case "Append":`, `!case "Get"`}},
+		{"leave-keeps-shards", "shardkv", "controller/basic",
+			[]string{`Leave\(1\) returns.* case "Leave":.* delete\(next.Groups, gid\)`}},
+		{"controller-repeats-last-put", "shardkv", "shards/sweep_move",
+			[]string{`for sck.Put\(current`, `!shardcfg.go`}},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			checkText(t, briefFailure(t, c.program, c.lab, c.test), c.want...)
+		})
+	}
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/explore/hunt"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -391,7 +392,7 @@ func (f fixture) judgeMark(t *testing.T, found *grader.TestResult) string {
 		return ""
 	}
 
-	for _, row := range found.Failure.KeyHistory.Rows {
+	for i, row := range found.Failure.KeyHistory.Rows {
 		switch {
 		case row.Mark.IsZero():
 			continue
@@ -400,7 +401,7 @@ func (f fixture) judgeMark(t *testing.T, found *grader.TestResult) string {
 		case f.base == nil:
 			t.Fatalf("the fixture needs a base, so that this mark can be checked: %s", row.Mark)
 		}
-		for _, line := range row.Lines {
+		for _, line := range opening.RowCode(found.Failure.KeyHistory, i).Lines {
 			t.Logf("marked: %s %s", line.Place(), line.Text)
 			if f.isNearBug(t, line.File, line.Line) {
 				return line.Place()

@@ -5,6 +5,7 @@ package opening
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,10 +31,14 @@ type Line struct {
 	IsPlace bool `json:"isPlace,omitempty"`
 	// Panics is set if the program panics at this line. An editor may mark no other line as an error.
 	Panics bool `json:"panics,omitempty"`
+	// AlsoRan lists the code that ran but isn't quoted: lines of this function, such as "176" or "180-182", followed by
+	// the names of functions without any quoted line. It belongs in the heading above the function.
+	AlsoRan []string `json:"alsoRan,omitempty"`
 	// Optional has the parts of Note, if a narrow view may drop the last ones to save a row.
 	Optional []string `json:"-"`
 
 	indent, rank int    // as in a path
+	isDetail     bool   // as in a path
 	values       string // as in a path; they replace the label in Note
 	needsValues  bool   // the values are worth an extra row
 }
@@ -52,11 +57,13 @@ func (l Line) Where() i18n.Text {
 // A Quote is a piece of code, usually a path that one goroutine executed. Its lines are grouped by function.
 type Quote struct {
 	Title i18n.Text `json:"title,omitzero"`
-	Lines []Line    `json:"lines"`
+	// Legend explains the marks in the code. It follows the title of a failure's first quote.
+	Legend i18n.Text `json:"legend,omitzero"`
+	Lines  []Line    `json:"lines"`
 	// Sends describes the message at the end of the path, if any.
 	Sends i18n.Text `json:"sends,omitzero"`
-
-	isWhole bool // the title introduces a whole path, so it must mention any cut
+	// Whole has the lines before the cut, for a verbose report.
+	Whole []Line `json:"-"`
 }
 
 // CauseLines returns the few lines that c points to. c may be nil.
@@ -90,16 +97,20 @@ func IsStall(f *grader.Failure) bool {
 }
 
 // ShowsStall reports whether a short explanation of f quotes the paths of its stuck nodes. That requires a cause, a
-// test with clients, or a call such as Submit that failed on a known server. Otherwise, the stuck server is a guess.
+// test with clients, a call such as Submit that failed on a known server, or a flood of RPCs. Otherwise, the stuck
+// server is a guess.
 func ShowsStall(f *grader.Failure) bool {
 	return IsStall(f) && !f.Unfinished && slices.ContainsFunc(f.Activity, func(a grader.Activity) bool {
 		hasFailedCall := f.Property == string(check.ClientProgress) && a.Node == f.Server
-		return len(a.Paths) > 0 && (f.Cause != nil || f.Servers > 0 || hasFailedCall)
+		return len(a.Paths) > 0 && (f.Cause != nil || f.Servers > 0 || hasFailedCall || isFlood(f))
 	})
 }
 
+func isFlood(f *grader.Failure) bool { return f.Property == string(check.RPCBudget) }
+
 // Code returns the code that explains f: that of its cause, followed by the paths of its stuck nodes. It leaves out the
-// code in the history of a key. Unless `all` is set, it keeps to MaxQuoted lines.
+// code in the history of a key. It keeps to MaxQuoted lines. If `all` is set, the paths of a stall and the history
+// don't count toward that limit.
 func Code(f *grader.Failure, all bool) []Quote {
 	var sides, further []Quote
 	if ShowsStall(f) || (all && IsStall(f)) {
@@ -110,48 +121,76 @@ func Code(f *grader.Failure, all bool) []Quote {
 		history = historyLines(f)
 	}
 
-	quotes := causeQuotes(f, history, Lines(sides))
-	for _, q := range sides {
-		if !q.repeats(Lines(quotes)) {
-			quotes = append(quotes, q)
-		}
-	}
 	room := MaxQuoted - len(history)
-	for _, q := range further {
-		shown := Lines(quotes)
-		fits := !q.repeats(shown) && len(shown)+len(q.Lines) <= room
-		addsALine := slices.ContainsFunc(q.Lines, func(l Line) bool { return !l.isIn(shown) })
-		if fits || (all && addsALine) {
-			quotes = append(quotes, q)
+	cause := causeQuotes(f, history, mainLines(sides...))
+	shown := Lines(cut(cause, MaxQuoted, keepBare))
+	var stall []Quote
+	for i, q := range slices.Concat(sides, further) {
+		lines := mainLines(q)
+		isWanted := !q.repeats(shown)
+		if i >= len(sides) {
+			addsALine := slices.ContainsFunc(lines, func(l Line) bool { return !l.isIn(shown) })
+			isWanted = (isWanted && len(shown)+len(lines) <= room) || (all && addsALine)
 		}
-	}
-	if !all {
-		quotes = shorten(quotes, room)
+		if isWanted {
+			stall, shown = append(stall, q), append(shown, lines...)
+		}
 	}
 
+	var quotes []Quote
+	switch {
+	case !all:
+		quotes = cut(slices.Concat(cause, stall), room, dropBare)
+	case isFlood(f): // its path is ranked like that of a cause
+		quotes = cut(slices.Concat(cause, stall), MaxQuoted, keepBare)
+	default:
+		quotes = slices.Concat(cut(cause, MaxQuoted, keepBare), cut(stall, math.MaxInt, keepBare))
+	}
 	for i, q := range quotes {
-		q.mark(f, all)
-		quotes[i].Lines = arrange(q.Lines)
+		mark(q.Lines, f, all)
+		mark(q.Whole, f, true)
+		quotes[i].Lines, quotes[i].Whole = arrange(q.Lines), arrange(q.Whole)
+	}
+	if len(quotes) > 0 {
+		quotes[0].Legend = legend(f, Lines(quotes))
 	}
 	return quotes
 }
 
+// legend explains the marks on the lines. The place of a problem is a correct line in about half of all reports, so
+// its mark differs from that of a proven fault.
+func legend(f *grader.Failure, lines []Line) i18n.Text {
+	var sentences []i18n.Text
+	if slices.ContainsFunc(lines, func(l Line) bool { return l.Panics }) {
+		sentences = append(sentences, i18n.New("✗ marks the line that panics.", "✗ 标出发生 panic 的行。"))
+	}
+	if slices.ContainsFunc(lines, func(l Line) bool { return l.IsPlace && !l.Panics }) {
+		sentences = append(sentences, i18n.New("▶ marks where to start reading.", "▶ 标出应当先读的行。"))
+	}
+	if !f.Unfinished && (sentences != nil || f.Cause != nil) {
+		sentences = append(sentences, i18n.New(
+			"The bug may be elsewhere, or a missing line.", "错误也可能在别处，或是少了某一行。"))
+	}
+	return i18n.Join(sentences, i18n.Text{En: " "})
+}
+
 // mark marks the lines that matter most, which are those of f's cause. On a path without any, the last values matter.
-func (q Quote) mark(f *grader.Failure, allValues bool) {
+func mark(lines []Line, f *grader.Failure, allValues bool) {
+	place, cause := Place(f), CauseLines(f.Cause)
 	// The clinic clears f.Code if the server stopped in code that the learner didn't write.
 	stoppedElsewhere := f.Kind == check.Fault && f.Code == "" && !f.Cause.IsProven()
 
 	var last *Line
-	for i := range q.Lines {
-		l := &q.Lines[i]
-		l.IsPlace = l.Place() == Place(f) && !stoppedElsewhere
+	for i := range lines {
+		l := &lines[i]
+		l.IsPlace = l.Place() == place && !stoppedElsewhere
 		l.Panics = f.Property == string(check.NoPanic) && l.Place() == f.Code
-		l.needsValues = allValues || l.isIn(CauseLines(f.Cause))
+		l.needsValues = allValues || l.isIn(cause)
 		if l.values != "" {
 			last = l
 		}
 	}
-	if last != nil && !slices.ContainsFunc(q.Lines, func(l Line) bool { return l.needsValues }) {
+	if last != nil && !slices.ContainsFunc(lines, func(l Line) bool { return l.needsValues }) {
 		last.needsValues = true
 	}
 }
@@ -168,19 +207,14 @@ func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 		return nil // the history already quotes the paths through these lines
 	}
 
-	caveat := i18n.New("The bug may be earlier, or a missing line.", "错误也可能在更早的地方，或是少了某一行。")
 	quotes := pathsOf(grader.Activity{Paths: c.Paths}, c)
 	quotes = slices.DeleteFunc(quotes, func(q Quote) bool { return q.repeats(history) })
 
 	// Some lines are on no path, such as the declaration of a field.
-	shown := slices.Concat(history, stall, Lines(quotes))
+	shown := slices.Concat(history, stall, mainLines(quotes...))
 	rest := Quote{Lines: slices.DeleteFunc(CauseLines(c), func(l Line) bool { return l.isIn(shown) })}
-	switch {
-	case len(quotes) > 0:
-		quotes[0].Title = i18n.Sprintf("%v %v", "%v%v", quotes[0].Title, caveat)
+	if len(quotes) > 0 {
 		rest.Title = i18n.New("Also read:", "另请看：")
-	case !f.Unfinished:
-		rest.Title = i18n.Sprintf("Start reading here. %v", "请从这里读起。%v", caveat)
 	}
 	if len(rest.Lines) > 0 {
 		quotes = append(quotes, rest)
@@ -193,7 +227,6 @@ func stallPaths(f *grader.Failure) (sides, further []Quote) {
 	for _, a := range f.Activity {
 		isCovered := hasPathOn(f.Cause, a.Node)
 		for i, q := range pathsOf(a, f.Cause) {
-			q.isWhole = true
 			node := check.NodeName(a.Node, f.Servers)
 			if count := a.Paths[i].Count; count > 0 {
 				q.Title = i18n.Sprintf("On %v, %d× since %.3f s: %v", "%v 执行了 %d 次（从 %.3f s 起）：%v",
@@ -217,11 +250,10 @@ func hasPathOn(c *grader.Cause, node int) bool {
 	if c == nil {
 		return false
 	}
-	for _, p := range c.Paths {
-		for _, l := range c.Lines {
-			if l.Server == node && p.Shows(l.Place()) {
-				return true
-			}
+	onPaths := mainLines(pathsOf(grader.Activity{Paths: c.Paths}, c)...)
+	for i, l := range CauseLines(c) {
+		if c.Lines[i].Server == node && l.isIn(onPaths) {
+			return true
 		}
 	}
 	return false
@@ -235,10 +267,14 @@ func pathsOf(a grader.Activity, c *grader.Cause) (quotes []Quote) {
 	}
 	for _, p := range a.Paths {
 		q := Quote{Title: p.Title, Sends: p.Sends}
+		if p.MoreLines > 0 {
+			q.Title = q.Title.Add(i18n.Sprintf(" (%d more lines ran, but weren't recorded)", "（另有 %d 行执行过，但没有记录）",
+				p.MoreLines))
+		}
 		for _, l := range p.Lines {
 			q.Lines = append(q.Lines, Line{
 				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Note: labels[l.Place()],
-				values: l.Values, indent: l.Indent, rank: l.Rank,
+				values: l.Values, indent: l.Indent, rank: l.Rank, isDetail: l.IsDetail,
 			})
 		}
 		q.rankAround(CauseLines(c))
@@ -250,16 +286,29 @@ func pathsOf(a grader.Activity, c *grader.Cause) (quotes []Quote) {
 // rankAround ranks the lines of a stall's path by their distance from a line of the cause. Without such a line, the
 // end comes first, because the last conditions decide the outcome. The paths of a cause already have ranks.
 func (q Quote) rankAround(cause []Line) {
-	center := slices.IndexFunc(q.Lines, func(l Line) bool { return l.isIn(cause) })
-	if center < 0 {
-		center = len(q.Lines) - 1
+	var main []*Line
+	for i := range q.Lines {
+		l := &q.Lines[i]
+		if l.rank == 0 && l.isIn(cause) {
+			l.isDetail = false
+		}
+		// A path without a quoted line would have no heading in which to mark the cut.
+		if !l.isDetail || (main == nil && i == len(q.Lines)-1) {
+			l.isDetail = false
+			main = append(main, l)
+		}
 	}
-	for i, l := range q.Lines {
+
+	center := slices.IndexFunc(main, func(l *Line) bool { return l.isIn(cause) })
+	if center < 0 {
+		center = len(main) - 1
+	}
+	for i, l := range main {
 		// The factor leaves more room for the paths of the cause, whose ranks are consecutive.
 		distance := max(center-i, i-center)
-		q.Lines[i].rank = cmp.Or(l.rank, 1+2*distance)
+		l.rank = cmp.Or(l.rank, 1+2*distance)
 		if l.isIn(cause) {
-			q.Lines[i].rank = 1
+			l.rank = 1
 		}
 	}
 }
@@ -268,77 +317,54 @@ func (q Quote) rankAround(cause []Line) {
 func historyLines(f *grader.Failure) (lines []Line) {
 	for i, row := range cmp.Or(f.KeyHistory, new(grader.KeyHistory)).Rows {
 		if !row.Minor {
-			lines = append(lines, RowCode(f.KeyHistory, i)...)
+			lines = append(lines, RowCode(f.KeyHistory, i).Lines...)
 		}
 	}
 	return lines
 }
+
+// The numbers of lines that a history quotes.
+const (
+	focusLines  = 8 // for the row that explains the failure
+	sourceLines = 4 // for an earlier row, which is the change behind a wrong answer
+)
 
 // RowCode returns the code that row i of a history quotes.
-func RowCode(h *grader.KeyHistory, i int) (lines []Line) {
-	for _, l := range h.Rows[i].Lines {
-		if l.Text != "" {
-			lines = append(lines, Line{
-				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
-				Note: l.Values, indent: l.Indent, rank: l.Rank,
-			})
+func RowCode(h *grader.KeyHistory, i int) Quote {
+	linesOf := func(i int) (lines []Line) {
+		for _, l := range h.Rows[i].Lines {
+			if l.Text != "" {
+				lines = append(lines, Line{
+					File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
+					Note: l.Values, indent: l.Indent, rank: l.Rank, isDetail: l.IsDetail,
+				})
+			}
+		}
+		return lines
+	}
+	lines := linesOf(i)
+	if lines == nil {
+		return Quote{}
+	}
+
+	room := focusLines
+	for later := i + 1; later < len(h.Rows); later++ {
+		if linesOf(later) != nil {
+			room = sourceLines
 		}
 	}
-	reindent(lines)
-	return lines
+	quotes := cut([]Quote{{Lines: lines}}, room, keepBare)
+	if quotes == nil {
+		return Quote{}
+	}
+	reindent(quotes[0].Lines)
+	reindent(quotes[0].Whole)
+	return quotes[0]
 }
 
-// shorten reduces the quotes to the most relevant lines that fit into `room`.
-func shorten(quotes []Quote, room int) (kept []Quote) {
-	whole := slices.Clone(quotes)
-
-	// Pruning first makes room for better lines, and trimming can leave another helper with a single line.
-	prune(quotes)
-	trim(quotes, room)
-	prune(quotes)
-
-	for i, q := range quotes {
-		isCut := len(q.Lines) < len(whole[i].Lines)
-		if isCut && q.isWhole {
-			q.Title = q.Title.Add(i18n.New(" (excerpt)", "（节选）"))
-		}
-		// The clinic removes the lines that the learner didn't write, so a path may have no line of rank 1.
-		if !isCut || len(q.Lines) > 0 {
-			kept = append(kept, q)
-		}
-	}
-	return kept
-}
-
-// trim drops the lines with the highest ranks until all quotes have `room` lines together. Lines of rank 1 always stay.
-func trim(quotes []Quote, room int) {
-	lines := Lines(quotes)
-	if len(lines) <= max(room, 0) {
-		return
-	}
-	slices.SortFunc(lines, func(a, b Line) int { return cmp.Compare(a.rank, b.rank) })
-	limit := max(2, lines[max(room, 0)].rank)
-
-	for i, q := range quotes {
-		quotes[i].Lines = slices.DeleteFunc(q.Lines, func(l Line) bool { return l.rank >= limit })
-	}
-}
-
-// bareStep matches a line that says little without values: a condition, or the return of a variable.
-var bareStep = regexp.MustCompile(`^(if|for) |^return( \w+)?$`)
-
-// prune drops a function's only line if it says too little to be worth a heading in a short report.
-func prune(quotes []Quote) {
-	for i, q := range quotes {
-		count := map[string]int{}
-		for _, l := range q.Lines {
-			count[l.Function]++
-		}
-		quotes[i].Lines = slices.DeleteFunc(q.Lines, func(l Line) bool {
-			isBare := bareStep.MatchString(l.Text) && !strings.Contains(l.values, "=")
-			return isBare && count[l.Function] == 1 && l.rank > 1
-		})
-	}
+// mainLines returns the lines that a short explanation quotes if it has the room.
+func mainLines(quotes ...Quote) []Line {
+	return slices.DeleteFunc(Lines(quotes), func(l Line) bool { return l.isDetail })
 }
 
 // Lines returns the lines of all quotes.
@@ -351,10 +377,11 @@ func Lines(quotes []Quote) (lines []Line) {
 
 // repeats reports whether at least half of q is among the given lines. Different paths often share a small helper.
 func (q Quote) repeats(shown []Line) bool {
-	fresh := slices.DeleteFunc(slices.Clone(q.Lines), func(l Line) bool { return l.isIn(shown) })
-	return len(q.Lines) > 0 && 2*len(fresh) <= len(q.Lines)
+	lines := Lines(cut([]Quote{q}, MaxQuoted, keepBare))
+	fresh := slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return l.isIn(shown) })
+	return len(lines) > 0 && 2*len(fresh) <= len(lines)
 }
 
 func (l Line) isIn(lines []Line) bool {
-	return slices.ContainsFunc(lines, func(other Line) bool { return other.Place() == l.Place() })
+	return slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line && other.File == l.File })
 }

@@ -144,13 +144,17 @@ func Place(f *grader.Failure) string {
 	return f.Code
 }
 
-// Leads returns the lines of f's cause, or else those that the history of its key quotes. The paths of a stall replace
-// that history, which may be about another server.
+// Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a
+// stall replace that history, which may be about another server.
 func Leads(f *grader.Failure) []Line {
-	if lines := CauseLines(f.Cause); lines != nil || ShowsStall(f) {
-		return lines
+	lines := CauseLines(f.Cause)
+	switch {
+	case lines != nil:
+	case !ShowsStall(f):
+		lines = historyLines(f)
+	case isFlood(f):
+		lines = mainLines(pathsOf(f.Activity[0], nil)...)
 	}
-	lines := historyLines(f)
 	slices.SortStableFunc(lines, func(a, b Line) int { return cmp.Compare(a.rank, b.rank) })
 	return lines
 }

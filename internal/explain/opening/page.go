@@ -19,6 +19,8 @@ type Failure struct {
 	Opening Opening `json:"opening"`
 	// MoreEvidence is the evidence that Opening doesn't contain.
 	MoreEvidence []i18n.Text `json:"moreEvidence,omitempty"`
+	// HistoryCode has the code to quote for each row of KeyHistory. The rows themselves hold whole paths.
+	HistoryCode []Quote `json:"historyCode,omitempty"`
 	// Labels lists the labels for the stage, the most important first.
 	Labels []Label `json:"labels,omitempty"`
 }
@@ -53,6 +55,11 @@ func ForPage(f *grader.Failure) *Failure {
 	page := &Failure{Failure: f, Opening: Of(f), MoreEvidence: OtherEvidence(f), Labels: labels(f)}
 	if !page.Opening.Observation.IsZero() {
 		page.MoreEvidence = page.MoreEvidence[1:]
+	}
+	if h := f.KeyHistory; h != nil {
+		for i := range h.Rows {
+			page.HistoryCode = append(page.HistoryCode, RowCode(h, i))
+		}
 	}
 	return page
 }

@@ -72,6 +72,7 @@ export interface SourceLine {
   values?: string;
   indent?: number;
   rank?: number;
+  isDetail?: boolean;
 }
 
 export interface CodePath {
@@ -79,6 +80,7 @@ export interface CodePath {
   time: number;
   title: Text;
   lines: SourceLine[];
+  moreLines?: number;
   sends?: Text;
 }
 
@@ -135,6 +137,7 @@ export interface KeyHistoryLine {
   text?: string;
   indent?: number;
   rank?: number;
+  isDetail?: boolean;
   values?: Text;
 }
 
@@ -185,10 +188,12 @@ export interface OpeningLine {
   note?: Text;
   isPlace?: boolean;
   panics?: boolean;
+  alsoRan?: string[];
 }
 
 export interface Quote {
   title?: Text;
+  legend?: Text;
   lines: OpeningLine[];
   sends?: Text;
 }
@@ -255,6 +260,7 @@ export interface Failure {
   stuckSince?: number;
   opening: Opening;
   moreEvidence?: Text[];
+  historyCode?: Quote[];
   labels?: FailureLabel[];
 }
 

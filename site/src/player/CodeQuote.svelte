@@ -25,17 +25,30 @@
     }
     return list;
   });
+
+  /** The line to read first may be correct, so its mark differs from that of a proven fault. */
+  function markOf(line: OpeningLine): string {
+    if (line.panics) return '✗';
+    return line.isPlace ? '▶' : '';
+  }
 </script>
 
 <div class="quote">
   {#if quote.title}
     <div class="quiet">{quote.title[lang]}</div>
   {/if}
+  {#if quote.legend}
+    <div class="quiet">{quote.legend[lang]}</div>
+  {/if}
   {#each blocks as lines, i (i)}
     {@const { file, line, function: name, text, note } = lines.find((l) => l.isPlace) ?? lines[0]!}
+    {@const alsoRan = lines.flatMap((l) => l.alsoRan ?? [])}
     <div class="where">
       <SourcePlace {file} {line} {ongo} />{name ? reportMessages(lang).inFunction(name) : ''}
       {text ? '' : note?.[lang]}
+      {#if alsoRan.length > 0}
+        <span class="quiet">{reportMessages(lang).alsoRan(alsoRan)}</span>
+      {/if}
     </div>
     {#if text}
       <!-- A keyboard can scroll long lines only if the element takes the focus. -->
@@ -48,7 +61,7 @@
             class:panics={l.panics}
             data-place="{l.file}:{l.line}"
           >
-            <span class="number">{l.isPlace || l.panics ? '▶' : ''}{l.line}</span>
+            <span class="number">{markOf(l)}{l.line}</span>
             <span class="statement">
               <code>{l.text}</code>
               {#if l.note}

@@ -55,7 +55,7 @@
 <div class="evidence">
   {@render block(texts.holder, f.cause?.stack, true)}
   {#if f.keyHistory}
-    <KeyHistory {lang} history={f.keyHistory} {onmoment} {ongo} />
+    <KeyHistory {lang} history={f.keyHistory} code={f.historyCode} {onmoment} {ongo} />
   {:else if f.steps && model}
     <FailureTimeline
       {lang}

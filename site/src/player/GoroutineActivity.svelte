@@ -32,6 +32,9 @@
         {@const title = verbatim(`${path.count}× ${path.title[lang]}`)}
         {@const lines = path.lines.map((l) => ({ ...l, ...(l.values && { note: verbatim(l.values) }) }))}
         <CodeQuote {lang} quote={{ ...path, title, lines: indented(lines) }} {ongo} />
+        {#if path.moreLines}
+          <p>{texts.moreLines(path.moreLines)}</p>
+        {/if}
       {/each}
     </details>
   {/if}

@@ -9,12 +9,14 @@
   interface Props {
     lang: Lang;
     history: NonNullable<Failure['keyHistory']>;
+    /** The code to quote for each row. The failures that earlier releases stored in the browser lack it. */
+    code: Failure['historyCode'];
     /** Moves the player to a server's event at the given time, in ns. */
     onmoment?: ((time: number, server: number) => void) | undefined;
     /** Opens a line of the student's code. */
     ongo: ((file: string, line: number) => void) | undefined;
   }
-  let { lang, history, onmoment, ongo }: Props = $props();
+  let { lang, history, code, onmoment, ongo }: Props = $props();
   const texts = $derived(reportMessages(lang));
   let showsAll = $state(false);
   const hasMore = $derived(history.rows.some((row) => row.minor));
@@ -24,7 +26,7 @@
 <section class="key-history" aria-label={history.title[lang]}>
   <h3>{history.title[lang]}</h3>
   <ol>
-    {#each history.rows as row (row)}
+    {#each history.rows as row, i (row)}
       {@const time = `${(row.time / 1e9).toFixed(3)} s`}
       {#if row.omitted && isWhole}
         <li class="quiet">{texts.omittedRows(row.omitted)}</li>
@@ -40,14 +42,16 @@
         <div>
           <p>
             {#if row.mark}
-              <strong>▶</strong>
+              <strong>✗</strong>
             {/if} <b>{row.who[lang]}</b> {row.what[lang]}
           </p>
           {#each row.details ?? [] as detail (detail)}
             <p>{detail[lang]}</p>
           {/each}
         </div>
-        {#if row.lines}
+        {#if code?.[i]?.lines}
+          <div class="code"><CodeQuote {lang} quote={code[i]} {ongo} /></div>
+        {:else if row.lines}
           {@const lines = row.lines.map((l) => ({ ...l, ...(l.values && { note: l.values }) }))}
           <div class="code"><CodeQuote {lang} quote={{ lines: indented(lines) }} {ongo} /></div>
         {/if}

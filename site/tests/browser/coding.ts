@@ -174,7 +174,9 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
     .locator('.quoted, .place')
     .evaluateAll((all) => all.map((e) => e.dataset['place'] ?? e.textContent));
   const otherLines = (cause?.others ?? []).flatMap((other) => other.lines?.slice(0, 1) ?? []);
-  const historyLines = keyHistory?.rows.flatMap((row) => row.lines ?? []) ?? [];
+  // A row holds whole paths. The page may cut them, except for the lines of rank 1.
+  const historyLines =
+    keyHistory?.rows.flatMap((row) => row.lines ?? []).filter((l) => (l.rank ?? 1) === 1) ?? [];
   for (const { file, line } of [...(cause?.lines ?? []), ...otherLines, ...historyLines])
     assert.ok(places.includes(`${file}:${line}`), `${file}:${line} in ${places}`);
 }

@@ -1,7 +1,8 @@
 // Package activity quotes the code that a server or client ran. [Quote] returns the paths through given positions of a
 // run, such as the step that broke a rule. For a stuck node, [Paths] returns all paths that its goroutines take, and
-// [Waits] returns the lines at which they are blocked. An [Activity] holds both. The package knows nothing about Raft,
-// and doesn't guess which statement is wrong.
+// [Waits] returns the lines at which they are blocked. An [Activity] holds both. For a flood of RPCs, [Flood] returns
+// the path that starts them most often. The package knows nothing about Raft, and doesn't guess which statement is
+// wrong. It ranks the lines of a path, but leaves it to package opening to cut the path for a report.
 //
 // Paths come from the execution trace (package exectrace), a list of the statements that ran. The compiler merges and
 // reorders small statements, so the trace can't prove that such a statement never ran, or that a goroutine is blocked.
@@ -16,6 +17,7 @@
 package activity
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"slices"
@@ -26,7 +28,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An Activity describes one server or client during a stall, a period in which the cluster makes no progress.
+// An Activity describes one server or client during a stall, a period in which the cluster makes no progress, or during
+// a flood of RPCs.
 type Activity struct {
 	Node int `json:"node"`
 	// Peer is the other node involved in the stall, such as a follower that never catches up, or -1.
@@ -52,6 +55,8 @@ type Path struct {
 	// Quote, it is a sentence such as "Server 1 ran this code at 0.500 s."
 	Title i18n.Text    `json:"title"`
 	Lines []SourceLine `json:"lines"`
+	// MoreLines is the number of further lines that ran, but that exceed MaxRecorded.
+	MoreLines int `json:"moreLines,omitempty"`
 	// Sends describes the message that is sent at the end of the path, if any.
 	Sends i18n.Text `json:"sends,omitzero"`
 }
@@ -71,8 +76,8 @@ type SourceLine struct {
 	// Rank orders the lines of a result of Quote by relevance, so that a short report can drop the last ones. The
 	// line of a Spot has rank 1. In other paths, Rank is 0.
 	Rank int `json:"rank,omitempty"`
-	// IsDetail is set for a statement that only Query.Detailed includes.
-	IsDetail bool `json:"-"`
+	// IsDetail is set for a line that a short report omits even if it has room, such as a line of the course's code.
+	IsDetail bool `json:"isDetail,omitempty"`
 }
 
 // A Wait is a source line at which one or more goroutines are blocked. A Wait can also report that a background
@@ -116,6 +121,37 @@ func (l SourceLine) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line)
 // Shows reports whether the path includes the given source line, which is written like "raft/raft.go:42".
 func (p Path) Shows(place string) bool {
 	return slices.ContainsFunc(p.Lines, func(l SourceLine) bool { return l.Place() == place })
+}
+
+// MaxRecorded is the maximum number of lines that a result stores for one path. A path has each statement only once, so
+// it rarely has half as many.
+const MaxRecorded = 120
+
+// Bounded returns p with its MaxRecorded most relevant lines. Among equal lines, it keeps the end of the path.
+func (p Path) Bounded() Path {
+	excess := len(p.Lines) - MaxRecorded
+	if excess <= 0 {
+		return p
+	}
+
+	var details, others []int
+	for i, l := range p.Lines {
+		if l.IsDetail {
+			details = append(details, i)
+		} else {
+			others = append(others, i)
+		}
+	}
+	worstFirst := func(i, j int) int { return cmp.Compare(p.Lines[j].Rank, p.Lines[i].Rank) }
+	slices.SortStableFunc(details, worstFirst)
+	slices.SortStableFunc(others, worstFirst)
+
+	var lines []SourceLine
+	for _, i := range slices.Sorted(slices.Values(slices.Concat(details, others)[excess:])) {
+		lines = append(lines, p.Lines[i])
+	}
+	p.Lines, p.MoreLines = lines, p.MoreLines+excess
+	return p
 }
 
 // Height returns the number of lines that the path takes in a report, without wrapping.

@@ -205,10 +205,14 @@ func (r *reader) skipsBody(seg *segment, s *exectrace.Statement, next []int) boo
 	}
 	wouldShow := bodyHas((*exectrace.Statement).LeavesTrace)
 
-	// The code below the body ran next, although the body would have returned or shown in the trace.
-	if len(next) > 0 {
-		below := r.Statement(next[0])
-		if below.Parent == s.Parent && below.Node.Pos() > body.End() && r.ProvesBranch(next[0]) {
+	// The code below the body ran next, although the body would have returned or shown in the trace. The first
+	// statements there may prove nothing, because they share a basic block with an inlined function.
+	for _, at := range next {
+		below := r.Statement(at)
+		if below.Parent != s.Parent || below.Node.Pos() < body.End() {
+			break
+		}
+		if r.ProvesBranch(at) {
 			return wouldShow || bodyHas(is[*ast.ReturnStmt])
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"go/ast"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -26,15 +27,14 @@ type Query struct {
 	Peer int // paths that exchange messages with this node are returned separately; -1 for none
 	// From and To delimit the period of interest. A path counts even if only a part of it ran within the period.
 	From, To sim.Time
-	// Detailed makes paths also show assignments to local variables, calls of the student's own functions, and long
-	// strings in messages.
+	// Detailed makes paths show long strings in messages.
 	Detailed bool
 	// Idle makes the result include goroutines that have been blocked since before the period, each with the last path
 	// that it took.
 	Idle bool
 
-	// MaxLines, if not 0, replaces MaxQuoted in Quote.
-	MaxLines int
+	// AboutSaving makes Quote rank the calls that save the state right after the spots.
+	AboutSaving bool
 	// OnQuote, if not nil, receives the first line of each statement that Quote returns, and its trace position.
 	OnQuote func(l SourceLine, at int)
 
@@ -52,12 +52,20 @@ type reader struct {
 	constants     Constants
 	boots         []int                    // the indexes in the execution trace at which the node starts or restarts
 	decoded       map[string]payload.Value // cache of decoded messages, by their bytes
+
+	// These return the names of the functions that save the state, that can block, and that send an RPC.
+	savers, waiters, senders func() map[string]bool
 }
 
 func newReader(t *exectrace.Trace, q Query) *reader {
+	reaching := func(target func(*exectrace.Statement) bool) func() map[string]bool {
+		return sync.OnceValue(func() map[string]bool { return t.FunctionsReaching(target) })
+	}
 	return &reader{
 		Trace: t, Query: q, importance: rateStatements(t.Code), constants: FindConstants(t.Code),
 		returnsResult: findResults(t.Code), cases: t.FindCases(), decoded: map[string]payload.Value{},
+		savers: reaching(saves), senders: reaching(sendsRPC),
+		waiters: reaching(func(s *exectrace.Statement) bool { return mayWait(t.Code, s) }),
 	}
 }
 
@@ -196,22 +204,18 @@ func (r *reader) outcomeKey(message *sim.Record) string {
 
 func (r *reader) buildPath(g *group) Path {
 	seg := g.last
-	minLevel := major
-	if r.Detailed {
-		minLevel = minor
-	}
-
 	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}, Sends: r.describeSend(seg)}
-	for _, row := range r.shownRows(seg, minLevel) {
+	for _, row := range inSourceOrder(r, r.shownRows(seg, minor), func(x row) row { return x }) {
 		line := sourceLine(r.Code, row.statement, row.statement.Node.Pos())
 		line.Values = shorten(r.formatValues(seg, row.reads))
-		line.IsDetail = r.importanceAt(row.statement, row.at) < major
-		p.Lines = append(p.Lines, line)
+		line.IsDetail = r.importanceAt(row.statement, row.at) < major || row.statement.IsGiven
+		p.addLine(line)
 		for _, s := range r.mergedWrites(seg, row) {
-			p.Lines = append(p.Lines, sourceLine(r.Code, s, s.Node.Pos()))
+			merged := sourceLine(r.Code, s, s.Node.Pos())
+			merged.IsDetail = line.IsDetail
+			p.addLine(merged)
 		}
 	}
-	p.Lines = slices.CompactFunc(p.Lines, func(a, b SourceLine) bool { return a.Place() == b.Place() })
 
 	// The report shows only the messages of the path's last execution. If other executions talked to other peers, list
 	// all peers in the title.

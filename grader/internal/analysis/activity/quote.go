@@ -1,7 +1,7 @@
 package activity
 
 // This file quotes the code that ran around given positions of the execution trace. A segment usually has more
-// statements than a report has room for, so the statements compete by their distance from those positions.
+// statements than a report has room for, so each statement is ranked by its distance from those positions.
 
 import (
 	"cmp"
@@ -15,9 +15,6 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// MaxQuoted is the maximum total number of lines in the paths that Quote returns.
-const MaxQuoted = 16
-
 // A Spot is one execution of a statement.
 type Spot struct {
 	At      int       // the position in the execution trace
@@ -26,7 +23,7 @@ type Spot struct {
 	IsNew   bool      // the trace lists the statement here for the first time, which the title then mentions
 }
 
-// An excerpt is a segment that is being shortened to a Path.
+// An excerpt is a segment that is being turned into a Path.
 type excerpt struct {
 	*reader
 	spot Spot // the first one in the segment
@@ -34,12 +31,12 @@ type excerpt struct {
 	rows []*candidate
 }
 
-// A candidate is a row that a path may show.
+// A candidate is a row of a path, with its relevance.
 type candidate struct {
 	row
 	lines    []SourceLine
 	distance int // 0 for a Spot, which is always shown
-	rank     int // for SourceLine.Rank; 0 if the row is not chosen
+	rank     int // for SourceLine.Rank
 }
 
 // Quote returns the paths through a few spots, in the order of execution. Spots in the same segment share a path.
@@ -62,7 +59,7 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 		excerpts[i].focusOn(spot)
 	}
 
-	chooseRows(excerpts, cmp.Or(q.MaxLines, MaxQuoted))
+	rankRows(excerpts)
 	if len(excerpts) == 2 && !excerpts[1].spot.IsNew && excerpts[1].spot.At < excerpts[0].spot.At {
 		slices.Reverse(excerpts)
 	}
@@ -72,7 +69,7 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 	return paths
 }
 
-// unrelated is the distance of a row that isn't worth showing.
+// unrelated is the distance of a row that only a verbose report shows.
 const unrelated = 1 << 30
 
 func (r *reader) newExcerpt(spot Spot, final int) *excerpt {
@@ -154,10 +151,12 @@ func (e *excerpt) rowOf(spot Spot) int {
 
 // focusOn measures the distance of each row from a spot. The code that led to the spot counts as nearer than the code
 // after it. Outside the spot's function, its callers and its callees, only decisions and changes of state count at all.
+// The course's code never counts, because its caller is what the student can change.
 func (e *excerpt) focusOn(spot Spot) {
 	const stepBack, stepForward = 2, 3
 	const helperBefore, helperAfter = 4, 10 // a helper needs a heading, and a later one rarely explains the spot
 	center := e.rowOf(spot)
+	e.addInlinedHelpers(center)
 	stack := e.callStack(e.seg, spot.At)
 	outermost := e.functionName(e.seg) // the stack lacks an event loop that calls a function value
 	isMain := func(s *exectrace.Statement) bool {
@@ -174,6 +173,9 @@ func (e *excerpt) focusOn(spot Spot) {
 		for i := center + direction; 0 <= i && i < len(e.rows); i += direction {
 			c := e.rows[i]
 			switch {
+			case c.statement.IsGiven:
+			case e.AboutSaving && e.callsSave(c.statement), decidesCondition(c.statement, stack[0]):
+				c.distance = min(c.distance, stepBack)
 			case direction > 0 && isOnStack(c.statement, stack[1:]):
 				distance += step
 				c.distance = min(c.distance, distance+helperPenalty) // the spot's function has returned by now
@@ -196,6 +198,11 @@ func (e *excerpt) focusOn(spot Spot) {
 			e.includePart(c, c.statement.Call(stack[i-1].Function.Name.Name).Pos())
 		}
 	}
+}
+
+// callsSave reports whether s calls one of the student's functions that save the state, such as persist.
+func (r *reader) callsSave(s *exectrace.Statement) bool {
+	return callsAny(s, r.savers()) && !is[*ast.GoStmt](s)
 }
 
 // includePart makes sure that the lines of c include the given part of its statement.
@@ -236,36 +243,34 @@ func inLongMethod(s *exectrace.Statement) bool {
 	return s.Function.Recv != nil && !InGetter(s)
 }
 
-// chooseRows reduces the excerpts to the nearest rows that fit into `room` lines, and ranks those.
-func chooseRows(excerpts []*excerpt, room int) {
+// rankRows ranks the rows of all excerpts by their distances. A line can hold several statements, and two paths can
+// share a function, so only the nearest row of each line counts.
+func rankRows(excerpts []*excerpt) {
 	var all []*candidate
 	for i, e := range excerpts {
 		for _, c := range e.rows {
-			if c.distance == unrelated {
-				continue
-			}
 			if c.lines == nil {
 				c.lines = e.linesOf(c.row)
 			}
-			c.distance += c.distance * i / 2 // the first spot is the more important one
+			if c.distance != unrelated {
+				c.distance += c.distance * i / 2 // the first spot is the more important one
+			}
 			all = append(all, c)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *candidate) int { return cmp.Compare(a.distance, b.distance) })
 
-	shown := map[string]bool{} // by place, because a line can hold several statements
-	for _, c := range all {
-		if c.distance == 0 || (len(c.lines) <= room && !shown[c.lines[0].Place()]) {
-			c.rank = 1
-			if c.distance > 0 {
-				c.rank += len(shown)
-			}
-			shown[c.lines[0].Place()] = true
-			room -= len(c.lines)
+	ranked := map[string]bool{} // by place
+	for i, c := range all {
+		c.rank = 1
+		if c.distance > 0 {
+			c.rank += i
 		}
-	}
-	for _, e := range excerpts {
-		e.rows = slices.DeleteFunc(e.rows, func(c *candidate) bool { return c.rank == 0 })
+		if place := c.lines[0].Place(); !ranked[place] {
+			ranked[place] = true
+		} else if c.distance > 0 {
+			c.distance = unrelated
+		}
 	}
 }
 
@@ -299,13 +304,13 @@ func (e *excerpt) hasRowIn(block *ast.BlockStmt) bool {
 func (e *excerpt) path() Path {
 	byPosition := func(a, b *candidate) int { return cmp.Compare(a.at, b.at) }
 	p := Path{Count: 1, Time: e.Time(slices.MinFunc(e.rows, byPosition).at), Sends: e.describeSend(e.seg)}
-	for _, c := range e.rows {
-		if e.OnQuote != nil && e.Statement(c.at) == c.statement {
-			e.OnQuote(c.lines[0], c.at)
-		}
-		for _, l := range c.lines {
-			l.Rank = c.rank
-			p.Lines = append(p.Lines, l)
+	for _, c := range inSourceOrder(e.reader, e.rows, func(c *candidate) row { return c.row }) {
+		for i, l := range c.lines {
+			l.Rank, l.IsDetail = c.rank, c.distance == unrelated
+			if i == 0 && e.OnQuote != nil && e.Statement(c.at) == c.statement {
+				e.OnQuote(l, c.at)
+			}
+			p.addLine(l)
 		}
 	}
 
@@ -326,5 +331,16 @@ func (e *excerpt) path() Path {
 			" It may be unrelated, and is shown because the trace first reaches line %d here.",
 			"它未必与失败有关，列出它是因为运行记录在这里第一次出现第 %d 行。", line))
 	}
-	return p
+	return p.Bounded()
+}
+
+// addLine appends l to the path. If the path has that line already, it keeps the more relevant one of the two.
+func (p *Path) addLine(l SourceLine) {
+	i := slices.IndexFunc(p.Lines, func(other SourceLine) bool { return other.File == l.File && other.Line == l.Line })
+	switch {
+	case i < 0:
+		p.Lines = append(p.Lines, l)
+	case !l.IsDetail && (p.Lines[i].IsDetail || l.Rank < p.Lines[i].Rank):
+		p.Lines[i] = l
+	}
 }

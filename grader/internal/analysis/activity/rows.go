@@ -97,6 +97,43 @@ func addComparison(rows []row, comparison read) {
 	}
 }
 
+// inSourceOrder returns a copy of the items in which straight code has the order of the source. The compiler reorders
+// independent statements, and the trace follows the compiled code.
+func inSourceOrder[T any](r *reader, items []T, rowOf func(T) row) (sorted []T) {
+	for _, item := range items {
+		i := slices.IndexFunc(sorted, func(other T) bool { return r.leadsTo(rowOf(item).statement, rowOf(other).statement) })
+		if i < 0 {
+			i = len(sorted)
+		}
+		sorted = slices.Insert(sorted, i, item)
+	}
+	return sorted
+}
+
+// leadsTo reports whether a goroutine can get to the statement `later` only through s, and can't block in between.
+// If it can block, a path may begin there, and reach s only in the next iteration of a loop.
+func (r *reader) leadsTo(s, later *exectrace.Statement) bool {
+	if s.Function != later.Function || s.Node.Pos() >= later.Node.Pos() || s.IsCase() {
+		return false
+	}
+	sibling := later
+	for sibling != nil && sibling.Parent != s.Parent {
+		sibling = sibling.Parent
+	}
+	if sibling == nil {
+		return false
+	}
+
+	end := sibling.Node.End()
+	if sibling == later {
+		end = later.Node.Pos()
+	}
+	return !slices.ContainsFunc(r.Statements, func(between *exectrace.Statement) bool {
+		pos := between.Node.Pos()
+		return s.Node.Pos() <= pos && pos < end && (mayWait(r.Code, between) || callsAny(between, r.waiters()))
+	})
+}
+
 func isTagless(s *exectrace.Statement) bool {
 	n, ok := s.Node.(*ast.SwitchStmt)
 	return ok && n.Tag == nil && n.Init == nil

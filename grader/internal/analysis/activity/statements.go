@@ -49,6 +49,17 @@ func mayWait(code *exectrace.Code, s *exectrace.Statement) bool {
 	return usesChannel(s) || s.Call("Sleep", "Wait", "Call") != nil
 }
 
+func saves(s *exectrace.Statement) bool {
+	return s.Call("Save", "SaveRaftState", "SaveStateAndSnapshot") != nil
+}
+
+func sendsRPC(s *exectrace.Statement) bool { return s.Call("Call") != nil }
+
+// callsAny reports whether s calls a function whose name is in the set.
+func callsAny(s *exectrace.Statement, functions map[string]bool) bool {
+	return slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return functions[exectrace.Callee(c)] })
+}
+
 // lastName returns "role" for role, rf.role and rf.role[i].
 func lastName(e ast.Expr) string {
 	name := exectrace.Name(e)
@@ -63,7 +74,7 @@ type importance int
 
 const (
 	hidden importance = iota // never shown
-	minor                    // shown only with Query.Detailed
+	minor                    // shown only as a detail
 	major                    // always shown; code paths that differ in such a statement are listed separately
 )
 
@@ -138,7 +149,7 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 // findResults returns the set of statements that return a value from a function that sends an RPC, directly or through
 // other functions. It omits a statement such as "return ck.send(args)", which the trace lists before it has a value.
 func findResults(code *exectrace.Code) map[*exectrace.Statement]bool {
-	senders := code.FunctionsReaching(func(s *exectrace.Statement) bool { return s.Call("Call") != nil })
+	senders := code.FunctionsReaching(sendsRPC)
 	sends := func(c *ast.CallExpr) bool { return exectrace.Callee(c) == "Call" || senders[exectrace.Callee(c)] }
 
 	results := map[*exectrace.Statement]bool{}

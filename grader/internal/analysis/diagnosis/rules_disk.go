@@ -297,3 +297,6 @@ func snapshotText(data []byte) i18n.Text {
 	}
 	return i18n.New("data that no service produced", "并非由服务生成的数据")
 }
+
+// savingRules are the rules about a missing or incomplete save. Their paths show the saves that did happen.
+var savingRules = []*rule{termLost, termUnsaved, voteLost, entryLost, entryUnsaved, logGap, oldSnapshot}

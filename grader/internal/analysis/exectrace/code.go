@@ -19,6 +19,7 @@ type File struct {
 	Path     string // relative to the student's folder
 	Compiled string // the path in the compiled module and in stack traces
 	Data     []byte
+	IsGiven  bool // the course hands the file out complete
 }
 
 // Code is the student's parsed source code.
@@ -265,6 +266,7 @@ func (sc scope) add(n ast.Stmt) *Statement {
 	s, inner := newStatement(n)
 	s.Function = sc.function
 	s.Parent = sc.parent
+	s.IsGiven = sc.file.IsGiven
 	s.number = int32(len(sc.Statements))
 	// A condition in a function such as DPrintf only turns the output on or off.
 	s.Tests = s.Tests && !s.InPrinter()

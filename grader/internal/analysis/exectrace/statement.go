@@ -18,6 +18,7 @@ type Statement struct {
 	Function *ast.FuncDecl
 	Parent   *Statement // the enclosing statement; nil at the top level of Function
 	Tests    bool       // whether the statement contains a condition or a comparison
+	IsGiven  bool       // as in the File
 	Calls    []*ast.CallExpr
 	Names    []string // the identifiers that it mentions; fields and methods begin with a dot
 

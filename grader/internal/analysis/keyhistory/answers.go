@@ -76,6 +76,9 @@ func (b *builder) findUnstoredWrite() *finding {
 	if r == nil || b.writes() == nil {
 		return nil
 	}
+	if b.isNeverDelivered(r.operation) {
+		r.details = append(r.details, i18n.New("Raft delivers it to no server", "Raft 没有把它交付给任何服务器"))
+	}
 	return &finding{row: r, reason: i18n.Sprintf("%v's %s returns, but no server has stored %s under the key.",
 		"%v 的 %s 已返回，但没有任何服务器把 %s 存到这个键下。", r.who, r.operation.method(), quote(r.operation.value))}
 }
@@ -118,6 +121,8 @@ func (b *builder) findMissingValue() *finding {
 	} else if code := b.findSnapshotCode(server, answer.call.answered, nil); last == holder && len(code) > 0 && code[0] > holder.at {
 		answer.code = code
 		answer.details = append(answer.details, i18n.Sprintf("it restored a snapshot at %s", "它在 %s 恢复了快照", seconds(b.Time(code[0]))))
+	} else if len(code) == 0 && holder.change.group == b.groupOf(server) {
+		answer.details = append(answer.details, b.describeNoDelivery(answer.call)...)
 	}
 	return f
 }

@@ -19,12 +19,6 @@ const (
 	detailedRows = 40
 )
 
-// The numbers of lines that a history quotes.
-const (
-	focusLines  = 8 // for the row that explains the failure
-	sourceLines = 4 // for the change behind a wrong answer
-)
-
 // failedRow returns the row of the failing operation or, if that has no key, of the last operation. It may be nil.
 func (b *builder) failedRow() *row {
 	return b.lastRow(func(r *row) bool {
@@ -216,14 +210,14 @@ func (b *builder) format(f *finding) (rows []Row) {
 		}
 		omitted = 0
 		if r == f.row {
-			out.Lines = b.quoteCode(r, focusLines)
+			b.addCode(&out, r.code, r.call)
 			if f.kind.IsWrongStep() {
 				out.Mark = capitalize(f.reason)
 			} else if !f.reason.IsZero() {
 				out.Details = append(out.Details, capitalize(f.reason))
 			}
 		} else if r == b.source {
-			out.Lines = b.quoteCode(r, sourceLines)
+			b.addCode(&out, r.code, r.call)
 		} else if r.operation != nil && r.operation.end >= 0 {
 			out.Details = nil // the reply would repeat the result
 		} else if len(r.code) > 0 {
@@ -247,32 +241,55 @@ func (r *run) lineAt(at int) Line {
 	return Line{File: file, Line: line, Function: s.Function.Name.Name}
 }
 
-// quoteCode returns up to n lines of the paths through a row's statements.
-func (s *scope) quoteCode(r *row, n int) (lines []Line) {
+// quoteLine returns the statement at a position with its text, but without the path around it.
+func (r *run) quoteLine(at int) []Line {
+	if at < 0 {
+		return nil
+	}
+	l := r.lineAt(at)
+	l.Text = shorten(r.Text(l.File, l.Line), maxCode)
+	return []Line{l}
+}
+
+// maxCode is the maximum length of a line of code, which is untrusted.
+const maxCode = 200
+
+// addCode gives a row the whole paths through the statements at the given positions. c is the request that they handle,
+// or nil.
+func (s *scope) addCode(out *Row, code []int, c *call) {
 	var spots []activity.Spot
-	for _, at := range r.code {
+	for _, at := range code {
 		spots = append(spots, activity.Spot{At: at, Part: s.Statement(at).Node.Pos()})
 	}
 
-	operands := map[string][]i18n.Text{}
-	q := activity.Query{Servers: s.failure.Servers, Decode: s.failure.Decode, MaxLines: n}
-	q.OnQuote = func(l activity.SourceLine, at int) { operands[l.Place()] = s.describeOperands(at, r.call) }
+	operands := map[activity.SourceLine][]i18n.Text{}
+	q := activity.Query{Servers: s.failure.Servers, Decode: s.failure.Decode}
+	q.OnQuote = func(l activity.SourceLine, at int) { operands[l] = s.describeOperands(at, c) }
 	for _, p := range activity.Quote(s.Trace, q, spots...) {
-		// Group each path by function here, because a row stores the lines of all its paths in one list.
-		firstIn := func(l activity.SourceLine) int {
-			return slices.IndexFunc(p.Lines, func(other activity.SourceLine) bool { return other.Function == l.Function })
-		}
-		byFunction := func(a, b activity.SourceLine) int { return firstIn(a) - firstIn(b) }
-		for _, l := range slices.SortedStableFunc(slices.Values(p.Lines), byFunction) {
-			values := operands[l.Place()]
+		for _, l := range groupByFunction(p.Lines) {
+			values := operands[l]
 			if outcome, _, _ := strings.Cut(l.Values, ","); outcome == "true" || outcome == "false" {
 				values = append([]i18n.Text{i18n.Verbatim(outcome)}, values...)
 			}
-			lines = append(lines, Line{
+			out.Lines = append(out.Lines, Line{
 				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
-				Indent: l.Indent, Rank: l.Rank, Values: i18n.Join(values, comma),
+				Indent: l.Indent, Rank: l.Rank, IsDetail: l.IsDetail, Values: i18n.Join(values, comma),
 			})
 		}
+		if p.MoreLines > 0 {
+			out.Details = append(out.Details, i18n.Sprintf(
+				"%d more lines ran, but weren't recorded", "另有 %d 行执行过，但没有记录", p.MoreLines))
+		}
 	}
-	return lines
+}
+
+// groupByFunction groups the lines of a path here, because a row stores the lines of all its paths in one list.
+func groupByFunction(lines []activity.SourceLine) []activity.SourceLine {
+	// A short report omits the details, so they must not decide the order of the functions.
+	mainFirst := append(slices.DeleteFunc(slices.Clone(lines), func(l activity.SourceLine) bool { return l.IsDetail }), lines...)
+	firstIn := func(l activity.SourceLine) int {
+		return slices.IndexFunc(mainFirst, func(other activity.SourceLine) bool { return other.Function == l.Function })
+	}
+	byFunction := func(a, b activity.SourceLine) int { return firstIn(a) - firstIn(b) }
+	return slices.SortedStableFunc(slices.Values(lines), byFunction)
 }

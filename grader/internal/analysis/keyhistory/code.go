@@ -296,10 +296,9 @@ func (s *scope) findPolling(server int) []int {
 // findDecision returns the statement with which a server chose its reply to a request, in the handler or the applier.
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
-	proposes := func(st *statement) bool { return st.Call("Start", "Submit") != nil }
-	if t := s.findEntry(c); t != nil && s.find(ran, proposes) >= 0 {
+	if d := s.deliveryFor(c); d != nil {
 		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
-		ran = append(s.statementsBetween(t.goroutine, t.begin, min(t.end, c.answered)), ran...)
+		ran = append(s.statementsFor(d, c.answered), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
 	}
 	return s.lastDecision(ran)
@@ -329,52 +328,6 @@ func (s *scope) lastDecision(ran []int) []int {
 		return validPositions(at, s.find(ran, reads))
 	}
 	return validPositions(s.find(ran, decides))
-}
-
-// findEntry returns the turn in which a server applied a request's entry, or nil if that is unknown.
-func (r *run) findEntry(c *call) *turn {
-	if !c.byLeader {
-		return nil // a new leader may have replaced the entry
-	}
-	server := c.request.Peer
-	if turns := r.commandsIn(server, c.arrived, c.answered); len(turns) == 1 {
-		return turns[0]
-	}
-
-	// If a server applies n entries while it is busy with n requests, the log has them in the order of their arrival.
-	calls := slices.DeleteFunc(slices.Clone(r.calls), func(other *call) bool {
-		return other.request.Peer != server || other.reply == nil || other.reply.T == r.Time(other.arrived)
-	})
-	slices.SortFunc(calls, func(a, b *call) int { return a.arrived - b.arrived })
-	var busy []*call
-	end := -1
-	for _, other := range calls {
-		if other.arrived > end && end >= c.answered {
-			break
-		} else if other.arrived > end {
-			busy = nil
-		}
-		busy, end = append(busy, other), max(end, other.answered)
-	}
-	if i := slices.Index(busy, c); i >= 0 {
-		if turns := r.commandsIn(server, busy[0].arrived, end); len(turns) == len(busy) {
-			return turns[i]
-		}
-	}
-	return nil
-}
-
-// commandsIn returns one turn for each command that a server applies in [from, to].
-func (r *run) commandsIn(server, from, to int) []*turn {
-	turns := slices.DeleteFunc(slices.Clone(r.entries[server]), func(t *turn) bool {
-		return !t.hasCommand || t.end < from || t.begin > to
-	})
-	// Looking at the command and calling DoOp are two turns, of which the second does the work.
-	lacksDoOp := func(t *turn) bool { return r.Statement(t.begin).Call("DoOp") == nil }
-	if withDoOp := slices.DeleteFunc(slices.Clone(turns), lacksDoOp); len(withDoOp) > 0 {
-		return withDoOp
-	}
-	return turns
 }
 
 // findClientDecisions returns the last conditions that a clerk or controller evaluated in [from, to]. It takes some

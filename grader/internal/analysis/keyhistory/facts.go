@@ -18,7 +18,7 @@ func (b *builder) findFact() *finding {
 	case b.failed.end < 0:
 		checks = append(checks, b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal)
 	case b.failed.hasKey:
-		checks = append(checks, b.findUnstoredWrite, b.findMissingValue)
+		checks = append(checks, b.findDroppedWrite, b.findUnstoredWrite, b.findMissingValue)
 	default:
 		checks = append(checks, b.findUnfinishedChange)
 	}

@@ -10,7 +10,8 @@
 //  4. Find the first row that no correct service shows, and that can cause the failure (marks.go, restores.go and
 //     encoded.go). If there is none, find the row that conflicts with the failing operation (facts.go and answers.go),
 //     or that keeps too much (size.go).
-//  5. Choose the rows to show (choose.go), and quote that row's code (code.go) with its values (conditions.go).
+//  5. Choose the rows to show (choose.go), and quote that row's code (code.go, deliveries.go) with its values
+//     (conditions.go).
 //
 // Too much memory, too large a snapshot, or a wrong result of the controller until 2024 has no key, and gets a few rows.
 //
@@ -66,9 +67,10 @@ type Line struct {
 	Function string `json:"function"`
 	// Text is the code. Only the row that explains the failure has it, or else the answer and the change before it.
 	Text string `json:"text,omitempty"`
-	// Indent and Rank are those of an activity.SourceLine.
-	Indent int `json:"indent,omitempty"`
-	Rank   int `json:"rank,omitempty"`
+	// Indent, Rank and IsDetail are those of an activity.SourceLine.
+	Indent   int  `json:"indent,omitempty"`
+	Rank     int  `json:"rank,omitempty"`
+	IsDetail bool `json:"isDetail,omitempty"`
 	// Values tells how a condition turned out, as in "true, request's Num=5, Config.Num=6".
 	Values i18n.Text `json:"values,omitzero"`
 }

@@ -254,6 +254,7 @@ func (s *scope) listControllerCalls() *History {
 		}
 		h.Rows = append(h.Rows, r)
 	}
+	s.addAppliedCode(&h.Rows[len(h.Rows)-1], changes[len(changes)-1])
 	return h
 }
 

@@ -52,7 +52,7 @@ func (s *scope) describeLargeSnapshot() (h *History) {
 
 			most = v.MinEntries()
 			h = &History{Title: i18n.New("The snapshot", "快照"), Rows: []Row{{
-				Time: saved.T, Server: server, Who: s.serverName(server), Lines: s.quoteCode(&row{code: []int{at}}, 1),
+				Time: saved.T, Server: server, Who: s.serverName(server), Lines: s.quoteLine(at),
 				What: i18n.Sprintf("has a snapshot of %d bytes", "快照有 %d 字节", len(saved.More)),
 				Details: []i18n.Text{i18n.Sprintf("%s holds at least %d entries, far more than there are keys and clients.",
 					"%s 中至少有 %d 项，远多于键和客户端的个数。", shorten(p.String(), maxCall), most)},
@@ -104,7 +104,7 @@ func (s *scope) describeGrowth() *History {
 	r := Row{Time: s.Time(last[name].at), Who: s.serverName(0), What: i18n.Sprintf(
 		"%s has grown %d times by now, far more often than there are keys",
 		"%s 到此时已增长 %d 次，远多于键的个数", shorten(name, maxCall), most)}
-	r.Lines = s.quoteCode(&row{code: validPositions(s.findWrite(last[name]))}, 1)
+	r.Lines = s.quoteLine(s.findWrite(last[name]))
 	return &History{Title: i18n.New("The server's memory", "服务器的内存"), Rows: []Row{r}}
 }
 
