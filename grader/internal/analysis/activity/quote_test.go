@@ -52,7 +52,8 @@ func TestQuoteKeepsTheWholePath(t *testing.T) {
 		{"straight code is in order", []int{4, 8, 7}, 7, Query{}, lines{Main: []int{4, 7, 8}}},
 		{"a loop starts over", []int{24, 22}, 24, Query{}, lines{Main: []int{24, 22}}},
 	} {
-		recorder := exectrace.NewRecorder(exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(voter)}}), 1, sim.Never, 1000)
+		code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(voter)}})
+		recorder := exectrace.NewRecorder(code, 1, sim.Never, 1000)
 		recorder.Execute(0, "a.go", c.ran...)
 		trace := recorder.Trace()
 		s := trace.At("a.go", c.spot)

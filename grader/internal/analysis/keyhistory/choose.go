@@ -286,7 +286,8 @@ func (s *scope) addCode(out *Row, code []int, c *call) {
 // groupByFunction groups the lines of a path here, because a row stores the lines of all its paths in one list.
 func groupByFunction(lines []activity.SourceLine) []activity.SourceLine {
 	// A short report omits the details, so they must not decide the order of the functions.
-	mainFirst := append(slices.DeleteFunc(slices.Clone(lines), func(l activity.SourceLine) bool { return l.IsDetail }), lines...)
+	isDetail := func(l activity.SourceLine) bool { return l.IsDetail }
+	mainFirst := append(slices.DeleteFunc(slices.Clone(lines), isDetail), lines...)
 	firstIn := func(l activity.SourceLine) int {
 		return slices.IndexFunc(mainFirst, func(other activity.SourceLine) bool { return other.Function == l.Function })
 	}

@@ -20,8 +20,6 @@ type statement = exectrace.Statement
 var (
 	// stepName matches the names that MIT's lab gives to the steps of a move, since 2025.
 	stepName = regexp.MustCompile(`(?i)freeze|install|delete|remove`)
-	// success matches a formatted reply that grants its request.
-	success = regexp.MustCompile(`(?i):"?ok\b|(ok|success):true|\(len `)
 	// copyName matches the names of functions that read the state without deciding anything.
 	copyName = regexp.MustCompile(`(?i)snap|clone|copy|encode`)
 	// bookkeepingName matches the names with which a service looks after Raft.
@@ -229,7 +227,7 @@ func (b *builder) findCode(r *row) []int {
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))
 	case r.tries != nil && b.isAnswered(c):
-		return append(b.findDecision(c), b.findReaction(r)...)
+		return b.findDecision(c)
 	case r.tries != nil && c.operation != nil:
 		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
 	case r.code != nil || r.operation == nil:
@@ -255,27 +253,6 @@ func (s *scope) testsState(st *statement) bool {
 func isBookkeeping(s *statement) bool {
 	return copyName.MatchString(s.Function.Name.Name) || activity.IsBoilerplate(s) ||
 		slices.ContainsFunc(s.Names, bookkeepingName.MatchString)
-}
-
-// findReaction returns the statement with which a stuck sender handles a reply: a controller's loop, or the entry that
-// a group applies without effect.
-func (b *builder) findReaction(r *row) []int {
-	if !b.isStuck(r.tries) {
-		return nil
-	}
-	previous := r.tries[len(r.tries)-2]
-	if o := r.call.operation; o != nil {
-		return b.findClientDecisions(o, previous.answered, r.call.sent)
-	}
-	if !b.storesKeys(r.node) || !success.MatchString(b.formatMessage(previous.reply)) {
-		return nil
-	}
-	for _, t := range b.entries[previous.request.Node] {
-		if t.hasCommand && t.end > previous.answered {
-			return b.lastDecision(b.statementsBetween(t.goroutine, t.begin, t.end))
-		}
-	}
-	return nil
 }
 
 // findPolling returns the last decision of the goroutine with which a group asks for the next configuration.

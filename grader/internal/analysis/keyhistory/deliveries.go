@@ -167,7 +167,7 @@ func (s *scope) addAppliedCode(out *Row, o *operation) {
 		})
 	}
 
-	out.Details = append(out.Details, i18n.Sprintf("%v got it from Raft at index %d, and ran this code:",
-		"%v 从 Raft 收到它（索引 %d），并执行了这段代码：", s.serverName(d.Server), d.Index))
+	out.Details = append(out.Details, i18n.Sprintf("%v got it from Raft at index %d",
+		"%v 从 Raft 收到它（索引 %d）", s.serverName(d.Server), d.Index))
 	s.addCode(out, code, nil)
 }
