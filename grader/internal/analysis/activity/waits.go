@@ -148,7 +148,7 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 
 	// The goroutine that runs the server's constructor exits after startup. If our candidate for it still exists, the
 	// guess was wrong: that goroutine really ran an RPC handler or a client's operation.
-	if !t.Exited[constructor] {
+	if !t.Exited[constructor] || t.Goroutine(constructor).Request != nil {
 		return nil
 	}
 

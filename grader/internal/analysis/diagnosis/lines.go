@@ -154,7 +154,8 @@ func (r *replay) showAction(positions ...int) (lines []Line) {
 }
 
 func (r *replay) describe(s *statement) i18n.Text {
-	if isBranch(s) || isLoop(s.Node) {
+	// Only one case of a select runs, so its assignments may not have happened.
+	if isBranch(s) || isLoop(s.Node) || is[*ast.SelectStmt](s) {
 		return roleCondition
 	}
 	if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
@@ -239,14 +240,9 @@ func (r *replay) findOnServer(at int, ok filter) int {
 	return r.Last(int(r.Marks[at].Server), r.bootOf(at), at-1, ok)
 }
 
-// findInGoroutine is like findOnServer, but considers only the goroutine that runs at the given trace position.
-func (r *replay) findInGoroutine(at int, ok filter) int {
-	found := r.findOnServer(at, ok)
-	for found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine {
-		found = r.findOnServer(found, ok)
-	}
-	return found
-}
+// findInGoroutine is like findOnServer, but considers only the goroutine that runs at the given trace position. In a
+// handler, it finds only statements of the same request.
+func (r *replay) findInGoroutine(at int, ok filter) int { return r.LastInGoroutine(at, at-1, ok) }
 
 // findPreceding searches the execution trace backward from index `at`, and returns the index of a statement that
 // matches the filter, or -1. It first tries the running goroutine and the goroutines that started it, and then all
@@ -262,7 +258,7 @@ func (r *replay) findPreceding(at int, ok filter) int {
 // running goroutine first. It then continues from the go statement in the goroutine's parent, and then in its
 // grandparent.
 func (r *replay) findInAncestors(at int, ok filter) int {
-	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.findGoStatement(from), depth+1 {
+	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.GoroutineAt(from).Started, depth+1 {
 		if depth > 0 && ok(r.Statement(from)) {
 			return from
 		}
@@ -273,40 +269,9 @@ func (r *replay) findInAncestors(at int, ok filter) int {
 	return -1
 }
 
-// findGoStatement takes the goroutine that runs at index `at` of the execution trace. It returns the index of the go
-// statement that started this goroutine, or -1.
-func (r *replay) findGoStatement(at int) int {
-	if at < 0 {
-		return -1
-	}
-	first := slices.IndexFunc(r.Marks, func(m exectrace.Mark) bool {
-		return m.Kind == exectrace.Ran && m.Goroutine == r.Marks[at].Goroutine
-	})
-
-	s := r.Statement(first)
-	for found := first; found >= 0; {
-		found = r.findOnServer(found, func(g *statement) bool {
-			return is[*ast.GoStmt](g) && (g == s || g == s.Parent || g.Call(s.Function.Name.Name) != nil)
-		})
-		// The trace can also list a go statement as the first statement of each goroutine that it starts. Skip those
-		// entries. In the real parent goroutine, other statements come before the go statement.
-		if r.findInGoroutine(found, anything) >= 0 {
-			return found
-		}
-	}
-	return -1
-}
-
 // findLatest takes the goroutine that runs at index `member` of the execution trace. It returns the index of that
 // goroutine's last statement up to and including index `until`, or -1.
-func (r *replay) findLatest(member, until int) int {
-	for at := until; member >= 0 && at >= 0; at-- {
-		if m := r.Marks[at]; m.Kind == exectrace.Ran && m.Goroutine == r.Marks[member].Goroutine {
-			return at
-		}
-	}
-	return -1
-}
+func (r *replay) findLatest(member, until int) int { return r.LastInGoroutine(member, until, anything) }
 
 // findCaller takes the function that runs at index `at` of the execution trace. It returns the index of the statement
 // that called this function, or -1.
@@ -315,7 +280,7 @@ func (r *replay) findCaller(at int) int {
 	if s == nil {
 		return -1
 	}
-	return r.findPreceding(at, func(c *statement) bool {
+	return r.findInAncestors(at, func(c *statement) bool {
 		return c.Function != s.Function && c.Call(s.Function.Name.Name) != nil
 	})
 }
@@ -370,7 +335,7 @@ func (r *replay) findGuard(at int) int {
 
 		for p := s.Parent; p != nil; p = p.Parent {
 			if p.Tests && !is[*ast.ForStmt](p) {
-				return r.findPreceding(at, func(c *statement) bool { return c == p })
+				return r.findInAncestors(at, func(c *statement) bool { return c == p })
 			}
 		}
 
@@ -421,9 +386,16 @@ func (r *replay) testsField(fields ...string) filter {
 	return func(s *statement) bool { return s.Tests && s.Uses(fields...) && !r.ServesGetState(s) }
 }
 
-// findInHandler returns the last matching statement that the receiver of c ran while it handled the request.
+// findInHandler returns the last matching statement that the receiver of c ran while it handled the request. A handler
+// may pass its work to an event loop, so only the handlers of other requests are left out.
 func (r *replay) findInHandler(c *call, ok filter) int {
-	return r.Last(c.To, c.Arrived, cmp.Or(c.Answered, r.now), ok)
+	for to := cmp.Or(c.Answered, r.now); ; {
+		at := r.Last(c.To, c.Arrived, to, ok)
+		if q := r.GoroutineAt(at).Request; q == nil || q.Sent == c.Sent {
+			return at
+		}
+		to = at - 1
+	}
 }
 
 // findAnswer returns the statement that decided whether the handler accepted or refused request c, or else the

@@ -53,7 +53,7 @@ func (r *replay) withConstant(lines []Line) []Line {
 
 // showBlockingCall returns the line of a loop that sends RPC c synchronously, and so has to wait for the reply.
 func (r *replay) showBlockingCall(c *call) []Line {
-	return r.showAction(firstFound(r.findInGoroutine(r.findSend(c), inLoop), r.findGoStatement(c.Sent), r.findSend(c)))
+	return r.showAction(firstFound(r.findInGoroutine(r.findSend(c), inLoop), r.GoroutineAt(c.Sent).Started, r.findSend(c)))
 }
 
 // blameEarlyTimeout is for a follower that sent vote request c too soon after a heartbeat. It returns a function that
@@ -87,7 +87,7 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 		// Find the last statement that the heartbeat loop ran. If the goroutine that sent c ran no loop, assume that
 		// the loop is in its parent goroutine.
 		last := r.findLatest(c.Sent, at)
-		if started := r.findGoStatement(c.Sent); started >= 0 && r.findInGoroutine(c.Sent, is[*ast.ForStmt]) < 0 {
+		if started := r.GoroutineAt(c.Sent).Started; started >= 0 && r.findInGoroutine(c.Sent, is[*ast.ForStmt]) < 0 {
 			last = r.findLatest(started, at)
 		}
 

@@ -153,16 +153,16 @@ func (r *serviceRun) contentAt(d *exectrace.Delivery) string {
 func (r *serviceRun) copiesOf(p *proposal) []*proposal {
 	c := r.answers[p.answered]
 	tries := slices.DeleteFunc(slices.Clone(r.tries), func(other *try) bool {
-		return c == nil || other.arrived < 0 || !r.repeats(c, other)
+		return c == nil || other.Arrived < 0 || !r.repeats(c, other)
 	})
 
 	return slices.DeleteFunc(slices.Clone(r.proposals), func(q *proposal) bool {
 		mayBeFor := func(t *try) bool {
-			if t.answered >= 0 || q.answered >= 0 {
-				return t.answered == q.answered
+			if handled := r.GoroutineAt(q.start).Request; handled != nil {
+				return handled == t.Request
 			}
-			// Only an answer tells which request a goroutine has handled.
-			follows := t.Peer == q.server && t.arrived < q.start && r.Time(q.start)-r.Time(t.arrived) < minHandlerWait
+			// A goroutine that proposes for the handlers doesn't tell which request a command is for.
+			follows := t.Peer == q.server && t.Arrived < q.start && r.Time(q.start)-r.Time(t.Arrived) < minHandlerWait
 			return follows && (t.operation == nil || q.carries(t.operation))
 		}
 		isEqual := c != nil && q.content == p.content && (c.operation == nil || q.start > c.operation.begin)
@@ -198,8 +198,8 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 	// way, and ask again. So the command has to be lost for good, and not just on its way when the trace ends.
 	isOver := !a.byLeader || a.deposed >= 0
 	readsOnly := strings.HasSuffix(c.Name, ".Query") || strings.HasSuffix(c.Name, ".Get")
-	askedAgain := slices.ContainsFunc(r.tries, func(t *try) bool { return t.sent > a.answered && r.repeats(c, t) })
-	if !a.lost || !isOver || readsOnly || c.returned < 0 || askedAgain {
+	askedAgain := slices.ContainsFunc(r.tries, func(t *try) bool { return t.Sent > a.answered && r.repeats(c, t) })
+	if !a.lost || !isOver || readsOnly || c.Returned < 0 || askedAgain {
 		return false
 	}
 

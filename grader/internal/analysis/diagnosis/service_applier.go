@@ -203,7 +203,7 @@ func (r *serviceRun) needsApplier(server int) bool {
 		return r.symptom.Property == check.LogSize // the server takes no more snapshots
 	}
 	return r.leads[server] != 0 || slices.ContainsFunc(r.proposals, func(p *proposal) bool {
-		return p.server == server && p.byLeader && p.answered < 0 && r.isWaitingHandler(p)
+		return p.server == server && p.byLeader && r.stillWaits(p)
 	})
 }
 

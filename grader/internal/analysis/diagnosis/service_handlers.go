@@ -6,7 +6,6 @@ import (
 	"go/ast"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
@@ -43,7 +42,7 @@ func FindStuckHandler(t *exectrace.Trace, stuck activity.Activity, s ServiceSymp
 		})
 	})
 	for _, p := range all {
-		if p.answered >= 0 || r.Time(p.start) < stuck.Since || !r.isWaitingHandler(p) {
+		if r.Time(p.start) < stuck.Since || !r.stillWaits(p) {
 			continue
 		}
 		// A clerk with a timeout leaves one waiting handler behind for each retry. The stall begins with the first.
@@ -62,9 +61,14 @@ func (r *serviceRun) hasRunFor(at int, age sim.Time) bool {
 	return at >= 0 && r.End-r.Time(at) >= age && !r.WasFrozen(int(r.Marks[at].Server), r.End-age, r.End)
 }
 
-// missesResult reports whether p's handler still waits, long after its entry was delivered.
+// missesResult reports whether p's handler still waits, long after its entry was delivered, and has received nothing
+// for that entry.
 func (r *serviceRun) missesResult(p *proposal) bool {
-	return p.answered < 0 && p.delivery != nil && r.hasRunFor(p.delivery.At, minHandlerWait) && r.isWaitingHandler(p)
+	if p.delivery == nil || !r.hasRunFor(p.delivery.At, minHandlerWait) || !r.stillWaits(p) {
+		return false
+	}
+	wakeup, source := r.findWakeup(p)
+	return source != p.delivery || r.GoroutineAt(p.start).Last < wakeup
 }
 
 // explainWait returns the reason why p's handler still waits at the end, or nil.
@@ -123,17 +127,26 @@ func (r *serviceRun) stallAt(p *proposal, rule *rule, what i18n.Text, lines ...[
 	return cause
 }
 
-// isWaitingHandler reports whether p's goroutine is still in a handler at the end. A background loop that calls Start
-// never answers either, but it has no parameters.
-func (r *serviceRun) isWaitingHandler(p *proposal) bool {
-	m := r.Marks[p.start]
-	entry := r.Statement(slices.IndexFunc(r.Marks, func(other exectrace.Mark) bool {
-		return other.Kind == exectrace.Ran && other.Goroutine == m.Goroutine
-	})).Function
-	last := r.Statement(r.findLatest(p.start, len(r.Marks)-1)).Function
-	crashed := slices.ContainsFunc(r.servers[m.Server].crashes, func(at int) bool { return at > p.start })
-	return entry.Name.IsExported() && entry.Type.Params.NumFields() > 0 && !crashed && !r.Exited[m.Goroutine] &&
-		strings.Contains(r.Stacks[int(m.Server)], "."+last.Name.Name+"(")
+// stillWaits reports whether a handler waits for p's command when the run ends. A background loop that calls Start
+// never answers either, but it handles no request.
+func (r *serviceRun) stillWaits(p *proposal) bool {
+	if r.Full || p.again >= 0 || !r.isAlive(p.start) {
+		return false
+	}
+	if r.GoroutineAt(p.start).Request != nil {
+		return true
+	}
+
+	// A handler with a timeout may wait in a second goroutine, which calls Start only once.
+	isEarlier := func(q *proposal) bool { return q.again == p.start }
+	return r.RequestAt(p.start) != nil && !slices.ContainsFunc(r.proposals, isEarlier)
+}
+
+// isAlive reports whether the goroutine that runs at a trace position still exists when the trace ends.
+func (r *serviceRun) isAlive(at int) bool {
+	m := r.Marks[at]
+	crashed := slices.ContainsFunc(r.servers[m.Server].crashes, func(crash int) bool { return crash > at })
+	return !crashed && !r.Exited[m.Goroutine]
 }
 
 // isRaftSilent reports whether the student's Raft delivers nothing to a leader's waiting service at the end, although

@@ -37,7 +37,7 @@ func (o *clientOp) includes(s *statement) bool { return !o.isLockOp() || inFunct
 
 // showEarlyReturn returns the line at which a client decided to return from operation o without a reply.
 func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
-	sent := o.tries[len(o.tries)-1].sent
+	sent := o.tries[len(o.tries)-1].Sent
 	return r.showAction(firstFound(r.findBranch(o.node, sent, o.end, anything), r.findInGoroutine(sent, calling("Call"))))
 }
 
@@ -60,11 +60,11 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 // showRenumbering returns the line with which a clerk gave a retry of o another ID or sequence number, before the trace
 // position `until`.
 func (r *serviceRun) showRenumbering(o *clientOp, until int) []Line {
-	tries := slices.DeleteFunc(slices.Clone(o.tries), func(rpc *try) bool { return !o.isCarriedBy(rpc) || rpc.sent > until })
+	tries := slices.DeleteFunc(slices.Clone(o.tries), func(rpc *try) bool { return !o.isCarriedBy(rpc) || rpc.Sent > until })
 	for _, rpc := range tries {
 		for _, n := range rpc.numbers() {
 			if !slices.Contains(tries[0].numbers(), n) {
-				return r.showField(rpc.sent, n.Name)
+				return r.showField(rpc.Sent, n.Name)
 			}
 		}
 	}
@@ -74,7 +74,7 @@ func (r *serviceRun) showRenumbering(o *clientOp, until int) []Line {
 // mayBeCachedReply reports whether the RPC is a retry that the server may have answered with a stored result. It
 // assumes so if the handler's last assignment only copies a value, without a call or a composite literal.
 func (r *serviceRun) mayBeCachedReply(o *clientOp, rpc *try) bool {
-	w := r.Statement(r.findInGoroutine(rpc.answered, (*statement).Stores))
+	w := r.Statement(r.findInGoroutine(rpc.Answered, (*statement).Stores))
 	if w == nil || rpc == o.tries[0] {
 		return false
 	}
@@ -83,15 +83,11 @@ func (r *serviceRun) mayBeCachedReply(o *clientOp, rpc *try) bool {
 
 // showReplySource returns the last assignment that the RPC's handler executed.
 func (r *serviceRun) showReplySource(rpc *try) []Line {
-	last := r.findInGoroutine(rpc.answered, anything)
-	if last < rpc.arrived {
-		return nil
-	}
-
-	w := r.findInGoroutine(rpc.answered, func(s *statement) bool {
+	last := r.findInGoroutine(rpc.Answered, anything)
+	w := r.findInGoroutine(rpc.Answered, func(s *statement) bool {
 		return s.Stores() && s.Function == r.Statement(last).Function
 	})
-	if w < rpc.arrived {
+	if w < 0 {
 		return r.showLast(last)
 	}
 	return r.showAction(w)
@@ -133,7 +129,7 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 		return slices.Concat(decision, r.showRelease(o), r.showMakeLock(o))
 	}
 
-	if n := len(o.tries); n > 0 && o.tries[n-1].returned < 0 && r.isLongAgo(o.tries[n-1].sent) {
+	if n := len(o.tries); n > 0 && o.tries[n-1].Returned < 0 && r.isLongAgo(o.tries[n-1].Sent) {
 		return r.show(roleSends, r.findInOperation(o, calling("Call")))
 	}
 	return decision

@@ -89,7 +89,7 @@ func (r *serviceRun) writesOf(o *clientOp) (list []*lockWrite) {
 		w := byRequest[string(c.Data)]
 		if w == nil {
 			w = &lockWrite{
-				operation: o, call: r.Last(o.node, o.begin, c.sent, callsClerk), done: -1,
+				operation: o, call: r.Last(o.node, o.begin, c.Sent, callsClerk), done: -1,
 				key: r.scalarIn(c.Record, "Key"), value: r.scalarIn(c.Record, "Value"),
 			}
 			byRequest[string(c.Data)] = w
@@ -99,9 +99,9 @@ func (r *serviceRun) writesOf(o *clientOp) (list []*lockWrite) {
 		}
 
 		w.tries = append(w.tries, c)
-		succeeds := c.answered >= 0 && r.hasResult(c) && r.scalarIn(r.Record(c.answered), "Err") == `"OK"`
-		if succeeds && (w.done < 0 || c.answered < w.done) {
-			w.done = c.answered
+		succeeds := c.Answered >= 0 && r.hasResult(c) && r.scalarIn(r.Record(c.Answered), "Err") == `"OK"`
+		if succeeds && (w.done < 0 || c.Answered < w.done) {
+			w.done = c.Answered
 		}
 	}
 	return list
@@ -154,7 +154,7 @@ var versionIgnored = &rule{
 			}
 			put := [2]string{w.key, r.scalarIn(t.Record, "Version")}
 			if version, err := strconv.Atoi(put[1]); err == nil && used[put] {
-				return r.newFinding(t.answered, i18n.Sprintf(
+				return r.newFinding(t.Answered, i18n.Sprintf(
 					"Server %d answers OK to two different Puts for version %d of the lock's key.",
 					"对锁的键的版本 %[2]d，服务器 %[1]d 向两个不同的 Put 都回复了 OK。", t.Peer, version), r.showReplySource(t))
 			}
@@ -184,7 +184,7 @@ var lockFreed = &rule{
 			return nil
 		}
 
-		return r.newFinding(w.tries[0].sent, i18n.Sprintf(
+		return r.newFinding(w.tries[0].Sent, i18n.Sprintf(
 			"Client %d's %s overwrites the value with which client %d holds the lock. Client %d then gets the lock too.",
 			"客户端 %d 的 %s 覆盖了客户端 %d 用来持有锁的值。随后客户端 %d 也得到了锁。",
 			w.operation.client, method, c.holder.client, c.rival.client), r.show(roleReplaces, w.call))
@@ -197,10 +197,10 @@ func (r *serviceRun) aimsAtHolder(c *lockConflict) bool {
 	w, request := c.replacing, c.replacing.tries[0].Record
 	namesValue := slices.ContainsFunc(r.scalarsIn(request), func(f payload.Field) bool { return f.Value.Text == c.taking.value })
 	return w.value != c.taking.value && slices.ContainsFunc(w.operation.tries, func(read *try) bool {
-		if read.returned < 0 || read.returned > w.call {
+		if read.Returned < 0 || read.Returned > w.call {
 			return false
 		}
-		reply := r.Record(read.answered)
+		reply := r.Record(read.Answered)
 		version := r.scalarIn(reply, "Version")
 		namesVersion := version != "" && version == r.scalarIn(request, "Version")
 		return r.scalarIn(reply, "Value") == c.taking.value && (namesValue || namesVersion)
@@ -256,12 +256,12 @@ var lockTaken = &rule{
 
 // showClerkReturn returns the line at which the clerk ends the last write of o, if it turns ErrVersion into OK.
 func (r *serviceRun) showClerkReturn(o *clientOp) []Line {
-	if r.scalarIn(r.Record(o.answeredTry().answered), "Err") != `"ErrVersion"` {
+	if r.scalarIn(r.Record(o.answeredTry().Answered), "Err") != `"ErrVersion"` {
 		return nil
 	}
 	inLock := r.inLockPackage()
 	return r.show(i18n.New("the reply was ErrVersion", "回复是 ErrVersion"),
-		r.Last(o.node, o.answeredTry().returned, o.end, func(s *statement) bool {
+		r.Last(o.node, o.answeredTry().Returned, o.end, func(s *statement) bool {
 			return is[*ast.ReturnStmt](s) && s.Uses("OK") && !s.Tests && !inLock(s)
 		}))
 }

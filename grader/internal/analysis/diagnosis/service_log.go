@@ -20,7 +20,8 @@ type proposal struct {
 	content  string // see contentOf
 	byLeader bool
 	start    int // the statement that calls Start
-	answered int // the goroutine sent its reply
+	answered int // the goroutine answered its request
+	again    int // the goroutine called Start again
 	deposed  int // the server's leadership ended
 
 	// committed is the first delivery, on any server of the group, of a new entry with this content.
@@ -57,8 +58,8 @@ func (r *serviceRun) groupOf(server int) int { return server / (r.symptom.Server
 // indexProposals fills r.proposals, r.proposed and r.leads.
 func (r *serviceRun) indexProposals() {
 	r.leads, r.proposed = map[int]uint64{}, map[string][]*proposal{}
-	inTerm := map[int][]*proposal{}       // by server
-	unanswered := map[int32][]*proposal{} // by goroutine
+	inTerm := map[int][]*proposal{} // by server
+	latest := map[int32]*proposal{} // by goroutine
 	starts := map[int]*exectrace.Start{}
 	for _, s := range r.Log.Starts {
 		starts[s.At] = s
@@ -69,14 +70,17 @@ func (r *serviceRun) indexProposals() {
 		case starts[at] != nil:
 			p := &proposal{
 				Start: starts[at], server: server, content: contentOf(starts[at].Command), byLeader: r.leads[server] != 0,
-				start: at, answered: -1, deposed: -1, committed: -1,
+				start: at, answered: r.GoroutineAt(at).Answered, again: -1, deposed: -1, committed: -1,
 			}
 			if call := r.findInBlock(at, calling("Start")); call >= 0 {
 				p.start = call
 			}
 			r.proposals = append(r.proposals, p)
 			r.proposed[p.content] = append(r.proposed[p.content], p)
-			unanswered[m.Goroutine] = append(unanswered[m.Goroutine], p)
+			if earlier := latest[m.Goroutine]; earlier != nil {
+				earlier.again = p.start
+			}
+			latest[m.Goroutine] = p
 			if p.byLeader {
 				inTerm[server] = append(inTerm[server], p)
 			}
@@ -86,11 +90,6 @@ func (r *serviceRun) indexProposals() {
 				p.deposed = at
 			}
 			r.leads[server], inTerm[server] = ledTerm(rec, r.leads[server]), nil
-		case isAnswer(rec):
-			for _, p := range unanswered[m.Goroutine] {
-				p.answered = at
-			}
-			delete(unanswered, m.Goroutine)
 		}
 	}
 }
@@ -169,11 +168,6 @@ func ledTerm(rec *sim.Record, before uint64) uint64 {
 	return before
 }
 
-// isAnswer reports whether rec returns a result to the test, or replies to an RPC other than Raft's.
-func isAnswer(rec *sim.Record) bool {
-	return rec.Kind == sim.RecRespond || (rec.Kind == sim.RecSend && isReply(rec) && !strings.HasPrefix(rec.Name, "Raft."))
-}
-
 // findInBlock returns the last statement up to `at` in the same basic block that `ok` accepts, or -1.
 func (r *serviceRun) findInBlock(at int, ok filter) int {
 	for ; r.Statement(at) != nil; at-- {
@@ -198,12 +192,12 @@ func (r *serviceRun) lastDelivery(server, at int) *exectrace.Delivery {
 	return nil
 }
 
-// findWakeup returns the last statement that sent something to p's handler before its answer, or -1. If the applier
+// findWakeup returns the last statement that sent something to p's handler before any answer, or -1. If the applier
 // sent a result there, it also returns the entry that the applier was busy with.
 func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery) {
 	for _, s := range slices.Backward(r.Log.Sends) {
 		m := r.Marks[s.At]
-		if s.At < p.start || s.At > p.answered || int(m.Server) != p.server || !slices.Contains(p.Channels, s.Channel) {
+		if s.At < p.start || (0 <= p.answered && p.answered < s.At) || int(m.Server) != p.server || !slices.Contains(p.Channels, s.Channel) {
 			continue
 		}
 		// Raft and the kit use channels too, and a channel may serve as a lock.

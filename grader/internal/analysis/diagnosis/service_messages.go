@@ -68,7 +68,7 @@ type replyStatus struct {
 }
 
 func (r *serviceRun) statusOf(c *try) (s replyStatus) {
-	for _, f := range r.scalarsIn(r.Record(c.answered)) {
+	for _, f := range r.scalarsIn(r.Record(c.Answered)) {
 		switch text, isBool := f.Value.Text, f.Value.Kind == "bool"; {
 		case isBool && successName.MatchString(f.Name):
 			s.grants = s.grants || (text == "true" && !strings.HasSuffix(f.Name, "Leader"))

@@ -65,13 +65,13 @@ var raftSilent = &rule{
 		start := -1
 		asked := map[int]bool{}
 		reached := map[int]bool{}
-		// o.tries lists the operation's RPCs. c.arrived is -1 for a request that never arrived.
+		// o.tries lists the operation's RPCs. c.Arrived is -1 for a request that never arrived.
 		for _, c := range o.tries {
-			if c.sent < from {
+			if c.Sent < from {
 				continue
 			}
 			asked[c.Peer] = true
-			if c.arrived >= 0 {
+			if c.Arrived >= 0 {
 				reached[c.Peer] = true
 			}
 		}
@@ -106,9 +106,8 @@ var noReply = &rule{
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
 			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
-			unanswered := o.tries != nil && !o.gotReply
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
-			if unanswered && claimsResult && !o.isLockOp() && r.affectsSuspects(o) {
+			if o.tries != nil && claimsResult && !r.gotReply(o) && !o.isLockOp() && r.affectsSuspects(o) {
 				return r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
 			}
@@ -177,12 +176,12 @@ var sameNumbers = &rule{
 
 			c := o.tries[0]
 			numbers := c.numbers()
-			return r.newFinding(c.sent,
+			return r.newFinding(c.Sent,
 				i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
 					"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
 					o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
-				firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)),
-				firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)))
+				firstLines(1, r.showFieldOrigin(c.Sent, numbers[0].Name)),
+				firstLines(1, r.showFieldOrigin(c.Sent, numbers[1].Name)))
 		}
 		return nil
 	},
@@ -224,10 +223,10 @@ var notStarted = &rule{
 		for _, o := range r.suspects {
 			c := o.answeredTry()
 			needsRaft := c != nil && !o.isLockOp() && r.usesRaft()
-			if !needsRaft || r.Last(c.Peer, c.arrived, c.answered, calling("Start")) >= 0 || r.mayBeCachedReply(o, c) {
+			if !needsRaft || r.Last(c.Peer, c.Arrived, c.Answered, calling("Start")) >= 0 || r.mayBeCachedReply(o, c) {
 				continue
 			}
-			return r.newFinding(c.answered,
+			return r.newFinding(c.Answered,
 				i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
 					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
 		}
@@ -247,7 +246,7 @@ var answerSource = &rule{
 			return nil
 		}
 		o := r.suspects[0]
-		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
+		return r.newFinding(o.answeredTry().Answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
 	},
 }
 

@@ -134,16 +134,13 @@ type clientOp struct {
 	result       []string
 	begin, end   int // indexes in the execution trace; end is -1 if the operation never returned
 	tries        []*try
-	gotReply     bool // whether any reply arrived during the operation, even for an earlier operation
 }
 
 // A try is one RPC to a service. Each retry is another try.
 type try struct {
-	*sim.Record           // the request
+	*exectrace.Request
+	*sim.Record           // the request's message
 	operation   *clientOp // nil if a server or a controller sent it
-	// The indexes in the execution trace at which the request was sent and arrived, and at which the reply was sent
-	// and arrived. Each is -1 if the event never happened.
-	sent, arrived, answered, returned int
 }
 
 // operationNames maps the name of an operation in the simulator's records to the name of its Go method.
@@ -170,60 +167,56 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 	return r
 }
 
+// indexOperations fills r.operations, r.tries and r.answers, and lists each node's crashes.
 func (r *serviceRun) indexOperations() {
-	current := map[int]*clientOp{}     // the running operation, by node ID
-	requests := map[uint64]*clientOp{} // by the ID of the record that started the operation
-	tries := map[uint64]*try{}         // by the message ID of the request or the reply
 	for at := range r.Marks {
-		rec := r.Record(at)
-		if rec == nil {
-			continue
-		}
-
-		o := current[rec.Node]
-		rpc := tries[rec.ID]
-		// In the record of a sent message, Term holds the message's kind.
-		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
-		case rec.Kind == sim.RecCrash:
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecCrash {
 			r.servers[rec.Node].crashes = append(r.servers[rec.Node].crashes, at)
-			delete(current, rec.Node)
-		case rec.Kind == sim.RecRequest && rec.Node >= r.symptom.Servers && operationNames[rec.Name] != "":
-			texts, _ := wire.ParseTexts(rec.Data)
-			texts = append(texts, "", "")
-			o = &clientOp{
-				node: rec.Node, client: rec.Node - r.symptom.Servers, name: operationNames[rec.Name], key: texts[0],
-				value: texts[1], begin: at, end: -1,
-			}
-			r.operations = append(r.operations, o)
-			current[rec.Node] = o
-			requests[rec.ID] = o
-		case rec.Kind == sim.RecRespond && o != nil && requests[rec.ID] == o:
-			o.result, _ = wire.ParseTexts(rec.Data)
-			o.end = at
-			delete(current, rec.Node)
-		case rec.Kind == sim.RecSend && !reply && (o != nil || r.groupOf(rec.Node) != r.groupOf(rec.Peer)):
-			tries[rec.ID] = &try{Record: rec, operation: o, sent: at, arrived: -1, answered: -1, returned: -1}
-			r.tries = append(r.tries, tries[rec.ID])
+		}
+	}
+
+	operations := map[*exectrace.Request]*clientOp{}
+	for _, q := range r.Requests {
+		switch rec, o := r.Record(q.Sent), operations[q.During]; {
+		case q.From < 0 && q.To >= r.symptom.Servers && operationNames[rec.Name] != "":
+			operations[q] = r.newOperation(q)
+			r.operations = append(r.operations, operations[q])
+		case q.From >= 0 && (o != nil || r.groupOf(q.From) != r.groupOf(q.To)):
+			c := &try{Request: q, Record: rec, operation: o}
+			r.tries = append(r.tries, c)
 			if o != nil {
-				o.tries = append(o.tries, tries[rec.ID])
+				o.tries = append(o.tries, c)
 			}
-		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
-			rpc = tries[rec.Call]
-			if rpc.answered < 0 {
-				rpc.answered = at
-				tries[rec.ID], r.answers[at] = rpc, rpc
-			}
-		case rec.Kind == sim.RecReceive && rpc != nil && rpc.ID == rec.ID && rpc.arrived < 0:
-			rpc.arrived = at
-		case rec.Kind == sim.RecReceive:
-			if o != nil {
-				o.gotReply = true
-			}
-			if rpc != nil && rpc.ID != rec.ID && rpc.returned < 0 {
-				rpc.returned = at
+			if q.Answered >= 0 {
+				r.answers[q.Answered] = c
 			}
 		}
 	}
+}
+
+// newOperation returns the operation that the test's request q asks a client for.
+func (r *serviceRun) newOperation(q *exectrace.Request) *clientOp {
+	rec := r.Record(q.Sent)
+	texts, _ := wire.ParseTexts(rec.Data)
+	texts = append(texts, "", "")
+	o := &clientOp{
+		node: q.To, client: q.To - r.symptom.Servers, name: operationNames[rec.Name], key: texts[0], value: texts[1],
+		begin: q.Sent, end: q.Answered,
+	}
+	if o.end >= 0 {
+		o.result, _ = wire.ParseTexts(r.Record(o.end).Data)
+	}
+	return o
+}
+
+// gotReply reports whether any reply arrived during the finished operation o, even for an earlier operation.
+func (r *serviceRun) gotReply(o *clientOp) bool {
+	for at := o.begin; at < o.end; at++ {
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecReceive && rec.Node == o.node {
+			return true
+		}
+	}
+	return false
 }
 
 // isSuspect reports whether operation o is involved in the failure.
@@ -247,8 +240,8 @@ func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Re
 // answeredTry returns the RPC whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
 	for _, rpc := range o.tries {
-		inTime := 0 <= rpc.returned && rpc.returned < o.end
-		if inTime && (last == nil || rpc.returned > last.returned) {
+		inTime := 0 <= rpc.Returned && rpc.Returned < o.end
+		if inTime && (last == nil || rpc.Returned > last.Returned) {
 			last = rpc
 		}
 	}

@@ -54,18 +54,19 @@ func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
 		}
 
 		began := r.findRecord(sim.RecReceive, rec.Call)
-		code = r.findHandlerEnd(began, at)
+		code = r.findHandlerEnd(at)
 		changes = slices.Concat(r.formatChanges(at, began, at), r.formatReplyChanges(rec))
 	case sim.RecReceive:
-		switch message := r.Record(r.findRecord(sim.RecSend, rec.ID)); {
-		case message == nil:
-		case isReply(message):
-			changes = r.formatReplyChanges(message)
-		case r.findReply(message) >= 0:
-			changes = r.formatChanges(r.findReply(message), at, r.findReply(message))
+		switch q := r.RPC(rec.ID); {
+		case q == nil:
+			if reply := r.Record(r.findRecord(sim.RecSend, rec.ID)); reply != nil && isReply(reply) {
+				changes = r.formatReplyChanges(reply)
+			}
+		case q.Answered >= 0:
+			changes = r.formatChanges(q.Answered, at, q.Answered)
 		case !r.Full:
 			// The trace covers the whole run and contains no reply. So the handler never replied: show how far it got.
-			code = r.findLatest(r.findHandlerStart(message, at), len(r.Marks)-1)
+			code = r.Goroutine(q.Handler).Last
 		}
 	}
 
@@ -85,32 +86,6 @@ func (r *replay) findRecord(kind sim.RecordKind, id uint64) int {
 	return r.First(0, func(rec *sim.Record, _ int) bool { return rec.Kind == kind && rec.ID == id })
 }
 
-func (r *replay) findReply(call *sim.Record) int {
-	return r.First(0, func(rec *sim.Record, _ int) bool {
-		return rec.Kind == sim.RecSend && isReply(rec) && rec.Call == call.ID
-	})
-}
-
-// findHandlerStart returns the index in the execution trace at which the handler of a request begins. The request
-// arrived at the index `arrived`. The result is -1 if several goroutines enter this handler right after the arrival,
-// because they cannot be told apart.
-func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
-	// The trace can lack a function's very first statements. So recognize the start of the handler by the first of its
-	// statements that appears anywhere in this server's trace.
-	first := r.Statement(r.findNext(call.Peer, 0, inHandlerOf(call)))
-	found := -1
-	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
-		switch {
-		case first == nil || r.Statement(at) != first:
-		case found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine:
-			return -1
-		default:
-			found = at
-		}
-	}
-	return found
-}
-
 // findArgsLiteral takes the trace position at which a request was sent. It returns the position of the statement that
 // built the request, such as "args := RequestVoteArgs{...}", or -1. It searches the sending goroutine, and then the
 // goroutine that started it.
@@ -127,7 +102,7 @@ func (r *replay) findArgsLiteral(sent int) int {
 	if at := r.findInGoroutine(sent, builds); at >= 0 {
 		return at
 	}
-	return r.findInGoroutine(r.findGoStatement(sent), builds)
+	return r.findInGoroutine(r.GoroutineAt(sent).Started, builds)
 }
 
 // formatReplyChanges describes the variables that the calling goroutine changed after it received a reply, and before
@@ -156,17 +131,13 @@ func (r *replay) placeOf(at int) string {
 	return ""
 }
 
-// findHandlerEnd looks at an RPC handler that ran between two trace positions. It returns the position of the
+// findHandlerEnd looks at the RPC handler that replied at a trace position. It returns the position of the
 // handler's last return statement or write to a non-local variable, or -1 if there is none.
-func (r *replay) findHandlerEnd(began, replied int) int {
+func (r *replay) findHandlerEnd(replied int) int {
 	inHandler := inHandlerOf(r.Record(replied))
-	at := r.findInGoroutine(replied, func(s *statement) bool {
+	return r.findInGoroutine(replied, func(s *statement) bool {
 		return inHandler(s) && (is[*ast.ReturnStmt](s) || s.Stores())
 	})
-	if at < began {
-		return -1
-	}
-	return at
 }
 
 // formatChanges takes the goroutine that runs at the trace position `member`. It describes the variables that this

@@ -112,7 +112,7 @@ func (s *tracedServer) watchCall(m memory, number int, g uint32, sp uint64) {
 func (s *tracedServer) afterStatement(g uint32, update func(log *Log, at int)) {
 	id := s.goroutines[g]
 	s.markUpdate(func(t *Trace) {
-		if at, ok := s.r.lastRan[id]; ok {
+		if at := t.Goroutine(id).Last; at >= 0 {
 			update(&t.Log, at)
 		}
 	})
@@ -260,15 +260,4 @@ func (s *tracedServer) readCommand(m memory, at uint64) *Value {
 		return nil
 	}
 	return v
-}
-
-// noteStatement is called before a goroutine's statement is added to the trace.
-func (r *Recorder) noteStatement(goroutine int32) {
-	t := &r.trace
-	r.lastRan[goroutine] = len(t.Marks)
-	if d := r.arriving[goroutine]; d != nil {
-		d.At = len(t.Marks)
-		t.Log.Deliveries = append(t.Log.Deliveries, d)
-		delete(r.arriving, goroutine)
-	}
 }

@@ -103,6 +103,9 @@ type cell struct {
 	value []int64 // never modified in place, because the Trace shares its elements
 	raw   []byte  // the slice's bytes at the last reading
 	text  string  // the beginning of the string, if isText is set
+
+	header   stringHeader // at the last reading, for a string or a byte slice that isn't in a slice
+	halfDone halfWrite    // the last write, if it may be the first half of an assignment
 }
 
 // A cellFinder looks for the variables of a server.

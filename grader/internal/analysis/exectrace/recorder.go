@@ -46,7 +46,7 @@ type Recorder struct {
 	updates         []func(*Trace) // for the pending marks of kind updated
 	lastGoroutineID int32
 
-	lastRan  map[int32]int       // by goroutine: the position of its last statement
+	requests requestTracker
 	arriving map[int32]*Delivery // by goroutine: a delivery that gets the position of its next statement
 }
 
@@ -68,11 +68,11 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
 		history: map[variableKey][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
-		isText: map[Variable]bool{},
+		isText: map[Variable]bool{}, requestsByID: map[requestID]*Request{},
 	}
 	return &Recorder{
 		trace: t, until: until, limit: limit, running: map[int]sim.Server{},
-		lastRan: map[int32]int{}, arriving: map[int32]*Delivery{},
+		requests: newRequestTracker(), arriving: map[int32]*Delivery{},
 	}
 }
 
@@ -108,6 +108,14 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		return
 	}
 
+	at := r.add(rec)
+	if !r.ended || at >= 0 {
+		r.requests.watch(&r.trace, rec, at)
+	}
+}
+
+// add adds a simulator event to the trace. It returns the event's position, or -1 if Trace.Marks omits the event.
+func (r *Recorder) add(rec *sim.Record) (at int) {
 	t := &r.trace
 	mark := Mark{Kind: Recorded, Server: uint8(rec.Node), index: int32(len(r.trace.records))}
 	t.End = min(rec.T, r.until)
@@ -122,20 +130,20 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		r.ended = true
 		t.violated = rec.Kind == sim.RecViolation
 		r.collectStacks()
-		return
+		return -1
 	case rec.Kind == sim.RecInvoke || rec.Kind == sim.RecReturn:
 		t.Operations = append(t.Operations, *rec)
-		return
+		return -1
 	case rec.Node < 0 || rec.Node >= t.Servers || rec.Kind > sim.RecCrash:
-		return
+		return -1
 	case !r.tracesNode(rec.Node) && (rec.Kind != sim.RecSend || !r.tracesNode(rec.Peer)):
-		return
+		return -1
 	case rec.Kind == sim.RecObserve && rec.Status == nil, rec.Kind == sim.RecSend && rec.Peer < 0:
 		// The record is malformed. Records can come from a trace file, which is untrusted.
-		return
+		return -1
 	case rec.Kind == sim.RecPrint:
 		t.Prints = append(t.Prints, *rec)
-		return
+		return -1
 	case rec.Kind == sim.RecCrash && rec.Flag:
 		// The server crashed during a step, so the rest of that step never happened.
 		r.pending = nil
@@ -154,6 +162,7 @@ func (r *Recorder) Watch(rec *sim.Record) {
 		r.otherCost = r.OtherCost()
 	}
 	r.spend(recordCost + (len(rec.Data)+len(rec.More))/bytesPerCost)
+	return kept.at
 }
 
 func (r *Recorder) tracesNode(node int) bool {
@@ -209,9 +218,7 @@ func (r *Recorder) flush() (goroutine int32) {
 			r.updates[m.index](t)
 			continue
 		case Ran:
-			if r.Log {
-				r.noteStatement(m.Goroutine)
-			}
+			r.noteStatement(m.Goroutine)
 		case Wrote:
 			w := r.writes[m.index]
 			key := variableKey{int(m.Server), w.name}
@@ -245,6 +252,10 @@ type tracedServer struct {
 func (s *tracedServer) isTraced() bool { return !s.r.ended && s.r.tracesNode(s.node) }
 
 func (s *tracedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
+	for _, c := range s.cells {
+		c.halfDone = halfWrite{} // the writes of earlier steps are no longer pending
+	}
+
 	fx, next := s.Server.Step(now, ev, fx)
 	if s.isTraced() && !ev.More {
 		s.mark(Idle, 0)
@@ -286,7 +297,14 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	}
 
 	m := memory{from}
-	if instrument.ProbeStart <= number && number < instrument.ProbeBlock {
+	switch {
+	case number == instrument.ProbeGo:
+		s.watchGo(m, uint64(sp))
+		return
+	case number == instrument.ProbeServeCall, number == instrument.ProbeServeTest:
+		s.beginHandler(goroutine, requestID{m.word(uint64(sp) + 2*wordSize), number == instrument.ProbeServeTest})
+		return
+	case instrument.ProbeStart <= number && number < instrument.ProbeBlock:
 		s.watchCall(m, number, goroutine, uint64(sp))
 		return
 	}
@@ -302,9 +320,7 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 
 	s.goroutine = s.goroutines[goroutine]
 	if s.goroutine == 0 {
-		r.lastGoroutineID++
-		s.goroutine = r.lastGoroutineID
-		s.goroutines[goroutine] = s.goroutine
+		s.goroutine = s.newGoroutine(goroutine)
 	}
 
 	switch block := number - instrument.ProbeBlock; {
@@ -345,6 +361,7 @@ func (s *tracedServer) findCells(m memory, at uint64) {
 		s.r.trace.optional[c.name] = c.optional
 		s.r.trace.isText[c.name] = c.isText
 		c.update(m, s.address)
+		c.trackHeader(m, s.address)
 		s.markWrite(c)
 	}
 }
@@ -358,11 +375,7 @@ func (s *tracedServer) declare(v Variable) {
 func (s *tracedServer) readCells(m memory) {
 	s.cellsStale = false
 	for _, c := range s.cells {
-		changed, numbers := c.update(m, s.address)
-		if changed {
-			s.markWrite(c)
-			s.r.spend(1 + numbers*wordSize/bytesPerCost)
-		}
+		s.readCell(m, c)
 		s.r.cost += len(c.raw) >> 13 // comparing a slice with its old bytes costs 1 per 8 KiB
 	}
 }

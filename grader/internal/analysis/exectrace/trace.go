@@ -37,19 +37,23 @@ type Trace struct {
 	// Stacks holds a goroutine dump for each node that is running when the trace ends. It is empty unless
 	// Recorder.Stacks was set.
 	Stacks map[int]string
-	// Exited is the set of IDs of the goroutines that have ended.
+	// Requests lists the RPCs and the test's requests, in the order in which they were sent.
+	Requests []*Request
+	// Exited is the set of IDs of the goroutines that have ended. A handler ends with its answer.
 	Exited map[int32]bool
 	// ServerTypes maps a server's ID to the name of the struct type that holds its Variables, or to "" if the type is
 	// unknown.
 	ServerTypes map[int]string
 
-	violated bool // the trace ends with a violation
-	records  []record
-	states   []State
-	optional map[Variable]bool // variables of a type such as *int, for which 0 may mean nil
-	isText   map[Variable]bool // variables of a string type, whose versions have a text
-	kinds    map[Variable]reflect.Kind
-	history  map[variableKey][]Version
+	violated     bool // the trace ends with a violation
+	records      []record
+	goroutines   []Goroutine // by ID
+	requestsByID map[requestID]*Request
+	states       []State
+	optional     map[Variable]bool // variables of a type such as *int, for which 0 may mean nil
+	isText       map[Variable]bool // variables of a string type, whose versions have a text
+	kinds        map[Variable]reflect.Kind
+	history      map[variableKey][]Version
 }
 
 // A Mark is one entry of a Trace, such as the execution of a statement or the change of a variable.
@@ -63,7 +67,7 @@ type Mark struct {
 	// func() { ... }()": the trace wrongly lists the go statement and its neighbors as a part of the function literal.
 	RunsInParent bool
 
-	Goroutine int32 // an ID that is unique within the run
+	Goroutine int32 // an ID that is unique within the run; see Goroutine
 	index     int32 // into Code.Statements, Trace.records, Recorder.writes or Recorder.updates, depending on Kind
 }
 

@@ -156,14 +156,13 @@ func (b *builder) findUnfinishedChange() *finding {
 		"%v 的 %s 已返回，但已发布的配置仍是第 %d 号。", r.who, r.operation.method(), current.config.Num)}
 }
 
-// findStuckRequest finds the first request of a move that is repeated until the end. Later ones usually wait for it.
+// findStuckRequest finds a request of a move that is repeated until the end.
 func (b *builder) findStuckRequest() *finding {
-	i := slices.IndexFunc(b.rows, func(r *row) bool { return b.isStuck(r.tries) })
-	if i < 0 {
+	r := b.stuckRow()
+	if r == nil {
 		return nil
 	}
 
-	r := b.rows[i]
 	c, server := r.call, r.call.request.Peer
 	if slices.ContainsFunc(b.calls, func(later *call) bool {
 		repeats := later.sent > c.sent && later.request.Name == c.request.Name && slices.Equal(later.request.Data, c.request.Data)

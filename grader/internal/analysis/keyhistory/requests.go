@@ -11,9 +11,60 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/shards"
 	"github.com/raftlab/raftlab/grader/sim"
 )
+
+// indexMessages fills r.operations and r.calls from the trace's requests. It also finds r.leads and r.layout.
+func (r *run) indexMessages() {
+	byLeader := map[int]bool{} // by the position of a message
+	for at := range r.Marks {
+		switch rec := r.Record(at); {
+		case rec == nil:
+		case rec.Kind == sim.RecObserve:
+			r.leads[rec.Node] = rec.Status.Role == sim.Leader
+		case rec.Kind == sim.RecCrash:
+			delete(r.leads, rec.Node)
+		case rec.Kind == sim.RecSend && r.leads[rec.Node] && r.groupOf(rec.Node) != r.groupOf(rec.Peer):
+			byLeader[at] = true
+		}
+	}
+
+	operations := map[*exectrace.Request]*operation{}
+	for _, q := range r.Requests {
+		switch {
+		case q.From < 0 && r.groupOf(q.To) < 0:
+			operations[q] = r.addOperation(q)
+		case q.From >= 0 && r.groupOf(q.From) != r.groupOf(q.To):
+			r.addCall(&call{
+				request: r.Record(q.Sent), reply: r.Record(q.Answered), fate: q.Fate,
+				sent: q.Sent, arrived: q.Arrived, answered: q.Answered, returned: q.Returned,
+				byLeader: byLeader[q.Answered], operation: operations[q.During],
+			})
+		}
+	}
+}
+
+func (r *run) addOperation(q *exectrace.Request) *operation {
+	o := newOperation(r.Record(q.Sent), q.Sent)
+	o.end = q.Answered
+	if q.Fate == exectrace.Crashed {
+		o.crash = r.First(q.Sent, func(rec *sim.Record, _ int) bool { return rec.Kind == sim.RecCrash && rec.Node == q.To })
+	}
+	r.operations = append(r.operations, o)
+	return o
+}
+
+func (r *run) addCall(c *call) {
+	r.calls = append(r.calls, c)
+	if c.operation != nil {
+		c.operation.calls = append(c.operation.calls, c)
+	}
+	if r.layout == nil && c.reply != nil && r.isSharded() && r.groupOf(c.request.Peer) == 0 {
+		r.layout = r.configIn(c.reply)
+	}
+}
 
 // manyTimes is the number of equal requests from which their sender counts as stuck.
 const manyTimes = 6
@@ -21,8 +72,42 @@ const manyTimes = 6
 // patience is the time before the end of the trace in which a stuck node has certainly tried again.
 const patience = 2 * sim.Second
 
+// isStuck reports whether a node repeats a request until the end, and so may hold up the failing operation. Another
+// sender can't do that once the test has cut it off.
 func (r *run) isStuck(tries []*call) bool {
-	return len(tries) >= manyTimes && r.End-tries[len(tries)-1].request.T < sim.Second && r.End-tries[0].request.T > patience
+	if len(tries) < manyTimes || (isCutOff(tries) && !r.isOfFailure(tries[0])) {
+		return false
+	}
+	return r.End-tries[len(tries)-1].request.T < sim.Second && r.End-tries[0].request.T > patience
+}
+
+func (r *run) isOfFailure(c *call) bool { return c.operation != nil && c.operation == r.failed }
+
+// isCutOff reports whether the last repetitions of a request were all lost on links that the test has cut.
+func isCutOff(tries []*call) bool {
+	return every(tries[max(0, len(tries)-manyTimes):], func(c *call) bool { return c.fate == exectrace.CutOff })
+}
+
+// stuckRow returns the row of the stuck request that matters most, or nil. That is a request of the failing operation
+// itself. Otherwise it is the earliest one, because later ones usually wait for it.
+func (b *builder) stuckRow() (earliest *row) {
+	for _, r := range b.rows {
+		switch {
+		case !b.isStuck(r.tries):
+		case b.isOfFailure(r.call):
+			return r
+		case earliest == nil:
+			earliest = r
+		}
+	}
+	return earliest
+}
+
+func (c *call) isLost() bool { return c.fate.IsLost() }
+
+// every reports whether ok accepts every call.
+func every(calls []*call, ok func(*call) bool) bool {
+	return !slices.ContainsFunc(calls, func(c *call) bool { return !ok(c) })
 }
 
 // isMove reports whether a request to a group comes from another group or from a controller, and not from a clerk.
@@ -130,10 +215,15 @@ func (b *builder) seriesRow(s *series) *row {
 	r.who = b.actorName(r.node, first.operation)
 
 	outcome := i18n.New("gets no answer from a leader", "没有收到领导者的回复")
-	if s.reply != "" {
+	switch {
+	case s.reply == "" && every(s.calls, func(c *call) bool { return c.fate == exectrace.InFlight }):
+		outcome = i18n.New("has no answer yet", "尚未收到回复")
+	case s.reply == "" && isCutOff(s.calls):
+		outcome = i18n.New("gets no answer, because the test has cut the link", "没有收到回复，因为测试切断了链路")
+	case s.reply != "":
 		r.at = first.arrived
 		outcome = b.formatWithValue(first.reply)
-		if !slices.ContainsFunc(s.calls, func(c *call) bool { return c.returned >= 0 }) {
+		if every(s.calls, (*call).isLost) {
 			outcome = outcome.Add(i18n.New(", but the reply does not arrive", "，但回复没有送达"))
 		}
 	}
@@ -210,7 +300,7 @@ func (b *builder) newStoredConfig(c *call) *storedConfig {
 	if !s.accepted {
 		what = what.Add(i18n.Sprintf(": %s", "：%s", b.formatMessage(c.reply)))
 	}
-	if c.returned < 0 {
+	if c.isLost() {
 		what = what.Add(i18n.New(", but the reply does not arrive", "，但回复没有送达"))
 	} else if b.fieldText(c.reply, "Err") == `"ErrVersion"` && slices.ContainsFunc(b.calls, c.retries) {
 		what = what.Add(i18n.New(" (a retry, so this means ErrMaybe)", "（这是重试，所以意味着 ErrMaybe）"))

@@ -60,6 +60,7 @@ func (o *operation) changesConfig() bool {
 type call struct {
 	request, reply                    *sim.Record
 	sent, arrived, answered, returned int
+	fate                              exectrace.Fate
 	byLeader                          bool       // the server that answered considered itself leader
 	operation                         *operation // nil if a server sent the request
 }
@@ -147,54 +148,6 @@ func (r *run) lifeAt(server, at int) *life {
 		}
 	}
 	return nil
-}
-
-func (r *run) indexMessages() {
-	current := map[int]*operation{} // by node
-	calls := map[uint64]*call{}     // by the message ID of the request or the reply
-	for at := range r.Marks {
-		rec := r.Record(at)
-		if rec == nil {
-			continue
-		}
-
-		o, c := current[rec.Node], calls[rec.ID]
-		switch isReply := sim.MsgKind(rec.Term) == sim.MsgReply; {
-		case rec.Kind == sim.RecObserve:
-			r.leads[rec.Node] = rec.Status.Role == sim.Leader
-		case rec.Kind == sim.RecCrash:
-			if o != nil {
-				o.crash = at
-			}
-			delete(r.leads, rec.Node)
-			delete(current, rec.Node)
-		case rec.Kind == sim.RecRequest && r.groupOf(rec.Node) < 0:
-			current[rec.Node] = newOperation(rec, at)
-			r.operations = append(r.operations, current[rec.Node])
-		case rec.Kind == sim.RecRespond && o != nil && r.Record(o.begin).ID == rec.ID:
-			o.end = at
-			delete(current, rec.Node)
-		case rec.Kind == sim.RecSend && !isReply && r.groupOf(rec.Node) != r.groupOf(rec.Peer):
-			c = &call{request: rec, sent: at, arrived: -1, answered: -1, returned: -1, operation: o}
-			calls[rec.ID] = c
-			r.calls = append(r.calls, c)
-			if o != nil {
-				o.calls = append(o.calls, c)
-			}
-		case rec.Kind == sim.RecSend && isReply && calls[rec.Call] != nil && calls[rec.Call].reply == nil:
-			c = calls[rec.Call]
-			c.reply, c.answered, c.byLeader = rec, at, r.leads[rec.Node]
-			calls[rec.ID] = c
-			if r.layout == nil && r.isSharded() && r.groupOf(rec.Node) == 0 {
-				r.layout = r.configIn(rec)
-			}
-		case rec.Kind != sim.RecReceive || c == nil:
-		case c.request.ID == rec.ID && c.arrived < 0:
-			c.arrived = at
-		case c.request.ID != rec.ID && c.returned < 0:
-			c.returned = at
-		}
-	}
 }
 
 func (r *run) configIn(message *sim.Record) *shards.Config {

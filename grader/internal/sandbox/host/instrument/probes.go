@@ -17,22 +17,34 @@ import (
 
 // Each probe passes one of these numbers to the host, to say what is happening.
 const (
-	ProbeEffect  = iota // the kit is about to report an effect, such as a message or a save
-	ProbeIdle           // no goroutine can run
-	ProbeExit           // the goroutine ends
-	ProbeServer         // the kit registers a server's RPC methods; the server is an interface value at SP+8
-	ProbeStart          // Raft's Start is called, unless its blocks have probes; the command is an interface value at SP+16
-	ProbeSend           // a goroutine begins to send on a channel
-	ProbeReceive        // a goroutine begins to receive from a channel
-	ProbeSelect         // a goroutine begins a select statement
-	ProbeBlock          // ProbeBlock+i means that Block i is about to run
+	ProbeEffect    = iota // the kit is about to report an effect, such as a message or a save
+	ProbeIdle             // no goroutine can run
+	ProbeExit             // the goroutine ends
+	ProbeServer           // the kit registers a server's RPC methods; the server is an interface value at SP+8
+	ProbeGo               // runtime.newproc1 returns; the parent goroutine is at SP+8, and the new one at SP+32
+	ProbeServeCall        // the goroutine begins to handle an RPC, whose message ID is at SP+16
+	ProbeServeTest        // the goroutine begins to handle a request of the test, whose ID is at SP+16
+	ProbeStart            // Raft's Start is called, unless its blocks have probes; the command is an interface value at SP+16
+	ProbeSend             // a goroutine begins to send on a channel
+	ProbeReceive          // a goroutine begins to receive from a channel
+	ProbeSelect           // a goroutine begins a select statement
+	ProbeBlock            // ProbeBlock+i means that Block i is about to run
 )
 
 const (
-	serverHook      = kitGuest + "remoteMethods" // name suffix of the function that gets ProbeServer
-	startHook       = ".__Raft_.Start"           // name suffix of (*Raft).Start in a module
-	goroutineGlobal = 2                          // index of the global in which Go keeps the current goroutine
+	startHook       = ".__Raft_.Start" // name suffix of (*Raft).Start in a module
+	goroutineGlobal = 2                // index of the global in which Go keeps the current goroutine
 )
+
+// kitProbes maps the name of a function in the kit's package guest to the probe at its start.
+var kitProbes = map[string]int{
+	"hostEmit":           ProbeEffect,
+	"remoteMethods":      ProbeServer,
+	"__server_.serve":    ProbeServeCall,
+	"__server_.start":    ProbeServeTest,
+	"__server_.snapshot": ProbeServeTest,
+	"__server_.invoke":   ProbeServeTest,
+}
 
 // A Block is a basic block: a sequence of instructions that ends at a jump or a call.
 type Block struct {
@@ -75,15 +87,17 @@ func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error)
 	out := m.withCode(len(wasm), func(i int, src []byte) []byte {
 		name := p.names[i]
 		f, known := offsets[name]
+		_, inKit, _ := strings.Cut(name, kitGuest)
+		kitProbe, hasKitProbe := kitProbes[inKit]
 		switch first := table.lines(f, 1); {
-		case strings.HasSuffix(name, kitGuest+"hostEmit"):
-			return p.probeEntry(src, ProbeEffect)
+		case hasKitProbe:
+			return p.probeEntry(src, kitProbe)
 		case name == goruntime.PollOneoff:
 			return p.probeEntry(src, ProbeIdle)
 		case name == goruntime.Goexit:
 			return p.probeEntry(src, ProbeExit)
-		case strings.HasSuffix(name, serverHook):
-			return p.probeEntry(src, ProbeServer)
+		case name == goruntime.Newproc1:
+			return p.probeReturns(src, ProbeGo)
 		case known && len(first) > 0 && wanted(first[0].File):
 			return p.probeBlocks(src, i, table.lines(f, maxAddresses))
 		case strings.HasSuffix(name, startHook):
@@ -161,6 +175,24 @@ func (p *blockProber) probeEntry(src []byte, n int) []byte {
 	start := skipLocals(src).pos
 	probe := p.appendProbe([]byte{opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty}, n)
 	return slices.Concat(src[:start], probe, []byte{opEnd}, src[start:])
+}
+
+// probeReturns returns the function src with probe n before each return. A Go function returns 0 when it has finished,
+// and 1 if it only unwinds the WebAssembly stack to be resumed later.
+func (p *blockProber) probeReturns(src []byte, n int) (out []byte) {
+	r := skipLocals(src)
+	copied, afterZero := 0, false
+	var in instruction
+	for r.left() > 0 {
+		start := r.pos
+		r.instruction(&in)
+		if in.op == opReturn && afterZero {
+			out = p.appendProbe(append(out, src[copied:start]...), n)
+			copied = start
+		}
+		afterZero = in.op == opI32Const && in.arg == 0
+	}
+	return append(out, src[copied:]...)
 }
 
 // probeBlocks returns the function src with probes before its blocks. lines[pc] is the source line of each code
