@@ -45,6 +45,7 @@ var causeSentences = slices.Concat(electionSentences, logSentences, diskSentence
 // unwritten_test.go checks it.
 var rulesWithoutSentence = []string{
 	"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "snapshot-index", "unwritten",
+	"values-differ", // only in stored results
 }
 
 // sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.

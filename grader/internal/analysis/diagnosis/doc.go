@@ -80,14 +80,13 @@
 //
 // First grade a server that has the mistake, to see whether an existing rule already reports it. If none does:
 //
-//  1. Declare the rule as a variable in one of the files rules_*.go. termFalls is the shortest example. The fields of
+//  1. Declare the rule, with its title, in one of the files rules_*.go. termFalls is the shortest example. The fields of
 //     type rule determine when its condition is checked, and its topics (choose.go) determine which failures it can
 //     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
 //     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote
 //     with a server ID.
 //  2. Add the rule to a list in rule.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
 //     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
-//     Give it a title for the class report in summaries.go.
 //  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
 //     a case can use. Run this package's tests.
 //  4. Add the rule's message, with a check against the simulator's trace, to a list such as electionSentences in

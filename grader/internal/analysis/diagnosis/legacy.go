@@ -2,6 +2,9 @@ package diagnosis
 
 import "encoding/json"
 
+// valuesDiffer no longer detects anything. Stored results can still name it, and need its title.
+var valuesDiffer = &rule{name: "values-differ", title: titleValuesDiffer}
+
 // isWrongStepWithoutKind reports whether an old stored result names an action that Raft forbids as its cause. Such
 // results have no Cause.Kind, so their title decides. The string below must therefore stay as it is, even if the
 // current title is reworded.

@@ -19,6 +19,7 @@ import (
 // A rule detects one kind of mistake, and provides the message and the hint for it.
 type rule struct {
 	name      string
+	title     title // empty if the rule only shows where the program failed
 	topics    topic // the kinds of failures that the rule can explain
 	hint      i18n.Text
 	vetChecks []string // the static checks of `grade vet` that look for the same mistake
@@ -92,11 +93,16 @@ var stalls = []*rule{
 // replayRules lists all rules that are checked during the replay of an execution trace.
 var replayRules = slices.Concat(wrongSteps, stalls)
 
+func allRules() []*rule {
+	others := []*rule{resultMissed, submitWaits, unwritten, valuesDiffer}
+	return slices.Concat(replayRules, faultRules, serviceRules, evidentRules, others)
+}
+
 // ruleNamed returns the rule that has or includes the given name. For an unknown name, it returns a rule without topics
 // or a hint.
 func ruleNamed(name string) *rule {
 	name = cmp.Or(observer.Rule(name).Row().PartOf, name)
-	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed, submitWaits}) {
+	for _, r := range allRules() {
 		if r.name == name {
 			return r
 		}

@@ -16,6 +16,7 @@ import (
 // noReturn detects a call of Make or Start that is still blocked at the end of the run.
 var noReturn = &rule{
 	name: "no-return", topics: blocked | leaderless, hint: hintReturn, vetChecks: []string{"missingunlock", "lockacross"},
+	title: title{en: "Make or Start blocks", zh: "Make 或 Start 阻塞"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		reportBlocked := func(function string, called int) {
 			// With an adapter, the student's function may have another name.
@@ -44,6 +45,7 @@ var noReturn = &rule{
 // startResult detects a call of Start that returns a wrong index or term.
 var startResult = &rule{
 	name: "start-result", topics: starting, hint: hintCommand,
+	title: title{en: "Start returns the wrong index or term", zh: "Start 返回了错误的索引或任期"},
 	onCommand: func(r ruleContext, s *server, c *start) {
 		log := r.stateAt(s.id, r.now).log
 		index, found := log.Find(c.Command)
@@ -72,6 +74,7 @@ var startResult = &rule{
 // property is check.CommitWithoutMajority.
 var uncommitted = &rule{
 	name: "uncommitted", topics: committing, hint: hintCommit,
+	title: titleUncommitted,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		r.report(s, r.now, r.blameEarlyApply(s, m.index, r.blameWrite(s, r.Named.Commit, allElements)),
 			"Server %d applies entry %d before any leader may commit it.", "服务器 %d 应用了条目 %d，而此时还没有领导者可以提交它。", m.index)
@@ -87,6 +90,7 @@ func (r *replay) isOutOfOrder(s *server, m applyMsg) bool {
 // applyOrder detects an entry or a snapshot that is sent on applyCh out of order.
 var applyOrder = &rule{
 	name: "apply-order", topics: applying, hint: hintApply,
+	title: title{en: "Entries or snapshots are applied out of order", zh: "条目或快照没有按顺序应用"},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		at := r.now
 		before := s.appliedAt
@@ -129,6 +133,7 @@ func (r *replay) findOutdatedSnapshot(s *server, index int64) (last *call) {
 // wrongCommand detects a message on applyCh that has the expected index but the wrong command.
 var wrongCommand = &rule{
 	name: "wrong-command", topics: applying, hint: hintCommand,
+	title: title{en: "The wrong command is applied", zh: "应用了错误的命令"},
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		at := r.now
 		comparable := r.SameIndexes || m.command == 0
@@ -179,6 +184,7 @@ func (r *replay) ignoresCommit(s *server, c *call) bool {
 // commitIgnored detects a follower that doesn't advance its commit index to leaderCommit.
 var commitIgnored = &rule{
 	name: "commit-ignored", topics: stuck, hint: hintFollowerCommit,
+	title: title{en: "A follower ignores leaderCommit", zh: "跟随者忽略了 leaderCommit"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		if c, at := r.findUnapplied(s); c != nil && r.ignoresCommit(s, c) {
 			r.report(s, at, func() []Line { return r.showMissedCommit(c) },
@@ -191,6 +197,7 @@ var commitIgnored = &rule{
 // notApplied detects a server that doesn't send a committed entry on applyCh.
 var notApplied = &rule{
 	name: "not-applied", topics: stuck, hint: hintApplier,
+	title: title{en: "A committed entry isn't applied", zh: "已提交的条目没有被应用"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		if c, at := r.findUnapplied(s); c != nil && !r.ignoresCommit(s, c) {
 			r.report(s, at, func() []Line { return r.showMissedApply(s, c) },

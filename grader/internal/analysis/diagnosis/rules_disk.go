@@ -68,6 +68,7 @@ func (c crash) savedVote(term, vote int64) bool {
 // termLost detects a server that restarts with a lower term than it used in a message before the crash.
 var termLost = &rule{
 	name: "term-lost", topics: terms, hint: hintSave,
+	title: titleTermLost,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if s.term < s.sentTerm {
 			wasSaved := c.savedTerm(s.sentTerm)
@@ -85,6 +86,7 @@ var termLost = &rule{
 // forget to save the term.
 var termUnsaved = &rule{
 	name: string(observer.TermUnsaved), hint: hintSave,
+	title: titleTermLost,
 	onTermSent: func(r ruleContext, s *server, term int64) {
 		at := r.now
 		if !r.mayHaveSavedTerm(s, term) {
@@ -111,6 +113,7 @@ func (r *replay) mayHaveSavedTerm(s *server, term int64) bool {
 // voteLost detects a server that restarts in the same term, but without the vote that it granted.
 var voteLost = &rule{
 	name: "vote-lost", topics: votes, hint: hintSave, needsSecondLeader: true,
+	title: titleVoteLost,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		term := s.term
 		vote := c.old.vote
@@ -166,6 +169,7 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 // entryLost detects a server that restarts without an entry that it committed or acknowledged.
 var entryLost = &rule{
 	name: "entry-lost", topics: logs, hint: hintSave,
+	title: titleEntryLost,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		l := r.findLoss(s, c)
 		if l == nil || l.snapshot {
@@ -190,6 +194,7 @@ var entryLost = &rule{
 // entryUnsaved detects a follower that acknowledges an entry before saving it.
 var entryUnsaved = &rule{
 	name: string(observer.EntryUnsaved), topics: logs, hint: hintSave, needsRestart: true,
+	title: titleEntryLost,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line { return append(r.showUnsaved(s, r.Named.Log, at), r.showAction(r.findAnswer(w.call))...) }
@@ -200,6 +205,7 @@ var entryUnsaved = &rule{
 // logGap detects a save in which entries are missing between the snapshot and the start of the log.
 var logGap = &rule{
 	name: string(observer.LogGap), topics: snapshots, hint: hintSaveSnapshot, needsRestart: true,
+	title: title{en: "Entries are missing between the snapshot and the log", zh: "快照与日志之间缺少条目"},
 	onSave: func(r ruleContext, s *server, now save) {
 		_, err := wire.ParseDigest(now.snapshot)
 		readable := err == nil || len(now.snapshot) == 0
@@ -224,6 +230,7 @@ var logGap = &rule{
 // oldSnapshot detects a server that replaces its snapshot with an older one.
 var oldSnapshot = &rule{
 	name: "old-snapshot", topics: snapshots, hint: hintOldSnapshot,
+	title: title{en: "An older snapshot replaces a newer one", zh: "旧快照覆盖了新快照"},
 	onChange: func(r ruleContext, s *server, old state) {
 		if was := old.log.Base; r.logsKnown(s, old) && s.log.Base < was && was > 0 {
 			r.report(s, s.at, r.blameWrite(s, r.Layout.Base, allElements),
@@ -237,6 +244,7 @@ var oldSnapshot = &rule{
 // wrongSnapshot detects a snapshot whose index is lost in a restart, or whose data doesn't belong to its index.
 var wrongSnapshot = &rule{
 	name: string(observer.WrongSnapshot), topics: snapshots, hint: hintSaveSnapshot,
+	title: titleWrongSnapshot,
 	onRestart: func(r ruleContext, s *server, c crash) {
 		if l := r.findLoss(s, c); l != nil && l.snapshot {
 			what := i18n.Sprintf("its snapshot's index %d", "快照的索引 %d", c.old.log.Base)

@@ -23,11 +23,19 @@ import (
 )
 
 var (
-	stopped     = &rule{name: "stopped"}
-	deadlock    = &rule{name: "deadlock", vetChecks: []string{"missingunlock", "lockacross"}}
-	lockKept    = &rule{name: "lock-kept", hint: hintUnlock, vetChecks: []string{"missingunlock"}}
-	lockedTwice = &rule{name: "locked-twice", hint: hintDeferInLoop, vetChecks: []string{"missingunlock"}}
-	unexported  = &rule{name: "lower-case-field"}
+	stopped  = &rule{name: "stopped"}
+	deadlock = &rule{
+		name: "deadlock", vetChecks: []string{"missingunlock", "lockacross"},
+		title: title{en: "A goroutine blocks while it holds a lock", zh: "goroutine 在持有锁时阻塞"},
+	}
+	lockKept    = &rule{name: "lock-kept", hint: hintUnlock, vetChecks: []string{"missingunlock"}, title: titleLockKept}
+	lockedTwice = &rule{
+		name: "locked-twice", hint: hintDeferInLoop, vetChecks: []string{"missingunlock"}, title: titleLockKept,
+	}
+	unexported = &rule{
+		name:  "lower-case-field",
+		title: title{en: "A lower-case field isn't sent or saved", zh: "小写字母开头的字段没有被发送或保存"},
+	}
 
 	faultRules = []*rule{stopped, deadlock, lockKept, lockedTwice, unexported}
 )

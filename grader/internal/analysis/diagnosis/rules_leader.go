@@ -23,6 +23,7 @@ import (
 // before sending it, so the request is compared with all entries that the leader had during its term.
 var wrongRequest = &rule{
 	name: string(observer.WrongRequest), topics: logs, hint: hintRequest, vetChecks: []string{"sharedlog"},
+	title: title{en: "A request misstates the sender's log", zh: "请求与发送者的日志不符"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
 		last, term, known := r.lastEntry(s.state)
 		if !known || !c.namesEntry() || r.leaderships[c.term()] != nil {
@@ -163,6 +164,7 @@ func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 // which a stale reply is to blame.
 var matchTooHigh = &rule{
 	name: "match-too-high", topics: logs, hint: hintMatchIndex, vetChecks: []string{"replyreuse"}, canRecur: true,
+	title: title{en: "matchIndex exceeds what the follower acknowledged", zh: "matchIndex 超过了跟随者确认的位置"},
 	onChange: func(r ruleContext, s *server, old state) {
 		at := s.at
 		for _, m := range r.findMiscounts(s, old) {
@@ -195,6 +197,7 @@ func confirmedText(index int64) i18n.Text {
 // oldReply detects a leader that raises matchIndex because of a reply to a request from an earlier term.
 var oldReply = &rule{
 	name: "old-reply", topics: logs, hint: hintOldReply, vetChecks: []string{"staleterm"}, canRecur: true,
+	title: titleOldReply,
 	onChange: func(r ruleContext, s *server, old state) {
 		at := r.Version(s.id, r.Match, s.at).At
 		for _, m := range r.findMiscounts(s, old) {
@@ -220,6 +223,7 @@ func (r *replay) harmlessIfKept(i, term int64) func() bool {
 // counting replicas (§5.4.2).
 var leaderCommit = &rule{
 	name: "leader-commit", topics: logs, hint: hintCommit,
+	title: title{en: "A leader commits an entry too early", zh: "领导者过早提交条目"},
 	onChange: func(r ruleContext, s *server, old state) {
 		leader := r.leadershipOf(s, s.term)
 		i, ok := r.newCommit(s, old)
@@ -250,6 +254,7 @@ var leaderCommit = &rule{
 // followerCommit detects a follower that commits an entry that no leader committed.
 var followerCommit = &rule{
 	name: "follower-commit", topics: logs, hint: hintFollowerCommit,
+	title: title{en: "A follower commits an entry that no leader committed", zh: "跟随者提交了领导者没有提交的条目"},
 	onChange: func(r ruleContext, s *server, old state) {
 		i, ok := r.newCommit(s, old)
 		term := s.log.Term(i)
@@ -305,6 +310,7 @@ func (r *replay) mayBeCommitted(i, term int64) bool {
 // appliedEarly detects a server that applies an entry before a majority has saved it.
 var appliedEarly = &rule{
 	name: string(observer.AppliedEarly), topics: logs, hint: hintCommit,
+	title: titleUncommitted,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		if s.log.Known && r.Commit != "" && r.Role != "" {
 			// We know which of the student's variables hold the log, the commit index and the role. So leave this

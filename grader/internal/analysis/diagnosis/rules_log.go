@@ -19,6 +19,7 @@ import (
 // if the server is the leader, or has committed or acknowledged the entry.
 var entryDropped = &rule{
 	name: string(observer.EntryDropped), topics: logs, hint: hintKeepEntries,
+	title: title{en: "Log entries are removed without a conflict", zh: "删除了没有冲突的日志条目"},
 	onChange: func(r ruleContext, s *server, old state) {
 		leader := r.leaderships[s.term]
 		i := firstDifference(old.log, s.log)
@@ -51,6 +52,7 @@ var entryDropped = &rule{
 // tailKept detects a follower that overwrites a conflicting entry, and keeps the entries after it.
 var tailKept = &rule{
 	name: string(observer.TailKept), topics: logs, hint: hintStore,
+	title: titleWrongEntry,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		r.reportText(s, at, func() []Line { return r.showLogWrite(s, at) }, w.What)
@@ -60,6 +62,7 @@ var tailKept = &rule{
 // wrongEntry detects a server that stores a wrong entry in its log, or acknowledges an entry without storing it.
 var wrongEntry = &rule{
 	name: string(observer.WrongEntry), topics: logs, hint: hintStore,
+	title: titleWrongEntry,
 	onChange: func(r ruleContext, s *server, old state) {
 		if !r.logsKnown(s, old) {
 			return
@@ -177,6 +180,7 @@ func (r *replay) isOnlyWriter(c *call) bool {
 // noMatch detects a follower that accepts AppendEntries although its log doesn't match at prevLogIndex.
 var noMatch = &rule{
 	name: string(observer.NoMatch), topics: logs, hint: hintMatch,
+	title: title{en: "AppendEntries is accepted although the logs don't match", zh: "日志不匹配却接受了 AppendEntries"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.confirmsAll(c) || !r.acceptsMismatch(c) {
 			return
@@ -241,6 +245,7 @@ func (r *replay) wasReliedOn(c *call) bool {
 // leaderRefused detects a follower that refuses AppendEntries although its log matches at prevLogIndex.
 var leaderRefused = &rule{
 	name: string(observer.LeaderRefused), topics: stuck | unstable, hint: hintMatch, minCount: 3,
+	title: title{en: "AppendEntries is refused although the logs match", zh: "日志匹配却拒绝了 AppendEntries"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if !r.appendsFromLeader(c) || !c.Refused() {
 			return

@@ -32,6 +32,7 @@ func (r *replay) harmlessIfProgress(s *server, c *call) func() bool {
 // notSent detects a leader that keeps sending empty heartbeats to a follower that lacks entries.
 var notSent = &rule{
 	name: "not-sent", topics: stuck, hint: hintBackUp,
+	title: title{en: "A leader doesn't send the entries that a follower lacks", zh: "领导者没有发送跟随者缺少的条目"},
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		// Report this only once, when the number of useless heartbeats reaches manyHeartbeats.
 		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
@@ -46,6 +47,7 @@ var notSent = &rule{
 // slowBackUp detects a leader that lowers nextIndex by only one entry per refusal.
 var slowBackUp = &rule{
 	name: "slow-back-up", topics: wasteful, hint: hintSkip,
+	title: title{en: "nextIndex goes back by only one entry at a time", zh: "nextIndex 每次只回退一个条目"},
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if s.links[c.To].isNthSetback(wentBackOne, manyStepsBack) {
 			r.report(s, r.now, r.blameNextIndex(c),
@@ -58,6 +60,7 @@ var slowBackUp = &rule{
 // sameRequest detects a leader that keeps sending a follower requests for the same index.
 var sameRequest = &rule{
 	name: "same-request", topics: stuck, hint: hintBackUp,
+	title: title{en: "A leader repeats a request without making progress", zh: "领导者重复同一个请求，没有进展"},
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if !s.links[c.To].isNthSetback(sentSame, manyRepeats) {
 			return
@@ -108,6 +111,7 @@ var sameRequest = &rule{
 // sentAgain detects a leader that resends entries that the follower already acknowledged.
 var sentAgain = &rule{
 	name: "sent-again", topics: wasteful, hint: hintMatchIndex, minCount: 10,
+	title: title{en: "A leader resends acknowledged entries", zh: "领导者重发已确认的条目"},
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		leader := r.leadershipOf(s, c.term())
 		q := c.request
@@ -128,6 +132,7 @@ var sentAgain = &rule{
 // entry.
 var notCommitted = &rule{
 	name: "not-committed", topics: stuck, hint: hintCommit,
+	title:      title{en: "A leader doesn't commit an entry that a majority has", zh: "领导者没有提交多数派已有的条目"},
 	onTestCall: func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longWait) },
 	onEnd:      func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longestPause) },
 }

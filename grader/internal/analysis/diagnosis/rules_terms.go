@@ -11,6 +11,7 @@ import "github.com/raftlab/raftlab/grader/internal/protocol/observer"
 // termFalls detects a server whose current term decreases.
 var termFalls = &rule{
 	name: "term-falls", topics: terms, hint: hintTerms, canRecur: true,
+	title: title{en: "A server lowers its term", zh: "服务器降低了自己的任期"},
 	onChange: func(r ruleContext, s *server, old state) {
 		if s.term < old.term {
 			r.report(s, r.Version(s.id, r.Term, s.at).At, r.blameWrite(s, r.Term, allElements),
@@ -23,6 +24,7 @@ var termFalls = &rule{
 // stepsDown detects a leader that steps down without moving to a higher term.
 var stepsDown = &rule{
 	name: "steps-down", topics: unstable, hint: hintTerms,
+	title: titleLeaderStands,
 	onChange: func(r ruleContext, s *server, old state) {
 		if !old.leads || s.leads || s.term != old.term {
 			return
@@ -49,6 +51,7 @@ var stepsDown = &rule{
 // oldRequest detects a server that accepts AppendEntries from an earlier term.
 var oldRequest = &rule{
 	name: string(observer.OldRequest), topics: votes | leaderless, hint: hintTerms, canRecur: true,
+	title: title{en: "A request from an earlier term is accepted", zh: "接受了旧任期的请求"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if r.acceptsOldTerm(c) {
 			r.report(s, r.now, r.blameTermComparison(c),
@@ -79,6 +82,7 @@ func (r *replay) acceptsOldTerm(c *call) bool { return r.hasOldTerm(c) && c.isAp
 // leader.
 var termIgnored = &rule{
 	name: string(observer.TermIgnored), topics: leaderless | unstable | stuck, hint: hintTerms, minCount: 3, canRecur: true,
+	title: title{en: "A higher term isn't adopted or passed on", zh: "没有采用或告知更高的任期"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		// A server may ignore a candidate's term while it hears from a leader (§6).
 		if r.Term == "" || c.asksForVote() || r.acceptsOldTerm(c) {
@@ -141,6 +145,7 @@ func (r *replay) classifyClaim(s *server, c claim) claimKind {
 // notElected detects a server that calls itself leader without having won the election.
 var notElected = &rule{
 	name: "not-elected", topics: votes, hint: hintElected, vetChecks: []string{"replyreuse"},
+	title: titleNotElected,
 	onLeaderClaim: func(r ruleContext, s *server, c claim) {
 		at := r.now
 		vote := s.lastVote
@@ -165,6 +170,7 @@ var notElected = &rule{
 // oldVote detects a candidate that becomes leader by counting a vote from an earlier term.
 var oldVote = &rule{
 	name: "old-vote", topics: votes, hint: hintOldReply, vetChecks: []string{"staleterm"},
+	title: titleOldReply,
 	onLeaderClaim: func(r ruleContext, s *server, c claim) {
 		if r.classifyClaim(s, c) != byOldVote {
 			return
@@ -183,6 +189,7 @@ var oldVote = &rule{
 // notLeader detects a server that sends a leader's RPCs or accepts a command in a term that it did not win.
 var notLeader = &rule{
 	name: "not-leader", topics: votes, hint: hintStillLeader, canRecur: true, despitePause: true,
+	title: titleNotElected,
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		if r.isUnelected(s, c.term()) {
 			// If GetState also reports the server as leader, this finding is dropped, because the rule notElected

@@ -20,6 +20,7 @@ const (
 // timerRestarted detects a server that resets its election timer when it refuses a candidate with an older log.
 var timerRestarted = &rule{
 	name: "timer-restarted", topics: leaderless, minCount: 10,
+	title: title{en: "Refusing a vote resets the election timer", zh: "拒绝投票时重置了选举计时器"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		comparison := r.compareLogs(c)
 		if comparison == nil || !comparison.older || !c.Refused() {
@@ -38,6 +39,7 @@ var timerRestarted = &rule{
 // earlyElection detects a follower that starts an election shortly after a heartbeat.
 var earlyElection = &rule{
 	name: "early-election", topics: unstable,
+	title: title{en: "A follower starts an election despite heartbeats", zh: "跟随者收到心跳后仍然发起选举"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
 		h := s.heartbeat
 		if h == nil || h.term() != c.term()-1 {
@@ -57,6 +59,7 @@ var earlyElection = &rule{
 // leaderStands detects a leader that starts an election although a majority still replies to it.
 var leaderStands = &rule{
 	name: "leader-stands", topics: unstable, hint: hintLeaderTimer,
+	title: titleLeaderStands,
 	onChange: func(r ruleContext, s *server, old state) {
 		isCandidate := r.Vote != "" && s.vote == int64(s.id) && s.term == old.term+1
 		// A leader that lost contact with its majority may legitimately start an election.
@@ -109,6 +112,7 @@ func (r *replay) findUnaskedPeer(s *server, firstRequest *call) int {
 // notAsked detects a candidate whose election times out before it has asked all peers.
 var notAsked = &rule{
 	name: "not-asked", topics: leaderless, hint: hintParallel, minCount: 2,
+	title: title{en: "A candidate doesn't ask all peers in time", zh: "候选人没有及时向所有服务器请求投票"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
 		own := r.failedCampaign(s, c.term()-1)
 		if own == nil {
@@ -137,6 +141,7 @@ func (r *replay) anyReply() bool {
 // splitVotes detects two candidates that split the vote, and then time out at almost the same time again.
 var splitVotes = &rule{
 	name: "split-votes", topics: leaderless, minCount: 3,
+	title: title{en: "Candidates keep splitting the vote", zh: "候选人反复瓜分选票"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
 		own := r.failedCampaign(s, c.term()-1)
 		if own == nil || r.findUnaskedPeer(s, own) >= 0 {
@@ -174,6 +179,7 @@ var splitVotes = &rule{
 // silentLeader detects a leader that stops sending heartbeats to a follower.
 var silentLeader = &rule{
 	name: "silent-leader", topics: unstable, hint: hintHeartbeats,
+	title: title{en: "A leader stops sending heartbeats", zh: "领导者不再发送心跳"},
 	onCampaign: func(r ruleContext, s *server, c *call) {
 		if lead := r.leaderships[c.term()-1]; lead != nil {
 			r.reportSilence(r.servers[lead.leader], s.id, longSilence)
@@ -210,6 +216,7 @@ func (r ruleContext) reportSilence(s *server, peer, limit int) {
 // noElection detects a server that starts no election although it has not heard from a leader for a long time.
 var noElection = &rule{
 	name: "no-election", topics: leaderless,
+	title: title{en: "No election starts after a timeout", zh: "超时后没有发起选举"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		leads := s.leads || (r.Role == "" && s.claimedTerms[s.reportedTerm])
 		if leads || r.age(s.timeoutStart) < longestTimeout {

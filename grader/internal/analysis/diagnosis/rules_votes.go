@@ -17,6 +17,7 @@ import (
 // votesIgnored detects a candidate that receives a majority of the votes but doesn't become leader.
 var votesIgnored = &rule{
 	name: "votes-ignored", topics: leaderless, hint: hintElected,
+	title: title{en: "A candidate with a majority doesn't become leader", zh: "得到多数票的候选人没有成为领导者"},
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
 		if s.winningVote != c || c.term() != s.term {
 			return
@@ -94,6 +95,7 @@ func (r *replay) harmlessIfUnelected(c *call) func() bool {
 // voteForOldLog detects a vote for a candidate whose log is less up-to-date than the voter's (§5.4.1).
 var voteForOldLog = &rule{
 	name: string(observer.VoteForOldLog), topics: logs, hint: hintUpToDate,
+	title: title{en: "A candidate with an outdated log gets a vote", zh: "日志落后的候选人得到了选票"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		if b := r.compareLogs(c); b != nil && b.older && c.Accepted() {
 			r.report(s, r.now, r.blameLogComparison(c), "Server %d votes for server %d, whose log is older.%v",
@@ -108,6 +110,7 @@ var voteForOldLog = &rule{
 // voteRefused detects a server that refuses a vote that it should grant.
 var voteRefused = &rule{
 	name: string(observer.VoteRefused), topics: leaderless, hint: hintGrant, minCount: 2,
+	title: title{en: "A valid candidate is refused a vote", zh: "拒绝给符合条件的候选人投票"},
 	onReplySent: func(r ruleContext, s *server, c *call) {
 		b := r.compareLogs(c)
 		if b == nil || b.older || !c.Refused() {
@@ -130,6 +133,7 @@ var voteRefused = &rule{
 // voteUnsaved detects a server that grants a vote before saving it.
 var voteUnsaved = &rule{
 	name: string(observer.VoteUnsaved), topics: votes, hint: hintSave, needsRestart: true, needsSecondLeader: true,
+	title: titleVoteLost,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		lines := func() []Line {
@@ -144,6 +148,7 @@ var voteUnsaved = &rule{
 // voteForgotten detects a server that clears its vote without moving to a new term.
 var voteForgotten = &rule{
 	name: string(observer.VoteForgotten), topics: votes, hint: hintOneVote, needsSecondLeader: true,
+	title: titleSecondVote,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		at := r.now
 		term := s.term
@@ -155,6 +160,7 @@ var voteForgotten = &rule{
 // secondVote detects a server that votes for two candidates in one term.
 var secondVote = &rule{
 	name: string(observer.SecondVote), topics: votes, hint: hintOneVote, needsSecondLeader: true,
+	title: titleSecondVote,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		v := r.Named.Vote
 		term := int64(0)

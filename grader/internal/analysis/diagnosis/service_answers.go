@@ -29,7 +29,8 @@ type falseAnswer struct {
 
 // foreignResult detects a handler that takes another entry for its own.
 var foreignResult = &rule{
-	name: "foreign-result",
+	name:  "foreign-result",
+	title: title{en: "A handler returns the result of another operation", zh: "处理函数返回了另一个操作的结果"},
 	hint: i18n.New(
 		"The entry that wakes a handler can be another operation. Compare both its index and an ID that is unique across "+
 			"clients and restarts. If the index has another ID, the handler must return ErrWrongLeader.",
@@ -61,7 +62,8 @@ var foreignResult = &rule{
 
 // notAwaited detects any other handler that reports success too early.
 var notAwaited = &rule{
-	name: "not-awaited",
+	name:  "not-awaited",
+	title: titleNotStarted,
 	hint: i18n.New(
 		"Start only proposes a command, and a change of leader can still discard it. Report success only after Raft has "+
 			"delivered this very command. If the wait ends in any other way, the reply must make the sender try again.",

@@ -43,7 +43,8 @@ func (r *serviceRun) isOtherProposal(d redelivery) bool {
 
 // commandsDiffer detects a Raft that delivers the commands of two different calls of Start at one index.
 var commandsDiffer = &rule{
-	name: "commands-differ",
+	name:  "commands-differ",
+	title: title{en: "Raft delivers different commands at one index", zh: "Raft 在同一个索引交付了不同的命令"},
 	hint: i18n.New(
 		"Raft must deliver the same command at an index on every server, also after a restart (§5.4.3). Grade the Raft "+
 			"lab, or run the service on the reference Raft with --raft reference.",
@@ -67,7 +68,8 @@ var commandsDiffer = &rule{
 
 // entryShared detects a service that keeps a map of a command in its state, and so changes Raft's log.
 var entryShared = &rule{
-	name: "entry-shared",
+	name:  "entry-shared",
+	title: title{en: "The service's state shares a map with Raft's log", zh: "服务的状态与 Raft 的日志共用一个 map"},
 	hint: i18n.New(
 		"Assigning a map doesn't copy it. A command stays in Raft's log, which Raft saves and sends again later. Copy "+
 			"each map in a command, also a nested one, before you store it in your state.",
@@ -165,7 +167,8 @@ const minApplierPause = 2 * sim.Second
 
 // applierStops detects an applier that has ended or is blocked, on a server that the run depends on.
 var applierStops = &rule{
-	name: "applier-stops",
+	name:  "applier-stops",
+	title: title{en: "The service stops reading applyCh", zh: "服务不再读取 applyCh"},
 	hint: i18n.New(
 		"The goroutine that reads applyCh must go on to the next message on every path, until the server is killed. "+
 			"It must never wait for a handler, which may have given up already.",

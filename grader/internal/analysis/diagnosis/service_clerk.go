@@ -15,15 +15,23 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-var clerkResult = &rule{name: "clerk-result", hint: i18n.New(
-	"A clerk retries until a server answers, and then returns that answer unchanged. Follow the reply from the call to "+
-		"the return statement.",
-	"clerk 要不断重试，直到有服务器回复，然后原样返回这个回复。请从调用处开始跟踪它，直到 return 语句。")}
+var clerkResult = &rule{
+	name:  "clerk-result",
+	title: title{en: "A clerk doesn't return the server's result", zh: "clerk 没有返回服务器给出的结果"},
+	hint: i18n.New(
+		"A clerk retries until a server answers, and then returns that answer unchanged. Follow the reply from the call to "+
+			"the return statement.",
+		"clerk 要不断重试，直到有服务器回复，然后原样返回这个回复。请从调用处开始跟踪它，直到 return 语句。"),
+}
 
-var missingMaybe = &rule{name: "missing-maybe", hint: i18n.New(
-	"ErrVersion promises that the Put has not happened. Once the clerk has sent a Put more than once, to whichever server, "+
-		"it can't promise that. It must then return ErrMaybe instead of ErrVersion.",
-	"ErrVersion 保证这次 Put 没有执行。只要 clerk 把同一个 Put 发送过不止一次（无论发给哪台服务器），它就无法作此保证，必须返回 ErrMaybe 而不是 ErrVersion。")}
+var missingMaybe = &rule{
+	name:  "missing-maybe",
+	title: title{en: "A retried Put returns ErrVersion instead of ErrMaybe", zh: "重试过的 Put 返回了 ErrVersion 而不是 ErrMaybe"},
+	hint: i18n.New(
+		"ErrVersion promises that the Put has not happened. Once the clerk has sent a Put more than once, to whichever server, "+
+			"it can't promise that. It must then return ErrMaybe instead of ErrVersion.",
+		"ErrVersion 保证这次 Put 没有执行。只要 clerk 把同一个 Put 发送过不止一次（无论发给哪台服务器），它就无法作此保证，必须返回 ErrMaybe 而不是 ErrVersion。"),
+}
 
 // courseErrors lists the errors whose meaning MIT's handouts define. A clerk may translate any other error freely.
 var courseErrors = []string{"OK", "ErrNoKey", "ErrVersion", "ErrWrongLeader", "ErrWrongGroup"}

@@ -15,14 +15,18 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-var refusalReturned = &rule{name: "refusal-returned"}
+var refusalReturned = &rule{name: "refusal-returned", title: titleNoReply}
 
-var leaderIdle = &rule{name: "leader-idle", hint: i18n.New(
-	"Raft commits the entries of earlier terms only together with an entry of the leader's term (§5.4.2, §8). If your "+
-		"service waits for those entries, its new leader must call Start, for example with an empty command.",
-	"Raft 只有在提交领导者当前任期的条目时，才会一并提交之前任期的条目（§5.4.2、§8）。如果服务在等这些条目，新的领导者就必须调用 Start，例如传入一条空命令。")}
+var leaderIdle = &rule{
+	name:  "leader-idle",
+	title: title{en: "A new leader starts no entry of its own term", zh: "新的领导者没有发起自己任期的条目"},
+	hint: i18n.New(
+		"Raft commits the entries of earlier terms only together with an entry of the leader's term (§5.4.2, §8). If your "+
+			"service waits for those entries, its new leader must call Start, for example with an empty command.",
+		"Raft 只有在提交领导者当前任期的条目时，才会一并提交之前任期的条目（§5.4.2、§8）。如果服务在等这些条目，新的领导者就必须调用 Start，例如传入一条空命令。"),
+}
 
-var snapshotIndex = &rule{name: "snapshot-index"}
+var snapshotIndex = &rule{name: "snapshot-index", title: titleWrongSnapshot}
 
 var evidentRules = []*rule{clerkResult, missingMaybe, refusalReturned, leaderIdle, snapshotIndex}
 

@@ -14,14 +14,22 @@ import (
 )
 
 var (
-	resultMissed = &rule{name: "result-missed", hint: i18n.New(
-		"The goroutine that reads applyCh must pass each result, also of a duplicate, to the handler that waits for it. "+
-			"It must not look for that handler before it has registered its index.",
-		"读取 applyCh 的 goroutine 必须把每个结果（包括重复请求的结果）交给等待它的处理函数。在处理函数登记索引之前，不能去查找它。")}
-	submitWaits = &rule{name: "submit-waits", hint: i18n.New(
-		"After a change of leader, nothing may ever arrive at the index that a handler waits for. While it waits, check "+
-			"GetState regularly, and return ErrWrongLeader when the term has changed.",
-		"领导者变更后，处理函数等待的那个索引上可能永远不会有条目到来。等待期间要定期检查 GetState，任期变了就返回 ErrWrongLeader。")}
+	resultMissed = &rule{
+		name:  "result-missed",
+		title: title{en: "A result doesn't reach the waiting handler", zh: "结果没有交给正在等待的处理函数"},
+		hint: i18n.New(
+			"The goroutine that reads applyCh must pass each result, also of a duplicate, to the handler that waits for it. "+
+				"It must not look for that handler before it has registered its index.",
+			"读取 applyCh 的 goroutine 必须把每个结果（包括重复请求的结果）交给等待它的处理函数。在处理函数登记索引之前，不能去查找它。"),
+	}
+	submitWaits = &rule{
+		name:  "submit-waits",
+		title: title{en: "A handler keeps waiting after a change of leader", zh: "领导者变更后处理函数仍在等待"},
+		hint: i18n.New(
+			"After a change of leader, nothing may ever arrive at the index that a handler waits for. While it waits, check "+
+				"GetState regularly, and return ErrWrongLeader when the term has changed.",
+			"领导者变更后，处理函数等待的那个索引上可能永远不会有条目到来。等待期间要定期检查 GetState，任期变了就返回 ErrWrongLeader。"),
+	}
 )
 
 // minHandlerWait is how long a handler must miss an event to count as stuck.

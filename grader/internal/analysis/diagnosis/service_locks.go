@@ -135,7 +135,8 @@ func (c *lockConflict) hasNamesake() bool {
 
 // versionIgnored detects a server that accepts a lock's Put for a version that the key no longer has.
 var versionIgnored = &rule{
-	name: "version-ignored",
+	name:  "version-ignored",
+	title: title{en: "Two Puts succeed with the same version", zh: "版本相同的两个 Put 都成功了"},
 	hint: i18n.New(
 		"A lock relies on its server: of all Puts with one version, only one may succeed. The server compares the "+
 			"version, stores the value and raises the version in one critical section.",
@@ -166,7 +167,8 @@ var versionIgnored = &rule{
 
 // lockFreed detects a Release or a MakeLock that overwrites the value of another client, which holds the lock.
 var lockFreed = &rule{
-	name: "lock-freed",
+	name:  "lock-freed",
+	title: title{en: "A client frees another client's lock", zh: "客户端释放了其他客户端的锁"},
 	hint: i18n.New(
 		"Only the holder may free a lock. Another client can take it at any time, even between two tries of one Release. "+
 			"So such a write must succeed only if the key still has this client's own value, or doesn't exist yet.",

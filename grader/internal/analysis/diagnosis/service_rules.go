@@ -47,7 +47,8 @@ const minRaftSilence = 3 * sim.Second
 // raftSilent detects a client that is stuck because Raft applies nothing, although the client asked all servers and
 // reached a majority.
 var raftSilent = &rule{
-	name: "raft-silent",
+	name:  "raft-silent",
+	title: title{en: "The service's Raft applies nothing", zh: "服务所用的 Raft 没有应用任何条目"},
 	hint: i18n.New(
 		"A service can answer only after Raft has committed and applied its command. Grade the Raft lab, or run the "+
 			"service on the reference Raft with --raft reference.",
@@ -99,7 +100,8 @@ var raftSilent = &rule{
 
 // noReply detects a clerk that returns a result without having received any reply.
 var noReply = &rule{
-	name: "no-reply",
+	name:  "no-reply",
+	title: titleNoReply,
 	hint: i18n.New(
 		"Without a reply, a clerk can't know whether its operation has happened. It keeps trying until a server answers.",
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回复。"),
@@ -126,7 +128,8 @@ func (r *serviceRun) affectsSuspects(o *clientOp) bool {
 
 // appliedTwice describes an Append that a server applies a second time.
 var appliedTwice = &rule{
-	name: "applied-twice",
+	name:  "applied-twice",
+	title: title{en: "A retried operation is applied twice", zh: "重试的操作被应用了两次"},
 	hint: i18n.New(
 		"A retry can put an operation into the log twice. All tries carry the same client ID and number. Check them "+
 			"when you apply the entry. Save and move the table of duplicates together with the data.",
@@ -156,7 +159,8 @@ func (c *try) numbers() (list []payload.Number) {
 
 // sameNumbers detects two different operations that carry the same client ID and sequence number.
 var sameNumbers = &rule{
-	name: "same-numbers",
+	name:  "same-numbers",
+	title: title{en: "Different operations have the same ID", zh: "不同的操作使用了相同的 ID"},
 	hint: i18n.New(
 		"A server treats two requests with the same client ID and number as the same operation. Each clerk needs its own "+
 			"ID, and each operation a new number.",
@@ -217,8 +221,9 @@ var hintThroughLog = i18n.New(
 
 // notStarted detects a server that answers a request without passing it to Raft.
 var notStarted = &rule{
-	name: "not-started",
-	hint: hintThroughLog,
+	name:  "not-started",
+	title: titleNotStarted,
+	hint:  hintThroughLog,
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
 			c := o.answeredTry()

@@ -7,7 +7,7 @@ import (
 
 func TestEveryMistakeHasASummary(t *testing.T) {
 	onlyShowLines := []*rule{stopped, lockTaken, answerSource, clientWaits}
-	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed, submitWaits, unwritten}) {
+	for _, r := range allRules() {
 		if id, _, _ := Summarize(&Cause{Rule: r.name}); (id == "") != slices.Contains(onlyShowLines, r) {
 			t.Errorf("the rule %s has the summary %q", r.name, id)
 		}

@@ -31,7 +31,10 @@ type missingFeature struct {
 // nil or has an empty list of functions to edit.
 type featureCheck func(*FailedRun) *missingFeature
 
-var unwritten = &rule{name: "unwritten"}
+var unwritten = &rule{
+	name:  "unwritten",
+	title: title{en: "Required code isn't written yet", zh: "所需的代码还没有写"},
+}
 
 // Unwritten checks whether the run failed because the student hasn't written some feature yet. It returns a Cause that
 // describes the first such feature, or nil. If it finds one, it also replaces the hints in x.Advice, which addressed
