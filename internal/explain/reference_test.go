@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-func TestBatchNamesBothLayers(t *testing.T) {
+func TestBatchSuggestsTheReferenceRaft(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		raft    grader.Raft
@@ -31,12 +31,27 @@ func TestBatchNamesBothLayers(t *testing.T) {
 	}
 }
 
-func TestRaftComesFirstOnlyIfTheCauseIsThere(t *testing.T) {
-	for rule, want := range map[string]bool{"raft-silent": true, "commands-differ": true, "not-awaited": false} {
-		f := &grader.Failure{Cause: &grader.Cause{Rule: rule}}
-		notePassOnReference(&grader.TestResult{Failure: f}, 3)
-		if note := f.KeyEvidence[0].En; strings.Contains(note, "check your Raft first") != want {
-			t.Errorf("%s: %s", rule, note)
+func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
+	panics := string(check.NoPanic)
+	for _, c := range []struct {
+		name    string
+		failure grader.Failure
+		want    bool
+	}{
+		{"Raft delivers nothing", grader.Failure{Cause: &grader.Cause{Rule: "raft-silent"}}, true},
+		{"Raft delivers other commands", grader.Failure{Cause: &grader.Cause{Rule: "commands-differ"}}, true},
+		{"a panic in Raft", grader.Failure{Property: panics, Code: "src/raft1/log.go:7"}, true},
+		{"a panic in the service", grader.Failure{Property: panics, Code: "src/kvraft1/server.go:7"}, false},
+		{"a handler's mistake", grader.Failure{Cause: &grader.Cause{Rule: "not-awaited"}}, false},
+		{"a stall without a cause", grader.Failure{Property: string(check.ClientProgress)}, false},
+	} {
+		result := &grader.TestResult{Failure: &c.failure}
+		notePassOnReference(result, 3)
+		if got := c.failure.Evidence != nil; got != c.want {
+			t.Errorf("%s: a pass on the reference Raft gets a note is %t, want %t", c.name, got, c.want)
+		}
+		if advice := comparisonAdvice(result).En; strings.Contains(advice, "your Raft") != c.want {
+			t.Errorf("%s: got %q, want that it names Raft is %t", c.name, advice, c.want)
 		}
 	}
 }

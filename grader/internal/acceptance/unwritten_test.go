@@ -359,9 +359,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 				}
 			}
 			for _, text := range texts {
-				// A rare mistake can pass on the reference Raft. The report then has to name both layers.
-				namesBoth := strings.HasSuffix(text.En, "If the Raft lab passes, check the service.")
-				if aboutRaft.MatchString(text.En) && !namesBoth {
+				if aboutRaft.MatchString(text.En) {
 					t.Errorf("this points at Raft: %s", text.En)
 				}
 			}
