@@ -79,6 +79,14 @@ var serviceSentences = []causeSentence{
 			c.requireServiceIndex(before, c.requireSnapshotApply(index).position)
 			c.require(index < before, "the snapshot is outdated")
 		}},
+	{"unreadable-snapshot", "Server # restarts, but its service can't read the saved snapshot, which isn't one that it " +
+		"passed to Snapshot. So the service begins at index 0, and then gets index #.", func(c *claim, server, index int) {
+		applied := c.requireApply(index).position
+		boot := findLast(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool { return e.position < applied })
+		save := findLast(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
+		c.require(save != nil && describesSnapshot("data that no service produced", save.More), "it has saved such a snapshot")
+		c.requireServiceIndex(0, applied)
+	}},
 	{"wrong-snapshot", "Server # hands its service DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
 		c.require(isWrongSnapshot(data, c.requireSnapshotApply(index).Data, index), "the snapshot has that data")
 	}},

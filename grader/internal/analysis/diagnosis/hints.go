@@ -82,6 +82,10 @@ var (
 		"The log and its snapshot belong together. Change both at once, pass both to every Save, and read both "+
 			"back in Make (§7).",
 		"日志和快照是一个整体：同时修改，每次 Save 都一起传入，并在 Make 里一起读回（§7）。")
+	hintSnapshotBytes = i18n.New(
+		"After a restart, the service reads the saved snapshot itself. Save exactly the bytes that were passed to "+
+			"Snapshot. Raft's own data, such as the snapshot's index and term, belongs in the Raft state.",
+		"重启之后，服务会自己读取已保存的快照。传给 Snapshot 的字节要原样保存。Raft 自己的数据（例如快照的索引和任期）应放在 Raft 状态里。")
 	hintOldSnapshot = i18n.New(
 		"A snapshot can come late, from the leader or from the service. Ignore one that covers nothing new.",
 		"无论来自领导者还是服务，快照都可能迟到。没有新内容的快照应当忽略。")
@@ -139,6 +143,10 @@ var (
 		"When a follower has answered a snapshot, it needs the entries after it. The leader raises matchIndex and "+
 			"nextIndex, and the follower's log continues from the snapshot's last index and term (§7).",
 		"跟随者回复快照之后，需要的是快照后面的条目。领导者要增大 matchIndex 和 nextIndex，跟随者的日志则从快照最后的索引和任期接续（§7）。")
+	hintRefusedSnapshot = i18n.New(
+		"A follower refuses a snapshot only if it comes from an earlier term (Figure 13). If the follower already has "+
+			"those entries, the leader must still go on with the entries after the snapshot.",
+		"只有快照来自更早的任期时，跟随者才拒绝它（图 13）。即使跟随者已经有这些条目，领导者也要继续发送快照之后的条目。")
 	hintSkip = i18n.New(
 		"A refusal can name the conflicting term and its first index. Then the leader skips a whole term at once "+
 			"(§5.3).",

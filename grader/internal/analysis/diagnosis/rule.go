@@ -77,9 +77,9 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 // event, the earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
-	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
-	followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote, voteForOldLog, applyOrder,
-	wrongCommand, startResult, termUnsaved,
+	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, unreadableSnapshot, entryLost, wrongRequest, matchTooHigh,
+	oldReply, leaderCommit, followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote,
+	voteForOldLog, applyOrder, wrongCommand, startResult, termUnsaved,
 }
 
 // The list `stalls` holds the rules for behavior that a correct server may show for a while. These rules can explain

@@ -108,7 +108,7 @@ var applyOrder = &rule{
 				}
 				f.hint = hintAppliedSnapshot
 			}
-		case r.isOutOfOrder(s, m):
+		case r.isOutOfOrder(s, m) && r.findUnreadableSnapshot(s) < 0:
 			r.report(s, at, order, "Server %d sends index %d on applyCh, but the next index must be %d.",
 				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1)
 		}

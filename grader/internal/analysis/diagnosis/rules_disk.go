@@ -289,6 +289,35 @@ var wrongSnapshot = &rule{
 	},
 }
 
+// unreadableSnapshot detects a saved snapshot from which the test's service can't restart. The service then begins at
+// index 0, so Raft's next entry only seems to be out of order.
+var unreadableSnapshot = &rule{
+	name: "unreadable-snapshot", topics: snapshots, hint: hintSnapshotBytes,
+	title: title{en: "The service can't read the saved snapshot", zh: "服务无法读取已保存的快照"},
+	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
+		if saved := r.findUnreadableSnapshot(s); saved >= 0 && r.isOutOfOrder(s, m) {
+			r.report(s, r.now, func() []Line { return r.showAction(r.findInGoroutine(saved, isSave)) },
+				"Server %d restarts, but its service can't read the saved snapshot, which isn't one that it passed to "+
+					"Snapshot. So the service begins at index 0, and then gets index %d.",
+				"服务器 %d 重启了，但已保存的快照不是服务传给 Snapshot 的数据，服务无法读取。于是服务从索引 0 开始，随后却收到了索引 %d。", m.index)
+		}
+	},
+}
+
+// findUnreadableSnapshot returns the save from which s has restarted, if its snapshot is unreadable and the service has
+// received nothing since. Otherwise it returns -1.
+func (r *replay) findUnreadableSnapshot(s *server) int {
+	n, _ := slices.BinarySearch(s.saves, s.boot)
+	if n == 0 || s.appliedAt >= 0 {
+		return -1
+	}
+	snapshot := r.Record(s.saves[n-1]).More
+	if _, err := wire.ParseDigest(snapshot); err == nil || len(snapshot) == 0 {
+		return -1
+	}
+	return s.saves[n-1]
+}
+
 // isWrongSnapshot reports whether m carries a snapshot whose data is invalid or belongs to a different index.
 func (m applyMsg) isWrongSnapshot() bool {
 	digest, err := wire.ParseDigest(m.Data)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
 // A leader counts as stalled after this many replies that bring no progress. Lost and reordered messages can cause a
@@ -92,7 +93,10 @@ var sameRequest = &rule{
 			"服务器 %d 反复发送 %[3]s 为 %[4]d 的 %[2]s，服务器 %[5]d 每次都拒绝。",
 			c.Method, c.request.Index.Name(), c.index(), c.To).withLink(c.To, s.id)
 		f.isHarmless = r.harmlessIfProgress(s, c)
-		if c.index() <= 0 { // the leader can't back up any further
+		if c.request.Kind == schema.Snapshot { // the leader has nothing earlier to send
+			f.lines = func() []Line { return append(r.showAction(r.findAnswer(c)), r.blameNextIndex(c)()...) }
+			f.hint = hintRefusedSnapshot
+		} else if c.index() <= 0 { // the leader can't back up any further
 			f.lines = func() []Line { return r.showAction(r.findAnswer(c), r.findRequest(c)) }
 			f.hint = hintMatch
 		} else if earlier := r.leadershipOf(s, c.term()).confirmedBy[c.To]; earlier != nil && earlier.end() >= c.index() {

@@ -234,6 +234,14 @@ var ruleCases = []struct {
 		s.add(sim.Record{Kind: sim.RecApplySnapshot, Node: 1, Index: 1, Data: either(wrong, nil, snapshotOf(1))})
 		s.violate()
 	}},
+	{unreadableSnapshot, "Server 1 restarts, but its service can't read the saved snapshot, which isn't one that it passed to " +
+		"Snapshot. So the service begins at index 0, and then gets index 2.", func(s *script, wrong bool) {
+		s.agree()
+		s.save(1, append(either(wrong, []byte{1}, nil), snapshotOf(1)...))
+		s.restart(1, nil)
+		s.apply(1, 2, 7)
+		s.violate()
+	}},
 
 	{entryDropped, "Server 1 removes entry 1 from its log, although the entry doesn't conflict with the leader's log.", func(s *script, wrong bool) {
 		s.start(0, 0)
@@ -482,6 +490,23 @@ func TestRulesAboutSavingBelieveTheDisk(t *testing.T) {
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), entryLost)
 	if want := "Server 2 restarts without entry 1" + wasSaved; !slices.Contains(said, want) {
 		t.Errorf("got %q, want %q", said, want)
+	}
+}
+
+func TestARefusedSnapshotGetsNoHintToBackUp(t *testing.T) {
+	s := afterElection(func(s *script) {
+		s.agree()
+		for range 2 * manyRepeats {
+			s.call(0, 2, snapshotArgs{1, 1, 1, snapshotOf(1)}, nil, false)
+		}
+	})
+	r := newReplay(s.Trace(), scriptRoles(), nil, []*rule{sameRequest})
+	r.play()
+	if len(r.findings) != 1 {
+		t.Fatalf("got %d findings, want 1", len(r.findings))
+	}
+	if got := r.findings[0].hint; got != hintRefusedSnapshot {
+		t.Errorf("got the hint %q, want %q", got.En, hintRefusedSnapshot.En)
 	}
 }
 
