@@ -250,16 +250,26 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 		if accepts > a.wakeup {
 			return append(r.showAction(accepts), wakes...)
 		}
-		return append(wakes, r.showAction(end)...)
+		return append(wakes, r.showWaitEnd(end)...)
 	}
 
 	// The function that waits may be a helper, whose caller fills in the reply.
 	waiter, handler := r.Statement(a.start).Function, r.Statement(r.findInGoroutine(a.answered, anything)).Function
 	fills := r.findInGoroutine(a.answered, func(s *statement) bool { return s.Function == handler && isReplyWrite(s) })
 	if waiter != handler || fills < a.start {
-		return r.showAction(end, firstFound(fills, a.start))
+		return append(r.showWaitEnd(end), r.showAction(firstFound(fills, a.start))...)
 	}
 	return r.showAction(fills, a.start)
+}
+
+// showWaitEnd returns the line at the result of findWaitEnd. For a select, that is the case that ended the wait.
+func (r *serviceRun) showWaitEnd(end int) []Line {
+	if s := r.Statement(end); s != nil && is[*ast.SelectStmt](s) {
+		if taken := r.SilentCase(s); taken != nil {
+			return []Line{r.showPart(i18n.New("ends the wait", "结束等待"), end, taken.Node.Pos())}
+		}
+	}
+	return r.showAction(end)
 }
 
 // isReplyWrite reports whether s stores something through the second parameter of its function.

@@ -4,7 +4,10 @@ package exectrace
 // the line of a switch's case whenever the program compares with that case, whether it matches or not, and it never
 // lists the cases of a select. The evidence is the statement that runs next.
 
-import "go/ast"
+import (
+	"go/ast"
+	"slices"
+)
 
 // Cases holds the cases that the goroutines of a Trace took. It omits a case if the trace has no evidence for it, for
 // example because the compiler left no code for the body.
@@ -89,6 +92,22 @@ func (t *Trace) FindCases() Cases {
 		}
 	}
 	return c
+}
+
+// SilentCase returns the only case of a select that can run without appearing in the trace, or nil. If the select is
+// the last statement of a function that has returned, it took that case.
+func (c *Code) SilentCase(head *Statement) (silent *Statement) {
+	for _, clause := range c.Statements {
+		leavesTrace := func(s *Statement) bool { return s.Parent == clause && s.LeavesTrace() }
+		if clause.Parent != head || !clause.IsCase() || slices.ContainsFunc(c.Statements, leavesTrace) {
+			continue
+		}
+		if silent != nil {
+			return nil
+		}
+		silent = clause
+	}
+	return silent
 }
 
 // ProvesBranch reports whether the statement at a position shows that its branch was taken. The compiler may compute a

@@ -1,0 +1,137 @@
+package exectrace
+
+import (
+	"encoding/binary"
+	"reflect"
+	"slices"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// The events of an RPC from node 0 to node 1. The request is message 1, and its reply message 2.
+var (
+	requestSent    = sim.Record{Kind: sim.RecSend, Node: 0, Peer: 1, ID: 1, Term: uint64(sim.MsgCall)}
+	requestArrives = sim.Record{Kind: sim.RecReceive, Node: 1, Peer: 0, ID: 1}
+	replySent      = sim.Record{Kind: sim.RecSend, Node: 1, Peer: 0, ID: 2, Call: 1, Term: uint64(sim.MsgReply)}
+	replyArrives   = sim.Record{Kind: sim.RecReceive, Node: 0, Peer: 1, ID: 2}
+)
+
+func TestFateOfARequest(t *testing.T) {
+	drop := func(id uint64, why string) sim.Record { return sim.Record{Kind: sim.RecDrop, ID: id, Name: why} }
+	crash := func(node int) sim.Record { return sim.Record{Kind: sim.RecCrash, Node: node} }
+	duplicate := sim.Record{Kind: sim.RecDup, ID: 1}
+
+	for _, c := range []struct {
+		name   string
+		events []sim.Record
+		want   Fate
+	}{
+		{"the reply arrives", []sim.Record{requestArrives, replySent, replyArrives}, Answered},
+		{"the handler still works", []sim.Record{requestArrives}, InFlight},
+		{"the trace ends before the reply arrives", []sim.Record{requestArrives, replySent}, InFlight},
+		{"the request is lost", []sim.Record{drop(1, sim.DropLoss)}, Dropped},
+		{"the reply is lost", []sim.Record{requestArrives, replySent, drop(2, sim.DropLoss)}, Dropped},
+		{"one of two copies is lost", []sim.Record{drop(1, sim.DropLoss), duplicate}, InFlight},
+		{"a copy is lost after the answer", []sim.Record{
+			duplicate, requestArrives, replySent, replyArrives, drop(1, sim.DropCut),
+		}, Answered},
+		{"the link is cut", []sim.Record{drop(1, sim.DropCut)}, CutOff},
+		{"the handler crashes", []sim.Record{requestArrives, crash(1)}, Crashed},
+		{"the callee crashes after its reply", []sim.Record{requestArrives, replySent, crash(1)}, InFlight},
+		{"the caller crashes", []sim.Record{requestArrives, crash(0)}, Crashed},
+	} {
+		r := NewRecorder(parseSource(), 2, sim.Never, 1000)
+		for _, event := range append([]sim.Record{requestSent}, c.events...) {
+			r.Watch(&event)
+		}
+		if got := r.Trace().RPC(1).Fate; got != c.want {
+			t.Errorf("%s: got the fate %d, want %d", c.name, got, c.want)
+		}
+	}
+}
+
+// probedServer returns node 1 of a trace. Its basic block i has only the statement on the line lines[i].
+func probedServer(lines ...int) *tracedServer {
+	code := parseSource()
+	code.goStatements = make([]*Statement, len(lines))
+	for _, line := range lines {
+		code.blocks = append(code.blocks, []*Statement{code.At("raft.go", line)})
+	}
+	r := NewRecorder(code, 2, sim.Never, 1000)
+	return &tracedServer{r: r, node: 1, goroutines: map[uint32]int32{}, log: newLogWatcher()}
+}
+
+// words returns a memory whose words begin at the address wordSize.
+func words(values ...uint64) plainMemory {
+	m := make(plainMemory, wordSize)
+	for _, v := range values {
+		m = binary.LittleEndian.AppendUint64(m, v)
+	}
+	return m
+}
+
+func TestAReusedGoroutineHandlesEachRequestUnderANewID(t *testing.T) {
+	const worker, child = 100, 200 // addresses of goroutines
+	s := probedServer(3, 10)
+	trace := s.r.Trace()
+
+	for _, id := range []uint64{1, 3} {
+		s.r.Watch(&sim.Record{Kind: sim.RecSend, Node: 0, Peer: 1, ID: id, Term: uint64(sim.MsgCall)})
+		s.r.Watch(&sim.Record{Kind: sim.RecReceive, Node: 1, Peer: 0, ID: id})
+		s.probe(words(0, 0, id), instrument.ProbeServeCall, worker, wordSize)
+		s.probe(nil, instrument.ProbeBlock+1, worker, 0)
+		s.probe(words(0, worker, 0, 0, child), instrument.ProbeGo, 0, wordSize)
+		s.probe(nil, instrument.ProbeBlock, child, 0)
+		s.probe(nil, instrument.ProbeExit, child, 0)
+		s.probe(nil, instrument.ProbeEffect, worker, 0)
+		s.r.Watch(&sim.Record{Kind: sim.RecSend, Node: 1, Peer: 0, ID: id + 1, Call: id, Term: uint64(sim.MsgReply)})
+
+		// The last three marks are the handler's go statement, the child's statement, and the reply.
+		q, started := trace.RPC(id), len(trace.Marks)-3
+		want := Goroutine{First: started, Last: started, Started: -1, Request: q, Answered: started + 2}
+		if got := trace.Goroutine(q.Handler); got != want {
+			t.Errorf("request %d: got the handler %+v, want %+v", id, got, want)
+		}
+		if !trace.Exited[q.Handler] {
+			t.Errorf("request %d: the handler hasn't ended with its reply", id)
+		}
+		if got := trace.GoroutineAt(started + 1).Started; got != started {
+			t.Errorf("request %d: the child was started at %d, want %d", id, got, started)
+		}
+		if got := trace.RequestAt(started + 1); got != q {
+			t.Errorf("request %d: the child works for %+v, want %+v", id, got, q)
+		}
+	}
+}
+
+func TestAHalfWrittenStringIsNotRecorded(t *testing.T) {
+	const candidate, leader = 3 * wordSize, 3*wordSize + 9 // addresses of the two texts
+	for _, c := range []struct {
+		name    string
+		headers []stringHeader // at successive readings
+		want    []string
+	}{
+		{"the length is stored first", []stringHeader{{candidate, 6}, {candidate, 6}, {leader, 6}}, []string{"leader"}},
+		{"the string is cut", []stringHeader{{candidate, 6}}, []string{"candid"}},
+		{"it is replaced much later", append(slices.Repeat([]stringHeader{{candidate, 6}}, 5), stringHeader{leader, 6}),
+			[]string{"candid", "leader"}},
+	} {
+		s := probedServer()
+		s.address = wordSize
+		s.cells = []*cell{{name: "role", valueRoute: route{0}, kind: reflect.String, isText: true}}
+		for _, h := range append([]stringHeader{{candidate, 9}}, c.headers...) {
+			s.readCells(memory{append(words(h.pointer, h.length), "candidateleader"...)})
+		}
+		s.r.flush()
+
+		var got []string
+		for _, v := range s.r.Trace().Versions(s.node, "role", len(s.r.trace.Marks))[1:] {
+			got = append(got, v.text)
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got the values %q, want %q", c.name, got, c.want)
+		}
+	}
+}
