@@ -79,9 +79,8 @@ var serviceSentences = []causeSentence{
 			c.requireServiceIndex(before, c.requireSnapshotApply(index).position)
 			c.require(index < before, "the snapshot is outdated")
 		}},
-	{"unreadable-snapshot", "Server # restarts, but its service can't read the saved snapshot, which isn't one that it " +
-		"passed to Snapshot. So the service begins at index 0, and then gets index #.", func(c *claim, server, index int) {
-		applied := c.requireApply(index).position
+	{"unreadable-snapshot", "Server # restarts with a saved snapshot that its service never passed to Snapshot, and can't read.", func(c *claim, server int) {
+		applied := c.requireEvent(sim.RecApply, "applies an entry", func(*runEvent) bool { return true }).position
 		boot := findLast(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool { return e.position < applied })
 		save := findLast(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
 		c.require(save != nil && describesSnapshot("data that no service produced", save.More), "it has saved such a snapshot")

@@ -297,9 +297,8 @@ var unreadableSnapshot = &rule{
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
 		if saved := r.findUnreadableSnapshot(s); saved >= 0 && r.isOutOfOrder(s, m) {
 			r.report(s, r.now, func() []Line { return r.showAction(r.findInGoroutine(saved, isSave)) },
-				"Server %d restarts, but its service can't read the saved snapshot, which isn't one that it passed to "+
-					"Snapshot. So the service begins at index 0, and then gets index %d.",
-				"服务器 %d 重启了，但已保存的快照不是服务传给 Snapshot 的数据，服务无法读取。于是服务从索引 0 开始，随后却收到了索引 %d。", m.index)
+				"Server %d restarts with a saved snapshot that its service never passed to Snapshot, and can't read.",
+				"服务器 %d 重启时，已保存的快照不是服务传给 Snapshot 的数据，服务无法读取。")
 		}
 	},
 }

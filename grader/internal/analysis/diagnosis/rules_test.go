@@ -234,8 +234,7 @@ var ruleCases = []struct {
 		s.add(sim.Record{Kind: sim.RecApplySnapshot, Node: 1, Index: 1, Data: either(wrong, nil, snapshotOf(1))})
 		s.violate()
 	}},
-	{unreadableSnapshot, "Server 1 restarts, but its service can't read the saved snapshot, which isn't one that it passed to " +
-		"Snapshot. So the service begins at index 0, and then gets index 2.", func(s *script, wrong bool) {
+	{unreadableSnapshot, "Server 1 restarts with a saved snapshot that its service never passed to Snapshot, and can't read.", func(s *script, wrong bool) {
 		s.agree()
 		s.save(1, append(either(wrong, []byte{1}, nil), snapshotOf(1)...))
 		s.restart(1, nil)
