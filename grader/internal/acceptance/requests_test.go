@@ -37,7 +37,8 @@ func TestAKeptLockIsBlamedOnTheReturnOfItsOwnRequest(t *testing.T) {
 	checkFirstLine(t, diagnosisCase{
 		run: "kvraft service/old_leader", wantText: "Submit returns without releasing its lock",
 		files: checkout("kvraft2025").with(
-			`func \(rsm \*RSM\) Submit\(.*\{`, "$0\nif _, leads := rsm.rf.GetState(); !leads {\nreturn rpc.ErrWrongLeader, nil\n}",
+			`func \(rsm \*RSM\) Submit\(.*\{`,
+			"$0\nif _, leads := rsm.rf.GetState(); !leads {\nreturn rpc.ErrWrongLeader, nil\n}",
 			`if !leader \{\s+rsm\.mu\.Unlock\(\)\s+(return .*)`, "if !leader {\n$1 // with the lock"),
 	}, "return rpc.ErrWrongLeader, nil // with the lock")
 }

@@ -80,7 +80,7 @@
 //
 // First grade a server that has the mistake, to see whether an existing rule already reports it. If none does:
 //
-//  1. Declare the rule, with its title, in one of the files rules_*.go. termFalls is the shortest example. The fields of
+//  1. Declare the rule and its title in one of the files rules_*.go. termFalls is the shortest example. The fields of
 //     type rule determine when its condition is checked, and its topics (choose.go) determine which failures it can
 //     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
 //     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote

@@ -141,8 +141,8 @@ func (r *serviceRun) stillWaits(p *proposal) bool {
 	if r.Full || p.again >= 0 || !r.isAlive(p.start) {
 		return false
 	}
-	if r.GoroutineAt(p.start).Request != nil {
-		return true
+	if q := r.GoroutineAt(p.start).Request; q != nil {
+		return q.Answered < 0
 	}
 
 	// A handler with a timeout may wait in a second goroutine, which calls Start only once.

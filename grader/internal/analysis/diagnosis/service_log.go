@@ -197,7 +197,8 @@ func (r *serviceRun) lastDelivery(server, at int) *exectrace.Delivery {
 func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery) {
 	for _, s := range slices.Backward(r.Log.Sends) {
 		m := r.Marks[s.At]
-		if s.At < p.start || (0 <= p.answered && p.answered < s.At) || int(m.Server) != p.server || !slices.Contains(p.Channels, s.Channel) {
+		whileWaiting := p.start <= s.At && (p.answered < 0 || s.At <= p.answered)
+		if !whileWaiting || int(m.Server) != p.server || !slices.Contains(p.Channels, s.Channel) {
 			continue
 		}
 		// Raft and the kit use channels too, and a channel may serve as a lock.

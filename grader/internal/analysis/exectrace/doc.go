@@ -8,6 +8,10 @@
 // values. A [Recorder] handles the probes and builds a [Trace]. [Live] is a lighter alternative that keeps only a
 // server's latest step.
 //
+// Two kinds of records tell whose work a statement is, so that no analysis has to guess. A [Goroutine] has the go
+// statement that started it, or the request that it handles. A [Request] has the goroutines at both ends, and its
+// [Fate]. The probes for them are in Go's runtime and in the kit's dispatch of requests.
+//
 // Variables are read directly from the module's memory, with the help of the type descriptors that the Go compiler
 // stores there. No extra code runs in the server, so tracing doesn't change the run. For Raft, the trace follows the
 // fields of the server struct ([Variable]). For a service, it follows everything that is reachable from the server
