@@ -47,3 +47,14 @@ func TestAVoteOfAnEarlierTermIsNotForgotten(t *testing.T) {
 		files: folder("correct").with(`rf\.currentTerm = term\s+rf\.votedFor = vote`, "rf.currentTerm = vote\nrf.votedFor = term"),
 	}.check(t)
 }
+
+// Raft applies its entries in order. But it saves a byte in front of the snapshot, so the service restarts at index 0.
+func TestAnUnreadableSnapshotIsNotCalledAWrongOrder(t *testing.T) {
+	t.Parallel()
+	diagnosisCase{
+		run: "raft compaction/all_crash", function: "persist", wantText: "never passed to Snapshot, and can't read",
+		files: folder("correct").with(
+			`Save\(w\.Bytes\(\), rf\.snapshot\)`, "Save(w.Bytes(), append(make([]byte, min(1, len(rf.snapshot))), rf.snapshot...))",
+			`rf\.snapshot = rf\.persister\.ReadSnapshot\(\)`, "$0\nrf.snapshot = rf.snapshot[min(1, len(rf.snapshot)):]"),
+	}.check(t)
+}

@@ -7,7 +7,7 @@ import "go/ast"
 // A Goroutine is the record of one goroutine. Its trace positions are -1 for events that the trace lacks.
 //
 // The kit reuses its goroutines for many requests. The trace hides that: as in the course's RPC library, the handler
-// of each request is a goroutine with an ID of its own, which ends with the answer.
+// of each request is a separate goroutine, which has a new ID and ends with the answer.
 type Goroutine struct {
 	First, Last int // its first and its last statement
 
