@@ -19,6 +19,7 @@ import (
 // A rule detects one kind of mistake, and provides the message and the hint for it.
 type rule struct {
 	name      string
+	title     title // empty if the rule only shows where the program failed
 	topics    topic // the kinds of failures that the rule can explain
 	hint      i18n.Text
 	vetChecks []string // the static checks of `grade vet` that look for the same mistake
@@ -76,9 +77,9 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 // event, the earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
-	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
-	followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote, voteForOldLog, applyOrder,
-	wrongCommand, startResult, termUnsaved,
+	tailKept, wrongEntry, logGap, uncommitted, wrongSnapshot, unreadableSnapshot, entryLost, wrongRequest, matchTooHigh,
+	oldReply, leaderCommit, followerCommit, entryUnsaved, appliedEarly, voteUnsaved, voteForgotten, secondVote,
+	voteForOldLog, applyOrder, wrongCommand, startResult, termUnsaved,
 }
 
 // The list `stalls` holds the rules for behavior that a correct server may show for a while. These rules can explain
@@ -92,11 +93,16 @@ var stalls = []*rule{
 // replayRules lists all rules that are checked during the replay of an execution trace.
 var replayRules = slices.Concat(wrongSteps, stalls)
 
+func allRules() []*rule {
+	others := []*rule{resultMissed, submitWaits, unwritten, valuesDiffer}
+	return slices.Concat(replayRules, faultRules, serviceRules, evidentRules, others)
+}
+
 // ruleNamed returns the rule that has or includes the given name. For an unknown name, it returns a rule without topics
 // or a hint.
 func ruleNamed(name string) *rule {
 	name = cmp.Or(observer.Rule(name).Row().PartOf, name)
-	for _, r := range slices.Concat(replayRules, faultRules, serviceRules, evidentRules, []*rule{resultMissed, submitWaits}) {
+	for _, r := range allRules() {
 		if r.name == name {
 			return r
 		}

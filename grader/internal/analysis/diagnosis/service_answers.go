@@ -29,7 +29,8 @@ type falseAnswer struct {
 
 // foreignResult detects a handler that takes another entry for its own.
 var foreignResult = &rule{
-	name: "foreign-result",
+	name:  "foreign-result",
+	title: title{en: "A handler returns the result of another operation", zh: "处理函数返回了另一个操作的结果"},
 	hint: i18n.New(
 		"The entry that wakes a handler can be another operation. Compare both its index and an ID that is unique across "+
 			"clients and restarts. If the index has another ID, the handler must return ErrWrongLeader.",
@@ -61,7 +62,8 @@ var foreignResult = &rule{
 
 // notAwaited detects any other handler that reports success too early.
 var notAwaited = &rule{
-	name: "not-awaited",
+	name:  "not-awaited",
+	title: titleNotStarted,
 	hint: i18n.New(
 		"Start only proposes a command, and a change of leader can still discard it. Report success only after Raft has "+
 			"delivered this very command. If the wait ends in any other way, the reply must make the sender try again.",
@@ -153,16 +155,16 @@ func (r *serviceRun) contentAt(d *exectrace.Delivery) string {
 func (r *serviceRun) copiesOf(p *proposal) []*proposal {
 	c := r.answers[p.answered]
 	tries := slices.DeleteFunc(slices.Clone(r.tries), func(other *try) bool {
-		return c == nil || other.arrived < 0 || !r.repeats(c, other)
+		return c == nil || other.Arrived < 0 || !r.repeats(c, other)
 	})
 
 	return slices.DeleteFunc(slices.Clone(r.proposals), func(q *proposal) bool {
 		mayBeFor := func(t *try) bool {
-			if t.answered >= 0 || q.answered >= 0 {
-				return t.answered == q.answered
+			if handled := r.GoroutineAt(q.start).Request; handled != nil {
+				return handled == t.Request
 			}
-			// Only an answer tells which request a goroutine has handled.
-			follows := t.Peer == q.server && t.arrived < q.start && r.Time(q.start)-r.Time(t.arrived) < minHandlerWait
+			// A goroutine that proposes for the handlers doesn't tell which request a command is for.
+			follows := t.Peer == q.server && t.Arrived < q.start && r.Time(q.start)-r.Time(t.Arrived) < minHandlerWait
 			return follows && (t.operation == nil || q.carries(t.operation))
 		}
 		isEqual := c != nil && q.content == p.content && (c.operation == nil || q.start > c.operation.begin)
@@ -198,8 +200,8 @@ func (r *serviceRun) canCauseFailure(a *falseAnswer) bool {
 	// way, and ask again. So the command has to be lost for good, and not just on its way when the trace ends.
 	isOver := !a.byLeader || a.deposed >= 0
 	readsOnly := strings.HasSuffix(c.Name, ".Query") || strings.HasSuffix(c.Name, ".Get")
-	askedAgain := slices.ContainsFunc(r.tries, func(t *try) bool { return t.sent > a.answered && r.repeats(c, t) })
-	if !a.lost || !isOver || readsOnly || c.returned < 0 || askedAgain {
+	askedAgain := slices.ContainsFunc(r.tries, func(t *try) bool { return t.Sent > a.answered && r.repeats(c, t) })
+	if !a.lost || !isOver || readsOnly || c.Returned < 0 || askedAgain {
 		return false
 	}
 
@@ -248,16 +250,26 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 		if accepts > a.wakeup {
 			return append(r.showAction(accepts), wakes...)
 		}
-		return append(wakes, r.showAction(end)...)
+		return append(wakes, r.showWaitEnd(end)...)
 	}
 
 	// The function that waits may be a helper, whose caller fills in the reply.
 	waiter, handler := r.Statement(a.start).Function, r.Statement(r.findInGoroutine(a.answered, anything)).Function
 	fills := r.findInGoroutine(a.answered, func(s *statement) bool { return s.Function == handler && isReplyWrite(s) })
 	if waiter != handler || fills < a.start {
-		return r.showAction(end, firstFound(fills, a.start))
+		return append(r.showWaitEnd(end), r.showAction(firstFound(fills, a.start))...)
 	}
 	return r.showAction(fills, a.start)
+}
+
+// showWaitEnd returns the line at the result of findWaitEnd. For a select, that is the case that ended the wait.
+func (r *serviceRun) showWaitEnd(end int) []Line {
+	if s := r.Statement(end); s != nil && is[*ast.SelectStmt](s) {
+		if taken := r.SilentCase(s); taken != nil {
+			return []Line{r.showPart(i18n.New("ends the wait", "结束等待"), end, taken.Node.Pos())}
+		}
+	}
+	return r.showAction(end)
 }
 
 // isReplyWrite reports whether s stores something through the second parameter of its function.

@@ -47,7 +47,8 @@ const minRaftSilence = 3 * sim.Second
 // raftSilent detects a client that is stuck because Raft applies nothing, although the client asked all servers and
 // reached a majority.
 var raftSilent = &rule{
-	name: "raft-silent",
+	name:  "raft-silent",
+	title: title{en: "The service's Raft applies nothing", zh: "服务所用的 Raft 没有应用任何条目"},
 	hint: i18n.New(
 		"A service can answer only after Raft has committed and applied its command. Grade the Raft lab, or run the "+
 			"service on the reference Raft with --raft reference.",
@@ -65,13 +66,13 @@ var raftSilent = &rule{
 		start := -1
 		asked := map[int]bool{}
 		reached := map[int]bool{}
-		// o.tries lists the operation's RPCs. c.arrived is -1 for a request that never arrived.
+		// o.tries lists the operation's RPCs. c.Arrived is -1 for a request that never arrived.
 		for _, c := range o.tries {
-			if c.sent < from {
+			if c.Sent < from {
 				continue
 			}
 			asked[c.Peer] = true
-			if c.arrived >= 0 {
+			if c.Arrived >= 0 {
 				reached[c.Peer] = true
 			}
 		}
@@ -99,16 +100,16 @@ var raftSilent = &rule{
 
 // noReply detects a clerk that returns a result without having received any reply.
 var noReply = &rule{
-	name: "no-reply",
+	name:  "no-reply",
+	title: titleNoReply,
 	hint: i18n.New(
 		"Without a reply, a clerk can't know whether its operation has happened. It keeps trying until a server answers.",
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回复。"),
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
 			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
-			unanswered := o.tries != nil && !o.gotReply
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
-			if unanswered && claimsResult && !o.isLockOp() && r.affectsSuspects(o) {
+			if o.tries != nil && claimsResult && !r.gotReply(o) && !o.isLockOp() && r.affectsSuspects(o) {
 				return r.newFinding(o.end, i18n.Sprintf("Client %d returns from %s before any reply has arrived.",
 					"客户端 %d 还没有收到任何回复，就从 %s 返回了。", o.client, o.name), r.showEarlyReturn(o))
 			}
@@ -127,7 +128,8 @@ func (r *serviceRun) affectsSuspects(o *clientOp) bool {
 
 // appliedTwice describes an Append that a server applies a second time.
 var appliedTwice = &rule{
-	name: "applied-twice",
+	name:  "applied-twice",
+	title: title{en: "A retried operation is applied twice", zh: "重试的操作被应用了两次"},
 	hint: i18n.New(
 		"A retry can put an operation into the log twice. All tries carry the same client ID and number. Check them "+
 			"when you apply the entry. Save and move the table of duplicates together with the data.",
@@ -157,7 +159,8 @@ func (c *try) numbers() (list []payload.Number) {
 
 // sameNumbers detects two different operations that carry the same client ID and sequence number.
 var sameNumbers = &rule{
-	name: "same-numbers",
+	name:  "same-numbers",
+	title: title{en: "Different operations have the same ID", zh: "不同的操作使用了相同的 ID"},
 	hint: i18n.New(
 		"A server treats two requests with the same client ID and number as the same operation. Each clerk needs its own "+
 			"ID, and each operation a new number.",
@@ -177,12 +180,12 @@ var sameNumbers = &rule{
 
 			c := o.tries[0]
 			numbers := c.numbers()
-			return r.newFinding(c.sent,
+			return r.newFinding(c.Sent,
 				i18n.Sprintf("Client %d sends %s with the same %s and %s as another operation, %s of client %d.",
 					"客户端 %[1]d 发送的 %[2]s 与另一个操作（客户端 %[6]d 的 %[5]s）有相同的 %[3]s 和 %[4]s。",
 					o.client, o.name, numbers[0].Name, numbers[1].Name, other.name, other.client),
-				firstLines(1, r.showFieldOrigin(c.sent, numbers[0].Name)),
-				firstLines(1, r.showFieldOrigin(c.sent, numbers[1].Name)))
+				firstLines(1, r.showFieldOrigin(c.Sent, numbers[0].Name)),
+				firstLines(1, r.showFieldOrigin(c.Sent, numbers[1].Name)))
 		}
 		return nil
 	},
@@ -218,16 +221,17 @@ var hintThroughLog = i18n.New(
 
 // notStarted detects a server that answers a request without passing it to Raft.
 var notStarted = &rule{
-	name: "not-started",
-	hint: hintThroughLog,
+	name:  "not-started",
+	title: titleNotStarted,
+	hint:  hintThroughLog,
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.suspects {
 			c := o.answeredTry()
 			needsRaft := c != nil && !o.isLockOp() && r.usesRaft()
-			if !needsRaft || r.Last(c.Peer, c.arrived, c.answered, calling("Start")) >= 0 || r.mayBeCachedReply(o, c) {
+			if !needsRaft || r.Last(c.Peer, c.Arrived, c.Answered, calling("Start")) >= 0 || r.mayBeCachedReply(o, c) {
 				continue
 			}
-			return r.newFinding(c.answered,
+			return r.newFinding(c.Answered,
 				i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
 					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
 		}
@@ -247,7 +251,7 @@ var answerSource = &rule{
 			return nil
 		}
 		o := r.suspects[0]
-		return r.newFinding(o.answeredTry().answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
+		return r.newFinding(o.answeredTry().Answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
 	},
 }
 
