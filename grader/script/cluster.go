@@ -158,7 +158,7 @@ var methods = map[string]method{
 }
 
 func (c *clusterValue) AttrNames() []string {
-	names := []string{"servers", "clients", "now", "majority", "versions", "year", "course"}
+	names := []string{"servers", "clients", "now", "majority", "versions", "year", "course", "checkout"}
 	for n := range methods {
 		names = append(names, n)
 	}
@@ -185,6 +185,8 @@ func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 		return starlark.MakeInt(year), err
 	case "course":
 		return starlark.Bool(r.has(wire.CourseWorkloads)), nil
+	case "checkout": // every test imitates some habit of MIT's tester in a checkout of MIT's labs, and none elsewhere
+		return starlark.Bool(r.test.Config.Habits != 0), nil
 	case "now":
 		return starlark.MakeInt64(int64(r.cluster.Now())), nil
 	}

@@ -3,6 +3,7 @@
 # Other clients keep working until the disturbed operations have returned. That catches a service that recovers only
 # when it is idle. It also suits MIT's labs, in which a deposed leader may keep a request until it applies that index.
 
+load("ending.star", "add_entry", "end_round", "ending")
 load("sweep.star", "start_task", "wait_for")
 load("walk.star", "others")
 load("work.star", "join", "say")
@@ -18,15 +19,6 @@ STEADY = link(min = 2*ms, max = 2*ms)
 def wait_for_period(c):
     c.sleep(PERIOD - c.now % PERIOD)
 
-def repeat_until(c, done, work):
-    while not done():
-        work()
-        wait_for_period(c)
-
-def add_entry(c, client):
-    """Makes the log grow. A Get may not, because a service can answer it without the log."""
-    c.put(client, "other", "x", c.get(client, "other").version)
-
 def find_leader(c, servers):
     """Returns the leader among these servers. If none is elected, it returns the first, and leaves the verdict to the
     time limits of the operations."""
@@ -39,25 +31,17 @@ def cut_between(c, one_side, other_side):
             c.cut(a, b)
             c.cut(b, a)
 
-def heal_deposed(c, leader):
-    """Repairs all links, and waits until the old leader has stepped down.
-
-    Otherwise it could accept a request from the last client that isn't waiting, and nobody would fill the log.
-    """
-    c.heal()
-    c.wait_until(lambda: c.leader(among = [leader]) == None, within = 1 * s)
-
 def restart_all(c, servers):
     for i in servers:
         c.restart(i)
 
 # One request at a deposed leader.
 
-def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False):
+def ask_deposed_leader(c, servers, name, run, overtake, work, read_back, skip_index = False):
     """Plays a round in which VICTIM's operation `run` reaches a leader that has been replaced without noticing.
 
     Before that, `overtake` lets RIVAL commit an operation at the new leader, usually at the same log index. Afterwards,
-    RIVAL repeats `work` until `run` returns. Returns the result of `run`.
+    RIVAL repeats `work` until `run` has returned, and `read_back` has checked its result with another client.
 
     Some new leaders first append a no-op entry. With `skip_index`, a copy of VICTIM's previous request, which must
     be a read, takes that index at the old leader.
@@ -84,9 +68,7 @@ def ask_deposed_leader(c, servers, name, run, overtake, work, skip_index = False
     for i in rest:
         c.heal(i, old)
     wait_for(c, task, 1 * s)
-    heal_deposed(c, old)
-    repeat_until(c, task.done, work)
-    return task.join()
+    end_round(c, ending([servers], work, silence = 0, pause = PERIOD), [task], [lambda: read_back(task.join())])
 
 def keys_at_deposed_leader(c, servers):
     """Sends each operation of an MIT clerk to a deposed leader. The grader checks the results."""
@@ -97,8 +79,7 @@ def keys_at_deposed_leader(c, servers):
                 c.new_clerk(client)
             c.get(client, key)
         ask_deposed_leader(c, servers, name, lambda: run(VICTIM, key), lambda: overtake(RIVAL, key),
-            lambda: add_entry(c, RIVAL), **kw)
-        c.get(VICTIM, key)
+            lambda: add_entry(c, RIVAL), lambda _: c.get(VICTIM, key), **kw)
 
     get = lambda client, key: c.get(client, key, within = BUSY_LIMIT)
     put = lambda client, key: c.put(client, key, say(client, 0), 0, within = BUSY_LIMIT)
@@ -111,12 +92,53 @@ def keys_at_deposed_leader(c, servers):
         c.round(play, "Append", append, append, skip_index = True)
         c.round(play, "Put", put, put, skip_index = True)
 
+# One request of each client.
+
+def prepare_operations(c, keys):
+    """Lets each client in the dict `keys` create its key. Returns its next operation: a Get, an Append or a Put."""
+    def run(client):
+        if client % 3 == 0:
+            c.get(client, keys[client], within = BUSY_LIMIT)
+        elif client % 3 == 1 and not c.versions:
+            c.append(client, keys[client], say(client, 1), within = BUSY_LIMIT)
+        else:
+            c.put(client, keys[client], say(client, 1), 1, within = BUSY_LIMIT)
+
+    for client, key in keys.items():
+        c.put(client, key, say(client, 0), 0)
+    return {client: lambda client = client: run(client) for client in c.shuffle(keys)}
+
+def reads_of(c, keys):
+    """Returns a function for each client in the dict `keys`, which lets it read its key."""
+    return [lambda client = client: c.get(client, keys[client]) for client in keys]
+
+def keys_at_crashed_leader(c, servers): # Catches a clerk that tries another server only after a reply.
+    """Sends operations of MIT's clerks to a leader that crashes. The grader checks the results."""
+    keys = {client: "crashed%d" % client for client in range(1, c.clients)}
+
+    def play():
+        c.describe_round(text(
+            "The leader crashes while requests are on their way to it, and stays down.",
+            "请求还在途中时，领导者崩溃，并且一直没有重启。"))
+        runs = prepare_operations(c, keys)
+        for read in reads_of(c, keys): # A clerk may remember the leader separately for each kind of operation.
+            read()
+        leader = find_leader(c, servers)
+        tasks = [start_task(c, run) for run in runs.values()]
+        c.sleep(1 * ms)
+        c.crash(leader)
+        end_round(c, ending([servers], lambda: add_entry(c, RIVAL)), tasks, reads_of(c, keys))
+
+    c.network(STEADY)
+    c.round(play)
+
 # Continuous load.
 
-def under_load(c, keys, disturb):
-    """Calls `disturb` while clients keep using their keys. `keys` maps each of these clients to its key.
+def under_load(c, ending, keys, disturb):
+    """Calls `disturb` while clients keep using their keys, and ends the round. `keys` maps these clients to their keys.
 
-    The load ends only when every client has completed an operation after that. Client 0 must not be one of them.
+    If `disturb` returns a function, that is called once the links are repaired. The load ends only when every client
+    has completed an operation after that.
     """
     completed = {client: 0 for client in keys}
     stopped = []
@@ -132,18 +154,26 @@ def under_load(c, keys, disturb):
             c.append(client, key, tag, within = BUSY_LIMIT)
         completed[client] += 1
 
+    def work(client):
+        while not stopped:
+            step(client)
+            wait_for_period(c)
+
     def wait_for_progress():
         before = dict(completed)
-        repeat_until(c, lambda: all([completed[client] > before[client] for client in keys]), lambda: add_entry(c, 0))
+        while not all([completed[client] > before[client] for client in keys]):
+            wait_for_period(c)
 
-    threads = [c.spawn(repeat_until, c, lambda: stopped, lambda client = client: step(client)) for client in keys]
+    def stop_load(recover):
+        if recover:
+            recover()
+        wait_for_progress()
+        stopped.append(True)
+        join(threads)
+
+    threads = [c.spawn(work, client) for client in keys]
     wait_for_progress()
-    disturb()
-    wait_for_progress()
-    stopped.append(True)
-    join(threads)
-    for client, key in keys.items():
-        c.get(client, key)
+    end_round(c, ending, [start_task(c, stop_load, disturb())], reads_of(c, keys))
 
 def faults_under_load(c):
     """Tries each kind of fault on three servers, while all clients but the first have requests in progress."""
@@ -152,7 +182,6 @@ def faults_under_load(c):
     def depose(leader, followers):
         cut_between(c, [leader], followers)
         find_leader(c, followers)
-        heal_deposed(c, leader)
 
     def fall_behind(leader, followers):
         c.crash(followers[0])
@@ -170,8 +199,8 @@ def faults_under_load(c):
             inject(leader, others(servers, leader))
 
         c.describe_round(text("While clients keep working, %s.", "客户端持续工作期间，%s。", description))
-        under_load(c, {client: "busy%d" % client for client in range(1, c.clients)}, disturb)
-        restart_all(c, [i for i in servers if not c.up(i)])
+        keys = {client: "busy%d" % client for client in range(1, c.clients)}
+        under_load(c, ending([servers], lambda: add_entry(c, 0)), keys, disturb)
 
     c.network(STEADY)
     c.round(play, text("the leader is cut off until another one is elected", "领导者被断开，直到选出新的领导者"), depose)

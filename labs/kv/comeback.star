@@ -3,10 +3,10 @@
 # It catches state that a leader keeps outside the log, such as a table of waiting requests or a flag for work in
 # progress. That state is outdated once another leader has replaced the entries, and a restart would erase it.
 
-load("busy.star", "BUSY_LIMIT", "RIVAL", "STEADY", "add_entry", "cut_between", "find_leader")
-load("sweep.star", "start_task", "wait_for")
+load("busy.star", "RIVAL", "STEADY", "cut_between", "find_leader", "prepare_operations", "reads_of")
+load("ending.star", "add_entry", "end_round", "ending")
+load("sweep.star", "start_task")
 load("walk.star", "others")
-load("work.star", "say")
 
 def depose(c, servers, leader):
     """Cuts the leader off from its followers, and waits until they have elected another one."""
@@ -37,11 +37,12 @@ def elect(c, servers, heir):
     c.sleep(10 * ms) # A delayed request for votes may cause another election.
     find_leader(c, servers)
 
-def ask_returning_leader(c, servers, runs, overtake, work):
+def ask_returning_leader(c, servers, runs, overtake, work, read_back):
     """Plays a round in which a leader loses the entries of some operations, leads again, and gets their retries.
 
     `runs` maps clients other than RIVAL to their operations. `overtake` lets RIVAL commit an entry at the interim
     leader. At the end, RIVAL repeats `work` until all operations return, so its requests reuse their log indexes.
+    `read_back` is as in `end_round`.
     """
     c.describe_round(text(
         "Requests reach a leader that is cut off, and another leader commits an operation. The test then tries to get the first leader elected again, without a restart.",
@@ -55,31 +56,20 @@ def ask_returning_leader(c, servers, runs, overtake, work):
 
     reconnect(c, servers, old)
     elect(c, servers, old)
+
+    # Even if the operations return by themselves, a new request must reuse one of their indexes.
     c.heal()
     work()
-    for task in tasks:
-        while not wait_for(c, task, 250 * ms): # At a higher rate, a stall would exhaust the CPU budget first.
-            work()
+    end_round(c, ending([servers], work), tasks, read_back)
 
 def keys_at_returning_leader(c, servers):
     """Sends operations of MIT's clerks to a leader that is deposed and leads again. The grader checks the results."""
     keys = {client: "returning%d" % client for client in range(1, c.clients)}
 
-    def run(client):
-        if client % 3 == 0:
-            c.get(client, keys[client], within = BUSY_LIMIT)
-        elif client % 3 == 1 and not c.versions:
-            c.append(client, keys[client], say(client, 1), within = BUSY_LIMIT)
-        else:
-            c.put(client, keys[client], say(client, 1), 1, within = BUSY_LIMIT)
-
     def play():
-        for client, key in keys.items():
-            c.put(client, key, say(client, 0), 0)
-        runs = {client: lambda client = client: run(client) for client in c.shuffle(keys)}
-        ask_returning_leader(c, servers, runs, lambda: c.put(RIVAL, "interim", "x", 0), lambda: add_entry(c, RIVAL))
-        for client, key in keys.items():
-            c.get(client, key)
+        overtake = lambda: c.put(RIVAL, "interim", "x", 0)
+        runs = prepare_operations(c, keys)
+        ask_returning_leader(c, servers, runs, overtake, lambda: add_entry(c, RIVAL), reads_of(c, keys))
 
     c.network(STEADY)
     c.round(play)

@@ -6,7 +6,8 @@
 
 load("busy.star", "BUSY_LIMIT", "PERIOD", "RIVAL", "STEADY", "find_leader", "restart_all")
 load("comeback.star", "elect")
-load("sweep.star", "start_task", "wait_for")
+load("ending.star", "end_round", "ending", "finish", "is_settled")
+load("sweep.star", "start_task")
 load("walk.star", "others")
 load("work.star", "say")
 
@@ -16,8 +17,8 @@ LONGEST_FREEZE = 10 * s
 SERIES_LIMIT = 40 * s # A slow service gets fewer freezes, so that it doesn't run out of time or work.
 
 def plan(leader = True, deposed = False, writes = 0, at_least = 0):
-    """Describes a freeze of the leader or a follower. It lasts until the leader is deposed, RIVAL has completed some
-    writes, and the time `at_least` has passed."""
+    """Describes a freeze of the leader or a follower. It lasts until the leader is deposed, the workload has
+    completed some writes, and the time `at_least` has passed."""
     return struct(leader = leader, deposed = deposed, writes = writes, at_least = at_least)
 
 PLANS = (
@@ -31,7 +32,7 @@ PLANS = (
 
 def settled_leader(c, servers):
     """Waits until all servers are in the term of a leader, and returns that leader."""
-    c.wait_until(lambda: c.leader(among = servers) != None and len({c.term(i): True for i in servers}) == 1)
+    c.wait_until(lambda: is_settled(c, servers))
     return find_leader(c, servers)
 
 def may_freeze(c, servers):
@@ -59,34 +60,41 @@ def freeze(c, servers, victim):
         c.block(others(servers, victim), victim, "call")
     return frozen
 
+def workload(operations, write, read, avoid = lambda victim: None):
+    """Describes the requests around the freezes.
+
+    operations() returns the functions to call during the next freeze, and read() checks their effects. write(padding)
+    adds an entry with so many extra bytes to the log. It must stay clear of a frozen server after avoid(server).
+    """
+    return struct(operations = operations, write = write, read = read, avoid = avoid)
+
+def client_keys(c):
+    return {client: "frozen%d" % client for client in range(c.clients)}
+
 def random_operation(c, keys, client, version):
     key, tag = keys[client], say(client, c.now // ms)
     put = lambda: c.put(client, key, tag, version)
     append = lambda: c.append(client, key, tag)
     return c.pick([put, append, put if c.versions else append, lambda: c.get(client, keys[RIVAL])])
 
-def rival_writes(c, keys, padding = 0):
-    key = keys[RIVAL]
-    c.put(RIVAL, key, say(RIVAL, c.now // ms) + "." * padding, c.get(RIVAL, key).version)
+def clerks(c, operation = random_operation):
+    """Returns the workload in which RIVAL writes, and each other client runs an operation on a key of its own."""
+    keys, versions = client_keys(c), {}
 
-def finish(c, servers, keys, tasks):
-    """Waits for the tasks. MIT lets a deposed leader keep a request until it applies that index, so RIVAL fills the log.
+    def write(padding = 0):
+        key = keys[RIVAL]
+        c.put(RIVAL, key, say(RIVAL, c.now // ms) + "." * padding, c.get(RIVAL, key).version)
 
-    RIVAL calls only a settled leader, because nobody would fill the log for its own request.
-    """
-    for task in tasks:
-        while not wait_for(c, task, 400 * ms):
-            settled_leader(c, servers)
-            rival_writes(c, keys)
+    def read(): # This also leads the clerks to the leader.
+        threads = {client: c.spawn(c.get, client, keys[client]) for client in others(keys, RIVAL)}
+        versions.update({client: thread.join().version for client, thread in threads.items()})
 
-def read_keys(c, servers, keys):
-    """Lets each client but RIVAL read its key, and returns the versions by client. That checks the previous writes, and
-    leads the clerks to the leader."""
-    tasks = {client: start_task(c, c.get, client, keys[client]) for client in others(keys, RIVAL)}
-    finish(c, servers, keys, tasks.values())
-    return {client: task.join().version for client, task in tasks.items()}
+    operations = lambda: [operation(c, keys, client, version) for client, version in versions.items()]
 
-def go_on_without(c, servers, victim, keys, plan):
+    # Without the cut, a clerk that has no timeout would wait for the victim.
+    return workload(operations, write, read, avoid = lambda victim: c.cut(c.client(RIVAL), victim))
+
+def go_on_without(c, servers, victim, work, plan):
     """Waits for the plan's election and writes, right after the victim was frozen."""
     done = []
 
@@ -96,20 +104,19 @@ def go_on_without(c, servers, victim, keys, plan):
         c.sleep(LONGEST_FREEZE)
         if not done:
             c.unblock(servers, victim)
-            c.heal(c.client(RIVAL), victim)
+            c.heal()
 
     if plan.writes:
         c.spawn(reconnect_at_expiry)
     if plan.deposed:
         settled_leader(c, others(servers, victim))
     for n in range(plan.writes):
-        rival_writes(c, keys, padding = 600 if n < plan.writes - 1 else 0)
+        work.write(padding = 600 if n < plan.writes - 1 else 0)
     done.append(True)
 
-def freeze_once(c, servers, keys, plan):
-    """Freezes a server during one operation of each client. Returns False if the grader has ended the freezes."""
-    versions = read_keys(c, servers, keys)
-    operations = c.shuffle([random_operation(c, keys, client, version) for client, version in versions.items()])
+def freeze_once(c, servers, work, plan):
+    """Freezes a server during the workload's operations. Returns their tasks, and whether the grader allowed it."""
+    operations = c.shuffle(work.operations())
     leader = settled_leader(c, servers)
     victim = leader if plan.leader else c.pick(others(servers, leader))
 
@@ -120,42 +127,38 @@ def freeze_once(c, servers, keys, plan):
     for _ in range(c.rand(0, 3) if tasks else 0):
         c.wait_messages(leader, others(servers, leader), HEARTBEAT)
     if not freeze(c, servers, victim):
-        finish(c, servers, keys, tasks)
-        return False
+        return tasks, False
 
     end = c.now + plan.at_least
-    c.cut(c.client(RIVAL), victim) # Otherwise, a clerk without a timeout would wait for the victim.
-    go_on_without(c, servers, victim, keys, plan)
+    work.avoid(victim)
+    go_on_without(c, servers, victim, work, plan)
     c.sleep(max(0, end - c.now))
 
     # The other operations begin so late that their clerks still wait for the answers, which must not be stale.
     tasks += [start_task(c, operation) for operation in operations[early:]]
     c.sleep(5 * ms)
     thaw(c, servers, victim)
-    c.heal(c.client(RIVAL), victim)
-    finish(c, servers, keys, tasks)
-    return True
+    return tasks, True
 
-def client_keys(c):
-    return {client: "frozen%d" % client for client in range(c.clients)}
-
-def freeze_busy_servers(c, servers, repeats):
-    """Plays a round that tries each plan `repeats` times. The servers must be responsible for all keys.
+def freeze_busy_servers(c, servers, repeats, work = None):
+    """Plays a round that tries each plan `repeats` times. By default, clerks work, so the servers must have all keys.
 
     It is a single round without restarts, because the damage to a server often shows only when it leads again.
     """
-    keys = client_keys(c)
+    work = work or clerks(c)
+    after_freeze = ending([servers], work.write)
 
     def play():
         c.describe_round(text(
             "While clients work, one server after another freezes, as under SIGSTOP. When it continues, it gets its overdue timers and messages at once.",
             "客户端工作期间，服务器相继被冻结（如同收到 SIGSTOP）。恢复运行时，它会同时收到所有过期的定时器和积压的消息。"))
         end = c.now + SERIES_LIMIT
+        finish(c, after_freeze, [start_task(c, work.read)])
         for next_plan in c.shuffle(PLANS * repeats):
-            if c.now > end or not freeze_once(c, servers, keys, next_plan):
+            tasks, frozen = freeze_once(c, servers, work, next_plan)
+            end_round(c, after_freeze, tasks, [work.read])
+            if c.now > end or not frozen:
                 break
-        read_keys(c, servers, keys)
-        settled_leader(c, servers)
 
     c.network(STEADY)
     if may_freeze(c, servers):
@@ -166,19 +169,20 @@ def freeze_before_snapshots(c, servers, repeats):
 
     That catches a snapshot whose state and index are read in separate steps. maxraftstate must be about 1000 bytes.
     """
-    keys = client_keys(c)
+    def long_put(c, keys, client, version):
+        value = lambda: say(client, c.now // ms) + "." * (1000 // (c.clients - 1))
+        return lambda: c.put(client, keys[client], value(), version, within = BUSY_LIMIT)
 
-    def write(client, version):
-        value = say(client, c.now // ms) + "." * (1000 // (c.clients - 1))
-        c.put(client, keys[client], value, version, within = BUSY_LIMIT)
+    work = clerks(c, long_put)
+    after_restart = ending([servers], work.write)
 
     def play():
         c.describe_round(text(
             "The leader freezes, as under SIGSTOP, while writes fill its log. After it has continued, all servers restart.",
             "写入填满日志时，领导者被冻结（如同收到 SIGSTOP）。它恢复运行之后，所有服务器重启。"))
-        versions = read_keys(c, servers, keys)
+        finish(c, after_restart, [start_task(c, work.read)])
         leader = settled_leader(c, servers)
-        tasks = [start_task(c, write, client, version) for client, version in versions.items()]
+        tasks = [start_task(c, put) for put in work.operations()]
         c.sleep(2 * ms)
         c.wait_messages(leader, others(servers, leader), HEARTBEAT)
         c.freeze(leader, 100 * ms) # Some servers check the log's size on a timer.
@@ -186,8 +190,7 @@ def freeze_before_snapshots(c, servers, repeats):
 
         restart_all(c, servers)
         elect(c, servers, leader)
-        finish(c, servers, keys, tasks)
-        read_keys(c, servers, keys)
+        end_round(c, after_restart, tasks, [work.read])
 
     c.network(STEADY)
     if may_freeze(c, servers):

@@ -1,6 +1,7 @@
 # These helpers lose several requests of a clerk in a row. On a network with random losses, that is too rare to catch a
 # clerk that gives up after a few attempts.
 
+load("ending.star", "end_round", "ending", "expect_effect")
 load("sweep.star", "next_requests", "operation", "remaining_requests", "start_task")
 
 IN_A_ROW = 12
@@ -10,6 +11,9 @@ LONGEST = 5 * s
 
 # The time limit for an operation that loses requests: LONGEST, a pause of the same length, and the usual 20 s.
 LOSS_LIMIT = 30 * s
+
+# These rounds disturb no server, so none has to settle or to restart.
+AFTER_LOSSES = ending(groups = [])
 
 def drop_requests(c, op, stopped, count = IN_A_ROW):
     """Drops the operation's next requests, unless stopped() becomes true first. Returns how many it dropped."""
@@ -34,7 +38,8 @@ def lose_requests(c, name, client, run, servers, count = IN_A_ROW):
     Call it within a round. `servers` are those that can execute the operation. A sharded service's clerk may ask for
     the configuration first, and those requests must not use up the losses.
 
-    Returns the operation's `result`, the number of requests that were `lost`, and whether the clerk `gave_up`.
+    Returns the operation's `result` and `duration`, the number of requests that were `lost`, and whether the clerk
+    `gave_up`.
     """
     c.describe_round(text("The test drops the first requests of %s, up to %d in a row.", "测试丢弃 %s 最先发出的请求，最多连续 %d 个。", name, count))
 
@@ -42,17 +47,22 @@ def lose_requests(c, name, client, run, servers, count = IN_A_ROW):
     op = operation(name, client, run, servers)
     was_quiet = wait_for_silence(c, op)
 
+    began = c.now
     task = start_task(c, run)
     lost = drop_requests(c, op, task.done, count)
     delivered = remaining_requests(c, op, task)
-    return struct(result = task.join(), lost = lost, gave_up = was_quiet and lost > 0 and not delivered)
+    gave_up = was_quiet and lost > 0 and not delivered
+    return struct(result = task.join(), duration = c.now - began, lost = lost, gave_up = gave_up)
 
-def put_with_losses(c, key, servers, count = IN_A_ROW, may_give_up = False):
-    """Lets client 0 create a key, and drops the Put's first requests. With may_give_up, ErrMaybe excuses a lost Put."""
+def put_with_losses(c, key, servers, count = IN_A_ROW, sharded = False):
+    """Lets client 0 create a key, and drops the Put's first requests."""
     put = lose_requests(c, "Put", 0, lambda: c.put(0, key, "<put>", 0, within = LOSS_LIMIT), servers, count)
-    if may_give_up and put.result == "ErrMaybe":
-        c.get(0, key)
-        return
+    end_round(c, AFTER_LOSSES, read_back = [lambda: check_put(c, key, put, sharded)])
+
+def check_put(c, key, put, sharded):
+    # A sharded service's clerk must not ask one group forever, so it is easy to think that it may give up.
+    if sharded and put.result == "ErrMaybe":
+        return expect_effect(c, 0, put.duration, c.get(0, key).version)
 
     c.expect(not put.gave_up, "Client Progress",
         text("Put gives up after attempt %d, although no server has answered", "还没有任何服务器回复，Put 就在第 %d 次尝试之后放弃了", put.lost),
@@ -64,14 +74,15 @@ def put_with_losses(c, key, servers, count = IN_A_ROW, may_give_up = False):
 def get_with_losses(c, key, servers): # The grader checks the result of the Get.
     c.append(0, key, "<before>")
     lose_requests(c, "Get", 0, lambda: c.get(0, key, within = LOSS_LIMIT), servers)
+    end_round(c, AFTER_LOSSES)
 
 def append_with_losses(c, key, servers):
     lose_requests(c, "Append", 0, lambda: c.append(0, key, "<append>", within = LOSS_LIMIT), servers)
-    c.get(0, key)
+    end_round(c, AFTER_LOSSES, read_back = [lambda: c.get(0, key)])
 
-def check_losses(c, servers, may_give_up = False):
+def check_losses(c, servers, sharded = False):
     """Loses several requests in a row of client 0's Put and Get, and of MIT's Append. There must be no other faults."""
-    c.round(put_with_losses, c, "lost.put", servers, may_give_up = may_give_up)
+    c.round(put_with_losses, c, "lost.put", servers, sharded = sharded)
     c.round(get_with_losses, c, "lost.get", servers)
     if not c.versions:
         c.round(append_with_losses, c, "lost.append", servers)

@@ -220,10 +220,14 @@ def name_request(c, op, request):
         return text("%s to the store", "发给配置存储的 %s", request.method)
     return text("%s to group %d", "发给组 %[2]d 的 %[1]s", request.method, request.target // op.group_size)
 
-def disturb(c, op, number, fault, event):
+def join_task(task):
+    task.join()
+
+def disturb(c, op, number, fault, event, wait = join_task):
     """Runs the operation with a fault at the request with this number, counted from 1.
 
-    If `event` is None, the fault ends at once, and the operation must have its usual effect.
+    If `event` is None, the fault ends at once, and the operation must have its usual effect. Once the fault has
+    ended, wait(task) waits for the operation, and for the event.
     """
     task, request = run_until(c, op, number)
     if not request:
@@ -234,7 +238,7 @@ def disturb(c, op, number, fault, event):
     if not event:
         c.describe_round(description)
         fault.inject(c, op, request)()
-        task.join()
+        wait(task)
         op.verify()
         return
 
@@ -248,10 +252,11 @@ def disturb(c, op, number, fault, event):
     wait_for(c, other, event.within)
     end_fault()
     wait_for(c, task, STALL)
+    wait(other)
     finish_event = other.join()
     if finish_event:
         finish_event()
-    task.join()
+    wait(task)
 
 def observe(c, op):
     """Runs the operation without a fault, and returns its requests."""
@@ -267,13 +272,13 @@ def sample(requests, fault, most):
     n = min(len(numbers), most)
     return [numbers[i * len(numbers) // n] for i in range(n)]
 
-def sweep(c, setups, faults, events, check, most = 16, within = 100 * s):
+def sweep(c, setups, faults, events, check, most = 16, within = 100 * s, wait = join_task):
     """Tries each request of some operations with each fault and each event. The operations take turns.
 
     Each function in `setups` prepares a round and returns its operation, and `check` ends each round. A fault that applies
     to more than `most` requests of an operation is tried at a sample of them. No round starts after the time `within`,
     so that a slow service doesn't exceed the limits of a run. The last requests come first, because they usually do
-    the work.
+    the work. `wait` is as in `disturb`.
     """
     observed = []
     for setup in setups:
@@ -283,7 +288,7 @@ def sweep(c, setups, faults, events, check, most = 16, within = 100 * s):
 
     def play(setup, number, fault, event):
         if c.now < end:
-            disturb(c, setup(), number, fault, event)
+            disturb(c, setup(), number, fault, event, wait)
             check()
 
     samples = [[sample(requests, fault, most) for requests in observed] for fault in faults]

@@ -4,6 +4,8 @@
 # keys that other replicas served before. Comparing snapshots instead would give false positives: equal states can have
 # different encodings, and a snapshot may include data that only one server needs.
 
+load("ending.star", "add_entry", "end_round", "ending", "finish")
+load("sweep.star", "start_task")
 load("work.star", "OUTAGE_LIMIT", "join", "say")
 
 def others(servers, *without):
@@ -42,20 +44,16 @@ def lose_replies(c, requests, servers):
     for r in writes:
         c.append(0, r.key, "<later>") # A Put that is executed twice would overwrite this text.
 
-def retry(c, requests, first, servers):
-    """Lets the clients finish their requests and read the keys."""
-    results = []
+def retry(c, requests, first):
+    """Lets the clients continue their requests, and then read the keys. Returns their tasks after at most 3 s.
 
-    def read(r):
-        results.append(c.get(r.client, r.key, within = OUTAGE_LIMIT))
-
+    The clients reach only the servers `first`, until the caller changes that.
+    """
     for r in requests:
-        c.reach(r.client, first) # For up to 3 s, the clients reach only these servers.
-    reads = [c.spawn(read, r) for r in requests]
-    c.wait_until(lambda: len(results) == len(requests), within = 3 * s)
-    for r in requests:
-        c.reach(r.client, servers)
-    join(reads)
+        c.reach(r.client, first)
+    reads = [start_task(c, lambda r = r: c.get(r.client, r.key, within = OUTAGE_LIMIT)) for r in requests]
+    c.wait_until(lambda: all([read.done() for read in reads]), within = 3 * s)
+    return reads
 
 def force_snapshot(c, key):
     """Writes more than a maxraftstate of 1000 bytes, so that a snapshot covers all earlier entries."""
@@ -70,15 +68,32 @@ def kinds_of_mit(c):
     """Returns the operations to test with an MIT clerk. Course years with versioned keys have no Append."""
     return ["put", "put", "get"] if c.versions else ["append", "put", "get"]
 
-def random_walk(c, kinds, snapshots = False):
+def random_walk(c, kinds, snapshots = False, writer = None):
     """In each round, the server `heir` misses requests whose replies are lost. Then it leads, and gets the retries.
 
-    Client 0 keeps working. Client 1 calls servers that are cut off. Each other client sends an operation from `kinds`.
+    Client 0 keeps working. Client 1 calls servers that are cut off. The next ones each send an operation from `kinds`.
+    If there is a client `writer`, it writes while another one waits.
     """
     servers = range(c.servers)
+    write = (lambda: add_entry(c, writer)) if writer != None else None
+    after_fault = ending([servers], write, silence = 1 * s)
     keys = ["all"]
-    for i in range(c.clients):
-        c.append(i, "all", say(i, 0))
+
+    def step(f, *args): # A server that rejoins may depose the leader during any operation.
+        finish(c, after_fault, [start_task(c, f, *args)])
+
+    def retry_at(requests, first, connected):
+        reads = retry(c, requests, first)
+        for r in requests:
+            c.reach(r.client, connected)
+        finish(c, after_fault, reads)
+
+    def read_keys():
+        for key in keys:
+            c.get(0, key)
+
+    for i in others(range(c.clients), writer):
+        step(c.append, i, "all", say(i, 0))
     c.sleep(200 * ms) # Wait until every server has applied a request of every client.
     heir = c.pick(others(servers, c.wait_leader()))
     c.isolate(heir)
@@ -91,10 +106,10 @@ def random_walk(c, kinds, snapshots = False):
             request(i, kind, "all" if kind == "get" else "k%d.%d" % (n, i))
             for i, kind in enumerate(c.shuffle(kinds), 2)
         ]
-        lose_replies(c, requests, others(servers, heir))
-        c.append(0, "all", "<missed%d>" % n)
+        step(lose_replies, c, requests, others(servers, heir))
+        step(c.append, 0, "all", "<missed%d>" % n)
         if snapshots:
-            force_snapshot(c, "filler")
+            step(force_snapshot, c, "filler")
 
         # Only `heir` and `witness` stay connected, so `heir` has to catch up before the next write can commit.
         behind, witness = c.shuffle(others(servers, heir))
@@ -103,8 +118,8 @@ def random_walk(c, kinds, snapshots = False):
         c.rejoin(heir)
         c.isolate(behind)
         silence(c, requests)
-        c.append(0, "all", "<seen%d>" % n)
-        retry(c, stranded, [heir, witness], [heir, witness])
+        step(c.append, 0, "all", "<seen%d>" % n)
+        retry_at(stranded, [heir, witness], [heir, witness])
         if event == "long wait":
             c.sleep(8 * s)
 
@@ -118,14 +133,14 @@ def random_walk(c, kinds, snapshots = False):
         for i in {"restart after": [heir], "restart both": [heir, behind]}.get(event, []):
             c.restart(i)
 
-        retry(c, requests, [heir], [heir, behind])
+        retry_at(requests, [heir], [heir, behind])
         keys += [r.key for r in requests if r.kind != "get"]
-        for key in keys:
-            c.get(0, key)
+        step(read_keys)
         heir = witness
 
-    c.heal()
-    retry(c, stranded, servers, servers)
+    # The server that is cut off in one round is the heir of the next, so all rounds share one ending.
+    read_stranded = lambda: c.get(1, stranded[0].key, within = OUTAGE_LIMIT)
+    end_round(c, after_fault, read_back = [read_stranded])
 
 def many_clerks(c, most, clients = None):
     """Creates up to `most` clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""

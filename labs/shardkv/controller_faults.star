@@ -2,8 +2,9 @@
 # script checks the answers itself. The dict `seen` has each configuration that Query has returned, by its number.
 
 load("course_controller.star", "expect_unchanged")
-load("kv/busy.star", "BUSY_LIMIT", "RIVAL", "VICTIM", "ask_deposed_leader", "find_leader", "heal_deposed", "restart_all")
+load("kv/busy.star", "BUSY_LIMIT", "RIVAL", "VICTIM", "ask_deposed_leader", "find_leader", "restart_all")
 load("kv/comeback.star", "ask_returning_leader")
+load("kv/ending.star", "end_round", "ending")
 load("kv/sweep.star", "start_task")
 load("work.star", "owner_in", "query", "show", "steady")
 
@@ -55,25 +56,31 @@ def expect_shown(c, call, config):
         text("%s has returned, but a later Query doesn't show its change", "%s 已经返回，但之后的 Query 看不到它的变更", call.name),
         expected = text("a configuration that includes this change", "包含这次变更的配置"), found = show(config))
 
+def read_change(c, seen, call, client = VICTIM, **kw):
+    expect_shown(c, call, checked_query(c, seen, client = client, **kw))
+
+def end_with_queries(c, seen, tasks = [], read_back = []):
+    end_round(c, ending([range(c.servers)], lambda: checked_query(c, seen)), tasks, read_back)
+
 def establish(c, seen, call):
     if not call.is_done(checked_query(c, seen)):
         call.run(c, RIVAL)
 
-def deposed(c, seen, name, run, rival):
+def deposed(c, seen, name, run, rival, read_back):
     for client in [RIVAL, VICTIM]: # Two new clerks give their requests the same numbers.
         c.new_clerk(client)
         checked_query(c, seen, client = client)
-    return ask_deposed_leader(c, range(c.servers), name, run, lambda: rival.run(c, RIVAL), lambda: checked_query(c, seen))
+    overtake = lambda: rival.run(c, RIVAL)
+    ask_deposed_leader(c, range(c.servers), name, run, overtake, lambda: checked_query(c, seen), read_back)
 
 def replaced_change(c, seen, call, undo, rival): # Catches a server that reports success for another entry at its index.
     establish(c, seen, undo)
-    deposed(c, seen, call.name, lambda: call.run(c, VICTIM), rival)
-    expect_shown(c, call, checked_query(c, seen))
+    deposed(c, seen, call.name, lambda: call.run(c, VICTIM), rival, lambda _: read_change(c, seen, call))
 
 def replaced_query(c, seen, by_number, rival): # Catches a server that answers Query from its own list.
     num = checked_query(c, seen).num + 1 if by_number else -1
-    config = deposed(c, seen, "Query", lambda: checked_query(c, seen, num, VICTIM, within = BUSY_LIMIT), rival)
-    expect_shown(c, rival, config)
+    run = lambda: checked_query(c, seen, num, VICTIM, within = BUSY_LIMIT)
+    deposed(c, seen, "Query", run, rival, lambda config: expect_shown(c, rival, config))
 
 def repeated_change(c, seen, call, undo): # Catches a controller that doesn't detect duplicates, or forgets them in a restart.
     c.describe_round(text("The reply to %s is lost. Another client calls %s, and all servers restart before the retry.",
@@ -92,13 +99,14 @@ def repeated_change(c, seen, call, undo): # Catches a controller that doesn't de
         expect_shown(c, undo, checked_query(c, seen))
         restart_all(c, servers)
         find_leader(c, servers)
-    c.heal()
-    task.join()
 
-    config = checked_query(c, seen)
-    c.expect(not executed or undo.is_done(config), "Shard Assignment",
-        text("%s was called once, but its change is back after %s has undone it", "%s 只调用了一次，但它的变更在被 %s 撤销之后又出现了", call.name, undo.name),
-        expected = text("a retry that changes nothing", "重试不产生任何变更"), found = show(config))
+    def read_back():
+        config = checked_query(c, seen, client = VICTIM)
+        c.expect(not executed or undo.is_done(config), "Shard Assignment",
+            text("%s was called once, but its change is back after %s has undone it", "%s 只调用了一次，但它的变更在被 %s 撤销之后又出现了", call.name, undo.name),
+            expected = text("a retry that changes nothing", "重试不产生任何变更"), found = show(config))
+
+    end_with_queries(c, seen, [task], [read_back])
 
 def any_change(c, seen):
     return leave_of(5) if 5 in checked_query(c, seen).groups else join_of(5)
@@ -121,8 +129,7 @@ def repeated_query(c, seen, num, restart): # Catches a server that answers a dup
         restart_all(c, servers)
         find_leader(c, servers)
     expect_shown(c, call, checked_query(c, seen))
-    c.heal()
-    task.join()
+    end_with_queries(c, seen, [task])
 
 def returning_leader(c, seen, call): # Catches a leader that remembers requests whose entries were replaced.
     rival = any_change(c, seen)
@@ -131,16 +138,17 @@ def returning_leader(c, seen, call): # Catches a leader that remembers requests 
         runs[client] = lambda client = client, num = num: checked_query(c, seen, num, client, within = BUSY_LIMIT)
 
     # Only a change is sure to make the log grow, because a controller can answer Query without the log.
-    ask_returning_leader(c, range(c.servers), runs, lambda: rival.run(c, RIVAL), lambda: any_change(c, seen).run(c, RIVAL))
-    expect_shown(c, call, checked_query(c, seen))
+    work = lambda: any_change(c, seen).run(c, RIVAL)
+    read_back = [lambda: read_change(c, seen, call)]
+    ask_returning_leader(c, range(c.servers), runs, lambda: rival.run(c, RIVAL), work, read_back)
 
 def inherited_change(c, seen, call): # Catches a new leader that answers Query before it has applied all earlier entries.
     c.describe_round(text("The leader is cut off as soon as %s returns.", "%s 一返回，领导者就被断开。", call.name))
     call.run(c, RIVAL)
     leader = find_leader(c, range(c.servers))
     c.isolate(leader)
-    expect_shown(c, call, checked_query(c, seen, within = BUSY_LIMIT))
-    heal_deposed(c, leader)
+    read_change(c, seen, call, RIVAL, within = BUSY_LIMIT)
+    end_with_queries(c, seen)
 
 def disturb_each_call(c, gids, seen = None):
     """Sends each operation to a deposed leader, and loses its reply. `gids` are four current groups."""

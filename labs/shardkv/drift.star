@@ -8,9 +8,10 @@
 
 load("kv/busy.star", "cut_between", "find_leader", "restart_all")
 load("kv/comeback.star", "depose", "elect", "reconnect")
+load("kv/ending.star", "end_round", "ending", "finish")
 load("kv/sweep.star", "start_task", "wait_for")
 load("moves.star", "cut_off", "describe_kind", "kind_of", "wait_for_kind", "watch")
-load("work.star", "GROUP", "KEYS", "PATIENCE", "SETTLE", "check", "fill", "gid", "group", "joins", "leaves", "owner_in", "read_config", "say", "shard_of")
+load("work.star", "GROUP", "KEYS", "PATIENCE", "SETTLE", "check", "fill", "gid", "group", "joins", "leaves", "owner_in", "raft_groups", "read_config", "say", "shard_of")
 
 ADMIN, READER, WRITER, RETRIER = range(4) # clients
 
@@ -66,39 +67,36 @@ def move_until(c, state, kind, fault):
 def write(c, client, key, within = PATIENCE):
     c.append(client, key, say(client, c.now // ms), within = within)
 
-def finish(c, state, task):
-    """Waits for an operation, at first while other clients are silent. All faults must have ended.
+def after_silence(c, state, wait, *args):
+    """Calls wait(c, ending, *args), which is `finish` or `end_round`. At first, the other clients are silent.
 
     MIT's tests accept a group that needs a request to commit the entries of earlier terms, and a deposed leader that
     keeps an RPC until it applies that index. So a stall costs points only if it outlasts writes to group 1.
     Group 2 gets no such help, because it gains or loses all of its shards in each move.
     """
     silent = not state.deposed and c.now < LAST_SILENCE # A deposed leader may wait, so it gets no advice.
-    if wait_for(c, task, SILENCE if silent else 1 * s):
-        return
-
-    def keep_writing():
-        while not task.done():
-            write(c, ADMIN, staying_key(state))
-            wait_for(c, task, SETTLE)
-
-    writer = c.spawn(keep_writing)
-    if state.deposed and not wait_for(c, task, 2 * s):
-        restart_all(c, group(2)) # This ends the RPCs between the groups, but group 1 keeps its memory.
-    writer.join()
-    c.expect(not silent, "Client Progress", harm = False, message = text(
+    was_late = wait(c, ending(
+        raft_groups(c),
+        lambda: write(c, ADMIN, staying_key(state)),
+        silence = SILENCE if silent else 1 * s,
+        pause = SETTLE,
+        rescue = group(2) if state.deposed else [], # This ends the RPCs between the groups. Group 1 keeps its memory.
+    ), *args)
+    c.expect(not (silent and was_late), "Client Progress", harm = False, message = text(
         "an operation waited for %d s after all faults had ended, and returned only after another client had begun to write",
         "所有故障结束后，一个操作仍等待了 %d 秒，直到另一个客户端开始写入之后才返回", SILENCE // s))
 
-def read(c, state, key):
-    finish(c, state, start_task(c, lambda: c.get(READER, key, within = LIMIT)))
+def write_first(c, state, client): # Lets a clerk write any key before a fault.
+    after_silence(c, state, finish, [start_task(c, write, c, client, c.pick(KEYS), LIMIT)])
 
-def visit(c, state):
-    """Reads the keys that have moved, and writes one. A request for another shard could wake up a stuck group."""
-    c.new_clerk(READER) # Only a clerk with the new configuration has to wait for the move.
-    for key in c.shuffle(moved_keys(state)):
-        read(c, state, key)
-    finish(c, state, start_task(c, write, c, READER, key, LIMIT))
+def reads(c, keys):
+    return [lambda key = key: c.get(READER, key, within = LIMIT) for key in keys]
+
+def visit(c, state, tasks = []):
+    """Ends a move. Reads the keys that have moved, and writes one. Another shard's key could wake up a stuck group."""
+    keys = c.shuffle(moved_keys(state))
+    renew = lambda: c.new_clerk(READER) # Only a clerk with the new configuration has to wait for the move.
+    after_silence(c, state, end_round, tasks, [renew] + reads(c, keys) + [lambda: write(c, READER, keys[-1], LIMIT)])
 
 def move(c, state):
     publish_move(c, state)
@@ -110,7 +108,7 @@ def withhold_reply(c, state):
     In between, shards move with their tables of duplicates, which may have an older request of the same clerk.
     """
     key, client = c.pick(KEYS), c.client(RETRIER)
-    finish(c, state, start_task(c, write, c, RETRIER, c.pick(KEYS), LIMIT))
+    write_first(c, state, RETRIER)
     leaders = [find_leader(c, group(number)) for number in [1, 2]]
     c.block(leaders, client)
     task = start_task(c, write, c, RETRIER, key, 2 * PATIENCE)
@@ -120,9 +118,7 @@ def withhold_reply(c, state):
         cut_between(c, leaders, [client])
         c.unblock(leaders, client)
         c.sleep(1 * ms)
-        c.heal()
-        finish(c, state, task)
-        read(c, state, key)
+        after_silence(c, state, end_round, [task], reads(c, [key]))
 
     return retry
 
@@ -152,9 +148,7 @@ def one_way_outage(c, state, kind): # Catches a group that mishandles a retry fr
     publish_move(c, state)
     c.sleep(OUTAGE)
 
-    c.heal()
-    visit(c, state)
-    finish(c, state, task)
+    visit(c, state, [task])
     retry()
 
 def lagging_group(c, state, number): # Catches a group that mishandles a request from a later configuration.
@@ -162,7 +156,7 @@ def lagging_group(c, state, number): # Catches a group that mishandles a request
         "Group %d can't reach the controller while the test publishes several configurations. Meanwhile, clerks try to write.",
         "测试发布多个配置期间，组 %d 联系不到控制器。与此同时，多个 clerk 试图写入。", gid(number)))
     c.new_clerk(WRITER) # This clerk learns the configuration before the move.
-    finish(c, state, start_task(c, write, c, WRITER, c.pick(KEYS), LIMIT))
+    write_first(c, state, WRITER)
     retry = withhold_reply(c, state)
     cut_between(c, group(number), group(0))
     publish_move(c, state)
@@ -177,10 +171,7 @@ def lagging_group(c, state, number): # Catches a group that mishandles a request
         publish_move(c, state)
     c.sleep(SETTLE)
 
-    c.heal()
-    for task in tasks:
-        finish(c, state, task)
-    visit(c, state)
+    visit(c, state, tasks)
     move(c, state)
     retry()
 
@@ -235,10 +226,9 @@ def lose_step(c, state, old, senders, reaction):
     # waits, so the interim leader has to finish the move.
     if replaced:
         elect(c, group(1), old)
-    c.heal()
+    c.heal() # A cut link would lose the blocked messages.
     c.unblock(senders, group(1))
-    visit(c, state)
-    finish(c, state, task)
+    visit(c, state, [task])
     if not replaced:
         elect(c, group(1), old)
 
@@ -287,10 +277,9 @@ def outdated_message(c, state, kind): # Catches a group that checks a shard's st
         publish_move(c, state)
         c.sleep(SETTLE)
 
-    c.heal()
+    c.heal() # A cut link would lose the delayed message.
     c.unblock(message.source, message.target)
-    visit(c, state)
-    finish(c, state, task)
+    visit(c, state, [task])
 
 def play(c, giving, disturb, *args):
     """Plays the round `disturb`. `giving` is the group that loses shards in its first move, or None for either."""
@@ -344,6 +333,4 @@ def groups_drift_apart(c):
         if c.now < LAST_START:
             play(c, *round)
 
-    state = new_state(c)
-    for key in KEYS:
-        read(c, state, key)
+    after_silence(c, new_state(c), end_round, [], reads(c, KEYS))

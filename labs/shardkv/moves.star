@@ -1,12 +1,15 @@
 # This file moves shards back and forth between groups 1 and 2, and injects a fault at one message of each move. That
 # catches moves that get stuck or lose data.
 
-load("kv/busy.star", "BUSY_LIMIT", "cut_between", "find_leader", "restart_all", "under_load")
+load("kv/busy.star", "BUSY_LIMIT", "cut_between", "find_leader", "prepare_operations", "reads_of", "restart_all", "under_load")
 load("kv/comeback.star", "depose")
+load("kv/ending.star", "end_round")
 load("kv/freeze.star", "freeze", "may_freeze", "thaw")
 load("kv/sweep.star", "start_task", "wait_for")
 load("kv/walk.star", "others")
-load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "steady", "toggle")
+load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "ending_with", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "steady", "stop", "toggle")
+
+WRITER = 4 # In the test `handover`, this client writes while another one waits.
 
 MOST_MOVES = 8 # More moves would exceed the CPU budget of a run.
 MOST_RESTARTS = 4 # enough for the requests and replies that transfer a shard and delete it
@@ -42,10 +45,12 @@ def lose(c, message):
     c.intercept(message.source, message.target, "drop")
 
 def cut_off(c, leader):
-    """Cuts a leader off from its followers until they elect a new leader. Clients and other groups still reach it."""
+    """Cuts a leader off from its followers until they elect a new leader. Clients and other groups still reach it.
+
+    Then it crashes. That ends the RPCs that wait there for a command, which a group without shards never gets.
+    """
     depose(c, group(leader // GROUP), leader)
-    c.restart(leader) # End the RPCs that wait at the old leader. MIT lets them wait until the next command.
-    c.heal()
+    c.crash(leader)
 
 def cut_sender(c, message):
     cut_off(c, message.source)
@@ -111,17 +116,17 @@ def moves_under_faults(c): # Observes one move, and then tries random pairs of a
         moving = KEYS
     kinds = [kind_of(m) for m in messages]
     plan = {(kind_of(m), fault): True for m in messages for fault in faults_for(c, m)}
-    for n, (kind, fault) in enumerate(c.shuffle(plan)[:MOST_MOVES]):
-        key = c.pick(moving)
-        c.append(1, key, "<m%d>" % n)
-        known[key] += "<m%d>" % n
+    after_move = ending_with(c, writer = 2)
 
-        change = c.spawn([leaves, joins][n % 2], c, 2, sure = False, within = 30 * s)
+    def play(key, tag, change, kind, fault):
+        c.append(1, key, tag)
+        known[key] += tag
+        task = start_task(c, lambda: change(c, 2, sure = False, within = 30 * s))
         strike(c, kind, c.pick([0, 0, c.rand(0, len([k for k in kinds if k == kind]) - 1)]), fault)
-        change.join()
+        end_round(c, after_move, [task], [lambda: visit(c.shuffle(moving))])
 
-        # Read only the keys that moved, because a request for another shard could wake up a group that is stuck.
-        visit(c.shuffle(moving))
+    for n, (kind, fault) in enumerate(c.shuffle(plan)[:MOST_MOVES]):
+        play(c.pick(moving), "<m%d>" % n, [leaves, joins][n % 2], kind, fault)
         c.sleep(200 * ms)
     visit(KEYS)
 
@@ -157,18 +162,20 @@ def faults_during_handover(c):
             writes.append(start_task(c, lambda client = client: c.append(client, key, "<r%d.%d>" % (client, c.now // ms), within = BUSY_LIMIT)))
             wait_for(c, writes[-1], 100 * ms)
 
-        c.heal()
-        change.join()
-        visit()
-        for write in writes:
-            write.join()
-        c.get(0, key)
+        def recover():
+            change.join()
+            visit()
+            for write in writes:
+                write.join()
+            c.get(0, key)
+
+        return recover
 
     def restart_controller():
         toggle(c, 2, 0)
         restart_all(c, group(0))
         c.new_clerk(0) # Only a clerk with the new configuration has to wait for the move.
-        visit()
+        return visit
 
     def deliver_late(): # Catches a group that installs a second copy of a shard over newer writes.
         c.describe_round(text("During a move, the first messages from the old group's leader to the new group's leader take %d ms. Meanwhile, a clerk tries to write.",
@@ -182,15 +189,17 @@ def faults_during_handover(c):
         c.network(steady, source = sender, target = receiver)
         arrival = c.now + LATE
 
-        change.join()
-        for key in moving:
-            c.append(0, key, "<overtakes>")
-        c.sleep(max(0, arrival - c.now) + SETTLE)
-        visit()
+        def overtake():
+            change.join()
+            for key in moving:
+                c.append(0, key, "<overtakes>")
+            c.sleep(max(0, arrival - c.now) + SETTLE)
+
+        end_round(c, ending_with(c, WRITER), [start_task(c, overtake)], [visit])
 
     def play(description, disturb, *args):
         c.describe_round(description)
-        under_load(c, {worker: staying[0]}, lambda: disturb(*args))
+        under_load(c, ending_with(c, WRITER), {worker: staying[0]}, lambda: disturb(*args))
         c.sleep(200 * ms) # Old shards are deleted after the move.
 
     def observed_move():
@@ -234,16 +243,35 @@ def freezes_during_moves(c):
             key = c.pick(moving)
             tasks = [start_task(c, move, key)]
             c.wait_messages(group(1), group(2), 2 * s)
-            tasks += [start_task(c, write, client, key) for client in range(1, c.clients)]
+            tasks += [start_task(c, write, client, key) for client in range(1, WRITER)]
             for _ in range(c.rand(0, 2 * len(moving))):
                 next_messages(c, 10 * ms)
             freeze_leader(group(c.rand(1, 2)))
 
             # MIT lets an RPC wait at a deposed leader until the next command, but a group without shards gets none.
-            if not c.wait_until(lambda: all([task.done() for task in tasks]), within = 3 * s):
-                restart_all(c, range(GROUP, c.servers))
-            for task in tasks:
-                task.join()
+            end_round(c, ending_with(c, WRITER, rescue = range(GROUP, c.servers)), tasks)
 
     if may_freeze(c, group(1)):
         c.round(play)
+
+def keys_at_departed_group(c): # Catches a clerk that asks for the configuration only after ErrWrongGroup.
+    """Until 2024: sends each operation to a group that has left and stopped. The grader checks the results."""
+    c.describe_round(text(
+        "Group %d leaves, and is shut down after its shards have moved. Then clerks with the old configuration use their keys.",
+        "组 %d 离开，并在分片移走之后被关闭。随后，持有旧配置的 clerk 使用各自的键。", gid(2)))
+    if gid(2) not in query(c).groups:
+        joins(c, 2)
+    moving = keys_of(c, KEYS, [2]) or KEYS
+    keys = {client: c.pick(moving) for client in range(1, WRITER)}
+    for client in keys:
+        c.new_clerk(client)
+    runs = prepare_operations(c, keys)
+
+    # As in MIT's TestJoinLeave, all keys are read first, and the groups get another second to confirm the move.
+    leaves(c, 2)
+    c.new_clerk(0)
+    for key in moving:
+        c.get(0, key)
+    c.sleep(1 * s)
+    stop(c, 2)
+    end_round(c, ending_with(c, WRITER), [start_task(c, run) for run in runs.values()], reads_of(c, keys))

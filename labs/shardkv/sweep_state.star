@@ -3,19 +3,31 @@
 # Group 1 always has most shards. Group 2 keeps joining and leaving, and takes only the shards of the test's keys, so
 # that a change has few requests. The parameter `w` is the result of `begin`.
 
+load("kv/ending.star", "add_entry", "end_round", "ending", "expect_effect", "finish")
 load("kv/sweep.star", "STALL", "delay", "operation", "run_until", "start_task", "wait_for")
-load("work.star", "GROUP", "PATIENCE", "gid", "group", "group_args", "joins", "query", "replace_controller", "shard_of", "show", "tell")
+load("work.star", "GROUP", "PATIENCE", "gid", "group", "group_args", "joins", "query", "raft_groups", "replace_controller", "shard_of", "show", "tell")
 
 # These clients suffer no faults. ADMIN is a controller that prepares and ends the rounds, and CLERK checks the keys.
 ADMIN, CLERK = 0, 1
 
+BALLAST = 4000 # bytes in the moving shard, so that a snapshot's size shows whether a group still has it
+
 def wait_for_leaders(c): # A sweep can number the requests only if it knows which servers are followers.
     c.wait_until(lambda: all([c.leader(among = group(n)) != None for n in range(1, c.servers // GROUP)]))
 
-def begin(c, moving = 1, outdated = 0):
+def new_key(c, name, fits):
+    """Returns a key with this suffix whose shard fits, or None."""
+    for n in range(100):
+        key = "%d.%s" % (n, name)
+        if fits(shard_of(c, key)):
+            return key
+    return None
+
+def begin(c, moving = 1, outdated = 0, ballast = False):
     """Starts the service with two keys in different shards. Group 2 will get the shards of the first `moving` keys.
 
-    The groups 1 and 2 each get `outdated` extra clerks, which last used the first key while it was there.
+    The groups 1 and 2 each get `outdated` extra clerks, which last used the first key while it was there. With
+    `ballast`, each round also checks that the first key's shard is deleted. The last client writes while others wait.
     """
     joins(c, 1, first = True)
     wait_for_leaders(c)
@@ -25,20 +37,27 @@ def begin(c, moving = 1, outdated = 0):
     shards, keys = by_shard.keys()[:2], by_shard.values()[:2]
     for key in keys:
         c.put(CLERK, key, "<first>")
+    ballast_key = new_key(c, "ballast", lambda shard: shard == shards[0]) if ballast else None
+    if ballast_key: # Nobody reads it, so no table of replies has a copy.
+        c.put(CLERK, ballast_key, "." * BALLAST)
     began = c.now
     c.get(CLERK, keys[0])
 
-    spare = list(range(c.clients - 1, CLERK, -1))
+    spare = list(range(c.clients - 2, CLERK, -1))
     w = struct(
         key = keys[0], # the key that clerks use during faults
         other_key = keys[1],
         other_moves = moving > 1 or c.servers > 3 * GROUP, # whether group 2 or 3 takes the other key's shard
         shards = {2: shards[:moving], 3: shards[1:]}, # the shards that each group takes when it joins
+        staying_key = new_key(c, "other", lambda shard: shard not in shards), # always in group 1; may be None
+        sizes = [] if ballast_key else None, # of group 1's snapshot, after each round in which it gave the ballast away
         pace = c.now - began, # the time of an undisturbed Get
         spare = spare, # the clients that have no role yet
         clerks = {number: [spare.pop() for _ in range(outdated)] for number in [1, 2]},
         remembering = {1: [], 2: []}, # those of `clerks` that will ask this group first
         busy = {}, # the unfinished task of each clerk
+        doubts = [], # the version and the duration of each Put of this round that has returned ErrMaybe
+        abandoned = [], # the clients that stay cut off
         configs = {}, # the configurations that Query has returned, by number
         known = {"version": 1, "writes": 0, "owner": 1}, # what the test last learned about `key`
     )
@@ -53,9 +72,12 @@ def read(c, w, client, **kw):
 
 def write(c, w, client, **kw):
     w.known["writes"] += 1
-    version = w.known["version"]
-    if c.put(client, w.key, "<%d>" % w.known["writes"], version, **kw) == "OK":
+    version, began = w.known["version"], c.now
+    err = c.put(client, w.key, "<%d>" % w.known["writes"], version, **kw)
+    if err == "OK":
         w.known["version"] = max(w.known["version"], version + 1)
+    elif err == "ErrMaybe":
+        w.doubts.append((version, c.now - began))
 
 def update(c, w, client, **kw):
     read(c, w, client, **kw)
@@ -193,15 +215,52 @@ def take_over(c, w, ops, late_reader = None):
 
 # The end of a round.
 
-def check_keys(c, w, ask_other_group = False):
-    """Waits for all clerks, and then uses the keys. The grader checks the answers. No change may be unfinished."""
-    for client in list(w.busy):
-        w.busy.pop(client).join()
+def ending_of(c, w):
+    def write_staying_key(c, w, client, **kw):
+        add_entry(c, client, w.staying_key, **kw)
 
+    # A clerk may have to wait until a later controller has finished the change, so the write can outlast its caller.
+    write_other = lambda: attempt(c, w, write_staying_key, c.clients - 1, STALL, within = 3 * PATIENCE)
+    return ending(raft_groups(c), write_other if w.staying_key else None, silence = 1 * s, pause = 1 * s,
+        cut_off = w.abandoned)
+
+def wait_for_task(c, w, task):
+    finish(c, ending_of(c, w), [task])
+
+def check_deletion(c, w):
+    """Gives advice if group 1 keeps the ballast that group 2 serves. The first call, after no fault, only measures.
+
+    It is no failure, because no client is harmed, and MIT's tests check deletion only without faults.
+    """
+    limit = (w.sizes[-1] if w.sizes else 0) + BALLAST * 3 // 4
+    size = lambda: min([c.snapshot_size(i) for i in group(1)])
+
+    # A snapshot may wait for eight times maxraftstate, and a deletion may run in the background.
+    for n in range(10):
+        if size() > limit:
+            version = c.get(CLERK, w.staying_key).version
+            c.put(CLERK, w.staying_key, "." * 1000, version)
+            c.put(CLERK, w.staying_key, "", version + 1)
+            c.wait_until(lambda: size() <= limit, within = (n + 1) * 100 * ms)
+
+    c.expect(not w.sizes or size() <= limit, "Log Size",
+        text(
+            "group 1 has given a shard away, but its snapshot still has the old size. The controller that finishes a move must also delete the old copy",
+            "组 1 已经交出分片，它的快照却还是原来的大小。完成移动的控制器还必须删除旧副本"),
+        expected = text("at most %d bytes", "最多 %d 字节", limit), found = text("%d bytes", "%d 字节", size()),
+        harm = False)
+    w.sizes.append(size())
+
+def use_keys(c, w, ask_other_group):
     config = observe_config(c, w)
     owner = 2 if gid(2) in config.groups else 1
     w.known["owner"] = owner
-    update(c, w, CLERK)
+
+    read(c, w, CLERK) # A write would hide a Put that never took effect.
+    while w.doubts:
+        version, waited = w.doubts.pop()
+        expect_effect(c, version, waited, w.known["version"])
+    write(c, w, CLERK)
     if w.other_moves:
         c.get(CLERK, w.other_key)
 
@@ -210,14 +269,28 @@ def check_keys(c, w, ask_other_group = False):
         read(c, w, w.remembering[3 - owner].pop())
     remember(c, w, owner)
 
+    # Only group 1 is checked. A group that has left may keep its shards, because it is about to be shut down.
+    if owner == 2 and w.sizes != None and w.staying_key:
+        check_deletion(c, w)
+
     if gid(3) in config.groups:
         plan(c, w, ADMIN, "Leave", [2, 3])()
         expect_done(c, w, "Leave")
         w.known["owner"] = 1
         remember(c, w, 1)
 
-def recover_and_check(c, w):
-    """Ends a round in which controllers may have given up or retired, so a new one first has to finish their change."""
+def check_keys(c, w, ask_other_group = False):
+    """Ends a round: waits for all clerks, and then uses the keys. No change may be unfinished."""
+    end_round(c, ending_of(c, w), w.busy.values(), [lambda: use_keys(c, w, ask_other_group)])
+    for client, task in w.busy.items():
+        if task.done():
+            w.busy.pop(client)
+
+def recover(c, w):
+    """Lets a new controller finish the change of controllers that may have given up or retired."""
     observe_config(c, w) # InitController could repair an outdated configuration, so look at it first.
     replace_controller(c, ADMIN)
+
+def recover_and_check(c, w):
+    wait_for_task(c, w, start_task(c, recover, c, w))
     check_keys(c, w, ask_other_group = True)

@@ -9,18 +9,31 @@
 #     new ones. While one is stalled but connected, the others and the clerks may wait for it.
 
 load("kv/answers.star", "let_first_server_lead")
+load("kv/ending.star", "end_round")
 load("kv/sweep.star", "ABANDON", "CLERK_FAULTS", "CUT", "DELAY", "DELAY_AND_LOSE", "DROP", "DROP_REPLY", "LOSE", "LOSE_REPLY", "STALL", "event", "fault", "only_if", "operation", "run_until", "start_task", "sweep", "wait_for")
-load("sweep_state.star", "ADMIN", "CLERK", "attempt", "begin", "change_by", "check_keys", "expect_done", "fill_log", "move_key", "next_op", "observe_config", "opposite", "plan", "prepare", "probe", "read", "recover_and_check", "take_over", "update", "wait_for_leaders", "write")
+load("sweep_state.star", "ADMIN", "CLERK", "attempt", "begin", "change_by", "check_keys", "ending_of", "expect_done", "fill_log", "move_key", "next_op", "observe_config", "opposite", "plan", "prepare", "probe", "read", "recover", "recover_and_check", "take_over", "update", "wait_for_leaders", "wait_for_task", "write")
 load("work.star", "GROUP", "PATIENCE", "SETTLE", "gid", "group", "replace_controller", "start", "steady", "stop")
 
 OUTAGE = 40 * s
 AFTER_OUTAGE = 2 * OUTAGE + PATIENCE # A client that doubles its pauses can sleep through a second such period.
+SILENT = 5 * s # Longer than in MIT's tests, so that a clerk that gives up later gets advice.
 FOREVER = 3600 * s # the time limit for a controller that never comes back
 
 def settings(clients, groups = 2, max_state = 1000):
     """Returns the arguments of test() that all sweeps share."""
     return dict(since = 2025, servers = GROUP * (1 + groups), group_size = GROUP, clients = clients, seeds = 1, net = steady,
         max_state = max_state, within = 1200 * s)
+
+def sweep_with(c, w, *args, **kw):
+    sweep(c, wait = lambda task: wait_for_task(c, w, task), *args, **kw)
+
+def abandon(w):
+    """Returns the fault ABANDON, and makes it outlast the end of the round."""
+    def inject(c, op, request):
+        w.abandoned.append(op.client)
+        return ABANDON.inject(c, op, request)
+
+    return fault(ABANDON.description, inject)
 
 def new_change(c, w, client, op, **kw):
     """Prepares a round in which a new controller on this client lets group 2 join or leave. Returns the operation."""
@@ -36,6 +49,15 @@ def is_for_group(request): # The first GROUP servers store the configurations.
 
 def at_store(unlimited):
     return only_if(lambda requests: not is_for_group(requests[-1]), unlimited)
+
+def to_group(unlimited):
+    return only_if(lambda requests: is_for_group(requests[-1]), unlimited)
+
+def leave_only_store(c, op, request):
+    c.reach(op.client, group(0))
+    return lambda: c.reach(op.client, range(c.servers))
+
+LOSE_ALL = to_group(fault(text("is lost, and so are its retries", "丢失，它的重试也丢失"), leave_only_store))
 
 def interrupt(c, w, client, fault, within):
     """Lets a new controller begin a Join, and injects a fault when it first asks the new group.
@@ -79,10 +101,10 @@ def sweep_move(c): # Catches a shard that both groups serve at some point of its
 
     # No shard moves before the first request to a group.
     has_begun = lambda requests: any([is_for_group(request) for request in requests])
-    sweep(c, for_each_op(setup), [only_if(has_begun, DELAY_AND_LOSE)], [clerks], lambda: check_keys(c, w))
+    sweep_with(c, w, for_each_op(setup), [only_if(has_begun, DELAY_AND_LOSE)], [clerks], lambda: check_keys(c, w))
 
     # Catch a controller that gives up, or never stops trying, when a Put returns ErrMaybe.
-    sweep(c, [lambda: setup(next_op(w))], [at_store(DROP), at_store(DROP_REPLY)], [None], lambda: check_keys(c, w), within = 30 * s)
+    sweep_with(c, w, [lambda: setup(next_op(w))], [at_store(DROP), at_store(DROP_REPLY)], [None], lambda: check_keys(c, w), within = 30 * s)
 
 def sweep_clerk(c): # Catches a clerk that forgets an earlier attempt of its Put when the shard moves.
     """A Put or Get is disturbed at each of its requests in turn, while another clerk writes or the shard moves."""
@@ -100,31 +122,47 @@ def sweep_clerk(c): # Catches a clerk that forgets an earlier attempt of its Put
     moves = event(text("a controller tries to move the shard, so that another clerk can write the key at the new group", "控制器试图移走分片，好让另一个 clerk 在新的组写入这个键"), lambda: move_and_write(1))
     returns = event(text("a controller tries to move the shard away and back, before another clerk tries to write the key", "控制器试图把分片移走再移回，之后另一个 clerk 试图写入这个键"), lambda: move_and_write(2))
 
-    def sweep_call(name, run, faults, events, outdated = False):
+    def sweep_call(name, run, faults, events, outdated = False, before = None, most = 4):
         def setup():
+            if before:
+                prepare(c, w, before)
             read(c, w, victim)
             if outdated:
                 move_key(c, w)
             return operation(name, victim, run, range(c.servers), GROUP)
 
-        sweep(c, [setup], faults, events, lambda: read(c, w, CLERK), most = 4, within = 40 * s)
+        sweep_with(c, w, [setup], faults, events, lambda: check_keys(c, w), most = most, within = 40 * s)
 
     put = lambda: write(c, w, victim, within = PATIENCE)
+    get = lambda: read(c, w, victim, within = PATIENCE)
     sweep_call("Put", put, CLERK_FAULTS, [writes, moves, returns])
     sweep_call(text("a Put with an outdated configuration", "使用过时配置的 Put"), put, [LOSE_REPLY], [moves], outdated = True)
     sweep_call(text("a Put with an old version", "版本过旧的 Put"), lambda: c.put(victim, w.key, "<old>", 0, within = PATIENCE), [LOSE, LOSE_REPLY], [writes])
-    sweep_call("Get", lambda: read(c, w, victim, within = PATIENCE), [DELAY, LOSE_REPLY, CUT], [moves])
+    sweep_call("Get", get, [DELAY, LOSE_REPLY, CUT], [moves])
+
+    def leave_and_stop():
+        move_key(c, w)
+        stop(c, 2)
+
+    # In these rounds, no other write hides a Put that was given up.
+    leaves = event(text("the key's group tries to leave", "键所在的组试图离开"), lambda: move_key(c, w))
+    passes = event(text("%d s pass", "%d 秒过去了", SILENT // s), lambda: c.sleep(SILENT), within = SILENT)
+    stops = event(text("the key's group tries to leave, and is then shut down", "键所在的组试图离开，随后被关闭"), leave_and_stop)
+    sweep_call("Put", put, [to_group(LOSE)], [leaves], before = "Leave", most = 1)
+    sweep_call("Put", put, [LOSE_ALL], [passes], most = 1)
+    for name, run in [("Put", put), ("Get", get)]:
+        sweep_call(name, run, [to_group(CUT)], [stops], before = "Leave", most = 1)
 
 # Part "recovery". A client can't restart, so each controller that stops for good uses up one of them.
 
-def sweep_crash(op, moving):
+def sweep_crash(op, moving, ballast = False):
     """Returns a test function. op is "Join" or "Leave", and `moving` is the number of shards that it moves."""
     def scenario(c):
         """A controller stops for good at each request of a change in turn. The next one must make the keys available."""
-        w = begin(c, moving, outdated = 2)
+        w = begin(c, moving, outdated = 2, ballast = ballast)
         events = [event(text("clerks try to use the moving key, before a new controller tries to finish the change in InitController", "多个 clerk 试图使用正在移动的键，之后新的控制器试图在 InitController 中完成变更"), lambda: probe(c, w))]
         setup = lambda: new_change(c, w, w.spare.pop(), op, within = FOREVER)
-        sweep(c, [setup], [ABANDON], events, lambda: recover_and_check(c, w), most = len(w.spare) - 1)
+        sweep_with(c, w, [setup], [abandon(w)], events, lambda: recover_and_check(c, w), most = len(w.spare) - 1)
 
     return scenario
 
@@ -133,11 +171,11 @@ def sweep_second_crash(c):
     w = begin(c)
 
     def setup():
-        interrupt(c, w, w.spare.pop(), ABANDON, FOREVER)
+        interrupt(c, w, w.spare.pop(), abandon(w), FOREVER)
         return recovery_by(c, w, w.spare.pop(), FOREVER)
 
     third = event(text("a third controller tries to finish the change that the first one began", "第三个控制器试图完成第一个控制器开始的变更"), lambda: None)
-    sweep(c, [setup], [ABANDON], [third], lambda: recover_and_check(c, w), most = len(w.spare) // 2 - 1)
+    sweep_with(c, w, [setup], [abandon(w)], [third], lambda: recover_and_check(c, w), most = len(w.spare) // 2 - 1)
 
 def restart_and_probe(c, w, downtime):
     """Restarts both groups from their snapshots, and lets clerks use the key. The test needs a tiny max_state."""
@@ -153,8 +191,7 @@ def restart_and_probe(c, w, downtime):
 def sweep_outage(c): # Catches a controller that skips a silent group, and a snapshot that omits a step of a move.
     """At each request of a change to a group in turn, the groups go down for 40 s. They restart from snapshots, and
     clerks use the moving key before the change continues. No data may get lost."""
-    w = begin(c, outdated = 4 if c.clients >= 20 else 0) # Another lab may declare this test with fewer clients.
-    returned = [] # the clients whose controllers have returned
+    w = begin(c, outdated = 4)
 
     def setup(op):
         change = new_change(c, w, w.spare.pop(), op, within = AFTER_OUTAGE)
@@ -163,7 +200,7 @@ def sweep_outage(c): # Catches a controller that skips a silent group, and a sna
         def run_and_cut_off():
             change.run()
             c.reach(change.client, [])
-            returned.append(change.client)
+            w.abandoned.append(change.client)
 
         return operation(change.name, change.client, run_and_cut_off, change.servers, GROUP, change.verify)
 
@@ -172,18 +209,15 @@ def sweep_outage(c): # Catches a controller that skips a silent group, and a sna
             # The controller may sleep for long. If refused clerks kept asking, they could exceed the Work limit.
             for client in w.busy:
                 c.reach(client, group(0))
-            if op.client not in returned:
+            if op.client not in w.abandoned:
                 c.reach(op.client, range(c.servers))
 
         c.reach(op.client, group(0))
         return end
 
     def check():
-        observe_config(c, w)
-        replace_controller(c, ADMIN)
+        recover(c, w)
         read(c, w, CLERK) # If the shard is lost, this fails much sooner than the waiting clerks would.
-        for client in w.busy:
-            c.reach(client, range(c.servers))
         check_keys(c, w, ask_other_group = True)
 
     def after_change():
@@ -193,10 +227,10 @@ def sweep_outage(c): # Catches a controller that skips a silent group, and a sna
         restart_and_probe(c, w, 0)
         check_keys(c, w)
 
-    lost = fault(text("is lost, and so are its retries", "丢失，它的重试也丢失"), hide_groups, lambda requests: is_for_group(requests[-1]))
+    lost = fault(LOSE_ALL.description, hide_groups, LOSE_ALL.applies)
     outage = event(text("the groups go down for %d s and restart, and clerks try to use the moving key", "各组宕机 %d 秒后重启，多个 clerk 试图使用正在移动的键", OUTAGE // s),
         lambda: restart_and_probe(c, w, OUTAGE), within = 2 * OUTAGE)
-    sweep(c, for_each_op(setup), [lost], [outage], check, most = len(w.spare) // 2 - 1, within = 8 * OUTAGE)
+    sweep_with(c, w, for_each_op(setup), [lost], [outage], check, most = len(w.spare) // 2 - 1, within = 8 * OUTAGE)
     c.round(after_change)
 
 # Part "fencing".
@@ -209,7 +243,7 @@ def sweep_late(c): # Catches a group that obeys a late request of the current co
     victim = w.spare.pop()
     finish = lambda: take_over(c, w, [next_op(w)])
     finishes = event(text("another controller tries to finish the change", "另一个控制器试图完成这次变更"), finish)
-    sweep(c, for_each_op(lambda op: new_change(c, w, victim, op)), [DELAY], [finishes], lambda: recover_and_check(c, w))
+    sweep_with(c, w, for_each_op(lambda op: new_change(c, w, victim, op)), [DELAY], [finishes], lambda: recover_and_check(c, w))
     c.round(lambda: return_after_shutdown(c, w, victim))
 
 def return_after_shutdown(c, w, victim):
@@ -222,30 +256,29 @@ def return_after_shutdown(c, w, victim):
 
     # The successor may wait for the first controller, or leave the change to it. Then the group is still needed.
     successor = start_task(c, lambda: take_over(c, w, ["Leave"]))
-    if not wait_for(c, successor, 10 * s) or gid(2) in observe_config(c, w).groups:
-        return
-
-    stop(c, 2)
-    c.expect(
-        wait_for(c, start_task(c, come_back), 20 * s),
-        "Client Progress",
-        text(
-            "ChangeConfigTo has not returned 20 s after another controller finished its Leave, and the group was shut down. If a group doesn't answer, call Query, and give up if the change is over",
-            "另一个控制器完成了这次 Leave，该组也已关闭，20 秒后 ChangeConfigTo 仍未返回。如果某个组没有回复，请调用 Query；变更已经结束就放弃",
-        ),
-        harm = False,
-    )
+    if wait_for(c, successor, 10 * s) and gid(2) not in observe_config(c, w).groups:
+        stop(c, 2)
+        c.expect(
+            wait_for(c, start_task(c, come_back), 20 * s),
+            "Client Progress",
+            text(
+                "ChangeConfigTo has not returned 20 s after another controller finished its Leave, and the group was shut down. If a group doesn't answer, call Query, and give up if the change is over",
+                "另一个控制器完成了这次 Leave，该组也已关闭，20 秒后 ChangeConfigTo 仍未返回。如果某个组没有回复，请调用 Query；变更已经结束就放弃",
+            ),
+            harm = False,
+        )
+    end_round(c, ending_of(c, w)) # No operation has to finish, because each may wait for the first controller.
 
 def sweep_moved_back(c, w, victim, op, fault, late_reader = None):
     moves_back = event(MOVES_BACK, lambda: take_over(c, w, [op, opposite(op)], late_reader))
-    sweep(c, [lambda: new_change(c, w, victim, op)], [fault], [moves_back], lambda: recover_and_check(c, w), within = 60 * s)
+    sweep_with(c, w, [lambda: new_change(c, w, victim, op)], [fault], [moves_back], lambda: recover_and_check(c, w), within = 60 * s)
 
 def sweep_overtaken(c): # Catches a group or a store that obeys a request of an old configuration.
     """Each request of a change in turn is delayed until another controller has finished and undone that change.
     A clerk's Get from between the two changes arrives even later."""
     w = begin(c, outdated = 1)
     victim = w.spare.pop()
-    late_reader = w.spare.pop() if w.spare else None # Another lab may declare this test with fewer clients.
+    late_reader = w.spare.pop()
     for op in ["Join", "Leave"]:
         sweep_moved_back(c, w, victim, op, DELAY, late_reader)
 
@@ -265,7 +298,7 @@ def sweep_retry(c):
         start(c, 1)
 
     restarts = text("%s. After that attempt, the test restarts the shard's first group", "%s。这次尝试之后，测试会重启分片原来所在的组", MOVES_BACK)
-    sweep(c, [lambda: new_change(c, w, victim, "Join")], [only_if(lambda requests: requests[-1].target in group(1), CUT)],
+    sweep_with(c, w, [lambda: new_change(c, w, victim, "Join")], [only_if(lambda requests: requests[-1].target in group(1), CUT)],
         [event(restarts, move_back_and_restart, within = 3 * STALL)], lambda: recover_and_check(c, w))
 
 def sweep_successor(c):
@@ -282,10 +315,10 @@ def sweep_successor(c):
         interrupted.pop()()
         recover_and_check(c, w)
 
-    sweep(c, [setup], [DELAY], [event(MOVES_BACK, lambda: take_over(c, w, ["Join", "Leave"]))], check, most = 8)
+    sweep_with(c, w, [setup], [DELAY], [event(MOVES_BACK, lambda: take_over(c, w, ["Join", "Leave"]))], check, most = 8)
 
     # While the first controller is cut off, a lost reply must not keep its successor from finishing.
-    sweep(c, [setup], [at_store(DROP_REPLY)], [None], check, most = 8, within = 30 * s)
+    sweep_with(c, w, [setup], [at_store(DROP_REPLY)], [None], check, most = 8, within = 30 * s)
 
 def sweep_rival(c): # Catches a controller that carries out its own change, although another one has won the race.
     """Each request of a change and each reply of the store is lost in turn, while another controller attempts a different change."""
@@ -310,7 +343,7 @@ def sweep_rival(c): # Catches a controller that carries out its own change, alth
     def begin_only():
         return stall(c, operation("ChangeConfigTo", ADMIN, start_and_join, range(GROUP, c.servers), GROUP), DELAY)
 
-    sweep(c, [setup], [LOSE, at_store(LOSE_REPLY)], [
+    sweep_with(c, w, [setup], [LOSE, at_store(LOSE_REPLY)], [
         event(text("another controller tries to let group 3 join instead", "另一个控制器试图改让组 3 加入"), compete),
         event(text("a new controller tries to let group 3 join. If it asks a group, that request is delayed too", "一个新的控制器试图让组 3 加入。如果它向某个组发出请求，这个请求也会被延迟"), begin_only),
     ], lambda: recover_and_check(c, w))

@@ -1,7 +1,9 @@
 # The randomized test of shardkv. A replica that caught up late becomes leader, which reveals if its state has diverged.
 
+load("kv/ending.star", "end_round", "finish")
+load("kv/sweep.star", "start_task")
 load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
-load("work.star", "KEYS", "gid", "group", "joins", "leaves", "owner", "visible_id")
+load("work.star", "KEYS", "ending_with", "gid", "group", "joins", "leaves", "owner", "visible_id")
 
 def leader_of(c, number):
     """Returns a group's leader. If none is elected, it returns any server, because the next operation fails anyway."""
@@ -19,6 +21,14 @@ def key_in(c, number, suffix):
 def append_all(c, keys, tag):
     for key in keys:
         c.append(0, key, "<%s>" % tag)
+
+def fill_logs(c):
+    for number in [1, 2]:
+        force_snapshot(c, key_in(c, number, ".filler"))
+
+def read_all(c):
+    for key in KEYS:
+        c.get(0, key)
 
 def takes_snapshots(c, number): # Without this check, a group that ignores maxraftstate would pass.
     """Checks that the group takes a snapshot by the time its log passes MIT's limit of 8 * maxraftstate."""
@@ -38,13 +48,20 @@ def takes_snapshots(c, number): # Without this check, a group that ignores maxra
 def random_walk(c):
     """In each round, one server per group (the heir) misses a shard move. It catches up, leads, and gets retries.
 
-    Client 0 keeps working. Client 1 keeps an old configuration. The replies to the other clients are lost.
+    Client 0 keeps working. Client 1 keeps an old configuration. The last client writes while another one waits. The
+    replies to the other clients are lost.
     """
     old, new = 1, 2
+    writer = c.clients - 1
+    after_fault = ending_with(c, writer)
+
+    def step(f, *args): # A server that rejoins may depose the leader during any operation.
+        finish(c, after_fault, [start_task(c, f, *args)])
+
     joins(c, old, first = True)
-    append_all(c, KEYS, "first")
-    for i in range(1, c.clients):
-        c.append(i, KEYS[i], "<known>")
+    step(append_all, c, KEYS, "first")
+    for i in range(1, writer):
+        step(c.append, i, KEYS[i], "<known>")
 
     for n, leaving in enumerate(c.shuffle(["old", "new"])):
         c.sleep(200 * ms) # Wait until every server has applied the last write.
@@ -55,12 +72,11 @@ def random_walk(c):
         ]
         for i in heirs:
             c.isolate(i)
-        lose_replies(c, requests, group(old))
-        joins(c, new)
+        step(lose_replies, c, requests, group(old))
+        step(joins, c, new)
         stayed, moved = key_in(c, old, ""), key_in(c, new, "")
-        append_all(c, [stayed, moved], "missed%d" % n)
-        for number in [1, 2]:
-            force_snapshot(c, key_in(c, number, ".filler"))
+        step(append_all, c, [stayed, moved], "missed%d" % n)
+        step(fill_logs, c)
 
         # Each group keeps only its heir and one other server (the witness), so the heir must catch up before a write
         # can commit. The third server crashes. If it were only cut off, another group's RPC could wait there forever.
@@ -70,13 +86,13 @@ def random_walk(c):
         for i in heirs:
             c.rejoin(i)
         silence(c, requests) # c.rejoin also repaired the links to these requests' clients, so cut them again.
-        append_all(c, [stayed, moved], "seen%d" % n)
+        step(append_all, c, [stayed, moved], "seen%d" % n)
 
         # One group leaves: either the moved shards return, or the remaining shards move too.
         if leaving == "old":
             old, new = new, old
-        leaves(c, new)
-        append_all(c, [stayed, moved], "left%d" % n)
+        step(leaves, c, new)
+        step(append_all, c, [stayed, moved], "left%d" % n)
 
         # With the witnesses down, only the heirs have logs that can win an election.
         for i in witnesses:
@@ -84,10 +100,6 @@ def random_walk(c):
         for i in list(behind) + c.pick([[], [], heirs]):
             c.restart(i)
         c.wait_until(lambda: all([c.leader(among = [i]) == i for i in heirs]))
-        c.get(1, moved)
-        retry(c, requests, list(group(0)) + heirs, range(c.servers))
-        for key in KEYS:
-            c.get(0, key)
-        for i in witnesses:
-            c.restart(i)
-    takes_snapshots(c, old)
+        step(c.get, 1, moved)
+        end_round(c, after_fault, retry(c, requests, list(group(0)) + heirs), [lambda: read_all(c)])
+    step(takes_snapshots, c, old)
