@@ -5,6 +5,7 @@ package script
 // operation is added to r.history, which checks the results.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
@@ -78,7 +79,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	}
 	r.noteTimeLimit(forOperation, within)
 	err = r.await(sim.Time(within), func() bool { return answered }, func() error {
-		return r.violate(&check.Violation{
+		return r.failOperation(&check.Violation{
 			Property: check.ClientProgress, Server: -1, Peer: -1, OperationID: o.ID,
 			Message: i18n.Sprintf(
 				"%s's %s has not returned after %d ms",
@@ -95,9 +96,17 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: n, ID: o.ID, Data: []byte(o.ResultText())})
 	if v := checkResult(); v != nil {
-		return r.violate(v)
+		return r.failOperation(v)
 	}
 	return nil
+}
+
+// failOperation is like violate, for an operation that the running thread has waited for. Other threads may have run
+// meanwhile, so it first goes back to the operation's line. It adds no record, which would change the hashes of saved
+// failures.
+func (r *runner) failOperation(v *check.Violation) error {
+	r.line = cmp.Or(currentLine(r.running.starlarkThread), r.line)
+	return r.violate(v)
 }
 
 // clientCalls holds the names of the Starlark methods, such as c.get, that make a client execute an operation.

@@ -191,7 +191,7 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 
 	gone := func() bool { return r.cluster.Incarnation(o.Client) != incarnation || !r.cluster.Up(o.Client) }
 	err := r.await(sim.Time(within), func() bool { return answered || gone() }, func() error {
-		return r.violate(&check.Violation{
+		return r.failOperation(&check.Violation{
 			Property: check.ClientProgress, Server: o.Client, Peer: -1,
 			Message: i18n.Sprintf(
 				"Submit on server %d has not returned after %d ms",
@@ -214,7 +214,7 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 
 	r.cluster.Emit(sim.Record{Kind: sim.RecReturn, Node: -1, Peer: o.Client, ID: o.ID, Data: []byte(o.ResultText())})
 	if v := checkResult(); v != nil {
-		return nil, r.violate(v)
+		return nil, r.failOperation(v)
 	}
 	r.checkSnapshotsAround(o, machineID{o.Client, incarnation})
 	if r.hasEnded() {

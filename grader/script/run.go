@@ -572,13 +572,20 @@ func (r *runner) wait(until sim.Time, cond func() bool) (bool, error) {
 
 // setLine updates the current line of the test script from the innermost Starlark frame of st.
 func (r *runner) setLine(st *starlark.Thread) {
+	if line := currentLine(st); line != "" {
+		r.emitLine(line)
+	}
+}
+
+// currentLine returns the position of the innermost Starlark frame of st, such as "election.star:12", or "".
+func currentLine(st *starlark.Thread) string {
 	for i := 1; i < st.CallStackDepth(); i++ {
 		p := st.CallFrame(i).Pos
 		if p.Line > 0 && strings.HasSuffix(p.Filename(), ".star") {
-			r.emitLine(p.Filename() + ":" + strconv.Itoa(int(p.Line)))
-			return
+			return p.Filename() + ":" + strconv.Itoa(int(p.Line))
 		}
 	}
+	return ""
 }
 
 // emitLine sets the current line of the test script, such as "election.star:12". If the line changed, it is added to

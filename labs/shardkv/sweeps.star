@@ -57,7 +57,13 @@ def leave_only_store(c, op, request):
     c.reach(op.client, group(0))
     return lambda: c.reach(op.client, range(c.servers))
 
+def crash_receiver(c, op, request):
+    if is_for_group(request): # The requests may differ from those that the sweep has counted.
+        c.crash(request.target)
+    return lambda: None
+
 LOSE_ALL = to_group(fault(text("is lost, and so are its retries", "丢失，它的重试也丢失"), leave_only_store))
+CRASH = to_group(fault(text("is lost, because its receiver crashes and stays down", "丢失，因为接收方崩溃，并且一直没有重启"), crash_receiver))
 
 def interrupt(c, w, client, fault, within):
     """Lets a new controller begin a Join, and injects a fault when it first asks the new group.
@@ -89,7 +95,7 @@ def recovery_by(c, w, client, within):
 
 def sweep_move(c): # Catches a shard that both groups serve at some point of its move.
     """A move pauses at each of its requests in turn, while clerks with different configurations use the moving key.
-    Then each request to the store, and each reply, is lost in turn."""
+    Then each request to the store, and each reply, is lost in turn. Then each leader that gets a request crashes."""
     w = begin(c, outdated = 4) # A round uses two clerks of the old group, and must leave two for the shard's return.
 
     def setup(op):
@@ -105,6 +111,9 @@ def sweep_move(c): # Catches a shard that both groups serve at some point of its
 
     # Catch a controller that gives up, or never stops trying, when a Put returns ErrMaybe.
     sweep_with(c, w, [lambda: setup(next_op(w))], [at_store(DROP), at_store(DROP_REPLY)], [None], lambda: check_keys(c, w), within = 30 * s)
+
+    # Catch a controller that keeps asking a dead leader.
+    sweep_with(c, w, [lambda: setup("Join")], [CRASH], [None], lambda: check_keys(c, w), most = 3, within = 30 * s)
 
 def sweep_clerk(c): # Catches a clerk that forgets an earlier attempt of its Put when the shard moves.
     """A Put or Get is disturbed at each of its requests in turn, while another clerk writes or the shard moves."""

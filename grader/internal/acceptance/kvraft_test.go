@@ -236,6 +236,14 @@ var courseBugs = []courseBug{
 		"if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
 	}, "rsm", []check.Property{"Client Progress"}},
+	{"2025", "a refused Start keeps the lock", []string{
+		"src/kvraft1/rsm/rsm.go", "Submit(req any) (rpc.Err, any) {\n", `Submit(req any) (rpc.Err, any) {
+	if _, leads := rsm.rf.GetState(); !leads {
+		return rpc.ErrWrongLeader, nil
+	}
+`,
+		"src/kvraft1/rsm/rsm.go", "\tif !leader {\n\t\trsm.mu.Unlock()\n", "\tif !leader {\n",
+	}, "rsm", []check.Property{"No Deadlock"}},
 	{"2025", "DoOp on the leader alone", []string{
 		"src/kvraft1/rsm/rsm.go", "\t\tvalue := rsm.sm.DoOp(op.Req)\n",
 		"\t\tvar value any\n\t\tif op.Me == rsm.me {\n\t\t\tvalue = rsm.sm.DoOp(op.Req)\n\t\t}\n",
