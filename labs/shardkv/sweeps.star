@@ -110,7 +110,8 @@ def sweep_move(c): # Catches a shard that both groups serve at some point of its
     sweep_with(c, w, for_each_op(setup), [only_if(has_begun, DELAY_AND_LOSE)], [clerks], lambda: check_keys(c, w))
 
     # Catch a controller that gives up, or never stops trying, when a Put returns ErrMaybe.
-    sweep_with(c, w, [lambda: setup(next_op(w))], [at_store(DROP), at_store(DROP_REPLY)], [None], lambda: check_keys(c, w), within = 30 * s)
+    sweep_with(c, w, [lambda: setup(next_op(w))], [at_store(DROP), at_store(DROP_REPLY)], [None],
+        lambda: check_keys(c, w), within = 30 * s)
 
     # Catch a controller that keeps asking a dead leader.
     sweep_with(c, w, [lambda: setup("Join")], [CRASH], [None], lambda: check_keys(c, w), most = 3, within = 30 * s)
@@ -252,7 +253,8 @@ def sweep_late(c): # Catches a group that obeys a late request of the current co
     victim = w.spare.pop()
     finish = lambda: take_over(c, w, [next_op(w)])
     finishes = event(text("another controller tries to finish the change", "另一个控制器试图完成这次变更"), finish)
-    sweep_with(c, w, for_each_op(lambda op: new_change(c, w, victim, op)), [DELAY], [finishes], lambda: recover_and_check(c, w))
+    sweep_with(c, w, for_each_op(lambda op: new_change(c, w, victim, op)), [DELAY], [finishes],
+        lambda: recover_and_check(c, w))
     c.round(lambda: return_after_shutdown(c, w, victim))
 
 def return_after_shutdown(c, w, victim):
@@ -280,7 +282,8 @@ def return_after_shutdown(c, w, victim):
 
 def sweep_moved_back(c, w, victim, op, fault, late_reader = None):
     moves_back = event(MOVES_BACK, lambda: take_over(c, w, [op, opposite(op)], late_reader))
-    sweep_with(c, w, [lambda: new_change(c, w, victim, op)], [fault], [moves_back], lambda: recover_and_check(c, w), within = 60 * s)
+    sweep_with(c, w, [lambda: new_change(c, w, victim, op)], [fault], [moves_back],
+        lambda: recover_and_check(c, w), within = 60 * s)
 
 def sweep_overtaken(c): # Catches a group or a store that obeys a request of an old configuration.
     """Each request of a change in turn is delayed until another controller has finished and undone that change.
@@ -307,7 +310,8 @@ def sweep_retry(c):
         start(c, 1)
 
     restarts = text("%s. After that attempt, the test restarts the shard's first group", "%s。这次尝试之后，测试会重启分片原来所在的组", MOVES_BACK)
-    sweep_with(c, w, [lambda: new_change(c, w, victim, "Join")], [only_if(lambda requests: requests[-1].target in group(1), CUT)],
+    sweep_with(c, w, [lambda: new_change(c, w, victim, "Join")],
+        [only_if(lambda requests: requests[-1].target in group(1), CUT)],
         [event(restarts, move_back_and_restart, within = 3 * STALL)], lambda: recover_and_check(c, w))
 
 def sweep_successor(c):
