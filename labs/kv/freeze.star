@@ -78,7 +78,7 @@ def random_operation(c, keys, client, version):
     return c.pick([put, append, put if c.versions else append, lambda: c.get(client, keys[RIVAL])])
 
 def clerks(c, operation = random_operation):
-    """Returns the workload in which RIVAL writes, and each other client runs an operation on a key of its own."""
+    """Returns the workload in which RIVAL writes, and each other client runs an operation on a separate key."""
     keys, versions = client_keys(c), {}
 
     def write(padding = 0):
