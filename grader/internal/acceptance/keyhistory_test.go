@@ -36,7 +36,7 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		rule      string   // the rule of the cause, onlyFacts, or "" if the history does not explain the failure
 		want      []string // regular expressions for the report, in the order of their appearance
 	}{
-		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 1, "wrong-restore", []string{
+		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 2, "wrong-restore", []string{
 			`▶ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
