@@ -60,6 +60,19 @@ func TestAFalseAnswerQuotesOnlyItsOwnRequest(t *testing.T) {
 	checkText(t, briefReport(d.check(t), "en"), `▶ +\d+ │ case <-time\.After`, `!r\.Err == ErrWrongLeader`)
 }
 
+// The handler times out, and that case only cleans up.
+func TestTheCaseThatEndsAWaitIsTheOneThatRan(t *testing.T) {
+	t.Parallel()
+	d := diagnosisCase{
+		run: "kvraft service/walk", wantText: "reports success although Raft has not delivered",
+		files: checkout("kvraft2024").with(
+			`index, term, leader := kv\.rf\.Start`, "reply.Err = OK\n$0",
+			`\*reply = <-w\.ch`, "select {\ncase *reply = <-w.ch:\ncase <-time.After(300 * time.Millisecond):\n"+
+				"kv.mu.Lock()\ndelete(kv.waiting, index)\nkv.mu.Unlock()\n}"),
+	}
+	checkText(t, briefReport(d.check(t), "en"), `case <-time\.After\S* \* time\.Millisecond\): +ends the wait`)
+}
+
 // Submit gets a result for each entry, and then calls Start again.
 func TestAHandlerThatStartsAgainHasNotMissedItsResult(t *testing.T) {
 	t.Parallel()

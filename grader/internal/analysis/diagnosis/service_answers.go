@@ -265,7 +265,7 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 // showWaitEnd returns the line at the result of findWaitEnd. For a select, that is the case that ended the wait.
 func (r *serviceRun) showWaitEnd(end int) []Line {
 	if s := r.Statement(end); s != nil && is[*ast.SelectStmt](s) {
-		if taken := r.SilentCase(s); taken != nil {
+		if taken := r.cases().Selected(end); taken != nil {
 			return []Line{r.showPart(i18n.New("ends the wait", "结束等待"), end, taken.Node.Pos())}
 		}
 	}

@@ -4,10 +4,7 @@ package exectrace
 // the line of a switch's case whenever the program compares with that case, whether it matches or not, and it never
 // lists the cases of a select. The evidence is the statement that runs next.
 
-import (
-	"go/ast"
-	"slices"
-)
+import "go/ast"
 
 // Cases holds the cases that the goroutines of a Trace took. It omits a case if the trace has no evidence for it, for
 // example because the compiler left no code for the body.
@@ -15,11 +12,32 @@ type Cases struct {
 	trace   *Trace
 	taken   map[int]*Statement // by the position of the first statement after the choice
 	matched map[int]bool       // the positions of the comparisons that matched
+
+	empty map[*Statement]*Statement // see findEmptyCases
 }
 
 // Taken returns the case that a goroutine took just before the statement at a position, or nil. It may be a default
 // case.
 func (c Cases) Taken(at int) *Statement { return c.taken[at] }
+
+// Selected returns the case that the select at a position took, or nil if that is unknown. The goroutine must have got
+// past that select, and never have come back to it.
+func (c Cases) Selected(at int) *Statement {
+	t, head := c.trace, c.trace.Statement(at)
+	for next, last := at+1, t.GoroutineAt(at).Last; next <= last; next++ {
+		s := t.Statement(next)
+		if s == nil || t.Marks[next].Goroutine != t.Marks[at].Goroutine {
+			continue
+		}
+		if taken := c.taken[next]; taken != nil && taken.Parent == head {
+			return taken
+		}
+		if s.caseOf(head) != nil {
+			return nil // the compiler may have computed it in advance
+		}
+	}
+	return c.empty[head]
+}
 
 // OnlyCompared reports whether the statement at a position is a switch's case for which there is no evidence that it
 // matched. Showing that line would suggest that its body ran.
@@ -57,8 +75,7 @@ func (t *Trace) FindCases() Cases {
 		function  *ast.FuncDecl
 	}
 	open := map[frame]*choice{}
-	c := Cases{trace: t, taken: map[int]*Statement{}, matched: map[int]bool{}}
-	emptyCases := t.findEmptyCases()
+	c := Cases{trace: t, taken: map[int]*Statement{}, matched: map[int]bool{}, empty: t.findEmptyCases()}
 
 	for at, m := range t.Marks {
 		s := t.Statement(at)
@@ -70,7 +87,7 @@ func (t *Trace) FindCases() Cases {
 		if ch := open[f]; ch != nil && s != ch.head && s.Parent != ch.head {
 			switch taken := s.caseOf(ch.head); {
 			case taken == nil:
-				if empty := emptyCases[ch.head]; c.isPossible(empty, ch) && !m.InBlock && s.mayFollow(ch.head) {
+				if empty := c.empty[ch.head]; c.isPossible(empty, ch) && !m.InBlock && s.mayFollow(ch.head) {
 					c.take(at, empty, ch)
 				}
 				delete(open, f)
@@ -92,22 +109,6 @@ func (t *Trace) FindCases() Cases {
 		}
 	}
 	return c
-}
-
-// SilentCase returns the only case of a select that can run without appearing in the trace, or nil. If the select is
-// the last statement of a function that has returned, it took that case.
-func (c *Code) SilentCase(head *Statement) (silent *Statement) {
-	for _, clause := range c.Statements {
-		leavesTrace := func(s *Statement) bool { return s.Parent == clause && s.LeavesTrace() }
-		if clause.Parent != head || !clause.IsCase() || slices.ContainsFunc(c.Statements, leavesTrace) {
-			continue
-		}
-		if silent != nil {
-			return nil
-		}
-		silent = clause
-	}
-	return silent
 }
 
 // ProvesBranch reports whether the statement at a position shows that its branch was taken. The compiler may compute a
@@ -186,7 +187,7 @@ func (c *Code) findEmptyCases() map[*Statement]*Statement {
 
 		// The line table lacks a call that the compiler has inlined, and the called function may be empty.
 		_, returns := s.Node.(*ast.ReturnStmt)
-		if s.Parent != nil && s.Parent.IsCase() && s.isListed && (returns || s.isAction()) {
+		if s.Parent != nil && s.Parent.IsCase() && ((s.isListed && returns) || s.LeavesTrace()) {
 			leavesTrace[s.Parent] = true
 		}
 	}

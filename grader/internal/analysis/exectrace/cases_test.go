@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/grader/sim"
 )
 
 const choices = `package kv
@@ -104,6 +106,54 @@ func TestFindCases(t *testing.T) {
 		}
 		if !slices.Equal(taken, c.taken) || !slices.Equal(compared, c.compared) {
 			t.Errorf("%s: took %v and only compared %v, want %v and %v", c.name, taken, compared, c.taken, c.compared)
+		}
+	}
+}
+
+func TestSelected(t *testing.T) {
+	code := Parse([]File{{Path: "kv.go", Data: []byte(`package kv
+		func cleanUp() {
+			select {
+			case *reply = <-ch:
+			case <-timeout:
+				delete(kv.waiting, index)
+			}
+		}
+		func giveUp() {
+			select {
+			case r := <-ch:
+				reply.Value = r
+			case <-timeout:
+			}
+		}
+		func unclear() {
+			select {
+			case <-ch:
+			case <-timeout:
+			}
+		}`)}})
+	for _, s := range code.Statements {
+		s.isListed = true
+	}
+	for _, c := range []struct {
+		name string
+		ran  []int // lines; the first is the select
+		want int   // the line of the case, or 0
+	}{
+		{"a case that only cleans up", []int{3, 6}, 5},
+		{"the other case would have cleaned up", []int{3}, 4},
+		{"the other case would have stored", []int{10}, 13},
+		{"two empty cases", []int{17}, 0},
+	} {
+		r := NewRecorder(code, 1, sim.Never, 1000)
+		r.Execute(0, "kv.go", c.ran...)
+
+		got := 0
+		if s := r.Trace().FindCases().Selected(0); s != nil {
+			_, got = code.Position(s.Node.Pos())
+		}
+		if got != c.want {
+			t.Errorf("%s: got the case on line %d, want %d", c.name, got, c.want)
 		}
 	}
 }
