@@ -57,16 +57,15 @@ func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
 		code = r.findHandlerEnd(at)
 		changes = slices.Concat(r.formatChanges(at, began, at), r.formatReplyChanges(rec))
 	case sim.RecReceive:
-		switch q := r.RPC(rec.ID); {
-		case q == nil:
+		if q := r.RPC(rec.ID); q == nil {
 			if reply := r.Record(r.findRecord(sim.RecSend, rec.ID)); reply != nil && isReply(reply) {
 				changes = r.formatReplyChanges(reply)
 			}
-		case q.Answered >= 0:
-			changes = r.formatChanges(q.Answered, at, q.Answered)
-		case !r.Full:
+		} else if handler := r.Goroutine(q.HandlerOf(at)); handler.Answered >= 0 {
+			changes = r.formatChanges(handler.Answered, at, handler.Answered)
+		} else if handler.Request != nil && !r.Full {
 			// The trace covers the whole run and contains no reply. So the handler never replied: show how far it got.
-			code = r.Goroutine(q.Handler).Last
+			code = handler.Last
 		}
 	}
 

@@ -102,8 +102,9 @@ func (t *Trace) findGoInBlock(at int) int {
 // beginHandler notes that the kit's goroutine at an address begins to handle a request.
 func (s *tracedServer) beginHandler(address uint32, request requestID) {
 	s.log.forget(address)
+	previous := s.goroutines[address]
 	id := s.newGoroutine(address)
-	s.markUpdate(func(t *Trace) { s.r.requests.beginHandler(t, id, request) })
+	s.markUpdate(func(t *Trace) { s.r.requests.beginHandler(t, id, previous, request) })
 }
 
 // noteStatement is called before a goroutine's statement is added to the trace.

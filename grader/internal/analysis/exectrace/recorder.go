@@ -68,7 +68,7 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
 		history: map[variableKey][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
-		isText: map[Variable]bool{}, requestsByID: map[requestID]*Request{},
+		isText: map[Variable]bool{}, requestsByID: map[requestID]*Request{}, cut: map[[2]int]bool{},
 	}
 	return &Recorder{
 		trace: t, until: until, limit: limit, running: map[int]sim.Server{},

@@ -2,12 +2,16 @@ package exectrace
 
 // This file builds one record for each request from the simulator's events.
 
-import "github.com/raftlab/raftlab/grader/sim"
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/sim"
+)
 
 // A Request is the record of an RPC, or of a request of the test, such as a call of Start or a client's Get.
 //
 // Its trace positions are -1 for events that never happened, or that happened on a node which isn't traced. The records
-// of two goroutines have the statements at both ends: Trace.GoroutineAt(Sent) is the caller, and Handler the callee.
+// of two goroutines have the statements at both ends: Trace.GoroutineAt(Sent) is the caller, and HandlerOf the callee.
 type Request struct {
 	From, To int // node IDs; From is -1 for the test
 	Fate     Fate
@@ -20,11 +24,33 @@ type Request struct {
 	// reached the caller, or else the first reply.
 	Sent, Arrived, Answered, Returned int
 
-	// Handler is the ID of the goroutine that got the first copy, or 0.
-	Handler int32
+	Crash int // the crash or the panic of one of the two nodes that made Fate Crashed
 
+	arrivals []arrival
 	copies   int // how many copies of the request and of its reply are in the network
 	handlers int // how many copies have arrived, and are not answered yet
+}
+
+// An arrival is one copy of a request that has reached the callee.
+type arrival struct {
+	at      int
+	handler int32 // 0 until a goroutine begins to handle it
+}
+
+// HandlerOf returns the ID of the goroutine that got the copy of q which arrived at a trace position, or 0.
+func (q *Request) HandlerOf(arrived int) int32 {
+	if i := slices.IndexFunc(q.arrivals, func(a arrival) bool { return a.at == arrived }); i >= 0 {
+		return q.arrivals[i].handler
+	}
+	return 0
+}
+
+func (q *Request) arrive(at int) {
+	q.handlers++
+	q.arrivals = append(q.arrivals, arrival{at: at})
+	if q.Arrived < 0 {
+		q.Arrived = at
+	}
 }
 
 // A Fate is the outcome of a request when the trace ends.
@@ -51,6 +77,9 @@ type requestID struct {
 // RPC returns the record of the RPC whose request has the given message ID, or nil.
 func (t *Trace) RPC(message uint64) *Request { return t.requestsByID[requestID{number: message}] }
 
+// IsCut reports whether the link between two nodes is cut in either direction when the trace ends.
+func (t *Trace) IsCut(a, b int) bool { return t.cut[[2]int{a, b}] || t.cut[[2]int{b, a}] }
+
 // A reply is one of the replies to a request. It was sent at the trace position `at`.
 type reply struct {
 	request *Request
@@ -72,8 +101,7 @@ func (w *requestTracker) watch(t *Trace, rec *sim.Record, at int) {
 	switch rec.Kind {
 	case sim.RecRequest:
 		if at >= 0 {
-			q := t.addRequest(requestID{rec.ID, true}, -1, rec.Node, at)
-			q.Arrived, q.handlers = at, 1
+			t.addRequest(requestID{rec.ID, true}, -1, rec.Node, at).arrive(at)
 		}
 	case sim.RecRespond:
 		if q := t.requestsByID[requestID{rec.ID, true}]; q != nil {
@@ -86,29 +114,35 @@ func (w *requestTracker) watch(t *Trace, rec *sim.Record, at int) {
 		w.watchCopy(t, rec, at)
 	case sim.RecCrash, sim.RecFault:
 		for _, q := range t.Requests {
-			q.watchCrash(rec.Node)
+			q.watchCrash(rec.Node, at)
 		}
+	case sim.RecCut, sim.RecHeal:
+		t.cut[[2]int{rec.Node, rec.Peer}] = rec.Kind == sim.RecCut
 	}
 }
 
 func (t *Trace) addRequest(id requestID, from, to, at int) *Request {
-	q := &Request{From: from, To: to, Sent: at, Arrived: -1, Answered: -1, Returned: -1}
+	q := &Request{From: from, To: to, Sent: at, Arrived: -1, Answered: -1, Returned: -1, Crash: -1}
 	t.requestsByID[id] = q
 	t.Requests = append(t.Requests, q)
 	return q
 }
 
-// beginHandler records that the goroutine `handler` begins to handle a request.
-func (w *requestTracker) beginHandler(t *Trace, handler int32, id requestID) {
+// beginHandler records that the goroutine `handler` begins to handle a request. Its ID was `previous` until now.
+func (w *requestTracker) beginHandler(t *Trace, handler, previous int32, id requestID) {
 	q := t.requestsByID[id]
 	if q == nil {
 		return
 	}
 
 	t.editGoroutine(handler).Request = q
-	// The probe repeats if the goroutine first has to grow its stack. The earlier ID then has no statements.
-	if t.Goroutine(q.Handler).First < 0 {
-		q.Handler = handler
+	// The probe repeats if the goroutine first has to grow its stack. The previous ID has then done nothing.
+	var replaced int32
+	if g := t.Goroutine(previous); g.Request == q && g.First < 0 && g.Answered < 0 {
+		replaced = previous
+	}
+	if i := slices.IndexFunc(q.arrivals, func(a arrival) bool { return a.handler == replaced }); i >= 0 {
+		q.arrivals[i].handler = handler
 	}
 	if id.ofTest {
 		w.latest[q.To] = q
@@ -155,10 +189,7 @@ func (w *requestTracker) watchCopy(t *Trace, rec *sim.Record, at int) {
 		q.Answered, q.Returned, q.Fate = reply.at, at, Answered
 	default:
 		q.copies--
-		q.handlers++
-		if q.Arrived < 0 {
-			q.Arrived = at
-		}
+		q.arrive(at)
 	}
 }
 
@@ -192,13 +223,18 @@ func (q *Request) lose(fate Fate) {
 	}
 }
 
-func (q *Request) watchCrash(node int) {
+func (q *Request) watchCrash(node, at int) {
 	switch {
 	case q.Fate != InFlight:
+		return
 	case q.From == node:
 		q.Fate = Crashed
 	case q.To == node:
 		q.handlers = 0
+		q.arrivals = slices.DeleteFunc(q.arrivals, func(a arrival) bool { return a.handler == 0 })
 		q.lose(Crashed)
+	}
+	if q.Fate == Crashed {
+		q.Crash = at
 	}
 }

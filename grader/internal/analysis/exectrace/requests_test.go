@@ -91,10 +91,10 @@ func TestAReusedGoroutineHandlesEachRequestUnderANewID(t *testing.T) {
 		// The last three marks are the handler's go statement, the child's statement, and the reply.
 		q, started := trace.RPC(id), len(trace.Marks)-3
 		want := Goroutine{First: started, Last: started, Started: -1, Request: q, Answered: started + 2}
-		if got := trace.Goroutine(q.Handler); got != want {
+		if got := trace.Goroutine(q.HandlerOf(q.Arrived)); got != want {
 			t.Errorf("request %d: got the handler %+v, want %+v", id, got, want)
 		}
-		if !trace.Exited[q.Handler] {
+		if !trace.Exited[q.HandlerOf(q.Arrived)] {
 			t.Errorf("request %d: the handler hasn't ended with its reply", id)
 		}
 		if got := trace.GoroutineAt(started + 1).Started; got != started {
@@ -103,6 +103,57 @@ func TestAReusedGoroutineHandlesEachRequestUnderANewID(t *testing.T) {
 		if got := trace.RequestAt(started + 1); got != q {
 			t.Errorf("request %d: the child works for %+v, want %+v", id, got, q)
 		}
+	}
+}
+
+func TestEachCopyOfARequestHasItsOwnHandler(t *testing.T) {
+	s := probedServer(3)
+	trace := s.r.Trace()
+	s.r.Watch(&requestSent)
+	s.r.Watch(&sim.Record{Kind: sim.RecDup, ID: 1})
+
+	// The first handler hangs, and the second one answers. Both have to grow their stacks.
+	var arrivals []int
+	for _, worker := range []uint32{100, 200} {
+		s.r.Watch(&requestArrives)
+		arrivals = append(arrivals, len(trace.Marks)-1)
+		s.probe(words(0, 0, 1), instrument.ProbeServeCall, worker, wordSize)
+		s.probe(words(0, 0, 1), instrument.ProbeServeCall, worker, wordSize)
+		s.probe(nil, instrument.ProbeBlock, worker, 0)
+	}
+	s.probe(nil, instrument.ProbeEffect, 200, 0)
+	s.r.Watch(&replySent)
+
+	q := trace.RPC(1)
+	for i, answered := range []int{-1, q.Answered} {
+		want := Goroutine{First: arrivals[i] + 1, Last: arrivals[i] + 1, Started: -1, Request: q, Answered: answered}
+		if got := trace.Goroutine(q.HandlerOf(arrivals[i])); got != want {
+			t.Errorf("copy %d: got the handler %+v, want %+v", i+1, got, want)
+		}
+	}
+}
+
+func TestAnRPCBelongsToTheOperationInProgress(t *testing.T) {
+	s := probedServer(3)
+	trace := s.r.Trace()
+	send := func(id uint64) *Request {
+		s.r.Watch(&sim.Record{Kind: sim.RecSend, Node: 1, Peer: 0, ID: id, Term: uint64(sim.MsgCall)})
+		return trace.RPC(id)
+	}
+
+	s.r.Watch(&sim.Record{Kind: sim.RecRequest, Node: 1, ID: 7})
+	s.beginHandler(100, requestID{7, true})
+	operation := trace.Requests[0]
+	if got := send(1).During; got != operation {
+		t.Errorf("got an RPC during %+v, want %+v", got, operation)
+	}
+
+	s.r.Watch(&sim.Record{Kind: sim.RecFault, Node: 1})
+	if want := len(trace.Marks) - 1; operation.Crash != want {
+		t.Errorf("got the panic at %d, want %d", operation.Crash, want)
+	}
+	if got := send(2).During; got != nil {
+		t.Errorf("after the operation, got an RPC during %+v, want none", got)
 	}
 }
 

@@ -49,6 +49,7 @@ type Trace struct {
 	records      []record
 	goroutines   []Goroutine // by ID
 	requestsByID map[requestID]*Request
+	cut          map[[2]int]bool // by sender and receiver
 	states       []State
 	optional     map[Variable]bool // variables of a type such as *int, for which 0 may mean nil
 	isText       map[Variable]bool // variables of a string type, whose versions have a text

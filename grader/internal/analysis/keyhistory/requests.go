@@ -48,10 +48,7 @@ func (r *run) indexMessages() {
 
 func (r *run) addOperation(q *exectrace.Request) *operation {
 	o := newOperation(r.Record(q.Sent), q.Sent)
-	o.end = q.Answered
-	if q.Fate == exectrace.Crashed {
-		o.crash = r.First(q.Sent, func(rec *sim.Record, _ int) bool { return rec.Kind == sim.RecCrash && rec.Node == q.To })
-	}
+	o.end, o.crash = q.Answered, q.Crash
 	r.operations = append(r.operations, o)
 	return o
 }
@@ -75,7 +72,7 @@ const patience = 2 * sim.Second
 // isStuck reports whether a node repeats a request until the end, and so may hold up the failing operation. Another
 // sender can't do that once the test has cut it off.
 func (r *run) isStuck(tries []*call) bool {
-	if len(tries) < manyTimes || (isCutOff(tries) && !r.isOfFailure(tries[0])) {
+	if len(tries) < manyTimes || (r.isCutOff(tries) && !r.isOfFailure(tries[0])) {
 		return false
 	}
 	return r.End-tries[len(tries)-1].request.T < sim.Second && r.End-tries[0].request.T > patience
@@ -83,9 +80,13 @@ func (r *run) isStuck(tries []*call) bool {
 
 func (r *run) isOfFailure(c *call) bool { return c.operation != nil && c.operation == r.failed }
 
-// isCutOff reports whether the last repetitions of a request were all lost on links that the test has cut.
-func isCutOff(tries []*call) bool {
-	return every(tries[max(0, len(tries)-manyTimes):], func(c *call) bool { return c.fate == exectrace.CutOff })
+// isCutOff reports whether the last repetitions of a request were all lost because the test has cut their sender off
+// from the whole group. A sender that keeps asking one unreachable server could have asked another.
+func (r *run) isCutOff(tries []*call) bool {
+	request := tries[0].request
+	isReachable := func(server int) bool { return !r.IsCut(request.Node, server) }
+	return every(tries[max(0, len(tries)-manyTimes):], func(c *call) bool { return c.fate == exectrace.CutOff }) &&
+		!slices.ContainsFunc(r.serversOf(r.groupOf(request.Peer)), isReachable)
 }
 
 // stuckRow returns the row of the stuck request that matters most, or nil. That is a request of the failing operation
@@ -214,13 +215,8 @@ func (b *builder) seriesRow(s *series) *row {
 	r := &row{at: first.sent, node: first.request.Node, tries: s.calls, call: last, code: b.findSender(first)}
 	r.who = b.actorName(r.node, first.operation)
 
-	outcome := i18n.New("gets no answer from a leader", "没有收到领导者的回复")
-	switch {
-	case s.reply == "" && every(s.calls, func(c *call) bool { return c.fate == exectrace.InFlight }):
-		outcome = i18n.New("has no answer yet", "尚未收到回复")
-	case s.reply == "" && isCutOff(s.calls):
-		outcome = i18n.New("gets no answer, because the test has cut the link", "没有收到回复，因为测试切断了链路")
-	case s.reply != "":
+	outcome := b.describeSilence(s.calls)
+	if s.reply != "" {
 		r.at = first.arrived
 		outcome = b.formatWithValue(first.reply)
 		if every(s.calls, (*call).isLost) {
@@ -240,6 +236,17 @@ func (b *builder) seriesRow(s *series) *row {
 		r.call = first // it is the one that takes effect
 	}
 	return r
+}
+
+// describeSilence says what became of requests that no leader has answered.
+func (r *run) describeSilence(tries []*call) i18n.Text {
+	switch {
+	case every(tries, func(c *call) bool { return c.fate == exectrace.InFlight }):
+		return i18n.New("has no answer yet", "尚未收到回复")
+	case r.isCutOff(tries):
+		return i18n.New("gets no answer, because the test has cut the link", "没有收到回复，因为测试切断了链路")
+	}
+	return i18n.New("gets no answer from a leader", "没有收到领导者的回复")
 }
 
 // retries reports whether c repeats an earlier request whose reply had not arrived.
