@@ -355,6 +355,15 @@ func (r *replay) findGuard(at int) int {
 // If there is no such condition, the calls of the target's function become the new targets, for up to two levels of
 // callers.
 func (r *replay) findBlockingTest(server, from, to int, target filter) int {
+	return r.findBlockingTestBy(func(ok filter) int { return r.Last(server, from, to, ok) }, target)
+}
+
+// findBlockingTestIn is like findBlockingTest, but searches the handling of request c.
+func (r *replay) findBlockingTestIn(c *call, target filter) int {
+	return r.findBlockingTestBy(func(ok filter) int { return r.findInHandler(c, ok) }, target)
+}
+
+func (r *replay) findBlockingTestBy(search func(filter) int, target filter) int {
 	for range 3 {
 		end := map[*ast.FuncDecl]token.Pos{}
 		var functions []string
@@ -365,7 +374,7 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 			}
 		}
 
-		found := r.Last(server, from, to, func(s *statement) bool {
+		found := search(func(s *statement) bool {
 			return s.Tests && s.Node.Pos() < end[s.Function] && s.Call("killed") == nil
 		})
 		if found >= 0 {
@@ -387,11 +396,11 @@ func (r *replay) testsField(fields ...string) filter {
 }
 
 // findInHandler returns the last matching statement that the receiver of c ran while it handled the request. A handler
-// may pass its work to an event loop, so only the handlers of other requests are left out.
+// may pass its work to an event loop, so only other handlers and their goroutines are left out.
 func (r *replay) findInHandler(c *call, ok filter) int {
 	for to := cmp.Or(c.Answered, r.now); ; {
 		at := r.Last(c.To, c.Arrived, to, ok)
-		if q := r.GoroutineAt(at).Request; q == nil || q.Sent == c.Sent {
+		if q := r.RequestAt(at); q == nil || q.Sent == c.Sent {
 			return at
 		}
 		to = at - 1
@@ -406,7 +415,7 @@ func (r *replay) findAnswer(c *call) int {
 		return sets
 	}
 	inHandler := func(s *statement) bool { return inFunction(c.Method)(s) && r.isWork(s) }
-	return firstFound(r.findBlockingTest(c.To, c.Arrived, c.Answered, answers), r.findInHandler(c, inHandler))
+	return firstFound(r.findBlockingTestIn(c, answers), r.findInHandler(c, inHandler))
 }
 
 // findRequest returns the statement that built request c, or else the one that sent it.

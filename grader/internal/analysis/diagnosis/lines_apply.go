@@ -99,7 +99,7 @@ func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) l
 // showMissedCommit returns the line at which a follower decided about its commit index while it handled request c.
 func (r *replay) showMissedCommit(c *call) []Line {
 	sets := r.setting(r.Named.Commit)
-	decides := r.findBlockingTest(c.To, c.Arrived, c.Answered, sets)
+	decides := r.findBlockingTestIn(c, sets)
 	return r.showAction(firstFound(r.findInHandler(c, sets), decides, r.findAnswer(c)))
 }
 

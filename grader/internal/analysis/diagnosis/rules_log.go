@@ -98,7 +98,7 @@ var wrongEntry = &rule{
 			lacks := func(l roles.Log) bool { return l.Lacks(i, e.Term) }
 			if lacks(after) && r.holdsDuringCall(c, lacks) {
 				r.report(s, r.now, func() []Line {
-					test := r.findBlockingTest(s.id, c.Arrived, c.Answered, r.setting(r.Named.Log))
+					test := r.findBlockingTestIn(c, r.setting(r.Named.Log))
 					return r.showAction(firstFound(test, r.findAnswer(c)))
 				}, "Server %d confirms server %d's entry %d, but it has not put that entry into its log.",
 					"服务器 %d 确认了服务器 %d 的条目 %d，却没有把它放进日志。", c.From, i).isHarmless = r.harmlessIfRegained(s, i, e.Term)
