@@ -70,9 +70,14 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 		symptom.HasHistory = f.KeyHistory != nil
 	}
 
+	found, againstRaft := diagnosis.FindInService(trace, symptom)
 	// A cause that has only lines says less than the sentence about an idle leader.
-	if c := diagnosis.FindInService(trace, symptom); c != nil && !(c.What.IsZero() && diagnosis.IsIdleLeader(f.Cause)) {
-		t.program.fillFailure(f, nil, c)
+	if found != nil && !(found.What.IsZero() && diagnosis.IsIdleLeader(f.Cause)) {
+		t.program.fillFailure(f, nil, found)
+	}
+	if !againstRaft.IsZero() && !symptom.RaftErred && !slices.Contains(f.Evidence, againstRaft) {
+		f.Evidence = append(slices.Clip(f.Evidence), againstRaft)
+		f.KeyEvidence = append(slices.Clip(f.KeyEvidence), againstRaft)
 	}
 	if diagnosis.BreaksLaw(f.Cause) && f.KeyHistory != nil && !f.KeyHistory.Heading.IsZero() {
 		f.KeyHistory = nil // a report explains only one broken rule

@@ -42,6 +42,8 @@ func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
 		{"Raft delivers other commands", grader.Failure{Cause: &grader.Cause{Rule: "commands-differ"}}, true},
 		{"a panic in Raft", grader.Failure{Property: panics, Code: "src/raft1/log.go:7"}, true},
 		{"a panic in the service", grader.Failure{Property: panics, Code: "src/kvraft1/server.go:7"}, false},
+		{"a stall in Raft", grader.Failure{Property: string(check.ClientProgress), Code: "src/raft1/log.go:7"}, true},
+		{"a busy service, stopped in Raft", grader.Failure{Property: string(check.Work), Code: "src/raft1/log.go:7"}, false},
 		{"a handler's mistake", grader.Failure{Cause: &grader.Cause{Rule: "not-awaited"}}, false},
 		{"a stall without a cause", grader.Failure{Property: string(check.ClientProgress)}, false},
 	} {

@@ -4,6 +4,7 @@ package diagnosis
 
 import (
 	"go/ast"
+	"go/token"
 	"regexp"
 	"slices"
 
@@ -76,7 +77,50 @@ func (r *serviceRun) missesResult(p *proposal) bool {
 		return false
 	}
 	wakeup, source := r.findWakeup(p)
-	return source != p.delivery || r.GoroutineAt(p.start).Last < wakeup
+	mayBeResult := source == p.delivery || (source == nil && wakeup >= p.delivery.At)
+	return r.isInFirstWait(p.start) && !(mayBeResult && r.GoroutineAt(p.start).Last > wakeup)
+}
+
+// findFinalWait returns the statement in which the goroutine at a trace position waits when the trace ends, or nil if
+// it does anything else, such as taking a lock or calling an RPC.
+func (r *serviceRun) findFinalWait(member int) *statement {
+	return r.Statement(r.findInBlock(r.GoroutineAt(member).Last, func(s *statement) bool {
+		return s.Receives() || s.Call("Wait", "Sleep") != nil
+	}))
+}
+
+// isInFirstWait reports whether a goroutine ends the trace in the first wait that it has reached since it called Start.
+// The trace doesn't show a result that comes by a sync.Cond, a closed channel or polling, so any wait that the
+// goroutine has left behind may have brought one.
+func (r *serviceRun) isInFirstWait(start int) bool {
+	wait := r.findFinalWait(start)
+	if wait == nil {
+		return false
+	}
+
+	// One loop may wait in several statements, such as a select and a Sleep.
+	whole := wait.Node
+	for s := wait; s != nil; s = s.Parent {
+		if isLoop(s.Node) {
+			whole = s.Node
+			break
+		}
+	}
+	isOtherWait := func(s *statement) bool {
+		waits := receivesData(s) || s.Call("Wait") != nil || (s.Call("Sleep") != nil && inLoop(s))
+		return s.Call("Call") != nil || (waits && (s.Node.Pos() < whole.Pos() || s.Node.Pos() >= whole.End()))
+	}
+	isOnlyPause := wait.Call("Wait") == nil && !receivesData(wait) && whole == wait.Node
+	return !isOnlyPause && r.LastInGoroutine(start, len(r.Marks), isOtherWait) <= start
+}
+
+// receivesData reports whether s receives from a channel other than that of a timer.
+func receivesData(s *statement) bool {
+	return exectrace.Has(s, func(u *ast.UnaryExpr) bool {
+		call, isCall := u.X.(*ast.CallExpr)
+		isTimer := exectrace.Name(u.X) == ".C" || (isCall && exectrace.Callee(call) == "After")
+		return u.Op == token.ARROW && !isTimer
+	})
 }
 
 // explainWait returns the reason why p's handler still waits at the end, or nil.
@@ -141,13 +185,18 @@ func (r *serviceRun) stillWaits(p *proposal) bool {
 	if r.Full || p.again >= 0 || !r.isAlive(p.start) {
 		return false
 	}
-	if q := r.GoroutineAt(p.start).Request; q != nil {
-		return q.Answered < 0
+	if r.GoroutineAt(p.start).Request != nil {
+		return true // a handler ends with its answer
 	}
 
-	// A handler with a timeout may wait in a second goroutine, which calls Start only once.
+	// A handler with a timeout may wait in a second goroutine, which calls Start only once. But a handler may also
+	// start background work, which waits for no result.
 	isEarlier := func(q *proposal) bool { return q.again == p.start }
-	return r.RequestAt(p.start) != nil && !slices.ContainsFunc(r.proposals, isEarlier)
+	q, wait := r.RequestAt(p.start), r.findFinalWait(p.start)
+	if q == nil || wait == nil || slices.ContainsFunc(r.proposals, isEarlier) {
+		return false
+	}
+	return receivesData(wait) || (q.Answered < 0 && wait.Call("Wait") != nil)
 }
 
 // isAlive reports whether the goroutine that runs at a trace position still exists when the trace ends.

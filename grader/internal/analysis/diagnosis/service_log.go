@@ -9,6 +9,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -131,23 +132,38 @@ func (r *serviceRun) indexEntries() {
 
 // distrustsRaft reports whether Raft may have broken a promise on which a correct service relies.
 func (r *serviceRun) distrustsRaft() bool {
-	return !r.symptom.OnReference && (r.deliversOutOfOrder() || slices.ContainsFunc(r.proposals, r.hasWrongIndex) ||
-		slices.ContainsFunc(r.findRedeliveries(), r.isOtherProposal))
+	return !r.describeOddDelivery().IsZero() ||
+		(!r.symptom.OnReference && slices.ContainsFunc(r.findRedeliveries(), r.isOtherProposal))
 }
 
-// deliversOutOfOrder reports whether a Raft repeats an index or goes back, other than after a restart.
-func (r *serviceRun) deliversOutOfOrder() bool {
+// describeOddDelivery returns a sentence if the student's Raft repeats an index or goes back, other than after a
+// restart, or if it delivers a command at the wrong index.
+func (r *serviceRun) describeOddDelivery() i18n.Text {
+	if r.symptom.OnReference {
+		return i18n.Text{}
+	}
+
 	last := map[int32]int64{} // by goroutine
 	for _, d := range r.Log.Deliveries {
 		if d.Command == nil {
 			continue
 		}
 		if before, ok := last[d.Goroutine]; ok && d.Index <= before {
-			return true
+			return i18n.Sprintf(
+				"The mistake may be in your Raft: on server %d, the service receives index %d after index %d.",
+				"错误可能在你的 Raft 中：在服务器 %[1]d 上，服务先收到索引 %[3]d，之后又收到索引 %[2]d。", d.Server, d.Index, before)
 		}
 		last[d.Goroutine] = d.Index
 	}
-	return false
+
+	if i := slices.IndexFunc(r.proposals, r.hasWrongIndex); i >= 0 {
+		p := r.proposals[i]
+		return i18n.Sprintf(
+			"The mistake may be in your Raft: on server %d, Start returns index %d for a command that arrives at index %d.",
+			"错误可能在你的 Raft 中：在服务器 %d 上，Start 为一条命令返回了索引 %d，但它在索引 %d 到达。",
+			p.server, p.Index, p.delivery.Index)
+	}
+	return i18n.Text{}
 }
 
 // hasWrongIndex reports whether p's command arrives at an index that Start has not returned for it or for a copy.

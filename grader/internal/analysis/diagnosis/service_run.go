@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
@@ -49,20 +50,26 @@ func isAboutOperations(broken check.Property) bool {
 
 // FindInService returns the cause of a failure in a service such as a key/value store, or nil. The execution trace
 // must include the clients' statements and the service's states, but not Raft's statements.
-func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
-	run := newServiceRun(t, s)
-	switch {
+//
+// againstRaft is a sentence about a delivery that a correct Raft doesn't make, or else empty.
+func FindInService(t *exectrace.Trace, s ServiceSymptom) (c *Cause, againstRaft i18n.Text) {
+	r := newServiceRun(t, s)
+	return r.findCause(), r.describeOddDelivery()
+}
+
+func (r *serviceRun) findCause() *Cause {
+	switch s := r.symptom; {
 	case s.Property == check.Memory:
 		return nil
 	case s.Property == check.LogSize:
-		return run.explainBy(applierStops)
+		return r.explainBy(applierStops)
 	case s.Mistake != nil:
 	case !isAboutOperations(s.Property):
-		return run.explainBy(serviceLaws...)
-	case len(run.operations) == 0:
-		run.symptom.Mistake = run.findSkippedSnapshot()
+		return r.explainBy(serviceLaws...)
+	case len(r.operations) == 0:
+		r.symptom.Mistake = r.findSkippedSnapshot()
 	}
-	return run.explainBy(serviceRules...)
+	return r.explainBy(serviceRules...)
 }
 
 // explainBy returns the cause that the first matching rule finds, or nil.
