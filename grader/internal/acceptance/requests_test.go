@@ -3,10 +3,7 @@ package acceptance
 // This file tests that reports tell goroutines and requests apart. They rely on the probes for go statements and
 // handlers, which only a compiled program has.
 
-import (
-	"strings"
-	"testing"
-)
+import "testing"
 
 // checkFirstLine checks the line that the report of d marks.
 func checkFirstLine(t *testing.T, d diagnosisCase, want string) {
@@ -70,7 +67,7 @@ func TestTheCaseThatEndsAWaitIsTheOneThatRan(t *testing.T) {
 			`\*reply = <-w\.ch`, "select {\ncase *reply = <-w.ch:\ncase <-time.After(300 * time.Millisecond):\n"+
 				"kv.mu.Lock()\ndelete(kv.waiting, index)\nkv.mu.Unlock()\n}"),
 	}
-	checkText(t, briefReport(d.check(t), "en"), `case <-time\.After\S* \* time\.Millisecond\): +ends the wait`)
+	checkText(t, briefReport(d.check(t), "en"), `case <-time\.After.*delete\(kv\.waiting`, `!case \*reply`)
 }
 
 // Submit gets a result for each entry, and then calls Start again.
@@ -82,7 +79,5 @@ func TestAHandlerThatStartsAgainHasNotMissedItsResult(t *testing.T) {
 			"$0\nfor {\nrsm.try(req)\ntime.Sleep(200 * time.Millisecond)\n}\n}\n\n"+
 				"func (rsm *RSM) try(req any) (rpc.Err, any) {"),
 	}
-	if text := briefReport(d.check(t), "en"); strings.Contains(text, "never gets the result") {
-		t.Errorf("the report says that the result is missed:\n%s", text)
-	}
+	checkText(t, briefReport(d.check(t), "en"), `\d+× since [\d.]+ s: Submit.*rsm\.rf\.Start`, `!never gets the result`)
 }

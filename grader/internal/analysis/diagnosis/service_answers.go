@@ -262,10 +262,11 @@ func (r *serviceRun) showHandover(a *falseAnswer) []Line {
 	return r.showAction(fills, a.start)
 }
 
-// showWaitEnd returns the line at the result of findWaitEnd. For a select, that is the case that ended the wait.
+// showWaitEnd returns the line at the result of findWaitEnd. If a select ends the function, that is the case that
+// ended the wait. Otherwise the quoted path shows the case.
 func (r *serviceRun) showWaitEnd(end int) []Line {
 	if s := r.Statement(end); s != nil && is[*ast.SelectStmt](s) {
-		if taken := r.cases().Selected(end); taken != nil {
+		if taken := r.cases().TakenLast(end); taken != nil {
 			return []Line{r.showPart(i18n.New("ends the wait", "结束等待"), end, taken.Node.Pos())}
 		}
 	}

@@ -20,20 +20,15 @@ type Cases struct {
 // case.
 func (c Cases) Taken(at int) *Statement { return c.taken[at] }
 
-// Selected returns the case that the select at a position took, or nil if that is unknown. The goroutine must have got
-// past that select, and never have come back to it.
-func (c Cases) Selected(at int) *Statement {
+// TakenLast returns the empty case with which the select at a position ended its function, or nil. No statement follows
+// that case, so Taken doesn't have it. The function must have returned.
+func (c Cases) TakenLast(at int) *Statement {
 	t, head := c.trace, c.trace.Statement(at)
 	for next, last := at+1, t.GoroutineAt(at).Last; next <= last; next++ {
-		s := t.Statement(next)
-		if s == nil || t.Marks[next].Goroutine != t.Marks[at].Goroutine {
-			continue
-		}
-		if taken := c.taken[next]; taken != nil && taken.Parent == head {
-			return taken
-		}
-		if s.caseOf(head) != nil {
-			return nil // the compiler may have computed it in advance
+		if s := t.Statement(next); s != nil && t.Marks[next].Goroutine == t.Marks[at].Goroutine {
+			if taken := c.taken[next]; s.caseOf(head) != nil || (taken != nil && taken.Parent == head) {
+				return nil
+			}
 		}
 	}
 	return c.empty[head]

@@ -110,7 +110,7 @@ func TestFindCases(t *testing.T) {
 	}
 }
 
-func TestSelected(t *testing.T) {
+func TestTakenLast(t *testing.T) {
 	code := Parse([]File{{Path: "kv.go", Data: []byte(`package kv
 		func cleanUp() {
 			select {
@@ -140,7 +140,7 @@ func TestSelected(t *testing.T) {
 		ran  []int // lines; the first is the select
 		want int   // the line of the case, or 0
 	}{
-		{"a case that only cleans up", []int{3, 6}, 5},
+		{"a case that only cleans up", []int{3, 6}, 0},
 		{"the other case would have cleaned up", []int{3}, 4},
 		{"the other case would have stored", []int{10}, 13},
 		{"two empty cases", []int{17}, 0},
@@ -149,7 +149,7 @@ func TestSelected(t *testing.T) {
 		r.Execute(0, "kv.go", c.ran...)
 
 		got := 0
-		if s := r.Trace().FindCases().Selected(0); s != nil {
+		if s := r.Trace().FindCases().TakenLast(0); s != nil {
 			_, got = code.Position(s.Node.Pos())
 		}
 		if got != c.want {
