@@ -44,7 +44,7 @@ var causeSentences = slices.Concat(electionSentences, logSentences, diskSentence
 // causeSentences. Most of them only point at source lines. The rule "unwritten" describes the code, and
 // unwritten_test.go checks it.
 var rulesWithoutSentence = []string{
-	"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "snapshot-index", "unwritten",
+	"stopped", "deadlock", "lock-taken", "answer-source", "handler-loops", "client-waits", "snapshot-index", "unwritten",
 	"values-differ", // only in stored results
 }
 

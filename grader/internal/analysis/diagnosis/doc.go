@@ -71,7 +71,8 @@
 //     step. A lost or repeated write only counts as damage, because the mistake may be elsewhere.
 //  4. A wrong result has a suspicious source: two operations carry the same IDs, or a handler replies without calling
 //     Start. A correct service may do that too, so only the operations in the failure are examined.
-//  5. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.
+//  5. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits
+//     or a handler loops.
 //
 // In a stall, [FindStuckHandler] then tells why a handler still waits. If a program's first failure needs a trace of
 // Raft, as a deadlock does, the grader records no trace of the service.

@@ -85,3 +85,22 @@ func TestAnOddDeliveryIsEvidenceAgainstRaft(t *testing.T) {
 		}
 	}
 }
+
+func TestABusyHandlerIsQuotedAtItsLoop(t *testing.T) {
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(`package a
+		func (rsm *RSM) Submit() {
+			for {
+				rsm.try()
+			}
+		}
+		func (rsm *RSM) try() {
+			rsm.rf.Start(op)
+		}`)}})
+	recorder := exectrace.NewRecorder(code, 1, sim.Never, 1000)
+	recorder.Execute(0, "a.go", 4, 8)
+
+	r := &serviceRun{replay: newReplay(recorder.Trace(), new(roles.Roles), nil, nil)}
+	if got := r.findCallInLoop(1); got != 0 {
+		t.Errorf("got position %d, want 0, the call of try", got)
+	}
+}

@@ -7,6 +7,7 @@ package diagnosis
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
@@ -24,7 +25,7 @@ var serviceLaws = []*rule{commandsDiffer, applierStops, entryShared, foreignResu
 // behavior that a correct service can show too, so they examine only the client operations that are involved in the
 // failure.
 var serviceRules = slices.Concat(serviceLaws, []*rule{raftSilent}, serviceWrongSteps,
-	[]*rule{sameNumbers, notStarted, lockTaken, answerSource, clientWaits})
+	[]*rule{sameNumbers, notStarted, lockTaken, answerSource, handlerLoops, clientWaits})
 
 // A serviceContext gives a rule access to the run of a service, and attributes the findings to that rule.
 type serviceContext struct {
@@ -253,6 +254,41 @@ var answerSource = &rule{
 		o := r.suspects[0]
 		return r.newFinding(o.answeredTry().Answered, i18n.Text{}, r.showReplySource(o.answeredTry()))
 	},
+}
+
+// handlerLoops shows the loop in which a handler keeps calling Start, if that has used up the trace. A trace that
+// reaches the end of the stall has the handler's whole path instead.
+var handlerLoops = &rule{
+	name: "handler-loops",
+	checkService: func(r serviceContext) *finding {
+		const minStarts = 50
+		if !r.Full || r.symptom.Property != check.ClientProgress {
+			return nil
+		}
+
+		delivered := map[int32]int{} // by goroutine
+		for _, p := range r.proposals {
+			if p.delivery == nil || r.GoroutineAt(p.start).Request == nil || !r.isAlive(p.start) {
+				continue
+			}
+			id := r.Marks[p.start].Goroutine
+			delivered[id]++
+			if delivered[id] == minStarts {
+				role := i18n.New("calls Start again and again for one request", "为同一个请求反复调用 Start")
+				return r.newFinding(p.start, i18n.Text{}, r.show(role, r.findCallInLoop(p.start)))
+			}
+		}
+		return nil
+	},
+}
+
+// findCallInLoop returns the statement at a trace position, or else the closest call that led to it, whichever is inside
+// a loop. The result may be -1.
+func (r *serviceRun) findCallInLoop(at int) int {
+	for at >= 0 && !inLoop(r.Statement(at)) {
+		at = r.findCaller(at)
+	}
+	return at
 }
 
 // clientWaits shows the lines at which a stuck client decides to try again.

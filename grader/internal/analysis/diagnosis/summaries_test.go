@@ -6,7 +6,7 @@ import (
 )
 
 func TestEveryMistakeHasASummary(t *testing.T) {
-	onlyShowLines := []*rule{stopped, lockTaken, answerSource, clientWaits}
+	onlyShowLines := []*rule{stopped, lockTaken, answerSource, handlerLoops, clientWaits}
 	for _, r := range allRules() {
 		if id, _, _ := Summarize(&Cause{Rule: r.name}); (id == "") != slices.Contains(onlyShowLines, r) {
 			t.Errorf("the rule %s has the summary %q", r.name, id)
