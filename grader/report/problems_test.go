@@ -147,6 +147,19 @@ func TestOnlyAStackFrameIsACaller(t *testing.T) {
 	}
 }
 
+func TestExitsThroughOneHelperDifferByTheirCallers(t *testing.T) {
+	res := withTests(18, 18, 18)
+	for i, line := range []int{38, 38, 52} {
+		f := res.Parts[0].Tests[i].Failure
+		f.Kind, f.Property, f.Code = check.Fault, string(check.NoExit), "raft/a.go:18"
+		f.Cause.Rule, f.Cause.Kind, f.Cause.What = "stopped", "stop", i18n.Text{}
+		f.Cause.Lines[0].Function = "must"
+		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, linerole.Caller
+	}
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`^Problem 1 of 2: symptom 0 \(fails 2 tests\)`, `Problem 2: symptom 2 .* in must, called from raft/b.go:52`)
+}
+
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 	res := withTests(0, 0, 0)
 	tests := res.Parts[0].Tests

@@ -9,9 +9,10 @@ import (
 	"github.com/raftlab/raftlab/internal/facts/linerole"
 )
 
-// Key identifies the mistake behind f by its rule and its function, or by a panic's place and caller. It ignores the
-// line within the function, because two runs can break a rule at different lines for one reason. A cause without lines
-// has only its rule. Rules with one title count as the same. Key returns "" if nothing is known about the cause.
+// Key identifies the mistake behind f by its rule and its function, or by the place and the caller of a panic or an
+// exit. It ignores a rule's line within the function, because two runs can break a rule at different lines for one
+// reason. A cause without lines has only its rule. Rules with one title count as the same. Key returns "" if nothing is
+// known about the cause.
 //
 // For advice, f is a Failure that has only a Cause.
 func Key(f *grader.Failure) string {
@@ -23,7 +24,7 @@ func Key(f *grader.Failure) string {
 		return f.Property + " " + function(leads[0])
 	case len(c.Lines) == 0:
 		return c.Requirement()
-	case isBarePanic(f):
+	case isBareStop(f):
 		return f.Code + " " + Caller(f) // different bugs can fail in the same helper
 	}
 	return c.Requirement() + " " + function(leads[0])
@@ -37,16 +38,19 @@ func function(l opening.Line) string {
 	return l.File + " " + l.Function
 }
 
-// isBarePanic reports whether f is a panic whose cause only shows where the program stopped.
-func isBarePanic(f *grader.Failure) bool {
+// isBareStop reports whether f is a panic or an exit whose cause only shows where the program stopped.
+func isBareStop(f *grader.Failure) bool {
 	c := f.Cause
-	return f.Property == string(check.NoPanic) && c != nil && c.What.IsZero() && opening.Place(f) == f.Code
+	if c == nil || !c.What.IsZero() || opening.Place(f) != f.Code {
+		return false
+	}
+	return c.Kind == "stop" || f.Property == string(check.NoPanic)
 }
 
-// Caller returns the place of the call that led to a panic, or "" if the stack has no such frame. The second line of a
-// cause can also be an assignment that explains a bad index.
+// Caller returns the place of the call that led to a panic or an exit, or "" if the stack has no such frame. The second
+// line of a cause can also be an assignment that explains a bad index.
 func Caller(f *grader.Failure) string {
-	if !isBarePanic(f) || len(f.Cause.Lines) < 2 || f.Cause.Lines[1].Role != linerole.Caller {
+	if !isBareStop(f) || len(f.Cause.Lines) < 2 || f.Cause.Lines[1].Role != linerole.Caller {
 		return ""
 	}
 	return f.Cause.Lines[1].Place()

@@ -115,6 +115,9 @@ func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
 	f := tests[0].Failure
 	p := Problem{Kind: Failure, Title: f.Title(), Effect: describeEffect(tests, isFirst), Example: tests[0]}
 	p.setLine(opening.Of(f).Line)
+	if caller := mistake.Caller(f); caller != "" {
+		p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
+	}
 
 	var unwrittenParts []string
 	for _, t := range tests {
@@ -132,9 +135,6 @@ func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
 		p.Title = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
 	case panicked == 0 && p.Title == f.Message:
 		p.Kind = Panic
-		if caller := mistake.Caller(f); caller != "" {
-			p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
-		}
 	case panicked >= 0 && tests[panicked].Failure.Code != "":
 		t := tests[panicked]
 		p.Note = i18n.Sprintf("%s ends with a panic at %s.", "%s 最后在 %s 处发生 panic。", fullName(t), t.Failure.Code)
