@@ -33,7 +33,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	c := cli.NewSession(args, stdout, stderr)
 	defer c.Close()
 	root := newCommands(c).root()
-	root.SetArgs(c.ApproximateGoFlags(root, cli.TranslateGoFlags(args)))
+	root.SetArgs(c.DropGoFlags(root, cli.TranslateGoFlags(args)))
 	root.SetOut(stdout)
 	root.SetErr(stderr)
 	return c.ExitCode(root.ExecuteContext(ctx))

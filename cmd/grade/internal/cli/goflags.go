@@ -4,7 +4,6 @@ package cli
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -33,49 +32,53 @@ func TranslateGoFlags(args []string) []string {
 	return args
 }
 
-// ApproximateGoFlags handles the flags of "go test" that have no exact equivalent, and notes what happens instead. It
-// removes -timeout and -failfast, and turns -race into the subcommand "race". args is a result of TranslateGoFlags.
-func (c *Session) ApproximateGoFlags(root *cobra.Command, args []string) []string {
-	cmd, _, err := root.Find(args)
+// ignoredGoFlags has a note for each flag of "go test" that has no equivalent.
+var ignoredGoFlags = map[string]i18n.Text{
+	"timeout": i18n.New("-timeout is ignored, because time is simulated and each test has its own limit.",
+		"已忽略 -timeout：时间是模拟的，每项测试都有自己的时限。"),
+	"failfast": i18n.New("-failfast is ignored. Press Ctrl-C to stop early.", "已忽略 -failfast。要提前停止，请按 Ctrl-C。"),
+	"race": i18n.New("-race is ignored. A grading checks a few tests for data races anyway, and grade race checks all.",
+		"已忽略 -race：评分本来就会用少数几项测试检查数据竞争，grade race 则检查全部测试。"),
+}
+
+// DropGoFlags removes the flags of "go test" that have no equivalent, with a note. Like go test, it accepts one dash or
+// two. args is a result of TranslateGoFlags.
+func (c *Session) DropGoFlags(root *cobra.Command, args []string) []string {
+	// Cobra takes the word after an unknown flag for its value, so it must look for the command without these flags.
+	kept, dropped := splitIgnoredFlags(args)
+	cmd, _, err := root.Find(kept)
 	if err != nil || cmd.Flags().Lookup("run") == nil { // the command runs no tests
 		return args
 	}
 
-	kept := []string{} // cobra would take nil for os.Args
-	runsRace := false
-	for i := 0; i < len(args); i++ {
-		name, value, hasValue := strings.Cut(args[i], "=")
-		isOn, err := strconv.ParseBool(value)
-		isOn = isOn || err != nil
-		switch {
-		case args[i] == "--":
-			kept = append(kept, args[i:]...)
-			i = len(args)
-		case i > 0 && args[i-1] == "--run":
-			kept = append(kept, args[i])
-		case name == "-timeout" && (hasValue || i+1 < len(args)):
-			if !hasValue {
-				i++
-			}
-			c.NoteOnce(i18n.New("-timeout is ignored, because time is simulated and each test has its own limit.",
-				"已忽略 -timeout：时间是模拟的，每项测试都有自己的时限。"))
-		case name == "-failfast":
-			c.NoteOnce(i18n.New("-failfast is ignored. grade shows the first failure at once, and Ctrl-C stops it there.",
-				"已忽略 -failfast。grade 会立即显示第一个失败，这时按 Ctrl-C 即可停止。"))
-		case name == "-race" && (cmd == root || cmd.Name() == "race"):
-			runsRace = isOn && cmd == root
-		default:
-			kept = append(kept, args[i])
+	for _, name := range dropped {
+		if name != cmd.Name() { // grade race does what -race asks for
+			c.NoteOnce(ignoredGoFlags[name])
 		}
 	}
-	if !runsRace {
-		return kept
-	}
+	return kept
+}
 
-	c.NoteOnce(i18n.New("-race runs grade race, which looks for data races. Without it, you get your points.",
-		"-race 会运行 grade race，查找数据竞争。要查看得分，请去掉它。"))
-	if i := slices.Index(kept, "-v"); i >= 0 {
-		kept[i] = "--report"
+// splitIgnoredFlags returns args without the ignoredGoFlags and their values, and the names of those that it found.
+func splitIgnoredFlags(args []string) (kept, dropped []string) {
+	kept = []string{} // cobra would take nil for os.Args
+	for i := 0; i < len(args); i++ {
+		if args[i] == "--" {
+			return append(kept, args[i:]...), dropped
+		}
+
+		flag, _, hasValue := strings.Cut(args[i], "=")
+		name := strings.TrimPrefix(strings.TrimPrefix(flag, "-"), "-")
+		isFlag := name != flag && (i == 0 || args[i-1] != "--run")
+		if _, isIgnored := ignoredGoFlags[name]; !isFlag || !isIgnored {
+			kept = append(kept, args[i])
+			continue
+		}
+
+		dropped = append(dropped, name)
+		if name == "timeout" && !hasValue {
+			i++
+		}
 	}
-	return slices.Insert(kept, 0, "race")
+	return kept, dropped
 }

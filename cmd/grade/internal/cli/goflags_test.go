@@ -16,11 +16,13 @@ func TestGoFlagsWithoutAnEquivalent(t *testing.T) {
 	root.AddCommand(&cobra.Command{Use: "batch"})
 
 	for _, c := range []struct{ typed, want, note string }{
-		{"-run 3A -race", "race --run 3A", "-race runs grade race"},
-		{"-v -race mylab", "race --report mylab", "-race runs grade race"},
-		{"-race=false 3A", "3A", ""},
+		{"-run 3A -race", "--run 3A", "-race is ignored"},
+		{"-v --race --all mylab", "-v --all mylab", "-race is ignored"},
+		{"-race=true 3A", "3A", "-race is ignored"},
 		{"race -race", "race", ""},
-		{"watch -race", "watch -race", ""}, // the error suggests grade race
+		{"-race race", "race", ""},
+		{"watch -race 3A", "watch 3A", "-race is ignored"},
+		{"--timeout 10m 3A", "3A", "time is simulated"},
 		{"-timeout 10m 3A", "3A", "time is simulated"},
 		{"watch -timeout=10m", "watch", "time is simulated"},
 		{"-failfast -count 5", "--seeds 5", "-failfast is ignored"},
@@ -30,7 +32,7 @@ func TestGoFlagsWithoutAnEquivalent(t *testing.T) {
 	} {
 		var notes strings.Builder
 		s := &Session{Stderr: &notes}
-		got := strings.Join(s.ApproximateGoFlags(root, TranslateGoFlags(strings.Fields(c.typed))), " ")
+		got := strings.Join(s.DropGoFlags(root, TranslateGoFlags(strings.Fields(c.typed))), " ")
 		if got != c.want {
 			t.Errorf("%s: got %q, want %q", c.typed, got, c.want)
 		}

@@ -105,6 +105,9 @@ func (c *Commands) summarizeRaces(res *race.Result) string {
 	case len(res.Cut) > 0:
 		return c.Tr("The check stopped early in %d of %d runs, and found no data races in the part that it checked.",
 			"检查在 %d 次运行（共 %d 次）中提前停止，已检查的部分没有数据竞争。", len(res.Cut), res.Runs)
+	case len(res.Failed) > 0:
+		return c.Tr("No data races (runs: %d, tests: %d), but some tests failed.",
+			"%d 次运行（%d 项测试）中没有数据竞争，但有测试失败。", res.Runs, res.Tests)
 	}
 	return c.Tr("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.",
 		"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。", res.Runs, res.Tests)
@@ -133,8 +136,8 @@ func (c *Commands) printRaces(res *race.Result, g *grading, full, interrupted bo
 			"\n这些测试的计算量太大，因此检查提前停止了：%s。\n", testsOf(res.Cut))
 	}
 	if len(res.Failed) > 0 {
-		c.Print("\nThese tests failed, too: %s. Run grade to see why.\n",
-			"\n这些测试也没有通过：%s。原因请运行 grade 查看。\n", testsOf(res.Failed))
+		c.Print("\nThese tests failed: %s. Run grade to see why.\n",
+			"\n这些测试没有通过：%s。原因请运行 grade 查看。\n", testsOf(res.Failed))
 	}
 }
 
