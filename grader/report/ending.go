@@ -113,7 +113,7 @@ func (r *Report) writeLastProblem(res *grader.Result, p ranking.Problem, label s
 		r.writeRace(*p.Race)
 	case p.Advice != nil:
 		r.writeSentence(p.Advice.Detail, r.style.plain)
-		r.writeQuotes(placeLast(p.Advice.Code))
+		r.writeQuotes(placeLast(p.Advice.Code, nil))
 	case isDetailed:
 		r.writeDetailsCodeLast(p.Example)
 	default:
@@ -137,7 +137,7 @@ func (r *Report) writeBriefCodeLast(p ranking.Problem, isComplete bool) {
 		r.writeHints(f)
 	}
 
-	r.writeCode(f, placeLast(o.Code))
+	r.writeCode(f, placeLast(o.Code, f.Activity))
 	if historyIsLast {
 		r.writeKeyHistory(f.KeyHistory)
 	}
@@ -160,32 +160,16 @@ func (r *Report) writeDetailsCodeLast(t *grader.TestResult) {
 	r.writeProperty(f)
 	r.writeHints(f)
 
-	r.writeCode(f, placeLast(quotes))
+	r.writeCode(f, placeLast(quotes, f.Activity))
 	if historyIsLast {
 		r.writeDetailedHistory(f)
 	}
 }
 
 // endsWithHistory reports whether the history of a key is a better end for an explanation than the quotes. A history
-// quotes code too.
+// quotes code too. But in a stall, it may be about another server.
 func endsWithHistory(f *grader.Failure, quotes []opening.Quote) bool {
-	return f.KeyHistory != nil && !slices.ContainsFunc(quotes, hasPlace)
-}
-
-// placeLast reorders quotes to end with the one that has the problem's place. The quotes after that one matter less and
-// less, so they move to the front in reverse order.
-func placeLast(quotes []opening.Quote) []opening.Quote {
-	end := max(0, slices.IndexFunc(quotes, hasPlace)) + 1
-	if end >= len(quotes) {
-		return quotes
-	}
-	later := slices.Clone(quotes[end:])
-	slices.Reverse(later)
-	return append(later, quotes[:end]...)
-}
-
-func hasPlace(q opening.Quote) bool {
-	return slices.ContainsFunc(q.Lines, func(l opening.Line) bool { return l.IsPlace })
+	return f.KeyHistory != nil && !opening.ShowsStall(f) && !slices.ContainsFunc(quotes, hasPlace)
 }
 
 // addProblem puts p and its commands into a closing block.
@@ -199,6 +183,9 @@ func (r *Report) addProblem(c *closing, res *grader.Result, p ranking.Problem) {
 	c.command = r.commandFor(p)
 	if p.Example == nil {
 		return
+	}
+	if p.Line == nil {
+		c.place = sanitize(quotedPlace(p.Example.Failure, r.isDetailed(res)))
 	}
 	if notes := opening.Notes(p.Example.Failure); notes != nil {
 		c.note = r.formatInLine(notes[0])

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -141,6 +142,18 @@ func TestATerminalEndsWithTheCodeOfTheFirstProblem(t *testing.T) {
 
 	out = oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7)))
 	checkReport(t, out, `Saved a file ── part0/test0 .* Event log .* symptom 0 .* Hint 1 .* `+code)
+}
+
+func TestAStallWithoutACauseEndsWithItsMostFrequentPath(t *testing.T) {
+	for _, o := range []report.Options{{}, {Verbose: true}} {
+		res := withTests(0, 0)
+		f := res.Parts[0].Tests[0].Failure
+		paths := []activity.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42), pathThrough("wait", 50, 51)}
+		paths[1].Count = 76
+		f.Servers, f.Activity = 3, []grader.Activity{{Node: 3, Peer: -1, Paths: paths}}
+		checkReport(t, oneLine(renderResultForTerminal(o, res)),
+			`in send .* in retry .* 42 │ [^│]* Fix first: symptom 0 \(\S+:41; fails`)
+	}
 }
 
 func TestAHistoryWithTheCodeComesLast(t *testing.T) {
