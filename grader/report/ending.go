@@ -62,6 +62,9 @@ func (r *Report) endWithResult(res *grader.Result) {
 	if buildError != nil && !endsWithBuild {
 		c.addToSummary(r.localize(i18n.New("some code doesn't build", "部分代码无法构建")))
 	}
+	if c.isWarning && r.opts.Ending.Summary == "" && countRequestedPasses(res) == 1 {
+		c.addToSummary(r.localize(i18n.New("but 1 run proves no fix", "但 1 次运行不能证明错误已经修复")))
+	}
 	c.addToSummary(r.countMore(more))
 	if res.Status == grader.Passed && slices.IndexFunc(problems, breaksRule) > 0 {
 		c.addToSummary(r.localize(i18n.New("including a broken rule of Raft", "其中有违反 Raft 规则的问题")))
@@ -93,6 +96,14 @@ func (r *Report) closingFor(res *grader.Result) closing {
 		c.summary = sanitize(summary)
 	case res.Status == grader.Failed && countTests(res.Parts...).skipped > 0:
 		c.summary += r.localize(i18n.New(" (--all runs the rest)", "（--all 会运行其余测试）"))
+	}
+
+	// The sentences that qualify the verdict are above the first problem, so they may have left the screen.
+	if n := r.opts.Ending.HiddenTests; n > 0 {
+		c.addToSummary(r.localize(i18n.Sprintf("hidden tests not counted: %d", "未计入 %d 项隐藏的测试", n)))
+	}
+	if res.Raft.IsReference() {
+		c.addToSummary(r.localize(i18n.New("on the reference Raft", "使用参考 Raft")))
 	}
 	return c
 }

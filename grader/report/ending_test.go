@@ -120,6 +120,15 @@ func TestClosingBlock(t *testing.T) {
 	}
 }
 
+func TestTheVerdictSaysHowFarItHolds(t *testing.T) {
+	res := withTests(7)
+	pass(res)
+	res.Raft, res.Seeds = grader.ReferenceRaft, 1
+	out := renderForTerminal(report.Options{}, ending.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
+	checkReport(t, oneLine(closingBlock(out)),
+		`PASSED 10 of 30 points, hidden tests not counted: 5, on the reference Raft, but 1 run proves no fix`)
+}
+
 // checkFitsScreen checks that a closing block leaves room for code, even on a screen of 15 rows.
 func checkFitsScreen(t *testing.T, block string, columns int) {
 	t.Helper()

@@ -26,6 +26,8 @@ type Ending struct {
 	Summary string
 	// Remark is a further row for the closing block. It repeats a note that the first problem pushes off the screen.
 	Remark string
+	// HiddenTests is the number of tests that a course file hides, and that the points therefore don't cover.
+	HiddenTests int
 	// BuildError is a build error that none of the result's tests has, because a course file hides those tests.
 	BuildError *submission.Error
 }

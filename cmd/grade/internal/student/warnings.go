@@ -63,7 +63,8 @@ func (c *Commands) showResult(
 
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
-	c.FinalReport(o, ending.Ending{BuildError: g.unlistedBuildError(res)}).Result(withElapsed(shown, time.Since(c.Started)))
+	end := ending.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res)}
+	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
 		return nil, 0, cli.NoVerdict(err)
 	}

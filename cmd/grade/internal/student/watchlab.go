@@ -96,6 +96,7 @@ func (s *labWatch) text() string {
 	o := s.options()
 	o.Ending = &ending.Ending{
 		Out: &last, Command: s.c.CommandLine(), Remark: s.summarizeChange(), BuildError: s.last.unlisted,
+		HiddenTests: s.last.hidden,
 	}
 	switch r := report.New(&b, o); {
 	case s.last.err != nil:
