@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/facts/linerole"
@@ -126,11 +127,17 @@ func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
 
 		passed := &res.Parts[0].Tests[1]
 		passed.Status, passed.Failure = grader.Passed, nil
-		passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*second}}}
+		passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*second}, WrongSteps: stepsOf(second)}}
+		res.Parts[0].Tests[0].Runs = []grader.RunResult{{Status: grader.Failed, WrongSteps: stepsOf(first)}}
 		if got := len(ranking.Problems(res)); got != c.want {
 			t.Errorf("with advice for %s in %s: got %d problems, want %d", c.rule, c.function, got, c.want)
 		}
 	}
+}
+
+// stepsOf returns the wrong step that c locates.
+func stepsOf(c *grader.Cause) []grader.WrongStep {
+	return []grader.WrongStep{{Rule: observer.Rule(c.Rule), What: c.What}}
 }
 
 func TestOnlyAStackFrameIsACaller(t *testing.T) {
