@@ -209,8 +209,9 @@ func (r *Report) addProblem(c *closing, res *grader.Result, p ranking.Problem) {
 		c.effect = "" // it would only name that test
 	}
 	c.next = r.debugCommand(p.Example)
-	if c.next != "" && !r.isComplete(res) && r.opts.Ending.Summary == "" {
-		c.command = "" // the student has just run this test alone
+	ranAlone := !r.isComplete(res) && r.opts.Ending.Summary == ""
+	if c.next != "" && (ranAlone || c.command == r.opts.Ending.Command) {
+		c.command = "" // it would repeat what the student has just done
 	}
 }
 
@@ -229,7 +230,8 @@ func (r *Report) endWithBuildError(e *submission.Error) {
 	end := r.writingTo(r.opts.Ending.Out)
 	end.writeBuildError(e, true)
 
-	c := closing{verdict: verdict{r.msg.someFailed, r.localize(i18n.New("no tests ran", "没有运行任何测试")), r.style.bad}}
+	summary := r.localize(i18n.New("the code doesn't build", "代码无法构建"))
+	c := closing{verdict: verdict{r.msg.someFailed, summary, r.style.bad}}
 	more := r.addBuildError(&c, e)
 	c.addToSummary(r.countMore(more))
 	end.writeClosing(c)

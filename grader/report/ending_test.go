@@ -174,6 +174,15 @@ func TestAHistoryWithTheCodeComesLast(t *testing.T) {
 	}
 }
 
+func TestFoldedAdviceNamesABrokenRuleAndHasACommand(t *testing.T) {
+	res := withTests(7, 8, 9)
+	failing := res.Parts[0].Tests[0]
+	pass(res)
+	res.Status, res.Parts[0].Tests[0] = grader.Failed, failing
+	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)),
+		`Problems 2-3: Advice .* including a broken rule .* More details: grade --run part0/test1 --seed 9`)
+}
+
 func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
 	out := renderResultForTerminal(report.Options{Verbose: true}, withTests(7, 7, 8, 7, 8))
 	if rows, explanations := strings.Count(out, "  FAIL  "), strings.Count(out, "Event log"); rows != 5 || explanations != 2 {
@@ -184,5 +193,5 @@ func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
 func TestTheFirstBuildErrorComesLast(t *testing.T) {
 	out := renderForTerminal(report.Options{}, ending.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
 	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) Run it: grade 'my lab' `+
-		`FAILED no tests ran, 2 more problems above$`)
+		`FAILED the code doesn't build, 2 more problems above$`)
 }

@@ -8,6 +8,7 @@ package report
 //	  raft/apply.go:39, in applier
 //	  More details: grade --run agreement/unread --seed 1 --seeds 1
 //	Problems 3-5: Advice that costs no points. Add -v to read it.
+//	  More details: grade --run election/initial --seed 1 --seeds 1
 
 import (
 	"fmt"
@@ -76,7 +77,7 @@ func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, f
 		case explains:
 		case p.Race != nil:
 			r.writeRacesCommand(res.Races())
-		case folded == nil && !isDetailed:
+		case folded != nil || !isDetailed:
 			r.writeCommand(r.msg.moreDetails, r.commandFor(p))
 		}
 	}
@@ -117,11 +118,15 @@ const (
 
 // writeUnexplained writes one row for the failing tests that belong to no problem.
 func (r *Report) writeUnexplained(tests []*grader.TestResult, isComplete bool) {
-	text := i18n.New("1 more test fails. Run it alone to look for its cause.",
-		"另有 1 项测试失败。单独运行它，可以查找原因。")
+	text := i18n.New("1 more test fails.", "另有 1 项测试失败。")
+	next := i18n.New(" Run it alone to look for its cause.", "单独运行它，可以查找原因。")
 	if len(tests) > 1 {
-		text = i18n.Sprintf("%d more tests fail. Run one alone to look for its cause.",
-			"另有 %d 项测试失败。单独运行其中一项，可以查找原因。", len(tests))
+		text = i18n.Sprintf("%d more tests fail.", "另有 %d 项测试失败。", len(tests))
+		next = i18n.New(" Run one alone to look for its cause.", "单独运行其中一项，可以查找原因。")
+	}
+	command := r.replayCommand(tests[0])
+	if command != "" {
+		text = text.Add(next)
 	}
 	r.writeLabeled("", r.localize(i18n.New("Not explained: ", "未查明原因：")), r.localize(text), r.style.bad)
 
@@ -132,7 +137,7 @@ func (r *Report) writeUnexplained(tests []*grader.TestResult, isComplete bool) {
 	} else {
 		r.writeText("  ", r.msg.joinAtMost(maxUnexplainedNames, fullNames(tests)), r.style.plain)
 	}
-	r.writeCommand(r.msg.moreDetails, r.replayCommand(tests[0]))
+	r.writeCommand(r.msg.moreDetails, command)
 }
 
 // failuresOf returns the failures of the tests that count.
@@ -183,6 +188,10 @@ func (r *Report) foldedAt(res *grader.Result, problems []ranking.Problem, i int)
 // writeFolded writes one row for several data races or pieces of advice, the first of which has the index i.
 func (r *Report) writeFolded(problems []ranking.Problem, i int) {
 	text := i18n.New("Advice that costs no points. Add -v to read it.", "不扣分的建议。加上 -v 可查看。")
+	if slices.ContainsFunc(problems, breaksRule) {
+		text = i18n.New("Advice that costs no points, including a broken rule of Raft. Add -v to read it.",
+			"不扣分的建议，其中有违反 Raft 规则的问题。加上 -v 可查看。")
+	}
 	if problems[0].Race != nil {
 		var races []grader.Race
 		for _, p := range problems {

@@ -98,6 +98,7 @@ func TestManyUnexplainedFailuresShareARow(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res),
 		`^Problem: symptom 0`, `Not explained: 12 more tests fail.* part0/test1, .*test10 and 2 more More details`)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `part0/test12: symptom 12`)
+	checkReport(t, renderUnwrapped(report.Options{HideSeeds: true}, res), `12 more tests fail`, `!Run one alone`)
 }
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {

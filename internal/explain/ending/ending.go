@@ -20,6 +20,7 @@ type Ending struct {
 	// between the rest of the report and this part.
 	Out io.Writer
 	// Command is the command line that the user typed. It repeats a problem that has no run, such as a build error.
+	// It is empty for a command that is still running.
 	Command string
 	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points either.
 	// It is for a command that runs too few tests for a grade.

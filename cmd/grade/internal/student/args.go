@@ -49,6 +49,11 @@ func isCourseTest(lab *grader.Lab, word string) bool {
 	return goTestName.MatchString(word) && grader.Spec{Match: regexp.MustCompile("(?i)^" + word + "$")}.Check(lab) == nil
 }
 
+// matchesGoTest reports whether "--run word" selects a test of the lab by a part of its name in the MIT course.
+func matchesGoTest(lab *grader.Lab, word string) bool {
+	return goTestName.MatchString(word) && grader.Spec{Match: regexp.MustCompile("(?i)" + word)}.Check(lab) == nil
+}
+
 // exactPattern returns a value for --run that matches a single test of the part p. The parameter `typed` is the part's
 // name as the user typed it. The pattern normally uses p.Name instead. But it keeps an alias such as 5A if the alias
 // means different parts in different years of the MIT course.
@@ -170,7 +175,7 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 		return c.DidYouMean("--hints 3")
 	case word == "test" || word == "./...":
 		return strings.TrimSpace(c.DidYouMean(""))
-	case strings.HasPrefix(word, "Test"):
+	case matchesGoTest(lab, word):
 		return c.DidYouMean("--run " + word)
 	case strings.EqualFold(strings.TrimRight(word, "0123456789"), "lab"):
 		// A word such as lab3 refers to an assignment. It is not a typo of the command "grade lab".

@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 )
 
@@ -31,6 +32,20 @@ func TestRunPattern(t *testing.T) {
 		}
 		if got := re.MatchString(c.name); got != c.want {
 			t.Errorf("--run %s matches %s: %v", c.run, c.name, got)
+		}
+	}
+}
+
+func TestOnlyAMatchingPatternIsSuggested(t *testing.T) {
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c := &Commands{Session: new(cli.Session)}
+	for word, want := range map[string]string{"TestInitial": c.DidYouMean("--run TestInitial"), "TestNope": ""} {
+		if got := c.suggest(lab, word); got != want {
+			t.Errorf("%s: got %q, want %q", word, got, want)
 		}
 	}
 }

@@ -95,7 +95,7 @@ func (s *labWatch) text() string {
 	var b, last strings.Builder
 	o := s.options()
 	o.Ending = &ending.Ending{
-		Out: &last, Command: s.c.CommandLine(), Remark: s.summarizeChange(), BuildError: s.last.unlisted,
+		Out: &last, Remark: s.summarizeChange(), BuildError: s.last.unlisted,
 		HiddenTests: s.last.hidden,
 	}
 	switch r := report.New(&b, o); {
