@@ -100,7 +100,7 @@ func (r *Report) closingRows(c closing) (rows []closingRow) {
 	}
 	addCommand(i18n.New("Run it:", "重现："), c.command)
 	addCommand(i18n.New("Next:", "下一步："), c.next)
-	if remark := r.opts.Ending.Remark; remark != "" && c.title != "" {
+	if remark := r.end.Remark; remark != "" && c.title != "" {
 		addText(i18n.Text{}, sanitize(remark))
 	}
 

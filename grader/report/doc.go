@@ -11,8 +11,8 @@
 // problems. It explains the first one, and gives each other one a row with its place and a command. A verbose report
 // explains every problem.
 //
-// A file is read from the top, so a report begins with the first problem. A terminal keeps only the last rows, so with
-// Options.Ending the report ends with that problem's code, and a block with its title, a command and the verdict.
+// A file is read from the top, so a report begins with the first problem. A terminal keeps only the last rows, so the
+// grade command ends with that problem's code, and a block with its title, a command and the verdict.
 //
 // The grader can prove that a server broke a rule, but not which line is wrong. So a heading names a mistake only if it
 // is proven, and the quoted code is a path to read. Hints that name a likely cause can mislead students, and the grade

@@ -1,6 +1,6 @@
 package report
 
-// This file orders a report for a terminal, which keeps only the last rows on the screen (see Options.Ending). The
+// This file orders a report for a terminal, which keeps only the last rows on the screen (see package ending). The
 // points and the other problems come first. The first problem follows, with its code last, and then the closing block.
 
 import (
@@ -30,12 +30,12 @@ func (r *Report) endWithResult(res *grader.Result) {
 	problems := r.withChosenExample(ranking.Problems(res))
 	withheld := failuresOf(res)
 	r = r.skippingWithheld(withheld)
-	if r.opts.Ending.Summary == "" {
+	if r.end.Summary == "" {
 		r.writeOverview(res)
 	}
 
 	// A failing test comes before a build error, because it belongs to an earlier part of the lab.
-	buildError := cmp.Or(advice.BuildError(res), r.opts.Ending.BuildError)
+	buildError := cmp.Or(advice.BuildError(res), r.end.BuildError)
 	endsWithBuild := buildError != nil && ranking.FixFirst(res) == nil
 	others := 1 // the index of the first problem that doesn't end the report
 	if endsWithBuild {
@@ -45,7 +45,7 @@ func (r *Report) endWithResult(res *grader.Result) {
 	}
 	r.writeProblems(res, problems, others)
 
-	end := r.writingTo(r.opts.Ending.Out)
+	end := r.writingTo(r.end.Out)
 	c := r.closingFor(res)
 	more := len(problems) - others
 	switch {
@@ -62,7 +62,7 @@ func (r *Report) endWithResult(res *grader.Result) {
 	if buildError != nil && !endsWithBuild {
 		c.addToSummary(r.localize(i18n.New("some code doesn't build", "部分代码无法构建")))
 	}
-	if c.isWarning && r.opts.Ending.Summary == "" && countRequestedPasses(res) == 1 {
+	if c.isWarning && r.end.Summary == "" && countRequestedPasses(res) == 1 {
 		c.addToSummary(r.localize(i18n.New("but 1 run proves no fix", "但 1 次运行不能证明错误已经修复")))
 	}
 	c.addToSummary(r.countMore(more))
@@ -91,7 +91,7 @@ func (r *Report) writeOverview(res *grader.Result) {
 // closingFor returns a closing block that has only the verdict of res.
 func (r *Report) closingFor(res *grader.Result) closing {
 	c := closing{verdict: r.verdictOf(res), took: r.formatDuration(res)}
-	switch summary := r.opts.Ending.Summary; {
+	switch summary := r.end.Summary; {
 	case summary != "":
 		c.summary = sanitize(summary)
 	case res.Status == grader.Failed && countTests(res.Parts...).skipped > 0:
@@ -99,7 +99,7 @@ func (r *Report) closingFor(res *grader.Result) closing {
 	}
 
 	// The sentences that qualify the verdict are above the first problem, so they may have left the screen.
-	if n := r.opts.Ending.HiddenTests; n > 0 {
+	if n := r.end.HiddenTests; n > 0 {
 		c.addToSummary(r.localize(i18n.Sprintf("hidden tests not counted: %d", "未计入 %d 项隐藏的测试", n)))
 	}
 	if res.Raft.IsReference() {
@@ -209,15 +209,15 @@ func (r *Report) addProblem(c *closing, res *grader.Result, p ranking.Problem) {
 		c.effect = "" // it would only name that test
 	}
 	c.next = r.debugCommand(p.Example)
-	ranAlone := !r.isComplete(res) && r.opts.Ending.Summary == ""
-	if c.next != "" && (ranAlone || c.command == r.opts.Ending.Command) {
+	ranAlone := !r.isComplete(res) && r.end.Summary == ""
+	if c.next != "" && (ranAlone || c.command == r.end.Command) {
 		c.command = "" // it would repeat what the student has just done
 	}
 }
 
 // addBuildError puts the first error of e into a closing block. It returns the number of other errors.
 func (r *Report) addBuildError(c *closing, e *submission.Error) (others int) {
-	c.title, c.command = r.buildHeadline(e), r.opts.Ending.Command
+	c.title, c.command = r.buildHeadline(e), r.end.Command
 	if len(e.Problems) == 0 {
 		return 0
 	}
@@ -227,7 +227,7 @@ func (r *Report) addBuildError(c *closing, e *submission.Error) (others int) {
 
 // endWithBuildError implements Error for a terminal, if the student's code is at fault.
 func (r *Report) endWithBuildError(e *submission.Error) {
-	end := r.writingTo(r.opts.Ending.Out)
+	end := r.writingTo(r.end.Out)
 	end.writeBuildError(e, true)
 
 	summary := r.localize(i18n.New("the code doesn't build", "代码无法构建"))
@@ -239,8 +239,8 @@ func (r *Report) endWithBuildError(e *submission.Error) {
 
 // endWithRaces implements Races for a terminal.
 func (r *Report) endWithRaces(list []grader.Race) {
-	end := r.writingTo(r.opts.Ending.Out)
-	c := closing{verdict: verdict{summary: sanitize(r.opts.Ending.Summary), style: r.style.plain}}
+	end := r.writingTo(r.end.Out)
+	c := closing{verdict: verdict{summary: sanitize(r.end.Summary), style: r.style.plain}}
 	if len(list) > 0 {
 		r.listRaces(list[1:])
 		end.writeSection(r.localize(list[0].Title()), "")

@@ -18,12 +18,11 @@ import (
 // renderForTerminal returns the output of write, with a note of the command between the report and its ending.
 func renderForTerminal(o report.Options, e ending.Ending, write func(*report.Report)) string {
 	var out, last strings.Builder
-	e.Out, e.Command = &last, "grade 'my lab'"
-	o.Ending = &e
+	e.Writer, e.Out, e.Command = &out, &last, "grade 'my lab'"
 	o.Replay = func(t *grader.TestResult) string {
 		return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", t.Part, t.Name, t.Failure.Seed)
 	}
-	write(report.New(&out, o))
+	write(report.New(&e, o))
 	return out.String() + "Saved a file\n" + last.String()
 }
 

@@ -51,7 +51,7 @@ func (r *Report) Error(err error) {
 	switch {
 	case errors.Is(err, context.Canceled):
 		r.writeHeadline(r.msg.cancelled)
-	case errors.As(err, &be) && CauseOf(err) == Build && r.opts.Ending != nil:
+	case errors.As(err, &be) && CauseOf(err) == Build && r.end != nil:
 		r.endWithBuildError(be)
 	case errors.As(err, &be):
 		r.writeBuildError(be, false)

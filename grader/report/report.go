@@ -50,9 +50,6 @@ type Options struct {
 	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
 	// student's lab and folder.
 	WithFlags func(command string) string
-	// Ending, if not nil, orders the output of [Report.Result], [Report.Races] and [Report.Error] for a terminal: the
-	// first problem comes last, followed by a closing block. It serves the grade command, and its type is internal.
-	Ending *ending.Ending
 }
 
 // A Report renders results and errors to an io.Writer, with fixed [Options].
@@ -62,6 +59,9 @@ type Report struct {
 	msg   *messages
 	style palette
 	glyph glyphs
+
+	// end is set if the Report was created for a terminal, which gets the first problem last (see package ending).
+	end *ending.Ending
 
 	// brief is set during [Report.Brief], which omits unhelpful stacks, events and waits even if opts.Verbose is set.
 	brief bool
@@ -96,7 +96,8 @@ func New(w io.Writer, o Options) *Report {
 	if o.ASCII {
 		g = asciiGlyphs
 	}
-	return &Report{w: w, opts: o, msg: messagesIn(o.Lang), style: newPalette(o.Color), glyph: g}
+	end, _ := w.(*ending.Ending)
+	return &Report{w: w, opts: o, msg: messagesIn(o.Lang), style: newPalette(o.Color), glyph: g, end: end}
 }
 
 func (r *Report) printf(format string, args ...any) {

@@ -1,7 +1,7 @@
 // Package ending describes how a command wants its report to end.
 //
-// A file is read from the top, but a terminal keeps only the last rows on the screen. So the grade command passes an
-// [Ending] to package report, which then writes the first problem last, and closes with a short block:
+// A file is read from the top, but a terminal keeps only the last rows on the screen. So the grade command gives
+// package report an [Ending] as its writer. The report then has the first problem last, and closes with a short block:
 //
 //	Fix first: The vote isn't saved in time (raft/election.go:41; fails 6 tests)
 //	Run it:    grade --run persistence/crash_points --seed 2 --seeds 1
@@ -14,8 +14,11 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// An Ending holds what only the command knows about the end of its report. Its texts are in the report's language.
+// An Ending is the destination of a report in a terminal. It holds what only the command knows about the end of that
+// report. Its texts are in the report's language.
 type Ending struct {
+	// Writer receives everything that precedes the first problem.
+	io.Writer
 	// Out receives the first problem and the closing block. If it is a buffer, the command can print its own notes
 	// between the rest of the report and this part.
 	Out io.Writer

@@ -10,11 +10,10 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
-// FinalReport returns the Report with which a command ends. It sets e.Out and e.Command.
+// FinalReport returns the Report with which a command ends. It sets e.Writer, e.Out and e.Command.
 func (c *Session) FinalReport(o report.Options, e ending.Ending) *report.Report {
-	e.Out, e.Command = &c.ending, c.CommandLine()
-	o.Ending = &e
-	return c.Report(c.HumanOutput(), o)
+	e.Writer, e.Out, e.Command = c.HumanOutput(), &c.ending, c.CommandLine()
+	return report.New(&e, c.WithStyle(e.Writer, o))
 }
 
 // WriteEnding prints the part of the final report that was held back. ExitCode calls it, so a command needs it only if

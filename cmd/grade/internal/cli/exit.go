@@ -59,8 +59,8 @@ func (c *Session) ExitCode(err error) int {
 		if c.JSON {
 			c.Stdout.Write(report.ErrorJSON(err))
 		} else {
-			end := &ending.Ending{Out: c.Stderr, Command: c.CommandLine()}
-			c.Report(c.Stderr, report.Options{Ending: end}).Error(err)
+			end := &ending.Ending{Writer: c.Stderr, Out: c.Stderr, Command: c.CommandLine()}
+			report.New(end, c.WithStyle(c.Stderr, report.Options{})).Error(err)
 		}
 
 		switch report.CauseOf(err) {

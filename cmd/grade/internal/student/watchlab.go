@@ -93,16 +93,14 @@ func (s *labWatch) navigate(key rune) error {
 // omits the points, which the student could mistake for the full grade.
 func (s *labWatch) text() string {
 	var b, last strings.Builder
-	o := s.options()
-	o.Ending = &ending.Ending{
-		Out: &last, Remark: s.summarizeChange(), BuildError: s.last.unlisted,
-		HiddenTests: s.last.hidden,
+	end := &ending.Ending{
+		Writer: &b, Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
 	}
-	switch r := report.New(&b, o); {
+	switch r := report.New(end, s.options()); {
 	case s.last.err != nil:
 		r.Error(s.last.err)
 	case s.last.retried && s.last.testToFix() != nil:
-		o.Ending.Summary = s.c.Tr("Tests that still fail: %d", "仍然失败的测试：%d 项", len(ranking.FailingTests(s.last.res)))
+		end.Summary = s.c.Tr("Tests that still fail: %d", "仍然失败的测试：%d 项", len(ranking.FailingTests(s.last.res)))
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
 		s.last.change.Write(&b, s.options())
 	case s.hasWholeResult():
