@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,6 +100,13 @@ func TestManyUnexplainedFailuresShareARow(t *testing.T) {
 		`^Problem: symptom 0`, `Not explained: 12 more tests fail.* part0/test1, .*test10 and 2 more More details`)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `part0/test12: symptom 12`)
 	checkReport(t, renderUnwrapped(report.Options{HideSeeds: true}, res), `12 more tests fail`, `!Run one alone`)
+}
+
+func TestAPageGetsTheNamesOfUnexplainedFailures(t *testing.T) {
+	got := ranking.UnexplainedNames(withTests(0, 7, 0))
+	if want := []string{"part0/test0", "part0/test2"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {

@@ -88,6 +88,14 @@ func Unexplained(res *grader.Result) []*grader.TestResult {
 	return tests
 }
 
+// UnexplainedNames returns the names of the [Unexplained] tests, as "part/test".
+func UnexplainedNames(res *grader.Result) (names []string) {
+	for _, t := range Unexplained(res) {
+		names = append(names, fullName(t))
+	}
+	return names
+}
+
 // splitFailures returns the problems that fail tests, including extra tests, and the tests that belong to none.
 func splitFailures(res *grader.Result) (problems []Problem, unexplained []*grader.TestResult) {
 	problems = []Problem{}

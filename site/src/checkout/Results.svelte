@@ -202,6 +202,7 @@
   <ProblemList
     {lang}
     {problems}
+    unexplained={analysis?.unexplained}
     shown={problemOf(problems, shownTest)}
     busy={session.busy}
     {ongo}

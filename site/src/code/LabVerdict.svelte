@@ -193,6 +193,7 @@
     {grading}
     {lab}
     {problems}
+    unexplained={review?.result.unexplained}
     {stale}
     {expanded}
     {ongo}

@@ -27,6 +27,8 @@
     grading: Grading;
     lab: Lab | undefined;
     problems: ReportProblem[];
+    /** The failed tests that belong to no problem. */
+    unexplained: string[] | undefined;
     /** Whether the code was edited after the grading. */
     stale: boolean;
     /**
@@ -43,8 +45,20 @@
     /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
   }
-  let { lang, grading, lab, problems, stale, expanded, oncause, ongo, onrun, controller, onmoment }: Props =
-    $props();
+  let {
+    lang,
+    grading,
+    lab,
+    problems,
+    unexplained,
+    stale,
+    expanded,
+    oncause,
+    ongo,
+    onrun,
+    controller,
+    onmoment,
+  }: Props = $props();
   const { runs, outcomes, traces, verdict, earlyCause, earlyRun } = $derived(grading);
   /** The titles of the lab's tests, by full name ("part/test"). */
   const titles = $derived(
@@ -161,7 +175,16 @@
     {/key}
   {/if}
 </div>
-<ProblemList {lang} {problems} shown={shownProblem} busy={!grading.races} {ongo} onshow={choose} {onrun} />
+<ProblemList
+  {lang}
+  {problems}
+  {unexplained}
+  shown={shownProblem}
+  busy={!grading.races}
+  {ongo}
+  onshow={choose}
+  {onrun}
+/>
 
 <style>
   .explained {

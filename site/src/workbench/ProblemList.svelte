@@ -12,6 +12,8 @@
   interface Props {
     lang: Lang;
     problems: ReportProblem[];
+    /** The failed tests that belong to no problem, because their causes are unknown. They share one row. */
+    unexplained?: string[] | undefined;
     /** The problem that the page explains. It gets no row. */
     shown?: ReportProblem | undefined;
     /** Whether more problems may still arrive. */
@@ -25,7 +27,17 @@
     /** Reruns the test that exposed a race. */
     onrun?: (test: string, seed: number) => void;
   }
-  let { lang, problems, shown, busy, showsEffects = true, ongo, onshow, onrun }: Props = $props();
+  let {
+    lang,
+    problems,
+    unexplained = [],
+    shown,
+    busy,
+    showsEffects = true,
+    ongo,
+    onshow,
+    onrun,
+  }: Props = $props();
   const m = $derived(codeMessages(lang));
 
   /** The rows that the student has folded or unfolded. */
@@ -76,6 +88,16 @@
       </div>
     {/if}
   {/each}
+  {#if unexplained.length > 0}
+    <div class="unexplained">
+      <p><b>{m.notExplained}</b>{m.moreTestsFail(unexplained.length)}</p>
+      <p class="names">
+        {#each unexplained as test (test)}
+          <button type="button" class="link" onclick={() => onshow?.(test)}>{test}</button>
+        {/each}
+      </p>
+    </div>
+  {/if}
 </div>
 
 {#snippet sentence(text: string | undefined)}
@@ -85,23 +107,28 @@
 {/snippet}
 
 <style>
-  .listed {
+  .listed,
+  .unexplained {
     margin-block: 0.4rem;
     padding-inline-start: 0.6rem;
     border-inline-start: 3px solid var(--now);
     font-size: var(--s1);
     overflow-wrap: anywhere;
   }
-  .fails {
+  .fails,
+  .unexplained {
     border-color: var(--broken);
   }
-  .listed :global(p) {
+  .listed :global(p),
+  .unexplained p {
     margin: 0;
   }
-  .listed :global(button) {
+  .listed :global(button),
+  .names button {
     min-block-size: 24px;
   }
-  .listed :global(:is(.choose, .again)) {
+  .listed :global(:is(.choose, .again)),
+  .names button {
     padding: 0;
     color: inherit;
     background: none;
@@ -110,6 +137,11 @@
     font-weight: 700;
     text-decoration: underline;
     cursor: pointer;
+  }
+  .names {
+    display: flex;
+    flex-wrap: wrap;
+    column-gap: 0.8rem;
   }
   .effect {
     color: var(--quiet);

@@ -288,9 +288,9 @@ test('a dropped folder gets the terminal’s report, and each run reads it again
   assertSameReport(failed, dir, '3A');
   assert.deepEqual(await findAxeViolations(page), []);
 
-  await page.getByLabel('All failures in full').check();
+  await page.getByLabel('All problems in full').check();
   assert.match(await readReport(page), /^ {2}FAIL +election\//m);
-  await page.getByLabel('All failures in full').uncheck();
+  await page.getByLabel('All problems in full').uncheck();
 
   appendFileSync(`${dir}/src/raft1/raft.go`, '\nvar mistake int = "<b>text</b>"\n');
   assert.match(await runPart(page, '3A'), /src\/raft1\/raft\.go:\d+.*var mistake int = "<b>text<\/b>"/s);
