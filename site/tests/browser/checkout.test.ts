@@ -72,17 +72,18 @@ function grade(dir: string, ...args: string[]): string {
 }
 
 /**
- * Asserts that the grade command prints the same lines, commands and verdict. Their order differs, because the command
- * ends with the first problem and a closing block.
+ * Asserts that the grade command prints the same lines, each as often, and the same commands and verdict. Their order
+ * differs, because the page begins with the first problem, and the command ends with it and a closing block.
  */
 function assertSameReport(shown: string, dir: string, ...args: string[]): void {
   const report = grade(dir, ...args);
   const closing = report.slice(report.lastIndexOf('\n\n'));
   const [verdictLine, verdict] = /^ +((?:PASSED|FAILED).*?)(?: {2}[\d.]+ s)?$/m.exec(shown)!;
   assert.ok(closing.replace(/\s+/g, ' ').includes(verdict!.replace(/\s+/g, ' ')), closing);
+  if (verdict!.startsWith('FAILED')) assert.match(shown.trimStart(), /^(Problem( 1 of \d+)?:|──) /);
 
   const withoutLabel = (line: string) => line.replace(/^ *(More details|Reproduce|Run it|Next): +/, '');
-  const linesOf = (text: string) => new Set(text.split('\n').filter(Boolean).map(withoutLabel));
+  const linesOf = (text: string) => text.split('\n').filter(Boolean).map(withoutLabel).sort();
   const commands = closing.match(/^(Run it|Next): .*/gm) ?? [];
   assert.deepEqual(
     linesOf(shown.replace(verdictLine, '')),
