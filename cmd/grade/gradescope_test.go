@@ -118,8 +118,8 @@ hide_seeds = true
 	const onTime = `{"id": 1, "created_at": "2026-09-30T14:22:32.365935-07:00", "assignment": {"due_date": "2999-10-01T00:00:00.000000-07:00", "late_due_date": null, "total_points": "20.0"}, "users": [{"email": "a@b.c", "id": 1, "name": "A"}]}`
 
 	got := grade("example-bug", onTime)
-	if got["score"] == nil || got["score"].(float64) >= 20 || got["score"].(float64) < 15 {
-		t.Errorf("a bug: score %v", got["score"])
+	if score, _ := got["score"].(float64); score < 15 || score >= 20 {
+		t.Errorf("a bug: got the score %v, want at least 15 and less than 20", got["score"])
 	}
 	hidden := 0
 	for _, x := range got["tests"].([]any) {

@@ -71,9 +71,15 @@ func TestEraseFromQueue(t *testing.T) {
 		cmd.Stdin = strings.NewReader(step.answer)
 		out, _ := cmd.CombinedOutput()
 		inputs, results := count("RAFTLAB_inputs"), count("RAFTLAB_results")
-		if cmd.ProcessState.ExitCode() != step.exit || !strings.Contains(string(out), step.says) ||
-			inputs != step.inputs || results != step.results {
-			t.Fatalf("%+v: %v, %d inputs and %d results\n%s", step, cmd.ProcessState, inputs, results, out)
+		if code := cmd.ProcessState.ExitCode(); code != step.exit {
+			t.Fatalf("%+v: got the exit code %d, want %d\n%s", step, code, step.exit, out)
+		}
+		if !strings.Contains(string(out), step.says) {
+			t.Fatalf("%+v: want %q in:\n%s", step, step.says, out)
+		}
+		if inputs != step.inputs || results != step.results {
+			t.Fatalf("%+v: got %d inputs and %d results, want %d and %d\n%s",
+				step, inputs, results, step.inputs, step.results, out)
 		}
 	}
 }

@@ -223,9 +223,14 @@ func twoWorkersShareABatch(t *testing.T, c *classroom) {
 		<-w.ended
 		n := strings.Count(w.output(), ": started\n")
 		total += n
-		if n == 0 || w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted ||
-			!strings.Contains(w.output(), "stopped. Another worker takes over") {
-			t.Errorf("%v\n%s", w.status, w.output())
+		if n == 0 {
+			t.Errorf("a worker started no grading:\n%s", w.output())
+		}
+		if w.cmd.ProcessState.ExitCode() != cli.ExitInterrupted {
+			t.Errorf("got %v, want the exit code %d:\n%s", w.status, cli.ExitInterrupted, w.output())
+		}
+		if want := "stopped. Another worker takes over"; !strings.Contains(w.output(), want) {
+			t.Errorf("want %q in:\n%s", want, w.output())
 		}
 	}
 	if total != len(c.records) {

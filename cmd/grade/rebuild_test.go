@@ -1,13 +1,14 @@
 package main
 
 import (
-	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
@@ -143,11 +144,13 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 				t.Errorf("%s: %s is another run:\n%s", r.name, name, out[max(0, len(out)-400):])
 			}
 			_, is := saved(command, env, filepath.Join(dir, "again"), filepath.Join(dir, name), tests[name])
-			if is.Hash != was.Hash || is.Module != was.Module || is.Property != was.Property ||
-				is.Message != was.Message || is.Time != was.Time {
-				a, _ := json.Marshal(was)
-				b, _ := json.Marshal(is)
-				t.Errorf("%s: %s was graded as\n%s\nand is now\n%s", r.name, name, a, b)
+			identity := func(r grader.Reproducer) map[string]any {
+				return map[string]any{
+					"hash": r.Hash, "module": r.Module, "property": r.Property, "message": r.Message, "time": r.Time,
+				}
+			}
+			if diff := cmp.Diff(identity(was), identity(is)); diff != "" {
+				t.Errorf("%s: %s is graded differently (-was +is):\n%s", r.name, name, diff)
 			}
 		}
 		t.Logf("%s: %d saved failures and gradings are the same", r.name, len(first))

@@ -42,8 +42,14 @@ func TestAFruitlessSearchMovesOnToOtherTests(t *testing.T) {
 			}
 			return nil
 		})
-		if got := report.FixFirst(res).Name; err != nil || got != c.fixFirst || strings.Join(searched, " ") != c.searched {
-			t.Errorf("%+v: searched %v and chose %s, error %v", c, searched, got, err)
+		if err != nil {
+			t.Errorf("%+v: %v", c, err)
+		}
+		if got := report.FixFirst(res).Name; got != c.fixFirst {
+			t.Errorf("%+v: chose %s, want %s", c, got, c.fixFirst)
+		}
+		if got := strings.Join(searched, " "); got != c.searched {
+			t.Errorf("%+v: searched %q, want %q", c, got, c.searched)
 		}
 	}
 }

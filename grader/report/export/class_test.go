@@ -54,20 +54,38 @@ func sampleClass(lang string) []*Sheet {
 
 func TestClassReport(t *testing.T) {
 	c := ClassOf("Raft", sampleClass("en"))
-	if c.Graded != 19 || c.Full != 13 || c.Median != 10 || len(c.Mistakes) != 2 || len(c.Help) != 6 || c.Help[0].Student != "s19" {
-		t.Errorf("%+v", c)
+	if c.Graded != 19 || c.Full != 13 {
+		t.Errorf("got %d graded students and %d with full points, want 19 and 13", c.Graded, c.Full)
 	}
-	if m := c.Mistakes[0]; len(m.Students) != 5 || m.Player != "students/s00/feedback.html" || len(m.Explain) != 2 {
-		t.Errorf("%+v", m)
+	if c.Median != 10 {
+		t.Errorf("got the median %v, want 10", c.Median)
+	}
+	if len(c.Mistakes) != 2 || len(c.Help) != 6 {
+		t.Fatalf("got %d mistakes and %d students who need help, want 2 and 6", len(c.Mistakes), len(c.Help))
+	}
+	if got := c.Help[0].Student; got != "s19" {
+		t.Errorf("%s needs help most, want s19", got)
+	}
+	if m := c.Mistakes[0]; len(m.Students) != 5 || len(m.Explain) != 2 {
+		t.Errorf("the first mistake has %d students and %d explanations, want 5 and 2", len(m.Students), len(m.Explain))
+	}
+	if got, want := c.Mistakes[0].Player, "students/s00/feedback.html"; got != want {
+		t.Errorf("got the player %s, want %s", got, want)
 	}
 	if l := c.Lecture(); len(l) != 1 || l[0].Property != "Election Safety, §5.2" {
 		t.Errorf("%+v", l)
 	}
-	if len(c.Better) != 1 || c.Better[0].Student != "s01" || len(c.Worse) != 0 {
-		t.Errorf("better %+v, worse %+v", c.Better, c.Worse)
+	if len(c.Better) != 1 || c.Better[0].Student != "s01" {
+		t.Errorf("got better: %+v, want only s01", c.Better)
 	}
-	if len(c.Tests) != 2 || c.Tests[0].N != 14 || c.Tests[0].Of != 19 {
-		t.Errorf("%+v", c.Tests)
+	if len(c.Worse) != 0 {
+		t.Errorf("got worse: %+v, want nobody", c.Worse)
+	}
+	if len(c.Tests) != 2 {
+		t.Fatalf("got %d tests, want 2", len(c.Tests))
+	}
+	if bar := c.Tests[0]; bar.N != 14 || bar.Of != 19 {
+		t.Errorf("%d of %d students pass the first test, want 14 of 19", bar.N, bar.Of)
 	}
 
 	var b bytes.Buffer

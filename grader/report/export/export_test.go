@@ -27,6 +27,8 @@ import (
 	east "github.com/yuin/goldmark/extension/ast"
 	"github.com/yuin/goldmark/text"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -397,8 +399,13 @@ func TestAnnotationsComeBack(t *testing.T) {
 		}
 		a := annotation{level: "error", title: s, message: s, file: "lab/" + s, line: 3}
 		c, ok := readCommand(strings.TrimSuffix(a.command(), "\n"))
-		if !ok || c.data != sanitize(s) || c.props["file"] != safeLine("lab/"+s) || c.props["title"] != safeLine(s) {
-			t.Errorf("%q came back as %+v", s, c)
+		if !ok {
+			t.Errorf("%q: can't read the command %q", s, a.command())
+			continue
+		}
+		want := []string{sanitize(s), safeLine("lab/" + s), safeLine(s)}
+		if diff := cmp.Diff(want, []string{c.data, c.props["file"], c.props["title"]}); diff != "" {
+			t.Errorf("%q: message, file and title (-want +got):\n%s", s, diff)
 		}
 	}
 }
@@ -519,8 +526,11 @@ func TestSummaryIsBounded(t *testing.T) {
 	if err := WriteSummary(&b, ClassOf("course", sheets), sheets, MaxSummary); err != nil {
 		t.Fatal(err)
 	}
-	if b.Len() > MaxSummary || b.Len() < MaxSummary*9/10 || !strings.Contains(b.String(), english.tooLong) {
-		t.Errorf("%d bytes", b.Len())
+	if least := MaxSummary * 9 / 10; b.Len() < least || b.Len() > MaxSummary {
+		t.Errorf("got %d bytes, want %d to %d", b.Len(), least, MaxSummary)
+	}
+	if !strings.Contains(b.String(), english.tooLong) {
+		t.Errorf("want %q in the summary", english.tooLong)
 	}
 }
 
@@ -533,8 +543,14 @@ func TestBuildErrorsAreAnnotated(t *testing.T) {
 	}
 
 	s := OfError(err, lab, report.Options{Lang: "en"})
-	if s.State != Rejected || s.Max != 100 || s.Final != 0 || len(s.Tests) < 50 {
-		t.Errorf("%+v", s)
+	if s.State != Rejected {
+		t.Errorf("got the state %v, want %v", s.State, Rejected)
+	}
+	if s.Final != 0 || s.Max != 100 {
+		t.Errorf("got %v of %v points, want 0 of 100", s.Final, s.Max)
+	}
+	if len(s.Tests) < 50 {
+		t.Errorf("got %d tests, want at least 50", len(s.Tests))
 	}
 
 	var b bytes.Buffer
@@ -562,8 +578,11 @@ func TestMessagesAreComplete(t *testing.T) {
 		t.Fatalf("found %d messages", len(en))
 	}
 	for _, k := range slices.Sorted(maps.Keys(en)) {
-		if en[k] == "" || zh[k] == "" || strings.Count(en[k], "%") != strings.Count(zh[k], "%") {
-			t.Errorf("%s: %q, %q", k, en[k], zh[k])
+		if en[k] == "" || zh[k] == "" {
+			t.Errorf("%s: got %q and %q, want a text in both languages", k, en[k], zh[k])
+		}
+		if strings.Count(en[k], "%") != strings.Count(zh[k], "%") {
+			t.Errorf("%s: got %q and %q, want the same number of verbs", k, en[k], zh[k])
 		}
 	}
 }

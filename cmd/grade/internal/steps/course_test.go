@@ -40,8 +40,13 @@ func TestConvertedCodeIsTidy(t *testing.T) {
 		}
 		for name, code := range files {
 			formatted, err := format.Source([]byte(code))
-			if err != nil || string(formatted) != code || strings.Contains(code, "raftlab.example") {
-				t.Errorf("%s: %s isn't formatted, or has our imports (%v):\n%s", c.Name, name, err, code)
+			if err != nil {
+				t.Errorf("%s: %s doesn't parse: %v\n%s", c.Name, name, err, code)
+			} else if string(formatted) != code {
+				t.Errorf("%s: %s is\n%s\nwant it formatted:\n%s", c.Name, name, code, formatted)
+			}
+			if strings.Contains(code, "raftlab.example") {
+				t.Errorf("%s: %s still has our imports:\n%s", c.Name, name, code)
 			}
 		}
 	}

@@ -210,8 +210,14 @@ func (rf *Raft) RequestVote(args *RequestVoteArgs, reply *RequestVoteReply) {
 		reply.VoteGranted = true
 	}
 }`), grader.Spec{Parts: s.Exam})
-	if v == nil || v.Result.Status != grader.Failed || v.Failed.Failure.Cause == nil {
-		t.Fatalf("the lab's status is %s, and the verdict is %+v", res.Status, v)
+	if v == nil {
+		t.Fatalf("got no verdict on the exam; the lab's status is %s", res.Status)
+	}
+	if v.Result.Status != grader.Failed {
+		t.Fatalf("the exam's status is %s, want %s", v.Result.Status, grader.Failed)
+	}
+	if v.Failed.Failure.Cause == nil {
+		t.Fatalf("got no cause for the failure %q", v.Failed.Failure.Message.En)
 	}
 	for _, line := range v.Failed.Failure.Cause.Lines {
 		if line.File == "raft/exam.go" {

@@ -34,9 +34,14 @@ func TestExamWorksOnACopy(t *testing.T) {
 		}
 		for _, helper := range r.Removed {
 			calls := func(code string) bool { return strings.Contains(code, "."+helper+"(") }
-			if before.MethodPlace(helper) == "" || copied.MethodPlace(helper) != "" ||
-				slices.ContainsFunc(slices.Collect(maps.Values(copied)), calls) {
-				t.Errorf("%s doesn't remove the helper %s and its calls", r.Folder, helper)
+			if before.MethodPlace(helper) == "" {
+				t.Errorf("%s removes the helper %s, which the original lacks", r.Folder, helper)
+			}
+			if place := copied.MethodPlace(helper); place != "" {
+				t.Errorf("%s still has the helper %s at %s", r.Folder, helper, place)
+			}
+			if slices.ContainsFunc(slices.Collect(maps.Values(copied)), calls) {
+				t.Errorf("%s still calls the helper %s", r.Folder, helper)
 			}
 		}
 		if !maps.Equal(must(Read(dir)), before) || r.Unwritten(before) != nil {
@@ -64,8 +69,14 @@ func TestCopyTakesOverACorrectedStep(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if err := r.Begin(dir, "en"); err != nil || r.IsBegun(dir) || r.Differing(dir) != nil {
-		t.Fatalf("a new copy is begun or differs, or: %v", err)
+	if err := r.Begin(dir, "en"); err != nil {
+		t.Fatal(err)
+	}
+	if r.IsBegun(dir) {
+		t.Fatal("a new copy counts as begun")
+	}
+	if differing := r.Differing(dir); differing != nil {
+		t.Fatalf("a new copy differs in %v, want no difference", differing)
 	}
 	file := r.Folder + "/election.go"
 	save(file, strings.Replace(must(r.Read(dir))[file], "// EXAM:", "mine() //", 1))

@@ -109,9 +109,14 @@ func TestEachStepIsNeeded(t *testing.T) {
 			}
 
 			res := grade(t, p, TestsUpTo(min(solved+1, len(All()))), 1)
-			err := grader.FindRaces(t.Context(), p, res, grader.Options{})
-			if err != nil || res.Races() != nil || !res.RacesUnchecked.IsZero() {
-				t.Errorf("the given code has races: %+v %s %v", res.Races(), res.RacesUnchecked, err)
+			if err := grader.FindRaces(t.Context(), p, res, grader.Options{}); err != nil {
+				t.Error(err)
+			}
+			if res.Races() != nil {
+				t.Errorf("the given code has races, want none: %+v", res.Races())
+			}
+			if !res.RacesUnchecked.IsZero() {
+				t.Errorf("the search for races is incomplete: %s", res.RacesUnchecked)
 			}
 		})
 	}
@@ -160,8 +165,14 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 	for _, s := range All() {
 		lines := strings.Count(s.Solution, "\n")
 		total += lines
-		if lines < 2 || lines > 15 || (s.Number == 1 && lines > 5) || (s.Name == "count" && total > 40) {
-			t.Errorf("%s has %d lines, and %d with all earlier steps", s.Name, lines, total)
+		if lines < 2 || lines > 15 {
+			t.Errorf("%s has %d lines, want 2 to 15", s.Name, lines)
+		}
+		if s.Number == 1 && lines > 5 {
+			t.Errorf("the first step has %d lines, want at most 5", lines)
+		}
+		if s.Name == "count" && total > 40 {
+			t.Errorf("the steps up to %s have %d lines, want at most 40", s.Name, total)
 		}
 
 		for _, text := range []Text{s.en, s.zh} {

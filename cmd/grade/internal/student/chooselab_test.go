@@ -120,8 +120,13 @@ func TestATestsNameMeansThatOfTheYear(t *testing.T) {
 				t.Fatal(err)
 			}
 			tests, err := courselabs.SelectedTests(lab, &submission.Edition{Name: x.edition}, spec)
-			if err != nil || len(tests) != 1 || tests[0].Names()[0] != x.want {
-				t.Errorf("%+v, with --run: %t: got %d tests, error %v", x, isRun, len(tests), err)
+			switch {
+			case err != nil:
+				t.Errorf("%+v, with --run: %t: %v", x, isRun, err)
+			case len(tests) != 1:
+				t.Errorf("%+v, with --run: %t: got %d tests, want 1", x, isRun, len(tests))
+			case tests[0].Names()[0] != x.want:
+				t.Errorf("%+v, with --run: %t: got %s, want %s", x, isRun, tests[0].Names()[0], x.want)
 			}
 		}
 	}
