@@ -74,6 +74,10 @@ func TestClosingBlock(t *testing.T) {
 			`FAILED 10 of 30 points, 2 more problems above, 1 failure not explained 3.0 s$`},
 		{"one test", []int{7}, nil, `^Fix first: It commits.* \(raft/a.go:7\) (Next|Run it): grade .* FAILED 10 of 30`},
 		{"no place", []int{0, 0}, nil, `^Fix first: symptom 0 \(fails part0/test0\) ` + runIt + `FAILED`},
+		{"only blocked goroutines", []int{0}, func(res *grader.Result) {
+			wait := activity.Wait{Count: 1, At: activity.SourceLine{File: "raft/a.go", Line: 5, Text: "<-done"}}
+			first(res).Activity = []grader.Activity{{Peer: -1, Waits: []activity.Wait{wait}}}
+		}, `^Fix first: symptom 0 \(raft/a.go:5\)`},
 		{"long title", []int{0, 0}, func(res *grader.Result) {
 			first(res).Message = i18n.New(strings.Repeat("long\n", 500), strings.Repeat("很长", 500))
 			first(res).Code = "raft/a.go:3"

@@ -71,5 +71,12 @@ func quotedPlace(f *grader.Failure, isDetailed bool) string {
 			return q.Lines[0].Place()
 		}
 	}
+
+	// Without a path, a detailed report still quotes the lines at which the stuck nodes are blocked.
+	for _, a := range f.Activity {
+		if isDetailed && len(a.Waits) > 0 {
+			return opening.Line{File: a.Waits[0].At.File, Line: a.Waits[0].At.Line}.Place()
+		}
+	}
 	return ""
 }
