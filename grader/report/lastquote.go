@@ -56,8 +56,8 @@ func isExcerpt(q opening.Quote, path activity.Path) bool {
 	return len(q.Lines) > 0
 }
 
-// quotedPlace returns a place for a failure that has none of its own: the first line of the code that ends its
-// explanation. It returns "" if the explanation quotes no code.
+// quotedPlace returns a place for a failure without one: the first line of the code that ends its explanation.
+// It returns "" if the explanation quotes no code.
 func quotedPlace(f *grader.Failure, isDetailed bool) string {
 	quotes := placeLast(opening.Code(f, isDetailed), f.Activity)
 	if isDetailed && endsWithHistory(f, quotes) {
