@@ -121,6 +121,29 @@ function withElection(old: string | RegExp, replacement: string, files = CORRECT
 }
 const VOTE_HANDLER = /func \(rf \*Raft\) RequestVote.*/;
 
+test('failures without a known cause share a row in the list of problems', async (t) => {
+  const busy = `var from, to [1 << 16]byte
+
+$&
+for !rf.killed() {
+for i := 0; i < 500; i++ {
+copy(to[:], from[:])
+}
+time.Sleep(time.Millisecond)
+}`;
+  const raft = CORRECT['raft/raft.go']!.replace('func (rf *Raft) ticker() {', busy);
+  const { page } = await openPage(t, 'checkout/');
+  await drop(page, cli.folder({ ...CORRECT, 'raft/raft.go': raft }));
+  const report = await runPart(page, 'election');
+  const [sentence, count] = /^Not explained: (\d+) more tests? fails?\./m.exec(report)!;
+
+  await openTab(page, 'problems');
+  const row = page.locator('.unexplained:visible');
+  assert.equal(await row.locator('p').first().innerText(), sentence);
+  assert.equal(await row.getByRole('button', { name: 'election/' }).count(), Number(count));
+  assert.deepEqual(await findAxeViolations(page), []);
+});
+
 test('an endless loop stops both pages at the same test as a plain grade, and the rest runs on request', async (t) => {
   const files = withElection(
     VOTE_HANDLER,
