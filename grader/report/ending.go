@@ -1,6 +1,6 @@
 package report
 
-// This file orders a report for a terminal, which keeps only the last rows on the screen (see Options.Ending). The
+// This file orders a report for a terminal, which keeps only the last rows on the screen (see package ending). The
 // points and the other problems come first. The first problem follows, with its code last, and then the closing block.
 
 import (
@@ -30,12 +30,12 @@ func (r *Report) endWithResult(res *grader.Result) {
 	problems := r.withChosenExample(ranking.Problems(res))
 	withheld := failuresOf(res)
 	r = r.skippingWithheld(withheld)
-	if r.opts.Ending.Summary == "" {
+	if r.end.Summary == "" {
 		r.writeOverview(res)
 	}
 
 	// A failing test comes before a build error, because it belongs to an earlier part of the lab.
-	buildError := cmp.Or(advice.BuildError(res), r.opts.Ending.BuildError)
+	buildError := cmp.Or(advice.BuildError(res), r.end.BuildError)
 	endsWithBuild := buildError != nil && ranking.FixFirst(res) == nil
 	others := 1 // the index of the first problem that doesn't end the report
 	if endsWithBuild {
@@ -45,7 +45,7 @@ func (r *Report) endWithResult(res *grader.Result) {
 	}
 	r.writeProblems(res, problems, others)
 
-	end := r.writingTo(r.opts.Ending.Out)
+	end := r.writingTo(r.end.Out)
 	c := r.closingFor(res)
 	more := len(problems) - others
 	switch {
@@ -61,6 +61,9 @@ func (r *Report) endWithResult(res *grader.Result) {
 
 	if buildError != nil && !endsWithBuild {
 		c.addToSummary(r.localize(i18n.New("some code doesn't build", "部分代码无法构建")))
+	}
+	if c.isWarning && r.end.Summary == "" && countRequestedPasses(res) == 1 {
+		c.addToSummary(r.localize(i18n.New("but 1 run proves no fix", "但 1 次运行不能证明错误已经修复")))
 	}
 	c.addToSummary(r.countMore(more))
 	if res.Status == grader.Passed && slices.IndexFunc(problems, breaksRule) > 0 {
@@ -88,11 +91,19 @@ func (r *Report) writeOverview(res *grader.Result) {
 // closingFor returns a closing block that has only the verdict of res.
 func (r *Report) closingFor(res *grader.Result) closing {
 	c := closing{verdict: r.verdictOf(res), took: r.formatDuration(res)}
-	switch summary := r.opts.Ending.Summary; {
+	switch summary := r.end.Summary; {
 	case summary != "":
 		c.summary = sanitize(summary)
 	case res.Status == grader.Failed && countTests(res.Parts...).skipped > 0:
 		c.summary += r.localize(i18n.New(" (--all runs the rest)", "（--all 会运行其余测试）"))
+	}
+
+	// The sentences that qualify the verdict are above the first problem, so they may have left the screen.
+	if n := r.end.HiddenTests; n > 0 {
+		c.addToSummary(r.localize(i18n.Sprintf("hidden tests not counted: %d", "未计入 %d 项隐藏的测试", n)))
+	}
+	if res.Raft.IsReference() {
+		c.addToSummary(r.localize(i18n.New("on the reference Raft", "使用参考 Raft")))
 	}
 	return c
 }
@@ -113,7 +124,7 @@ func (r *Report) writeLastProblem(res *grader.Result, p ranking.Problem, label s
 		r.writeRace(*p.Race)
 	case p.Advice != nil:
 		r.writeSentence(p.Advice.Detail, r.style.plain)
-		r.writeQuotes(placeLast(p.Advice.Code))
+		r.writeQuotes(placeLast(p.Advice.Code, nil))
 	case isDetailed:
 		r.writeDetailsCodeLast(p.Example)
 	default:
@@ -137,7 +148,7 @@ func (r *Report) writeBriefCodeLast(p ranking.Problem, isComplete bool) {
 		r.writeHints(f)
 	}
 
-	r.writeCode(f, placeLast(o.Code))
+	r.writeCode(f, placeLast(o.Code, f.Activity))
 	if historyIsLast {
 		r.writeKeyHistory(f.KeyHistory)
 	}
@@ -160,32 +171,16 @@ func (r *Report) writeDetailsCodeLast(t *grader.TestResult) {
 	r.writeProperty(f)
 	r.writeHints(f)
 
-	r.writeCode(f, placeLast(quotes))
+	r.writeCode(f, placeLast(quotes, f.Activity))
 	if historyIsLast {
 		r.writeDetailedHistory(f)
 	}
 }
 
 // endsWithHistory reports whether the history of a key is a better end for an explanation than the quotes. A history
-// quotes code too.
+// quotes code too. But in a stall, it may be about another server.
 func endsWithHistory(f *grader.Failure, quotes []opening.Quote) bool {
-	return f.KeyHistory != nil && !slices.ContainsFunc(quotes, hasPlace)
-}
-
-// placeLast reorders quotes to end with the one that has the problem's place. The quotes after that one matter less and
-// less, so they move to the front in reverse order.
-func placeLast(quotes []opening.Quote) []opening.Quote {
-	end := max(0, slices.IndexFunc(quotes, hasPlace)) + 1
-	if end >= len(quotes) {
-		return quotes
-	}
-	later := slices.Clone(quotes[end:])
-	slices.Reverse(later)
-	return append(later, quotes[:end]...)
-}
-
-func hasPlace(q opening.Quote) bool {
-	return slices.ContainsFunc(q.Lines, func(l opening.Line) bool { return l.IsPlace })
+	return f.KeyHistory != nil && !opening.ShowsStall(f) && !slices.ContainsFunc(quotes, hasPlace)
 }
 
 // addProblem puts p and its commands into a closing block.
@@ -200,6 +195,9 @@ func (r *Report) addProblem(c *closing, res *grader.Result, p ranking.Problem) {
 	if p.Example == nil {
 		return
 	}
+	if p.Line == nil {
+		c.place = sanitize(quotedPlace(p.Example.Failure, r.isDetailed(res)))
+	}
 	if notes := opening.Notes(p.Example.Failure); notes != nil {
 		c.note = r.formatInLine(notes[0])
 	}
@@ -211,14 +209,15 @@ func (r *Report) addProblem(c *closing, res *grader.Result, p ranking.Problem) {
 		c.effect = "" // it would only name that test
 	}
 	c.next = r.debugCommand(p.Example)
-	if c.next != "" && !r.isComplete(res) && r.opts.Ending.Summary == "" {
-		c.command = "" // the student has just run this test alone
+	ranAlone := !r.isComplete(res) && r.end.Summary == ""
+	if c.next != "" && (ranAlone || c.command == r.end.Command) {
+		c.command = "" // it would repeat what the student has just done
 	}
 }
 
 // addBuildError puts the first error of e into a closing block. It returns the number of other errors.
 func (r *Report) addBuildError(c *closing, e *submission.Error) (others int) {
-	c.title, c.command = r.buildHeadline(e), r.opts.Ending.Command
+	c.title, c.command = r.buildHeadline(e), r.end.Command
 	if len(e.Problems) == 0 {
 		return 0
 	}
@@ -228,10 +227,11 @@ func (r *Report) addBuildError(c *closing, e *submission.Error) (others int) {
 
 // endWithBuildError implements Error for a terminal, if the student's code is at fault.
 func (r *Report) endWithBuildError(e *submission.Error) {
-	end := r.writingTo(r.opts.Ending.Out)
+	end := r.writingTo(r.end.Out)
 	end.writeBuildError(e, true)
 
-	c := closing{verdict: verdict{r.msg.someFailed, r.localize(i18n.New("no tests ran", "没有运行任何测试")), r.style.bad}}
+	summary := r.localize(i18n.New("the code doesn't build", "代码无法构建"))
+	c := closing{verdict: verdict{r.msg.someFailed, summary, r.style.bad}}
 	more := r.addBuildError(&c, e)
 	c.addToSummary(r.countMore(more))
 	end.writeClosing(c)
@@ -239,8 +239,8 @@ func (r *Report) endWithBuildError(e *submission.Error) {
 
 // endWithRaces implements Races for a terminal.
 func (r *Report) endWithRaces(list []grader.Race) {
-	end := r.writingTo(r.opts.Ending.Out)
-	c := closing{verdict: verdict{summary: sanitize(r.opts.Ending.Summary), style: r.style.plain}}
+	end := r.writingTo(r.end.Out)
+	c := closing{verdict: verdict{summary: sanitize(r.end.Summary), style: r.style.plain}}
 	if len(list) > 0 {
 		r.listRaces(list[1:])
 		end.writeSection(r.localize(list[0].Title()), "")

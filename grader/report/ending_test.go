@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -17,12 +18,11 @@ import (
 // renderForTerminal returns the output of write, with a note of the command between the report and its ending.
 func renderForTerminal(o report.Options, e ending.Ending, write func(*report.Report)) string {
 	var out, last strings.Builder
-	e.Out, e.Command = &last, "grade 'my lab'"
-	o.Ending = &e
+	e.Writer, e.Out, e.Command = &out, &last, "grade 'my lab'"
 	o.Replay = func(t *grader.TestResult) string {
 		return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", t.Part, t.Name, t.Failure.Seed)
 	}
-	write(report.New(&out, o))
+	write(report.New(&e, o))
 	return out.String() + "Saved a file\n" + last.String()
 }
 
@@ -74,6 +74,10 @@ func TestClosingBlock(t *testing.T) {
 			`FAILED 10 of 30 points, 2 more problems above, 1 failure not explained 3.0 s$`},
 		{"one test", []int{7}, nil, `^Fix first: It commits.* \(raft/a.go:7\) (Next|Run it): grade .* FAILED 10 of 30`},
 		{"no place", []int{0, 0}, nil, `^Fix first: symptom 0 \(fails part0/test0\) ` + runIt + `FAILED`},
+		{"only blocked goroutines", []int{0}, func(res *grader.Result) {
+			wait := activity.Wait{Count: 1, At: activity.SourceLine{File: "raft/a.go", Line: 5, Text: "<-done"}}
+			first(res).Activity = []grader.Activity{{Peer: -1, Waits: []activity.Wait{wait}}}
+		}, `^Fix first: symptom 0 \(raft/a.go:5\)`},
 		{"long title", []int{0, 0}, func(res *grader.Result) {
 			first(res).Message = i18n.New(strings.Repeat("long\n", 500), strings.Repeat("很长", 500))
 			first(res).Code = "raft/a.go:3"
@@ -119,6 +123,15 @@ func TestClosingBlock(t *testing.T) {
 	}
 }
 
+func TestTheVerdictSaysHowFarItHolds(t *testing.T) {
+	res := withTests(7)
+	pass(res)
+	res.Raft, res.Seeds = grader.ReferenceRaft, 1
+	out := renderForTerminal(report.Options{}, ending.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
+	checkReport(t, oneLine(closingBlock(out)),
+		`PASSED 10 of 30 points, hidden tests not counted: 5, on the reference Raft, but 1 run proves no fix`)
+}
+
 // checkFitsScreen checks that a closing block leaves room for code, even on a screen of 15 rows.
 func checkFitsScreen(t *testing.T, block string, columns int) {
 	t.Helper()
@@ -143,6 +156,18 @@ func TestATerminalEndsWithTheCodeOfTheFirstProblem(t *testing.T) {
 	checkReport(t, out, `Saved a file ── part0/test0 .* Event log .* symptom 0 .* Hint 1 .* `+code)
 }
 
+func TestAStallWithoutACauseEndsWithItsMostFrequentPath(t *testing.T) {
+	for _, o := range []report.Options{{}, {Verbose: true}} {
+		res := withTests(0, 0)
+		f := res.Parts[0].Tests[0].Failure
+		paths := []activity.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42), pathThrough("wait", 50, 51)}
+		paths[1].Count = 76
+		f.Servers, f.Activity = 3, []grader.Activity{{Node: 3, Peer: -1, Paths: paths}}
+		checkReport(t, oneLine(renderResultForTerminal(o, res)),
+			`in send .* in retry .* 42 │ [^│]* Fix first: symptom 0 \(\S+:41; fails`)
+	}
+}
+
 func TestAHistoryWithTheCodeComesLast(t *testing.T) {
 	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
 		res := withTests(0, 0)
@@ -150,6 +175,15 @@ func TestAHistoryWithTheCodeComesLast(t *testing.T) {
 		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
 		checkReport(t, oneLine(renderResultForTerminal(o, res)), `Hint 1 .* 7 │ if ok { Fix first`, `!if ok.*if ok`)
 	}
+}
+
+func TestFoldedAdviceNamesABrokenRuleAndHasACommand(t *testing.T) {
+	res := withTests(7, 8, 9)
+	failing := res.Parts[0].Tests[0]
+	pass(res)
+	res.Status, res.Parts[0].Tests[0] = grader.Failed, failing
+	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)),
+		`Problems 2-3: Advice .* including a broken rule .* More details: grade --run part0/test1 --seed 9`)
 }
 
 func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
@@ -162,5 +196,5 @@ func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
 func TestTheFirstBuildErrorComesLast(t *testing.T) {
 	out := renderForTerminal(report.Options{}, ending.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
 	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) Run it: grade 'my lab' `+
-		`FAILED no tests ran, 2 more problems above$`)
+		`FAILED the code doesn't build, 2 more problems above$`)
 }

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/facts/linerole"
@@ -97,6 +99,14 @@ func TestManyUnexplainedFailuresShareARow(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res),
 		`^Problem: symptom 0`, `Not explained: 12 more tests fail.* part0/test1, .*test10 and 2 more More details`)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `part0/test12: symptom 12`)
+	checkReport(t, renderUnwrapped(report.Options{HideSeeds: true}, res), `12 more tests fail`, `!Run one alone`)
+}
+
+func TestAPageGetsTheNamesOfUnexplainedFailures(t *testing.T) {
+	got := ranking.UnexplainedNames(withTests(0, 7, 0))
+	if want := []string{"part0/test0", "part0/test2"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
 }
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
@@ -126,11 +136,17 @@ func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
 
 		passed := &res.Parts[0].Tests[1]
 		passed.Status, passed.Failure = grader.Passed, nil
-		passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*second}}}
+		passed.Runs = []grader.RunResult{{Causes: []grader.Cause{*second}, WrongSteps: stepsOf(second)}}
+		res.Parts[0].Tests[0].Runs = []grader.RunResult{{Status: grader.Failed, WrongSteps: stepsOf(first)}}
 		if got := len(ranking.Problems(res)); got != c.want {
 			t.Errorf("with advice for %s in %s: got %d problems, want %d", c.rule, c.function, got, c.want)
 		}
 	}
+}
+
+// stepsOf returns the wrong step that c locates.
+func stepsOf(c *grader.Cause) []grader.WrongStep {
+	return []grader.WrongStep{{Rule: observer.Rule(c.Rule), What: c.What}}
 }
 
 func TestOnlyAStackFrameIsACaller(t *testing.T) {
@@ -145,6 +161,19 @@ func TestOnlyAStackFrameIsACaller(t *testing.T) {
 		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", 38, role
 		checkReport(t, renderUnwrapped(report.Options{}, res), want)
 	}
+}
+
+func TestExitsThroughOneHelperDifferByTheirCallers(t *testing.T) {
+	res := withTests(18, 18, 18)
+	for i, line := range []int{38, 38, 52} {
+		f := res.Parts[0].Tests[i].Failure
+		f.Kind, f.Property, f.Code = check.Fault, string(check.NoExit), "raft/a.go:18"
+		f.Cause.Rule, f.Cause.Kind, f.Cause.What = "stopped", "stop", i18n.Text{}
+		f.Cause.Lines[0].Function = "must"
+		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, linerole.Caller
+	}
+	checkReport(t, renderUnwrapped(report.Options{}, res),
+		`^Problem 1 of 2: symptom 0 \(fails 2 tests\)`, `Problem 2: symptom 2 .* in must, called from raft/b.go:52`)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {

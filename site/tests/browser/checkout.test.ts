@@ -72,17 +72,18 @@ function grade(dir: string, ...args: string[]): string {
 }
 
 /**
- * Asserts that the grade command prints the same lines, commands and verdict. Their order differs, because the command
- * ends with the first problem and a closing block.
+ * Asserts that the grade command prints the same lines, each as often, and the same commands and verdict. Their order
+ * differs, because the page begins with the first problem, and the command ends with it and a closing block.
  */
 function assertSameReport(shown: string, dir: string, ...args: string[]): void {
   const report = grade(dir, ...args);
   const closing = report.slice(report.lastIndexOf('\n\n'));
   const [verdictLine, verdict] = /^ +((?:PASSED|FAILED).*?)(?: {2}[\d.]+ s)?$/m.exec(shown)!;
   assert.ok(closing.replace(/\s+/g, ' ').includes(verdict!.replace(/\s+/g, ' ')), closing);
+  if (verdict!.startsWith('FAILED')) assert.match(shown.trimStart(), /^(Problem( 1 of \d+)?:|──) /);
 
   const withoutLabel = (line: string) => line.replace(/^ *(More details|Reproduce|Run it|Next): +/, '');
-  const linesOf = (text: string) => new Set(text.split('\n').filter(Boolean).map(withoutLabel));
+  const linesOf = (text: string) => text.split('\n').filter(Boolean).map(withoutLabel).sort();
   const commands = closing.match(/^(Run it|Next): .*/gm) ?? [];
   assert.deepEqual(
     linesOf(shown.replace(verdictLine, '')),
@@ -119,6 +120,29 @@ function withElection(old: string | RegExp, replacement: string, files = CORRECT
   return { ...files, 'raft/election.go': text };
 }
 const VOTE_HANDLER = /func \(rf \*Raft\) RequestVote.*/;
+
+test('failures without a known cause share a row in the list of problems', async (t) => {
+  const busy = `var from, to [1 << 16]byte
+
+$&
+for !rf.killed() {
+for i := 0; i < 500; i++ {
+copy(to[:], from[:])
+}
+time.Sleep(time.Millisecond)
+}`;
+  const raft = CORRECT['raft/raft.go']!.replace('func (rf *Raft) ticker() {', busy);
+  const { page } = await openPage(t, 'checkout/');
+  await drop(page, cli.folder({ ...CORRECT, 'raft/raft.go': raft }));
+  const report = await runPart(page, 'election');
+  const [sentence, count] = /^Not explained: (\d+) more tests? fails?\./m.exec(report)!;
+
+  await openTab(page, 'problems');
+  const row = page.locator('.unexplained:visible');
+  assert.equal(await row.locator('p').first().innerText(), sentence);
+  assert.equal(await row.getByRole('button', { name: 'election/' }).count(), Number(count));
+  assert.deepEqual(await findAxeViolations(page), []);
+});
 
 test('an endless loop stops both pages at the same test as a plain grade, and the rest runs on request', async (t) => {
   const files = withElection(
@@ -288,9 +312,9 @@ test('a dropped folder gets the terminal’s report, and each run reads it again
   assertSameReport(failed, dir, '3A');
   assert.deepEqual(await findAxeViolations(page), []);
 
-  await page.getByLabel('All failures in full').check();
+  await page.getByLabel('All problems in full').check();
   assert.match(await readReport(page), /^ {2}FAIL +election\//m);
-  await page.getByLabel('All failures in full').uncheck();
+  await page.getByLabel('All problems in full').uncheck();
 
   appendFileSync(`${dir}/src/raft1/raft.go`, '\nvar mistake int = "<b>text</b>"\n');
   assert.match(await runPart(page, '3A'), /src\/raft1\/raft\.go:\d+.*var mistake int = "<b>text<\/b>"/s);
