@@ -34,6 +34,11 @@ func (rf *Raft) tick() {
 		<-rf.timer
 		rf.due = true
 	}
+}
+func (rf *Raft) stepDown() {
+	defer rf.mu.Unlock()
+	defer rf.persist()
+	rf.role = follower
 }`
 
 func TestQuoteKeepsTheWholePath(t *testing.T) {
@@ -48,6 +53,7 @@ func TestQuoteKeepsTheWholePath(t *testing.T) {
 		{"a helper's calls are details", []int{3, 11, 12, 15, 4, 7}, 7, Query{}, lines{[]int{3, 11, 4, 7}, []int{12, 15}}},
 		{"a problem about saving", []int{3, 11, 12, 15, 4, 7}, 7, Query{AboutSaving: true},
 			lines{[]int{3, 11, 12, 4, 7}, []int{15}}},
+		{"a deferred call", []int{28, 29, 30, 15}, 30, Query{}, lines{[]int{29, 30}, []int{15}}},
 		{"an inlined helper decides", []int{4, 7}, 4, Query{}, lines{Main: []int{4, 18, 7}}},
 		{"straight code is in order", []int{4, 8, 7}, 7, Query{}, lines{Main: []int{4, 7, 8}}},
 		{"a loop starts over", []int{24, 22}, 24, Query{}, lines{Main: []int{24, 22}}},

@@ -125,7 +125,12 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 		return major
 	}
 
-	switch s.Node.(type) {
+	switch n := s.Node.(type) {
+	case *ast.DeferStmt:
+		// The statements of a function literal have their own rows.
+		if _, isLiteral := n.Call.Fun.(*ast.FuncLit); !isLiteral {
+			return minor
+		}
 	case *ast.ExprStmt:
 		// A call of one of the student's functions is minor, because the report shows the callee's statements anyway.
 		if s.Calls == nil || declared[exectrace.Callee(s.Calls[0])] || s.Call("Encode") != nil {
