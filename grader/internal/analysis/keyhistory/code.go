@@ -273,7 +273,7 @@ func (s *scope) findPolling(server int) []int {
 // findDecision returns the statement with which a server chose its reply to a request, in the handler or the applier.
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
-	if d := s.deliveryFor(c); d != nil {
+	if d := s.deliveryFor(c); d != nil && s.statementsFor(d, c.answered) != nil {
 		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
 		ran = append(s.statementsFor(d, c.answered), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })

@@ -4,6 +4,7 @@ package keyhistory
 // its command, so no statement has to be recognized by its name.
 
 import (
+	"go/ast"
 	"slices"
 	"strings"
 
@@ -44,12 +45,43 @@ func isSameCommand(a, b *exectrace.Value) bool {
 	return a != nil && b != nil
 }
 
-// statementsFor returns the statements that handled a delivery, up to the position `to`.
-func (r *run) statementsFor(d *delivery, to int) []int {
+// statementsAfter returns the statements that a delivery's receiver ran until it was done, or until the position `to`.
+func (r *run) statementsAfter(d *delivery, to int) []int {
 	if d.Done >= 0 {
 		to = min(to, d.Done)
 	}
 	return r.statementsBetween(d.Goroutine, d.At, to)
+}
+
+// statementsFor returns the statements that handled a delivery, up to the position `to`. It returns nil if the
+// receiver may only have passed the message on, because the trace doesn't follow it to the goroutine that applies it.
+func (s *scope) statementsFor(d *delivery, to int) []int {
+	ran := s.statementsAfter(d, to)
+
+	// An applier sends and appends too, but it also looks at the service's state. The message isn't part of that.
+	isState := func(o operand) bool { return o.ofReceiver && s.Channels[o.fields[0]] != "ApplyMsg" }
+	applies := func(st *statement) bool {
+		testsState := s.testsState(st) && slices.ContainsFunc(s.operandsOf(st), isState)
+		return testsState || (s.usesScope(st) && !mayPassOn(st))
+	}
+	if s.find(ran, mayPassOn) >= 0 && s.find(ran, applies) < 0 {
+		return nil
+	}
+	return ran
+}
+
+// mayPassOn reports whether s can give a message to another goroutine, directly or through a queue.
+func mayPassOn(s *statement) bool {
+	return s.Sends() || is[*ast.GoStmt](s) || s.Call("append", "PushBack") != nil
+}
+
+// findFinalDecision returns the last decision about a delivery, if the service was done with it at the position `at`.
+// Until then, the command may only be waiting for a lock.
+func (s *scope) findFinalDecision(d *delivery, at int) []int {
+	if d.Done < 0 || d.Done > at {
+		return nil
+	}
+	return s.findLastDecision(s.statementsFor(d, at))
 }
 
 // isIn reports whether a delivered command has the key and the value of the write o.
@@ -112,7 +144,7 @@ func (b *builder) findDroppedWrite() *finding {
 		isOwn := v.server == server && life.begin <= v.at && v.at <= answer.answered
 		return (isOwn || b.groupOf(v.server) != b.groupOf(server)) && v.state.holds(b.lost.value)
 	}
-	code := b.findLastDecision(b.statementsFor(d, answer.answered))
+	code := b.findFinalDecision(d, answer.answered)
 	if len(code) == 0 || slices.ContainsFunc(slices.Concat(b.versions...), explainsLoss) {
 		return nil
 	}
@@ -125,15 +157,12 @@ func (b *builder) findDroppedWrite() *finding {
 		b.serverName(server), quote(b.lost.value), b.failed.method())}
 }
 
-// findLastDecision is like lastDecision, but settles for a condition about Raft, or for any statement.
+// findLastDecision is like lastDecision, but settles for a condition about Raft.
 func (s *scope) findLastDecision(ran []int) []int {
 	if code := s.lastDecision(slices.Clone(ran)); len(code) > 0 {
 		return code
 	}
-	if at := s.find(ran, decides); at >= 0 {
-		return []int{at}
-	}
-	return ran[:min(1, len(ran))]
+	return validPositions(s.find(ran, decides))
 }
 
 // addAppliedCode gives a row the code with which a server of the controller applied the operation o. The path leads to
@@ -150,8 +179,8 @@ func (s *scope) addAppliedCode(out *Row, o *operation) {
 		return
 	}
 
-	ran := s.statementsFor(d, len(s.Marks))
-	code := s.findLastDecision(ran)
+	code := s.findFinalDecision(d, len(s.Marks))
+	ran := s.statementsAfter(d, len(s.Marks))
 	for _, st := range s.states {
 		if st.Server != d.Server || len(ran) == 0 || st.At < d.At || st.At > s.BlockEnd(ran[0]) {
 			continue
