@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 )
@@ -31,8 +32,7 @@ func (r *Report) writeCode(f *grader.Failure, quotes []opening.Quote) {
 	r.writeQuotes(quotes)
 	if f.Cause == nil {
 		if f.Code != "" {
-			r.printf("\n")
-			r.writeExcerpt(f.Code)
+			r.writeStoppedLine(f, quotes)
 		}
 		return
 	}
@@ -48,12 +48,26 @@ func (r *Report) writeCode(f *grader.Failure, quotes []opening.Quote) {
 	}
 }
 
+// writeStoppedLine writes the source around f.Code. It explains the mark, unless the quotes above it already do.
+func (r *Report) writeStoppedLine(f *grader.Failure, quotes []opening.Quote) {
+	lines := r.readExcerpt(f.Code, f.Property == string(check.NoPanic))
+	r.printf("\n")
+	if legend := opening.Legend(f, lines); len(quotes) == 0 || quotes[0].Legend != legend {
+		r.writeLegend(legend)
+	}
+	r.writeExcerpt(f.Code, lines)
+}
+
+func (r *Report) writeLegend(legend i18n.Text) {
+	marks := strings.NewReplacer(unicodeGlyphs.mark, r.glyph.mark, unicodeGlyphs.pointer, r.glyph.pointer)
+	r.writeSentence(i18n.Verbatim(marks.Replace(r.localize(legend))), r.style.plain)
+}
+
 func (r *Report) writeQuotes(quotes []opening.Quote) {
 	for _, q := range quotes {
 		r.printf("\n")
 		r.writeSentence(q.Title, r.style.bold)
-		marks := strings.NewReplacer(unicodeGlyphs.mark, r.glyph.mark, unicodeGlyphs.pointer, r.glyph.pointer)
-		r.writeSentence(i18n.Verbatim(marks.Replace(r.localize(q.Legend))), r.style.plain)
+		r.writeLegend(q.Legend)
 		r.quote("  ", r.linesToQuote(q))
 		r.writeSentence(q.Sends, r.style.plain)
 	}
@@ -193,33 +207,37 @@ func (r *Report) formatCode(l opening.Line, column, room int, style func(...any)
 	return rows
 }
 
-// writeExcerpt writes pos, which is "file:line[:col]". If it can read the file, it adds the lines around pos, and marks
-// that line like a panic's.
-func (r *Report) writeExcerpt(pos string) {
+// writeExcerpt writes pos, and the lines that readExcerpt returned for it.
+func (r *Report) writeExcerpt(pos string, lines []opening.Line) {
 	r.printf("  %s\n", r.style.accent(sanitize(pos)))
+	r.writeWithGutter("  ", lines, 0)
+}
+
+// readExcerpt returns the lines around pos, which is "file:line[:col]", or nil if it can't read the file. If isProven
+// is set, as for a compiler's error, the line at pos is marked like a panic's. Otherwise it is only a place to start.
+func (r *Report) readExcerpt(pos string, isProven bool) (lines []opening.Line) {
 	file, _, _ := strings.Cut(pos, ":")
 	at := lineOf(pos)
 	if r.opts.Code == nil || at < 1 || path.Ext(file) != ".go" {
-		return
+		return nil
 	}
 
 	f, err := r.opts.Code.Open(file)
 	if err != nil {
-		return
+		return nil
 	}
 	defer f.Close()
 	if info, err := f.Stat(); err != nil || !info.Mode().IsRegular() {
-		return
+		return nil
 	}
 
-	var lines []opening.Line
 	scan := bufio.NewScanner(f)
 	for n := 1; scan.Scan() && n <= at+1; n++ {
 		if n >= at-1 {
-			lines = append(lines, opening.Line{Line: n, Text: scan.Text(), Panics: n == at})
+			lines = append(lines, opening.Line{Line: n, Text: scan.Text(), IsPlace: n == at, Panics: n == at && isProven})
 		}
 	}
-	r.writeWithGutter("  ", lines, 0)
+	return lines
 }
 
 // lineOf returns the line number in "file:line" or "file:line:col", or 0.

@@ -111,7 +111,7 @@ func (r *Report) writeBuildProblems(groups [][]submission.Problem) {
 		p := same[0]
 		r.printf("\n")
 		if pos := p.Pos(); pos != "" {
-			r.writeExcerpt(pos)
+			r.writeExcerpt(pos, r.readExcerpt(pos, true))
 		}
 		r.writeText("    ", r.localize(p.Reason), r.style.bold)
 		if !p.Advice.IsZero() {

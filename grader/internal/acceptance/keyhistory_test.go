@@ -204,7 +204,7 @@ func TestHistoryWithoutAMarkLeavesTheCodeToTheCause(t *testing.T) {
 		`without calling Start.* History of key`, `!History of key.*│`)
 }
 
-// markedRow matches the mark of a row in a history. Quoted code has the same mark, before a line number.
+// markedRow matches the mark of a row in a history. A line that panics has the same mark, before its number.
 const markedRow = `✗ +\d+\.\d+ s`
 
 func checkHistory(t *testing.T, result *grader.TestResult, rule string) {

@@ -101,7 +101,7 @@ func TestServiceReportsClaimOnlyWhatIsProven(t *testing.T) {
 		want             []string // patterns for checkText
 	}{
 		{"a round before a random run", "shardkv", "fencing/(rivals|sweep_rival)$", rivals, false, []string{
-			`--run fencing/sweep_rival`, `shardctrler.go:\d+`, `!▶|Hint`,
+			`--run fencing/sweep_rival`, `shardctrler.go:\d+`, `![▶✗]|Hint`,
 		}},
 		{"a replay is no retry", "shardkv", "shards/crashes$", fromProgram("history-shard-shared-with-log"), false, []string{
 			`!A retry can|removes the last copy`,

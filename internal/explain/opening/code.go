@@ -152,14 +152,14 @@ func Code(f *grader.Failure, all bool) []Quote {
 		quotes[i].Lines, quotes[i].Whole = arrange(q.Lines), arrange(q.Whole)
 	}
 	if len(quotes) > 0 {
-		quotes[0].Legend = legend(f, Lines(quotes))
+		quotes[0].Legend = Legend(f, Lines(quotes))
 	}
 	return quotes
 }
 
-// legend explains the marks on the lines. The place of a problem is a correct line in about half of all reports, so
+// Legend explains the marks on the lines. The place of a problem is a correct line in about half of all reports, so
 // its mark differs from that of a proven fault.
-func legend(f *grader.Failure, lines []Line) i18n.Text {
+func Legend(f *grader.Failure, lines []Line) i18n.Text {
 	var sentences []i18n.Text
 	if slices.ContainsFunc(lines, func(l Line) bool { return l.Panics }) {
 		sentences = append(sentences, i18n.New("✗ marks the line that panics.", "✗ 标出发生 panic 的行。"))
