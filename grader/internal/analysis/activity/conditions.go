@@ -29,12 +29,12 @@ func decidesCondition(s, test *exectrace.Statement) bool {
 	return ok && (s.Tests || is[*ast.ReturnStmt](s)) && decides(n.Cond)
 }
 
-// calledHelpers returns the deciding helpers that a condition must have called, given its outcome: "true", "false", or
+// calledHelpers returns the deciding calls that a condition must have made, given its outcome: "true", "false", or
 // "" if that is unknown.
-func calledHelpers(condition ast.Expr, outcome string) []string {
+func calledHelpers(condition ast.Expr, outcome string) []*ast.CallExpr {
 	switch e := ast.Unparen(condition).(type) {
 	case *ast.CallExpr:
-		return []string{exectrace.Callee(e)}
+		return []*ast.CallExpr{e}
 	case *ast.UnaryExpr:
 		return calledHelpers(e.X, map[string]string{"true": "false", "false": "true"}[outcome])
 	case *ast.BinaryExpr:
@@ -57,7 +57,12 @@ func (e *excerpt) addInlinedHelpers(i int) {
 		return
 	}
 
-	for _, name := range calledHelpers(n.Cond, e.outcome(e.seg, test.statement)) {
+	for _, call := range calledHelpers(n.Cond, e.outcome(e.seg, test.statement)) {
+		if mayCallLibrary(call, test.statement.Function) {
+			continue
+		}
+
+		name := exectrace.Callee(call)
 		// The list has several statements if the helper does more, or if several functions have its name.
 		body := slices.DeleteFunc(slices.Clone(e.Statements), func(s *exectrace.Statement) bool {
 			return s.Function.Name.Name != name || is[*ast.EmptyStmt](s)
@@ -67,4 +72,11 @@ func (e *excerpt) addInlinedHelpers(i int) {
 			e.rows = slices.Insert(e.rows, i+1, bareCandidate(body[0], test.at))
 		}
 	}
+}
+
+// mayCallLibrary reports whether a call in the function `caller` can go to another package, as t.After(u) can. The
+// types are unknown, so that is any exported method, unless it is called on the caller's own receiver.
+func mayCallLibrary(call *ast.CallExpr, caller *ast.FuncDecl) bool {
+	method, ok := call.Fun.(*ast.SelectorExpr)
+	return ok && method.Sel.IsExported() && exectrace.Name(method.X) != firstName(caller.Recv)
 }

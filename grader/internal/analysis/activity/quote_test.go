@@ -39,6 +39,19 @@ func (rf *Raft) stepDown() {
 	defer rf.mu.Unlock()
 	defer rf.persist()
 	rf.role = follower
+}
+func (rf *Raft) apply(applyCh chan Msg) {
+	for m := range applyCh {
+		rf.applied = m.Index
+	}
+}
+func (rf *Raft) expire() {
+	if now.After(rf.deadline) {
+		rf.due = true
+	}
+}
+func (l *Log) After(i int) bool {
+	return l.last > i
 }`
 
 func TestQuoteKeepsTheWholePath(t *testing.T) {
@@ -55,6 +68,8 @@ func TestQuoteKeepsTheWholePath(t *testing.T) {
 			lines{[]int{3, 11, 12, 4, 7}, []int{15}}},
 		{"a deferred call", []int{28, 29, 30, 15}, 30, Query{}, lines{[]int{29, 30}, []int{15}}},
 		{"an inlined helper decides", []int{4, 7}, 4, Query{}, lines{Main: []int{4, 18, 7}}},
+		{"a library's method has a helper's name", []int{38, 39}, 38, Query{}, lines{Main: []int{38, 39}}},
+		{"a range loop's head is above its body", []int{34, 33}, 34, Query{}, lines{Main: []int{33, 34}}},
 		{"straight code is in order", []int{4, 8, 7}, 7, Query{}, lines{Main: []int{4, 7, 8}}},
 		{"a loop starts over", []int{24, 22}, 24, Query{}, lines{Main: []int{24, 22}}},
 	} {

@@ -101,7 +101,13 @@ func addComparison(rows []row, comparison read) {
 // independent statements, and the trace follows the compiled code.
 func inSourceOrder[T any](r *reader, items []T, rowOf func(T) row) (sorted []T) {
 	for _, item := range items {
-		i := slices.IndexFunc(sorted, func(other T) bool { return r.leadsTo(rowOf(item).statement, rowOf(other).statement) })
+		s := rowOf(item).statement
+		i := slices.IndexFunc(sorted, func(other T) bool {
+			// A path often ends at the head of a range loop, to wait for the next message. Below its body, that line
+			// would look like an empty loop.
+			later := rowOf(other).statement
+			return r.leadsTo(s, later) || (is[*ast.RangeStmt](s) && isInside(later, s))
+		})
 		if i < 0 {
 			i = len(sorted)
 		}
