@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -76,9 +77,10 @@ func (d *Debugger) openingStep() int {
 		return n
 	}
 
-	// If the test has clients (f.Servers is set) or the run got stuck (f.Activity is set), the last step is nearly
-	// always an unrelated heartbeat. Instead, open at the last step that the failure's timeline mentions.
-	if f := d.rec.Test.Failure; f != nil && (f.Servers > 0 || len(f.Activity) > 0) {
+	// If the test has clients (f.Servers is set) or the run got stuck (f.Activity is set, but not for a flood), the
+	// last step is nearly always an unrelated heartbeat. Instead, open at the last step that the timeline mentions.
+	f := d.rec.Test.Failure
+	if f != nil && (f.Servers > 0 || (len(f.Activity) > 0 && f.Property != string(check.RPCBudget))) {
 		for _, e := range slices.Backward(f.Steps) {
 			if n := d.stepOf(e); n > 0 {
 				return n
