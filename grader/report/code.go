@@ -98,9 +98,9 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 			continue
 		}
 
-		end := slices.IndexFunc(lines, func(l opening.Line) bool { return !l.SharesFunction(first) || l.Text == "" })
-		if end < 0 {
-			end = len(lines)
+		end := 1
+		for end < len(lines) && lines[end].Continues(lines[end-1]) {
+			end++
 		}
 		heading := lines[max(0, slices.IndexFunc(lines[:end], func(l opening.Line) bool { return l.IsPlace }))]
 		// A terminal can't open a place with a line break, so it is never wrapped.

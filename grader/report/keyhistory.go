@@ -54,7 +54,11 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 		for _, detail := range row.Details {
 			r.writeText(indent, r.localize(detail), r.style.plain)
 		}
-		r.quote("    ", r.linesToQuote(opening.RowCode(h, i)))
+		code := opening.RowCode(h, i)
+		if !code.Legend.IsZero() {
+			r.writeText("    ", r.localize(code.Legend), r.style.plain)
+		}
+		r.quote("    ", r.linesToQuote(code))
 	}
 
 	for _, note := range h.Notes {

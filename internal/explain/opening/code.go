@@ -34,6 +34,8 @@ type Line struct {
 	// AlsoRan lists the code that ran but isn't quoted: lines of this function, such as "176" or "180-182", followed by
 	// the names of functions without any quoted line. It belongs in the heading above the function.
 	AlsoRan []string `json:"alsoRan,omitempty"`
+	// BeginsPath is set for the first line of each further path in a quote. It needs a heading of its own.
+	BeginsPath bool `json:"beginsPath,omitempty"`
 	// Optional has the parts of Note, if a narrow view may drop the last ones to save a row.
 	Optional []string `json:"-"`
 
@@ -57,7 +59,8 @@ func (l Line) Where() i18n.Text {
 // A Quote is a piece of code, usually a path that one goroutine executed. Its lines are grouped by function.
 type Quote struct {
 	Title i18n.Text `json:"title,omitzero"`
-	// Legend explains the marks in the code. It follows the title of a failure's first quote.
+	// Legend explains the marks in the code. It follows the title of a failure's first quote. In a history, it says
+	// that the code may be correct.
 	Legend i18n.Text `json:"legend,omitzero"`
 	Lines  []Line    `json:"lines"`
 	// Sends describes the message at the end of the path, if any.
@@ -122,20 +125,8 @@ func Code(f *grader.Failure, all bool) []Quote {
 	}
 
 	room := MaxQuoted - len(history)
-	cause := causeQuotes(f, history, mainLines(sides...))
-	shown := Lines(cut(cause, MaxQuoted, keepBare))
-	var stall []Quote
-	for i, q := range slices.Concat(sides, further) {
-		lines := mainLines(q)
-		isWanted := !q.repeats(shown)
-		if i >= len(sides) {
-			addsALine := slices.ContainsFunc(lines, func(l Line) bool { return !l.isIn(shown) })
-			isWanted = (isWanted && len(shown)+len(lines) <= room) || (all && addsALine)
-		}
-		if isWanted {
-			stall, shown = append(stall, q), append(shown, lines...)
-		}
-	}
+	cause := causeQuotes(f, history, mainLines(sides...), all)
+	stall := chooseStallPaths(sides, further, Lines(cut(cause, MaxQuoted, keepBare)), room, all)
 
 	var quotes []Quote
 	switch {
@@ -155,6 +146,19 @@ func Code(f *grader.Failure, all bool) []Quote {
 		quotes[0].Legend = Legend(f, Lines(quotes))
 	}
 	return quotes
+}
+
+// chooseStallPaths returns the paths that are worth quoting after the lines `shown`. Unless `all` is set, a further path
+// must fit into `room` together with everything before it.
+func chooseStallPaths(sides, further []Quote, shown []Line, room int, all bool) (chosen []Quote) {
+	for i, q := range slices.Concat(sides, further) {
+		lines := mainLines(q)
+		fits := all || i < len(sides) || len(shown)+len(lines) <= room
+		if fits && !q.repeats(shown, all) {
+			chosen, shown = append(chosen, q), append(shown, lines...)
+		}
+	}
+	return chosen
 }
 
 // Legend explains the marks on the lines. The place of a problem is a correct line in about half of all reports, so
@@ -195,9 +199,9 @@ func mark(lines []Line, f *grader.Failure, allValues bool) {
 	}
 }
 
-// causeQuotes returns the paths of f's cause, and its remaining lines. The other arguments are the lines that the
-// history of a key and the paths of a stall show anyway.
-func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
+// causeQuotes returns the paths of f's cause, and its remaining lines. `history` and `stall` are the lines that
+// the history of a key and the paths of a stall show anyway.
+func causeQuotes(f *grader.Failure, history, stall []Line, all bool) []Quote {
 	c := f.Cause
 	if c == nil || (c.Rule == "answer-source" && history != nil) { // only stored results have both
 		return nil
@@ -208,7 +212,7 @@ func causeQuotes(f *grader.Failure, history, stall []Line) []Quote {
 	}
 
 	quotes := pathsOf(grader.Activity{Paths: c.Paths}, c)
-	quotes = slices.DeleteFunc(quotes, func(q Quote) bool { return q.repeats(history) })
+	quotes = slices.DeleteFunc(quotes, func(q Quote) bool { return q.repeats(history, all) })
 
 	// Some lines are on no path, such as the declaration of a field.
 	shown := slices.Concat(history, stall, mainLines(quotes...))
@@ -292,8 +296,8 @@ func (q Quote) rankAround(cause []Line) {
 		if l.rank == 0 && l.isIn(cause) {
 			l.isDetail = false
 		}
-		// A path without a quoted line would have no heading in which to mark the cut.
-		if !l.isDetail || (main == nil && i == len(q.Lines)-1) {
+		// A stall's path without a quoted line would have no heading in which to mark the cut.
+		if !l.isDetail || (l.rank == 0 && main == nil && i == len(q.Lines)-1) {
 			l.isDetail = false
 			main = append(main, l)
 		}
@@ -330,36 +334,50 @@ const (
 )
 
 // RowCode returns the code that row i of a history quotes.
-func RowCode(h *grader.KeyHistory, i int) Quote {
-	linesOf := func(i int) (lines []Line) {
-		for _, l := range h.Rows[i].Lines {
-			if l.Text != "" {
-				lines = append(lines, Line{
-					File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
-					Note: l.Values, indent: l.Indent, rank: l.Rank, isDetail: l.IsDetail,
-				})
-			}
-		}
-		return lines
-	}
-	lines := linesOf(i)
-	if lines == nil {
+func RowCode(h *grader.KeyHistory, i int) (code Quote) {
+	paths := rowPaths(h, i)
+	if paths == nil {
 		return Quote{}
 	}
 
-	room := focusLines
-	for later := i + 1; later < len(h.Rows); later++ {
-		if linesOf(later) != nil {
-			room = sourceLines
+	isFocus, hasMark := true, false
+	for k, row := range h.Rows {
+		isFocus = isFocus && (k <= i || rowPaths(h, k) == nil)
+		hasMark = hasMark || !row.Mark.IsZero()
+	}
+	room := sourceLines
+	if isFocus {
+		room = focusLines
+	}
+	if isFocus && !hasMark {
+		code.Legend = i18n.New("The bug may be outside this code, or a missing line.", "错误也可能在这段代码之外，或是少了某一行。")
+	}
+
+	for k, p := range cut(paths, room, keepBare) {
+		lines, whole := arrange(p.Lines), arrange(p.Whole)
+		lines[0].BeginsPath, whole[0].BeginsPath = k > 0, k > 0
+		code.Lines, code.Whole = append(code.Lines, lines...), append(code.Whole, whole...)
+	}
+	return code
+}
+
+// rowPaths returns the whole paths in row i of a history.
+func rowPaths(h *grader.KeyHistory, i int) (paths []Quote) {
+	number := 0
+	for _, l := range h.Rows[i].Lines {
+		if l.Text == "" {
+			continue
 		}
+		if paths == nil || l.Path != number {
+			paths, number = append(paths, Quote{}), l.Path
+		}
+		last := &paths[len(paths)-1]
+		last.Lines = append(last.Lines, Line{
+			File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
+			Note: l.Values, indent: l.Indent, rank: l.Rank, isDetail: l.IsDetail,
+		})
 	}
-	quotes := cut([]Quote{{Lines: lines}}, room, keepBare)
-	if quotes == nil {
-		return Quote{}
-	}
-	reindent(quotes[0].Lines)
-	reindent(quotes[0].Whole)
-	return quotes[0]
+	return paths
 }
 
 // mainLines returns the lines that a short explanation quotes if it has the room.
@@ -376,9 +394,14 @@ func Lines(quotes []Quote) (lines []Line) {
 }
 
 // repeats reports whether at least half of q is among the given lines. Different paths often share a small helper.
-func (q Quote) repeats(shown []Line) bool {
+// If `all` is set, a single new line is enough to make q worth quoting.
+func (q Quote) repeats(shown []Line, all bool) bool {
+	isShown := func(l Line) bool { return l.isIn(shown) }
+	if all && len(slices.DeleteFunc(mainLines(q), isShown)) > 0 {
+		return false
+	}
 	lines := Lines(cut([]Quote{q}, MaxQuoted, keepBare))
-	fresh := slices.DeleteFunc(slices.Clone(lines), func(l Line) bool { return l.isIn(shown) })
+	fresh := slices.DeleteFunc(slices.Clone(lines), isShown)
 	return len(lines) > 0 && 2*len(fresh) <= len(lines)
 }
 

@@ -1,7 +1,7 @@
 package opening
 
-// This file cuts the paths of a result to the lines that a report quotes. No other code drops a line of a path, so each
-// cut can be marked. An unmarked cut misleads: without its call of persist, a correct function seems to have a bug.
+// This file cuts the paths of a result to the lines that a report quotes. It marks each cut, because an unmarked one
+// misleads: without its call of persist, a correct function seems to have a bug. Code chooses the paths themselves.
 
 import (
 	"cmp"
@@ -77,18 +77,19 @@ func (rule bareRule) apply(lines []Line) []Line {
 }
 
 // markCuts sets AlsoRan in the first quoted line of each function. A function without any quoted line is named in the
-// heading of the quoted line that ran before it, which is usually its caller.
+// heading of the last quoted function that ran before it, which is usually its caller.
 func (q Quote) markCuts() {
 	numbers := make([][]int, len(q.Lines))
 	functions := make([][]string, len(q.Lines))
 	named := map[string]bool{}
 	previous := 0
 	for _, l := range q.Whole {
-		switch first := slices.IndexFunc(q.Lines, l.SharesFunction); {
+		switch first := slices.IndexFunc(q.Lines, l.sharesFunction); {
 		case l.isIn(q.Lines):
 			previous = first
 		case first >= 0:
 			numbers[first] = append(numbers[first], l.Line)
+			previous = first
 		default:
 			name := cmp.Or(l.Function, l.File) // old results lack the functions
 			if !named[name] {

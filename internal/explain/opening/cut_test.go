@@ -67,3 +67,75 @@ func TestATitleMentionsUnrecordedLines(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestACutFunctionIsNamedAtItsCaller(t *testing.T) {
+	path := []Line{
+		{Function: "commit", Line: 10, rank: 1},
+		{Function: "reply", Line: 20, rank: 1},
+		{Function: "commit", Line: 11, isDetail: true},
+		{Function: "persist", Line: 50, isDetail: true},
+	}
+	got := describe(cut([]Quote{{Lines: path}}, MaxQuoted, keepBare)[0].Lines)
+	if diff := cmp.Diff([]string{"commit:10 11,persist", "reply:20"}, got); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
+
+func TestADetailedReportKeepsAPathThatAddsALine(t *testing.T) {
+	line := func(n int) string {
+		return fmt.Sprintf(`{"function": "f", "line": %d, "rank": 1, "text": "step()"}`, n)
+	}
+	path := `{"lines": [` + line(1) + "," + line(2) + `]}`
+	for name, fields := range map[string]string{
+		"of a cause": `"cause": {"lines": [{"line": 3}], "paths": [` + path + `]},
+			"keyHistory": {"rows": [{"lines": [` + line(1) + `]}]}`,
+		"of a stall": `"servers": 3, "activity": [{"paths": [{"lines": [` + line(1) + `]}]}, {"node": 1, "paths": [` + path + `]}]`,
+	} {
+		for _, all := range []bool{false, true} {
+			if got := (Line{Line: 2}).isIn(Lines(Code(parse(t, fields), all))); got != all {
+				t.Errorf("path %s, all=%t: quotes line 2: %t, want %t", name, all, got, all)
+			}
+		}
+	}
+}
+
+// The clinic removes the lines that the learner didn't write.
+func TestACausesPathOfOnlyDetailsIsNotQuoted(t *testing.T) {
+	f := parse(t, `"cause": {"paths": [{"lines": [{"line": 1, "rank": 9, "isDetail": true}]}]}`)
+	if got := describe(Lines(Code(f, false))); got != nil {
+		t.Errorf("got %q, want no line", got)
+	}
+}
+
+func TestEachPathOfARowHasItsOwnHeading(t *testing.T) {
+	f := parse(t, `"keyHistory": {"rows": [{"lines": [
+		{"function": "f", "line": 7, "rank": 1, "text": "a()"},
+		{"function": "f", "line": 2, "rank": 1, "text": "b()", "path": 1},
+		{"function": "f", "line": 3, "rank": 2, "text": "c()", "path": 1, "isDetail": true}]}]}`)
+	q := RowCode(f.KeyHistory, 0)
+	if diff := cmp.Diff([]string{"f:7", "f:2 3"}, describe(q.Lines)); diff != "" {
+		t.Fatalf("(-want +got):\n%s", diff)
+	}
+	if q.Lines[1].Continues(q.Lines[0]) {
+		t.Error("the two paths share a heading, want one for each")
+	}
+	if !q.Whole[2].Continues(q.Whole[1]) {
+		t.Error("the second path has two headings, want one")
+	}
+}
+
+func TestAHistoryWithoutAMarkSaysThatItsCodeMayBeCorrect(t *testing.T) {
+	const code = `"lines": [{"line": 1, "rank": 1, "text": "a()"}]`
+	for rows, want := range map[string][]bool{
+		`{` + code + `}, {` + code + `}, {}`: {false, true, false},
+		`{"mark": "Wrong.", ` + code + `}`:   {false},
+	} {
+		var got []bool
+		for _, q := range ForPage(parse(t, `"keyHistory": {"rows": [`+rows+`]}`)).HistoryCode {
+			got = append(got, !q.Legend.IsZero())
+		}
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("rows with a legend in %s (-want +got):\n%s", rows, diff)
+		}
+	}
+}

@@ -18,7 +18,7 @@ func arrange(lines []Line) []Line {
 	var groups [][]Line
 	for _, l := range lines {
 		// Old results lack the functions. Grouping their lines by file would only mix up the order.
-		i := slices.IndexFunc(groups, func(g []Line) bool { return l.Function != "" && l.SharesFunction(g[0]) })
+		i := slices.IndexFunc(groups, func(g []Line) bool { return l.Function != "" && l.sharesFunction(g[0]) })
 		if i < 0 {
 			i = len(groups)
 			groups = append(groups, nil)
@@ -33,8 +33,12 @@ func arrange(lines []Line) []Line {
 	return slices.Concat(groups...)
 }
 
-// SharesFunction reports whether two lines belong under the same heading.
-func (l Line) SharesFunction(other Line) bool {
+// Continues reports whether l belongs under the same heading as the line before it. A line without text is a heading.
+func (l Line) Continues(previous Line) bool {
+	return l.sharesFunction(previous) && !l.BeginsPath && l.Text != "" && previous.Text != ""
+}
+
+func (l Line) sharesFunction(other Line) bool {
 	return l.File == other.File && l.Function == other.Function
 }
 
@@ -44,7 +48,7 @@ func reindent(lines []Line) {
 	for i, l := range lines {
 		outer := map[int]bool{}
 		for _, other := range lines {
-			if other.SharesFunction(l) && other.indent < l.indent {
+			if other.sharesFunction(l) && other.indent < l.indent {
 				outer[other.indent] = true
 			}
 		}

@@ -135,6 +135,7 @@ export interface KeyHistoryLine {
   line: number;
   function: string;
   text?: string;
+  path?: number;
   indent?: number;
   rank?: number;
   isDetail?: boolean;
@@ -189,6 +190,7 @@ export interface OpeningLine {
   isPlace?: boolean;
   panics?: boolean;
   alsoRan?: string[];
+  beginsPath?: boolean;
 }
 
 export interface Quote {

@@ -20,7 +20,7 @@
     for (const line of quote.lines ?? []) {
       const last = list.at(-1)?.at(-1);
       const continues = last?.text && line.text && last.file === line.file && last.function === line.function;
-      if (continues) list.at(-1)!.push(line);
+      if (continues && !line.beginsPath) list.at(-1)!.push(line);
       else list.push([line]);
     }
     return list;

@@ -265,14 +265,14 @@ func (s *scope) addCode(out *Row, code []int, c *call) {
 	operands := map[activity.SourceLine][]i18n.Text{}
 	q := activity.Query{Servers: s.failure.Servers, Decode: s.failure.Decode}
 	q.OnQuote = func(l activity.SourceLine, at int) { operands[l] = s.describeOperands(at, c) }
-	for _, p := range activity.Quote(s.Trace, q, spots...) {
-		for _, l := range groupByFunction(p.Lines) {
+	for i, p := range activity.Quote(s.Trace, q, spots...) {
+		for _, l := range p.Lines {
 			values := operands[l]
 			if outcome, _, _ := strings.Cut(l.Values, ","); outcome == "true" || outcome == "false" {
 				values = append([]i18n.Text{i18n.Verbatim(outcome)}, values...)
 			}
 			out.Lines = append(out.Lines, Line{
-				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text,
+				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Path: i,
 				Indent: l.Indent, Rank: l.Rank, IsDetail: l.IsDetail, Values: i18n.Join(values, comma),
 			})
 		}
@@ -281,16 +281,4 @@ func (s *scope) addCode(out *Row, code []int, c *call) {
 				"%d more lines ran, but weren't recorded", "另有 %d 行执行过，但没有记录", p.MoreLines))
 		}
 	}
-}
-
-// groupByFunction groups the lines of a path here, because a row stores the lines of all its paths in one list.
-func groupByFunction(lines []activity.SourceLine) []activity.SourceLine {
-	// A short report omits the details, so they must not decide the order of the functions.
-	isDetail := func(l activity.SourceLine) bool { return l.IsDetail }
-	mainFirst := append(slices.DeleteFunc(slices.Clone(lines), isDetail), lines...)
-	firstIn := func(l activity.SourceLine) int {
-		return slices.IndexFunc(mainFirst, func(other activity.SourceLine) bool { return other.Function == l.Function })
-	}
-	byFunction := func(a, b activity.SourceLine) int { return firstIn(a) - firstIn(b) }
-	return slices.SortedStableFunc(slices.Values(lines), byFunction)
 }

@@ -226,6 +226,9 @@ func (b *builder) findCode(r *row) []int {
 	case r.change != nil:
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))
+	case b.isStuck(r.tries) && b.isAnswered(c):
+		// The answer may be right, and the mistake in the sender's reaction to it.
+		return append(b.findDecision(c), b.findReaction(r.tries)...)
 	case r.tries != nil && b.isAnswered(c):
 		return b.findDecision(c)
 	case r.tries != nil && c.operation != nil:
@@ -253,6 +256,39 @@ func (s *scope) testsState(st *statement) bool {
 func isBookkeeping(s *statement) bool {
 	return copyName.MatchString(s.Function.Name.Name) || activity.IsBoilerplate(s) ||
 		slices.ContainsFunc(s.Names, bookkeepingName.MatchString)
+}
+
+// findReaction returns the last condition that a sender evaluates after the reply to one of its tries, before it pauses
+// or sends again. That is in the goroutine that made the call, or in the one that started that goroutine.
+func (r *run) findReaction(tries []*call) []int {
+	var c *call
+	for _, try := range tries[:len(tries)-1] { // the trace may end before the reaction to the last one
+		if try.returned >= 0 {
+			c = try
+		}
+	}
+	if c == nil {
+		return nil
+	}
+
+	goroutines := []int32{r.Marks[c.sent].Goroutine}
+	if started := r.GoroutineAt(c.sent).Started; started >= 0 && c.operation != nil {
+		// A clerk may make each call in a new goroutine, so that it can give up on a server.
+		goroutines = append(goroutines, r.Marks[started].Goroutine)
+	}
+	last := -1
+	for _, g := range goroutines {
+		for _, at := range slices.Backward(r.statementsBetween(g, c.returned, tries[len(tries)-1].sent)) {
+			s := r.Statement(at)
+			if s.Call("Sleep", "Call") != nil || is[*ast.GoStmt](s) {
+				break
+			}
+			if decides(s) && !isBookkeeping(s) {
+				last = max(last, at)
+			}
+		}
+	}
+	return validPositions(last)
 }
 
 // findPolling returns the last decision of the goroutine with which a group asks for the next configuration.

@@ -98,8 +98,12 @@ func (o *operation) isIn(d *delivery) bool {
 // its key in their commands.
 func (r *run) isNeverDelivered(o *operation) bool {
 	isDelivered := func(w *operation) bool { return w.key == o.key && slices.ContainsFunc(r.Log.Deliveries, w.isIn) }
-	return len(o.value) >= minValueLength && !isDelivered(o) && slices.ContainsFunc(r.operations, isDelivered)
+	isTraceable := len(o.value) >= minValueLength && !slices.ContainsFunc(r.Log.Deliveries, isUnreadable)
+	return isTraceable && !isDelivered(o) && slices.ContainsFunc(r.operations, isDelivered)
 }
+
+// isUnreadable reports whether the trace lacks the content of a delivery, which may then be any command.
+func isUnreadable(d *delivery) bool { return d.Command == nil && d.Snapshot == "" }
 
 // deliveriesOfLost returns the deliveries of b.lost to the server that answers c, from its start until that answer.
 func (b *builder) deliveriesOfLost(c *call) []*delivery {
@@ -112,6 +116,10 @@ func (b *builder) deliveriesOfLost(c *call) []*delivery {
 // describeNoDelivery returns a sentence if the server that answers c has not got the lost write, or else nothing.
 func (b *builder) describeNoDelivery(c *call) []i18n.Text {
 	if b.lost == nil || !slices.ContainsFunc(b.Log.Deliveries, b.lost.isIn) || len(b.deliveriesOfLost(c)) > 0 {
+		return nil
+	}
+	mayBeLost := func(d *delivery) bool { return d.Server == c.request.Peer && isUnreadable(d) }
+	if slices.ContainsFunc(b.Log.Deliveries, mayBeLost) {
 		return nil
 	}
 	return []i18n.Text{i18n.Sprintf("since its start, Raft has not delivered %s to it", "它启动以来，Raft 还没有向它交付 %s",

@@ -68,3 +68,19 @@ func TestOnlyTheApplierIsBlamedForADroppedWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnreadableCommandMayBeTheMissingWrite(t *testing.T) {
+	first := &operation{isWrite: true, key: "k", value: "<first>"}
+	second := &operation{isWrite: true, key: "k", value: "<second>"}
+	readable := &delivery{Command: &exectrace.Value{Kind: exectrace.Text, Text: "k <first>"}}
+	for _, c := range []struct {
+		other *delivery
+		want  bool
+	}{{&delivery{Snapshot: "state"}, true}, {&delivery{}, false}} {
+		r := &run{Trace: new(exectrace.Trace), operations: []*operation{first, second}}
+		r.Log.Deliveries = []*delivery{readable, c.other}
+		if got := r.isNeverDelivered(second); got != c.want {
+			t.Errorf("after %+v: got %t, want %t", c.other, got, c.want)
+		}
+	}
+}

@@ -67,6 +67,8 @@ type Line struct {
 	Function string `json:"function"`
 	// Text is the code. Only the row that explains the failure has it, or else the answer and the change before it.
 	Text string `json:"text,omitempty"`
+	// Path numbers the paths of a row from 0, because their lines share one list.
+	Path int `json:"path,omitempty"`
 	// Indent, Rank and IsDetail are those of an activity.SourceLine.
 	Indent   int  `json:"indent,omitempty"`
 	Rank     int  `json:"rank,omitempty"`
