@@ -276,11 +276,20 @@ func (r *run) findReaction(tries []*call) []int {
 		// A clerk may make each call in a new goroutine, so that it can give up on a server.
 		goroutines = append(goroutines, r.Marks[started].Goroutine)
 	}
+	end := tries[len(tries)-1].sent
+	for _, next := range r.calls {
+		if next.sent > c.returned && slices.Contains(goroutines, r.Marks[next.sent].Goroutine) {
+			end = min(end, next.sent)
+		}
+	}
+
 	last := -1
 	for _, g := range goroutines {
-		for _, at := range slices.Backward(r.statementsBetween(g, c.returned, tries[len(tries)-1].sent)) {
+		ran := r.statementsBetween(g, c.returned, end)
+		for i, at := range slices.Backward(ran) {
+			// An earlier Call is the one that has just returned, as in "if end.Call(...) && reply.OK".
 			s := r.Statement(at)
-			if s.Call("Sleep", "Call") != nil || is[*ast.GoStmt](s) {
+			if s.Call("Sleep") != nil || is[*ast.GoStmt](s) || (i == 0 && s.Call("Call") != nil) {
 				break
 			}
 			if decides(s) && !isBookkeeping(s) {
