@@ -226,6 +226,9 @@ func (b *builder) findCode(r *row) []int {
 	case r.change != nil:
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))
+	case b.isStuck(r.tries) && b.isAnswered(c):
+		// The answer may be right, and the mistake in the sender's reaction to it.
+		return append(b.findDecision(c), b.findReaction(r.tries)...)
 	case r.tries != nil && b.isAnswered(c):
 		return b.findDecision(c)
 	case r.tries != nil && c.operation != nil:
@@ -255,6 +258,48 @@ func isBookkeeping(s *statement) bool {
 		slices.ContainsFunc(s.Names, bookkeepingName.MatchString)
 }
 
+// findReaction returns the last condition that a sender evaluates after the reply to one of its tries, before it pauses
+// or sends again. That is in the goroutine that made the call, or in the one that started that goroutine.
+func (r *run) findReaction(tries []*call) []int {
+	var c *call
+	for _, try := range tries[:len(tries)-1] { // the trace may end before the reaction to the last one
+		if try.returned >= 0 {
+			c = try
+		}
+	}
+	if c == nil {
+		return nil
+	}
+
+	goroutines := []int32{r.Marks[c.sent].Goroutine}
+	if started := r.GoroutineAt(c.sent).Started; started >= 0 && c.operation != nil {
+		// A clerk may make each call in a new goroutine, so that it can give up on a server.
+		goroutines = append(goroutines, r.Marks[started].Goroutine)
+	}
+	end := tries[len(tries)-1].sent
+	for _, next := range r.calls {
+		if next.sent > c.returned && slices.Contains(goroutines, r.Marks[next.sent].Goroutine) {
+			end = min(end, next.sent)
+		}
+	}
+
+	last := -1
+	for _, g := range goroutines {
+		ran := r.statementsBetween(g, c.returned, end)
+		for i, at := range slices.Backward(ran) {
+			// An earlier Call is the one that has just returned, as in "if end.Call(...) && reply.OK".
+			s := r.Statement(at)
+			if s.Call("Sleep") != nil || is[*ast.GoStmt](s) || (i == 0 && s.Call("Call") != nil) {
+				break
+			}
+			if decides(s) && !isBookkeeping(s) {
+				last = max(last, at)
+			}
+		}
+	}
+	return validPositions(last)
+}
+
 // findPolling returns the last decision of the goroutine with which a group asks for the next configuration.
 func (s *scope) findPolling(server int) []int {
 	for _, peer := range s.serversOf(s.groupOf(server)) {
@@ -273,7 +318,7 @@ func (s *scope) findPolling(server int) []int {
 // findDecision returns the statement with which a server chose its reply to a request, in the handler or the applier.
 func (s *scope) findDecision(c *call) []int {
 	ran := s.statementsBetween(s.Marks[c.answered].Goroutine, c.arrived, c.answered)
-	if d := s.deliveryFor(c); d != nil {
+	if d := s.deliveryFor(c); d != nil && s.statementsFor(d, c.answered) != nil {
 		ran = slices.DeleteFunc(ran, func(at int) bool { return !s.usesScope(s.Statement(at)) })
 		ran = append(s.statementsFor(d, c.answered), ran...)
 		slices.SortFunc(ran, func(a, b int) int { return b - a })
