@@ -28,7 +28,7 @@ const maxLoadSteps = 5_000_000
 const (
 	maxServers = 9
 	maxGrouped = 21 // replaces maxServers if a test divides its servers into groups
-	maxClients = 20
+	maxClients = 21
 	maxSeeds   = 10_000
 )
 
