@@ -3,7 +3,7 @@
 # Other clients keep working until the disturbed operations have returned. That catches a service that recovers only
 # when it is idle. It also suits MIT's labs, in which a deposed leader may keep a request until it applies that index.
 
-load("ending.star", "add_entry", "end_round", "ending")
+load("ending.star", "add_entry", "end_round", "ending", "expect_effect")
 load("sweep.star", "start_task", "wait_for")
 load("walk.star", "others")
 load("work.star", "join", "say")
@@ -95,14 +95,17 @@ def keys_at_deposed_leader(c, servers):
 # One request of each client.
 
 def prepare_operations(c, keys):
-    """Lets each client in the dict `keys` create its key. Returns its next operation: a Get, an Append or a Put."""
+    """Lets each client in the dict `keys` create its key. Returns its next operation: a Get, an Append or a Put.
+
+    A Put has version 1, and its function returns its result.
+    """
     def run(client):
         if client % 3 == 0:
             c.get(client, keys[client], within = BUSY_LIMIT)
         elif client % 3 == 1 and not c.versions:
             c.append(client, keys[client], say(client, 1), within = BUSY_LIMIT)
         else:
-            c.put(client, keys[client], say(client, 1), 1, within = BUSY_LIMIT)
+            return c.put(client, keys[client], say(client, 1), 1, within = BUSY_LIMIT)
 
     for client, key in keys.items():
         c.put(client, key, say(client, 0), 0)
@@ -112,9 +115,20 @@ def reads_of(c, keys):
     """Returns a function for each client in the dict `keys`, which lets it read its key."""
     return [lambda client = client: c.get(client, keys[client]) for client in keys]
 
-def keys_at_crashed_leader(c, servers): # Catches a clerk that tries another server only after a reply.
+def keys_at_crashed_leader(c, servers, sharded = False): # Catches a clerk that tries another server only after a reply.
     """Sends operations of MIT's clerks to a leader that crashes. The grader checks the results."""
     keys = {client: "crashed%d" % client for client in range(1, c.clients)}
+    doubts = {} # the duration of each client's Put that has returned ErrMaybe
+
+    def perform(client, run):
+        began = c.now
+        if run() == "ErrMaybe":
+            doubts[client] = c.now - began
+
+    def read_back(client):
+        found = c.get(client, keys[client]).version
+        if sharded and client in doubts: # The clerk may have given up on the group during its election.
+            expect_effect(c, 1, doubts[client], found)
 
     def play():
         c.describe_round(text(
@@ -124,10 +138,11 @@ def keys_at_crashed_leader(c, servers): # Catches a clerk that tries another ser
         for read in reads_of(c, keys): # A clerk may remember the leader separately for each kind of operation.
             read()
         leader = find_leader(c, servers)
-        tasks = [start_task(c, run) for run in runs.values()]
+        tasks = [start_task(c, perform, client, run) for client, run in runs.items()]
         c.sleep(1 * ms)
         c.crash(leader)
-        end_round(c, ending([servers], lambda: add_entry(c, RIVAL)), tasks, reads_of(c, keys))
+        reads = [lambda client = client: read_back(client) for client in keys]
+        end_round(c, ending([servers], lambda: add_entry(c, RIVAL)), tasks, reads)
 
     c.network(STEADY)
     c.round(play)

@@ -1,5 +1,5 @@
-# Every round of the extra tests of kvraft and shardkv ends through `end_round`, so they all demand the same progress.
-# Course tests keep the endings of MIT's tests.
+# In the extra tests of kvraft and shardkv, a round that disturbs links or servers ends through `end_round`, so they all
+# demand the same progress. docs/faults.md lists the exceptions. Course tests keep the endings of MIT's tests.
 #
 # An ending may do only what MIT's rules promise to a service:
 #
@@ -17,12 +17,15 @@ def ending(groups, write = None, silence = PAUSE, pause = PAUSE, cut_off = [], r
     """Describes how a test's rounds end. `groups` lists the servers of each Raft group.
 
     `write` lets a client that is otherwise idle write other keys. It is first called when an operation has waited for
-    the time `silence`, and then after each `pause`. The clients in `cut_off` have stopped for good.
+    the time `silence`, and then after each `pause`. It may be a list of functions for different clients, which don't
+    wait for each other. The clients in `cut_off` have stopped for good.
 
     An RPC between two groups can wait at a deposed leader whose log no client can fill. If a round may cause that, it
     names in `rescue` the servers whose restart ends the RPC. They restart when an operation has waited for 3 s.
     """
-    return struct(groups = groups, write = write, silence = silence, pause = pause, cut_off = cut_off, rescue = rescue)
+    writes = write if type(write) == "list" else [write] if write else []
+    return struct(
+        groups = groups, writes = writes, silence = silence, pause = pause, cut_off = cut_off, rescue = rescue)
 
 def add_entry(c, client, key = "other", **kw):
     """Makes the log grow. A Get may not, because a service can answer it without the log."""
@@ -40,33 +43,43 @@ def finish(c, ending, tasks):
     """Waits for the tasks, while the other client writes. Returns whether they took longer than the silence.
 
     Call it directly only in the middle of a round, for operations that must return although a fault lasts.
+    A task must not depose a leader. The other client's request could wait there too, and nobody would fill the log.
     """
     is_done = lambda: all([task.done() for task in tasks])
     is_late = []
 
-    def keep_writing():
+    def keep_writing(write):
         c.sleep(ending.silence)
         while not is_done():
             is_late.append(True)
             settle(c, ending.groups) # Nobody would fill the log for the writer's own request at a deposed leader.
             if not is_done():
-                ending.write()
+                write()
             c.wait_until(is_done, within = ending.pause)
 
     def rescue():
         c.sleep(RESCUE)
-        if not is_done():
+
+        # A writer may need another shard than the tasks, and wait for an RPC that has not held them up.
+        if not is_done() or (is_late and not all([writer.done() for writer in writers])):
             for i in ending.rescue:
                 c.restart(i)
 
-    writer = c.spawn(keep_writing) if tasks and ending.write else None
+    writers = [start_task(c, keep_writing, write) for write in ending.writes if tasks]
     if ending.rescue:
         c.spawn(rescue)
     for task in tasks:
         task.join()
     if is_late:
-        writer.join()
+        for writer in writers:
+            writer.join()
     return len(is_late) > 0
+
+def finish_call(c, ending, f, *args):
+    """Calls f as the only task of `finish`, and returns its result."""
+    task = start_task(c, f, *args)
+    finish(c, ending, [task])
+    return task.join()
 
 def repair_links(c, cut_off):
     if not cut_off:

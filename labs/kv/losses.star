@@ -1,7 +1,7 @@
 # These helpers lose several requests of a clerk in a row. On a network with random losses, that is too rare to catch a
 # clerk that gives up after a few attempts.
 
-load("ending.star", "end_round", "ending", "expect_effect")
+load("ending.star", "expect_effect")
 load("sweep.star", "next_requests", "operation", "remaining_requests", "start_task")
 
 IN_A_ROW = 12
@@ -11,9 +11,6 @@ LONGEST = 5 * s
 
 # The time limit for an operation that loses requests: LONGEST, a pause of the same length, and the usual 20 s.
 LOSS_LIMIT = 30 * s
-
-# These rounds disturb no server, so none has to settle or to restart.
-AFTER_LOSSES = ending(groups = [])
 
 def drop_requests(c, op, stopped, count = IN_A_ROW):
     """Drops the operation's next requests, unless stopped() becomes true first. Returns how many it dropped."""
@@ -57,9 +54,7 @@ def lose_requests(c, name, client, run, servers, count = IN_A_ROW):
 def put_with_losses(c, key, servers, count = IN_A_ROW, sharded = False):
     """Lets client 0 create a key, and drops the Put's first requests."""
     put = lose_requests(c, "Put", 0, lambda: c.put(0, key, "<put>", 0, within = LOSS_LIMIT), servers, count)
-    end_round(c, AFTER_LOSSES, read_back = [lambda: check_put(c, key, put, sharded)])
 
-def check_put(c, key, put, sharded):
     # A sharded service's clerk must not ask one group forever, so it is easy to think that it may give up.
     if sharded and put.result == "ErrMaybe":
         return expect_effect(c, 0, put.duration, c.get(0, key).version)
@@ -74,11 +69,10 @@ def check_put(c, key, put, sharded):
 def get_with_losses(c, key, servers): # The grader checks the result of the Get.
     c.append(0, key, "<before>")
     lose_requests(c, "Get", 0, lambda: c.get(0, key, within = LOSS_LIMIT), servers)
-    end_round(c, AFTER_LOSSES)
 
 def append_with_losses(c, key, servers):
     lose_requests(c, "Append", 0, lambda: c.append(0, key, "<append>", within = LOSS_LIMIT), servers)
-    end_round(c, AFTER_LOSSES, read_back = [lambda: c.get(0, key)])
+    c.get(0, key)
 
 def check_losses(c, servers, sharded = False):
     """Loses several requests in a row of client 0's Put and Get, and of MIT's Append. There must be no other faults."""

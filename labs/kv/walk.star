@@ -4,7 +4,7 @@
 # keys that other replicas served before. Comparing snapshots instead would give false positives: equal states can have
 # different encodings, and a snapshot may include data that only one server needs.
 
-load("ending.star", "add_entry", "end_round", "ending", "finish")
+load("ending.star", "add_entry", "end_round", "ending", "finish", "finish_call")
 load("sweep.star", "start_task")
 load("work.star", "OUTAGE_LIMIT", "join", "say")
 
@@ -80,7 +80,7 @@ def random_walk(c, kinds, snapshots = False, writer = None):
     keys = ["all"]
 
     def step(f, *args): # A server that rejoins may depose the leader during any operation.
-        finish(c, after_fault, [start_task(c, f, *args)])
+        finish_call(c, after_fault, f, *args)
 
     def retry_at(requests, first, connected):
         reads = retry(c, requests, first)

@@ -37,6 +37,7 @@ def check_history(c, seen):
 def change(op, args, is_done):
     """Describes a call. `is_done` reports whether a configuration shows its effect."""
     return struct(
+        op = op,
         name = "%s(%s)" % (op, ", ".join([str(arg) for arg in args])),
         run = lambda c, client: c.ask(client, op, within = BUSY_LIMIT, *args),
         is_done = is_done,
@@ -59,8 +60,18 @@ def expect_shown(c, call, config):
 def read_change(c, seen, call, client = VICTIM, **kw):
     expect_shown(c, call, checked_query(c, seen, client = client, **kw))
 
-def end_with_queries(c, seen, tasks = [], read_back = []):
-    end_round(c, ending([range(c.servers)], lambda: checked_query(c, seen)), tasks, read_back)
+def any_change(c, seen):
+    return leave_of(5) if 5 in checked_query(c, seen).groups else join_of(5)
+
+def end_with_changes(c, seen, call, tasks = [], read_back = []):
+    """Ends a round of `call`. Only a change is sure to make the log grow, because a Query may bypass the log."""
+    def write():
+        if call.op == "Move": # A Join or a Leave could undo it, so move another shard to its own group.
+            move_of(1, owner_in(checked_query(c, seen).shards, 1)).run(c, RIVAL)
+        else:
+            any_change(c, seen).run(c, RIVAL)
+
+    end_round(c, ending([range(c.servers)], write), tasks, read_back)
 
 def establish(c, seen, call):
     if not call.is_done(checked_query(c, seen)):
@@ -106,10 +117,7 @@ def repeated_change(c, seen, call, undo): # Catches a controller that doesn't de
             text("%s was called once, but its change is back after %s has undone it", "%s 只调用了一次，但它的变更在被 %s 撤销之后又出现了", call.name, undo.name),
             expected = text("a retry that changes nothing", "重试不产生任何变更"), found = show(config))
 
-    end_with_queries(c, seen, [task], [read_back])
-
-def any_change(c, seen):
-    return leave_of(5) if 5 in checked_query(c, seen).groups else join_of(5)
+    end_with_changes(c, seen, call, [task], [read_back])
 
 def repeated_query(c, seen, num, restart): # Catches a server that answers a duplicate with nothing, or with another result.
     lost = text("The reply to Query(%d) is lost, and another client changes the configuration.",
@@ -129,7 +137,7 @@ def repeated_query(c, seen, num, restart): # Catches a server that answers a dup
         restart_all(c, servers)
         find_leader(c, servers)
     expect_shown(c, call, checked_query(c, seen))
-    end_with_queries(c, seen, [task])
+    end_with_changes(c, seen, call, [task])
 
 def returning_leader(c, seen, call): # Catches a leader that remembers requests whose entries were replaced.
     rival = any_change(c, seen)
@@ -137,7 +145,6 @@ def returning_leader(c, seen, call): # Catches a leader that remembers requests 
     for client, num in zip(range(VICTIM + 1, c.clients), [1, -1]):
         runs[client] = lambda client = client, num = num: checked_query(c, seen, num, client, within = BUSY_LIMIT)
 
-    # Only a change is sure to make the log grow, because a controller can answer Query without the log.
     work = lambda: any_change(c, seen).run(c, RIVAL)
     read_back = [lambda: read_change(c, seen, call)]
     ask_returning_leader(c, range(c.servers), runs, lambda: rival.run(c, RIVAL), work, read_back)
@@ -148,7 +155,7 @@ def inherited_change(c, seen, call): # Catches a new leader that answers Query b
     leader = find_leader(c, range(c.servers))
     c.isolate(leader)
     read_change(c, seen, call, RIVAL, within = BUSY_LIMIT)
-    end_with_queries(c, seen)
+    end_with_changes(c, seen, call)
 
 def disturb_each_call(c, gids, seen = None):
     """Sends each operation to a deposed leader, and loses its reply. `gids` are four current groups."""

@@ -61,8 +61,8 @@ def cut_receiver(c, message):
 def faults_for(c, message): # Returns the faults that apply. Only servers of replica groups can be cut off.
     ends = [(message.source, cut_sender), (message.target, cut_receiver)]
 
-    # Since 2025, shards/sweep_move loses the requests, and the replies of the store.
-    losses = [lose] if not c.versions or (message.reply and message.source >= GROUP) else []
+    # The test shards/sweep_move loses the requests, and the replies of the store.
+    losses = [lose] if message.reply and message.source >= GROUP else []
     return losses + [fault for node, fault in ends if node >= GROUP and node < c.servers]
 
 def first_config(c):
@@ -101,7 +101,8 @@ def strike(c, kind, skip, fault):
                     return fault(c, message)
                 skip -= 1
 
-def moves_under_faults(c): # Observes one move, and then tries random pairs of a message kind and a fault.
+def moves_under_faults(c):
+    """Since 2025: observes one move, and then tries random pairs of a message kind and a fault."""
     joins(c, 1, first = True)
     known = fill(c, client = 1)
 
@@ -123,6 +124,9 @@ def moves_under_faults(c): # Observes one move, and then tries random pairs of a
         known[key] += tag
         task = start_task(c, lambda: change(c, 2, sure = False, within = 30 * s))
         strike(c, kind, c.pick([0, 0, c.rand(0, len([k for k in kinds if k == kind]) - 1)]), fault)
+
+        # Read only the keys that moved. A request for another shard could wake up a group that is stuck, and only a
+        # round that stalls gets that help, from the ending's writer.
         end_round(c, after_move, [task], [lambda: visit(c.shuffle(moving))])
 
     for n, (kind, fault) in enumerate(c.shuffle(plan)[:MOST_MOVES]):
@@ -250,6 +254,10 @@ def freezes_during_moves(c):
 
             # MIT lets an RPC wait at a deposed leader until the next command, but a group without shards gets none.
             end_round(c, ending_with(c, WRITER, rescue = range(GROUP, c.servers)), tasks)
+
+        # An RPC for a shard that no client has used may still wait, and would hold up the next round's move.
+        restart_all(c, range(GROUP, c.servers))
+        end_round(c, ending_with(c, WRITER))
 
     if may_freeze(c, group(1)):
         c.round(play)

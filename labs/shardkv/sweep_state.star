@@ -50,6 +50,7 @@ def begin(c, moving = 1, outdated = 0, ballast = False):
         other_moves = moving > 1 or c.servers > 3 * GROUP, # whether group 2 or 3 takes the other key's shard
         shards = {2: shards[:moving], 3: shards[1:]}, # the shards that each group takes when it joins
         staying_key = new_key(c, "other", lambda shard: shard not in shards), # always in group 1; may be None
+        filler_key = new_key(c, "filler", lambda shard: shard not in shards) if ballast else None, # likewise
         sizes = [] if ballast_key else None, # of group 1's snapshot, after each round in which it gave the ballast away
         pace = c.now - began, # the time of an undisturbed Get
         spare = spare, # the clients that have no role yet
@@ -236,12 +237,18 @@ def check_deletion(c, w):
     size = lambda: min([c.snapshot_size(i) for i in group(1)])
 
     # A snapshot may wait for eight times maxraftstate, and a deletion may run in the background.
-    for n in range(10):
-        if size() > limit:
-            version = c.get(CLERK, w.staying_key).version
-            c.put(CLERK, w.staying_key, "." * 1000, version)
-            c.put(CLERK, w.staying_key, "", version + 1)
-            c.wait_until(lambda: size() <= limit, within = (n + 1) * 100 * ms)
+    def wait_for_deletion():
+        for n in range(10):
+            if size() > limit:
+                version = c.get(CLERK, w.filler_key).version
+                c.put(CLERK, w.filler_key, "." * 1000, version)
+                c.put(CLERK, w.filler_key, "", version + 1)
+                c.wait_until(lambda: size() <= limit, within = (n + 1) * 100 * ms)
+
+    wait_for_deletion()
+    if size() > limit: # A controller may leave the deletion to the next InitController.
+        replace_controller(c, ADMIN)
+        wait_for_deletion()
 
     c.expect(not w.sizes or size() <= limit, "Log Size",
         text(
@@ -270,7 +277,7 @@ def use_keys(c, w, ask_other_group):
     remember(c, w, owner)
 
     # Only group 1 is checked. A group that has left may keep its shards, because it is about to be shut down.
-    if owner == 2 and w.sizes != None and w.staying_key:
+    if owner == 2 and w.sizes != None and w.filler_key:
         check_deletion(c, w)
 
     if gid(3) in config.groups:

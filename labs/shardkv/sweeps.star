@@ -3,7 +3,8 @@
 #
 # A sweep may demand only what its part of the handout demands:
 #
-#   - In "shards", there is one controller. It may lose a request, or a reply from the store. No request arrives late.
+#   - In "shards", there is one controller. It may lose a request, or a reply from the store, and a group's leader may
+#     crash. No request arrives late.
 #   - In "recovery", a controller may stop for good, or give up without publishing its change. It never comes back.
 #   - In "fencing", requests arrive late, and controllers compete. A controller may lose, or retire, so each round has
 #     new ones. While one is stalled but connected, the others and the clerks may wait for it.
@@ -102,7 +103,7 @@ def sweep_move(c): # Catches a shard that both groups serve at some point of its
         prepare(c, w, op)
         return change_by(c, w, ADMIN, op)
 
-    # The pause is shorter than an election, because only the next part requires a controller to wait for long.
+    # The pause is short, because only the next part requires a controller to wait for longer than an election.
     clerks = event(text("clerks try to write and read the moving key at both groups", "多个 clerk 试图在两个组读写正在移动的键"), lambda: probe(c, w), within = 600 * ms)
 
     # No shard moves before the first request to a group.

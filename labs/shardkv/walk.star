@@ -1,9 +1,8 @@
 # The randomized test of shardkv. A replica that caught up late becomes leader, which reveals if its state has diverged.
 
-load("kv/ending.star", "end_round", "finish")
-load("kv/sweep.star", "start_task")
+load("kv/ending.star", "end_round", "finish_call", "settle")
 load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
-load("work.star", "KEYS", "ending_with", "gid", "group", "joins", "leaves", "owner", "visible_id")
+load("work.star", "KEYS", "ending_with_each", "gid", "group", "joins", "leaves", "owner", "visible_id")
 
 def leader_of(c, number):
     """Returns a group's leader. If none is elected, it returns any server, because the next operation fails anyway."""
@@ -48,19 +47,19 @@ def takes_snapshots(c, number): # Without this check, a group that ignores maxra
 def random_walk(c):
     """In each round, one server per group (the heir) misses a shard move. It catches up, leads, and gets retries.
 
-    Client 0 keeps working. Client 1 keeps an old configuration. The last client writes while another one waits. The
-    replies to the other clients are lost.
+    Client 0 keeps working. Client 1 keeps an old configuration. The last two clients write while another one waits.
+    The replies to the other clients are lost.
     """
     old, new = 1, 2
-    writer = c.clients - 1
-    after_fault = ending_with(c, writer)
+    writers = {1: c.clients - 2, 2: c.clients - 1}
+    after_fault = ending_with_each(c, writers)
 
     def step(f, *args): # A server that rejoins may depose the leader during any operation.
-        finish(c, after_fault, [start_task(c, f, *args)])
+        finish_call(c, after_fault, f, *args)
 
     joins(c, old, first = True)
     step(append_all, c, KEYS, "first")
-    for i in range(1, writer):
+    for i in range(1, writers[1]):
         step(c.append, i, KEYS[i], "<known>")
 
     for n, leaving in enumerate(c.shuffle(["old", "new"])):
@@ -91,6 +90,7 @@ def random_walk(c):
         # One group leaves: either the moved shards return, or the remaining shards move too.
         if leaving == "old":
             old, new = new, old
+        settle(c, after_fault.groups) # No client could fill the log of a leader that is deposed while its group leaves.
         step(leaves, c, new)
         step(append_all, c, [stayed, moved], "left%d" % n)
 

@@ -5,6 +5,7 @@ package acceptance
 import (
 	"io/fs"
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
@@ -37,6 +38,21 @@ func TestPutThatIsGivenUpMayGetOnlyAdvice(t *testing.T) {
 				t.Errorf("expected the advice that Put gave up, found %+v", advice)
 			}
 		})
+	}
+}
+
+// This clerk asks each server only once. The earlier rounds of shards/answers would catch it too, so they are left out.
+func TestPutMustOutlastTheElectionAfterACrash(t *testing.T) {
+	t.Parallel()
+	hasty := source(correctShards2025).with(
+		`ck\.ask\(3, "KVServer\.Put"`, `ck.ask(1, "KVServer.Put"`,
+		`maybe = maybe \|\| again\n`, "${0}if again && err == rpc.ErrWrongGroup { return rpc.ErrMaybe }\n")
+	lab := source(func(t *testing.T) fs.FS { return labNamed(t, "shardkv").Files() }).
+		with(`(?s)    check_answers\(c, group\(1\)\).*?(    keys_at_crashed_leader)`, "$1")
+
+	f := failureOf(t, setup{Dir: ".", Files: hasty(t), Lab: lab(t), Match: regexp.MustCompile("^shards/answers$")})
+	if f == nil || !strings.Contains(f.Message.En, "Put gave up after") {
+		t.Errorf("expected the failure that Put gave up, found %+v", f)
 	}
 }
 

@@ -4,7 +4,6 @@ package acceptance
 // of an MIT test is the raftlab test that imitates it.
 
 import (
-	"io/fs"
 	"regexp"
 	"testing"
 
@@ -94,12 +93,9 @@ func TestLoadReleasesHandlersThatWaitForTheirIndex(t *testing.T) {
 		}
 		`)
 
-	// The beginning of snapshots/failover has a single client, so nobody would fill the log there.
-	lab := source(func(t *testing.T) fs.FS { return labNamed(t, "kvraft").Files() }).
-		with(`    for round in range\(3\):\n(        for k in range\(c\.rand\(10, 20)`, "    for round in []:\n$1")
-
 	result := grade(t, setup{
-		Dir: ".", Files: patient(t), Lab: lab(t), Match: regexp.MustCompile("^snapshots/failover$"), Seeds: 10,
+		Dir: ".", Files: patient(t), Lab: labNamed(t, "kvraft").Files(),
+		Match: regexp.MustCompile("^snapshots/failover$"), Seeds: 10,
 	})
 	if failure := firstFailure(result); failure != nil {
 		t.Error(failure.Message.En)
