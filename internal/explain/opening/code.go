@@ -34,7 +34,7 @@ type Line struct {
 	// AlsoRan lists the code that ran but isn't quoted: lines of this function, such as "176" or "180-182", followed by
 	// the names of functions without any quoted line. It belongs in the heading above the function.
 	AlsoRan []string `json:"alsoRan,omitempty"`
-	// BeginsPath is set for the first line of each further path in a quote. It needs a heading of its own.
+	// BeginsPath is set for the first line of each further path in a quote. It gets a new heading.
 	BeginsPath bool `json:"beginsPath,omitempty"`
 	// Optional has the parts of Note, if a narrow view may drop the last ones to save a row.
 	Optional []string `json:"-"`
