@@ -23,7 +23,9 @@ func (rf *Raft) f() {
 	go func() { rf.log.entries[0] = e }()
 }`
 
-func parseSource() *Code { return Parse([]File{{Path: "raft.go", Compiled: "lab/raft.go", Data: []byte(source)}}) }
+func parseSource() *Code {
+	return Parse([]File{{Path: "raft.go", Compiled: "lab/raft.go", Data: []byte(source)}})
+}
 
 // Go's line table omits some statements, here those on lines 3, 6 and 7 of the source above. Each must be added to the
 // basic block of a neighboring statement.
