@@ -7,7 +7,7 @@ load("kv/ending.star", "end_round")
 load("kv/freeze.star", "freeze", "may_freeze", "thaw")
 load("kv/sweep.star", "start_task", "wait_for")
 load("kv/walk.star", "others")
-load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "ending_with", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "steady", "stop", "toggle")
+load("work.star", "GROUP", "KEYS", "SETTLE", "check_key", "ending_with", "ending_with_each", "fill", "gid", "group", "joins", "keys_of", "leaves", "owner", "query", "steady", "stop", "toggle")
 
 WRITER = 4 # In the test `handover`, this client writes while another one waits.
 
@@ -283,3 +283,17 @@ def keys_at_departed_group(c): # Catches a clerk that asks for the configuration
     c.sleep(1 * s)
     stop(c, 2)
     end_round(c, ending_with(c, WRITER), [start_task(c, run) for run in runs.values()], reads_of(c, keys))
+
+def successor_finishes_move(c): # Catches a server that takes part only in the moves that began while it was leader.
+    """Until 2024: group 2, which must have left, joins again. Group 1's leader crashes before it can send a shard."""
+    c.describe_round(text(
+        "The groups can't reach each other when a move begins. Then the leader of group %d crashes, and stays down.",
+        "分片开始移动时，两个组互相联系不到。随后组 %d 的领导者崩溃，并且一直没有重启。", gid(1)))
+    cut_between(c, group(1), group(2))
+    joins(c, 2)
+    c.sleep(2 * SETTLE) # The leader polls the controller, and then its followers apply the configuration.
+    c.crash(find_leader(c, group(1)))
+    c.new_clerk(0) # Only a clerk with the new configuration has to wait for the move.
+
+    reads = [lambda key = key: c.get(0, key, within = BUSY_LIMIT) for key in keys_of(c, KEYS, [2])]
+    end_round(c, ending_with_each(c, {1: WRITER, 2: WRITER - 1}), read_back = reads)
