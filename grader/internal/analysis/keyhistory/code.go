@@ -342,7 +342,9 @@ func (s *scope) usesScope(st *statement) bool {
 func (s *scope) lastDecision(ran []int) []int {
 	ran = slices.DeleteFunc(ran, func(at int) bool { return isBookkeeping(s.Statement(at)) })
 	if at := s.find(ran, s.usesScope); at >= 0 {
-		// The statement may use a copy that was read before a wait, and so on another path.
+		// The statement may use a copy that was read before a wait, and so on another path. The copy is a local
+		// variable, so a read in another goroutine, such as the applier's, isn't its origin.
+		ran = slices.DeleteFunc(ran, func(other int) bool { return s.Marks[other].Goroutine != s.Marks[at].Goroutine })
 		reads := func(st *statement) bool {
 			isDirect := func(o operand) bool { return o.ofReceiver && st.Uses(o.fields[0]) }
 			return s.usesScope(st) && slices.ContainsFunc(s.operandsOf(st), isDirect)
