@@ -4,7 +4,7 @@ package report
 //
 //	Fix first: The vote isn't saved in time (raft/election.go:41; fails 6 tests)
 //	Run it:    grade --run persistence/crash_points --seed 2 --seeds 1
-//	FAILED     94.39 of 100 points, 2 more problems above  5.1 s
+//	FAILED  94.39 of 100 points, 2 more problems above  5.1 s
 
 import (
 	"fmt"
@@ -43,21 +43,22 @@ type closingRow struct {
 	lines func(room int) []string
 }
 
-// writeClosing writes a closing block, with the texts of its rows in one column.
+// writeClosing writes a closing block, with the texts of its rows in one column. The verdict isn't aligned with them,
+// because scripts search for text such as "PASSED  100 of 100", with two spaces.
 func (r *Report) writeClosing(c closing) {
 	rows := r.closingRows(c)
 	column := 0
 	for _, row := range rows {
 		column = max(column, width(row.label)+1)
 	}
-	if c.word != "" {
-		column = max(column, width(c.word)+2) // the verdict has no colon to set it apart
-	}
 
 	if len(rows) > 1 || c.word != "" { // a lone sentence needs no space around it
 		r.printf("\n")
 	}
-	for _, row := range rows {
+	for i, row := range rows {
+		if i == len(rows)-1 {
+			column = width(c.word) + 2
+		}
 		label, room := "", r.opts.Width
 		if row.label != "" {
 			label = row.labelStyle(row.label) + pad("", column-width(row.label))

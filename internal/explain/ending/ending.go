@@ -5,7 +5,7 @@
 //
 //	Fix first: The vote isn't saved in time (raft/election.go:41; fails 6 tests)
 //	Run it:    grade --run persistence/crash_points --seed 2 --seeds 1
-//	FAILED     94.39 of 100 points, 2 more problems above
+//	FAILED  94.39 of 100 points, 2 more problems above
 package ending
 
 import (
