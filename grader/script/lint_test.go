@@ -100,8 +100,17 @@ func TestAFileCanAddTestsToAnExistingPart(t *testing.T) {
 		l := mustLoad(t, labWith(def+`part("extra"); test(mine, counts_in = "`+p.Name+`")`, parts...))
 		joined := l.Parts[i]
 		added := joined.Tests[len(joined.Tests)-1]
-		if len(l.Parts) != len(raft.Parts) || joined.Points != p.Points || added.Name != "mine" || added.Points == 0 {
-			t.Errorf("%s: %d parts, and %s has %g of %g points", p.Name, len(l.Parts), added.Name, added.Points, joined.Points)
+		if len(l.Parts) != len(raft.Parts) {
+			t.Errorf("%s: got %d parts, want %d", p.Name, len(l.Parts), len(raft.Parts))
+		}
+		if joined.Points != p.Points {
+			t.Errorf("%s: the part's Points = %g, want %g", p.Name, joined.Points, p.Points)
+		}
+		if added.Name != "mine" {
+			t.Errorf(`%s: the last test's Name = %q, want "mine"`, p.Name, added.Name)
+		}
+		if added.Points == 0 {
+			t.Errorf("%s: the last test's Points = 0, want a share of the part's points", p.Name)
 		}
 	}
 

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -22,11 +24,30 @@ func TestScenarioFileHasSettings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if test.Scenario.Seed != 9 || test.Scenario.Breaks != "Election Safety" || test.Servers != 5 ||
-		test.Config.SnapshotEvery != 3 || test.Config.Preempt != 1 || test.Link.Loss != 0.1 ||
-		test.Doc != "What it does." || test.Part.Name+"/"+test.Name != "scenario/run" || len(lab.Parts) != 1 ||
-		lab.Parts[0].Tests[0] != test {
-		t.Errorf("got %+v with scenario %+v", test, test.Scenario)
+	for _, c := range []struct {
+		field     string
+		got, want any
+	}{
+		{"Scenario.Seed", test.Scenario.Seed, uint64(9)},
+		{"Scenario.Breaks", string(test.Scenario.Breaks), "Election Safety"},
+		{"Servers", test.Servers, 5},
+		{"Config.SnapshotEvery", test.Config.SnapshotEvery, 3},
+		{"Config.Preempt", test.Config.Preempt, 1},
+		{"Link.Loss", test.Link.Loss, 0.1},
+		{"Doc", test.Doc, "What it does."},
+		{"Part.Name", test.Part.Name, "scenario"},
+		{"Name", test.Name, "run"},
+	} {
+		if diff := cmp.Diff(c.want, c.got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", c.field, diff)
+		}
+	}
+
+	if len(lab.Parts) != 1 {
+		t.Fatalf("got %d parts, want 1", len(lab.Parts))
+	}
+	if first := lab.Parts[0].Tests[0]; first != test {
+		t.Errorf("Parts[0].Tests[0] = %p, want the returned test %p", first, test)
 	}
 }
 
@@ -104,16 +125,35 @@ func FuzzLoadScenario(f *testing.F) {
 			}
 			return
 		}
-		if test.Servers < 1 || test.Seeds != 1 || test.Scenario == nil || test.TimeLimit <= 0 ||
-			test.TimeLimit > 3600*sim.Second {
-			t.Fatalf("invalid scenario: %+v", test)
+		if test.Servers < 1 {
+			t.Fatalf("Servers = %d, want at least 1", test.Servers)
+		}
+		if test.Seeds != 1 {
+			t.Fatalf("Seeds = %d, want 1", test.Seeds)
+		}
+		if test.Scenario == nil {
+			t.Fatal("Scenario = nil, want a scenario")
+		}
+		if test.TimeLimit <= 0 || test.TimeLimit > 3600*sim.Second {
+			t.Fatalf("TimeLimit = %v, want more than 0 and at most %v", test.TimeLimit, 3600*sim.Second)
 		}
 
 		// Loading the same text again must give the same scenario.
 		_, again, err := script.LoadScenario("w.star", []byte(src))
-		if err != nil || *again.Scenario != *test.Scenario || again.Servers != test.Servers ||
-			again.Link != test.Link || again.Name != test.Name {
-			t.Fatalf("read once more, it is %+v, %v", again, err)
+		if err != nil {
+			t.Fatalf("second load: got the error %v, want none", err)
+		}
+		if *again.Scenario != *test.Scenario {
+			t.Errorf("second load: Scenario = %+v, want %+v", *again.Scenario, *test.Scenario)
+		}
+		if again.Servers != test.Servers {
+			t.Errorf("second load: Servers = %d, want %d", again.Servers, test.Servers)
+		}
+		if again.Link != test.Link {
+			t.Errorf("second load: Link = %+v, want %+v", again.Link, test.Link)
+		}
+		if again.Name != test.Name {
+			t.Errorf("second load: Name = %q, want %q", again.Name, test.Name)
 		}
 	})
 }

@@ -83,8 +83,14 @@ func TestEveryCaseIsComplete(t *testing.T) {
 			if _, err := regexp.Compile(c.Clue.Match); err != nil || c.Clue.Match == "" {
 				t.Errorf("clue %q: %v", c.Clue.Match, err)
 			}
-			if len(c.Others) < 2 || slices.Contains(c.Others, c.Property) || !strings.HasPrefix(c.Section, "§") {
-				t.Errorf("others %q, section %q", c.Others, c.Section)
+			if len(c.Others) < 2 {
+				t.Errorf("Others = %q, want at least 2 properties", c.Others)
+			}
+			if slices.Contains(c.Others, c.Property) {
+				t.Errorf("Others = %q, want them without the case's Property %q", c.Others, c.Property)
+			}
+			if !strings.HasPrefix(c.Section, "§") {
+				t.Errorf("Section = %q, want it to start with §", c.Section)
 			}
 			for _, p := range append(c.Others, c.Property) {
 				if properties[p].En == "" || properties[p].Zh == "" {

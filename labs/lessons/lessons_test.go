@@ -14,13 +14,32 @@ func TestLoad(t *testing.T) {
 	}
 	for _, l := range all {
 		zh := l.Pages["zh"]
-		if l.Scenario.Kind == "" || len(l.Tasks) == 0 || zh.Title == "" || zh.Minutes == 0 || len(zh.Directives()) == 0 {
-			t.Errorf("%s is incomplete: %+v", l.Name, l)
+		if l.Scenario.Kind == "" {
+			t.Errorf("%s: Scenario.Kind is empty, want a kind", l.Name)
+		}
+		if len(l.Tasks) == 0 {
+			t.Errorf("%s: Tasks is empty, want at least one task", l.Name)
+		}
+		if zh.Title == "" {
+			t.Errorf("%s: the Chinese page's Title is empty, want a title", l.Name)
+		}
+		if zh.Minutes == 0 {
+			t.Errorf("%s: the Chinese page's Minutes = 0, want a duration", l.Name)
+		}
+		if len(zh.Directives()) == 0 {
+			t.Errorf("%s: the Chinese page has no directives, want at least one", l.Name)
 		}
 		for _, task := range l.Tasks {
 			s, err := l.Scenario.Patched(task.Scenario)
-			if err != nil || s.Kind == "" || task.Solution[0].Do == "" {
-				t.Errorf("%s, %s is incomplete: %v, %+v, %+v", l.Name, task.ID, err, s, task.Solution)
+			if err != nil {
+				t.Errorf("%s, %s: patching the scenario: %v, want no error", l.Name, task.ID, err)
+				continue
+			}
+			if s.Kind == "" {
+				t.Errorf("%s, %s: the patched scenario's Kind is empty, want a kind", l.Name, task.ID)
+			}
+			if len(task.Solution) == 0 || task.Solution[0].Do == "" {
+				t.Errorf("%s, %s: Solution = %+v, want a first step with Do set", l.Name, task.ID, task.Solution)
 			}
 		}
 	}

@@ -92,8 +92,13 @@ func compare(t *testing.T, in []interface{}, receivers func() []interface{}) (ou
 	}
 
 	padded := paddedCodec.run(in, receivers())
-	if padded.encErr != nil || padded.decErr != nil || padded.size > want.size {
-		t.Fatalf("%#v with padding: %+v; gob takes %d bytes", in, padded, want.size)
+	switch {
+	case padded.encErr != nil:
+		t.Fatalf("encoding %#v with padding: %v, want no error", in, padded.encErr)
+	case padded.decErr != nil:
+		t.Fatalf("decoding %#v with padding: %v, want no error", in, padded.decErr)
+	case padded.size > want.size:
+		t.Fatalf("%#v with padding takes %d bytes, want at most gob's %d", in, padded.size, want.size)
 	}
 
 	for i := range want.out {

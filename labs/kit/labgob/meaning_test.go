@@ -475,8 +475,17 @@ func TestDecoderStopsAtTheEndOfTheStream(t *testing.T) {
 		var i int
 		dec := NewDecoder(wrap(bytes.NewBuffer(data)))
 		err := all([]interface{}{&a, &s, &i}, dec.Decode)
-		if err != nil || len(a.Entries) != 1 || len(s) != 300 || i != 5 {
-			t.Fatal(err, a, len(s), i)
+		if err != nil {
+			t.Fatalf("decoding the whole stream: %v, want no error", err)
+		}
+		if len(a.Entries) != 1 {
+			t.Fatalf("first value: Entries = %v, want 1 entry", a.Entries)
+		}
+		if len(s) != 300 {
+			t.Fatalf("second value: got %d bytes, want 300", len(s))
+		}
+		if i != 5 {
+			t.Fatalf("third value: got %d, want 5", i)
 		}
 		if err := dec.Decode(&i); err != io.EOF {
 			t.Errorf("after the last value: %v, want io.EOF", err)
@@ -502,8 +511,14 @@ func TestDecoderStopsAtTheEndOfTheStream(t *testing.T) {
 	b.WriteString("tail")
 	r := bytes.NewReader(b.Bytes())
 	var i int
-	if err := NewDecoder(r).Decode(&i); err != nil || i != 1 || r.Len() != 4 {
-		t.Fatal(err, i, r.Len())
+	if err := NewDecoder(r).Decode(&i); err != nil {
+		t.Fatalf("decoding the value before the tail: %v, want no error", err)
+	}
+	if i != 1 {
+		t.Errorf("the value before the tail is %d, want 1", i)
+	}
+	if r.Len() != 4 {
+		t.Errorf("%d bytes are unread, want the 4 of the tail", r.Len())
 	}
 }
 

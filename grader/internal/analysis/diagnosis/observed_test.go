@@ -14,8 +14,14 @@ func TestEveryObservedRuleCanBeTheCause(t *testing.T) {
 			continue // the observer decides that only after a run has passed
 		}
 		_, title, hint := Summarize(&Cause{Rule: string(row.Rule)})
-		if !slices.Contains(replayRules, ruleNamed(string(row.Rule))) || title.IsZero() || hint.IsZero() {
-			t.Errorf("%s needs a rule with a title and a hint, or PartOf", row.Rule)
+		if !slices.Contains(replayRules, ruleNamed(string(row.Rule))) {
+			t.Errorf("%s is not in replayRules, want a rule for it, or PartOf", row.Rule)
+		}
+		if title.IsZero() {
+			t.Errorf("%s has no title, want a rule with a title, or PartOf", row.Rule)
+		}
+		if hint.IsZero() {
+			t.Errorf("%s has no hint, want a rule with a hint, or PartOf", row.Rule)
 		}
 	}
 }

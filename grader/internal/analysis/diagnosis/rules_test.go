@@ -606,8 +606,15 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 		}, Symptom{check.LeaderStability, -1}, termFalls, false},
 	} {
 		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
-		if got == nil || got.Rule != c.rule.name || got.Kind != either(c.sure, kindWrong, kindUnrelated) {
-			t.Errorf("%s: got %+v", name, got)
+		if got == nil {
+			t.Errorf("%s: got no cause, want one with the rule %q", name, c.rule.name)
+			continue
+		}
+		if got.Rule != c.rule.name {
+			t.Errorf("%s: Rule = %q, want %q", name, got.Rule, c.rule.name)
+		}
+		if want := either(c.sure, kindWrong, kindUnrelated); got.Kind != want {
+			t.Errorf("%s: Kind = %q, want %q", name, got.Kind, want)
 		}
 	}
 }
@@ -717,7 +724,16 @@ func TestMiscountSuggestsTheHistoryOfMatchIndex(t *testing.T) {
 	})
 	known := scriptRoles()
 	got := Find(s.Trace(), known, nil, Symptom{check.CommitWithoutMajority, 0})
-	if got == nil || got.Rule != matchTooHigh.name || got.Variable == "" || got.Variable != string(known.Match.List()) {
-		t.Errorf("got %+v", got)
+	if got == nil {
+		t.Fatalf("got no cause, want one with the rule %q", matchTooHigh.name)
+	}
+	if got.Rule != matchTooHigh.name {
+		t.Errorf("Rule = %q, want %q", got.Rule, matchTooHigh.name)
+	}
+	if got.Variable == "" {
+		t.Error("Variable is empty, want the name of matchIndex")
+	}
+	if want := string(known.Match.List()); got.Variable != want {
+		t.Errorf("Variable = %q, want %q", got.Variable, want)
 	}
 }

@@ -50,7 +50,16 @@ func TestEachVariableGetsOneEntry(t *testing.T) {
 		race("rf.log", nil, 1, true), race("rf.log", nil, 2, false), race("rf.log", nil, 3, false), race("rf.log", nil, 3, false),
 		race("reply", &Place{Line: 4}, 5, false), race("reply", &Place{Line: 4}, 5, false), race("reply", &Place{Line: 6}, 7, false),
 	})
-	if len(got) != 3 || got[0].Accesses[0].At.Line != 2 || len(got[0].Others) != 1 || got[0].Others[0].Line != 3 {
-		t.Errorf("got %+v", got)
+	if len(got) != 3 {
+		t.Fatalf("got %d entries, want 3: %+v", len(got), got)
+	}
+	if line := got[0].Accesses[0].At.Line; line != 2 {
+		t.Errorf("got[0].Accesses[0].At.Line = %d, want 2", line)
+	}
+	if len(got[0].Others) != 1 {
+		t.Fatalf("got[0].Others = %+v, want 1 place", got[0].Others)
+	}
+	if line := got[0].Others[0].Line; line != 3 {
+		t.Errorf("got[0].Others[0].Line = %d, want 3", line)
 	}
 }

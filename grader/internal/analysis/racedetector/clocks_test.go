@@ -58,8 +58,14 @@ func TestConflictsAreUnordered(t *testing.T) {
 				conflicts++
 
 				// Two accesses don't race if they are ordered, if neither writes, or if they share no byte.
-				if m.past.Bit(int(old.serial)) == 1 || (old.mode|now.mode)&write == 0 || old.mask&now.mask == 0 {
-					t.Fatalf("seed %d: %+v is no race", seed, c)
+				if m.past.Bit(int(old.serial)) == 1 {
+					t.Fatalf("seed %d: the accesses are ordered, want unordered ones: %+v", seed, c)
+				}
+				if (old.mode|now.mode)&write == 0 {
+					t.Fatalf("seed %d: neither mode is a write, want at least one: %+v", seed, c)
+				}
+				if old.mask&now.mask == 0 {
+					t.Fatalf("seed %d: the masks share no byte, want at least one: %+v", seed, c)
 				}
 			}
 			d.conflicts = nil

@@ -158,8 +158,15 @@ func testSameRun(t *testing.T, s testProgram) {
 // testLimits checks that the detector stays within its limits on work and memory.
 func testLimits(t *testing.T, s testProgram) {
 	for name, servers := range map[string]int{"probes in a step": spinning, "memory for clocks": manyClocks} {
-		if p := s.runPass(scenario{servers: servers}, nil); !p.stopped || p.workLeft <= 0 || p.conflicts != nil {
-			t.Errorf("%s: stopped is %v, with %d conflicts and work for %d probes left", name, p.stopped, len(p.conflicts), p.workLeft)
+		p := s.runPass(scenario{servers: servers}, nil)
+		if !p.stopped {
+			t.Errorf("%s: stopped = false, want true", name)
+		}
+		if p.workLeft <= 0 {
+			t.Errorf("%s: workLeft = %d, want more than 0", name, p.workLeft)
+		}
+		if p.conflicts != nil {
+			t.Errorf("%s: conflicts has %d entries, want nil", name, len(p.conflicts))
 		}
 	}
 
@@ -175,8 +182,14 @@ func testLimits(t *testing.T, s testProgram) {
 	p := &pass{Program: s.Program, workLeft: ampleWork}
 	most := 0
 	s.run(scenario{servers: muchMemory}, p.wrap, func() bool { most = max(most, p.pages); return false })
-	if most == 0 || most > maxPages+muchMemory || p.pages != 0 || p.clockWords != 0 {
-		t.Errorf("%d pages at most, and %d pages and %d words at the end", most, p.pages, p.clockWords)
+	if most == 0 || most > maxPages+muchMemory {
+		t.Errorf("pages peaked at %d, want 1 to %d", most, maxPages+muchMemory)
+	}
+	if p.pages != 0 {
+		t.Errorf("pages = %d at the end, want 0", p.pages)
+	}
+	if p.clockWords != 0 {
+		t.Errorf("clockWords = %d at the end, want 0", p.clockWords)
 	}
 }
 

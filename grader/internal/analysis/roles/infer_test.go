@@ -16,9 +16,13 @@ func TestOneRunConfirmsNoRole(t *testing.T) {
 
 	// The calls ask whether 90% of the samples have the value 0. They cover one run, two runs, and two runs with too
 	// many other values.
-	if agree([]sample{a, a, a}, 90, holds) ||
-		!agree([]sample{a, b}, 90, holds) ||
-		agree([]sample{a, b, {value: 1}}, 90, holds) {
-		t.Error("a role needs two runs, and most of their samples")
+	if agree([]sample{a, a, a}, 90, holds) {
+		t.Error("one run: agree = true, want false, because a role needs two runs")
+	}
+	if !agree([]sample{a, b}, 90, holds) {
+		t.Error("two runs: agree = false, want true")
+	}
+	if agree([]sample{a, b, {value: 1}}, 90, holds) {
+		t.Error("too many other values: agree = true, want false, because a role needs most of the samples")
 	}
 }

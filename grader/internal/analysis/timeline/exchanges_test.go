@@ -69,8 +69,11 @@ func TestAnyRunHasAFewStepsInOrder(t *testing.T) {
 		}
 		steps := r.tl.Explain(v, nil, nil).Steps
 		inOrder := slices.IsSortedFunc(steps, func(a, b TimelineEvent) int { return cmp.Compare(a.Time, b.Time) })
-		if len(steps) == 0 || len(steps) > screenRows || !inOrder {
-			t.Fatalf("seed %d: %+v", seed, steps)
+		if len(steps) == 0 || len(steps) > screenRows {
+			t.Fatalf("seed %d: got %d steps, want 1 to %d: %+v", seed, len(steps), screenRows, steps)
+		}
+		if !inOrder {
+			t.Fatalf("seed %d: the steps are out of order, want them sorted by Time: %+v", seed, steps)
 		}
 	}
 }
