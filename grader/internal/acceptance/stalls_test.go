@@ -53,7 +53,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`\d\d× sendEntries waits for Call to return`, `!After a refusal|sets nextIndex`,
 		}},
 		{"bugs-kv/handler-never-woken", "kv", "faults/old_leader", []string{
-			`!: MakeClerk`,
+			`! s: MakeClerk`,
 			`kv/server.go:\d+ \d+× Do waits to receive`, `Where client \d waits at the end .*kv/client.go:\d+ 1× Put`, `!raft/`,
 		}},
 		{"bugs-shardkv/clerk-keeps-its-configuration", "shardkv", "shards/join_leave", []string{
