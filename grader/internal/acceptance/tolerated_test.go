@@ -41,17 +41,21 @@ func TestRealBugsFailDespitePauses(t *testing.T) {
 		name      string
 		files     source
 		lab, test string
+		firstSeed uint64
 		want      check.Property
 	}{
-		{"a client's call never returns", fromCase("rsm-deadlocks-after-timeout"), "kvraft", "service/walk", check.NoDeadlock},
-		{"another lock stays held", fromCase("ticker-keeps-a-lock"), "", "agreement/held", check.Recovery},
-		{"the library panics", fromCase("negative-ticker"), "", "agreement/held", check.NoPanic},
-		{"the runtime panics", indexOutOfRange, "", "agreement/held", check.NoPanic},
+		// Only about one seed in twelve leads to this deadlock.
+		{"a client's call never returns", fromCase("rsm-deadlocks-after-timeout"), "kvraft", "service/walk", 9, check.NoDeadlock},
+		{"another lock stays held", fromCase("ticker-keeps-a-lock"), "", "agreement/held", 1, check.Recovery},
+		{"the library panics", fromCase("negative-ticker"), "", "agreement/held", 1, check.NoPanic},
+		{"the runtime panics", indexOutOfRange, "", "agreement/held", 1, check.NoPanic},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			if _, res := gradeTest(t, c.files, c.lab, c.test); res.Failure == nil || res.Failure.Property != string(c.want) {
-				t.Errorf("want %s, got %+v", c.want, res.Failure)
+			p := setup{Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files()}.mustBuild(t)
+			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), Seed: c.firstSeed})
+			if f := res.Parts[0].Tests[0].Failure; f == nil || f.Property != string(c.want) {
+				t.Errorf("want %s, got %+v", c.want, f)
 			}
 		})
 	}
