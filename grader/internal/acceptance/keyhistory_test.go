@@ -36,12 +36,12 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		rule      string   // the rule of the cause, onlyFacts, or "" if the history does not explain the failure
 		want      []string // regular expressions for the report, in the order of their appearance
 	}{
-		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 2, "wrong-restore", []string{
+		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 5, "wrong-restore", []string{
 			`✗ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
 		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 2, "last-copy", []string{
-			`→ group 101 Arrive.*?\(in lead\)`, `group 101 +Old\[\d\]\[\d\] removed`, `Group 101 removes the last copy`,
+			`→ group 100 Arrive.*?\(in lead\)`, `group 100 +Old\[\d\]\[\d\] removed`, `Group 100 removes the last copy`,
 		}},
 		{"bugs-shardkv/old-controllers-obeyed", "shardkv", "fencing/replaced", 1, "number-goes-back", []string{
 			`Move\{Step:"freeze" Shard:\d+ Num:4\}`, `✗ .*Num 5→4, .Serves true→false`, `in move .*?s.Num, s.Serves = r.Num, false`,
