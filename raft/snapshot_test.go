@@ -249,10 +249,12 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 
 	// The first chunk is lost, so server 3 answers the next heartbeat with the offset 0.
 	s.Tick(s.Deadline())
-	if m = only(s.Effects().Messages); len(m.Data) != 0 || m.Done {
+	m = only(s.Effects().Messages)
+	if len(m.Data) != 0 || m.Done {
 		t.Errorf("heartbeat: %+v", m)
 	}
-	if m = only(give(t, s, reply(0, false))); string(m.Data) != "abcd" {
+	m = only(give(t, s, reply(0, false)))
+	if string(m.Data) != "abcd" {
 		t.Errorf("lost chunk: %+v", m)
 	}
 

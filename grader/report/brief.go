@@ -48,7 +48,8 @@ func (r *Report) writeBrief(p ranking.Problem, isComplete bool) {
 	r.writeCommand(r.msg.moreDetails, r.replayCommand(p.Example))
 }
 
-// openBrief returns a copy of t's failure with only the material for a short explanation, and its opening.
+// openBrief returns a copy of t's failure without the details that a short explanation omits. It also returns the
+// sentences and the quoted code with which that explanation begins.
 func (r *Report) openBrief(t *grader.TestResult) (*grader.Failure, opening.Opening) {
 	f := r.withRelevantEvents(t.Failure)
 	o := opening.Of(f)

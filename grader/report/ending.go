@@ -108,7 +108,7 @@ func (r *Report) closingFor(res *grader.Result) closing {
 	return c
 }
 
-// writeLastProblem explains the problem to fix first.
+// writeLastProblem explains the problem to fix first. It is printed last, so that it stays on the screen.
 func (r *Report) writeLastProblem(res *grader.Result, p ranking.Problem, label string) {
 	isDetailed := p.Example != nil && r.isDetailed(res)
 	if !isDetailed || !hasOneTest(res) || p.Example.Max == 0 {

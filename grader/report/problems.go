@@ -140,7 +140,7 @@ func (r *Report) writeUnexplained(tests []*grader.TestResult, isComplete bool) {
 	r.writeCommand(r.msg.moreDetails, command)
 }
 
-// failuresOf returns the failures of the tests that count.
+// failuresOf returns the failure of each failing test in res.
 func failuresOf(res *grader.Result) (failures []*grader.Failure) {
 	for _, t := range ranking.FailingTests(res) {
 		failures = append(failures, t.Failure)

@@ -55,7 +55,7 @@ def put_with_losses(c, key, servers, count = IN_A_ROW, sharded = False):
     """Lets client 0 create a key, and drops the Put's first requests."""
     put = lose_requests(c, "Put", 0, lambda: c.put(0, key, "<put>", 0, within = LOSS_LIMIT), servers, count)
 
-    # A sharded service's clerk must not ask one group forever, so it is easy to think that it may give up.
+    # A shardkv clerk must leave a silent group, and some return ErrMaybe then instead of retrying elsewhere.
     if sharded and put.result == "ErrMaybe":
         return expect_effect(c, 0, put.duration, c.get(0, key).version)
 

@@ -17,7 +17,8 @@ func checkFirstLine(t *testing.T, d diagnosisCase, want string) {
 	}
 }
 
-// The goroutine of each call begins in the inlined function killed, which doesn't tell who started it.
+// Each RPC has a goroutine whose first statement is in the inlined function killed. That statement doesn't show who
+// started the goroutine, so the diagnosis needs its recorded parent.
 func TestASlowLoopIsFoundFromTheGoroutinesThatItStarts(t *testing.T) {
 	t.Parallel()
 	checkFirstLine(t, diagnosisCase{

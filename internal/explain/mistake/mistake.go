@@ -1,5 +1,5 @@
-// Package mistake decides whether two findings show the same mistake. Failures and advice share its key, so a mistake
-// is listed once, whether or not it costs points.
+// Package mistake decides whether two findings show the same mistake. Failures and advice are grouped by the same
+// key, so a report lists a mistake once, even if it causes both.
 package mistake
 
 import (

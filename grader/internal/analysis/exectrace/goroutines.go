@@ -29,7 +29,8 @@ func (t *Trace) Goroutine(id int32) Goroutine {
 	return t.goroutines[id]
 }
 
-// GoroutineAt returns the record of the goroutine that runs at a trace position, which may be -1.
+// GoroutineAt returns the record of the goroutine that runs at a trace position. For the position -1, it returns
+// unknownGoroutine.
 func (t *Trace) GoroutineAt(at int) Goroutine {
 	if at < 0 {
 		return unknownGoroutine

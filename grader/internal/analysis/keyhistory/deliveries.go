@@ -165,7 +165,8 @@ func (b *builder) findDroppedWrite() *finding {
 		b.serverName(server), quote(b.lost.value), b.failed.method())}
 }
 
-// findLastDecision is like lastDecision, but settles for a condition about Raft.
+// findLastDecision is like lastDecision. If that finds nothing, it returns the last condition of any kind, including
+// the bookkeeping for Raft that lastDecision skips.
 func (s *scope) findLastDecision(ran []int) []int {
 	if code := s.lastDecision(slices.Clone(ran)); len(code) > 0 {
 		return code
