@@ -1,5 +1,5 @@
-// Takes the screenshots for the documentation: the HTML replays of planted bugs, and the lab page. `make pictures` takes
-// them all. To take only some, name them, as in `node tests/pictures.ts report lab-page`.
+// Takes the screenshots for the documentation: a report in a terminal, the HTML replays of planted bugs, and the lab
+// page. `make pictures` takes them all. To take only some, name them, as in `node tests/pictures.ts report lab-page`.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,6 +7,7 @@ import { basename } from 'node:path';
 import { chromium, type Page } from 'playwright-core';
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
 import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './browser/coding.ts';
+import { photographTerminal } from './terminal.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 const names = process.argv.slice(2);
@@ -17,8 +18,6 @@ interface Picture {
   file: string;
   bug: string;
   test: string;
-  /** Ends the picture above the player's tabs, and doubles its resolution. */
-  isCover?: boolean;
   /** Brings the page into the state for the screenshot. */
   set(page: Page): Promise<void>;
 }
@@ -28,23 +27,6 @@ const clickEvent = (page: Page, sentence: string) =>
   page.locator('.chain li', { hasText: sentence }).getByRole('button').click();
 
 const pictures: Picture[] = [
-  {
-    file: 'report.png',
-    bug: 'vote-not-saved',
-    test: 'persistence/two_candidates',
-    isCover: true,
-    async set(page) {
-      // The picture's lower edge would cut through this button.
-      await page.getByText('Show a hint').evaluate((button) => {
-        button.style.visibility = 'hidden';
-      });
-      // A picture can't scroll, so the report gets room for its longest line.
-      await page.addStyleTag({
-        content: '.halves { grid-template-columns: 32.5rem minmax(0, 1fr) !important }',
-      });
-      await page.click('.broken button');
-    },
-  },
   {
     file: 'students/pictures/vote-not-saved.png',
     bug: 'vote-not-saved',
@@ -98,6 +80,17 @@ if (!EXECUTABLE) throw new Error('Chromium is missing: run `sh .ci/chromium`, or
 const dir = mkdtempSync(`${tmpdir()}/raftlab-pictures-`);
 const browser = await chromium.launch({ executablePath: EXECUTABLE, headless: true, args: FLAGS });
 try {
+  if (isWanted('report.png')) {
+    plant('vote-not-saved', `${dir}/mylab`);
+    await photographTerminal(browser, {
+      folder: `${dir}/mylab`,
+      command: 'grade',
+      columns: 100,
+      rows: 35,
+      path: `${root}docs/report.png`,
+    });
+  }
+
   for (const p of pictures.filter(({ file }) => isWanted(file))) {
     plant(p.bug, `${dir}/${p.bug}`);
     execFileSync(
@@ -119,7 +112,6 @@ try {
 
     const page = await browser.newPage({
       viewport: { width: 1000, height: 900 },
-      deviceScaleFactor: p.isCover ? 2 : 1,
       colorScheme: 'light',
       reducedMotion: 'reduce',
     });
@@ -130,11 +122,11 @@ try {
     await page.mouse.move(0, 0);
     await page.waitForTimeout(300);
 
-    const last = (await page.locator(p.isCover ? '.dock' : '.raftlab-player').boundingBox())!;
+    const last = (await page.locator('.raftlab-player').boundingBox())!;
     await page.screenshot({
       path: `${root}docs/${p.file}`,
       fullPage: true,
-      clip: { x: 0, y: 0, width: 1000, height: Math.ceil(last.y + last.height + (p.isCover ? 1 : 8)) },
+      clip: { x: 0, y: 0, width: 1000, height: Math.ceil(last.y + last.height + 8) },
     });
     await page.close();
   }
