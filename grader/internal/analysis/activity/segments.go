@@ -27,7 +27,7 @@ type segment struct {
 	isObserver bool // the grader calls GetState in this goroutine
 	isCutShort bool // the last statement never finished
 
-	request      *sim.Record // the RPC request being handled; nil if there is none or it is never answered
+	request      *sim.Record // the RPC request being handled; nil if there is none
 	resumed      bool        // the handler of this request already began in an earlier segment
 	returnedCall *sim.Record // the outgoing call whose return begins the segment, or nil
 	reply        *sim.Record // the reply to returnedCall; nil if the call failed
@@ -47,12 +47,10 @@ func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgRe
 type splitter struct {
 	*exectrace.Trace
 	segments []*segment
-	open     map[int32]*segment // the current segment of each goroutine
-	// sinceReply lists the segments that each goroutine has run since it last sent a reply. A goroutine is reused for
-	// many RPC requests, and only these segments belong to its current request.
-	sinceReply map[int32][]*segment
-	running    int32                          // the goroutine that is running; 0 if the node is idle
-	previous   map[frame]*exectrace.Statement // the statement that ran last in each frame
+	open     map[int32]*segment             // the current segment of each goroutine
+	latest   map[int32]*segment             // the last segment of each goroutine that has statements
+	running  int32                          // the goroutine that is running; 0 if the node is idle
+	previous map[frame]*exectrace.Statement // the statement that ran last in each frame
 
 	messages   map[uint64]*sim.Record // by ID
 	callers    map[uint64]*segment    // by the ID of a pending call: the segment that begins when it returns
@@ -68,7 +66,7 @@ type frame struct {
 // splitIntoSegments returns the segments of a node, in the order in which they begin.
 func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 	s := &splitter{
-		Trace: t, open: map[int32]*segment{}, sinceReply: map[int32][]*segment{}, previous: map[frame]*exectrace.Statement{},
+		Trace: t, open: map[int32]*segment{}, latest: map[int32]*segment{}, previous: map[frame]*exectrace.Statement{},
 		messages: map[uint64]*sim.Record{}, callers: map[uint64]*segment{}, isObserver: map[int32]bool{},
 	}
 
@@ -90,8 +88,8 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 		}
 	}
 
-	for _, segments := range s.sinceReply {
-		segments[len(segments)-1].isLast = true
+	for goroutine, seg := range s.latest {
+		seg.isLast = s.Goroutine(goroutine).Answered < seg.positions[0]
 	}
 	for _, seg := range s.segments {
 		seg.isObserver = s.isObserver[seg.goroutine]
@@ -126,13 +124,24 @@ func (s *splitter) add(goroutine int32, at int) {
 	}
 	if len(seg.positions) == 0 {
 		s.segments = append(s.segments, seg)
-		s.sinceReply[goroutine] = append(s.sinceReply[goroutine], seg)
+		seg.request = s.handledRPC(at)
+		seg.resumed = seg.request != nil && s.latest[goroutine] != nil
+		s.latest[goroutine] = seg
 		if seg.returnedCall != nil {
 			// The goroutine is running again, so its call is over. Ignore any reply that arrives later.
 			delete(s.callers, seg.returnedCall.ID)
 		}
 	}
 	seg.positions = append(seg.positions, at)
+}
+
+// handledRPC returns the request of the RPC whose handler runs at a trace position, or nil.
+func (s *splitter) handledRPC(at int) *sim.Record {
+	g := s.GoroutineAt(at)
+	if g.Request == nil || g.Request.From < 0 || (0 <= g.Answered && g.Answered < at) {
+		return nil
+	}
+	return s.Record(g.Request.Sent)
 }
 
 // begin ends the goroutine's current segment and returns a new, empty one.
@@ -189,7 +198,6 @@ func (s *splitter) handleRecord(rec *sim.Record, goroutine int32) {
 		}
 	case sim.RecRespond:
 		s.begin(goroutine)
-		delete(s.sinceReply, goroutine)
 	case sim.RecSend:
 		s.handleSend(rec, goroutine)
 	}
@@ -210,15 +218,7 @@ func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 	if !isReply(rec) {
 		next.returnedCall = rec
 		s.callers[rec.ID] = next
-		return
 	}
-
-	// Only the reply reveals which request the goroutine was handling.
-	for i, earlier := range s.sinceReply[goroutine] {
-		earlier.request = s.messages[rec.Call]
-		earlier.resumed = i > 0
-	}
-	delete(s.sinceReply, goroutine)
 }
 
 // trimAfterCall takes a segment that ends by sending an RPC request. It returns seg.positions without the statements

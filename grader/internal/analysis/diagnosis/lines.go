@@ -244,9 +244,10 @@ func (r *replay) findOnServer(at int, ok filter) int {
 // handler, it finds only statements of the same request.
 func (r *replay) findInGoroutine(at int, ok filter) int { return r.LastInGoroutine(at, at-1, ok) }
 
-// findPreceding searches the execution trace backward from index `at`, and returns the index of a statement that
-// matches the filter, or -1. It first tries the running goroutine and the goroutines that started it, and then all
-// goroutines of the server.
+// findPreceding returns the last statement that matches the filter and may have prepared the message at a trace
+// position, or -1. It first tries the sending goroutine and its ancestors. Failing that, it takes a statement of any
+// goroutine on the server, because an event loop or a handler may build messages that another goroutine sends. The trace
+// doesn't record such a handover, so that statement may have run for another message.
 func (r *replay) findPreceding(at int, ok filter) int {
 	if found := r.findInAncestors(at, ok); found >= 0 {
 		return found
@@ -396,7 +397,8 @@ func (r *replay) testsField(fields ...string) filter {
 }
 
 // findInHandler returns the last matching statement that the receiver of c ran while it handled the request. A handler
-// may pass its work to an event loop, so only other handlers and their goroutines are left out.
+// may pass its work to an event loop, so the search includes background goroutines. It skips the handlers of other
+// requests, and the goroutines that those handlers have started.
 func (r *replay) findInHandler(c *call, ok filter) int {
 	for to := cmp.Or(c.Answered, r.now); ; {
 		at := r.Last(c.To, c.Arrived, to, ok)

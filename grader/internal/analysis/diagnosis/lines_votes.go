@@ -53,8 +53,11 @@ func (r *replay) findTermUse(c *call) int {
 // sender's role.
 func (r *replay) blameRequestTerm(c *call) lineFinder {
 	return func() []Line {
-		checked := r.findPreceding(c.Sent, r.testsField(nameOf(r.Named.Role)))
-		return append(r.showRequestField(c, c.request.Term.Name()), r.showAction(checked)...)
+		// A check in an unrelated goroutine would hide that the sender lacks one.
+		term, checksRole := c.request.Term.Name(), r.testsField(nameOf(r.Named.Role))
+		built := r.findPreceding(c.Sent, r.settingField(term))
+		checked := firstFound(r.findInAncestors(c.Sent, checksRole), r.findInAncestors(built, checksRole))
+		return append(r.showRequestField(c, term), r.showAction(checked)...)
 	}
 }
 

@@ -189,7 +189,7 @@ var applierStops = &rule{
 					"On server %d, the goroutine that reads applyCh ends, so the server applies nothing more.",
 					"在服务器 %d 上，读取 applyCh 的 goroutine 结束了，所以这台服务器不再应用任何条目。", server), r.showExit(d, last))
 			}
-			if blocks := r.findInBlock(last, r.blocksApplier); blocks >= 0 {
+			if blocks := r.FindInBlock(last, r.blocksApplier); blocks >= 0 {
 				return r.newFinding(last, i18n.Sprintf(
 					"On server %d, the goroutine that reads applyCh blocks for good, so the server applies nothing more.",
 					"在服务器 %d 上，读取 applyCh 的 goroutine 一直阻塞，所以这台服务器不再应用任何条目。", server),

@@ -84,14 +84,14 @@ func (r *serviceRun) missesResult(p *proposal) bool {
 // findFinalWait returns the statement in which the goroutine at a trace position waits when the trace ends, or nil if
 // it does anything else, such as taking a lock or calling an RPC.
 func (r *serviceRun) findFinalWait(member int) *statement {
-	return r.Statement(r.findInBlock(r.GoroutineAt(member).Last, func(s *statement) bool {
+	return r.Statement(r.FindInBlock(r.GoroutineAt(member).Last, func(s *statement) bool {
 		return s.Receives() || s.Call("Wait", "Sleep") != nil
 	}))
 }
 
 // isInFirstWait reports whether a goroutine ends the trace in the first wait that it has reached since it called Start.
-// The trace doesn't show a result that comes by a sync.Cond, a closed channel or polling, so any wait that the
-// goroutine has left behind may have brought one.
+// If it has finished an earlier wait, it may have its result already. The trace can't rule that out, because it doesn't
+// show a result that arrives through a sync.Cond, a closed channel or polling.
 func (r *serviceRun) isInFirstWait(start int) bool {
 	wait := r.findFinalWait(start)
 	if wait == nil {

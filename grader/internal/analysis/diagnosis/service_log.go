@@ -73,7 +73,7 @@ func (r *serviceRun) indexProposals() {
 				Start: starts[at], server: server, content: contentOf(starts[at].Command), byLeader: r.leads[server] != 0,
 				start: at, answered: r.GoroutineAt(at).Answered, again: -1, deposed: -1, committed: -1,
 			}
-			if call := r.findInBlock(at, calling("Start")); call >= 0 {
+			if call := r.FindInBlock(at, calling("Start")); call >= 0 {
 				p.start = call
 			}
 			r.proposals = append(r.proposals, p)
@@ -184,19 +184,6 @@ func ledTerm(rec *sim.Record, before uint64) uint64 {
 	return before
 }
 
-// findInBlock returns the last statement up to `at` in the same basic block that `ok` accepts, or -1.
-func (r *serviceRun) findInBlock(at int, ok filter) int {
-	for ; r.Statement(at) != nil; at-- {
-		if ok(r.Statement(at)) {
-			return at
-		}
-		if !r.Marks[at].InBlock {
-			break
-		}
-	}
-	return -1
-}
-
 // lastDelivery returns the last message that a server has received from applyCh by a trace position, or nil.
 func (r *serviceRun) lastDelivery(server, at int) *exectrace.Delivery {
 	all := r.Log.Deliveries
@@ -218,7 +205,7 @@ func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery
 			continue
 		}
 		// Raft and the kit use channels too, and a channel may serve as a lock.
-		at = r.findInBlock(s.At, (*statement).Sends)
+		at = r.FindInBlock(s.At, (*statement).Sends)
 		if at < 0 || m.Goroutine == r.Marks[p.start].Goroutine {
 			continue
 		}

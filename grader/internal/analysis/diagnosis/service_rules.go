@@ -229,7 +229,7 @@ var notStarted = &rule{
 		for _, o := range r.suspects {
 			c := o.answeredTry()
 			needsRaft := c != nil && !o.isLockOp() && r.usesRaft()
-			if !needsRaft || r.Last(c.Peer, c.Arrived, c.Answered, calling("Start")) >= 0 || r.mayBeCachedReply(o, c) {
+			if !needsRaft || r.mayBeProposed(c) || r.mayBeCachedReply(o, c) {
 				continue
 			}
 			return r.newFinding(c.Answered,
@@ -238,6 +238,30 @@ var notStarted = &rule{
 		}
 		return nil
 	},
+}
+
+// mayBeProposed reports whether the server may have called Start for the request c before it answered.
+func (r *serviceRun) mayBeProposed(c *try) bool {
+	if r.findInGoroutine(c.Answered, calling("Start")) >= 0 {
+		return true
+	}
+	if r.proposals == nil {
+		// The trace records no calls of Start if the service has its Raft among its own files.
+		return r.Last(c.Peer, 0, c.Answered, calling("Start")) >= 0
+	}
+
+	return slices.ContainsFunc(r.proposals, func(p *proposal) bool {
+		if p.server != c.Peer || p.start < c.Arrived || p.start > c.Answered {
+			return false
+		}
+		// A background goroutine may work for any request, even if an earlier handler has started it.
+		owner := r.RequestAt(p.start)
+		if owner == nil || owner == c.Request || (0 <= owner.Answered && owner.Answered < p.start) {
+			return true
+		}
+		// Another handler may propose a batch of commands, or an entry for whose delivery several reads wait.
+		return p.carries(c.operation) || (0 <= p.committed && p.committed < c.Answered)
+	})
 }
 
 // The remaining rules supply only source lines, because the failure's own message already describes the problem.
@@ -256,8 +280,8 @@ var answerSource = &rule{
 	},
 }
 
-// handlerLoops shows the loop in which a handler keeps calling Start, if that has used up the trace. A trace that
-// reaches the end of the stall has the handler's whole path instead.
+// handlerLoops shows the loop in which a handler keeps calling Start, if the trace has reached its size limit. A
+// complete trace doesn't need this rule, because the report then quotes the handler's whole path.
 var handlerLoops = &rule{
 	name: "handler-loops",
 	checkService: func(r serviceContext) *finding {
@@ -282,8 +306,8 @@ var handlerLoops = &rule{
 	},
 }
 
-// findCallInLoop returns the statement at a trace position, or else the closest call that led to it, whichever is inside
-// a loop. The result may be -1.
+// findCallInLoop walks up the call stack from the statement at a trace position. It returns the first statement that is
+// inside a loop, or -1.
 func (r *serviceRun) findCallInLoop(at int) int {
 	for at >= 0 && !inLoop(r.Statement(at)) {
 		at = r.findCaller(at)

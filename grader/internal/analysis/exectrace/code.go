@@ -19,7 +19,7 @@ type File struct {
 	Path     string // relative to the student's folder
 	Compiled string // the path in the compiled module and in stack traces
 	Data     []byte
-	IsGiven  bool // the course hands the file out complete
+	IsGiven  bool // the file is part of the course's code, which students don't edit
 }
 
 // Code is the student's parsed source code.
@@ -49,6 +49,10 @@ type Code struct {
 	// goStatements is indexed by block number. If a basic block is inside "go func() { ... }()", its element is that
 	// go statement. All other elements are nil.
 	goStatements []*Statement
+	// inAssignment is indexed by block number, and tells whether a block begins in the middle of an assignment.
+	inAssignment []bool
+	// unpacks is indexed by block number, and tells whether a block may look into an ApplyMsg.
+	unpacks []bool
 }
 
 // Parse parses the files. It skips files with syntax errors.
@@ -327,8 +331,10 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 	previous := map[*ast.FuncDecl]inFunction{}
 	c.blocks = make([][]*Statement, len(blocks))
 	c.goStatements = make([]*Statement, len(blocks))
+	c.inAssignment, c.unpacks = make([]bool, len(blocks)), make([]bool, len(blocks))
 	for i, b := range blocks {
 		c.goStatements[i] = c.goStatementAt(b.Head)
+		c.inAssignment[i] = b.InAssignment
 		unlisted := func(s *Statement) bool { return s != nil && !listed[inFunction{b.Function, s}] }
 		for _, l := range b.Lines {
 			s := find(b, l)
@@ -350,6 +356,7 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 				}
 			}
 		}
+		c.unpacks[i] = slices.ContainsFunc(c.blocks[i], unpacksMessage)
 	}
 }
 

@@ -10,7 +10,8 @@
 //
 // Two kinds of records tell whose work a statement is, so that no analysis has to guess. A [Goroutine] has the go
 // statement that started it, or the request that it handles. A [Request] has the goroutines at both ends, and its
-// [Fate]. The probes for them are in Go's runtime and in the kit's dispatch of requests.
+// [Fate]. The probes for them are in Go's runtime and in the kit's dispatch of requests. If a service queues its
+// messages from Raft, a [Takeover] names the goroutine that applies one.
 //
 // Variables are read directly from the module's memory, with the help of the type descriptors that the Go compiler
 // stores there. No extra code runs in the server, so tracing doesn't change the run. For Raft, the trace follows the

@@ -11,8 +11,8 @@ import "go/ast"
 type Goroutine struct {
 	First, Last int // its first and its last statement
 
-	// Started is the go statement in its parent, or a call such as wg.Go(f). It is -1 if untraced code started the
-	// goroutine, for example time.AfterFunc.
+	// Started is the position of the statement with which the parent started this goroutine: a go statement, or a call
+	// such as wg.Go(f). It is -1 if untraced code started the goroutine, for example time.AfterFunc.
 	Started int
 
 	Request  *Request // the request that it handles, or nil
@@ -82,22 +82,15 @@ func (s *tracedServer) watchGo(m memory, sp uint64) {
 		return
 	}
 	child := s.newGoroutine(uint32(m.word(sp + 4*wordSize)))
-	s.markUpdate(func(t *Trace) { t.editGoroutine(child).Started = t.findGoInBlock(t.Goroutine(parent).Last) })
+	s.markUpdate(func(t *Trace) {
+		t.editGoroutine(child).Started = t.FindInBlock(t.Goroutine(parent).Last, startsGoroutine)
+	})
 }
 
-// findGoInBlock returns the statement that starts a goroutine in the basic block that ends at a position, or -1. The
-// trace lists a whole block at once, so a statement such as "continue" can follow it.
-func (t *Trace) findGoInBlock(at int) int {
-	for ; t.Statement(at) != nil; at-- {
-		s := t.Statement(at)
-		if _, isGo := s.Node.(*ast.GoStmt); isGo || s.Call("Go") != nil {
-			return at
-		}
-		if !t.Marks[at].InBlock {
-			break
-		}
-	}
-	return -1
+// startsGoroutine reports whether s is a go statement, or a call such as wg.Go(f).
+func startsGoroutine(s *Statement) bool {
+	_, isGo := s.Node.(*ast.GoStmt)
+	return isGo || s.Call("Go") != nil
 }
 
 // beginHandler notes that the kit's goroutine at an address begins to handle a request.
@@ -108,7 +101,8 @@ func (s *tracedServer) beginHandler(address uint32, request requestID) {
 	s.markUpdate(func(t *Trace) { s.r.requests.beginHandler(t, id, previous, request) })
 }
 
-// noteStatement is called before a goroutine's statement is added to the trace.
+// noteStatement is called before a goroutine's statement is added to the trace. It stores the statement's position in
+// the goroutine's record, and in any delivery that the goroutine has just received.
 func (r *Recorder) noteStatement(goroutine int32) {
 	t := &r.trace
 	g := t.editGoroutine(goroutine)

@@ -39,6 +39,9 @@ type Delivery struct {
 	Index    int64  // of the command or the snapshot
 	Command  *Value // as it was at the delivery; nil if there is none, or if it can't be read
 	Snapshot string
+
+	// Takeover is set if the receiver has passed the command's ApplyMsg on to another goroutine. See takeovers.go.
+	Takeover *Takeover
 }
 
 // A Send is a service's attempt to send on a channel.
@@ -66,6 +69,10 @@ type logWatcher struct {
 	applyCh  uint64
 	current  *Delivery // the message that the service is busy with, or nil
 	readings int       // stateWatcher.readings when that message arrived
+
+	receiver int32                   // the goroutine that received the last message
+	untaken  map[messageID]*Delivery // the commands that only their receiver has looked at
+	unpacks  map[uint32]bool         // by goroutine: whether its last block has looked into an ApplyMsg
 }
 
 // A receive tells where an ApplyMsg will arrive. Stacks move, so a place on a stack is relative to its top.
@@ -78,6 +85,7 @@ func newLogWatcher() logWatcher {
 	return logWatcher{
 		types: map[uint64]*goType{}, messages: map[uint64]map[string]goField{}, inUse: map[uint32]bool{},
 		starts: map[uint32]*Start{}, receives: map[uint32][]receive{},
+		untaken: map[messageID]*Delivery{}, unpacks: map[uint32]bool{},
 	}
 }
 
@@ -235,13 +243,14 @@ func (s *tracedServer) beginDelivery(m memory, message uint64) {
 	d := &Delivery{Server: s.node, Goroutine: s.goroutine, Done: -1}
 	if number("CommandValid") != 0 {
 		d.Index, d.Command = number("CommandIndex"), s.readCommand(m, message+fields["Command"].offset)
+		s.log.untaken[messageID{m.word(message + fields["Command"].offset + wordSize), d.Index}] = d
 	} else if f, ok := fields["Snapshot"]; ok && m.kind(f.t) == reflect.Slice {
 		d.Index = number("SnapshotIndex")
 		d.Snapshot = string(m.readBytes(m.word(message+f.offset), m.word(message+f.offset+wordSize)))
 		s.r.spend(len(d.Snapshot) / bytesPerCost)
 	}
 
-	s.log.current, s.log.readings = d, s.state.readings
+	s.log.current, s.log.readings, s.log.receiver = d, s.state.readings, d.Goroutine
 	s.markUpdate(func(t *Trace) { s.r.arriving[d.Goroutine] = d })
 }
 
@@ -250,6 +259,7 @@ func (w *logWatcher) forget(g uint32) {
 	delete(w.inUse, g)
 	delete(w.starts, g)
 	delete(w.receives, g)
+	delete(w.unpacks, g)
 }
 
 func (s *tracedServer) readCommand(m memory, at uint64) *Value {

@@ -104,8 +104,8 @@ type cell struct {
 	raw   []byte  // the slice's bytes at the last reading
 	text  string  // the beginning of the string, if isText is set
 
-	header   stringHeader // at the last reading, for a string or a byte slice that isn't in a slice
-	halfDone halfWrite    // the last write, if it may be the first half of an assignment
+	lastWrite     int  // the index of the last change in Recorder.writes
+	isProvisional bool // that change was seen in the middle of an assignment, which hasn't ended yet
 }
 
 // A cellFinder looks for the variables of a server.

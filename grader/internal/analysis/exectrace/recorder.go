@@ -253,7 +253,7 @@ func (s *tracedServer) isTraced() bool { return !s.r.ended && s.r.tracesNode(s.n
 
 func (s *tracedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	for _, c := range s.cells {
-		c.halfDone = halfWrite{} // the writes of earlier steps are no longer pending
+		c.isProvisional = false // the writes of earlier steps are in the trace, and can no longer be corrected
 	}
 
 	fx, next := s.Server.Step(now, ev, fx)
@@ -312,10 +312,13 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	// Look for changed variables before updating s.goroutine. Any change was made by the previous basic block, and
 	// must be attributed to the goroutine that ran that block.
 	r := s.r
+	block := number - instrument.ProbeBlock
+	isBlock := 0 <= block && block < len(r.trace.blocks)
+	inAssignment := isBlock && r.trace.inAssignment[block]
 	if r.Service {
-		s.watchState(m, number, sp)
+		s.watchState(m, number, sp, inAssignment)
 	} else if s.cellsStale {
-		s.readCells(m)
+		s.readCells(m, inAssignment)
 	}
 
 	s.goroutine = s.goroutines[goroutine]
@@ -323,7 +326,7 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 		s.goroutine = s.newGoroutine(goroutine)
 	}
 
-	switch block := number - instrument.ProbeBlock; {
+	switch {
 	case number == instrument.ProbeEffect:
 		s.mark(Recorded, 0)
 	case number == instrument.ProbeExit:
@@ -332,9 +335,10 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 		s.log.forget(goroutine)
 	case number == instrument.ProbeServer && !r.Service:
 		s.findCells(m, uint64(sp)+wordSize)
-	case 0 <= block && block < len(r.trace.blocks):
+	case isBlock:
 		if r.Log {
 			s.resume(m, goroutine)
+			s.watchTakeover(m, block, goroutine, uint64(sp))
 		}
 		s.markBlock(block)
 		s.cellsStale = true
@@ -361,7 +365,6 @@ func (s *tracedServer) findCells(m memory, at uint64) {
 		s.r.trace.optional[c.name] = c.optional
 		s.r.trace.isText[c.name] = c.isText
 		c.update(m, s.address)
-		c.trackHeader(m, s.address)
 		s.markWrite(c)
 	}
 }
@@ -372,10 +375,10 @@ func (s *tracedServer) declare(v Variable) {
 	}
 }
 
-func (s *tracedServer) readCells(m memory) {
+func (s *tracedServer) readCells(m memory, inAssignment bool) {
 	s.cellsStale = false
 	for _, c := range s.cells {
-		s.readCell(m, c)
+		s.readCell(m, c, inAssignment)
 		s.r.cost += len(c.raw) >> 13 // comparing a slice with its old bytes costs 1 per 8 KiB
 	}
 }

@@ -2,8 +2,6 @@ package exectrace
 
 import (
 	"encoding/binary"
-	"reflect"
-	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
@@ -56,6 +54,7 @@ func TestFateOfARequest(t *testing.T) {
 func probedServer(lines ...int) *tracedServer {
 	code := parseSource()
 	code.goStatements = make([]*Statement, len(lines))
+	code.inAssignment, code.unpacks = make([]bool, len(lines)), make([]bool, len(lines))
 	for _, line := range lines {
 		code.blocks = append(code.blocks, []*Statement{code.At("raft.go", line)})
 	}
@@ -154,35 +153,5 @@ func TestAnRPCBelongsToTheOperationInProgress(t *testing.T) {
 	}
 	if got := send(2).During; got != nil {
 		t.Errorf("after the operation, got an RPC during %+v, want none", got)
-	}
-}
-
-func TestAHalfWrittenStringIsNotRecorded(t *testing.T) {
-	const candidate, leader = 3 * wordSize, 3*wordSize + 9 // addresses of the two texts
-	for _, c := range []struct {
-		name    string
-		headers []stringHeader // at successive readings
-		want    []string
-	}{
-		{"the length is stored first", []stringHeader{{candidate, 6}, {candidate, 6}, {leader, 6}}, []string{"leader"}},
-		{"the string is cut", []stringHeader{{candidate, 6}}, []string{"candid"}},
-		{"it is replaced much later", append(slices.Repeat([]stringHeader{{candidate, 6}}, 5), stringHeader{leader, 6}),
-			[]string{"candid", "leader"}},
-	} {
-		s := probedServer()
-		s.address = wordSize
-		s.cells = []*cell{{name: "role", valueRoute: route{0}, kind: reflect.String, isText: true}}
-		for _, h := range append([]stringHeader{{candidate, 9}}, c.headers...) {
-			s.readCells(memory{append(words(h.pointer, h.length), "candidateleader"...)})
-		}
-		s.r.flush()
-
-		var got []string
-		for _, v := range s.r.Trace().Versions(s.node, "role", len(s.r.trace.Marks))[1:] {
-			got = append(got, v.text)
-		}
-		if !slices.Equal(got, c.want) {
-			t.Errorf("%s: got the values %q, want %q", c.name, got, c.want)
-		}
 	}
 }

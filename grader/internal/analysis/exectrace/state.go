@@ -80,8 +80,8 @@ type stateWatcher struct {
 
 // watchState reads the server's state if it may have changed. It is called at each probe (a callback inserted into the
 // student's code), before that probe's events are added to the trace. `number` identifies the probe, and sp is the
-// program's stack pointer.
-func (s *tracedServer) watchState(m memory, number int, sp uint32) {
+// program's stack pointer. In the middle of an assignment, the reading is left to the next probe.
+func (s *tracedServer) watchState(m memory, number int, sp uint32, inAssignment bool) {
 	w := &s.state
 	boot := number == instrument.ProbeServer
 	if boot {
@@ -95,7 +95,7 @@ func (s *tracedServer) watchState(m memory, number int, sp uint32) {
 	blocks := s.r.trace.blocks
 	b := number - instrument.ProbeBlock
 	isBlock := 0 <= b && b < len(blocks)
-	if w.readsLeft > 0 && w.roots != nil {
+	if w.readsLeft > 0 && w.roots != nil && !inAssignment {
 		// A block without statements may belong to an inlined library function, such as the loop of maps.Copy.
 		if !isBlock || len(blocks[b]) > 0 {
 			w.readsLeft--
@@ -104,8 +104,8 @@ func (s *tracedServer) watchState(m memory, number int, sp uint32) {
 	}
 
 	if isBlock && slices.ContainsFunc(blocks[b], (*Statement).MayChangeState) {
-		// Read the state at the next two probes, because m[k] = v spans two basic blocks: a runtime call finds the
-		// entry's address, and the next block stores v there.
+		// Read the state at the next two probes. The store may be in the next block, as after a bounds check, although
+		// Go's line table doesn't list the statement again.
 		w.readsLeft = 2
 	}
 }

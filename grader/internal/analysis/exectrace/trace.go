@@ -317,6 +317,20 @@ func (t *Trace) Last(server, from, to int, ok func(*Statement) bool) int {
 	return -1
 }
 
+// FindInBlock returns the last statement up to a position, and in the same basic block, for which ok returns true, or
+// -1. The trace lists a whole block at once, so the last listed statement need not be the one that is running.
+func (t *Trace) FindInBlock(at int, ok func(*Statement) bool) int {
+	for ; t.Statement(at) != nil; at-- {
+		if ok(t.Statement(at)) {
+			return at
+		}
+		if !t.Marks[at].InBlock {
+			break
+		}
+	}
+	return -1
+}
+
 // BlockEnd returns the position of the last statement or change of a variable in the basic block at a position.
 func (t *Trace) BlockEnd(at int) int {
 	for at+1 < len(t.Marks) && (t.Marks[at+1].InBlock || t.Marks[at+1].Kind == Wrote) {

@@ -100,8 +100,8 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 		scramble()
 		s.findCells(memory{m}, wordSize)
 		scramble()
-		s.readCells(memory{m})
-		s.watchState(memory{m}, instrument.ProbeServer, 0)
+		s.readCells(memory{m}, false)
+		s.watchState(memory{m}, instrument.ProbeServer, 0, false)
 
 		cells += len(s.cells)
 		if len(s.cells) > maxCells {

@@ -5,14 +5,12 @@ package keyhistory
 
 import (
 	"go/ast"
-	"go/token"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
-	"github.com/raftlab/raftlab/grader/sim"
 )
 
 type statement = exectrace.Statement
@@ -128,8 +126,8 @@ func (r *run) inCallerOf(s *statement, at int) bool {
 	return caller >= 0 && r.Statement(caller).Function == s.Function
 }
 
-// findOrigin returns the calls of Start that may have proposed the entry behind a change. If the applier did not make
-// the change, it returns the call of the function that did.
+// findOrigin returns the call of Start that proposed the entry behind a change. If the applier did not make the change,
+// it returns the call of the function that did.
 func (s *scope) findOrigin(c *change) []int {
 	write := s.findWrite(c.last())
 	if write < 0 {
@@ -139,41 +137,15 @@ func (s *scope) findOrigin(c *change) []int {
 		return validPositions(s.findCaller(write))
 	}
 
-	// The entry's kind is a name that appears both in the applier's case and in the call of Start, such as Delete in
-	// "case c.Delete != nil" and "Start(Command{Delete: args})".
-	kinds := s.namesOfCase(write)
-	proposes := func(st *statement) bool {
-		return st.Call("Start") != nil && slices.ContainsFunc(st.Names, func(name string) bool {
-			return slices.Contains(kinds, strings.TrimPrefix(name, "."))
-		})
+	start := s.findProposal(write)
+	if start == nil {
+		return nil
 	}
-	var starts []int
-	for _, server := range s.serversOf(c.group) {
-		starts = append(starts, s.Last(server, s.Since(s.Time(write)-sim.Second), c.turn.begin, proposes))
-	}
-	starts = validPositions(starts...)
-	slices.Sort(starts)
-	return starts[max(0, len(starts)-1):]
-}
-
-// namesOfCase returns the capitalized names in the innermost case that leads to the statement at a position.
-func (r *run) namesOfCase(at int) (names []string) {
-	for depth := 0; at >= 0 && depth < 3; depth++ {
-		for s := r.Statement(at).Parent; s != nil; s = s.Parent {
-			if !is[*ast.CaseClause](s) {
-				continue
-			}
-			for _, name := range s.Names {
-				name = strings.TrimPrefix(name, ".")
-				if token.IsExported(name) || r.Globals[name] != nil {
-					names = append(names, name)
-				}
-			}
-			return names
-		}
-		at = r.findCaller(at)
-	}
-	return nil
+	// A call that doesn't build its command is usually in a helper that all commands share, and so explains nothing.
+	call := s.FindInBlock(start.At, func(st *statement) bool {
+		return st.Call("Start") != nil && exectrace.Has[*ast.CompositeLit](st, nil)
+	})
+	return validPositions(call)
 }
 
 // findSender returns the statement that sent a request, outside of the helpers through which all requests go.
@@ -227,7 +199,7 @@ func (b *builder) findCode(r *row) []int {
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))
 	case b.isStuck(r.tries) && b.isAnswered(c):
-		// The answer may be right, and the mistake in the sender's reaction to it.
+		// The answer may be right. The mistake is then in the sender's reaction to it.
 		return append(b.findDecision(c), b.findReaction(r.tries)...)
 	case r.tries != nil && b.isAnswered(c):
 		return b.findDecision(c)
@@ -259,7 +231,7 @@ func isBookkeeping(s *statement) bool {
 }
 
 // findReaction returns the last condition that a sender evaluates after the reply to one of its tries, before it pauses
-// or sends again. That is in the goroutine that made the call, or in the one that started that goroutine.
+// or sends again. It searches the goroutine that made the call, and that goroutine's parent.
 func (r *run) findReaction(tries []*call) []int {
 	var c *call
 	for _, try := range tries[:len(tries)-1] { // the trace may end before the reaction to the last one
@@ -342,8 +314,8 @@ func (s *scope) usesScope(st *statement) bool {
 func (s *scope) lastDecision(ran []int) []int {
 	ran = slices.DeleteFunc(ran, func(at int) bool { return isBookkeeping(s.Statement(at)) })
 	if at := s.find(ran, s.usesScope); at >= 0 {
-		// The statement may use a copy that was read before a wait, and so on another path. The copy is a local
-		// variable, so a read in another goroutine, such as the applier's, isn't its origin.
+		// The statement may use a local copy of the state. If the goroutine made that copy before it waited, the read is
+		// on another path, which must be quoted too. Only the same goroutine can have filled a local variable.
 		ran = slices.DeleteFunc(ran, func(other int) bool { return s.Marks[other].Goroutine != s.Marks[at].Goroutine })
 		reads := func(st *statement) bool {
 			isDirect := func(o operand) bool { return o.ofReceiver && st.Uses(o.fields[0]) }

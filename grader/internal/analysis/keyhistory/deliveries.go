@@ -4,6 +4,7 @@ package keyhistory
 // its command, so no statement has to be recognized by its name.
 
 import (
+	"cmp"
 	"go/ast"
 	"slices"
 	"strings"
@@ -35,6 +36,31 @@ func (r *run) deliveryFor(c *call) *delivery {
 	return nil
 }
 
+// findProposal returns the call of Start that proposed the command which is being applied at a position, or nil.
+func (s *scope) findProposal(at int) *exectrace.Start {
+	for _, d := range slices.Backward(s.Log.Deliveries) {
+		if d.Server != s.nodeAt(at) || d.At > at {
+			continue
+		}
+		applied := s.applicationOf(d, at)
+		if applied == nil || applied.Goroutine != s.Marks[at].Goroutine {
+			continue // the message is still in a queue, or another goroutine has it
+		}
+		if 0 <= applied.Done && applied.Done < at {
+			return nil
+		}
+
+		for _, start := range slices.Backward(s.Log.Starts) {
+			inGroup := s.groupOf(s.nodeAt(start.At)) == s.groupOf(d.Server)
+			if inGroup && start.At < d.At && start.Index == d.Index && isSameCommand(start.Command, d.Command) {
+				return start
+			}
+		}
+		return nil
+	}
+	return nil
+}
+
 // isSameCommand reports whether two commands are readable, and equal after encoding.
 func isSameCommand(a, b *exectrace.Value) bool {
 	for _, d := range exectrace.Differences(a, b) {
@@ -45,7 +71,7 @@ func isSameCommand(a, b *exectrace.Value) bool {
 	return a != nil && b != nil
 }
 
-// statementsAfter returns the statements that a delivery's receiver ran until it was done, or until the position `to`.
+// statementsAfter returns the statements that a delivery's goroutine ran until it was done, or until the position `to`.
 func (r *run) statementsAfter(d *delivery, to int) []int {
 	if d.Done >= 0 {
 		to = min(to, d.Done)
@@ -53,21 +79,75 @@ func (r *run) statementsAfter(d *delivery, to int) []int {
 	return r.statementsBetween(d.Goroutine, d.At, to)
 }
 
-// statementsFor returns the statements that handled a delivery, up to the position `to`. It returns nil if the
-// receiver may only have passed the message on, because the trace doesn't follow it to the goroutine that applies it.
-func (s *scope) statementsFor(d *delivery, to int) []int {
-	ran := s.statementsAfter(d, to)
+// applicationOf returns a delivery as the goroutine that applies it sees it, up to the position `to`. Usually, the
+// receiver is the applier, and the result is d itself. If the receiver only passes the message on, the result is a copy
+// of d with the goroutine that takes the message over, and with that goroutine's positions. It is nil if the trace shows
+// no such goroutine.
+func (s *scope) applicationOf(d *delivery, to int) *delivery {
+	if !s.onlyPassesOn(d, to) {
+		return d
+	}
+	if d.Takeover == nil || d.Takeover.At > to {
+		return nil
+	}
 
-	// An applier sends and appends too, but it also looks at the service's state. The message isn't part of that.
+	taken := *d
+	taken.Goroutine, taken.At, taken.Done = d.Takeover.Goroutine, d.Takeover.At, s.findEndOf(d.Takeover)
+	if s.onlyPassesOn(&taken, to) {
+		return nil
+	}
+	return &taken
+}
+
+// findEndOf returns the position at which a goroutine is done with a message that it has taken over, or -1. It is done
+// when the loop around the takeover starts again, or when the goroutine ends.
+func (r *run) findEndOf(t *exectrace.Takeover) int {
+	inLoop := t.At
+	for inLoop >= 0 && !isInLoop(r.Statement(inLoop)) {
+		inLoop = r.findCaller(inLoop)
+	}
+
+	body, ran := r.Statement(inLoop), r.ran[t.Goroutine]
+	next, _ := slices.BinarySearch(ran, t.At+1)
+	for _, at := range ran[next:] {
+		if s := r.Statement(at); body != nil && s.Function == body.Function && s.Node.Pos() < body.Node.Pos() {
+			return at - 1
+		}
+	}
+	if r.Exited[t.Goroutine] {
+		return ran[len(ran)-1]
+	}
+	return -1
+}
+
+func isInLoop(s *statement) bool {
+	for s = s.Parent; s != nil; s = s.Parent {
+		if is[*ast.ForStmt](s) || is[*ast.RangeStmt](s) {
+			return true
+		}
+	}
+	return false
+}
+
+// onlyPassesOn reports whether the goroutine of d may only have given the message to another one by the position `to`.
+func (s *scope) onlyPassesOn(d *delivery, to int) bool {
+	// An applier sends and appends too, but it also looks at the service's state. The message isn't part of that state.
 	isState := func(o operand) bool { return o.ofReceiver && s.Channels[o.fields[0]] != "ApplyMsg" }
 	applies := func(st *statement) bool {
 		testsState := s.testsState(st) && slices.ContainsFunc(s.operandsOf(st), isState)
 		return testsState || (s.usesScope(st) && !mayPassOn(st))
 	}
-	if s.find(ran, mayPassOn) >= 0 && s.find(ran, applies) < 0 {
-		return nil
+	ran := s.statementsAfter(d, to)
+	return s.find(ran, mayPassOn) >= 0 && s.find(ran, applies) < 0
+}
+
+// statementsFor returns the statements that applied a delivered command, up to the position `to`. It returns nil if
+// the trace doesn't show which goroutine did that.
+func (s *scope) statementsFor(d *delivery, to int) []int {
+	if applied := s.applicationOf(d, to); applied != nil {
+		return s.statementsAfter(applied, to)
 	}
-	return ran
+	return nil
 }
 
 // mayPassOn reports whether s can give a message to another goroutine, directly or through a queue.
@@ -75,13 +155,14 @@ func mayPassOn(s *statement) bool {
 	return s.Sends() || is[*ast.GoStmt](s) || s.Call("append", "PushBack") != nil
 }
 
-// findFinalDecision returns the last decision about a delivery, if the service was done with it at the position `at`.
-// Until then, the command may only be waiting for a lock.
+// findFinalDecision returns the last decision that the applier made about a delivery. It returns nil unless the applier
+// was done with the delivery at the position `at`, because an applier that waits for a lock hasn't decided anything yet.
 func (s *scope) findFinalDecision(d *delivery, at int) []int {
-	if d.Done < 0 || d.Done > at {
+	applied := s.applicationOf(d, at)
+	if applied == nil || applied.Done < 0 || applied.Done > at {
 		return nil
 	}
-	return s.findLastDecision(s.statementsFor(d, at))
+	return s.findLastDecision(s.statementsAfter(applied, at))
 }
 
 // isIn reports whether a delivered command has the key and the value of the write o.
@@ -94,8 +175,8 @@ func (o *operation) isIn(d *delivery) bool {
 	return o.isWrite && len(o.value) >= minValueLength && hasKey && hasValue
 }
 
-// isNeverDelivered reports whether no delivery has the write o, although the trace shows the values of other writes to
-// its key in their commands.
+// isNeverDelivered reports whether Raft has delivered the write o to no server. As proof that the trace would show such
+// a delivery, it requires the delivery of another write to the same key.
 func (r *run) isNeverDelivered(o *operation) bool {
 	isDelivered := func(w *operation) bool { return w.key == o.key && slices.ContainsFunc(r.Log.Deliveries, w.isIn) }
 	isTraceable := len(o.value) >= minValueLength && !slices.ContainsFunc(r.Log.Deliveries, isUnreadable)
@@ -189,6 +270,7 @@ func (s *scope) addAppliedCode(out *Row, o *operation) {
 	}
 
 	code := s.findFinalDecision(d, len(s.Marks))
+	d = cmp.Or(s.applicationOf(d, len(s.Marks)), d)
 	ran := s.statementsAfter(d, len(s.Marks))
 	for _, st := range s.states {
 		if st.Server != d.Server || len(ran) == 0 || st.At < d.At || st.At > s.BlockEnd(ran[0]) {

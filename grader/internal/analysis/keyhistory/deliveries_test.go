@@ -84,3 +84,34 @@ func TestAnUnreadableCommandMayBeTheMissingWrite(t *testing.T) {
 		}
 	}
 }
+
+func TestAQueuedWriteIsFollowedToItsApplier(t *testing.T) {
+	const service = `package a
+func (kv *KV) receive() {
+	queue <- m
+}
+func (kv *KV) apply() {
+	for m := range queue {
+		if m.CommandValid {
+			if now != term {
+				continue
+			}
+		}
+	}
+}`
+	// The hand-made trace has one goroutine, so the receiver is done after its only statement.
+	for _, c := range []struct {
+		name string
+		ran  []int
+		want []int
+	}{
+		{"the applier turns to the next message", []int{3, 6, 7, 8, 6, 7}, []int{8}},
+		{"the applier is still busy", []int{3, 6, 7, 8}, nil},
+	} {
+		s := scopeOf(service, c.ran...)
+		d := &delivery{Goroutine: 1, Done: 0, Takeover: &exectrace.Takeover{Goroutine: 1, At: 2}}
+		if diff := cmp.Diff(c.want, s.linesAt(s.findFinalDecision(d, len(s.Marks)))); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", c.name, diff)
+		}
+	}
+}

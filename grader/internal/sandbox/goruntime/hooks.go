@@ -42,6 +42,8 @@ const (
 	// WriteBarrier is the name prefix of the functions that return space in the garbage collector's write barrier
 	// buffer.
 	WriteBarrier = "runtime.gcWriteBarrier"
+	// MapAssign is the name prefix of the functions that return the address of a map's entry for an assignment.
+	MapAssign = "runtime.mapassign"
 	// EarlyFree frees memory for reuse without waiting for a Sweep. Programs contain it only if they are built with a
 	// GOEXPERIMENT.
 	EarlyFree = "runtime.freegc"
@@ -52,6 +54,12 @@ const (
 	MapGroup = "ctrl,"
 	Closure  = "F,X0"
 )
+
+// IsWriteBarrier reports whether the compiler calls the named function just before it stores pointers, to tell the
+// garbage collector about them. It uses wbMove and wbZero for values that it copies or clears as a whole.
+func IsWriteBarrier(name string) bool {
+	return strings.HasPrefix(name, WriteBarrier) || name == "runtime.wbMove" || name == "runtime.wbZero"
+}
 
 // A Hook is a function that package racedetector must be able to watch, or it would report false positives. Race
 // detection is turned off for a program in which a hook is missing, is inlined or has other arguments.

@@ -53,6 +53,9 @@ type Block struct {
 	// Lines lists the source lines of the block's calls and of its last instruction. On WebAssembly, Go records hardly
 	// any other lines.
 	Lines []Line
+	// InAssignment is set if the block begins between the stores of one assignment, so that its probe may see a
+	// half-written value in memory.
+	InAssignment bool
 }
 
 // A blockProber adds probes to a module.
@@ -213,6 +216,7 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 	}
 
 	// Block -1 is the code up to the end of the jump table.
+	inAssignment := false
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
 		// The compiler adds blocks that belong to no statement, but the line table gives them source lines anyway.
 		// They must get no probe, or those lines would be reported as executed. Such a block either only moves
@@ -227,35 +231,52 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 			inherits = false
 		}
 
-		jumps, computes := r.skipBlock()
-		computesOwnLine := computes && !inherits
-		if own != nil && (jumps || computesOwnLine) {
+		content := p.skipBlock(&r)
+		computesOwnLine := content.computes && !inherits
+		if own != nil && (content.jumps || computesOwnLine) {
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
-			p.blocks = append(p.blocks, Block{Function: function, Head: lines[0], Lines: own})
+			p.blocks = append(p.blocks, Block{
+				Function: function, Head: lines[0], Lines: own, InAssignment: inAssignment || content.hasBarrier,
+			})
 		}
+		// The assignment's remaining stores are in the next block that does more than load registers.
+		inAssignment = content.hasBarrier || content.addsMapEntry || (inAssignment && !content.stores && !content.jumps)
 		out = append(out, src[start:r.pos]...)
 	}
 	return out
 }
 
-// skipBlock reads up to the end of the current block. The first result reports whether the block contains a condition,
-// a return or a call. That includes an inlined call, which Go marks with a nop. The second result reports whether the
-// block contains more than loads, stores and constants.
-func (r *reader) skipBlock() (jumps, computes bool) {
+// A blockContent describes the instructions of a basic block.
+type blockContent struct {
+	jumps        bool // it has a condition, a return or a call; Go marks an inlined call with a nop
+	computes     bool // it has more than loads, stores and constants
+	stores       bool // it writes to memory
+	hasBarrier   bool // it calls the garbage collector's write barrier, which precedes the store of a pointer
+	addsMapEntry bool // it asks the runtime for the address of a map's entry, which is zero until a later block fills it
+}
+
+// skipBlock reads up to the end of the current block, and describes that block.
+func (p *blockProber) skipBlock(r *reader) (content blockContent) {
 	var in instruction
 	for depth := 0; depth >= 0 && r.left() > 0; {
 		r.instruction(&in)
 		switch in.op {
 		case opBlock, opLoop, opIf:
 			depth++
-			jumps = true
+			content.jumps = true
 		case opEnd:
 			depth--
-		case opNop, opReturn, opCall, opCallInd:
-			jumps = true
+		case opCall:
+			callee := p.names[int(in.arg)]
+			content.jumps = true
+			content.hasBarrier = content.hasBarrier || goruntime.IsWriteBarrier(callee)
+			content.addsMapEntry = content.addsMapEntry || strings.HasPrefix(callee, goruntime.MapAssign)
+		case opNop, opReturn, opCallInd:
+			content.jumps = true
 		default:
-			computes = computes || in.op > opF64Const
+			content.computes = content.computes || in.op > opF64Const
+			content.stores = content.stores || (opI32Store <= in.op && in.op <= opI64Store32) || in.isBulk()
 		}
 	}
-	return jumps, computes
+	return content
 }
