@@ -47,13 +47,19 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	// trace therefore decides for all failures which code is traced: Raft, or only the service on top of Raft.
 	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsRaftTrace(t) || p.needsServiceTrace(t) })
 	inService := first >= 0 && !p.needsRaftTrace(failed[first])
+
+	// A flood of a service gets code only if it is the first failure, and if no other failure needs a trace of Raft.
+	var flood *TestResult
+	if len(failed) > 0 && p.isServiceFlood(failed[0]) && (first < 0 || inService) {
+		flood, inService = failed[0], true
+	}
 	if inService {
 		newTracer = p.newServiceTracer
 		needsTrace = p.needsServiceTrace
 	}
 
 	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTrace(t) })
-	if len(failed)+len(advised) == 0 {
+	if len(failed)+len(advised) == 0 && flood == nil {
 		return
 	}
 
@@ -74,6 +80,9 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	t.runJobs(ctx, t.failureJobs(failed)...)
 	if len(failed) > 0 && !t.showsShard(failed[0]) {
 		t.traceStuckNodes(ctx, failed[0])
+	}
+	if flood != nil {
+		t.traceServiceFlood(ctx, flood)
 	}
 
 	// All traces share one work budget. Remarks about passing runs come last, and get only what the failures left

@@ -12,15 +12,21 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Flood returns the most frequent path that starts an RPC in the period of q, on any server. The line of rank 1 is the
-// call that leads to the RPC. Flood ignores the nodes in q, and returns nil if no path starts an RPC.
+// maxRPCsPerStart is a generous limit for the number of RPCs that a Raft sends because of one call of Start.
+const maxRPCsPerStart = 10
+
+// Flood returns the most frequent path that starts an RPC between q.From and q.To, on any node. It ignores q.Node and
+// q.Peer. The line of rank 1 is the call that leads to the RPC. The result is nil if no path starts an RPC.
+//
+// In a service, a call of Start counts as starting an RPC. The result is also nil if Raft sends far more RPCs than the
+// path can have caused, because the flood then comes from code that isn't traced.
 func Flood(t *exectrace.Trace, q Query) *Activity {
 	q.Peer = -1
 	all := newReader(t, q)
 	var sender *reader
 	var busiest *group
 	paths := 0
-	for node := range q.Servers {
+	for node := range t.Servers {
 		r := all.forNode(node)
 		groups := r.groupSegments()
 		i := slices.IndexFunc(groups, func(g *group) bool { return r.findRPCStart(g.last) >= 0 })
@@ -28,7 +34,7 @@ func Flood(t *exectrace.Trace, q Query) *Activity {
 			sender, busiest, paths = r, groups[i], len(groups)
 		}
 	}
-	if busiest == nil {
+	if busiest == nil || (q.InService && !all.rivalsRaft(busiest)) {
 		return nil
 	}
 
@@ -36,11 +42,34 @@ func Flood(t *exectrace.Trace, q Query) *Activity {
 	p.Count = busiest.count
 	p.Title = i18n.Sprintf("%v. No other path starts RPCs more often.", "%v。没有别的路径比它更频繁地发起 RPC。",
 		sender.title(busiest.last))
+	if q.InService {
+		p.Title = i18n.Sprintf("%v. No other path outside Raft starts RPCs or calls Start more often.",
+			"%v。在 Raft 之外，没有别的路径比它更频繁地发起 RPC 或调用 Start。", sender.title(busiest.last))
+	}
 	if t.Full {
 		p.Title = p.Title.Add(i18n.Sprintf(" The count ends with the trace, at %.3f s.", "次数只统计到运行记录结束的 %.3f s。",
 			float64(t.End)/float64(sim.Second)))
 	}
 	return &Activity{Node: sender.Node, Peer: -1, Since: q.From, Paths: []Path{p}, MorePaths: paths - 1}
+}
+
+// rivalsRaft reports whether a path of a service runs often enough to matter, compared with the RPCs that Raft sends.
+func (r *reader) rivalsRaft(g *group) bool {
+	// Raft isn't traced, so its goroutines have no statements.
+	byRaft, from := 0, r.Since(r.From)
+	for _, q := range r.Requests {
+		if q.From >= 0 && q.Sent >= from && r.GoroutineAt(q.Sent).First < 0 {
+			byRaft++
+		}
+	}
+
+	starts := 0 // in one execution of the path, which may have a loop
+	for _, start := range r.Log.Starts {
+		if slices.Contains(g.last.positions, start.At) {
+			starts++
+		}
+	}
+	return g.count*max(1, starts)*maxRPCsPerStart >= byRaft
 }
 
 // findRPCStart returns the position of the last statement with which seg starts an RPC, or -1. If a new goroutine sends
@@ -51,7 +80,8 @@ func (r *reader) findRPCStart(seg *segment) int {
 	for _, at := range slices.Backward(seg.positions) {
 		s := r.Statement(at)
 		sendsInside := func(inner *exectrace.Statement) bool { return contains(s.Node, inner) && sends(inner) }
-		if (endsInCall && sendsRPC(s)) || (is[*ast.GoStmt](s) && slices.ContainsFunc(r.Statements, sendsInside)) {
+		startsSender := is[*ast.GoStmt](s) && slices.ContainsFunc(r.Statements, sendsInside)
+		if (endsInCall && sendsRPC(s)) || startsSender || (r.InService && s.Call("Start") != nil) {
 			return at
 		}
 	}

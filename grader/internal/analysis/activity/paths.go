@@ -33,8 +33,10 @@ type Query struct {
 	// that it took.
 	Idle bool
 
-	// AboutSaving makes Quote rank the calls that save the state right after the spots.
+	// AboutSaving makes Quote treat the calls that save the state as the most relevant lines, next to the spots.
 	AboutSaving bool
+	// InService tells Flood that the trace has the code of a service and its clients, but not that of Raft.
+	InService bool
 	// OnQuote, if not nil, receives the first line of each statement that Quote returns, and its trace position.
 	OnQuote func(l SourceLine, at int)
 
