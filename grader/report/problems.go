@@ -1,8 +1,8 @@
 package report
 
 // This file writes the list of problems. Its model is a compiler's list of errors: the first problem is explained, and
-// each other one gets a row with its place and a command. Data races share a row, and so does advice. So do the failures
-// without a known cause, which count as no problem.
+// each other one gets a row with its place and a command. There is one row for all data races, one for all advice, and
+// one for the failures without a known cause. These failures aren't counted as problems.
 //
 //	Problem 2: server 1 panicked: cannot apply (fails 3 tests, including agreement/unread)
 //	  raft/apply.go:39, in applier
@@ -86,7 +86,7 @@ func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, f
 		if !followsRow {
 			r.printf("\n")
 		}
-		r.writeUnexplained(tests, r.isComplete(res))
+		r.writeUnexplained(res, tests)
 	}
 }
 
@@ -117,20 +117,22 @@ const (
 )
 
 // writeUnexplained writes one row for the failing tests that belong to no problem.
-func (r *Report) writeUnexplained(tests []*grader.TestResult, isComplete bool) {
+func (r *Report) writeUnexplained(res *grader.Result, tests []*grader.TestResult) {
 	text := i18n.New("1 more test fails.", "另有 1 项测试失败。")
 	next := i18n.New(" Run it alone to look for its cause.", "单独运行它，可以查找原因。")
 	if len(tests) > 1 {
 		text = i18n.Sprintf("%d more tests fail.", "另有 %d 项测试失败。", len(tests))
 		next = i18n.New(" Run one alone to look for its cause.", "单独运行其中一项，可以查找原因。")
 	}
+	// In a batch's feedback, a cause may be missing because the course withholds it (hide_lines). So only a student's own
+	// grading advises to look for the cause.
 	command := r.replayCommand(tests[0])
-	if command != "" {
+	if command != "" && !isStored(res) {
 		text = text.Add(next)
 	}
 	r.writeLabeled("", r.localize(i18n.New("Not explained: ", "未查明原因：")), r.localize(text), r.style.bad)
 
-	if isComplete || len(tests) <= maxUnexplainedMessages {
+	if r.isComplete(res) || len(tests) <= maxUnexplainedMessages {
 		for _, t := range tests {
 			r.writeLabeled("  ", fullName(t)+": ", r.formatInLine(t.Failure.Message), r.style.plain)
 		}
@@ -156,7 +158,8 @@ func (r *Report) listWithheld(failures []*grader.Failure) {
 	}
 }
 
-// skippingWithheld returns a Report whose explanations don't repeat what listWithheld writes for the failures.
+// skippingWithheld returns a copy of the Report whose explanations omit the withheld files and functions, because
+// listWithheld writes them for all failures.
 func (r *Report) skippingWithheld(failures []*grader.Failure) *Report {
 	clone := *r
 	clone.hasListedWithheld = opening.Withheld(failures...) != nil

@@ -100,6 +100,10 @@ func TestManyUnexplainedFailuresShareARow(t *testing.T) {
 		`^Problem: symptom 0`, `Not explained: 12 more tests fail.* part0/test1, .*test10 and 2 more More details`)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `part0/test12: symptom 12`)
 	checkReport(t, renderUnwrapped(report.Options{HideSeeds: true}, res), `12 more tests fail`, `!Run one alone`)
+
+	checkReport(t, renderUnwrapped(report.Options{}, res), `Run one alone`)
+	res.Timing = grader.Timing{} // as in a batch
+	checkReport(t, renderUnwrapped(report.Options{}, res), `12 more tests fail`, `More details`, `!Run one alone`)
 }
 
 func TestAPageGetsTheNamesOfUnexplainedFailures(t *testing.T) {

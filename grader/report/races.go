@@ -157,7 +157,10 @@ func (r *Report) writeVet(res *grader.Result) {
 	r.writeSection(r.localize(i18n.New("Found by grade vet (costs no points)", "grade vet 的发现（不扣分）")), "")
 	for i, f := range res.Vet {
 		if i == shownFindings && !r.opts.Verbose {
-			text := i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)
+			text := i18n.Sprintf("Add -v to see %d more.", "另有 %d 处，加上 -v 可查看。", len(res.Vet)-i)
+			if isStored(res) { // the reader of a feedback file has no command to add a flag to
+				text = i18n.Sprintf("Run grade vet to see %d more.", "另有 %d 处，请运行 grade vet 查看。", len(res.Vet)-i)
+			}
 			r.writeText("    ", r.localize(text), r.style.dim)
 			break
 		}

@@ -98,7 +98,7 @@ func (c *Commands) race(ctx context.Context, f *selectFlags, args []string, full
 }
 
 // summarizeRaces returns the last line of grade race.
-func (c *Commands) summarizeRaces(res *race.Result) string {
+func (c *Commands) summarizeRaces(res *race.Result, g *grading) string {
 	switch {
 	case len(res.Races) > 0:
 		return c.Tr("Data races: %d", "数据竞争：%d 处", len(res.Variables))
@@ -109,13 +109,13 @@ func (c *Commands) summarizeRaces(res *race.Result) string {
 		return c.Tr("No data races (runs: %d, tests: %d), but some tests failed.",
 			"%d 次运行（%d 项测试）中没有数据竞争，但有测试失败。", res.Runs, res.Tests)
 	}
-	return c.Tr("No data races (runs: %d, tests: %d). Run grade to see whether the tests pass.",
-		"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 grade。", res.Runs, res.Tests)
+	return c.Tr("No data races (runs: %d, tests: %d). Run %s to see whether the tests pass.",
+		"%d 次运行（%d 项测试）中没有数据竞争。测试是否通过，请运行 %s。", res.Runs, res.Tests, g.withFlags("grade"))
 }
 
 // printRaces prints the result of grade race. If full is set, it includes the stacks of each race.
 func (c *Commands) printRaces(res *race.Result, g *grading, full, interrupted bool) {
-	end := ending.Ending{Summary: c.summarizeRaces(res)}
+	end := ending.Ending{Summary: c.summarizeRaces(res, g)}
 	if interrupted {
 		end.Summary = c.Tr("Interrupted, so this covers only the finished runs. %s",
 			"已中断，结果只包括已完成的运行。%s", end.Summary)
@@ -136,8 +136,8 @@ func (c *Commands) printRaces(res *race.Result, g *grading, full, interrupted bo
 			"\n这些测试的计算量太大，因此检查提前停止了：%s。\n", testsOf(res.Cut))
 	}
 	if len(res.Failed) > 0 {
-		c.Print("\nThese tests failed: %s. Run grade to see why.\n",
-			"\n这些测试没有通过：%s。原因请运行 grade 查看。\n", testsOf(res.Failed))
+		c.Print("\nThese tests failed: %s. Run %s to see why.\n",
+			"\n这些测试没有通过：%s。原因请运行 %s 查看。\n", testsOf(res.Failed), g.withFlags("grade"))
 	}
 }
 

@@ -210,6 +210,9 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 	p := &replayOutcome{
 		name: file, program: program, test: tr, failure: r, fromFile: true, savedServer: r.Kind != "" && len(dirs) == 0,
 	}
+	if !p.savedServer {
+		p.testsCommand = g.withFlags("grade --seeds 20")
+	}
 	if p.savedServer && !f.replacesSavedSeed() {
 		p.repeatedHash = tr.Runs[0].Hash
 	}
@@ -375,6 +378,7 @@ type replayOutcome struct {
 	savedServer bool               // program came from the saved file, and not from a folder
 
 	repeatedHash string            // the hash of the saved server's run with the saved seed, or ""
+	testsCommand string            // runs the lab's tests on the folder; set if fromFile is, but not savedServer
 	passedFirst  *grader.RunResult // the first run, if it passed and another seed failed
 }
 
@@ -399,8 +403,8 @@ func (p *replayOutcome) conclusion() i18n.Text {
 			"%d 次运行通过，用的是保存的服务器。要运行你自己的代码，请指定它的文件夹。", runs)
 	case p.failure.Scenario() != nil:
 		return i18n.Sprintf("Runs that passed: %d. A script depends on exact timing, so it can miss a bug "+
-			"after any edit. Run the tests too, with grade --seeds 20.",
-			"%d 次运行通过。脚本依赖精确的时序，任何改动都可能让它错过错误。请再用 grade --seeds 20 运行测试。", runs)
+			"after any edit. Run the tests too, with: %s",
+			"%d 次运行通过。脚本依赖精确的时序，任何改动都可能让它错过错误。请再运行测试：%s", runs, p.testsCommand)
 	case p.fromFile && runs > 1:
 		return i18n.Sprintf("%v A rare bug can still be there. To search longer, use --seeds %d.",
 			"%v罕见的错误可能仍然存在。要继续查找，请使用 --seeds %d。", advice.PassedRuns(runs), min(10*runs, maxSeeds))

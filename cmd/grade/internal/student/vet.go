@@ -102,8 +102,12 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 			return err
 		}
 	case len(found) == 0 && len(goTestProblems) == 0:
-		c.Print("Nothing found. Run grade to test the code.\n",
-			"没有发现问题。请用 grade 测试代码。\n")
+		g := &grading{lab: lab, labName: c.Lab, langFlag: c.LangFlag(), archive: c.archive}
+		g.raft = raft
+		if dir != "." {
+			g.dir = dir
+		}
+		c.Print("Nothing found. Run %s to test the code.\n", "没有发现问题。请用 %s 测试代码。\n", g.withFlags("grade"))
 	default:
 		dir = c.archive.userPath(dir)
 		c.printGoTestProblems(c.Stdout, dir, goTestProblems)

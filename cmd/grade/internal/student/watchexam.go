@@ -165,7 +165,7 @@ func (s *examWatch) writeFailure(b *strings.Builder) (keys []string) {
 		return []string{c.Tr("b browser", "b 浏览器")}
 	}
 
-	b.WriteString("\n" + s.labWatch.section())
+	b.WriteString("\n" + s.labWatch.formatReport(fromTop))
 	if s.hasHint() {
 		keys = append(keys, c.Tr("h hint", "h 提示"))
 	}

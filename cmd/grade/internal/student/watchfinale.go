@@ -54,7 +54,7 @@ func (s *finaleWatch) page() screen.Page {
 		head = c.Tr("You have built Raft", "你实现了 Raft")
 		r.writeText(&b, s.headline())
 	} else if s.last.subject == s {
-		b.WriteString("\n" + s.labWatch.section())
+		b.WriteString("\n" + s.labWatch.formatReport(fromTop))
 		r.writeText(&b, s.warning())
 	} else if s.saved != "" {
 		// The tests are still running. That deserves a warning only if the learner has already taken the code.

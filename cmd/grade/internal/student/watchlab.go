@@ -52,8 +52,8 @@ func (s *labWatch) prepare(
 		if r.err == nil {
 			r.explainable = r.res
 			r.err = g.explain(ctx, r.program, r.res, o, run)
-			// A course file is applied only once, so the data races must be known by then. And only the full-screen
-			// display can add them to a report later.
+			// Only the full-screen display can add data races to a report that it has already shown. With a course
+			// file, they can't wait either, because the file's rules are applied to the result only once.
 			r.defersWarnings = g.course == nil && redraws && g.defersWarnings(r.res, verbose)
 		}
 		return r
@@ -89,51 +89,62 @@ func (s *labWatch) navigate(key rune) error {
 	return nil
 }
 
-// text returns the report of the last result, which ends like that of a grading. After a retry of the failed tests, it
-// omits the points, which the student could mistake for the full grade.
-func (s *labWatch) text() string {
+// A reportOrder tells at which end of a report the student starts to read.
+type reportOrder int
+
+const (
+	fromTop reportOrder = iota // the report is a part of a longer page
+	fromEnd                    // the report fills the terminal, and ends like that of a grading
+)
+
+// text returns the report of the last result for the whole screen.
+func (s *labWatch) text() string { return s.formatReport(fromEnd) }
+
+// formatReport returns the report of the last result.
+func (s *labWatch) formatReport(order reportOrder) string {
 	var b, last strings.Builder
 	end := &ending.Ending{
 		Writer: &b, Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
 	}
-	switch r := report.New(end, s.options()); {
+	r := report.New(&b, s.options())
+	if order == fromEnd {
+		r = report.New(end, s.options())
+	}
+
+	showsRetry := order == fromEnd && s.last.retried && s.last.testToFix() != nil
+	switch {
 	case s.last.err != nil:
 		r.Error(s.last.err)
-	case s.last.retried && s.last.testToFix() != nil:
-		end.Summary = s.c.Tr("Tests that still fail: %d", "仍然失败的测试：%d 项", len(ranking.FailingTests(s.last.res)))
+	case showsRetry || s.hasWholeResult():
+		if showsRetry {
+			// A summary replaces the points of the retried tests, which the student could mistake for the full grade.
+			failing := len(ranking.FailingTests(s.last.res))
+			end.Summary = s.c.Tr("Tests that still fail: %d", "仍然失败的测试：%d 项", failing)
+		}
+		if order == fromTop {
+			s.last.change.Write(&b, s.options())
+			if s.last.unlisted != nil {
+				r.Error(s.last.unlisted)
+			}
+		}
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
-		s.last.change.Write(&b, s.options())
-	case s.hasWholeResult():
-		r.Result(withElapsed(s.last.res, s.last.elapsed))
-		s.last.change.Write(&b, s.options())
-		s.writeNotes(&b)
+		if order == fromEnd {
+			s.last.change.Write(&b, s.options())
+		}
+		if !showsRetry {
+			s.writeNotes(&b)
+		}
 	}
 	return b.String() + s.environmentNote() + last.String()
 }
 
-// section returns the report of the last result as a part of a longer page, which is read from the top.
-func (s *labWatch) section() string {
-	var b strings.Builder
-	switch r := report.New(&b, s.options()); {
-	case s.last.err != nil:
-		r.Error(s.last.err)
-	case s.hasWholeResult():
-		s.last.change.Write(&b, s.options())
-		if s.last.unlisted != nil {
-			r.Error(s.last.unlisted)
-		}
-		r.Result(withElapsed(s.last.res, s.last.elapsed))
-		s.writeNotes(&b)
-	}
-	return b.String() + s.environmentNote()
-}
-
-// hasWholeResult reports whether the last result deserves a report with points.
+// hasWholeResult reports whether the last result covers all selected tests, or has no verdict. Otherwise, it comes
+// from a retry of the failed tests.
 func (s *labWatch) hasWholeResult() bool {
 	return s.last.res != nil && (!s.last.retried || s.last.res.Status == grader.NotGraded)
 }
 
-// writeNotes writes which tests the last result covers, and what comes next.
+// writeNotes writes the notes about a bundled lab and hidden tests, and suggests the next part or lab.
 func (s *labWatch) writeNotes(b *strings.Builder) {
 	b.WriteString(s.c.bundledLabLine(s.g))
 	b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
