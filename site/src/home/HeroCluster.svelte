@@ -87,7 +87,7 @@
           {node}
           name="S{i}"
           radius={SERVER_RADIUS}
-          timer={timerLeft(node, frame.t)}
+          timer={timerLeft(node, frame.t, frame.fullRing)}
           tallies={[]}
           simple
         />

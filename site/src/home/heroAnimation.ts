@@ -1,5 +1,5 @@
 // The script, the frames and the captions of the animated cluster on the home page (Hero.svelte).
-import { type InFlightMessage, leadersOf, type Model, type NodeState } from '../player/model.ts';
+import { fullRingOf, type InFlightMessage, leadersOf, type Model, type NodeState } from '../player/model.ts';
 import { Role } from '../player/trace.ts';
 import type { HeroMessages } from './messages.ts';
 
@@ -33,6 +33,8 @@ export interface Frame {
   servers: NodeState[];
   /** The index of the leader with the highest term, or -1 if there is no leader. */
   leader: number;
+  /** The time that a timer's full ring stands for, in ns. */
+  fullRing: number;
   /** The messages in flight. `part` is the fraction of the way that a message has traveled, from 0 to 1. */
   flights: { flight: InFlightMessage; part: number }[];
 }
@@ -45,7 +47,8 @@ export function lastFrame(model: Model): Frame {
     const arrives = model.nextDelivery(flight.id, t)?.t ?? t;
     return { flight, part: (t - flight.sent) / Math.max(1, arrives - flight.sent) };
   });
-  return { t, servers: state.nodes, leader: leadersOf(state, model.servers)[0] ?? -1, flights };
+  const leader = leadersOf(state, model.servers)[0] ?? -1;
+  return { t, servers: state.nodes, leader, fullRing: fullRingOf(state), flights };
 }
 
 const countUp = (frame: Frame): number => frame.servers.filter((s) => s.up).length;

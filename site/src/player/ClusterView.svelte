@@ -20,6 +20,7 @@
   import type { PlayerMessages } from './messages.ts';
   import {
     type ClusterState,
+    fullRingOf,
     type InFlightMessage,
     type Model,
     type NodeState,
@@ -165,6 +166,8 @@
       };
     }),
   );
+
+  const fullRing = $derived(fullRingOf(cluster));
 
   const isExplaining = $derived(Boolean(narration || failure?.events.length));
   /** The label of a failure's cause stays while the run goes on, and the messages still matter then. */
@@ -394,7 +397,7 @@
                   node={n}
                   name={nodeName(model, i)}
                   radius={layout.radius}
-                  timer={timerLeft(n, t)}
+                  timer={timerLeft(n, t, fullRing)}
                   tallies={talliesOf(model, cluster, i)}
                   talliesX={aligned ? ROW.logStart + stageLogs[i]!.row.width + 8 : undefined}
                 />

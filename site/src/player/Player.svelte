@@ -28,9 +28,15 @@
   import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
   import PlaybackBar from './PlaybackBar.svelte';
-  import { eventCaption, frameDuration, keyEventsOf, nextEventIndex, Pacer } from './playback.ts';
+  import {
+    eventCaption,
+    frameDuration,
+    idleCaption,
+    keyEventsOf,
+    nextEventIndex,
+    Pacer,
+  } from './playback.ts';
   import { getStage, type Spotlight } from './stage.ts';
-  import { Role } from './trace.ts';
   import type { PanelTab, PickedItem } from './view.ts';
   import './tokens.css';
   import './player.css';
@@ -423,11 +429,7 @@
 
     const idle = pacer.idle;
     if (idle) {
-      // Name the leader with the highest term, because a deposed leader may still consider itself leader.
-      const terms = cluster.nodes.map((n) => (n.up && n.full && n.role === Role.Leader ? n.term : 0));
-      const highestTerm = Math.max(...terms);
-      const leader = nodeName(model, terms.indexOf(highestTerm));
-      statusText = highestTerm === 0 ? '' : model.graded ? m.leads(leader, highestTerm) : m.idle(leader);
+      statusText = idleCaption(m, model, cluster);
     } else {
       statusText = '';
       idleRounds = 0;

@@ -4,7 +4,7 @@
   // election timeout. Below the shape is the progress towards a majority. StageLog.svelte draws the log.
   import { termColourIndex } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
-  import type { NodeState } from './model.ts';
+  import { hasElectionTimer, type NodeState } from './model.ts';
   import { textWidth } from './stageLayout.ts';
   import { Role } from './trace.ts';
 
@@ -14,7 +14,7 @@
     node: NodeState;
     name: string;
     radius: number;
-    /** The remaining fraction of the election timeout, from 0 to 1. */
+    /** The filled part of the election timer's ring, from 0 to 1. */
     timer: number;
     /**
      * One tally for each majority that the server is waiting for. The field `yes` counts the servers that agreed, and
@@ -28,8 +28,6 @@
   }
   let { m, node: n, name, radius: r, timer, tallies, talliesX, simple = false }: Props = $props();
 
-  /** A timeout of an hour or more counts as disabled, and is not drawn. */
-  const HOUR_NS = 3.6e12;
   const CROWN =
     'M-36.7 -30.6L-18.3 -13.4L0 -39.1L18.3 -13.4L36.7 -30.6L33 26.9Q31.8 34.2 24.4 34.2L-24.4 34.2Q-31.8 34.2 -33 26.9Z';
   const DIAMOND = 'M0 -40L40 0L0 40L-40 0Z';
@@ -37,9 +35,7 @@
   const small = $derived(r < 25);
   const isLeader = $derived(n.up && n.role === Role.Leader);
   const isCandidate = $derived(n.up && (n.role === Role.Candidate || n.role === Role.PreCandidate));
-  const showsTimer = $derived(
-    n.up && !isLeader && !(isCandidate && simple) && n.deadline - n.armedAt < HOUR_NS,
-  );
+  const showsTimer = $derived(hasElectionTimer(n) && !(isCandidate && simple));
   const crashed = $derived(!n.up && n.incarnation > 0 && !simple);
 
   /**

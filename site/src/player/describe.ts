@@ -204,6 +204,21 @@ export function violationText(
   return { what, why: reason ? asSentence(reason) : '' };
 }
 
+/**
+ * Reports whether record `at` describes the saved state with which a server restarts. A server reports its snapshot
+ * and its log at the instant of its boot, before its first status.
+ */
+function isLoadedFromDisk(model: Model, at: number): boolean {
+  const { t, node } = model.record(at)!;
+  for (let i = at - 1; model.record(i)?.t === t; i--) {
+    const earlier = model.record(i)!;
+    if (earlier.node !== node) continue;
+    if (earlier.kind === Kind.Observe) return false;
+    if (earlier.kind === Kind.Boot) return earlier.id > 1;
+  }
+  return false;
+}
+
 /** Returns a sentence that describes record r. `at` is the record's number. */
 export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, at: number): string {
   const n = r.node >= 0 ? nodeName(model, r.node) : '';
@@ -269,9 +284,14 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
         : say.inTerm(n, status.term);
     }
     case Kind.LogWrite:
-      return r.entries ? say.logWrite(n, r.index, r.index + r.entries.length - 1) : say.logEmpty(n, r.index);
+      if (!r.entries) return say.logEmpty(n, r.index);
+      return (isLoadedFromDisk(model, at) ? say.logLoad : say.logWrite)(
+        n,
+        r.index,
+        r.index + r.entries.length - 1,
+      );
     case Kind.LogCompact:
-      return say.logCompact(n, r.index);
+      return (isLoadedFromDisk(model, at) ? say.snapshotLoad : say.logCompact)(n, r.index);
     case Kind.Print:
       return say.print(n, formatBytes(r.data));
     case Kind.Note:

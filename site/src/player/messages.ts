@@ -36,6 +36,7 @@ const en = {
   toScale: (x: string) => `to scale, ${x}×`,
   begin: 'The cluster is ready',
   idle: (leader: string) => `${leader} leads. Its heartbeats tell the others that it is alive.`,
+  idleAlone: (leader: string) => `${leader} still leads, but its heartbeats reach no other server.`,
   /** The punctuation mark that ends a sentence. */
   stop: '.',
   /** The second sentence of an event's caption, which gives the event's reason or consequence. Keyed by MarkKind. */
@@ -306,6 +307,11 @@ const en = {
       to > from ? `${n} writes entries ${from} to ${to}` : `${n} writes entry ${from}`,
     logEmpty: (n: string, from: number) => `${n}: its log ends before ${from}`,
     logCompact: (n: string, index: number) => `${n} compacts its log up to ${index}`,
+    logLoad: (n: string, from: number, to: number) =>
+      to > from
+        ? `${n} loads entries ${from} to ${to} from its disk`
+        : `${n} loads entry ${from} from its disk`,
+    snapshotLoad: (n: string, index: number) => `${n} loads its snapshot up to ${index} from its disk`,
     print: (n: string, data: string) => `${n} prints: ${data}`,
     note: (n: string, text: string) => `${n}: ${text}`,
     busy: (n: string) => `${n} is stuck in a busy loop`,
@@ -361,6 +367,7 @@ const zh: PlayerMessages = {
   toScale: (x) => `按比例，${x}×`,
   begin: '集群已就绪',
   idle: (leader) => `${leader} 是领导者。它用心跳告诉其他服务器自己还活着。`,
+  idleAlone: (leader) => `${leader} 仍是领导者，但没有任何服务器能收到它的心跳。`,
   stop: '。',
   why: {
     campaign: '它的选举计时器到时了，于是请求投票。',
@@ -613,6 +620,9 @@ const zh: PlayerMessages = {
     logWrite: (n, from, to) => (to > from ? `${n} 写入条目 ${from} 到 ${to}` : `${n} 写入条目 ${from}`),
     logEmpty: (n, from) => `${n}：日志在 ${from} 之前结束`,
     logCompact: (n, index) => `${n} 把日志压缩到 ${index}`,
+    logLoad: (n, from, to) =>
+      to > from ? `${n} 从磁盘读回条目 ${from} 到 ${to}` : `${n} 从磁盘读回条目 ${from}`,
+    snapshotLoad: (n, index) => `${n} 从磁盘读回到 ${index} 为止的快照`,
     print: (n, data) => `${n} 输出：${data}`,
     note: (n, text) => `${n}：${text}`,
     busy: (n) => `${n} 陷入忙循环`,

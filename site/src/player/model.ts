@@ -109,6 +109,8 @@ export interface ClusterState {
   operations: Map<number, Operation>;
   /** The number of Violation records so far. */
   violations: number;
+  /** The longest election timeout that any server has picked since the range of timeouts last changed, in ns. */
+  longestTimeout: number;
 }
 
 /**
@@ -210,6 +212,7 @@ export function newState(nodes: number): ClusterState {
     flights: new Map(),
     operations: new Map(),
     violations: 0,
+    longestTimeout: 0,
   };
 }
 
@@ -231,10 +234,26 @@ export function leadersOf({ nodes }: ClusterState, servers: number): number[] {
   return all.sort((a, b) => nodes[b]!.term - nodes[a]!.term);
 }
 
-/** Returns the fraction of a server's timeout that remains at time t, from 0 to 1. */
-export function timerLeft(n: NodeState, t: number): number {
-  if (!n.up || n.deadline === Infinity) return 0;
-  const left = Math.max(0, Math.min(1, (n.deadline - t) / Math.max(1, n.deadline - n.armedAt)));
+/** Lessons switch the election timer off by setting a timeout of at least an hour. */
+const DISABLED_TIMEOUT_NS = 3.6e12;
+
+/** Reports whether a server's election timer is running. A leader's timer only schedules its heartbeats. */
+export const hasElectionTimer = (n: NodeState): boolean =>
+  n.up && n.role !== Role.Leader && n.deadline - n.armedAt < DISABLED_TIMEOUT_NS;
+
+const electionTimeoutOf = (n: NodeState): number => (hasElectionTimer(n) ? n.deadline - n.armedAt : 0);
+
+/**
+ * Returns the time that a full ring stands for, in ns. All servers share this scale, so the server with the shortest
+ * ring times out first. The scale includes past timeouts, because it would otherwise change with every heartbeat.
+ */
+export const fullRingOf = (s: ClusterState): number =>
+  Math.max(1, s.longestTimeout, ...s.nodes.map(electionTimeoutOf));
+
+/** Returns the time until a server's election timer fires, as a fraction of `fullRing` (see fullRingOf). */
+export function timerLeft(n: NodeState, t: number, fullRing: number): number {
+  if (!hasElectionTimer(n)) return 0;
+  const left = Math.max(0, Math.min(1, (n.deadline - t) / fullRing));
   // Round the result, so that the timer isn't redrawn in every frame.
   return Math.round(left * 200) / 200;
 }
@@ -302,8 +321,15 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
         }
         updateNode(s, r.node, { observed: true, term, role, full });
         if (full) updateNode(s, r.node, { vote, lead, commit, applied });
-        if (full && deadline !== n.deadline) updateNode(s, r.node, { deadline, armedAt: r.t });
+        if (full && deadline !== n.deadline) {
+          updateNode(s, r.node, { deadline, armedAt: r.t });
+          s.longestTimeout = Math.max(s.longestTimeout, electionTimeoutOf(s.nodes[r.node]!));
+        }
       }
+      break;
+    case Kind.Phase:
+      // After the user shortens the timeouts, the old scale would leave all rings almost empty.
+      if (r.name.startsWith('set electionMs ')) s.longestTimeout = 0;
       break;
     case Kind.Apply:
     case Kind.ApplySnapshot:
@@ -647,7 +673,10 @@ export class Model {
     this.deliveries.clear();
     for (const r of this.records) this.trackDelivery(r);
     this.expectedArrivals.clear();
-    this.highestCommit = Math.max(0, ...state.nodes.map((n) => n.commit));
+    // A restart resets a server's commit index, so the servers' current indexes may all be too low.
+    const lastCommit = this.marks.findLast((k) => k.kind === 'committed');
+    const markedCommit = (lastCommit && this.record(lastCommit.at)!.status?.commit) ?? 0;
+    this.highestCommit = Math.max(markedCommit, ...state.nodes.map((n) => n.commit));
 
     this.end = end;
     this.rewriteCount++;
@@ -775,7 +804,8 @@ export class Model {
 
         const roleOrTermChanged =
           !before.observed || before.role !== status.role || before.term !== status.term;
-        const votesAreKnown = (before.full || !this.hasInferredState) && status.full;
+        // The first full status after a restart contains the vote that the server loaded from its disk.
+        const votesAreKnown = before.full && status.full;
         const votedForPeer = status.vote >= 0 && status.vote < this.servers && status.vote !== r.node;
         const voteIsNew = before.vote !== status.vote || before.term < status.term;
         if (roleOrTermChanged && status.role === Role.Leader) this.addMark('elected', r);

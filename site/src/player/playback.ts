@@ -12,7 +12,7 @@ import type { Proposal } from './decodedRun.ts';
 import { describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
 import { findPartitions } from './layout.ts';
 import type { PlayerMessages } from './messages.ts';
-import type { Mark, MarkKind, Model } from './model.ts';
+import { type ClusterState, leadersOf, type Mark, type MarkKind, type Model } from './model.ts';
 import { Kind } from './trace.ts';
 
 /** The time for which a message is shown in flight, regardless of its simulated delay. */
@@ -109,6 +109,20 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
   }
 
   return { what: describeRecord(m, model, r, keyEvent.at), why };
+}
+
+/** Returns the caption for a time without key events, or '' if no leader is known. */
+export function idleCaption(m: PlayerMessages, model: Model, state: ClusterState): string {
+  // Name the leader with the highest term, because a deposed leader may still consider itself leader.
+  const leader = leadersOf(state, model.servers).find((i) => state.nodes[i]!.full);
+  if (leader === undefined) return '';
+
+  const name = nodeName(model, leader);
+  if (model.graded) return m.leads(name, state.nodes[leader]!.term);
+  const isHeard = state.nodes
+    .slice(0, model.servers)
+    .some((peer, i) => i !== leader && peer.up && !state.cut[leader * model.nodes + i]);
+  return isHeard ? m.idle(name) : m.idleAlone(name);
 }
 
 /**

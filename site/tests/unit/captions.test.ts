@@ -6,10 +6,10 @@ import { createModel, parseScript } from '../../src/cluster/session.ts';
 import { describeRecord, serverCaption } from '../../src/player/describe.ts';
 import { visibleLegendItems } from '../../src/player/legendItems.ts';
 import { playerMessages } from '../../src/player/messages.ts';
-import { Model } from '../../src/player/model.ts';
-import { eventCaption } from '../../src/player/playback.ts';
+import { fullRingOf, Model, timerLeft } from '../../src/player/model.ts';
+import { eventCaption, idleCaption } from '../../src/player/playback.ts';
 import { talliesOf } from '../../src/player/tallies.ts';
-import { Kind, type TraceRecord } from '../../src/player/trace.ts';
+import { Kind, newRecord, Role, type TraceRecord } from '../../src/player/trace.ts';
 import { VIOLATION_HEADLINES } from '../../src/player/violations.ts';
 import { actionText, playgroundMessages } from '../../src/playground/messages.ts';
 import { INITIAL_SCRIPT } from '../../src/playground/scenarios.ts';
@@ -115,4 +115,97 @@ test('a server is shown as frozen until it continues or crashes', () => {
   const captions = kinds.map((_, i) => serverCaption(m, model.stateAfter(i + 1).nodes[1]!, ''));
   assert.deepEqual(captions, ['', 'frozen', '', 'frozen', '']);
   assert.match(eventCaption(m, model, model.marks[0]!).what, /^The test freezes S1/);
+});
+
+test('a restart is neither a vote nor a write', async () => {
+  const { model, state } = await run('crash S1', 'restart S1');
+  assert.equal(state.nodes[1]!.vote, 0, 'S1 restarts with its vote for S0');
+
+  const restart = model.marks.findLast((k) => k.kind === 'restart')!;
+  assert.deepEqual(
+    model.marks.filter((k) => k.at > restart.at && k.kind === 'vote'),
+    [],
+  );
+  const [before, after] = [
+    model.records.findIndex((r) => r.kind === Kind.LogWrite && r.node === 1),
+    model.records.findIndex((r, at) => r.kind === Kind.LogWrite && r.node === 1 && at > restart.at),
+  ].map((at) => describeRecord(playerMessages('en'), model, model.record(at)!, at));
+  assert.match(before!, /^S1 writes entr/);
+  assert.match(after!, /^S1 loads entries 1 to \d+ from its disk$/);
+});
+
+test('a vote right after a restart is still a vote', async () => {
+  const { model } = await run('crash S1', 'restart S1', 'timeOut S2');
+  const last = model.marks.findLast((k) => k.kind === 'vote' && k.node === 1)!;
+  assert.match(eventCaption(playerMessages('en'), model, last).what, /^S1 votes for S2/);
+});
+
+/** Returns the record in which a server reports its status at time t. By default, it is a follower without a timer. */
+function statusAt(t: number, node: number, fields: Partial<TraceRecord['status']>): TraceRecord {
+  const status = {
+    term: 1,
+    role: Role.Follower,
+    full: true,
+    vote: -1,
+    commit: 0,
+    deadline: Infinity,
+    ...fields,
+  };
+  return { ...newRecord(t, Kind.Observe), node, status } as TraceRecord;
+}
+
+const bootAt = (t: number, node: number, id = 1): TraceRecord => ({ ...newRecord(t, Kind.Boot), node, id });
+
+test('a snapshot that a restart loads is not a compaction', () => {
+  const compact = { ...newRecord(5, Kind.LogCompact), node: 0, index: 7 };
+  const model = new Model(1, 0, undefined, true);
+  model.append([bootAt(5, 0, 2), compact, statusAt(5, 0, {}), compact]);
+  assert.deepEqual(
+    [1, 3].map((at) => describeRecord(playerMessages('en'), model, compact, at)),
+    ['S0 loads its snapshot up to 7 from its disk', 'S0 compacts its log up to 7'],
+  );
+});
+
+test('an entry is not committed again after a restart and a rewind', () => {
+  const model = new Model(1, 0);
+  model.append([bootAt(0, 0), statusAt(1, 0, { commit: 2 }), bootAt(2, 0, 2), statusAt(2, 0, {})]);
+  model.truncateAfter(2);
+  model.append([statusAt(3, 0, { commit: 2 }), statusAt(4, 0, { commit: 3 })]);
+  assert.deepEqual(
+    model.marks.filter((k) => k.kind === 'committed').map((k) => k.t),
+    [1, 4],
+  );
+});
+
+test('all rings have one scale, so a shorter timeout has a shorter ring', () => {
+  const model = new Model(3, 0);
+  const ringsAfter = (...records: TraceRecord[]): number[] => {
+    model.append(records);
+    const state = model.stateAfter(model.count);
+    return state.nodes.map((n) => timerLeft(n, state.t, fullRingOf(state)));
+  };
+  const timeout = (t: number, node: number, ns: number): TraceRecord =>
+    statusAt(t, node, { deadline: t + ns });
+
+  model.append([0, 1, 2].map((node) => bootAt(0, node)));
+  assert.deepEqual(ringsAfter(timeout(0, 0, 500), timeout(0, 1, 1000), timeout(0, 2, 750)), [0.5, 1, 0.75]);
+  assert.deepEqual(ringsAfter(timeout(100, 1, 600)), [0.4, 0.6, 0.65], 'a heartbeat keeps the scale');
+  assert.deepEqual(ringsAfter(timeout(100, 2, 8.64e13)), [0.4, 0.6, 0], 'a disabled timer has no ring');
+  const leads = statusAt(100, 2, { role: Role.Leader, deadline: 9000 });
+  assert.deepEqual(ringsAfter(leads), [0.4, 0.6, 0], 'a leader has no ring');
+
+  const shorter = { ...newRecord(100, Kind.Phase), name: 'set electionMs 100 200' };
+  assert.deepEqual(ringsAfter(shorter, timeout(100, 0, 150)), [0.25, 1, 0], 'an old timer still fits');
+  assert.deepEqual(ringsAfter(timeout(100, 1, 200)), [0.75, 1, 0], 'the scale follows the setting');
+});
+
+test('the caption doesn’t claim that anybody hears an isolated leader', async () => {
+  for (const [actions, wanted] of [
+    [['crash S1'], 'S0 leads. Its heartbeats tell the others that it is alive.'],
+    [['crash S1', 'cut S0 S2,S3,S4'], 'S0 still leads, but its heartbeats reach no other server.'],
+    [['crash S0'], ''],
+  ] as const) {
+    const { model, state } = await run(...actions);
+    assert.equal(idleCaption(playerMessages('en'), model, state), wanted);
+  }
 });
