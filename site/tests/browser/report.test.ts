@@ -49,6 +49,13 @@ test('a service’s stage marks the server that answered, and labels only the cl
   await assertFirstScreen(page);
   await assertOpeningVisible(page, failure);
 
+  // The replay opens at the cause, where the Get has no result yet. The history shows that result all the same.
+  assert.equal(await page.innerText('.caption .is-cause'), failure.cause!.what!.en);
+  const get = failure.history!.at(-1)!;
+  const row = page.locator(`[role=tabpanel] li.witness[data-operation="${get.id}"]`);
+  assert.ok((await row.innerText()).includes(`later → ${get.result}`), await row.innerText());
+
+  await page.press('.raftlab-player', 'End');
   assert.deepEqual(await nodesLabelled(page, /lacks "<\d\.\d+>"/), [`S${failure.cause!.server}`]);
   assert.equal(
     await page.locator('.state-card').count(),
