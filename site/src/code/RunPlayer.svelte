@@ -1,9 +1,10 @@
 <script lang="ts">
-  // Replays the trace of a failed run on SharedRunPage. Playback opens where the run first violates a property that
-  // the test checks. Below the player, this component shows the line of the test script that was running at the
-  // displayed time.
+  // Replays the trace of a failed run on SharedRunPage. Playback opens at the failure's cause if the trace names
+  // one, and otherwise at the first violation. Below the player, this component shows the line of the test script that
+  // was running at the displayed time.
   import type { Lang } from '../base/lang.ts';
   import { CancelledError } from '../grader/workerClient.ts';
+  import { markSharedCause } from '../player/cause.ts';
   import { type Decoded, DecodedRun, parseViolatingOperations } from '../player/decodedRun.ts';
   import { playerMessages } from '../player/messages.ts';
   import { Model } from '../player/model.ts';
@@ -53,7 +54,7 @@
 
   /**
    * The data that is derived from the trace. `lines` lists the executed lines of the test script, each with the index
-   * of its trace record. `broken` is the first violation, if any.
+   * of its trace record. `start` is the index of the record at which playback opens, or -1.
    */
   const playback = $derived.by(() => {
     const { header, records } = parsed;
@@ -65,15 +66,15 @@
     records.forEach((r, i) => {
       if (r.kind === Kind.Line) lines.push({ at: i, text: `${r.name}  ${model.lines[r.name] ?? ''}` });
     });
-    return { model, run, lines, broken: model.marks.find((k) => k.kind === 'broken') };
+    return { model, run, lines, start: markSharedCause(model, header) };
   });
 
   /** The playback position in virtual nanoseconds. */
   // svelte-ignore state_referenced_locally
-  let time = $state(playback.broken?.t ?? 0);
+  let time = $state(playback.model.record(playback.start)?.t ?? 0);
   /** The playback position as the number of trace records played. */
   // svelte-ignore state_referenced_locally
-  let at = $state(playback.broken ? playback.broken.at + 1 : 0);
+  let at = $state(playback.start + 1);
   let player: StudentPlayer | undefined = $state();
   // svelte-ignore state_referenced_locally
   let view = $state<PanelTab>(history.length > 0 ? 'clients' : 'events');

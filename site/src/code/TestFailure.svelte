@@ -5,7 +5,7 @@
   import type { Lang } from '../base/lang.ts';
   import type { Failure, Opening } from '../grader/api.ts';
   import type { ClusterController } from '../livecluster/controller.svelte.ts';
-  import { findCauseRecord } from '../player/cause.ts';
+  import { findCauseRecord, withSharedCause } from '../player/cause.ts';
   import type { ExplainedFailure } from '../player/decodedRun.ts';
   import FailureEvidence from '../player/FailureEvidence.svelte';
   import FailureView from '../player/FailureView.svelte';
@@ -109,7 +109,11 @@
   </p>
 
   {#if trace}
-    <ShareRunButton {trace} {lang} name={`${name}-${failure.seed}`} />
+    <ShareRunButton
+      trace={withSharedCause(trace, explained ?? failure)}
+      {lang}
+      name={`${name}-${failure.seed}`}
+    />
   {/if}
 {/snippet}
 

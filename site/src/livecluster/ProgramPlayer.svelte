@@ -10,7 +10,7 @@
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
-  import { markCause } from '../player/cause.ts';
+  import { markCause, quotedCodeByRecord } from '../player/cause.ts';
   import { describeRecord } from '../player/describe.ts';
   import { asSentence } from '../player/format.ts';
   import { playerMessages } from '../player/messages.ts';
@@ -153,6 +153,7 @@
   $effect(() => {
     if (!explained) return;
     untrack(() => {
+      model.quotedCode = quotedCodeByRecord(model, explained);
       const record = markCause(model, explained);
       // A learner who has started to explore the run keeps their place.
       if (record >= 0 && !playing && controller.time === activeRun.startTime) seekRecord(record);

@@ -208,14 +208,17 @@ export class ClusterController {
     if (!this.activeRun) return;
 
     const { program, test, readFrom = 0 } = this.activeRun;
-    // In a long run, the rule may be broken before the part in which we have read the servers' logs.
-    if (test?.outcome.failure === of && this.brokenRuleTime(of) < readFrom) void this.showTest(program, test);
+    // In a long run, the cause may precede the part in which we have read the servers' logs.
+    if (test?.outcome.failure === of && this.causeTime(of) < readFrom) void this.showTest(program, test);
   }
 
-  /** Returns the time of a failure's proven cause, or Infinity if none is known. */
-  private brokenRuleTime(failure: Failure): number {
+  /**
+   * Returns the time of a failure's cause, or Infinity if none is known. The beginning of a stall doesn't count, because
+   * reading the variables during the whole wait would take too long.
+   */
+  private causeTime(failure: Failure): number {
     const opening = this.explanation?.of === failure ? this.explanation.explained.opening : undefined;
-    return opening?.proven ? opening.cause!.time : Infinity;
+    return opening?.cause && (opening.proven || failure.kind === 'safety') ? opening.cause.time : Infinity;
   }
 
   /** Switches from a test run back to the user's scenario. */
@@ -408,9 +411,7 @@ export class ClusterController {
     const { failure, run } = test.outcome;
     const end = failure?.time ?? run.virtual;
     const span = (run.virtual * STEPS_WITH_VARIABLES) / Math.max(1, run.steps);
-    const readFrom = failure
-      ? Math.max(0, Math.floor(Math.min(end, this.brokenRuleTime(failure)) - span))
-      : 0;
+    const readFrom = failure ? Math.max(0, Math.floor(Math.min(end, this.causeTime(failure)) - span)) : 0;
 
     const engine = new ProgramEngine(this.worker, failure);
     await engine.startTest(test.index, readFrom, end);

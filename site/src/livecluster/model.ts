@@ -3,7 +3,8 @@
 //
 // Parameters named `at` are record indexes, and times are virtual nanoseconds.
 
-import type { Opening, OpeningLine, Plain, ServerStep, Span } from '../base/go.d.ts';
+import type { OpeningLine, Plain, ServerStep, Span } from '../base/go.d.ts';
+import type { QuotedCode } from '../player/cause.ts';
 import { type ClientOperation, DecodedRun } from '../player/decodedRun.ts';
 import { type Mark, type MarkKind, Model } from '../player/model.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
@@ -30,10 +31,7 @@ export interface CodeHighlight {
 }
 
 /** Returns the highlight for the code that a failure quotes, or undefined if it has none. */
-export function failureHighlight({
-  line,
-  code = [],
-}: Pick<Opening, 'line' | 'code'>): CodeHighlight | undefined {
+export function failureHighlight({ line, code = [] }: QuotedCode): CodeHighlight | undefined {
   const lines = [line ?? [], ...code.map((quote) => quote.lines)].flat();
   const spans = lines.map((l) => ({ file: l.file, from: l.line, to: l.line }));
   const panic = lines.find((l) => l.panics);
@@ -43,6 +41,8 @@ export function failureHighlight({
 export class ProgramModel extends Model {
   declare readonly run: DecodedRun;
   readonly variables = new Variables({ fields: [], values: [], memory: [], disk: [] });
+  /** The code that the report of a failed test quotes, keyed by record index. */
+  quotedCode: ReadonlyMap<number, QuotedCode> = new Map();
 
   constructor(servers: number, clients: number, violatingOperations: readonly ClientOperation[] = []) {
     super(servers, clients, new DecodedRun({ values: [], at: {} }, []), true, violatingOperations);
@@ -106,8 +106,14 @@ export class ProgramModel extends Model {
   /**
    * Returns the lines to highlight for the step at record `at`, or undefined if there is no code to show. If the step
    * changed the variable named by `field`, the line of that change becomes CodeHighlight.main.
+   *
+   * Otherwise, the report's lines take precedence over the handler that began the step. For example, a reply to Raft
+   * may begin the step in which a service applies a command twice.
    */
   highlightAt(at: number, field = ''): CodeHighlight | undefined {
+    const quoted = failureHighlight(this.quotedCode.get(at) ?? {});
+    if (quoted && !field) return quoted;
+
     const { handler, ran = {}, changes = [] } = this.record(at)?.step ?? {};
     const isInHandler = (l: Span | undefined): boolean =>
       l !== undefined && l.file === handler?.file && handler.from <= l.from && l.from <= handler.to;

@@ -1,7 +1,8 @@
 <script lang="ts">
   // The "Clients" tab of the details panel. It lists the clients' operations up to the playback position. A bar spans
   // each operation from call to return, so that concurrent operations are easy to see. If some operations demonstrate
-  // a violation, they are highlighted (CSS class "witness") and the others are dimmed.
+  // a violation, they are highlighted (CSS class "witness") and the others are dimmed. These operations are always
+  // listed with their results, because a replay opens at the cause, which usually precedes them.
   import {
     formatMilliseconds,
     localOperationText,
@@ -35,7 +36,7 @@
 
   const MAX_RECENT_OPERATIONS = 40;
   /**
-   * The operations to list: the most recent operations, plus any older operations that demonstrate the violation.
+   * The operations to list: the most recent operations, plus all operations that demonstrate the violation.
    * `hidden` is the number of operations omitted just before a row.
    */
   const rows = $derived.by(() => {
@@ -44,17 +45,24 @@
     let seen = 0;
     for (let i = model.history.length - 1; i >= 0; i--) {
       const o = model.history[i]!;
-      if (o.from >= at || (selected >= model.servers && o.client !== selected)) continue;
-      if (model.violatingOperations.has(o.id) || (!onlyViolating && seen < MAX_RECENT_OPERATIONS))
-        list.push({ o, hidden: 0 });
+      if (selected >= model.servers && o.client !== selected) continue;
+      const hasBegun = o.from < at;
+      const isRecent = hasBegun && seen < MAX_RECENT_OPERATIONS;
+      if (model.violatingOperations.has(o.id) || (!onlyViolating && isRecent)) list.push({ o, hidden: 0 });
       else if (!onlyViolating && list.length > 0) list.at(-1)!.hidden++;
-      seen++;
+      if (hasBegun) seen++;
     }
     return list.reverse();
   });
 
+  /** Reports whether an operation's row shows a result. Only the operations of the violation show a future one. */
+  const showsResult = (o: PastOperation): boolean =>
+    o.to < at || (o.to < Infinity && model.violatingOperations.has(o.id));
+
   const start = $derived(Math.min(t - 1, ...rows.map(({ o }) => o.invoked)));
-  const end = $derived(Math.max(start + 1, ...rows.map(({ o }) => (o.to >= at ? t : o.returned))));
+  const end = $derived(
+    Math.max(start + 1, ...rows.map(({ o }) => (showsResult(o) ? o.returned : Math.max(t, o.invoked)))),
+  );
   const percent = (time: number): number => (100 * (Math.min(time, end) - start)) / (end - start);
 
   /** The IDs of the operations whose results triggered a violation. */
@@ -76,9 +84,10 @@
   $effect(() => {
     void rows;
     if (!list) return;
-    // After a violation, scroll to the first operation involved, which may be old. Otherwise, scroll to the end.
+    // At the cause and after a violation, scroll to the first operation involved, which may be old. Otherwise, scroll
+    // to the end.
     const firstViolatingRow =
-      at > (model.marks.find((k) => k.kind === 'broken')?.at ?? Infinity)
+      t === model.causedAt || at > (model.marks.find((k) => k.kind === 'broken')?.at ?? Infinity)
         ? list.querySelector<HTMLElement>('.witness')
         : null;
     list.scrollTop = firstViolatingRow ? firstViolatingRow.offsetTop - 30 : list.scrollHeight;
@@ -91,7 +100,7 @@
   <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
   <ol bind:this={list} tabindex="0" aria-label={m.history}>
     {#each rows as { o, hidden } (o.id)}
-      {@const open = o.to >= at}
+      {@const open = !showsResult(o)}
       {@const violating = model.violatingOperations.has(o.id)}
       {#if hidden > 0 && model.violatingOperations.size > 0}
         <li class="hidden">⋮ {m.hidden(hidden)}</li>
@@ -115,7 +124,7 @@
             <b
               >{open
                 ? `… ${m.operationOpen}`
-                : `→ ${resultText(m, model, o.name, o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
+                : `${o.to >= at ? `${m.laterResult} ` : ''}→ ${resultText(m, model, o.name, o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
             >{failedOperationIds.has(o.id) ? ' ✸' : ''}</span
           >
           <time
@@ -127,9 +136,10 @@
           >
           <span class="bar" aria-hidden="true"
             ><i
-              class:open
+              class:open={o.to >= at}
               style:inset-inline-start="{percent(o.invoked)}%"
-              style:width="max(3px, {percent(o.returned) - percent(o.invoked)}%)"
+              style:width="max(3px, {percent(open ? Math.max(t, o.invoked) : o.returned) -
+                percent(o.invoked)}%)"
             ></i></span
           >
         </button>

@@ -106,7 +106,7 @@
   let svg: SVGSVGElement | undefined = $state();
   const servers = $derived(model.servers);
   const cards = $derived(
-    cluster.nodes.map((_, i) => [...model.card(i, cluster, t), ...operationCard(model, i, t)]),
+    cluster.nodes.map((_, i) => [...model.card(i, cluster, t), ...operationCard(m, model, i, t)]),
   );
 
   const stage = getStage();

@@ -2,7 +2,7 @@
   // Everything about a failure that its opening leaves out: the events that led to it, the goroutines of the stuck
   // nodes, stacks and output. It goes inside FailureView.
   import type { Lang } from '../base/lang.ts';
-  import { findCauseRecord, timelineOf } from './cause.ts';
+  import { findCauseRecord, findRowRecord, timelineOf } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureTimeline from './FailureTimeline.svelte';
   import { formatSeconds } from './format.ts';
@@ -34,7 +34,7 @@
   const texts = $derived(reportMessages(lang));
   const steps = $derived(timelineOf(f));
   const onmoment = $derived(
-    model && ((t: number, server: number): void => onrecord(model.findRecordAt(t, server))),
+    model && ((time: number, server: number): void => onrecord(findRowRecord(model, f, { time, server }))),
   );
   /** Returns the short name of a server or a client, such as S1 or C0. */
   const nodeName = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);

@@ -5,6 +5,7 @@
   import type { Opening, Text } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import CodeQuote from './CodeQuote.svelte';
+  import { causeCode } from './cause.ts';
   import type { BriefFailure } from './decodedRun.ts';
   import { asSentence, formatSeconds } from './format.ts';
   import LinkedText from './LinkedText.svelte';
@@ -43,10 +44,13 @@
   const cause = $derived(searching && !opening.cause?.lines ? undefined : opening.cause);
   const code = $derived(searching && !cause ? [] : (opening.code ?? []));
 
+  const editorCode = $derived(searching && !cause ? [] : (causeCode(failure).code ?? []));
   // This is a string, so the editor doesn't move again if a later opening has the same code.
-  const codeKey = $derived(opening.line || code.length > 0 ? JSON.stringify([opening.line, code]) : '');
+  const codeKey = $derived(
+    opening.line || editorCode.length > 0 ? JSON.stringify([opening.line, editorCode]) : '',
+  );
   $effect(() => {
-    if (codeKey) untrack(() => oncause?.({ ...opening, code }));
+    if (codeKey) untrack(() => oncause?.({ ...opening, code: editorCode }));
   });
 
   /**

@@ -63,7 +63,9 @@
     const record = firstRecord ?? start ?? -1;
     time = run.record(record)?.t ?? 0;
     at = record + 1;
-    selected = run.record(start ?? -1)?.node ?? -1;
+    const node = run.record(start ?? -1)?.node ?? -1;
+    // Selecting a client would hide the other clients' part of the history.
+    selected = failure?.history && node >= run.servers ? -1 : node;
     if (firstRecord === undefined) view = failure?.history ? 'clients' : 'events';
   }
   $effect.pre(() => {

@@ -1,10 +1,20 @@
-// This file makes the cause of a failure an event of its replay: a stop with a caption, and a row of the timeline. The
-// lab pages, the checkout page and the HTML replay all open there.
+// This file makes the cause of a failure an event of its replay: a stop with a caption, a row of the timeline, and
+// lines in the editor. Every view of a failed run opens there. The time, the server and the lines all come from the
+// grader's report, so that the views agree with it and with each other.
 
-import type { Text, TimelineEvent } from '../base/go.d.ts';
-import type { Failure } from './decodedRun.ts';
+import type { Opening, Text, TimelineEvent } from '../base/go.d.ts';
+import type { BriefFailure, Failure } from './decodedRun.ts';
 import type { Model } from './model.ts';
-import { Kind } from './trace.ts';
+import { Kind, type TraceHeader, withHeaderExtra } from './trace.ts';
+
+/** The step that a server took at a given time, in ns. */
+interface Moment {
+  time: number;
+  server: number;
+}
+
+/** The code that a report quotes, and the line at which an editor opens it. */
+export type QuotedCode = Pick<Opening, 'line' | 'code'>;
 
 export interface TimelineRow extends TimelineEvent {
   isCause?: boolean;
@@ -48,25 +58,26 @@ export function timelineOf(failure: Failure): TimelineRow[] {
 
 const findViolation = (model: Model): number | undefined => model.marks.find((k) => k.kind === 'broken')?.at;
 
-/**
- * Returns the number of the record that ends the cause's step, or -1. For a stall without a cause, it uses the last
- * event of a server in the timeline.
- */
-export function findCauseRecord(model: Model, failure: Failure): number {
+/** Returns the moment of a failure's cause. A stall without a cause has the last event of a server in the timeline. */
+function momentOf(failure: Failure): Moment | undefined {
   const isStall = failure.kind === 'liveness';
   const target = failure.cause ?? (isStall ? failure.steps?.findLast((s) => s.server >= 0) : undefined);
-  if (!target) return -1;
+  if (!target) return undefined;
 
   // Skip the records at the exact time of a liveness failure. They are only the grader's requests for stack traces.
-  const latest = isStall ? Math.min(target.time, failure.time - 1) : target.time;
-  const end = Math.min(model.countAt(latest), findViolation(model) ?? Infinity);
+  return { time: isStall ? Math.min(target.time, failure.time - 1) : target.time, server: target.server };
+}
+
+/** Returns the number of the record that ends a server's step, or -1. */
+function findStepRecord(model: Model, { time, server }: Moment): number {
+  const end = Math.min(model.countAt(time), findViolation(model) ?? Infinity);
 
   let found = -1;
   let precedesCrash = false;
   for (let at = end - 1; at >= model.first; at--) {
     const { t, node, kind } = model.record(at)!;
     if (found >= 0 && t < model.record(found)!.t) break;
-    if (node !== target.server) continue;
+    if (node !== server) continue;
 
     // A test restarts a server at the very instant of a mistake, such as an unsaved vote.
     if (kind === Kind.Crash) precedesCrash = true;
@@ -77,13 +88,82 @@ export function findCauseRecord(model: Model, failure: Failure): number {
   return found;
 }
 
+/** Returns the number of the record that ends the cause's step, or -1. */
+export function findCauseRecord(model: Model, failure: Failure): number {
+  const moment = momentOf(failure);
+  return moment ? findStepRecord(model, moment) : -1;
+}
+
+const isAtCause = ({ cause }: Opening, { time, server }: Moment): boolean =>
+  time === cause?.time && server === cause.server;
+
+/** Returns the number of the record for a row in the history of a key, or -1. */
+export function findRowRecord(model: Model, failure: Failure, row: Moment): number {
+  return isAtCause(failure.opening, row)
+    ? findCauseRecord(model, failure)
+    : model.findRecordAt(row.time, row.server);
+}
+
 /** Adds a failure's cause to the events of its run. Returns the number of the record at which to open, or -1. */
 export function markCause(model: Model, failure: Failure): number {
   const at = findCauseRecord(model, failure);
   const sentence = sentenceOf(failure);
-  if (at >= 0 && sentence) model.ensureMark(at, 'cause').cause = sentence;
+  if (at >= 0 && sentence) model.addCause(at, sentence);
 
-  // If client operations demonstrate the violation, some of their results would still be missing at the cause.
-  const opensAtCause = at >= 0 && !failure.history && (sentence || model.record(at)!.t < failure.time);
+  const opensAtCause = at >= 0 && (sentence || model.record(at)!.t < failure.time);
   return opensAtCause ? at : (findViolation(model) ?? -1);
+}
+
+/** Returns the code of a failure's cause. The report of a service quotes most of it in the history of the key. */
+export function causeCode({ opening, keyHistory, historyCode = [] }: BriefFailure): QuotedCode {
+  const { line, code = [] } = opening;
+  const inHistory = historyCode.filter((quote, i) => quote.lines && isAtCause(opening, keyHistory!.rows[i]!));
+  return { ...(line && { line }), code: [...code, ...inHistory] };
+}
+
+/** Returns the code that a report quotes for the steps of a run, keyed by the number of each step's last record. */
+export function quotedCodeByRecord(model: Model, failure: Failure): Map<number, QuotedCode> {
+  const byRecord = new Map<number, QuotedCode>();
+  for (const [i, row] of (failure.keyHistory?.rows ?? []).entries()) {
+    // A row that quotes no code may still name the line of its change.
+    const lines = failure.historyCode?.[i]?.lines ?? row.lines;
+    if (!lines) continue;
+    // One step may apply several commands, each of which has a row.
+    const at = findRowRecord(model, failure, row);
+    byRecord.set(at, { code: [...(byRecord.get(at)?.code ?? []), { lines }] });
+  }
+  if (failure.cause) byRecord.set(findCauseRecord(model, failure), causeCode(failure));
+  byRecord.delete(-1);
+  return byRecord;
+}
+
+/**
+ * Returns a trace file whose header names the failure's cause, so that a shared run opens there too. The caption is
+ * only the cause's heading, because its sentence may quote the student's code.
+ */
+export function withSharedCause(trace: Uint8Array, failure: Failure): Uint8Array {
+  if (!failure.cause || !sentenceOf(failure)) return trace;
+  return withHeaderExtra(
+    trace,
+    'cause',
+    JSON.stringify({ ...momentOf(failure), title: failure.cause.title }),
+  );
+}
+
+/** Like markCause, for a shared trace. A trace is untrusted input, so a malformed cause counts as none. */
+export function markSharedCause(model: Model, header: TraceHeader): number {
+  let cause: (Moment & { title?: Text }) | null = null;
+  try {
+    cause = JSON.parse(header.extra?.['cause'] ?? 'null');
+  } catch {
+    // The run opens at its violation.
+  }
+
+  const { time = -1, server = -1, title } = cause ?? {};
+  const hasTitle = typeof title?.en === 'string' && typeof title.zh === 'string';
+  const at =
+    hasTitle && [time, server].every(Number.isSafeInteger) ? findStepRecord(model, { time, server }) : -1;
+  if (at < 0) return findViolation(model) ?? -1;
+  model.addCause(at, title!);
+  return at;
 }

@@ -24,7 +24,10 @@ export interface ExplainedFailure extends Failure {
 }
 
 /** The part of a failure that FailureView shows. */
-export type BriefFailure = Pick<ExplainedFailure, 'opening' | 'hints' | 'unfinished' | 'compared'>;
+export type BriefFailure = Pick<
+  ExplainedFailure,
+  'opening' | 'hints' | 'unfinished' | 'compared' | 'keyHistory' | 'historyCode'
+>;
 
 /**
  * Returns the client operations that demonstrate the violation, as listed in a trace's header. A trace is untrusted

@@ -3,6 +3,7 @@
 import type { FailureLabel } from '../base/go.d.ts';
 import type { Lang } from '../base/lang.ts';
 import { nodeName } from './describe.ts';
+import type { PlayerMessages } from './messages.ts';
 import type { CardLine, Model, Operation } from './model.ts';
 import { isReply, Kind } from './trace.ts';
 
@@ -64,13 +65,23 @@ function shorten(text: string, length: number, head: number): string {
   return [...characters.slice(0, head), '…', ...characters.slice(head + 1 - length)].join('');
 }
 
-/** Returns a client's card at time t, which shows its latest two operations in the violation. */
-export function operationCard(model: Model, client: number, t: number): CardLine[] {
-  return [...model.violatingOperations.values()]
-    .filter((o) => o.client === nodeName(model, client) && o.call <= t)
-    .slice(-2)
-    .map((o) => ({
-      label: `${o.client}: ${shorten(o.operation, 24, 12)}`,
-      value: o.return >= 0 && o.return <= t ? `→ ${shorten(o.result, 20, 1)}` : '…',
-    }));
+/**
+ * Returns a client's card at time t, which shows two of its operations in the violation: the latest ones, or else the
+ * next ones. From the failure's cause on, the card also shows the results that arrive later, because they are the proof.
+ */
+export function operationCard(m: PlayerMessages, model: Model, client: number, t: number): CardLine[] {
+  const showsFuture = t >= model.causedAt;
+  const operations = [...model.violatingOperations.values()].filter(
+    (o) => o.client === nodeName(model, client),
+  );
+  const begun = operations.filter((o) => o.call <= t);
+  const shown = showsFuture && begun.length < 2 ? operations.slice(0, 2) : begun.slice(-2);
+
+  return shown.map((o) => {
+    const result = `→ ${shorten(o.result, 20, 1)}`;
+    let value = '…';
+    if (o.return >= 0 && o.return <= t) value = result;
+    else if (o.return >= 0 && showsFuture) value = `${m.laterResult} ${result}`;
+    return { label: `${o.client}: ${shorten(o.operation, 24, 12)}`, value };
+  });
 }

@@ -116,6 +116,8 @@ const en = {
   history: 'Clients',
   noOperations: 'No client has asked for anything yet.',
   operationOpen: 'no answer yet',
+  /** Precedes a result that arrives after the playback position. */
+  laterResult: 'later',
   emptyValue: '(empty)',
   // The keys that start with "witness" are about the smallest set of client operations that demonstrates a violation.
   witness: 'Smallest failing history',
@@ -441,6 +443,7 @@ const zh: PlayerMessages = {
   history: '客户端',
   noOperations: '还没有客户端请求过什么。',
   operationOpen: '还没有回复',
+  laterResult: '稍后',
   emptyValue: '（空）',
   witness: '最小的出错历史',
   witnessTitle: '足以说明性质被破坏的最小一组操作',

@@ -492,6 +492,8 @@ export class Model {
    * for a deadlock.
    */
   failedAt: number | undefined;
+  /** The time of the failure's cause, in ns, or Infinity if none is known. */
+  causedAt = Infinity;
   /** The ID of the client operation whose timeout failed the test. */
   stuckOperation: number | undefined;
   /**
@@ -759,6 +761,13 @@ export class Model {
     this.version++;
     // If a record has several marks, the caption shows the last one.
     return this.marks.findLast((k) => k.at === at)!;
+  }
+
+  /** Makes record number `at` the cause of the failure, with the given caption. */
+  addCause(at: number, caption: Text): void {
+    const mark = this.ensureMark(at, 'cause');
+    mark.cause = caption;
+    this.causedAt = mark.t;
   }
 
   /** Returns the nearest mark of one of the given kinds after (`step` 1) or before (`step` -1) record `at`. */

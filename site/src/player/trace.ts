@@ -410,6 +410,34 @@ export function decodeTrace(b: Uint8Array): Trace {
   return { header, records, hash: toHex(decoder.remainingBytes) };
 }
 
+/** Returns a copy of a trace file with one more entry in its header's `extra`. The run's hash stays the same. */
+export function withHeaderExtra(b: Uint8Array, name: string, value: string): Uint8Array {
+  const reader = new Reader(b);
+  reader.offset = 8;
+  const oldText = utf8.decode(reader.bytes());
+  const header = JSON.parse(oldText) as TraceHeader;
+  const newText = JSON.stringify({ ...header, extra: { ...header.extra, [name]: value } });
+
+  // A seed has 64 bits, which a JavaScript number would round, so its digits are copied from the old header.
+  const seed = /"seed":\d+/;
+  const json = new TextEncoder().encode(
+    newText.replace(seed, (rounded) => seed.exec(oldText)?.[0] ?? rounded),
+  );
+
+  // The header's length precedes it as a varint.
+  const start = [...b.subarray(0, 8)];
+  let length = json.length;
+  for (; length >= 0x80; length >>>= 7) start.push((length & 0x7f) | 0x80);
+  start.push(length);
+
+  const records = b.subarray(reader.offset);
+  const copy = new Uint8Array(start.length + json.length + records.length);
+  copy.set(start);
+  copy.set(json, start.length);
+  copy.set(records, start.length + json.length);
+  return copy;
+}
+
 /** Reports whether the records of a trace file match the hash at its end. */
 export async function traceIsIntact(b: Uint8Array): Promise<boolean> {
   const reader = new Reader(b);

@@ -1,16 +1,32 @@
 // Tests how the cause of a failure appears in its replay and in the editor.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { failureHighlight } from '../../src/livecluster/model.ts';
-import { markCause, timelineOf } from '../../src/player/cause.ts';
+import { failureHighlight, ProgramModel } from '../../src/livecluster/model.ts';
+import {
+  findRowRecord,
+  markCause,
+  markSharedCause,
+  quotedCodeByRecord,
+  timelineOf,
+  withSharedCause,
+} from '../../src/player/cause.ts';
 import type { Failure } from '../../src/player/decodedRun.ts';
+import { operationCard } from '../../src/player/failureLabels.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
 import { eventCaption, keyEventsOf } from '../../src/player/playback.ts';
-import { Kind, newRecord, type TraceRecord } from '../../src/player/trace.ts';
+import {
+  decodeTrace,
+  Kind,
+  newRecord,
+  type TraceHeader,
+  type TraceRecord,
+  traceIsIntact,
+} from '../../src/player/trace.ts';
 
 const what = { en: 'Server 1 breaks a rule.', zh: '服务器 1 违反了规则。' };
-const { Apply, Boot, Crash, Receive, Send, Violation } = Kind;
+const { Apply, Boot, Crash, Drop, Receive, Send, Violation } = Kind;
 
 function failureAt(time: number, fields: object = {}): Failure {
   const cause = { rule: 'rule', time: 5, server: 1, what };
@@ -33,6 +49,7 @@ test('the broken rule is a stop with its own caption, and the replay opens there
     ['a reply', [Receive, Send], failureAt(9)],
     ['a restart right after the mistake', [Receive, Send, Crash, Boot], failureAt(9)],
     ['a mistake in the restart', [Crash, Boot], failureAt(9)],
+    ['a client’s wrong result', [Receive, Apply], failureAt(9, { history: [], opening: {} })],
     ['a violation at the same instant', [Receive, Apply], failureAt(5)],
     [
       'a rule that fails an exam',
@@ -53,12 +70,8 @@ test('the broken rule is a stop with its own caption, and the replay opens there
   }
 });
 
-test('a panic, a client’s wrong result and a failure without a cause open at the violation', () => {
-  for (const failure of [
-    failureAt(5, { opening: {} }),
-    failureAt(9, { history: [] }),
-    failureAt(9, { cause: undefined }),
-  ])
+test('a panic and a failure without a cause open at the violation', () => {
+  for (const failure of [failureAt(5, { opening: {} }), failureAt(9, { cause: undefined })])
     assert.equal(markCause(runWith([Send], failure), failure), 2);
 });
 
@@ -82,4 +95,93 @@ test('the editor highlights the whole path, and only a panic is an error', () =>
     [7, new Set([3, 7]), undefined],
   );
   assert.equal(failureHighlight({ code: [{ lines: [first, { ...line, panics: true }] }] })!.panic?.line, 7);
+});
+
+test('the steps that a service’s report quotes lead to its lines, and not to the handler in Raft', () => {
+  const inService = (line: number) => ({ file: 'kv/server.go', line });
+  const commit = {
+    field: 'commitIndex',
+    before: '3',
+    after: '7',
+    line: { file: 'raft.go', from: 160, to: 160 },
+  };
+  const step = { handler: { file: 'raft.go', from: 153, to: 170 }, changes: [commit] };
+  const model = new ProgramModel(3, 1);
+  model.append([
+    { ...newRecord(2, Receive), node: 1, step },
+    { ...newRecord(3, Receive), node: 1, step },
+    { ...newRecord(5, Receive), node: 1, step },
+    { ...newRecord(5, Drop), node: 1 },
+    newRecord(9, Violation),
+  ]);
+  const rows = [2, 3, 5].map((time) => ({ time, server: 1 }));
+  const failure = failureAt(9, {
+    opening: { cause: rows[2], line: inService(172) },
+    keyHistory: { rows },
+    historyCode: [{ lines: [inService(100)] }, { lines: null }, { lines: [inService(170), inService(172)] }],
+  });
+  model.quotedCode = quotedCodeByRecord(model, failure);
+
+  const highlights = rows.map((row) => model.highlightAt(findRowRecord(model, failure, row))!);
+  assert.deepEqual(
+    highlights.map(({ main }) => `${main.file}:${main.from}`),
+    ['kv/server.go:100', 'raft.go:160', 'kv/server.go:172'],
+  );
+  assert.deepEqual(new Set(highlights[2]!.spans.map((s) => s.from)), new Set([170, 172]));
+  assert.deepEqual(
+    model.highlightAt(2, 'commitIndex')!.main,
+    commit.line,
+    'a variable leads to its own line',
+  );
+});
+
+test('from the cause on, a client’s card shows the results that are still to come', () => {
+  const history = [
+    { id: 1, client: 'C0', operation: 'Put', result: 'OK', call: 1, return: 6 },
+    { id: 2, client: 'C0', operation: 'Get', result: '1', call: 7, return: 8 },
+    { id: 3, client: 'C1', operation: 'Put', result: '', call: 2, return: -1 },
+  ];
+  const model = new Model(3, 2, undefined, true, history);
+  model.append([{ ...newRecord(5, Send), node: 1 }]);
+  markCause(model, failureAt(9, { history }));
+
+  const valuesAt = (t: number): string[][] =>
+    [3, 4].map((client) => operationCard(playerMessages('en'), model, client, t).map((line) => line.value));
+  assert.deepEqual(valuesAt(4), [['…'], ['…']]);
+  assert.deepEqual(valuesAt(5), [['later → OK', 'later → 1'], ['…']]);
+  assert.deepEqual(valuesAt(9), [['→ OK', '→ 1'], ['…']]);
+});
+
+test('a shared trace opens at the cause, and keeps its hash and the rest of its header', async () => {
+  const header = '{"seed":18446744073709551615,"servers":3,"clients":0,"extra":{"history":"[]"}}';
+  const start = Buffer.from(`RAFTLAB\x01${String.fromCharCode(header.length)}${header}\0`);
+  const trace = Buffer.concat([start, createHash('sha256').digest()]);
+  const title = { en: 'A rule is broken', zh: '违反了一条规则' };
+  const failure = failureAt(9, { cause: { rule: 'rule', time: 5, server: 1, what, title } });
+
+  const shared = withSharedCause(trace, failure);
+  const text = Buffer.from(shared).toString();
+  assert.ok(await traceIsIntact(shared));
+  assert.match(text, /"seed":18446744073709551615,.*"history":"\[\]"/);
+  assert.ok(!text.includes(what.en), 'the sentence may quote code');
+
+  const model = runWith([Receive, Send], failure);
+  assert.equal(markSharedCause(model, decodeTrace(shared).header), 1);
+  assert.deepEqual(model.markAt(1)?.cause, title);
+});
+
+test('a shared trace with a missing or malformed cause opens at the violation', () => {
+  const title = JSON.stringify(what);
+  for (const cause of [
+    undefined,
+    '{',
+    '7',
+    '{"time":5,"server":1}',
+    '{"time":5,"server":1,"title":null}',
+    `{"time":"5","server":1,"title":${title}}`,
+    `{"time":5,"server":99,"title":${title}}`,
+  ]) {
+    const header = { extra: { cause } } as unknown as TraceHeader;
+    assert.equal(markSharedCause(runWith([Send], failureAt(9)), header), 2, cause);
+  }
 });
