@@ -78,6 +78,10 @@
   let player: StudentPlayer | undefined = $state();
   // svelte-ignore state_referenced_locally
   let view = $state<PanelTab>(history.length > 0 ? 'clients' : 'events');
+  /** The cause's caption doesn't name its server, so a label on the stage points to it. */
+  const labels = $derived(
+    playback.model.marks.flatMap(({ t, node, cause }) => (cause ? [{ time: t, node, lines: [cause] }] : [])),
+  );
   const testLine = $derived(playback.lines.findLast((l) => l.at < at)?.text ?? '');
 </script>
 
@@ -87,6 +91,7 @@
     model={playback.model}
     run={playback.run}
     variables={undefined}
+    {labels}
     {lang}
     bind:time
     bind:at

@@ -213,8 +213,8 @@ export class ClusterController {
   }
 
   /**
-   * Returns the time of a failure's cause, or Infinity if none is known. The beginning of a stall doesn't count, because
-   * reading the variables during the whole wait would take too long.
+   * Returns the time of a failure's cause, or Infinity if none is known. The beginning of a stall doesn't count,
+   * because reading the variables during the whole wait would take too long.
    */
   private causeTime(failure: Failure): number {
     const opening = this.explanation?.of === failure ? this.explanation.explained.opening : undefined;

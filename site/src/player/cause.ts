@@ -58,7 +58,7 @@ export function timelineOf(failure: Failure): TimelineRow[] {
 
 const findViolation = (model: Model): number | undefined => model.marks.find((k) => k.kind === 'broken')?.at;
 
-/** Returns the moment of a failure's cause. A stall without a cause has the last event of a server in the timeline. */
+/** Returns the moment of a failure's cause. For a stall without one, it uses the timeline's last server event. */
 function momentOf(failure: Failure): Moment | undefined {
   const isStall = failure.kind === 'liveness';
   const target = failure.cause ?? (isStall ? failure.steps?.findLast((s) => s.server >= 0) : undefined);
@@ -150,7 +150,10 @@ export function withSharedCause(trace: Uint8Array, failure: Failure): Uint8Array
   );
 }
 
-/** Like markCause, for a shared trace. A trace is untrusted input, so a malformed cause counts as none. */
+/**
+ * Adds the cause in a shared trace's header to the events of its run. Returns the number of the record at which to
+ * open, or -1. A trace is untrusted input, so a malformed cause is ignored.
+ */
 export function markSharedCause(model: Model, header: TraceHeader): number {
   let cause: (Moment & { title?: Text }) | null = null;
   try {

@@ -67,7 +67,8 @@ function shorten(text: string, length: number, head: number): string {
 
 /**
  * Returns a client's card at time t, which shows two of its operations in the violation: the latest ones, or else the
- * next ones. From the failure's cause on, the card also shows the results that arrive later, because they are the proof.
+ * next ones. From the failure's cause on, the card also shows results that arrive later, because they prove the
+ * violation.
  */
 export function operationCard(m: PlayerMessages, model: Model, client: number, t: number): CardLine[] {
   const showsFuture = t >= model.causedAt;
