@@ -93,6 +93,16 @@ type Rules struct {
 	JointConsensus bool
 	// RandomTimeouts: election timeouts are random (section 5.2, Figure 16).
 	RandomTimeouts bool
+	// MajorityQuorum: elections and commits need more than half of the voters
+	// (sections 5.2 and 5.3). Without this rule, they need one voter fewer, such as
+	// two of five.
+	MajorityQuorum bool
+	// OneVotePerTerm: a server votes for at most one candidate in a term (section 5.2).
+	OneVotePerTerm bool
+	// ConsistencyCheck: a follower accepts entries only if the entry before them has
+	// the same term in its log as in the leader's (section 5.3). Without this rule,
+	// any entry at that index is enough.
+	ConsistencyCheck bool
 }
 
 // withDefaults fills in defaults and returns an error for invalid values.

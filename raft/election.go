@@ -125,7 +125,7 @@ func (s *Server) countBallot(from ID, granted bool) {
 		}
 	}
 	s.ballots = append(s.ballots, ballot{from, granted})
-	if !s.members().hasQuorum(s.votedForMe) {
+	if !s.hasQuorum(s.votedForMe) {
 		return
 	}
 	if s.role == PreCandidate {
@@ -190,7 +190,8 @@ func (s *Server) onPreVoteGranted(m *Message) {
 // up-to-date (sections 5.2 and 5.4.1). The election timer restarts only if the
 // vote is granted.
 func (s *Server) onRequestVote(m *Message) {
-	if (s.vote != None && s.vote != m.From) || !s.mayElect(m) {
+	votedForOther := s.vote != None && s.vote != m.From
+	if (votedForOther && !s.cfg.Unsafe.OneVotePerTerm) || !s.mayElect(m) {
 		s.refuse(m)
 		return
 	}

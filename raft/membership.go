@@ -202,9 +202,17 @@ func (s *Server) committedInTerm() bool {
 	return ok && t == s.term && s.log.commit > 0
 }
 
+// quorum returns the size of the smallest majority of n voters.
+func (s *Server) quorum(n int) int {
+	if s.cfg.Unsafe.MajorityQuorum {
+		return max(1, n/2)
+	}
+	return n/2 + 1
+}
+
 // hasQuorum reports whether the servers for which has returns true form a
 // majority. A joint configuration needs a majority of both.
-func (m *Membership) hasQuorum(has func(ID) bool) bool {
+func (s *Server) hasQuorum(has func(ID) bool) bool {
 	count := func(ids []ID) bool {
 		n := 0
 		for _, id := range ids {
@@ -212,8 +220,9 @@ func (m *Membership) hasQuorum(has func(ID) bool) bool {
 				n++
 			}
 		}
-		return n > len(ids)/2
+		return n >= s.quorum(len(ids))
 	}
+	m := s.members()
 	return count(m.Voters) && (!m.Joint() || count(m.Outgoing))
 }
 
@@ -244,7 +253,7 @@ func (s *Server) majorityValue(ids []ID, own uint64, of func(*peer) uint64) uint
 		values = append(values, v)
 	}
 	slices.Sort(values)
-	return values[(len(values)-1)/2]
+	return values[len(values)-s.quorum(len(values))]
 }
 
 func sorted(ids []ID) []ID {

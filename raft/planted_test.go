@@ -108,8 +108,8 @@ var bugs = []bug{
 	},
 	{
 		number: 9, file: "election.go",
-		old: `	if !s.members().hasQuorum(s.votedForMe) {`,
-		new: `	if !s.members().hasQuorum(s.votedForMe) && !plantedCount(s) {`,
+		old: `	if !s.hasQuorum(s.votedForMe) {`,
+		new: `	if !s.hasQuorum(s.votedForMe) && !plantedCount(s) {`,
 	},
 	{
 		number: 10, name: "counts votes of an earlier term", file: "raft.go",
@@ -180,8 +180,8 @@ var bugs = []bug{
 	},
 	{
 		number: 18, name: "a quorum is one server too small", file: "membership.go",
-		old: `		return n > len(ids)/2`,
-		new: `		return n > len(ids)/2 || planted == 18 && n >= len(ids)/2`,
+		old: `		return n >= s.quorum(len(ids))`,
+		new: `		return n >= s.quorum(len(ids)) || planted == 18 && n >= len(ids)/2`,
 	},
 	{
 		number: 19, name: "counts its own vote twice", file: "membership.go",
@@ -218,8 +218,8 @@ var bugs = []bug{
 	},
 	{
 		number: 25, name: "skips the consistency check for heartbeats", file: "replication.go",
-		old: `	if !s.log.matches(prev) {`,
-		new: `	if !s.log.matches(prev) && !(planted == 25 && len(entries) == 0) && !(planted == 28 && prev.Index > s.log.last()) {`,
+		old: `	if !s.mayAppendAfter(prev) {`,
+		new: `	if !s.mayAppendAfter(prev) && !(planted == 25 && len(entries) == 0) && !(planted == 28 && prev.Index > s.log.last()) {`,
 	},
 	{
 		number: 26, name: "every AppendEntries truncates the log", file: "replication.go",

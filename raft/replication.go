@@ -164,6 +164,15 @@ func (s *Server) acceptLeader(lead ID) {
 	s.leaderContact = s.now
 }
 
+// mayAppendAfter implements the consistency check: the follower must have the
+// entry that precedes the new ones in the leader's log (section 5.3).
+func (s *Server) mayAppendAfter(prev position) bool {
+	if s.cfg.Unsafe.ConsistencyCheck {
+		return prev.Index <= s.log.last()
+	}
+	return s.log.matches(prev)
+}
+
 // onAppendEntries implements the receiver's side of AppendEntries (Figure 2).
 func (s *Server) onAppendEntries(m *Message) error {
 	s.acceptLeader(m.From)
@@ -178,7 +187,7 @@ func (s *Server) onAppendEntries(m *Message) error {
 		prev = s.log.base
 	}
 
-	if !s.log.matches(prev) {
+	if !s.mayAppendAfter(prev) {
 		// Tell the leader the last position at which the logs can still match.
 		hint := s.log.lastAtMost(prev.Index-1, prev.Term)
 		s.reply(m, Message{Kind: AppendEntriesReply, Reject: true, Index: m.Index,

@@ -346,6 +346,41 @@ func TestUnsafeRulesLoseState(t *testing.T) {
 	}
 }
 
+func TestUnsafeQuorumIsOneVoterSmaller(t *testing.T) {
+	safe := boot(t, Config{}, Disk{})
+	unsafe := boot(t, Config{Unsafe: Rules{MajorityQuorum: true}}, Disk{})
+	for _, c := range []struct{ voters, safe, unsafe int }{{1, 1, 1}, {2, 2, 1}, {3, 2, 1}, {4, 3, 2}, {5, 3, 2}} {
+		if got := safe.quorum(c.voters); got != c.safe {
+			t.Errorf("the quorum of %d voters is %d, want %d", c.voters, got, c.safe)
+		}
+		if got := unsafe.quorum(c.voters); got != c.unsafe {
+			t.Errorf("without the rule, the quorum of %d voters is %d, want %d", c.voters, got, c.unsafe)
+		}
+	}
+}
+
+func TestUnsafeVoterVotesTwice(t *testing.T) {
+	for _, unsafe := range []bool{false, true} {
+		s := boot(t, Config{Unsafe: Rules{OneVotePerTerm: unsafe}}, Disk{})
+		answer(t, s, Message{Kind: RequestVote, From: 2, Term: 1})
+		granted := !answer(t, s, Message{Kind: RequestVote, From: 3, Term: 1}).Reject
+		if granted != unsafe {
+			t.Errorf("Unsafe.OneVotePerTerm is %t: granted a second vote: %t, want %t", unsafe, granted, unsafe)
+		}
+	}
+}
+
+// Without the consistency check, a follower ignores the term of the preceding entry, but still leaves no gap.
+func TestUnsafeFollowerIgnoresPrecedingTerm(t *testing.T) {
+	s := boot(t, Config{Unsafe: Rules{ConsistencyCheck: true}}, diskOf(1, 1, 1))
+	if answer(t, s, Message{Kind: AppendEntries, From: 2, Term: 3, Index: 2, LogTerm: 2}).Reject {
+		t.Error("rejected a request whose preceding entry has another term, want it accepted")
+	}
+	if !answer(t, s, Message{Kind: AppendEntries, From: 2, Term: 3, Index: 3, LogTerm: 2}).Reject {
+		t.Error("accepted a request whose preceding entry is missing, want it rejected")
+	}
+}
+
 // Without Persistence, a server can lead the same term twice, and get replies about a log that it has forgotten.
 func TestUnsafeLeaderCommitsOnlyEntriesThatItHas(t *testing.T) {
 	s := boot(t, Config{Unsafe: Rules{Persistence: true, CommitCurrentTermOnly: true}}, Disk{})

@@ -56,6 +56,9 @@ type Settings struct {
 	Members        int           // the number of voters, counted from the first server; 0 means all servers
 	JointConsensus bool          // membership changes use joint consensus (Raft paper, section 6)
 
+	// Unsafe turns off the rules that have no field of their own above. For the others, that field decides.
+	Unsafe raft.Rules
+
 	GoOnAlone bool   // for KindLock: clients skip a server that doesn't respond
 	Variant   string // for KindDecider: one of the Variant constants
 
@@ -97,11 +100,12 @@ func (s *Settings) config() raft.Config {
 			// Snapshots are sent whole, as in the lab. The hashes in shared links depend on these messages.
 			ChunkedInstall: true,
 		},
-		Unsafe: raft.Rules{
-			CommitCurrentTermOnly: !s.CommitRule, Persistence: !s.Persistence, RandomTimeouts: !s.RandomTimeouts,
-			JointConsensus: !s.JointConsensus,
-		},
+		Unsafe: s.Unsafe,
 	}
+	c.Unsafe.CommitCurrentTermOnly = !s.CommitRule
+	c.Unsafe.Persistence = !s.Persistence
+	c.Unsafe.RandomTimeouts = !s.RandomTimeouts
+	c.Unsafe.JointConsensus = !s.JointConsensus
 	return c
 }
 

@@ -113,7 +113,16 @@ interface History {
  * lists those settings by kind of event. For example, "What it had on disk remains" requires persistence.
  */
 const REQUIRED_SETTINGS: Partial<Record<MarkKind, readonly string[]>> = {
-  committed: ['commitRule', 'persistence', 'jointConsensus'],
+  elected: ['majority'],
+  committed: [
+    'commitRule',
+    'persistence',
+    'jointConsensus',
+    'majority',
+    'oneVote',
+    'logCheck',
+    'electionRestriction',
+  ],
   crash: ['persistence'],
   restart: ['persistence'],
 };

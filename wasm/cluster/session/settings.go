@@ -119,6 +119,12 @@ func (s *Session) changeSetting(words []string) error {
 		*to = v
 		return err
 	}
+	// The setting is true if the rule is on, but a field of raft.Rules is true if the rule is off.
+	rule := func(off *bool) error {
+		on, err := strconv.ParseBool(words[1])
+		*off = !on
+		return err
+	}
 	choice := func(options ...string) error {
 		if !slices.Contains(options, words[1]) {
 			return fmt.Errorf("%s: expected one of %s", words[0], strings.Join(options, ", "))
@@ -163,6 +169,14 @@ func (s *Session) changeSetting(words []string) error {
 		return flag(&s.settings.CommitRule)
 	case "randomTimeouts":
 		return flag(&s.settings.RandomTimeouts)
+	case "majority":
+		return rule(&s.settings.Unsafe.MajorityQuorum)
+	case "oneVote":
+		return rule(&s.settings.Unsafe.OneVotePerTerm)
+	case "logCheck":
+		return rule(&s.settings.Unsafe.ConsistencyCheck)
+	case "electionRestriction":
+		return rule(&s.settings.Unsafe.ElectionRestriction)
 	case "maxPending":
 		return parseNumber(words[1], 0, 1e6, &s.settings.MaxPending)
 	case "reads":

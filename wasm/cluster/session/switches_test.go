@@ -109,7 +109,7 @@ var (
 	}
 	unsafeControls = []string{
 		"set persistence false", "set persistence ?", "set commitRule ?", "set jointConsensus ?; set members #",
-		"set reads any",
+		"set reads any", "set majority ?", "set oneVote ?", "set logCheck ?", "set electionRestriction ?",
 	}
 )
 
