@@ -7,10 +7,11 @@ import { fileURLToPath } from 'node:url';
 /** The files that the service worker downloads when it is installed. Other files are cached on first use. */
 const PRECACHED = /\.(html|css|js|svg|wasm|woff2|run)$|^cards\.json$/;
 /**
- * Exceptions to PRECACHED: the search index, the Go toolchain and 404.html. The toolchain is large, and only the
- * coding pages need it. Some hosts send 404.html with an error status, which would fail the installation.
+ * Exceptions to PRECACHED: the search index, the Go toolchain, the article's stills and 404.html. The toolchain is
+ * large, and only the coding pages need it. A browser that runs a service worker shows live figures instead of the
+ * stills. Some hosts send 404.html with an error status, which would fail the installation.
  */
-const NOT_PRECACHED = /^(pagefind\/|toolchain\/|404\.html$)/;
+const NOT_PRECACHED = /^(pagefind\/|toolchain\/|lessons\/short\/stills\/|404\.html$)/;
 
 export default function offline(base) {
   return {

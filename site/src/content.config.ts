@@ -4,6 +4,7 @@ import { docsLoader, i18nLoader } from '@astrojs/starlight/loaders';
 import { docsSchema, i18nSchema } from '@astrojs/starlight/schema';
 import { z } from 'astro/zod';
 import { handoutLoader } from './code/handoutLoader.ts';
+import type { ArticleBlock } from './lesson/articleText.ts';
 import { articleLoader, lessonLoader } from './lesson/loader.ts';
 import { lessonSchema } from './lesson/schema.ts';
 import { manualLoader } from './manual/loader.ts';
@@ -61,5 +62,8 @@ export const collections = {
     schema: lessonText.extend({ lesson: lessonSchema }),
   }),
   // The text of "Raft in 30 minutes", with the IDs "short/en" and "short/zh".
-  article: defineCollection({ loader: articleLoader(), schema: lessonText }),
+  article: defineCollection({
+    loader: articleLoader(),
+    schema: lessonText.extend({ sections: z.custom<(ArticleBlock & { html: string })[][]>() }),
+  }),
 };

@@ -1,6 +1,8 @@
 <script lang="ts">
   // A figure of the article: a story's sentences next to the lessons' stage. It plays once when it comes into view. The
   // reader can step through it, or act on the cluster, which then runs freely until the reader returns to the story.
+  // The bar at the bottom (VariantBar.svelte) changes to the figure's variant: the same story without one of Raft's
+  // rules, or another ending that answers a question.
   //
   // article.css gives the figure a size that doesn't depend on its state, so the text around it never moves.
   import { onMount, untrack } from 'svelte';
@@ -11,12 +13,14 @@
   import { playgroundMessages } from '../playground/messages.ts';
   import type { Figure } from './article.ts';
   import { articleMessages } from './articleMessages.ts';
+  import { type FigureText, ruleOffAnchor, sentencesOf } from './articleText.ts';
   import LessonStage from './LessonStage.svelte';
   import { renderRichText } from './mentions.ts';
   import { parseTimedAction, scriptOf } from './scenarios.ts';
   import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
+  import VariantBar from './VariantBar.svelte';
 
-  let { title, figure, sentences, lang }: { title: string; figure: Figure; sentences: string[]; lang: Lang } =
+  let { title, figure, text, lang }: { title: string; figure: Figure; text: FigureText; lang: Lang } =
     $props();
 
   /** The time for which a figure that plays by itself stays at the end of a sentence. */
@@ -24,8 +28,12 @@
   const RAFT_ACTIONS = ['timeOut *', 'propose * 1 x', 'propose * 1 y', 'propose * 1 z'];
 
   const m = $derived(articleMessages(lang));
+  const hasSwitch = $derived(figure.setting !== undefined);
+  let showsVariant = $state(false);
+  const telling = $derived(showsVariant ? figure.variant : figure.original);
+  const sentences = $derived(sentencesOf(text, showsVariant));
   // svelte-ignore state_referenced_locally
-  const story = new StoryPlayer(title, figure.story, figure.startMs);
+  let story = $state.raw(new StoryPlayer(title, figure.original.story, figure.startMs));
   let root: HTMLElement;
   let nextButton: HTMLElement;
   let session = $state.raw<LiveSession | null>(null);
@@ -54,6 +62,7 @@
 
   onMount(() => {
     if (!prefersReducedMotion()) mode = 'all';
+    followLink();
     const observe = (rootMargin: string, report: (intersects: boolean) => void): IntersectionObserver => {
       const observer = new IntersectionObserver((entries) => report(entries.at(-1)!.isIntersecting), {
         rootMargin,
@@ -72,8 +81,9 @@
   });
 
   async function loadCluster(): Promise<LiveSession> {
-    const loaded = await LiveSession.create(scriptOf(figure.scenario));
-    await runActions(asActionTarget(loaded), figure.scenario.actions!.map(parseTimedAction));
+    const { scenario } = telling;
+    const loaded = await LiveSession.create(scriptOf(scenario));
+    await runActions(asActionTarget(loaded), scenario.actions!.map(parseTimedAction));
     loaded.freezeActions();
     // An action in the middle of the story discards the rest of its run, which the labels would still read.
     loaded.subscribe((forked) => forked && story.interrupt());
@@ -86,8 +96,8 @@
     let isWanted = true;
     error = '';
     const loading = loadCluster().catch((e: Error) => {
-      const text = playgroundMessages(lang);
-      error = e instanceof NoWasmError ? text.noWasm : text.failed(e.message);
+      const { noWasm, failed } = playgroundMessages(lang);
+      error = e instanceof NoWasmError ? noWasm : failed(e.message);
       return null;
     });
     void loading.then((loaded) => {
@@ -146,6 +156,40 @@
     story.playSentence(sentence);
   }
 
+  /** Changes to the variant or back to the original story, and discards the reader's actions. */
+  function changeTelling(toVariant: boolean): void {
+    story.detach();
+    session = null;
+    running = false;
+    showsVariant = toVariant;
+    story = new StoryPlayer(title, telling.story, figure.startMs);
+  }
+
+  function toggleVariant(): void {
+    const before = current;
+    changeTelling(!showsVariant);
+    if (!hasSwitch && !showsVariant) {
+      goTo(sentences.length - 1);
+    } else if (prefersReducedMotion()) {
+      // Nothing plays by itself then, so a switch compares the two pictures of the same sentence.
+      goTo(hasSwitch ? before : figure.shared);
+    } else {
+      goTo(hasSwitch ? Math.min(before, figure.shared) : figure.shared);
+      mode = 'all';
+    }
+
+    // The address follows the switch, so that the reader can share it, and a link to it works a second time.
+    if (hasSwitch)
+      history.replaceState(history.state, '', `#${showsVariant ? ruleOffAnchor(text.id) : text.id}`);
+  }
+
+  /** Turns the rule off if the page's address asks for that. The story then starts from its beginning. */
+  function followLink(): void {
+    if (!hasSwitch || showsVariant || location.hash !== `#${ruleOffAnchor(text.id)}`) return;
+    changeTelling(true);
+    if (!prefersReducedMotion()) mode = 'all';
+  }
+
   function togglePlaying(): void {
     wasOperated = true;
     if (story.interrupted) running = !running;
@@ -178,6 +222,8 @@
   }
 </script>
 
+<svelte:window onhashchange={followLink} />
+
 {#snippet invitation()}
   <span class="invitation">{m.interfere}</span>
 {/snippet}
@@ -186,6 +232,7 @@
   bind:this={root}
   class="live not-content"
   class:narrating={!story.interrupted}
+  class:unsafe={hasSwitch && showsVariant}
   data-cluster={story.ready ? 'on' : undefined}
   data-playing={story.playing || running || undefined}
   onkeydowncapture={onKey}
@@ -199,7 +246,7 @@
         {session}
         {story}
         {lang}
-        scenario={figure.scenario}
+        scenario={telling.scenario}
         narration={story.interrupted ? undefined : sentences}
         label={m.figure(title)}
         details={false}
@@ -219,21 +266,25 @@
     {/if}
   </div>
   <!-- The keyboard uses "Back" and "Next". A small window hides a finished sentence, which would lose the focus. -->
-  <ol>
-    {#each sentences as text, i (i)}
-      <li>
-        <button
-          type="button"
-          data-step={i + 1}
-          tabindex="-1"
-          aria-current={i === current && !story.interrupted ? 'step' : undefined}
-          onclick={() => goTo(i)}
-        >
-          <span>{@html renderRichText(text)}</span>
-        </button>
-      </li>
-    {/each}
-  </ol>
+  {#each [false, true] as isVariant (isVariant)}
+    {@const isShown = isVariant === showsVariant}
+    <!-- The list that isn't shown keeps its room, so that the figure's height stays the same. -->
+    <ol inert={!isShown}>
+      {#each sentencesOf(text, isVariant) as sentence, i (i)}
+        <li class:differs={isVariant && i >= figure.shared}>
+          <button
+            type="button"
+            data-step={i + 1}
+            tabindex="-1"
+            aria-current={isShown && i === current && !story.interrupted ? 'step' : undefined}
+            onclick={() => goTo(i)}
+          >
+            <span>{@html renderRichText(sentence)}</span>
+          </button>
+        </li>
+      {/each}
+    </ol>
+  {/each}
   <div class="controls">
     <button type="button" class="btn" onclick={togglePlaying}>
       {isMoving ? m.pause : isOver && !story.interrupted ? m.again : m.play}
@@ -256,4 +307,12 @@
     </button>
     <p class="sr-only" aria-live="polite">{@html wasOperated ? renderRichText(sentences[current]!) : ''}</p>
   </div>
+  <VariantBar
+    {lang}
+    {hasSwitch}
+    variant={text.variant}
+    isActive={showsVariant}
+    hasEnded={showsVariant && isOver && story.ready && !story.interrupted}
+    ontoggle={toggleVariant}
+  />
 </figure>

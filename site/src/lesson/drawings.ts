@@ -15,6 +15,7 @@ import { Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts'
 import type { Texts } from './messageLabels.ts';
 import type { Scenario } from './schema.ts';
 import { stageMessages } from './stageMessages.ts';
+import { drawWatch, WATCH_HEIGHT } from './watch.ts';
 
 /** The moment to draw. */
 interface Frame extends Texts {
@@ -29,8 +30,14 @@ interface Frame extends Texts {
 const STALLED_NS = 6e8;
 const COLOURS = { neutral: 0, master: 1, worker: 3, clients: [8, 4, 7] };
 
-/** Places the nodes as the scenario's drawing needs them. */
-export function layOutScenario(
+/** Places the nodes as the scenario's drawing needs them, and keeps room below them if it watches something. */
+export function layOutScenario(scenario: Scenario, model: Model, cuts: Uint8Array, view: View): Layout {
+  if (!scenario.watch) return layOutNodes(scenario, model, cuts, view);
+  const layout = layOutNodes(scenario, model, cuts, { ...view, height: view.height - WATCH_HEIGHT });
+  return { ...layout, height: view.height / layout.zoom };
+}
+
+function layOutNodes(
   { script, drawing }: Scenario,
   { servers, clients }: Model,
   cuts: Uint8Array,
@@ -57,7 +64,13 @@ export function drawScenery(
   narrated: boolean,
 ): Scenery {
   const frame = { model, state, layout, narrated, player: playerMessages(lang), stage: stageMessages(lang) };
-  const { script, drawing } = scenario;
+  const scenery = drawCluster(scenario, frame);
+  if (!scenario.watch) return scenery;
+  const watched = drawWatch(scenario.watch, frame);
+  return { ...scenery, ...watched, tags: [...(scenery.tags ?? []), ...watched.tags] };
+}
+
+function drawCluster({ script, drawing }: Scenario, frame: Frame): Scenery {
   if (script[0] === 'kind decider')
     return drawDecider(frame, script.findLast((line) => line.startsWith('set variant '))?.split(' ')[2]);
   if (script[0] === 'kind lock' || drawing === 'clients') return drawLock(frame);
@@ -219,11 +232,12 @@ function majorityAt({ model, stage, player }: Frame, { at, kind, node }: Mark) {
     kind === 'elected' ? granted[row + i] === term : match[row + i]! >= commit;
   const entry = log[commit - base - 1];
   const command = entry ? commandText(player, entry.data, 4) : '…';
-  return {
-    members: [...Array(model.servers).keys()].filter((i) => i === node || agrees(i)),
-    colour: termColourIndex(term),
-    lines: kind === 'elected' ? stage.majorityElected(nodeName(model, node)) : stage.majorityStored(command),
-  };
+  const members = [...Array(model.servers).keys()].filter((i) => i === node || agrees(i));
+  // If the setting `majority` is off, a minority can decide.
+  const who =
+    2 * members.length > model.servers ? stage.majority : stage.minority(members.length, model.servers);
+  const what = kind === 'elected' ? stage.elected(nodeName(model, node)) : stage.storedCommand(command);
+  return { members, colour: termColourIndex(term), lines: [who, what] };
 }
 
 /** Draws the last majority of each of the last two leaders, and points out the servers that they share. */

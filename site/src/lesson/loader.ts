@@ -1,22 +1,27 @@
 // Loads labs/lessons into an Astro content collection when the site is built. There is one entry for each lesson and
 // language, such as "03-majority/en". It contains the front matter, the rendered pages and lesson.json. The
-// article's text has the same format, but no lesson.json.
+// article's text has no lesson.json, and figures in place of directives.
 
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
+import { parseArticle } from './articleText.ts';
 import { lessonNames } from './names.mjs';
 import { parseSections } from './pages.ts';
 
 const folder = new URL('../../../labs/lessons/', import.meta.url);
 
 export const lessonLoader = (): Loader =>
-  textLoader(lessonNames, async (name) =>
+  textLoader(lessonNames, parseSections, async (name) =>
     JSON.parse(await readFile(new URL(`${name}/lesson.json`, folder), 'utf8')),
   );
 
-export const articleLoader = (): Loader => textLoader(() => ['short']);
+export const articleLoader = (): Loader => textLoader(() => ['short'], parseArticle);
 
-function textLoader(listNames: () => string[], readLesson?: (name: string) => Promise<unknown>): Loader {
+function textLoader(
+  listNames: () => string[],
+  parse: (markdown: string) => { text: string }[][],
+  readLesson?: (name: string) => Promise<unknown>,
+): Loader {
   return {
     name: 'raftlab-lessons',
     async load({ store, parseData, renderMarkdown, watcher, logger }) {
@@ -33,7 +38,7 @@ function textLoader(listNames: () => string[], readLesson?: (name: string) => Pr
             );
 
             const sections = [];
-            for (const parts of parseSections(file)) {
+            for (const parts of parse(file)) {
               const rendered = parts.map(async (p) => ({
                 ...p,
                 html: p.text && (await renderMarkdown(p.text)).html,

@@ -27,6 +27,16 @@ interface ServerDetails {
   accepted: { command: string; index: number; answered: boolean }[];
 }
 
+/** Everything that a server has voted for in one term, including the votes that it has forgotten in a crash. */
+interface VotingRecord {
+  term: number;
+  candidates: number[];
+  /** Whether the server still knew its vote after a restart, or undefined if it has not restarted since it voted. */
+  remembered?: boolean;
+  /** Whether the server has restarted, and not yet reported its state. */
+  isBooting?: boolean;
+}
+
 /** The card for applyCh shows this many of the most recent commands. */
 const SHOWN_COMMANDS = 3;
 
@@ -49,6 +59,7 @@ export class NodeCards {
   /** In GFS, the chunk that a client last asked for, and the server that the master named, or '' before its answer. */
   private chunk = { name: '', server: '' };
   private servers: ServerDetails[] = [];
+  private votingRecords: VotingRecord[] = [];
   /** The number of trace records that were applied to the field `servers`. */
   private recordsRead = 0;
   /** The last seen value of Model.rewriteCount, which changes when records are replaced or discarded. */
@@ -76,6 +87,7 @@ export class NodeCards {
     const builders: Record<NodeCardKind, () => CardLine[]> = {
       start: () => this.startCard(details),
       vote: () => this.voteCard(server),
+      votes: () => this.votesCard(this.votingRecords[node]!),
       session: () => this.sessionCard(details.service, t),
       lease: () => this.leaseCard(details.service, t),
       members: () => this.membersCard(node, server),
@@ -110,6 +122,16 @@ export class NodeCards {
 
   private voteCard({ vote }: NodeState): CardLine[] {
     return [{ label: this.m.votedFor, value: vote < 0 ? this.m.nobody : nodeName(this.model, vote) }];
+  }
+
+  private votesCard({ candidates, remembered }: VotingRecord): CardLine[] {
+    const m = this.stageText;
+    const [first = this.m.nobody, ...others] = candidates.map((i) => nodeName(this.model, i));
+    const lines = [{ label: this.m.votedFor, value: first }];
+    if (remembered !== undefined)
+      lines.push({ label: m.afterRestart, value: remembered ? m.remembersVote : m.forgotVote });
+    if (others.length > 0) lines.push({ label: m.votedAgainFor, value: m.list(others) });
+    return lines;
   }
 
   private sessionCard({ sessions }: ServiceState, t: number): CardLine[] {
@@ -179,6 +201,7 @@ export class NodeCards {
     // Records can't be undone, so start over if the learner went back in time or the history changed.
     if (count < this.recordsRead || model.rewriteCount !== this.rewriteCount) {
       this.servers = Array.from({ length: model.servers }, () => newDetails());
+      this.votingRecords = this.servers.map(() => ({ term: 0, candidates: [] }));
       this.chunk = { name: '', server: '' };
       this.recordsRead = model.first;
       this.rewriteCount = model.rewriteCount;
@@ -192,6 +215,7 @@ export class NodeCards {
     if (r.kind === Kind.Send) this.trackChunk(r);
     const details = this.servers[r.node];
     if (!details) return;
+    this.trackVotes(r);
 
     switch (r.kind) {
       case Kind.Boot:
@@ -220,6 +244,20 @@ export class NodeCards {
         details.accepted.push({ ...details.start, answered: false });
         break;
     }
+  }
+
+  private trackVotes({ kind, node, status }: TraceRecord): void {
+    if (status && status.term > this.votingRecords[node]!.term)
+      this.votingRecords[node] = { term: status.term, candidates: [] };
+
+    const record = this.votingRecords[node]!;
+    if (kind === Kind.Boot) record.isBooting = true;
+    if (kind !== Kind.Observe || !status) return;
+
+    if (record.isBooting && record.candidates.length > 0) record.remembered = status.vote >= 0;
+    record.isBooting = false;
+    const isNewVote = status.vote >= 0 && !record.candidates.includes(status.vote);
+    if (isNewVote && status.term === record.term) record.candidates.push(status.vote);
   }
 
   /** Follows a client's question "7 1" (request 7, chunk 1) and the master's answer "7 S2". */

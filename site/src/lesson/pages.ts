@@ -61,7 +61,7 @@ function parseBlocks(section: string): Block[] {
 }
 
 /** Returns the plain text of a section's heading. The first section has none. */
-export const headingOf = (blocks: readonly Block[]): string | undefined =>
+export const headingOf = (blocks: readonly { text: string }[]): string | undefined =>
   /^## (.*)/.exec(blocks[0]?.text ?? '')?.[1]?.replace(/[`*]/g, '');
 
 /** Describes the pages of a lesson. The first page has no heading, so it gets the lesson's title. */

@@ -189,6 +189,7 @@ const goal = z
 const nodeCardKind = z.enum([
   'start',
   'vote',
+  'votes',
   'session',
   'lease',
   'members',
@@ -211,6 +212,8 @@ const scenario = z.strictObject({
   draws: z.array(nodeCardKind).optional(),
   /** How to draw a Raft cluster (drawings.ts). The other kinds of clusters always have the same drawing. */
   drawing: z.enum(['clients', 'majorities', 'rows']).optional(),
+  /** What a line below a Raft cluster keeps track of (watch.ts): the leaders, or the fate of one proposed command. */
+  watch: z.union([z.literal('leaders'), z.strictObject({ command: nonEmpty })]).optional(),
 });
 export type Scenario = z.infer<typeof scenario>;
 
@@ -233,10 +236,10 @@ const scenarioOverride = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:
 export type ScenarioOverride = z.infer<typeof scenarioOverride>;
 
 /** Maps parts of the cluster to their expected state, such as {"S1 S2": "follower, term 1"}. Only tests read it. */
-const assertions = z.record(nonEmpty, nonEmpty);
+export const assertions = z.record(nonEmpty, nonEmpty);
 
 /** One sentence of a story, which is a narrated animation. The sentence's text is in the lesson's Markdown. */
-const sentence = z.strictObject({
+export const sentenceSchema = z.strictObject({
   /** A prediction that the learner makes before the sentence plays. */
   expect: prediction.optional(),
   actions: z.array(nonEmpty).optional(),
@@ -244,10 +247,10 @@ const sentence = z.strictObject({
   until: z.int().min(1),
   shows: assertions.optional(),
 });
-export type Sentence = z.infer<typeof sentence>;
+export type Sentence = z.infer<typeof sentenceSchema>;
 
 export const scriptSchema = scenarioOverride.extend({
-  story: z.array(sentence).min(1).optional(),
+  story: z.array(sentenceSchema).min(1).optional(),
   shows: assertions.optional(),
 });
 

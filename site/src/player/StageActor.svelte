@@ -60,6 +60,11 @@
         {#if holds.item === 'hourglass'}
           <path class="glass" d="M-14 -20h28q0 14 -11 21q11 7 11 21h-28q0 -14 11 -21q-11 -7 -11 -21z" />
           <path class="failure" d="M-10 20l10 -11l10 11zM-6 -9h12l-6 7z" />
+        {:else if holds.item === 'ok'}
+          <g transform="rotate(-8)">
+            <rect class="receipt" x="-27" y="-22" width="58" height="46" rx="6" />
+            <text class="answer" x="2" y="12">ok</text>
+          </g>
         {:else}
           <path
             class="shackle"
@@ -132,10 +137,15 @@
     stroke: var(--ink);
     stroke-width: 6;
   }
-  .padlock {
+  .padlock,
+  .receipt {
     fill: var(--now);
     stroke: var(--ink);
     stroke-width: 2;
+  }
+  .answer {
+    fill: var(--on-now);
+    font-size: 32px;
   }
   .keyhole {
     fill: var(--on-now);

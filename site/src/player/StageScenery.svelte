@@ -1,5 +1,6 @@
 <script lang="ts">
   // Draws the parts of a lesson's scenery (scenery.ts) that lie below the nodes and the messages.
+  import StageActor from './StageActor.svelte';
   import type { Scenery } from './scenery.ts';
 
   let { scenery, radius }: { scenery: Scenery; radius: number } = $props();
@@ -19,6 +20,15 @@
   {#each scenery.rings ?? [] as { x, y }, i (i)}
     <circle cx={x} cy={y} r={1.6 * radius} />
   {/each}
+  {#each scenery.culprits ?? [] as box, i (i)}
+    <rect class="culprit" {...box} rx={box.width / 5} />
+  {/each}
+  {#if scenery.bystander}
+    {@const { at, actor } = scenery.bystander}
+    <g transform="translate({at.x} {at.y})">
+      <StageActor {actor} name="" note="" fontSize={0} t={0} />
+    </g>
+  {/if}
   {#each scenery.headings ?? [] as { at, text }, i (i)}
     <text class="heading" x={at.x} y={at.y + 4} aria-hidden="true">{text}</text>
   {/each}
@@ -68,6 +78,11 @@
     fill: var(--now-soft);
     stroke: var(--ink);
     stroke-width: 2.5;
+  }
+  .culprit {
+    fill: var(--broken-soft);
+    stroke: var(--broken);
+    stroke-width: 3;
   }
   .heading {
     fill: var(--quiet);

@@ -17,7 +17,7 @@ export interface Actor {
   /** The text below the node. It replaces the node's usual line of text. */
   caption?: string | undefined;
   /** The object at the node's left (-1) or right (1) side. */
-  holds?: { item: 'lock' | 'open-lock' | 'shared-lock' | 'hourglass'; side: number } | undefined;
+  holds?: { item: 'lock' | 'open-lock' | 'shared-lock' | 'hourglass' | 'ok'; side: number } | undefined;
 }
 
 /** A label at a fixed place. Without a colour, it is an alarm. */
@@ -41,6 +41,10 @@ export interface Scenery {
   /** The numbers above the columns of aligned logs. */
   headings?: { at: Point; text: string }[];
   tags?: Tag[];
+  /** Red frames around the servers or entries that an alarm is about. */
+  culprits?: Box[];
+  /** A client that isn't a node of the cluster. It stands for whoever has proposed a command. */
+  bystander?: { at: Point; actor: Actor };
 }
 
 /** The distance from an actor's centre to the object that it holds, in radii. */
@@ -48,15 +52,17 @@ export const ITEM_DISTANCE = 1.85;
 
 export const sceneryFontSize = ({ radius }: Layout): number => (radius < 25 ? 11.5 : 15);
 
-export function tagAt(layout: Layout, centre: Point, lines: string[], colour?: number): Tag {
-  const fontSize = sceneryFontSize(layout);
+export const tagAt = (layout: Layout, centre: Point, lines: string[], colour?: number): Tag =>
+  sizedTagAt(sceneryFontSize(layout), centre, lines, colour);
+
+export function sizedTagAt(fontSize: number, centre: Point, lines: string[], colour?: number): Tag {
   const width = Math.max(...lines.map((line) => textWidth(line, fontSize))) + fontSize;
   return { lines, fontSize, colour, box: boxAround(centre, width, (1.2 * lines.length + 0.7) * fontSize) };
 }
 
 /** Returns the boxes that the labels of messages and events must not cover. `notes` are the nodes' lines of text. */
 export function sceneryBoxes(layout: Layout, scenery: Scenery, notes: string[]): Box[] {
-  const { actors = [], tags = [], ghosts = [], headings = [] } = scenery;
+  const { actors = [], tags = [], ghosts = [], headings = [], bystander } = scenery;
   const size = sceneryFontSize(layout);
   const textBox = (at: Point, text: string): Box => boxAround(at, textWidth(text, size), size + 4);
 
@@ -75,6 +81,7 @@ export function sceneryBoxes(layout: Layout, scenery: Scenery, notes: string[]):
   });
   return [
     ...actorBoxes,
+    ...(bystander ? [boxAround(bystander.at, 5 * bystander.actor.radius, 2.2 * bystander.actor.radius)] : []),
     ...[...tags, ...ghosts].map((s) => s.box),
     ...headings.map((h) => textBox(h.at, h.text)),
   ];
