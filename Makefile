@@ -218,7 +218,7 @@ endif
 player: site/node_modules ## rebuild player.html, which grade embeds for its HTML replays
 	cd site && npm run player
 
-pictures: build site ## retake the screenshots for the README, the manual and link previews
+pictures: build site ## retake the screenshots for the README, the manual and link previews, and the article's stills
 	sh .ci/chromium
 	cd site && npm run --silent pictures
 

@@ -1,12 +1,13 @@
-// Takes the screenshots for the documentation: the HTML replays of planted bugs, and the lab page. `make pictures` takes
-// them all. To take only some, name them, as in `node tests/pictures.ts report lab-page`.
+// Takes the screenshots for the documentation: the HTML replays of planted bugs, the lab page, and the article's
+// stills. `make pictures` takes them all. To take only some, name them, as in `node tests/pictures.ts report stills`.
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { chromium, type Page } from 'playwright-core';
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
 import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './browser/coding.ts';
+import { ARTICLE_FOLDER, drawStills } from './stills.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 const names = process.argv.slice(2);
@@ -164,5 +165,14 @@ if (isWanted('lab-page.png')) {
     await page.screenshot({ path: `${root}docs/lab-page.png`, animations: 'disabled' });
   } finally {
     await site.close();
+  }
+}
+
+if (isWanted('stills')) {
+  const stills = await drawStills();
+  rmSync(`${ARTICLE_FOLDER}stills`, { recursive: true, force: true });
+  for (const [path, svg] of stills) {
+    mkdirSync(dirname(ARTICLE_FOLDER + path), { recursive: true });
+    writeFileSync(ARTICLE_FOLDER + path, svg);
   }
 }

@@ -157,6 +157,7 @@
     }
     small {
       display: inline;
+      margin-inline-end: 0.25em;
     }
     .remarks {
       font-size: 0.875rem;

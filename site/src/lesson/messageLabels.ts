@@ -159,6 +159,12 @@ function labelAppendEntriesReply(texts: Texts, sending: Sending): MessageLabel {
   const { index } = body;
 
   if (!body.reject) {
+    // If the setting `logCheck` is off, a follower accepts a request although its own entry has another term.
+    if (request && (termAt(sender, request.index) ?? request.logTerm) !== request.logTerm) {
+      const compares = [flight.from, flight.to].map((node) => ({ node, index: request.index }));
+      return { topic: 'mismatch', lines: m.uncheckedEntry(request.index), compares };
+    }
+
     const carries = request?.entryTerms.map((term, i) => ({ index: request.index + 1 + i, term })) ?? [];
     const commands = commandsText(texts, sender, index - carries.length + 1, index);
     if (commands) return { topic: 'stored', lines: [m.stored(commands)], carries };

@@ -18,6 +18,7 @@ const en = {
   stored: (commands: string) => `ok, I have ${commands}`,
   noEntry: (index: number) => `no: I have no index ${index}`,
   otherEntry: (index: number, term: number) => `no: my index ${index} is from term ${term}`,
+  uncheckedEntry: (index: number) => [`yes, I have index ${index}`, 'whatever its term is'],
   snapshot: (index: number) => `snapshot up to index ${index}`,
   snapshotReply: 'ok, I have the snapshot',
   voteForMe: (term: number) => `Vote for me in term ${term}?`,
@@ -81,7 +82,14 @@ const en = {
   clientWillSend: (command: string) => ['This client', `will send ${command}`],
   clientWaits: (command: string) => ['The client has no', `answer for ${command}`],
   clientHasOk: (command: string) => ['The client has', `an “ok” for ${command}`],
-  commandLost: (command: string, other: string) => [`But ${command} is lost!`, `${other} took its place`],
+  commandLost: (command: string, leader: string) => [
+    `But ${command} is lost!`,
+    `${leader} was elected without it`,
+  ],
+  committedLate: (command: string, term: number, leaderTerm: number) => [
+    `in term ${leaderTerm}, committed`,
+    `${command} from term ${term}`,
+  ],
   commandSkipped: (names: string, command: string, other: string) => [
     `But ${names} ran ${other}`,
     `instead of ${command}!`,
@@ -108,6 +116,7 @@ const zh: StageMessages = {
   stored: (commands) => `已写入 ${commands}`,
   noEntry: (index) => `拒绝：我没有索引 ${index}`,
   otherEntry: (index, term) => `拒绝：我的索引 ${index} 来自任期 ${term}`,
+  uncheckedEntry: (index) => [`我有索引 ${index}`, '任期就不管了'],
   snapshot: (index) => `快照（到索引 ${index}）`,
   snapshotReply: '已收到快照',
   voteForMe: (term) => `任期 ${term}，请投我一票`,
@@ -171,7 +180,8 @@ const zh: StageMessages = {
   clientWillSend: (command) => ['这个客户端', `将要发送 ${command}`],
   clientWaits: (command) => ['客户端还没有', `收到 ${command} 的答复`],
   clientHasOk: (command) => ['客户端收到了', `${command} 的“ok”`],
-  commandLost: (command, other) => [`可是 ${command} 丢了！`, `${other} 取代了它`],
+  commandLost: (command, leader) => [`可是 ${command} 丢了！`, `${leader} 没有它也当选了`],
+  committedLate: (command, term, leaderTerm) => [`在任期 ${leaderTerm} 提交了`, `任期 ${term} 的 ${command}`],
   commandSkipped: (names, command, other) => [`可 ${names} 执行的`, `是 ${other}，不是 ${command}！`],
 
   termKey: 'T1 = 任期 1',

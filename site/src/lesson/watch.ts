@@ -5,7 +5,7 @@ import { termColourIndex } from '../player/format.ts';
 import type { Box, Point } from '../player/geometry.ts';
 import type { Layout } from '../player/layout.ts';
 import { type ClusterState, leadersOf, type Model } from '../player/model.ts';
-import { type Actor, type Scenery, sizedTagAt, type Tag } from '../player/scenery.ts';
+import { type Actor, type Scenery, sizedTagAt, type Tag, tagAt } from '../player/scenery.ts';
 import { boxAround, ROW } from '../player/stageLayout.ts';
 import { alignedIndexes } from '../player/stageLog.ts';
 import { Kind } from '../player/trace.ts';
@@ -63,10 +63,14 @@ function drawLeaders({ model, state, layout, stage }: Frame): Drawing {
 
 /** What has become of a command that a server accepted. */
 interface Fate {
+  /** The server, and the place in its log. */
+  node: number;
   index: number;
   term: number;
   /** Whether that server has applied the command. This is the moment at which a service answers "ok". */
   answered: boolean;
+  /** The server's term at that moment. */
+  answerTerm: number;
   /** The servers that have applied another command at the same index, and that command. */
   dissenters: Map<number, string>;
 }
@@ -81,27 +85,42 @@ function fateOf({ model, state }: Frame, command: string): Fate | undefined {
   const { index, term, node } = response;
   const applies = records.filter((r) => r.kind === Kind.Apply && r.index === index);
   const others = applies.filter((r) => formatBytes(r.data) !== command);
+  const answer = applies.find((r) => r.node === node && !others.includes(r));
+  const lastStatus =
+    answer && records.findLast((r) => r.node === node && r.status && r.t <= answer.t)?.status;
   return {
+    node,
     index,
     term,
-    answered: applies.some((r) => r.node === node && !others.includes(r)),
+    answered: answer !== undefined,
+    answerTerm: lastStatus?.term ?? term,
     dissenters: new Map(others.map((r) => [r.node, formatBytes(r.data)])),
   };
 }
 
 /** Returns the alarm for a command that was answered with "ok", although some servers have applied another one. */
 function alarmLines({ model, state, stage }: Frame, command: string, fate: Fate): string[] {
-  const [other = ''] = fate.dissenters.values();
-  const [leader] = leadersOf(state, model.servers);
   // The newest leader decides what the logs will contain. As long as it has the command, the command isn't lost.
-  const leaderHasIt = leader !== undefined && termAt(state.nodes[leader]!, fate.index) === fate.term;
-  if (!leaderHasIt) return stage.commandLost(command, other);
+  const [leader] = leadersOf(state, model.servers);
+  if (leader !== undefined && termAt(state.nodes[leader]!, fate.index) !== fate.term)
+    return stage.commandLost(command, nodeName(model, leader));
+
+  const [other = ''] = fate.dissenters.values();
   const names = [...fate.dissenters.keys()].map((i) => nodeName(model, i));
   return stage.commandSkipped(stage.list(names), command, other);
 }
 
+/** Returns a tag next to the log of a server that answered only in a later term, which is the mistake of Figure 8. */
+function tagLateAnswer({ state, layout, stage }: Frame, command: string, fate: Fate): Tag[] {
+  if (layout.arrangement !== 'rows' || fate.answerTerm === fate.term) return [];
+  const { x, y } = layout.positions[fate.node]!;
+  const logsEnd = x + ROW.logStart + alignedIndexes(state.nodes, layout.logWidth).length * ROW.columnWidth;
+  const tag = tagAt(layout, { x: 0, y }, stage.committedLate(command, fate.term, fate.answerTerm));
+  return [{ ...tag, box: { ...tag.box, x: Math.min(logsEnd + 4, layout.width - tag.box.width) } }];
+}
+
 /** Returns frames around the entries that have taken the command's place. Only aligned logs get them. */
-function frameUsurpers({ state, layout }: Frame, { index, term }: Fate): Box[] {
+function frameReplacements({ state, layout }: Frame, { index, term }: Fate): Box[] {
   const column = alignedIndexes(state.nodes, layout.logWidth).indexOf(index);
   if (layout.arrangement !== 'rows' || column < 0) return [];
 
@@ -117,7 +136,7 @@ function frameUsurpers({ state, layout }: Frame, { index, term }: Fate): Box[] {
 function drawClient(frame: Frame, command: string): Drawing {
   const { layout, stage } = frame;
   const fate = fateOf(frame, command);
-  const isBetrayed = fate?.answered && fate.dissenters.size > 0;
+  const isBroken = fate?.answered && fate.dissenters.size > 0;
 
   // The line has three places: the client, what it knows, and the alarm. It shrinks to fit on a phone.
   const scale = Math.min(1, (layout.width * layout.zoom) / 440);
@@ -128,16 +147,17 @@ function drawClient(frame: Frame, command: string): Drawing {
     shape: 'person',
     radius: (21 * scale) / layout.zoom,
     colour: CLIENT_COLOUR,
-    status: isBetrayed ? 'stalled' : 'ready',
+    status: isBroken ? 'stalled' : 'ready',
     holds: fate?.answered ? { item: 'ok', side: 1 } : undefined,
   };
-  const bystander = { at: place(-185), actor };
+  const bystander = { at: place(-188), actor };
 
   let knowledge = stage.clientWillSend(command);
   if (fate) knowledge = fate.answered ? stage.clientHasOk(command) : stage.clientWaits(command);
-  const tags = [sizedTagAt(fontSize, place(-45), knowledge, CLIENT_COLOUR)];
-  if (!isBetrayed) return { bystander, tags };
+  const tags = [sizedTagAt(fontSize, place(-50), knowledge, CLIENT_COLOUR)];
+  if (!isBroken) return { bystander, tags };
 
-  tags.push(sizedTagAt(fontSize, place(115), alarmLines(frame, command, fate)));
-  return { bystander, tags, culprits: frameUsurpers(frame, fate) };
+  tags.push(sizedTagAt(fontSize, place(120), alarmLines(frame, command, fate)));
+  tags.push(...tagLateAnswer(frame, command, fate));
+  return { bystander, tags, culprits: frameReplacements(frame, fate) };
 }

@@ -1,12 +1,17 @@
 // Tests the article "Raft in 30 minutes" in the browser. tests/unit/article.test.ts checks what its figures show.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import type { Locator, Page, Request } from 'playwright-core';
+import { cases } from '../cases.ts';
+import { ARTICLE_FOLDER, drawStills } from '../stills.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite, serveSite } from './browser.ts';
 import { PHONE } from './pages.ts';
 
 const ARTICLE = 'lessons/short/';
+const LAPTOP = { width: 1366, height: 657 };
+const SMALL_PHONE = { width: 360, height: 640 };
 const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
 after(() => site.close());
 
@@ -17,13 +22,35 @@ async function showFigure(page: Page, id: string): Promise<Locator> {
   return figure;
 }
 
+/** Goes to the last sentence of a figure's variant, and waits for the closing sentence. */
+async function showEnding(figure: Locator): Promise<void> {
+  await figure.locator('ol:not([inert]) [data-step]').last().dispatchEvent('click');
+  await figure.locator('.variant.ended').waitFor();
+}
+
+/** Returns the number of px by which an element reaches under the website's header, or beyond the window's bottom. */
+const hiddenPixels = (element: Locator): Promise<number> =>
+  element.evaluate((e) => {
+    const { top, bottom } = e.getBoundingClientRect();
+    const headerBottom = document.querySelector('header')!.getBoundingClientRect().bottom;
+    return Math.round(Math.max(0, headerBottom - top) + Math.max(0, bottom - innerHeight));
+  });
+
 const heightOf = (page: Page): Promise<number> => page.locator('article').evaluate((e) => e.clientHeight);
 
-test('without JavaScript, the text, each step and the exercise are there', async (t) => {
+test('without JavaScript, the text, each still and step, and the exercise are there', async (t) => {
   const plain = await openSite({ javaScriptEnabled: false, viewport: PHONE });
   t.after(() => plain.close());
   const { page } = await plain.open(ARTICLE);
   assert.match(await page.innerText('#figure-8'), /Is the entry safe\?.*S4 overwrites b with c/s);
+  assert.match(await page.innerText('#figure-8'), /Turn this rule off.*holds an “ok” for b/s);
+  for (const image of await page.locator('#figure-8 img').all()) {
+    await image.scrollIntoViewIfNeeded();
+    const response = await page.request.get(new URL((await image.getAttribute('src'))!, page.url()).href);
+    assert.match(await response.text(), /^<svg/);
+  }
+  assert.equal(await page.locator('#figure-8 img:visible').count(), 2);
+  assert.equal(await findOverflow(page), '');
   assert.equal(await page.locator('.controls:visible').count(), 0);
   assert.equal(await page.getAttribute('.exercise a', 'href'), '/steps/#candidate');
 });
@@ -45,6 +72,9 @@ test('reading it all on a phone downloads at most 1.6 MB, and moves no text', as
     await figure.locator('.next').tap();
     await figure.locator('[data-step="2"][aria-current]').waitFor();
     assert.equal(await heightOf(page), height, id);
+    await figure.locator('.variant button').tap();
+    await showEnding(figure);
+    assert.equal(await heightOf(page), height, `the variant of ${id}`);
     assert.match(
       await figure.locator('[data-name=S0]').evaluate((e) => getComputedStyle(e).touchAction),
       /pan-y/,
@@ -62,6 +92,7 @@ test('reading it all on a phone downloads at most 1.6 MB, and moves no text', as
   const sizes = await Promise.all(requests.map((r) => r.sizes()));
   const bytes = sizes.reduce((sum, s) => sum + s.responseBodySize, 0);
   t.diagnostic(`${bytes} bytes`);
+  assert.ok(!requests.some((r) => r.url().includes('/stills/')), 'a still was downloaded');
   assert.ok(requests.some((r) => r.url().endsWith('.wasm')) && bytes <= 1_600_000);
   assert.deepEqual(errors, []);
 });
@@ -135,4 +166,85 @@ test('released links lead to their section or their task, and both themes are ac
 
   await page.goto(`${site.url}${ARTICLE}#task-king-maker`, { waitUntil: 'commit' });
   await page.waitForSelector('[data-of=king-maker]');
+});
+
+for (const viewport of cases([LAPTOP, SMALL_PHONE], [PHONE])) {
+  test(`the first cluster and each figure fit into ${viewport.width}×${viewport.height}`, async (t) => {
+    for (const path of [ARTICLE, `zh/${ARTICLE}`]) {
+      const { page } = await site.open(path);
+      t.after(() => page.close());
+      await page.setViewportSize(viewport);
+      assert.equal(
+        await hiddenPixels(page.locator('article > header figure')),
+        0,
+        `${path}: the first cluster`,
+      );
+
+      // A figure has the same size in all of its states. It is scrolled to as a link would do it.
+      for (const wrapper of await page.locator('.figure').all()) {
+        await wrapper.evaluate((e) => e.scrollIntoView());
+        const id = await wrapper.evaluate((e) => e.closest('section')!.id);
+        assert.equal(await hiddenPixels(wrapper.locator('figure')), 0, `${path}#${id}`);
+      }
+    }
+  });
+}
+
+test('the reader can crash the leader on the first screen', async (t) => {
+  const { page, errors } = await site.open(ARTICLE);
+  t.after(() => page.close());
+  await page.getByText('S0 leads. The others copy its log.').waitFor();
+  await page.getByRole('button', { name: 'Crash S0' }).press('Enter');
+  await page.getByRole('button', { name: 'Restart S0' }).waitFor();
+  assert.deepEqual(errors, []);
+});
+
+test('a link opens a figure with its rule off, and the keyboard turns the rule on again', async (t) => {
+  const { page, errors } = await site.open(`${ARTICLE}#figure-8-off`);
+  t.after(() => page.close());
+  const figure = page.locator('#figure-8 figure');
+  const rule = figure.getByRole('switch', { name: 'Count copies only for entries of your own term.' });
+  await figure.getByRole('switch', { checked: false }).waitFor();
+  await showEnding(figure);
+  await figure.getByText('But b is lost!').waitFor();
+  assert.match(await figure.locator('.remark').innerText(), /^The rule had kept S0 from promising too early/);
+  assert.deepEqual(await findAxeViolations(page, { where: '#figure-8', includeMinor: true }), []);
+
+  // With reduced motion, the figure stays at its last sentence.
+  await rule.press('Space');
+  await figure.getByText('answer for b').waitFor();
+  assert.equal(await figure.getByText('But b is lost!').count(), 0);
+  assert.equal(new URL(page.url()).hash, '#figure-8');
+
+  await page.locator('#summary a[href="#figure-8-off"]').click();
+  await figure.getByRole('switch', { checked: false }).waitFor();
+  assert.deepEqual(errors, []);
+});
+
+test('a switch and a task play by themselves up to their closing sentence', async (t) => {
+  const moving = await openSite({ serviceWorkers: 'block' });
+  t.after(() => moving.close());
+  const { page, errors } = await moving.open(ARTICLE);
+  const withSwitch = await showFigure(page, 'one-vote');
+  await withSwitch.locator('ol:not([inert]) [data-step="4"]').click();
+  await withSwitch.getByRole('switch').click();
+  await withSwitch.locator('[data-step="3"][aria-current]').waitFor();
+  await withSwitch.locator('.remark', { hasText: 'term 1 has two leaders' }).waitFor();
+
+  const withTask = await showFigure(page, 'elections');
+  await withTask.getByRole('button', { name: 'Find out' }).click();
+  await withTask.locator('.remark', { hasText: 'its ring was the shortest' }).waitFor();
+  await withTask.getByRole('button', { name: 'Undo' }).click();
+  await withTask.locator('[data-name=S3].leader').waitFor();
+  assert.deepEqual(errors, []);
+});
+
+test('the stills show what the live figures show', async () => {
+  const stills = [...(await drawStills())];
+  const stale = stills.filter(([path, svg]) => readFileSync(ARTICLE_FOLDER + path, 'utf8') !== svg);
+  assert.deepEqual(
+    stale.map(([path]) => path),
+    [],
+    'these stills are stale: run `make pictures`',
+  );
 });

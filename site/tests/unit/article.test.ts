@@ -1,9 +1,10 @@
 // Checks the article "Raft in 30 minutes" against the simulator, and what the lessons' drawings show in its figures.
 import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
 import { test } from 'node:test';
-import { ARTICLE_SECTIONS, buildFigure } from '../../src/lesson/article.ts';
+import { ARTICLE_SECTIONS, buildFigure, type Figure, type Telling } from '../../src/lesson/article.ts';
+import { parseArticle, ruleOffAnchor, sentencesOf } from '../../src/lesson/articleText.ts';
 import { drawScenery, layOutScenario } from '../../src/lesson/drawings.ts';
-import { parseSections, storiesIn } from '../../src/lesson/pages.ts';
 import { planSegments, totalDuration } from '../../src/lesson/storyTiming.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { newNode } from '../../src/player/model.ts';
@@ -11,28 +12,107 @@ import type { Scenery } from '../../src/player/scenery.ts';
 import { ROW } from '../../src/player/stageLayout.ts';
 import { alignedIndexes, alignLog } from '../../src/player/stageLog.ts';
 import { nodeNamesIn, readLabFile, readLesson } from './course.ts';
-import { Engine } from './engine.ts';
-import { findFalseClaims, recordScenario } from './storyClaims.ts';
+import { Engine, root } from './engine.ts';
+import { findFalseClaims, type Recording, recordScenario } from './storyClaims.ts';
 
 const WORDS_PER_MINUTE = 150;
 const engine = await Engine.load();
-const texts = ['en', 'zh'].map((lang) => readLabFile(`lessons/short/${lang}.md`));
-const ids = ARTICLE_SECTIONS.filter((s) => s.figure).map((s) => s.id);
+const LANGS = ['en', 'zh'];
+const texts = LANGS.map((lang) => readLabFile(`lessons/short/${lang}.md`));
+const figureTexts = texts.map((text) =>
+  parseArticle(text).flatMap((blocks) => blocks.flatMap((b) => b.figure ?? [])),
+);
 
-async function record(id: string) {
+/**
+ * Every figure. A row with a setting has a switch, and lists the alarms that the last picture shows when the rule is
+ * off. The other figures have a task.
+ */
+const FIGURES: [id: string, setting?: string, ...disaster: string[]][] = [
+  ['single-point-of-failure'],
+  ['split-brain'],
+  ['majorities', 'majority', 'But a is lost! S3 was elected without it'],
+  ['log'],
+  ['elections'],
+  ['one-vote', 'oneVote', '2 leaders in term 1!'],
+  ['saved-vote', 'persistence', '2 leaders in term 1!'],
+  ['split-votes', 'randomTimeouts', '6 elections, and no leader!'],
+  ['old-leader', 'majority', 'But a is lost! S3 was elected without it'],
+  ['diverging-logs', 'logCheck', 'But S1 ran c instead of d!'],
+  ['election-restriction', 'electionRestriction', 'But b is lost! S2 was elected without it'],
+  [
+    'figure-8',
+    'commitRule',
+    'But b is lost! S4 was elected without it',
+    'in term 3, committed b from term 1',
+  ],
+  ['commit-rule'],
+];
+
+function figureOf(id: string): Figure {
   const definition = ARTICLE_SECTIONS.find((s) => s.id === id)!.figure!;
-  const figure = buildFigure(definition, readLesson(definition.lesson));
-  return { ...figure, ...(await recordScenario(engine, figure.scenario)) };
+  return buildFigure(definition, readLesson(definition.lesson));
 }
 
+/** Plays a story, and returns its run together with the scenery at the end of each sentence. */
+async function play({ scenario, story }: Telling): Promise<Recording & { sceneries: Scenery[] }> {
+  const { model, claimsAt } = await recordScenario(engine, scenario);
+  const sceneries = story.map(({ until }) => {
+    const state = model.stateAfter(model.countAt(until * 1e6));
+    const layout = layOutScenario(scenario, model, state.cut, { width: 760, height: 500, inset: 0 });
+    return drawScenery(scenario, model, state, layout, 'en', true);
+  });
+  return { model, claimsAt, sceneries };
+}
+
+const sceneriesOf = async (id: string): Promise<Scenery[]> => (await play(figureOf(id).original)).sceneries;
+
+const alarmsIn = ({ tags = [] }: Scenery): string[] =>
+  tags.filter((t) => t.colour === undefined).map((t) => t.lines.join(' '));
+
 test('both texts follow the outline, and teach the words that the labs assume', () => {
+  const outline = ARTICLE_SECTIONS.map((s) => (s.figure ? [s.id] : []));
+  assert.deepEqual(
+    FIGURES.map(([id]) => id),
+    outline.flat(),
+  );
   for (const text of texts) {
     assert.deepEqual(
-      parseSections(text).map((blocks) => Object.keys(storiesIn(blocks))),
-      [[], ...ARTICLE_SECTIONS.map((s) => (s.figure ? [s.id] : []))],
+      parseArticle(text).map((blocks) => blocks.flatMap((b) => b.figure?.id ?? [])),
+      [[], ...outline],
     );
     for (const word of ['consensus', 'RPC', 'RequestVote', 'AppendEntries', 'Figure 2'])
       assert.ok(text.includes(word), word);
+    assert.doesNotMatch(text, /^::/m, 'GitHub would show a directive as text');
+  }
+});
+
+test('an image without its sentences is an error', () => {
+  assert.throws(
+    () => parseArticle('![A log](stills/en/log.svg)\n\nSome text.\n'),
+    /expected a list.*log\.svg/,
+  );
+});
+
+test('the summary links to each rule in its off position, also on GitHub', () => {
+  const rules = new Set(FIGURES.flatMap(([, setting]) => setting ?? []));
+  for (const text of texts) {
+    const targets = text.match(/(?<=^\|.*\]\(#)[\w-]+/gm)!;
+    const linkedRules = targets.map((anchor) => FIGURES.find(([id]) => ruleOffAnchor(id) === anchor)?.[1]);
+    assert.deepEqual(linkedRules, [...rules]);
+    for (const anchor of targets) assert.ok(text.includes(`<a id="${anchor}"></a>`), `no anchor ${anchor}`);
+  }
+});
+
+test('each figure and each switch has its still, and no still is left over', () => {
+  for (const [i, lang] of LANGS.entries()) {
+    const names = FIGURES.flatMap(([id, setting]) => (setting ? [id, ruleOffAnchor(id)] : [id]));
+    const wanted = names.map((name) => `stills/${lang}/${name}.svg`);
+    const shown = figureTexts[i]!.flatMap(({ still, variant }) =>
+      [still.path, variant.still?.path ?? []].flat(),
+    );
+    assert.deepEqual(shown, wanted);
+    const saved = globSync(`stills/${lang}/*`, { cwd: `${root}labs/lessons/short` });
+    assert.deepEqual(saved.sort(), wanted.sort(), 'run `make pictures`');
   }
 });
 
@@ -44,42 +124,79 @@ test('each of the twelve released pages leads to one section', () => {
   );
 });
 
-for (const id of ids) {
-  test(`${id}: the figure shows what its sentences say`, async () => {
-    const { story, claimsAt } = await record(id);
-    const [en, zh] = texts.map((text) => storiesIn(parseSections(text).flat())[id]!.map(nodeNamesIn));
-    assert.deepEqual(zh, en);
-    assert.equal(en!.length, story.length);
+/** Checks that both texts name the same nodes, and that the run shows what each sentence claims about them. */
+function checkSentences(id: string, isVariant: boolean, { story }: Telling, { claimsAt }: Recording): void {
+  const [en, zh] = figureTexts.map((all) =>
+    sentencesOf(all.find((f) => f.id === id)!, isVariant).map(nodeNamesIn),
+  );
+  assert.deepEqual(zh, en);
+  assert.equal(en!.length, story.length);
 
-    for (const [i, { until, shows = {} }] of story.entries()) {
-      assert.deepEqual(findFalseClaims(shows, claimsAt(until)), [], `sentence ${i + 1}`);
-      const subjects = nodeNamesIn(Object.keys(shows).join(' '));
-      for (const node of en![i]!)
-        assert.ok(subjects.includes(node), `sentence ${i + 1} has no claim about ${node}`);
-    }
+  for (const [i, { until, shows = {} }] of story.entries()) {
+    const where = `sentence ${i + 1} of the ${isVariant ? 'variant' : 'story'}`;
+    assert.deepEqual(findFalseClaims(shows, claimsAt(until)), [], where);
+    const subjects = nodeNamesIn(Object.keys(shows).join(' '));
+    for (const node of en![i]!) assert.ok(subjects.includes(node), `${where} has no claim about ${node}`);
+  }
+}
+
+for (const [id, setting, ...disaster] of FIGURES) {
+  test(`${id}: ${setting ? `only without ${setting} does the story end in a disaster` : 'the story and its task are true'}`, async () => {
+    const figure = figureOf(id);
+    assert.equal(figure.setting, setting);
+    for (const all of figureTexts) assert.equal(all.find((f) => f.id === id)!.variant.shared, figure.shared);
+
+    const original = await play(figure.original);
+    const variant = await play(figure.variant);
+    checkSentences(id, false, figure.original, original);
+    checkSentences(id, true, figure.variant, variant);
+    assert.deepEqual(alarmsIn(variant.sceneries.at(-1)!), disaster);
+    if (!setting) return;
+
+    assert.deepEqual(figure.variant.scenario.actions, figure.original.scenario.actions);
+    assert.deepEqual(original.sceneries.flatMap(alarmsIn), [], 'the alarms with the rule on');
+    // The simulator's own checker must agree with the pictures. Equal timeouts only stop the progress.
+    const isViolated = ({ model }: Recording): boolean => model.marks.some((k) => k.kind === 'broken');
+    assert.equal(isViolated(original), false, 'a safety violation with the rule on');
+    assert.equal(isViolated(variant), setting !== 'randomTimeouts', 'a safety violation with the rule off');
   });
 }
 
-test('reading the article and watching its figures takes at most 30 minutes', async (t) => {
-  let minutes = texts[0]!.match(/\S*\w\S*/g)!.length / WORDS_PER_MINUTE;
-  for (const id of ids) {
-    const { model, story, startMs } = await record(id);
-    const times = [startMs, ...story.map((s) => s.until)].map((ms) => ms * 1e6);
-    minutes += totalDuration(story.flatMap((_, i) => planSegments(model, times[i]!, times[i + 1]!))) / 60_000;
+test('reading the article, and watching each figure with its switch or task, takes at most 30 minutes', async (t) => {
+  // The website shows neither the images' descriptions nor the anchors.
+  const shownText = texts[0]!.replace(/!\[.*|<a .*?<\/a>/g, '');
+  let minutes = shownText.match(/\S*\w\S*/g)!.length / WORDS_PER_MINUTE;
+  for (const [id] of FIGURES) {
+    const { original, variant, shared, startMs } = figureOf(id);
+    // A variant starts playing after the sentences that it shares with the story.
+    for (const telling of [original, variant]) {
+      const { model } = await play(telling);
+      const times = [startMs, ...telling.story.map((s) => s.until)].map((ms) => ms * 1e6);
+      const sentences = telling.story.map((_, i) => planSegments(model, times[i]!, times[i + 1]!));
+      minutes += totalDuration(sentences.slice(telling === variant ? shared : 0).flat()) / 60_000;
+    }
   }
   t.diagnostic(`${minutes.toFixed(1)} minutes`);
-  assert.ok(minutes <= 30);
+  assert.ok(minutes <= 30, `${minutes.toFixed(1)} minutes`);
 });
 
-/** Returns the scenery at the end of each sentence of a figure. */
-async function sceneriesOf(id: string): Promise<Scenery[]> {
-  const { scenario, model, story } = await record(id);
-  return story.map(({ until }) => {
-    const state = model.stateAfter(model.countAt(until * 1e6));
-    const layout = layOutScenario(scenario, model, state.cut, { width: 760, height: 500, inset: 0 });
-    return drawScenery(scenario, model, state, layout, 'en', true);
-  });
-}
+test('the voter’s card tells a second vote from a forgotten one', async () => {
+  const cardOf = async (id: string, telling: 'original' | 'variant', voter: string): Promise<string[]> => {
+    const chosen = figureOf(id)[telling];
+    const { claimsAt } = await play(chosen);
+    return claimsAt(chosen.story.at(-1)!.until)[voter]!.filter((claim) => claim.includes(': '));
+  };
+  assert.deepEqual(await cardOf('one-vote', 'variant', 'S0'), ['voted for: S1', 'and also for: S2']);
+  assert.deepEqual(await cardOf('saved-vote', 'original', 'S2'), [
+    'voted for: S0',
+    'after a restart: remembers it',
+  ]);
+  assert.deepEqual(await cardOf('saved-vote', 'variant', 'S2'), [
+    'voted for: S0',
+    'after a restart: forgot it',
+    'and also for: S1',
+  ]);
+});
 
 test('the work goes on without a worker, and stops without the master', async () => {
   const statuses = (await sceneriesOf('single-point-of-failure')).map((s) =>
@@ -105,7 +222,7 @@ test('two majorities are drawn with the server that they share', async () => {
   const { tags, areas } = (await sceneriesOf('majorities')).at(-1)!;
   assert.deepEqual(
     tags!.map((t) => t.lines.join(' ')),
-    ['majority stored a', 'majority elected S2', 'S2: in both majorities'],
+    ['majority stored a', 'majority elected S2', 'S2: in both majorities', 'The client has an “ok” for a'],
   );
   assert.deepEqual(
     areas!.map((a) => a.corners.length),
