@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Locator } from 'playwright-core';
 import { parseArticle, STILL_SIZE } from '../src/lesson/articleText.ts';
+import { textWidth } from '../src/player/stageLayout.ts';
 import { openSite } from './browser/browser.ts';
 
 export const ARTICLE_FOLDER = fileURLToPath(new URL('../../labs/lessons/short/', import.meta.url));
@@ -51,8 +52,20 @@ async function drawEnding(figure: Locator): Promise<string> {
   await figure.locator('.node .name').first().waitFor();
   // A real click would leave the pointer on the sentence, which may highlight a server.
   await figure.locator('ol:not([inert]) [data-step]').last().dispatchEvent('click');
-  return figure.locator('.stage > svg').evaluate(copySvg, STILL_SIZE);
+  return fitTexts(await figure.locator('.stage > svg').evaluate(copySvg, STILL_SIZE));
 }
+
+/**
+ * An image can't load the website's font, and the system's font may be too wide for the boxes around the texts. So
+ * each long text gets a fixed width, a little below the one that the stage has reserved for it. Chinese characters have
+ * the same width in every font.
+ */
+const fitTexts = (svg: string): string =>
+  svg.replace(/ data-size="([\d.]+)">([^<]*)/g, (_, size: string, text: string) => {
+    if (text.length < 9 || /\p{Script=Han}/u.test(text)) return `>${text}`;
+    const width = (0.93 * textWidth(text, Number(size))).toFixed(1);
+    return ` textLength="${width}" lengthAdjust="spacingAndGlyphs">${text}`;
+  });
 
 /** Runs in the page. Returns the source of an SVG element, with its computed styles as attributes. */
 async function copySvg(svg: SVGSVGElement, size: typeof STILL_SIZE): Promise<string> {
@@ -92,6 +105,7 @@ async function copySvg(svg: SVGSVGElement, size: typeof STILL_SIZE): Promise<str
     ]);
     if (!attributes['transform'] && computed.transform !== 'none')
       attributes['transform'] = round(computed.transform);
+    if (e.tagName === 'text' && !attributes['textLength']) attributes['data-size'] = style['font-size'];
     // The page's IDs depend on how many figures were drawn before. A stage has only one clipping path.
     if (e.tagName === 'clipPath') attributes['id'] = 'land';
     if (e.hasAttribute('clip-path')) attributes['clip-path'] = 'url(#land)';
