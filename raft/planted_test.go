@@ -218,8 +218,8 @@ var bugs = []bug{
 	},
 	{
 		number: 25, name: "skips the consistency check for heartbeats", file: "replication.go",
-		old: `	if !s.mayAppendAfter(prev) {`,
-		new: `	if !s.mayAppendAfter(prev) && !(planted == 25 && len(entries) == 0) && !(planted == 28 && prev.Index > s.log.last()) {`,
+		old: `	if !s.log.matches(prev) && !s.ignoresTermOf(prev) {`,
+		new: `	if !s.log.matches(prev) && !(planted == 25 && len(entries) == 0) && !(planted == 28 && prev.Index > s.log.last()) {`,
 	},
 	{
 		number: 26, name: "every AppendEntries truncates the log", file: "replication.go",

@@ -164,13 +164,10 @@ func (s *Server) acceptLeader(lead ID) {
 	s.leaderContact = s.now
 }
 
-// mayAppendAfter implements the consistency check: the follower must have the
-// entry that precedes the new ones in the leader's log (section 5.3).
-func (s *Server) mayAppendAfter(prev position) bool {
-	if s.cfg.Unsafe.ConsistencyCheck {
-		return prev.Index <= s.log.last()
-	}
-	return s.log.matches(prev)
+// ignoresTermOf reports whether Config.Unsafe lets any entry at prev.Index pass the
+// consistency check (section 5.3). The entry must exist, or the log would get a gap.
+func (s *Server) ignoresTermOf(prev position) bool {
+	return s.cfg.Unsafe.ConsistencyCheck && prev.Index <= s.log.last()
 }
 
 // onAppendEntries implements the receiver's side of AppendEntries (Figure 2).
@@ -187,7 +184,7 @@ func (s *Server) onAppendEntries(m *Message) error {
 		prev = s.log.base
 	}
 
-	if !s.mayAppendAfter(prev) {
+	if !s.log.matches(prev) && !s.ignoresTermOf(prev) {
 		// Tell the leader the last position at which the logs can still match.
 		hint := s.log.lastAtMost(prev.Index-1, prev.Term)
 		s.reply(m, Message{Kind: AppendEntriesReply, Reject: true, Index: m.Index,

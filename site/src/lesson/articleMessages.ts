@@ -39,7 +39,7 @@ const zh: typeof en = {
   rule: '规则',
   on: '开',
   off: '关',
-  whileOn: '为什么需要这条规则？把它关掉，再看一遍同样的故事。',
+  whileOn: '为什么需要它？关掉它，再看一遍同样的故事。',
   whileOff: '服务器的遭遇完全相同，只是它们不再遵守这条规则。',
   findOut: '揭晓',
   undoTask: '还原',
