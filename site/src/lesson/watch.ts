@@ -139,7 +139,7 @@ function drawClient(frame: Frame, command: string): Drawing {
   const isBroken = fate?.answered && fate.dissenters.size > 0;
 
   // The line has three places: the client, what it knows, and the alarm. It shrinks to fit on a phone.
-  const scale = Math.min(1, (layout.width * layout.zoom) / 440);
+  const scale = Math.min(1, (layout.width * layout.zoom) / 460);
   const place = (px: number): Point => pointInLine(layout, px * scale);
   const fontSize = (14.5 * scale) / layout.zoom;
 
