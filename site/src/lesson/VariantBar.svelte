@@ -1,6 +1,6 @@
 <script lang="ts">
   // The bar at the bottom of an article's figure. It has a switch for one of Raft's rules, or a task's question with a
-  // button. Next to that is a hint, which gives way to the closing sentence when the variant has played to its end.
+  // button. Next to that is a hint. The closing sentence replaces it when the variant has played to its end.
   import type { Lang } from '../base/lang.ts';
   import { articleMessages } from './articleMessages.ts';
   import type { VariantText } from './articleText.ts';

@@ -1,6 +1,6 @@
 // Loads labs/lessons into an Astro content collection when the site is built. There is one entry for each lesson and
 // language, such as "03-majority/en". It contains the front matter, the rendered pages and lesson.json. The
-// article's text has no lesson.json, and figures in place of directives.
+// article's text has no lesson.json, and it contains figures instead of directives.
 
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';

@@ -43,7 +43,7 @@ export interface Scenery {
   tags?: Tag[];
   /** Red frames around the servers or entries that an alarm is about. */
   culprits?: Box[];
-  /** A client that isn't a node of the cluster. It stands for whoever has proposed a command. */
+  /** A client that isn't a node of the cluster. It represents the sender of a proposed command. */
   bystander?: { at: Point; actor: Actor };
 }
 

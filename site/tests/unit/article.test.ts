@@ -141,7 +141,10 @@ function checkSentences(id: string, isVariant: boolean, { story }: Telling, { cl
 }
 
 for (const [id, setting, ...disaster] of FIGURES) {
-  test(`${id}: ${setting ? `only without ${setting} does the story end in a disaster` : 'the story and its task are true'}`, async () => {
+  const claim = setting
+    ? `the story ends in a disaster only without ${setting}`
+    : 'the story and its task are true';
+  test(`${id}: ${claim}`, async () => {
     const figure = figureOf(id);
     assert.equal(figure.setting, setting);
     for (const all of figureTexts) assert.equal(all.find((f) => f.id === id)!.variant.shared, figure.shared);
