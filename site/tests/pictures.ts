@@ -1,10 +1,6 @@
-<<<<<<< HEAD
-// Takes the screenshots for the documentation: a report in a terminal, the HTML replays of planted bugs, and the lab
-// page. `make pictures` takes them all. To take only some, name them, as in `node tests/pictures.ts report lab-page`.
-=======
-// Takes the screenshots for the documentation: the HTML replays of planted bugs, the lab page, and the article's
-// stills. `make pictures` takes them all. To take only some, name them, as in `node tests/pictures.ts report stills`.
->>>>>>> article
+// Takes the screenshots for the documentation: a report in a terminal, the HTML replays of planted bugs, the lab page,
+// and the article's stills. `make pictures` takes them all. To take only some, name them, as in
+// `node tests/pictures.ts report stills`.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,11 +8,8 @@ import { basename, dirname } from 'node:path';
 import { chromium, type Page } from 'playwright-core';
 import { EXECUTABLE, FLAGS, openSite } from './browser/browser.ts';
 import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './browser/coding.ts';
-<<<<<<< HEAD
-import { photographTerminal } from './terminal.ts';
-=======
 import { ARTICLE_FOLDER, drawStills } from './stills.ts';
->>>>>>> article
+import { photographTerminal } from './terminal.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 const names = process.argv.slice(2);
