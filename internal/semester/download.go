@@ -1,0 +1,139 @@
+package semester
+
+// This file turns the folder of a download into the arguments that an instructor would pass to "grade batch" by hand.
+
+import (
+	"bytes"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// A Download is a folder with the submissions that the instructor fetched at one time, and the tables that describe
+// them.
+type Download struct {
+	Name   string
+	Dir    string
+	Tables []string
+
+	code []entry // the archives, the folders, and the files that an LMS named after students
+}
+
+// gradescopeMetadata lists the students of an unpacked export from Gradescope.
+const gradescopeMetadata = "submission_metadata.yml"
+
+// isClassName matches the names that Canvas, GitHub Classroom and Classroom 50 give to the submissions of a class.
+var isClassName = regexp.MustCompile(`(?i)^(submissions|.+-submissions|.+_submissions_[\d_T]+)$`).MatchString
+
+func (c *Course) readDownload(dir entry) (*Download, error) {
+	if isEmpty(dir.path) {
+		return nil, ErrEmpty(dir.path)
+	}
+	entries, err := c.list(dir.path)
+	if err != nil {
+		return nil, err
+	}
+
+	d := &Download{Name: dir.name, Dir: dir.path}
+	for _, e := range entries {
+		switch {
+		case e.isDir && isEmpty(e.path):
+			return nil, ErrEmpty(e.path)
+		case !e.isDir && isLFSPointer(e.path):
+			return nil, errLFS(e.path)
+		case !e.isDir && isTable(e.name):
+			d.Tables = append(d.Tables, e.path)
+		case e.isDir, isArchive(e.name), isNamedByLMS(e.name), e.name == gradescopeMetadata:
+			d.code = append(d.code, e)
+		default:
+			return nil, errStray(e.path, i18n.New(
+				"the folder of a download contains only tables, archives and students' folders",
+				"一次下载的文件夹里只能有表格、压缩包和学生的文件夹"))
+		}
+	}
+	return d, nil
+}
+
+// Code returns the paths from which the download's submissions are read: its archives and folders of submissions, or
+// else the download's own folder. `named` has the paths of the submissions that its tables name, which are left out.
+func (d *Download) Code(named []string) ([]string, error) {
+	var paths []string
+	var class, student string // an example of each kind of entry
+	for _, e := range d.code {
+		if slices.ContainsFunc(named, func(path string) bool { return Contains(e.path, path) }) {
+			continue
+		}
+		paths = append(paths, e.path)
+		switch {
+		case e.isDir && isClassName(e.name), !e.isDir && IsClassArchive(e.path):
+			class = e.path
+		case e.isDir || !isArchive(e.name):
+			student = e.path
+		}
+	}
+
+	switch {
+	case student == "":
+		return paths, nil
+	case class != "":
+		return nil, i18n.Errorf(
+			"%s has the submissions of a class, and %s lies next to it. Move one of them into the folder of another download",
+			"%s 是全班的提交，而旁边还有 %s。请把其中一个移到另一次下载的文件夹里", class, student)
+	}
+	return []string{d.Dir}, nil
+}
+
+// CheckSubmission returns an error if the file or folder of a single student lacks code that the instructor's copy of
+// the course probably has. Grading it would give 0 points in a clone of the course, and more on the instructor's laptop.
+func CheckSubmission(path string) error {
+	var missing error
+	filepath.WalkDir(path, func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // the batch reports a submission that it can't read
+		case e.IsDir() && e.Name() == ".git":
+			return fs.SkipDir
+		case e.IsDir() && isEmpty(name):
+			missing = ErrEmpty(name)
+		case e.Type().IsRegular() && (filepath.Ext(name) == ".go" || isArchive(e.Name()) || isNamedByLMS(e.Name())):
+			missing = nil
+			if isLFSPointer(name) {
+				missing = errLFS(name)
+			}
+			return fs.SkipAll
+		}
+		return nil
+	})
+	return missing
+}
+
+// IsClassArchive reports whether a file has the name of an archive with the submissions of a class.
+func IsClassArchive(path string) bool {
+	name := filepath.Base(path)
+	return isArchive(name) && isClassName(lms.Single(name).ID)
+}
+
+// isLFSPointer reports whether a file is the placeholder that a checkout without Git LFS has instead of a large file.
+func isLFSPointer(path string) bool {
+	const start = "version https://git-lfs."
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	head, _ := io.ReadAll(io.LimitReader(f, int64(len(start)))) // whoever reads the file next reports the error
+	return bytes.Equal(head, []byte(start))
+}
+
+func errLFS(path string) error {
+	return i18n.Errorf("%s is only a pointer to a file in Git LFS. Fetch the file with git lfs pull",
+		"%s 只是指向 Git LFS 文件的指针。请用 git lfs pull 取回文件", path)
+}

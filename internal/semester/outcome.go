@@ -1,0 +1,167 @@
+package semester
+
+// This file defines the input and the output of a run on a course, and formats the output for the whole semester.
+
+import (
+	"bytes"
+	"encoding/csv"
+	"fmt"
+	"math"
+	"strconv"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// A Request holds the arguments for grading a course that batch.Options lacks.
+type Request struct {
+	Dir     string // the course folder
+	Formats []export.Format
+	Now     time.Time // decides which tests are still hidden from students, and affects no grade
+
+	// These three fields have the meaning that they have in batch.Course.
+	Confirm       []string
+	ReplaceGrades bool
+	ReplaceOnly   []string
+	// Lab limits the three fields above to the lab with this folder name. If it is "", they apply to all labs.
+	Lab string
+}
+
+// An Outcome is the result of grading a course.
+type Outcome struct {
+	Title    string        `json:"title,omitempty"`
+	Lang     string        `json:"-"`                 // the language of the files
+	Preview  bool          `json:"preview,omitempty"` // the grades are those that a regrade would give
+	Labs     []*LabOutcome `json:"labs"`              // in the order in which they use the free late days
+	Students []*Student    `json:"students"`          // sorted by ID
+	// Written lists the files in the course that the run changed, and SetAside those that it ignored because their names
+	// begin with "_". The paths are relative to the course.
+	Written  []string `json:"written,omitempty"`
+	SetAside []string `json:"setAside,omitempty"`
+}
+
+// A LabOutcome is the part of an Outcome that concerns one lab.
+type LabOutcome struct {
+	Name      string   `json:"name"`
+	Downloads []string `json:"downloads,omitempty"` // the oldest first
+	Started   bool     `json:"started"`             // the lab has submissions; otherwise nobody has a grade
+	// Compared is false if the lab's history has no earlier grades. Changes is then empty.
+	Compared  bool        `json:"compared"`
+	Changes   []Change    `json:"changes,omitempty"`
+	Questions []i18n.Text `json:"unresolved,omitempty"`
+	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
+}
+
+// A Change is the difference between a student's grade and the one in the lab's history. Nil stands for no grade.
+type Change struct {
+	Student string    `json:"student"`
+	Before  *float64  `json:"before"`
+	After   *float64  `json:"after"`
+	Reason  i18n.Text `json:"reason"`
+}
+
+// A Student is a row of the semester's table.
+type Student struct {
+	ID    string `json:"id"`
+	Name  string `json:"name,omitempty"`
+	Email string `json:"email,omitempty"`
+	// Grades has the final points by the lab's name. It lacks the labs in which the student has no grade.
+	Grades   map[string]float64 `json:"grades"`
+	FreeDays *int               `json:"freeDaysLeft,omitempty"` // nil if the course grants no free late days
+}
+
+// Table returns the semester's grades with a header row, a row for each student, and a column for each lab. `format`
+// formats points. A missing grade is an empty cell, and so is a total that lacks the grade of a started lab.
+func (o *Outcome) Table(format func(points float64) string) [][]string {
+	hasFreeDays := len(o.Students) > 0 && o.Students[0].FreeDays != nil
+	header := []string{"student", "name", "email"}
+	for _, lab := range o.Labs {
+		header = append(header, lab.Name)
+	}
+	header = append(header, "total")
+	if hasFreeDays {
+		header = append(header, "free days left")
+	}
+
+	rows := [][]string{header}
+	for _, s := range o.Students {
+		row := []string{s.ID, s.Name, s.Email}
+		sum, complete := 0.0, len(s.Grades) > 0
+		for _, lab := range o.Labs {
+			points, graded := s.Grades[lab.Name]
+			row = append(row, cellIf(graded, format(points)))
+			sum += points
+			complete = complete && (graded || !lab.Started)
+		}
+		row = append(row, cellIf(complete, format(sum)))
+		if hasFreeDays {
+			row = append(row, strconv.Itoa(*s.FreeDays))
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+func cellIf(known bool, text string) string {
+	if !known {
+		return ""
+	}
+	return text
+}
+
+// CSV returns the contents of GradesFile. Like the grades.csv of a lab, it has four decimals.
+func (o *Outcome) CSV() []byte {
+	rows := o.Table(func(points float64) string { return formatRounded(points, 1e4) })
+	for _, row := range rows {
+		for i, cell := range row {
+			row[i] = table.Safe(cell)
+		}
+	}
+	var b bytes.Buffer
+	csv.NewWriter(&b).WriteAll(rows) // writing to a buffer can't fail
+	return b.Bytes()
+}
+
+func formatRounded(points, scale float64) string {
+	return strconv.FormatFloat(math.Round(points*scale)/scale, 'f', -1, 64)
+}
+
+// Questions returns the open questions of all labs, each with the name of its lab.
+func (o *Outcome) Questions() (all []i18n.Text) {
+	for _, lab := range o.Labs {
+		for _, q := range lab.Questions {
+			all = append(all, i18n.Sprintf("%s: %v", "%s：%v", lab.Name, q))
+		}
+	}
+	return all
+}
+
+// Remedies translates the advice in the open questions, which is written for a single lab, into edits of a course.
+func Remedies() i18n.Text {
+	return i18n.New(
+		"In a course, you pass a file by saving it in the lab's folder or next to its download. "+
+			"Instead of --withdraw, delete the file. Instead of --remove, delete the student from the roster.",
+		"在课程文件夹里，“给出”文件就是把它存进实验的文件夹，或放在对应的下载文件旁边。"+
+			"不要用 --withdraw，直接删除文件；不要用 --remove，直接从学生名单里删除该学生。")
+}
+
+// QuestionsText returns the contents of QuestionsFile, or nil if no question is open.
+func (o *Outcome) QuestionsText() []byte {
+	questions := o.Questions()
+	if questions == nil {
+		return nil
+	}
+	var b bytes.Buffer
+	for _, q := range questions {
+		fmt.Fprintln(&b, q.In(o.Lang))
+	}
+	fmt.Fprintf(&b, "\n%s\n", Remedies().In(o.Lang))
+	return b.Bytes()
+}
+
+// NotCompared explains why a lab has no list of changed grades.
+func (lab *LabOutcome) NotCompared() i18n.Text {
+	return i18n.Sprintf("%s/%s has no earlier grades to compare with.", "%s/%s 里没有之前的成绩可供比较。", lab.Name, HistoryFile)
+}

@@ -1,0 +1,99 @@
+package semester
+
+// This file marks the results folders of a course. Each run replaces their ledgers. The ledger of any other results
+// folder is the only record of its earlier attempts, so such a folder must never be taken over.
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// MarkerFile is in a course's results folder, and in its subfolder for each lab. The name isn't hidden, because CI
+// services leave hidden files out of their artifacts.
+const MarkerFile = "course.json"
+
+// CacheFolders are the subfolders of a lab's results whose files are named after their contents. They are valid for any
+// class, and are all that a run reuses.
+var CacheFolders = []string{"records", "submissions", "traces", "costs", "labs"}
+
+// A Marker is the content of MarkerFile.
+type Marker struct {
+	Course string   `json:"course"`         // the course folder, relative to the marked folder
+	Lab    string   `json:"lab,omitempty"`  // the lab's folder in the course; "" at the top of the results
+	Labs   []string `json:"labs,omitempty"` // at the top: the labs that have grades, in the semester's order
+}
+
+// ReadMarker returns the marker of a results folder, or nil if the folder doesn't belong to a course.
+func ReadMarker(dir string) *Marker {
+	var m Marker
+	data, err := os.ReadFile(filepath.Join(dir, MarkerFile))
+	if err != nil || json.Unmarshal(data, &m) != nil || m.Course == "" {
+		return nil
+	}
+	return &m
+}
+
+// CourseDir returns the path of the course whose results are in dir, the folder that contains the marker.
+func (m *Marker) CourseDir(dir string) string {
+	course := filepath.FromSlash(m.Course)
+	if filepath.IsAbs(course) {
+		return course
+	}
+	return filepath.Join(dir, course)
+}
+
+// CheckResults returns an error unless the folder `out` can take the results of a course.
+func CheckResults(course, out string) error {
+	top, _, _ := strings.Cut(Relative(course, out), "/")
+	insideLab := Contains(course, out) && exists(filepath.Join(course, top, CourseFile))
+	if Contains(out, course) || insideLab {
+		return i18n.Errorf("%s overlaps with the files of the course. Name another folder for the results, such as %s",
+			"%s 与课程的文件重叠。请为结果另选一个文件夹，例如 %s", out, filepath.Join(course, "results"))
+	}
+	if ReadMarker(out) != nil {
+		return nil
+	}
+
+	// A CI job may have restored only the labs' gradings from its cache.
+	return checkEntries(out, func(name string) bool {
+		return !slices.Contains(CacheFolders, name) && CheckLabResults(filepath.Join(out, name)) == nil
+	})
+}
+
+// CheckLabResults returns an error unless a course may rebuild the folder as the results of a lab.
+func CheckLabResults(dir string) error {
+	if ReadMarker(dir) != nil {
+		return nil
+	}
+	return checkEntries(dir, func(name string) bool { return slices.Contains(CacheFolders, name) })
+}
+
+// checkEntries returns an error if dir has a visible entry that isn't allowed. The folder needn't exist.
+func checkEntries(dir string, allowed func(name string) bool) error {
+	entries, err := os.ReadDir(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return errUnreadable(dir, err)
+	}
+	for _, e := range entries {
+		if !strings.HasPrefix(e.Name(), ".") && !allowed(e.Name()) {
+			return i18n.Errorf(
+				"%s is not the results folder of a course: it contains %s. A course replaces everything in its results, so name a new folder",
+				"%s 不是课程的结果文件夹，里面有 %s。课程会重写结果文件夹里的所有内容，所以请给出一个新文件夹", dir, e.Name())
+		}
+	}
+	return nil
+}
+
+// holdsResults reports whether dir, or a folder directly in it, is the results folder of a course.
+func holdsResults(dir string) bool {
+	inner, _ := fs.Glob(os.DirFS(dir), "*/"+MarkerFile) // the pattern is valid
+	return ReadMarker(dir) != nil ||
+		slices.ContainsFunc(inner, func(name string) bool { return ReadMarker(filepath.Join(dir, filepath.Dir(name))) != nil })
+}

@@ -1,0 +1,147 @@
+package semester
+
+// This file writes the Markdown summary of a run, which a CI job can show.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// maxSection limits the size of each section in bytes, because GitHub rejects a job's summary of more than 1 MiB.
+const maxSection = 240 << 10
+
+// Markdown returns the contents of SummaryFile, or of PreviewFile. What needs the instructor's attention comes first.
+func (o *Outcome) Markdown() []byte {
+	p := &page{lang: o.Lang}
+	p.WriteString("# " + escape(cmp.Or(o.Title, i18n.New("Grades", "成绩").In(o.Lang))) + "\n")
+	if o.Preview {
+		p.paragraph(i18n.New("This is a preview. To use these grades, run the same command with --regrade=accept.",
+			"这只是预览。要采用这些成绩，请用 --regrade=accept 再运行同一条命令。"))
+	} else {
+		o.writeQuestions(p)
+	}
+	o.writeChanges(p)
+
+	if o.Written != nil {
+		p.heading(i18n.New("Commit these files", "请提交（commit）这些文件"))
+		p.paragraph(i18n.New(
+			"The run changed them. They pin the versions, and record the grades that the next run compares with.",
+			"这次运行改动了它们。它们固定各项版本，并记录下次运行用来比较的成绩。"))
+		p.list(o.Written, "git status")
+	}
+	o.writeTable(p)
+	return []byte(p.String())
+}
+
+func (o *Outcome) writeQuestions(p *page) {
+	var items []string
+	for _, q := range o.Questions() {
+		items = append(items, q.In(o.Lang))
+	}
+	p.heading(i18n.Sprintf("Open questions: %d", "待解决的问题：%d 个", len(items)))
+	if items != nil {
+		p.list(items, QuestionsFile)
+		p.paragraph(Remedies())
+	}
+}
+
+func (o *Outcome) writeChanges(p *page) {
+	points := func(x *float64) i18n.Text {
+		if x == nil {
+			return i18n.New("no grade", "没有成绩")
+		}
+		return i18n.Verbatim(formatRounded(*x, 100))
+	}
+
+	var items []string
+	for _, lab := range o.Labs {
+		for _, c := range lab.Changes {
+			item := i18n.Sprintf("%s, %s: %v → %v (%v)", "%s，%s：%v → %v（%v）",
+				lab.Name, c.Student, points(c.Before), points(c.After), c.Reason)
+			items = append(items, item.In(o.Lang))
+		}
+	}
+	p.heading(i18n.Sprintf("Changed grades: %d", "改变的成绩：%d 个", len(items)))
+	p.list(items, "grade batch --json")
+	for _, lab := range o.Labs {
+		if lab.Started && !lab.Compared {
+			p.paragraph(lab.NotCompared())
+		}
+	}
+}
+
+func (o *Outcome) writeTable(p *page) {
+	p.heading(i18n.New("All grades", "全部成绩"))
+	var lines []string
+	for i, row := range o.Table(func(points float64) string { return formatRounded(points, 100) }) {
+		row = slices.Delete(row, 2, 3) // everyone who can read the job sees the page, so omit the email addresses
+		for k, cell := range row {
+			row[k] = escape(cell)
+		}
+		lines = append(lines, "| "+strings.Join(row, " | ")+" |")
+		if i == 0 {
+			lines = append(lines, "|---|---|"+strings.Repeat("--:|", len(row)-2))
+		}
+	}
+	p.lines(lines, GradesFile)
+
+	if o.SetAside != nil {
+		p.paragraph(i18n.Sprintf("Ignored: %s", "已忽略：%s", strings.Join(o.SetAside, ", ")))
+	}
+}
+
+// A page is a Markdown document under construction.
+type page struct {
+	strings.Builder
+	lang string
+}
+
+func (p *page) heading(t i18n.Text)   { p.WriteString("\n## " + t.In(p.lang) + "\n") }
+func (p *page) paragraph(t i18n.Text) { p.WriteString("\n" + escape(t.In(p.lang)) + "\n") }
+
+// list writes plain texts as a list. `complete` says where the reader finds the items that don't fit.
+func (p *page) list(items []string, complete string) {
+	var lines []string
+	for _, item := range items {
+		lines = append(lines, "- "+escape(item))
+	}
+	p.lines(lines, complete)
+}
+
+// lines writes a block of Markdown lines. If they exceed maxSection, it says how many it left out.
+func (p *page) lines(lines []string, complete string) {
+	if len(lines) > 0 {
+		p.WriteString("\n")
+	}
+	end := p.Len() + maxSection
+	for i, line := range lines {
+		if p.Len()+len(line) > end {
+			p.paragraph(i18n.Sprintf("%d more lines don't fit here. See %s.", "还有 %d 行放不下，请查看 %s。", len(lines)-i, complete))
+			return
+		}
+		p.WriteString(line + "\n")
+	}
+}
+
+// escape returns text as one line that Markdown shows literally. Students choose their names and file names, which must
+// not turn into links, images or mentions.
+func escape(text string) string {
+	var b strings.Builder
+	previous := ' '
+	for _, r := range text {
+		startsLink := (r == '/' && previous == ':') || (r == '.' && unicode.ToLower(previous) == 'w')
+		switch {
+		case unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r):
+			r = ' '
+		case startsLink || strings.ContainsRune("\\`*_[]<>#|~&@$!", r):
+			b.WriteByte('\\')
+		}
+		b.WriteRune(r)
+		previous = r
+	}
+	return b.String()
+}
