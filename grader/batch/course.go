@@ -92,14 +92,12 @@ type Course struct {
 	// outdated names of parts and tests.
 	Renamed []i18n.Text `toml:"-"`
 
-	rawSettings  coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
-	names        resolvedNames        // set by resolve
-	detectedYear string               // Spec.Year; set by inYear
-	zone         *time.Location       // nil without a TimeZone
-	deadlines    map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
-	file         *ledger.Course       // the file's path and text; nil unless ReadCourse read it
-	stored       *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
-	givenFiles   *Files               // the results folder's copy of the code that students started from, or nil
+	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
+	zone        *time.Location       // nil without a TimeZone
+	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
+	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
+	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
+	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
 }
 
 // bestAttempt is the value of Course.Attempts that lets the best attempt count instead of the last.
@@ -487,8 +485,9 @@ func isOutOfRange(x *float64, least, most float64) bool {
 }
 
 // gradesPart reports whether the course grades a part.
-func (c *Course) gradesPart(p *script.Part) bool {
-	return len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, func(name string) bool { return c.namesPart(name, p) })
+func (a *assignment) gradesPart(p *script.Part) bool {
+	parts := a.course.Parts
+	return len(parts) == 0 || slices.ContainsFunc(parts, func(name string) bool { return a.namesPart(name, p) })
 }
 
 // limits returns the course's limits, or the defaults.
@@ -531,12 +530,12 @@ func parseBytes(s string) (int64, error) {
 // Validate checks that the parts and tests that the course file names exist in the lab, and that no name depends on an
 // unknown course year. name is the course file's name, for error messages.
 func (c *Course) Validate(name string, lab *grader.Lab) error {
-	resolved := c.resolve(lab, false)
-	if err := resolved.validateNames(name, lab); err != nil {
+	a := c.assignmentFor(lab)
+	if err := a.validateNames(name); err != nil {
 		return err
 	}
 
-	for _, note := range resolved.names.notes {
+	for _, note := range a.names.notes {
 		if !slices.Contains(c.Renamed, note) {
 			c.Renamed = append(slices.Clip(c.Renamed), note)
 		}
@@ -544,19 +543,20 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	return nil
 }
 
-// validateNames implements Validate for a result of resolve.
-func (c *Course) validateNames(name string, lab *grader.Lab) error {
-	if err := c.names.ambiguous; err != nil {
+// validateNames implements Course.Validate.
+func (a *assignment) validateNames(name string) error {
+	lab := a.lab
+	if err := a.names.ambiguous; err != nil {
 		return &CourseError{File: name, Key: err.Key, Msg: err.Msg}
 	}
 
 	known := func(n string) bool {
 		for _, p := range lab.Parts {
-			if c.namesPart(n, p) {
+			if a.namesPart(n, p) {
 				return true
 			}
 			for _, t := range p.Tests {
-				if c.namesTest(n, t) {
+				if a.namesTest(n, t) {
 					return true
 				}
 			}
@@ -564,35 +564,35 @@ func (c *Course) validateNames(name string, lab *grader.Lab) error {
 		return false
 	}
 
-	for _, n := range c.Parts {
-		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.namesPart(n, p) }) {
+	for _, n := range a.course.Parts {
+		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return a.namesPart(n, p) }) {
 			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf(
 				"the lab %s has no part %q",
 				"实验 %s 没有部分 %q", lab.Name, n)}
 		}
 	}
 	if err := cmp.Or(
-		c.validateDeadlines(name, lab),
-		c.validatePatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
-		c.validatePatterns(name, "tests.drop", c.Tests.Drop, lab),
-		c.validatePatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
-		c.validatePatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
+		a.validateDeadlines(name),
+		a.validatePatterns(name, "feedback.hidden", a.course.Feedback.Hidden),
+		a.validatePatterns(name, "tests.drop", a.course.Tests.Drop),
+		a.validatePatterns(name, "tests.full_marks", a.course.Tests.FullMarks),
+		a.validatePatterns(name, "tests.enforce_advice", a.course.Tests.EnforceAdvice),
 	); err != nil {
 		return err
 	}
 
 	// Service.Model is "" in a lab that tests Raft itself, instead of a service on top of Raft.
-	if c.Raft.IsReference() && lab.Service.Model == "" {
+	if a.course.Raft.IsReference() && lab.Service.Model == "" {
 		return &CourseError{File: name, Key: "raft", Msg: i18n.Sprintf(
 			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",
 			"实验 %s 评的就是 Raft 本身。只有建立在 Raft 之上的实验（例如 kv）才能使用参考 Raft", lab.Name)}
 	}
-	for _, n := range slices.Sorted(maps.Keys(c.Points)) {
+	for _, n := range slices.Sorted(maps.Keys(a.course.Points)) {
 		if !known(n) {
 			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a test as part/test",
 				"实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}
 	}
-	return c.validateExtraTests(name, lab)
+	return a.validateExtraTests(name)
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 	_ "time/tzdata" // Windows and small containers have no time zones
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/policy"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -62,24 +61,24 @@ func (c *Course) readTime(when any) (time.Time, error) {
 
 // validateDeadlines checks the part names in the course file's settings "deadlines" and "attempts": each must be a
 // part of the lab. If any part has a separate deadline, it also checks that every graded part has a deadline.
-func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
-	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(c.deadlines))}
-	for id, s := range c.Students {
+func (a *assignment) validateDeadlines(file string) error {
+	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(a.course.deadlines))}
+	for id, s := range a.course.Students {
 		tables["students."+id+".deadlines"] = slices.Sorted(maps.Keys(s.deadlines))
 		tables["students."+id+".attempts"] = slices.Sorted(maps.Keys(s.Attempts))
 	}
 	for _, key := range slices.Sorted(maps.Keys(tables)) {
 		for _, name := range tables[key] {
-			if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.namesPart(name, p) }) {
+			if !slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool { return a.namesPart(name, p) }) {
 				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 					"the lab %s has no part %q",
-					"实验 %s 没有部分 %q", lab.Name, name)}
+					"实验 %s 没有部分 %q", a.lab.Name, name)}
 			}
 		}
 	}
 
-	for _, p := range withoutParts(lab, courselabs.AbsentParts(lab, c.year())).Parts {
-		if len(c.deadlines) > 0 && c.deadline(p).IsZero() && c.gradesPart(p) {
+	for _, p := range withoutParts(a.lab, courselabs.AbsentParts(a.lab, a.year.ofNames)).Parts {
+		if len(a.course.deadlines) > 0 && a.deadline(p).IsZero() && a.gradesPart(p) {
 			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
 				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
 		}
@@ -104,9 +103,9 @@ func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadline
 
 // timeForPart looks up p in a map from part names to times, first by its name and then by its aliases. It returns the
 // zero time if the part is missing.
-func (c *Course) timeForPart(times map[string]time.Time, p *script.Part) time.Time {
+func (a *assignment) timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
-		if t, ok := times[name]; ok && c.namesPart(name, p) {
+		if t, ok := times[name]; ok && a.namesPart(name, p) {
 			return t
 		}
 	}
@@ -114,8 +113,8 @@ func (c *Course) timeForPart(times map[string]time.Time, p *script.Part) time.Ti
 }
 
 // deadline returns a part's deadline without extensions, or zero if it has none.
-func (c *Course) deadline(p *script.Part) time.Time {
-	return cmp.Or(c.timeForPart(c.deadlines, p), c.Due.Time)
+func (a *assignment) deadline(p *script.Part) time.Time {
+	return cmp.Or(a.timeForPart(a.course.deadlines, p), a.course.Due.Time)
 }
 
 func laterTime(a, b time.Time) time.Time {

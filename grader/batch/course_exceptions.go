@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -108,15 +107,15 @@ func (c *Course) readExceptions() error {
 
 // validatePatterns checks that each pattern matches a test. Otherwise a typo would reveal a test that should be
 // hidden, or count a test that should be dropped.
-func (c *Course) validatePatterns(file, key string, patterns []string, lab *grader.Lab) error {
+func (a *assignment) validatePatterns(file, key string, patterns []string) error {
 	for _, pattern := range patterns {
-		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool {
+		if !slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool {
 			return slices.ContainsFunc(p.Tests,
-				func(t *script.Test) bool { return c.matchesTest([]string{pattern}, t) })
+				func(t *script.Test) bool { return a.matchesTest([]string{pattern}, t) })
 		}) {
 			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
-				"实验 %s 没有部分或测试 %q。部分请写 grade list 里的名称，测试请写成“部分/测试”", lab.Name, pattern)}
+				"实验 %s 没有部分或测试 %q。部分请写 grade list 里的名称，测试请写成“部分/测试”", a.lab.Name, pattern)}
 		}
 	}
 	return nil

@@ -143,7 +143,7 @@ points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
 	}
 
 	points := make(map[string]float64)
-	for _, x := range c.resolve(lab, false).score(lab, Entry{}, &Record{}).Tests {
+	for _, x := range c.assignmentFor(lab).score(lab, Entry{}, &Record{}).Tests {
 		points[x.Name] = x.Max
 	}
 	for name, want := range map[string]float64{"two_of_three": 0, "copies": 0, "votes_of_old_terms": 7} {

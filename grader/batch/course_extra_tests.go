@@ -24,18 +24,19 @@ const (
 
 // isAdvisory reports whether t costs no points because MIT's lab lacks it and the course file sets tests.further =
 // "advice".
-func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
-	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
+func (a *assignment) isAdvisory(lab *grader.Lab, t *script.Test) bool {
+	return a.course.Tests.Further == extraAdvice && !lab.InCourse(t, a.course.Profile)
 }
 
 // coursePoints returns the points of t if only MIT's tests count. The tests of one MIT part have equal shares of the
 // points of the lab's parts in which they are. For example, the eight tests of 3C share the 35 points of "persistence"
 // and "partition", even if the course grades only one of the two.
-func (c *Course) coursePoints(lab *grader.Lab, t *script.Test) float64 {
+func (a *assignment) coursePoints(lab *grader.Lab, t *script.Test) float64 {
+	year := a.course.Profile
 	points, tests := 0.0, 0
 	for _, p := range lab.Parts {
 		isShared := func(alias string) bool {
-			return t.Part.HasName(alias) && t.Part.AliasInEdition(alias, c.Profile) && p.AliasInEdition(alias, c.Profile)
+			return t.Part.HasName(alias) && t.Part.AliasInEdition(alias, year) && p.AliasInEdition(alias, year)
 		}
 		if p.Name != t.Part.Name && !slices.ContainsFunc(p.Aliases, isShared) {
 			continue
@@ -44,7 +45,7 @@ func (c *Course) coursePoints(lab *grader.Lab, t *script.Test) float64 {
 		partPoints, counted := 0.0, 0
 		for _, other := range p.Tests {
 			partPoints += other.Points
-			if !c.isAdvisory(lab, other) && other.Points > 0 {
+			if !a.isAdvisory(lab, other) && other.Points > 0 {
 				counted++
 			}
 		}
@@ -58,28 +59,28 @@ func (c *Course) coursePoints(lab *grader.Lab, t *script.Test) float64 {
 
 // validateExtraTests checks a course file that counts only MIT's tests. It returns an error if no test of the lab
 // would count, or if the setting "parts" or "points" names a part or test that would not count at all.
-func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
-	if c.Tests.Further != extraAdvice {
+func (a *assignment) validateExtraTests(file string) error {
+	if a.course.Tests.Further != extraAdvice {
 		return nil
 	}
 
 	var counted []*script.Test
-	for _, p := range lab.Parts {
-		tests := slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return c.isAdvisory(lab, t) })
+	for _, p := range a.lab.Parts {
+		tests := slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return a.isAdvisory(a.lab, t) })
 		counted = append(counted, tests...)
 	}
 	if len(counted) == 0 {
 		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
 			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or course year (edition), or remove this setting",
-			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或课程年份（edition），或删除这项设置", c.Profile, lab.Name)}
+			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或课程年份（edition），或删除这项设置", a.course.Profile, a.lab.Name)}
 	}
 
 	for _, list := range []struct {
 		key   string
 		names []string
-	}{{"parts", c.Parts}, {"points", slices.Sorted(maps.Keys(c.Points))}} {
+	}{{"parts", a.course.Parts}, {"points", slices.Sorted(maps.Keys(a.course.Points))}} {
 		for _, name := range list.names {
-			worthNothing := list.key == "points" && c.Points[name] == 0
+			worthNothing := list.key == "points" && a.course.Points[name] == 0
 			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
 				// The test t may have replaced an MIT test that was in another part. The setting "parts" may still
 				// name that old part.
@@ -87,7 +88,7 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
 					return true
 				}
-				return c.namesPart(name, t.Part) || c.namesTest(name, t)
+				return a.namesPart(name, t.Part) || a.namesTest(name, t)
 			}) {
 				continue
 			}
@@ -98,7 +99,7 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 				en = "%s has no test like %s"
 				zh = "%s 没有与 %s 对应的测试"
 			}
-			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, c.Profile, name).Add(i18n.New(
+			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, a.course.Profile, name).Add(i18n.New(
 				", and extra tests cost no points. Remove it here, or remove tests.further",
 				"，而额外测试不计分。请在这里删除它，或删除 tests.further"))}
 		}

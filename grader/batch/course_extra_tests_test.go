@@ -137,7 +137,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := course.resolve(lab, false).score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
+	g := course.assignmentFor(lab).score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
 	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Extra tests: \d+ of \d+\.`)
 
 	for _, secret := range []bool{true, false} {

@@ -1,8 +1,8 @@
 package batch
 
 // This file translates the names in a course file to the lab's own names for its parts and tests. MIT's names depend on
-// the course year: in the lab kvraft, 4A is the part "service" in 2024, but "rsm" in 2025. Course.resolve decides the
-// meaning of each name, and all other code looks it up with namesPart, matchesTest or testPoints.
+// the course year: in the lab kvraft, 4A is the part "service" in 2024, but "rsm" in 2025. The meaning of each name
+// is decided when the assignment is built. All other code looks it up with namesPart, matchesTest or testPoints.
 
 import (
 	"cmp"
@@ -25,9 +25,6 @@ type resolvedNames struct {
 	own map[string][]string
 	// points is Course.Points with the lab's own names as keys.
 	points map[string]float64
-	// legacy is set for a class that was graded with release 0.9 or earlier, and keeps its grades until a regrade. One
-	// of MIT's names then selects the parts of all years at once, and only an exact name selects a replaced test.
-	legacy bool
 
 	notes     []i18n.Text  // explanations of the names of replaced tests and of other course years
 	ambiguous *CourseError // the first name whose meaning is unknown, or nil
@@ -40,6 +37,14 @@ type nameUse struct{ setting, name string }
 func (u nameUse) part() string {
 	part, _, _ := strings.Cut(u.name, "/")
 	return part
+}
+
+// inParts returns the name once for each of the lab's parts, such as "agreement/backup" for "3B/backup".
+func (u nameUse) inParts(parts []string) (names []string) {
+	for _, part := range parts {
+		names = append(names, part+strings.TrimPrefix(u.name, u.part()))
+	}
+	return names
 }
 
 // nameUses lists all names of parts and tests in the course file.
@@ -74,53 +79,51 @@ func (c *Course) PartNames() (names []string) {
 	return names
 }
 
-// year returns the class's course year, configured or detected, or "" if it has none.
-func (c *Course) year() string { return cmp.Or(c.Profile, c.detectedYear) }
-
-// inYear returns a copy of c for a class with the given Spec.Year. Its names must be resolved again.
-func (c Course) inYear(detected string) *Course {
-	c.detectedYear = detected
-	return &c
+// A nameResolver collects the meanings of a course file's names in one lab and course year.
+type nameResolver struct {
+	course *Course
+	lab    *grader.Lab
+	year   string
+	names  resolvedNames
 }
 
-// resolve returns a copy of c that knows the meaning of its names in the lab. For `legacy`, see resolvedNames.
-func (c *Course) resolve(lab *grader.Lab, legacy bool) *Course {
-	resolved := *c
-	resolved.names = resolvedNames{own: make(map[string][]string), legacy: legacy}
-	for _, use := range c.nameUses() {
-		var own []string
-		for _, part := range resolved.resolvePart(lab, use) {
-			own = append(own, part+strings.TrimPrefix(use.name, use.part()))
-		}
-		resolved.names.own[use.name] = append(own, resolved.resolveReplaced(lab, use, own)...)
+// resolve returns the meanings of all names in the course file.
+func (r *nameResolver) resolve() resolvedNames {
+	own := make(map[string][]string)
+	for _, use := range r.course.nameUses() {
+		names := use.inParts(r.resolvePart(use))
+		own[use.name] = append(names, r.resolveReplaced(use, names)...)
 	}
+	r.names.own = own
+	r.names.points = r.course.pointsByOwnName(own)
+	return r.names
+}
 
-	resolved.names.points = make(map[string]float64)
+// pointsByOwnName returns c.Points with the lab's own names as keys. For `own`, see resolvedNames.
+func (c *Course) pointsByOwnName(own map[string][]string) map[string]float64 {
+	points := make(map[string]float64)
 	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
-		for _, own := range resolved.ownNames(name) {
-			resolved.names.points[own] = c.Points[name]
+		for _, ownName := range own[name] {
+			points[ownName] = c.Points[name]
 		}
 	}
-	return &resolved
+	return points
 }
 
 // resolvePart returns the lab's own names for use.part(). It returns a wildcard or an unknown name unchanged.
-func (c *Course) resolvePart(lab *grader.Lab, use nameUse) []string {
+func (r *nameResolver) resolvePart(use nameUse) []string {
+	c := r.course
 	name := use.part()
-	inAnyYear := courselabs.PartsInYear(lab, name, "")
-	switch {
-	case inAnyYear == nil:
+	if courselabs.PartsInYear(r.lab, name, "") == nil {
 		return []string{name}
-	case c.names.legacy:
-		return inAnyYear
 	}
 
-	parts, years := c.evidence().PartsNamed(lab, name, c.year())
+	parts, years := c.evidence().PartsNamed(r.lab, name, r.year)
 	if parts == nil {
-		c.names.ambiguous = cmp.Or(c.names.ambiguous, c.ambiguousNameError(lab, use, years))
+		r.names.ambiguous = cmp.Or(r.names.ambiguous, c.ambiguousNameError(r.lab, use, years))
 	}
 	if c.Profile != "" && !slices.Contains(years, c.Profile) {
-		c.names.notes = append(c.names.notes, i18n.Sprintf(
+		r.names.notes = append(r.names.notes, i18n.Sprintf(
 			"%s: %s has no part %s, so the name selects %s, as in other years. Check the name and the setting edition",
 			"%s：%s 没有 %s 部分，所以这个名称按其他年份的含义选择 %s。请检查这个名称和 edition 设置",
 			use.setting, c.Profile, name, strings.Join(parts, ", ")))
@@ -148,13 +151,13 @@ func (c *Course) ambiguousNameError(lab *grader.Lab, use nameUse, years []string
 
 // resolveReplaced returns the replaced tests that match one of the patterns, and adds a note for each. A pattern for a
 // whole part, such as "election/*", matches none, because a successor may be in another part.
-func (c *Course) resolveReplaced(lab *grader.Lab, use nameUse, patterns []string) (names []string) {
-	if c.names.legacy || strings.HasSuffix(use.name, "/*") {
+func (r *nameResolver) resolveReplaced(use nameUse, patterns []string) (names []string) {
+	if strings.HasSuffix(use.name, "/*") {
 		return nil
 	}
 
 	var tests []*script.Test
-	for _, p := range lab.ForEdition(c.year()).Parts {
+	for _, p := range r.lab.ForEdition(r.year).Parts {
 		tests = append(tests, p.Tests...)
 	}
 	for _, t := range tests {
@@ -162,7 +165,7 @@ func (c *Course) resolveReplaced(lab *grader.Lab, use nameUse, patterns []string
 			stillExists := func(other *script.Test) bool { return slices.Contains(other.Names(), old) }
 			if matchesAny(patterns, old) && !matchesAny(patterns, t.Names()...) && !slices.ContainsFunc(tests, stillExists) {
 				names = append(names, old)
-				c.names.notes = append(c.names.notes, replaced.Note(use.setting, old, t.Names()[0]))
+				r.names.notes = append(r.names.notes, replaced.Note(use.setting, old, t.Names()[0]))
 			}
 		}
 	}
@@ -180,9 +183,9 @@ func matchesAny(patterns []string, names ...string) bool {
 	return false
 }
 
-// ownNames returns the lab's own names for a name in the course file. c must be a result of resolve.
-func (c *Course) ownNames(name string) []string {
-	own, ok := c.names.own[name]
+// ownNames returns the lab's own names for a name in the course file.
+func (a *assignment) ownNames(name string) []string {
+	own, ok := a.names.own[name]
 	if !ok {
 		panic("batch: the course's name " + name + " was not resolved") // a guess could yield a wrong grade
 	}
@@ -190,32 +193,32 @@ func (c *Course) ownNames(name string) []string {
 }
 
 // namesPart reports whether a name in the course file stands for p.
-func (c *Course) namesPart(name string, p *script.Part) bool {
-	return slices.Contains(c.ownNames(name), p.Name)
+func (a *assignment) namesPart(name string, p *script.Part) bool {
+	return slices.Contains(a.ownNames(name), p.Name)
 }
 
 // namesTest reports whether a name in the course file stands for t. A pattern doesn't count.
-func (c *Course) namesTest(name string, t *script.Test) bool {
-	return !strings.ContainsAny(name, "*?[") && slices.ContainsFunc(c.ownNames(name), func(own string) bool {
+func (a *assignment) namesTest(name string, t *script.Test) bool {
+	return !strings.ContainsAny(name, "*?[") && slices.ContainsFunc(a.ownNames(name), func(own string) bool {
 		return slices.Contains(t.Names(), own) || slices.Contains(t.Replaces, own)
 	})
 }
 
 // matchesTest reports whether one of the course file's patterns matches a test or its part. If the test "a/x" was moved
 // to "b/x", it still matches the pattern "a/x", but not "a" or "a/*".
-func (c *Course) matchesTest(patterns []string, t *script.Test) bool {
+func (a *assignment) matchesTest(patterns []string, t *script.Test) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		names := t.Names()
 		if strings.HasSuffix(pattern, "/*") {
 			names = names[:1] // only the test's current name
 		}
-		own := c.ownNames(pattern)
+		own := a.ownNames(pattern)
 		isNamed := func(old string) bool { return slices.Contains(own, old) }
 		return matchesAny(own, append(names, t.Part.Name)...) || slices.ContainsFunc(t.Replaces, isNamed)
 	})
 }
 
 // testPoints returns the points that the course file gives to the single test t, and whether it gives any.
-func (c *Course) testPoints(t *script.Test) (points float64, ok bool) {
-	return replaced.Points(c.names.points, t.Names(), t.Replaces)
+func (a *assignment) testPoints(t *script.Test) (points float64, ok bool) {
+	return replaced.Points(a.names.points, t.Names(), t.Replaces)
 }

@@ -29,7 +29,7 @@ func mustOpenLab(t *testing.T, name string) *grader.Lab {
 	return lab
 }
 
-// validCourse parses, validates and resolves a course file.
+// validCourse parses and validates a course file.
 func validCourse(t *testing.T, lab *grader.Lab, text string) *Course {
 	t.Helper()
 	c, err := ParseCourse("grade.toml", []byte(text))
@@ -39,7 +39,7 @@ func validCourse(t *testing.T, lab *grader.Lab, text string) *Course {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
-	return c.resolve(lab, false)
+	return c
 }
 
 // emptyGrade returns the grade of a student who submitted nothing. It lists the course's tests and their points.
@@ -49,7 +49,7 @@ func emptyGrade(t *testing.T, lab *grader.Lab, c *Course) *Grade {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return c.score(lab.ForEdition(c.Profile), Entry{}, &Record{Spec: spec})
+	return c.assignmentFor(lab).score(lab.ForEdition(c.Profile), Entry{}, &Record{Spec: spec})
 }
 
 func TestCourseSelectsTheTestsOfTheCommandLine(t *testing.T) {
@@ -95,17 +95,18 @@ feedback.hidden = [%[2]q]
 tests.full_marks = ["%[2]s/*"]
 students.ada = {deadlines.%[2]s = 2026-10-03T00:00:00Z, reason = "ill"}`, edition.Name, name))
 	graded := emptyGrade(t, lab, c).Tests
+	a := c.assignmentFor(lab)
 
 	for _, p := range lab.ForEdition(edition.Name).Parts {
 		for _, test := range p.Tests {
 			want := slices.Contains(runs, grader.Run{Part: p.Name, Test: test.Name, Seed: 1})
 			for setting, got := range map[string]bool{
 				"parts":      slices.ContainsFunc(graded, func(g TestGrade) bool { return g.Part == p.Name && g.Name == test.Name }),
-				"deadlines":  c.deadline(p).Day() == 2,
-				"points":     c.pointsKey(p) == name,
-				"hidden":     c.matchesTest(c.Feedback.Hidden, test),
-				"full_marks": c.matchesTest(c.Tests.FullMarks, test),
-				"extension":  !c.timeForPart(c.Students["ada"].deadlines, p).IsZero(),
+				"deadlines":  a.deadline(p).Day() == 2,
+				"points":     a.pointsKey(p) == name,
+				"hidden":     a.matchesTest(c.Feedback.Hidden, test),
+				"full_marks": a.matchesTest(c.Tests.FullMarks, test),
+				"extension":  !a.timeForPart(c.Students["ada"].deadlines, p).IsZero(),
 			} {
 				if got != want {
 					t.Errorf("%s in %s selects %s: %t, want %t", name, setting, test.Names()[0], got, want)

@@ -126,11 +126,11 @@ func TestWhatStudentsMaySee(t *testing.T) {
 	}
 
 	c := &Course{Feedback: FeedbackRules{Hidden: []string{"persistence", "election/two_*"}}}
-	c = c.resolve(mustOpenLab(t, "raft"), false)
+	a := c.assignmentFor(mustOpenLab(t, "raft"))
 	for name, want := range map[[2]string]bool{
 		{"persistence", "x"}: true, {"election", "two_candidates"}: true, {"election", "initial"}: false, {"agreement", "two_x"}: false,
 	} {
-		if c.matchesTest(c.Feedback.Hidden, &script.Test{Part: &script.Part{Name: name[0]}, Name: name[1]}) != want {
+		if a.matchesTest(c.Feedback.Hidden, &script.Test{Part: &script.Part{Name: name[0]}, Name: name[1]}) != want {
 			t.Errorf("%v is hidden: %v", name, !want)
 		}
 	}

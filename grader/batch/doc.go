@@ -15,6 +15,7 @@
 //   - An attempt is a submission that a student or a team handed in at a certain time.
 //   - A grading builds and tests one submission. A record is its stored result.
 //   - A part is a group of a lab's tests, such as "election". Each part can have a separate deadline.
+//   - An assignment is what a class is graded on: a lab, a course year, and the course file's names and points.
 //   - An exception is a [students.NAME] table in the course file, such as an extension for one student.
 //
 // # Design
@@ -49,6 +50,11 @@
 //	course_names.go           translates names such as 4A to the lab's parts and tests
 //	course_renamed.go         accepts the former names of settings
 //	course_stored.go          keeps a copy of the course file in the results folder
+//
+// Combining the course file with a lab and a course year:
+//
+//	assignment.go             defines the assignment, and decides which year applies
+//	assignment_legacy.go      builds the assignment of a class whose names an earlier release misread
 //
 // Reading a command's arguments:
 //
@@ -106,7 +112,6 @@
 //	review_free_days.go       lists missing and outdated tables of late days
 //	review_imports.go         lists refused imports
 //	review_lowered.go         lists lowered grades
-//	review_names.go           lists grades that rest on an earlier release's reading of names
 //	review_settings.go        lists settings that have no effect
 //	review_tables.go          lists tables that have no effect
 //	review_withheld.go        lists failures that the sandbox may have caused

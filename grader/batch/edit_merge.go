@@ -47,9 +47,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 	var others []*folder
 	var logs []ledger.Log
 	var imported ledger.Log
-	spec := old.spec
-	first := s.dir
-	firstIsLegacy := old.log.HasLegacyNames()
+	first := old // the first folder with results, whose settings all others must have
 	empty := len(old.log) == 0
 	home := absolutePath(s.dir)
 	knownPath := old.log.Paths(home)
@@ -62,27 +60,22 @@ func Merge(s *Store, dirs []string) (int, error) {
 			return 0, err
 		}
 
-		if spec == nil {
-			spec = other.spec
-			first = dir
-			firstIsLegacy = other.log.HasLegacyNames()
+		if first.spec == nil {
+			first = other
 		}
-		a, b := spec.settings(), other.spec.settings()
+		a, b := first.spec.settings(), other.spec.settings()
 		b.Rules = a.Rules // each result keeps its rules for points, and review.checkRules warns if they differ
 		if other.suitsYear(a.Year) {
 			b.Year = a.Year
 		}
-		if !slices.Equal(a.Parts, b.Parts) && firstIsLegacy && !other.log.HasLegacyNames() {
-			return 0, i18n.Errorf(
-				"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %[1]s --regrade=accept",
-				"%s 评分的部分与 %s 不同，当初的版本可能误解了这些部分的名称。请先重新评分：grade batch --out %[1]s --regrade=accept",
-				first, dir)
+		if err := first.checkMisreadParts(other); err != nil {
+			return 0, err
 		}
 		if a.Key("") != b.Key("") {
 			return 0, i18n.Errorf(
 				"%s was graded differently from the other folders. Differences: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
-				dir, i18n.Join(a.changes(&b), comma), dir, first)
+				dir, i18n.Join(a.changes(&b), comma), dir, first.store.dir)
 		}
 
 		others = append(others, other)
@@ -94,7 +87,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 
 	log := old.log.Embed(ledger.Entry{Home: home}, imported, time.Now())
 	n := 0
-	wanted := referencedHashes(log, spec)
+	wanted := referencedHashes(log, first.spec)
 	for _, other := range others {
 		added, err := s.copyFiles(other.store, wanted)
 		n += added

@@ -48,7 +48,6 @@ type GradeBook struct {
 
 	folder    *folder                   // nil in a grade book that was read from JSON
 	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
-	year      string                    // the class's course year, or else the result of legacyYear
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
 }
 
@@ -73,17 +72,16 @@ func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 	}
 
 	b := f.gradeBook(lab)
-	if err := f.course.names.ambiguous; err != nil {
+	if err := f.assignment.names.ambiguous; err != nil {
 		return nil, err
 	}
 	return b, nil
 }
 
-// gradeBook computes the grades of all enrolled students. It also sets f.lab, and resolves the names of f.course. It
-// writes no files.
+// gradeBook computes the grades of all enrolled students. It opens f.assignment if necessary, and writes no files.
 func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 	m := f.manifest()
-	f.useStoredLab(lab)
+	f.openAssignment(lab, m)
 	c := f.course
 	b := &GradeBook{
 		Format: RecordFormat,
@@ -94,15 +92,6 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 		Class:  m.Class,
 		folder: f,
 	}
-
-	records := make(map[string]*Record)
-	for _, e := range m.Entries {
-		if r := f.store.Record(e.Key); r != nil {
-			records[e.Key] = r
-		}
-	}
-
-	b.year = cmp.Or(f.spec.year(), legacyYear(records))
 	b.labOf = b.countedLabFinder(m)
 
 	for _, s := range enrolledStudents(f.Roster) {
@@ -134,7 +123,7 @@ func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	if r == nil {
 		return nil
 	}
-	g := b.folder.course.score(b.labOf(r), e, r)
+	g := b.folder.assignment.score(b.labOf(r), e, r)
 	g.attempt = a
 	return g
 }

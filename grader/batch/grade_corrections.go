@@ -191,11 +191,11 @@ func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt)
 
 // chosenAttemptForPart returns the attempt that the instructor chose for one part of a student's grade, or nil.
 func (f *folder) chosenAttemptForPart(s *roster.Student, p *script.Part) *roster.Attempt {
-	isForPart := func(c partChoice) bool { return f.course.namesPart(c.part, p) }
+	isForPart := func(c partChoice) bool { return f.assignment.namesPart(c.part, p) }
 	if i := slices.IndexFunc(f.partChoices[s], isForPart); i >= 0 {
 		return f.partChoices[s][i].attempt
 	}
-	isTeammate := func(m *roster.Student) bool { return f.course.areTeammatesFor(s, m, p) }
+	isTeammate := func(m *roster.Student) bool { return f.assignment.areTeammatesFor(s, m, p) }
 	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, isTeammate))
 }
 

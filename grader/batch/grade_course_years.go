@@ -20,14 +20,14 @@ import (
 // countedLabFinder returns a function that narrows the lab of a stored result to the parts and tests that count.
 func (b *GradeBook) countedLabFinder(m *Manifest) func(*Record) *grader.Lab {
 	f := b.folder
-	labOf := f.store.labFinder(m, f.lab)
+	labOf := f.store.labFinder(m, f.assignment.lab)
 	absent := make(map[string][]string)
 	for _, year := range submission.Editions() {
-		absent[year] = courselabs.AbsentParts(f.lab, year)
+		absent[year] = courselabs.AbsentParts(f.assignment.lab, year)
 	}
 
 	return func(r *Record) *grader.Lab {
-		lab := labOf(r).ForEdition(cmp.Or(r.courseYear(), b.year))
+		lab := labOf(r).ForEdition(cmp.Or(r.courseYear(), f.assignment.year.ofTests))
 		if r.Spec.Profile != "" && r.Result != nil {
 			// The result was planned for the class's year. It stays valid even if an older lab had other parts.
 			return withoutParts(lab, absentIn(r.Result))

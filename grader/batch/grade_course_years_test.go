@@ -26,10 +26,11 @@ func TestPartsThatAYearLacks(t *testing.T) {
 		notes int
 	}{{Spec{Profile: year}, 80, 0}, {Spec{Year: year}, 80, 0}, {Spec{}, 100, 1}} {
 		c.spec.Hash = lab.Hash
-		b := &GradeBook{year: year, folder: &folder{lab: lab, spec: &c.spec, course: new(Course)}}
+		a := newAssignment(new(Course), lab, classYear{ofTests: year})
+		b := &GradeBook{folder: &folder{assignment: a, spec: &c.spec, course: a.course}}
 		labOf := b.countedLabFinder(nil)
 		for _, r := range []*Record{{Verdict: Graded, Result: res, Spec: c.spec}, {Verdict: NoBuild, Spec: c.spec}} {
-			g := b.folder.course.score(labOf(r), Entry{}, r)
+			g := a.score(labOf(r), Entry{}, r)
 			g.student = new(roster.Student)
 			b.Students = append(b.Students, g)
 			if g.Max != c.most {
@@ -60,7 +61,7 @@ func TestOnlyTheTestsOfASubmissionsYearCount(t *testing.T) {
 		}
 
 		class := map[string]*Record{"graded": {Result: res}, "broken": {}, "empty": {}}
-		if got := legacyYear(class); got != edition {
+		if got := mostFrequentYear(class); got != edition {
 			t.Errorf("the class has the edition %q, want %s", got, edition)
 		}
 	}

@@ -23,7 +23,7 @@ func (c *Course) movesDeadline(due, until time.Time) bool {
 
 // teamDeadline returns a team's deadline for a part, which is the latest deadline of any member.
 func (f *folder) teamDeadline(team []*roster.Student, p *script.Part) (latest time.Time) {
-	regular := f.course.deadline(p)
+	regular := f.assignment.deadline(p)
 	for _, s := range team {
 		set := f.personalDeadline(s, p)
 		latest = laterTime(latest, cmp.Or(set, regular))
@@ -45,10 +45,10 @@ func (f *folder) personalDeadline(s *roster.Student, p *script.Part) (due time.T
 	if r == nil {
 		return due
 	}
-	if len(c.deadlines) == 0 || c.movesDeadline(c.deadline(p), r.due) {
+	if len(c.deadlines) == 0 || c.movesDeadline(f.assignment.deadline(p), r.due) {
 		due = r.due
 	}
-	return cmp.Or(c.timeForPart(r.deadlines, p), due)
+	return cmp.Or(f.assignment.timeForPart(r.deadlines, p), due)
 }
 
 // A tableExtension is the extension that one table (a roster or an exported grade book) gives a student for one
@@ -112,7 +112,7 @@ func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 // hasClearedExtension reports whether the student has an extension for p that still counts, although its cell is empty
 // in a later version of the roster or grade book.
 func (f *folder) hasClearedExtension(g *Grade, p *script.Part) bool {
-	all := f.course.tableExtensions(g.student, f.course.deadline(p))
+	all := f.course.tableExtensions(g.student, f.assignment.deadline(p))
 	return slices.ContainsFunc(all, func(x tableExtension) bool { return x.cellCleared }) &&
 		f.personalDeadline(g.student, p).IsZero()
 }
@@ -135,17 +135,19 @@ func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 // clear.
 func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 	f := b.folder
-	c := b.folder.course
+	c := f.course
+	deadline := f.assignment.deadline
 	return !g.Extension.IsZero() && slices.ContainsFunc(g.lab.Parts, func(p *script.Part) bool {
 		a := g.countedFor(p).attempt
 		earlier := g.countedFor(q)
-		if a == nil || !c.deadline(q).Before(c.deadline(p)) || !f.attemptDeadline(g.student, a, p).After(c.deadline(p)) {
+		if a == nil || !deadline(q).Before(deadline(p)) || !f.attemptDeadline(g.student, a, p).After(deadline(p)) {
 			return false
 		}
 
 		decided := slices.ContainsFunc(a.Team, func(s *roster.Student) bool {
 			r := f.exceptions[s]
-			return r != nil && !cmp.Or(c.timeForPart(r.deadlines, p), c.timeForPart(r.deadlines, q)).IsZero()
+			isSet := func(part *script.Part) bool { return !f.assignment.timeForPart(r.deadlines, part).IsZero() }
+			return r != nil && (isSet(p) || isSet(q))
 		})
 		if at, _ := c.resolveTime(a.When()); decided || c.latePolicy().Days(f.attemptDeadline(g.student, a, q), at) == 0 {
 			return false

@@ -31,7 +31,7 @@ func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []dea
 		if !slices.ContainsFunc(last.Tests, func(t TestGrade) bool { return t.Part == p.Name }) {
 			continue
 		}
-		next := deadlineGroup{regularDeadline: f.course.deadline(p), chosenAttempt: f.chosenAttemptForPart(s, p)}
+		next := deadlineGroup{regularDeadline: f.assignment.deadline(p), chosenAttempt: f.chosenAttemptForPart(s, p)}
 		for _, a := range attempts {
 			next.deadlines = append(next.deadlines, f.attemptDeadline(s, a.attempt, p))
 		}

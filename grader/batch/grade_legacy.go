@@ -4,8 +4,6 @@ package batch
 // results don't name the latent mistake of a failed test, so only a regrade can apply the current rules.
 
 import (
-	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -18,7 +16,7 @@ import (
 // mistake. If that test costs no points in this course, the next test with the mistake fails instead.
 //
 // The map `results` is keyed by "part/test". Its entries are replaced with copies, so the stored results stay intact.
-func (c *Course) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.TestResult) {
+func (a *assignment) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.TestResult) {
 	movedTo := make(map[string]string) // from the test that failed in the stored result to the one that fails now
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
@@ -28,7 +26,8 @@ func (c *Course) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.
 				continue
 			}
 
-			costsPoints := c.gradesPart(p) && c.unscaledPoints(lab, t, 0) > 0 && !c.matchesTest(c.Tests.FullMarks, t)
+			costsPoints := a.gradesPart(p) && a.unscaledPoints(lab, t, a.legacyCoursePoints) > 0 &&
+				!a.matchesTest(a.course.Tests.FullMarks, t)
 			switch {
 			case res.Waived == nil && costsPoints:
 				movedTo[name] = name
@@ -46,12 +45,22 @@ func (c *Course) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.
 	}
 }
 
+// legacyPointsIn is like pointsIn, for a result that was graded under the earlier rules.
+func (a *assignment) legacyPointsIn(lab *grader.Lab) pointsTable {
+	table := a.computePoints(lab, a.legacyCoursePoints)
+	table.noFloor = make(map[*script.Part]bool)
+	for _, p := range lab.Parts {
+		table.noFloor[p] = slices.ContainsFunc(p.Tests, a.setsPointsOf)
+	}
+	return table
+}
+
 // legacyCoursePoints is like coursePoints, but each of the lab's parts keeps its own total.
-func (c *Course) legacyCoursePoints(lab *grader.Lab, t *script.Test) float64 {
+func (a *assignment) legacyCoursePoints(lab *grader.Lab, t *script.Test) float64 {
 	all, counted := 0.0, 0.0
 	for _, other := range t.Part.Tests {
 		all += other.Points
-		if !c.isAdvisory(lab, other) {
+		if !a.isAdvisory(lab, other) {
 			counted += other.Points
 		}
 	}
@@ -63,8 +72,8 @@ func (c *Course) legacyCoursePoints(lab *grader.Lab, t *script.Test) float64 {
 
 // setsPointsOf reports whether the course file gives t its own points, under its current name or an earlier one. Under
 // the earlier rules, that turns off the floor of t's part.
-func (c *Course) setsPointsOf(t *script.Test) bool {
-	_, set := c.testPoints(t)
+func (a *assignment) setsPointsOf(t *script.Test) bool {
+	_, set := a.testPoints(t)
 	return set
 }
 
@@ -96,31 +105,4 @@ func (r *review) checkRules() {
 			}
 			return ""
 		})
-}
-
-// courseYear returns the year of MIT's course for which the submission was graded: the configured year, or else the
-// year that was detected from the code. It returns "" if none is configured and the submission could not be built.
-func (r *Record) courseYear() string {
-	if r.Result == nil {
-		return r.Spec.Profile
-	}
-	return cmp.Or(r.Spec.Profile, r.Result.Edition)
-}
-
-// legacyYear returns the most frequent course year in records. It serves classes without a year in their Spec, as
-// earlier releases graded them. There, a submission that could not be built is listed with the tests of this year.
-func legacyYear(records map[string]*Record) string {
-	counts := make(map[string]int)
-	for _, r := range records {
-		counts[r.courseYear()]++
-	}
-	delete(counts, "")
-
-	best := ""
-	for _, edition := range slices.Sorted(maps.Keys(counts)) {
-		if counts[edition] > counts[best] {
-			best = edition
-		}
-	}
-	return best
 }

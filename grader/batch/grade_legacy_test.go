@@ -69,7 +69,7 @@ func TestOnlyANewClassHasEqualWeights(t *testing.T) {
 		}
 		late := resultFailing(lab)
 		late.Rules = score.Rules // a submission that was added after an upgrade
-		g := course.resolve(lab, false).score(lab, Entry{}, &Record{Result: late, Spec: Spec{Rules: c.rules, Parts: []string{"partition"}}})
+		g := course.assignmentFor(lab).score(lab, Entry{}, &Record{Result: late, Spec: Spec{Rules: c.rules, Parts: []string{"partition"}}})
 		if g.Points != c.want {
 			t.Errorf("%+v: got %g points", c, g.Points)
 		}

@@ -39,7 +39,7 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 		if err := errors.Join(err, c.Validate("grade.toml", lab)); err != nil {
 			t.Fatal(err)
 		}
-		if got := c.resolve(lab, false).score(lab, Entry{}, &Record{Spec: spec}).Max; got != want {
+		if got := c.assignmentFor(lab).score(lab, Entry{}, &Record{Spec: spec}).Max; got != want {
 			t.Errorf("%s\nThe maximum is %g, expected %g", course, got, want)
 		}
 	}
@@ -47,9 +47,9 @@ func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 
 // gradeOf returns the grade of a student with one attempt.
 func gradeOf(c *Course, lab *grader.Lab, e Entry, r *Record) *Grade {
-	c = c.resolve(lab, false)
 	f := folderOf(c, e)
-	return f.finalGrade(f.Students[0], []*Grade{c.score(lab, e, r)})
+	f.assignment = c.assignmentFor(lab)
+	return f.finalGrade(f.Students[0], []*Grade{f.assignment.score(lab, e, r)})
 }
 
 func folderOf(c *Course, entries ...Entry) *folder {

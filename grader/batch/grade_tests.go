@@ -13,8 +13,9 @@ import (
 )
 
 // score converts the test results in a record to the course's points. It applies no caps or penalties.
-func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
-	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: c, hideLines: c.Feedback.HideLines}
+func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: a.course,
+		hideLines: a.course.Feedback.HideLines}
 	results := make(map[string]*grader.TestResult)
 	if r.Result != nil {
 		g.Hash = r.Result.Hash
@@ -24,16 +25,23 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 			}
 		}
 		if r.Result.Rules < score.Rules {
-			c.moveLegacyFailures(lab, results)
+			a.moveLegacyFailures(lab, results)
 		}
 	}
 
-	if c.Tests.Further == extraAdvice {
+	var points pointsTable
+	if r.Spec.Rules < score.Rules {
+		points = a.legacyPointsIn(lab)
+	} else {
+		points = a.pointsIn(lab)
+	}
+
+	if a.course.Tests.Further == extraAdvice {
 		g.extraTests = []TestGrade{}
 	}
 	for _, p := range lab.Parts {
 		if len(r.Spec.Parts) == 0 || slices.Contains(r.Spec.Parts, p.Name) {
-			c.scorePart(g, p, results)
+			a.scorePart(g, p, points, results)
 		}
 	}
 	g.withholdDetails()
@@ -45,30 +53,28 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 }
 
 // scorePart adds the tests of p and their points to g. The map `results` is keyed by "part/test".
-func (c *Course) scorePart(g *Grade, p *script.Part, results map[string]*grader.TestResult) {
-	rules := g.record.Spec.Rules
-	points := c.pointsOf(g.lab, p, rules)
-	policy := score.Policy{NoFloor: rules < score.Rules && slices.ContainsFunc(p.Tests, c.setsPointsOf)}
+func (a *assignment) scorePart(g *Grade, p *script.Part, points pointsTable, results map[string]*grader.TestResult) {
+	policy := score.Policy{NoFloor: points.noFloor[p]}
 
 	var grades []TestGrade
 	var tests []score.Test
 	for i, t := range p.Tests {
-		if c.matchesTest(c.Tests.Drop, t) {
+		if a.matchesTest(a.course.Tests.Drop, t) {
 			continue
 		}
 		name := p.Name + "/" + t.Name
-		tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points[i],
-			Hidden: c.matchesTest(c.Feedback.Hidden, t), record: g.record, result: results[name]}
-		if c.isAdvisory(g.lab, t) {
+		tg := TestGrade{Part: p.Name, Name: t.Name, Title: t.Title, Status: grader.Skipped, Max: points.max[p][i],
+			Hidden: a.matchesTest(a.course.Feedback.Hidden, t), record: g.record, result: results[name]}
+		if a.isAdvisory(g.lab, t) {
 			g.extraTests = append(g.extraTests, tg)
 			continue
 		}
 
 		facts := factsOf(tg.result, tg.Max)
-		if c.matchesTest(c.Tests.FullMarks, t) {
+		if a.matchesTest(a.course.Tests.FullMarks, t) {
 			policy.FullMarks = append(policy.FullMarks, name)
 		}
-		if c.matchesTest(c.Tests.EnforceAdvice, t) && tg.result != nil {
+		if a.matchesTest(a.course.Tests.EnforceAdvice, t) && tg.result != nil {
 			policy.EnforceAdvice = append(policy.EnforceAdvice, name)
 			facts.Advice = g.lab.EnforceAdvice(asPassed(tg.result)).Status == grader.Failed
 		}

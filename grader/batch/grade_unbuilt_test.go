@@ -41,12 +41,13 @@ func TestAnUnbuiltTestIsScoredLikeAFailedOne(t *testing.T) {
 func TestFeedbackMentionsALastAttemptThatBuildsInPart(t *testing.T) {
 	p := floorProgram(t, "")
 	res := mustGrade(t, p, grader.Spec{})
-	c := (&Course{Attempts: bestAttempt}).resolve(p.Lab(), false)
+	c := &Course{Attempts: bestAttempt}
 	first, last := Entry{Key: "first"}, Entry{Key: "last"}
 	f := folderOf(c, Entry{Student: Student{ID: "ada"}})
+	f.assignment = c.assignmentFor(p.Lab())
 	g := f.finalGrade(f.Students[0], []*Grade{
-		c.score(p.Lab(), first, &Record{Verdict: Graded, Result: res}),
-		c.score(p.Lab(), last, &Record{Verdict: Graded, Result: withUnbuilt(res, "b")}),
+		f.assignment.score(p.Lab(), first, &Record{Verdict: Graded, Result: res}),
+		f.assignment.score(p.Lab(), last, &Record{Verdict: Graded, Result: withUnbuilt(res, "b")}),
 	})
 
 	text := string(g.feedbackText(view{lang: "en"}))

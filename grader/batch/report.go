@@ -85,7 +85,7 @@ func (f *folder) lastDeadline() (last time.Time) {
 	extraDays := 0
 	for _, s := range enrolledStudents(f.Roster) {
 		extraDays = max(extraDays, c.freeDays(s)-c.Late.FreeDays)
-		for _, p := range f.lab.Parts {
+		for _, p := range f.assignment.lab.Parts {
 			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
 		}
 	}

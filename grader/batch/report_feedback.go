@@ -203,9 +203,9 @@ func (g *Grade) explainNoResult(v view) []byte {
 // still hidden from students at the given time. The second result is the number of these tests. A build error makes
 // the copy fail even if it affects only hidden tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
-	c = c.resolve(lab, false)
+	a := c.assignmentFor(lab)
 	lab = withoutParts(lab.ForEdition(res.Edition), absentIn(res))
-	g := c.score(lab, Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
+	g := a.score(lab, Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
 	return g.cappedResult(c.hidesTestsAt(now))
 }
 

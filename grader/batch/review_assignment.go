@@ -76,7 +76,7 @@ func (r *review) checkYear() {
 		return
 	}
 
-	tests := f.spec.testsByYear(f.lab)
+	tests := f.spec.testsByYear(f.assignment.lab)
 	r.noteAssumption("other-year",
 		i18n.New("These grades may be wrong, because the code's course year has other parts or tests than those that count",
 			"这些成绩可能有误，因为代码所属课程年份的部分或测试与计分的不同"),
@@ -89,7 +89,7 @@ func (r *review) checkYear() {
 					continue
 				}
 				losesPart := t.Points < t.Max && slices.Contains(absentIn(res), t.Part)
-				if losesPart || !tests.Same(res.Edition, r.year) {
+				if losesPart || !tests.Same(res.Edition, f.assignment.year.ofTests) {
 					return res.Edition
 				}
 			}

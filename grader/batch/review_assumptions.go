@@ -139,7 +139,6 @@ func (r *review) checkPeople() {
 			"请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"),
 		r.filesOfOtherGroup())
 
-	c := r.folder.course
 	r.noteAssumption("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
 		i18n.New("If the new team made it, pass the new roster together with the first download that has it",
@@ -149,7 +148,9 @@ func (r *review) checkPeople() {
 			// if the instructor passed the new roster without any code (`alone`), or together with submissions for the
 			// same part of the lab as this attempt.
 			since, alone := g.student.TeamSince()
-			samePart := func(p *script.Part) bool { return c.isAttemptFor(a, p) && c.isClosestDeadline(since, p) }
+			samePart := func(p *script.Part) bool {
+				return r.folder.assignment.isAttemptFor(a, p) && r.folder.assignment.isClosestDeadline(since, p)
+			}
 			return g.student.OfFormerTeam(a) && (alone || slices.ContainsFunc(g.lab.Parts, samePart))
 		}))
 }

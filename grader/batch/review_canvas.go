@@ -41,7 +41,7 @@ func (r *review) lateWithoutMark() subjectFunc {
 				latest[a.EntryIndex()] = laterTime(latest[a.EntryIndex()], at)
 			}
 			for _, p := range g.lab.Parts {
-				attempted[p.Name] = attempted[p.Name] || c.isAttemptFor(a, p)
+				attempted[p.Name] = attempted[p.Name] || f.assignment.isAttemptFor(a, p)
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func (r *review) lateWithoutMark() subjectFunc {
 			// The file may have been submitted for a later part of the lab. It is then late for part p, but Canvas was
 			// right not to mark it, so skip it. Don't skip it if nobody submitted near p's deadline, because that
 			// deadline may be wrong.
-			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.EntryIndex()], p)
+			forOtherPart := attempted[p.Name] && !f.assignment.isClosestDeadline(latest[a.EntryIndex()], p)
 			at, _ := c.resolveTime(a.When(), g.deadlines...)
 			if forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
 				return false

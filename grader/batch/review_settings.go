@@ -15,7 +15,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/score"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/coursefile"
@@ -25,7 +24,8 @@ import (
 // such as an extension that makes a deadline earlier. `current` is the lab that a regrade would use.
 func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 	f := r.folder
-	c := r.folder.course
+	a := f.assignment
+	c := f.course
 	if c.wasEdited() {
 		r.addUnresolved(i18n.Sprintf(
 			"%s has changed. The results folder uses its own copy until you pass the file with --course",
@@ -37,11 +37,11 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 	}
 	r.checkRules()
-	misread := r.checkLegacyNames(f.lab)
+	misread := a.dialect.checkNames(r)
 
-	graded := slices.DeleteFunc(slices.Clone(f.lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
+	graded := slices.DeleteFunc(slices.Clone(a.lab.Parts), func(p *script.Part) bool { return !a.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
-		coursefile.NoEffect("overridden", c.ineffectiveSettings(f.lab, graded, now),
+		coursefile.NoEffect("overridden", a.ineffectiveSettings(graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
 		coursefile.NoEffect("unknown-student", f.unknownNames, i18n.New(
 			"the student is not in grades.csv",
@@ -60,7 +60,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 // unappliedSettings lists the instructor's changes to how the tests run, such as their seeds and limits. A results
 // folder keeps the settings of its first grading (f.spec), so these changes take effect only in a regrade.
 func (f *folder) unappliedSettings(current *grader.Lab) []i18n.Text {
-	wanted, err := f.course.wantedSpec(f.lab, f.spec.Go, f.spec)
+	wanted, err := f.assignment.wantedSpec(f.spec.Go, f.spec)
 	// When folders are merged, the secret seed or the course file may be unavailable. Treat the settings as unchanged
 	// then.
 	if err != nil || f.course.rawSettings == nil {
@@ -90,7 +90,7 @@ func (f *folder) wasLabEdited(current *grader.Lab) bool {
 	if ours, err := grader.OpenLab(current.Name); err == nil && ours.Hash == current.Hash {
 		return false
 	}
-	return f.lab == current || !maps.Equal(ownSources(f.lab), ownSources(current))
+	return f.assignment.lab == current || !maps.Equal(ownSources(f.assignment.lab), ownSources(current))
 }
 
 // ownSources returns the files in a lab's own folder that affect results, by name.
@@ -109,7 +109,8 @@ func ownSources(lab *grader.Lab) map[string]string {
 }
 
 // ineffectiveSettings returns the keys of the class-wide settings that affect no graded test.
-func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now time.Time) (keys []string) {
+func (a *assignment) ineffectiveSettings(graded []*script.Part, now time.Time) (keys []string) {
+	lab := a.lab
 	check := func(key string, affects func(*script.Part) bool) {
 		if !slices.ContainsFunc(graded, affects) {
 			keys = append(keys, key)
@@ -117,32 +118,32 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	}
 
 	// An entry in the course file's [points] section has an effect if raising it by one changes the points of a test.
-	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
-		raised := *c
-		raised.Points = maps.Clone(c.Points)
+	for _, name := range slices.Sorted(maps.Keys(a.course.Points)) {
+		raised := *a.course
+		raised.Points = maps.Clone(a.course.Points)
 		raised.Points[name]++
-		other := raised.resolve(lab, c.names.legacy)
+		other := a.rebuild(&raised, lab)
 		check("points."+name, func(p *script.Part) bool {
-			return !slices.Equal(c.pointsOf(lab, p, score.Rules), other.pointsOf(lab, p, score.Rules))
+			return !slices.Equal(a.pointsOf(lab, p, a.coursePoints), other.pointsOf(lab, p, other.coursePoints))
 		})
 	}
 
-	for _, name := range slices.Sorted(maps.Keys(c.deadlines)) {
-		due := c.deadlines[name]
+	for _, name := range slices.Sorted(maps.Keys(a.course.deadlines)) {
+		due := a.course.deadlines[name]
 		// A future deadline for an ungraded part is fine, because the instructor may still add that part.
-		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return c.namesPart(name, p) })
+		mayBeAdded := now.Before(due) && !slices.ContainsFunc(graded, func(p *script.Part) bool { return a.namesPart(name, p) })
 		if !mayBeAdded {
-			check("deadlines."+name, func(p *script.Part) bool { return c.namesPart(name, p) && c.deadline(p).Equal(due) })
+			check("deadlines."+name, func(p *script.Part) bool { return a.namesPart(name, p) && a.deadline(p).Equal(due) })
 		}
 	}
-	usesDue := func(p *script.Part) bool { return c.deadline(p).Equal(c.Due.Time) }
-	if !c.Due.IsZero() && !slices.ContainsFunc(lab.Parts, usesDue) {
+	usesDue := func(p *script.Part) bool { return a.deadline(p).Equal(a.course.Due.Time) }
+	if !a.course.Due.IsZero() && !slices.ContainsFunc(lab.Parts, usesDue) {
 		keys = append(keys, "due")
 	}
 
 	// max_days has no effect if the late penalty reaches 100% earlier. For example, at 50% per day, nothing is left
 	// after two days, so max_days = 3 changes nothing.
-	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 {
+	if float64(a.course.Late.MaxDays-1)*a.course.Late.PerDay >= 100 {
 		keys = append(keys, "late.max_days")
 	}
 
@@ -150,18 +151,18 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		for _, pattern := range all {
 			check(key+" ("+pattern+")", func(p *script.Part) bool {
 				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool {
-					return c.matchesTest([]string{pattern}, t) && applies(t)
+					return a.matchesTest([]string{pattern}, t) && applies(t)
 				})
 			})
 		}
 	}
-	shown := func(t *script.Test) bool { return !c.matchesTest(c.Tests.Drop, t) }
-	counts := func(t *script.Test) bool { return shown(t) && !c.isAdvisory(lab, t) }
-	patterns("tests.drop", c.Tests.Drop, func(*script.Test) bool { return true })
-	patterns("feedback.hidden", c.Feedback.Hidden, shown)
-	patterns("tests.full_marks", c.Tests.FullMarks, counts)
-	patterns("tests.enforce_advice", c.Tests.EnforceAdvice, func(t *script.Test) bool {
-		return counts(t) && !c.matchesTest(c.Tests.FullMarks, t)
+	shown := func(t *script.Test) bool { return !a.matchesTest(a.course.Tests.Drop, t) }
+	counts := func(t *script.Test) bool { return shown(t) && !a.isAdvisory(lab, t) }
+	patterns("tests.drop", a.course.Tests.Drop, func(*script.Test) bool { return true })
+	patterns("feedback.hidden", a.course.Feedback.Hidden, shown)
+	patterns("tests.full_marks", a.course.Tests.FullMarks, counts)
+	patterns("tests.enforce_advice", a.course.Tests.EnforceAdvice, func(t *script.Test) bool {
+		return counts(t) && !a.matchesTest(a.course.Tests.FullMarks, t)
 	})
 	return keys
 }
@@ -190,6 +191,7 @@ func (f *folder) ineffectiveGroups() (keys []string) {
 // ineffectiveExceptions finds the exceptions for single students ([students.NAME] in the course file) that change
 // nothing. It also finds the deadline extensions, from any source, that have no effect or make a deadline earlier.
 func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Finding {
+	a := f.assignment
 	c := f.course
 	var shortens, unused, free, empty []string
 
@@ -200,14 +202,14 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 		i := slices.IndexFunc(graded, func(p *script.Part) bool {
 			// An extension that equals the regular deadline is useful if it cancels an extension from a roster or the
 			// LMS.
-			differs := !until.Equal(c.deadline(p)) || c.tableExtensions(s, until) != nil
+			differs := !until.Equal(a.deadline(p)) || c.tableExtensions(s, until) != nil
 			return isFor(p) && differs && f.teamDeadline([]*roster.Student{s}, p).Equal(until)
 		})
 		switch {
 		case until.IsZero():
 		case i < 0:
 			unused = append(unused, key)
-		case until.Before(c.deadline(graded[i])):
+		case until.Before(a.deadline(graded[i])):
 			shortens = append(shortens, key)
 		case !c.needsTimes():
 			free = append(free, key)
@@ -217,7 +219,7 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
 		extension(key+".due", s, r.due, func(*script.Part) bool { return true })
 		for _, part := range slices.Sorted(maps.Keys(r.deadlines)) {
-			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return c.namesPart(part, p) })
+			extension(key+".deadlines."+part, s, r.deadlines[part], func(p *script.Part) bool { return a.namesPart(part, p) })
 		}
 		extends := !r.due.IsZero() || len(r.deadlines) > 0
 		setsPoints := r.Points != nil || r.Adjust != 0
@@ -232,9 +234,9 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roster.Extension) bool { return x.From == e.From })
 			for _, stamp := range e.All {
 				until, _ := c.resolveTime(stamp)
-				isFor := func(p *script.Part) bool { return c.movesDeadline(c.deadline(p), until) }
+				isFor := func(p *script.Part) bool { return c.movesDeadline(a.deadline(p), until) }
 				takenBack := slices.ContainsFunc(graded, func(p *script.Part) bool {
-					return isFor(p) && f.personalDeadline(s, p).Equal(c.deadline(p))
+					return isFor(p) && f.personalDeadline(s, p).Equal(a.deadline(p))
 				})
 				if !takenBack && !replaced {
 					key := formatStudents(s) + " (" + filepath.Base(e.From) + ", " + until.Format(time.DateOnly) + ")"

@@ -158,6 +158,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 type batchRun struct {
 	o           *Options
 	lab         *grader.Lab // the lab for new gradings, which may be the folder's stored version
+	assignment  *assignment // the assignment in that lab; set by prepare
 	packedLab   []byte      // the same lab as a zip archive, for Job.Lab
 	spec        Spec        // the Spec for new gradings
 	wantedSpec  Spec        // the Spec that a regrade would use
@@ -206,7 +207,6 @@ func (b *batchRun) setUp(ctx context.Context) error {
 		}
 	}
 
-	b.updated.course = b.updated.course.inYear(b.spec.Year).resolve(b.lab, b.o.Course.names.legacy)
 	if err := b.checkInput(); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
@@ -214,12 +214,11 @@ func (b *batchRun) setUp(ctx context.Context) error {
 	return nil
 }
 
-// prepare validates the course for the given Spec.Year, zips the lab for the grading processes, and chooses the
+// prepare builds the assignment for the given Spec.Year, zips the lab for the grading processes, and chooses the
 // settings to grade with (b.spec).
 func (b *batchRun) prepare(ctx context.Context, year string) error {
 	o := b.o
-	o.Course = o.Course.inYear(year)
-	if err := b.resolveCourse(); err != nil {
+	if err := b.buildAssignment(year); err != nil {
 		return err
 	}
 	// Copy detection will need the code that students started from. If that code can't be read, fail now instead of
@@ -258,13 +257,19 @@ func Prepare(ctx context.Context, command []string, goCache string, grade bool) 
 
 // NewSpec returns the Spec for grading a lab with a course's settings and this version of the grader.
 func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
+	return c.assignmentFor(lab).wantedSpec(goRelease, nil)
+}
+
+// wantedSpec is like NewSpec, but can reuse the secret seed of the results folder. The parameter `old` is the folder's
+// current Spec, or nil.
+func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
+	c := a.course
+	lab := a.lab
 	lim, err := c.limits()
 	if err != nil {
 		return Spec{}, err
 	}
-
-	c = c.resolve(lab, c.names.legacy)
-	if err := c.names.ambiguous; err != nil {
+	if err := a.names.ambiguous; err != nil {
 		return Spec{}, err
 	}
 
@@ -273,19 +278,27 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
 	}
 	if c.Profile == "" {
-		s.Year = c.detectedYear
+		s.Year = a.year.ofNames
 	}
 	if c.Raft.IsReference() {
 		s.Raft = c.Raft
 	}
-	s.Seed, err = c.Seeds.FirstSeed(os.Getenv)
+
+	// The secret seed normally comes from an environment variable. If the course file is the results folder's stored
+	// copy, that variable may be unset, because the folder also stores the seed.
+	seeds := c.Seeds
+	secretUnset := seeds.FirstEnv != "" && os.Getenv(seeds.FirstEnv) == ""
+	if c.stored != nil && old != nil && secretUnset {
+		seeds = SeedRules{First: old.Seed}
+	}
+	s.Seed, err = seeds.FirstSeed(os.Getenv)
 	if err != nil {
 		return Spec{}, err
 	}
 
 	// Use the lab's names and order of parts, so that equivalent course files yield the same Spec.Key.
 	for _, p := range lab.Parts {
-		if len(c.Parts) > 0 && c.gradesPart(p) {
+		if len(c.Parts) > 0 && a.gradesPart(p) {
 			s.Parts = append(s.Parts, p.Name)
 		}
 	}
@@ -340,7 +353,7 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 		Spec:        indentedJSON(b.spec),
 		Keys:        make(map[string]string),
 		Regrade:     !b.keepResults && b.old.spec != nil,
-		NamesByYear: !o.Course.names.legacy,
+		NamesByYear: b.assignment.readsNamesByYear(),
 		LabNamed:    !o.DetectLab,
 		LabDetected: b.mayChooseLab(),
 	}
@@ -394,9 +407,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 	}
 	b.total = len(todo)
 
-	correctsNames := results.NamesByYear && b.old.log.HasLegacyNames()
 	confirmsLab := results.LabNamed && b.old.log.HasDetectedLab()
-	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash || correctsNames || confirmsLab {
+	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash || b.correctsNames() || confirmsLab {
 		b.entry.Results = results
 	}
 	return todo, cmp.Or(o.Store.putLab(b.lab.Hash, b.packedLab), b.updated.setLog(b.old.log.Add(b.entry, time.Now())))

@@ -4,8 +4,6 @@ package batch
 // The first batch stores the decision in its Spec, so later submissions can't change it.
 
 import (
-	"cmp"
-
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -86,9 +84,6 @@ func (b *batchRun) mayChooseLab() bool {
 func (f *folder) hasDefaultLab() bool {
 	return f.spec.Lab == labs.Names[0] && f.course.Lab == "" && !f.log.HasNamedLab()
 }
-
-// year returns the class's course year, configured or detected, or "" if it has none.
-func (s *Spec) year() string { return cmp.Or(s.Profile, s.Year) }
 
 // testsByYear compares the graded parts of lab across the years.
 func (s *Spec) testsByYear(lab *grader.Lab) courselabs.TestsByYear {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -86,14 +85,19 @@ func (b *batchRun) openResults() error {
 	return nil
 }
 
-// resolveCourse replaces Options.Course with a copy whose names are resolved in b.lab, and validates it.
-func (b *batchRun) resolveCourse() error {
+// buildAssignment sets b.assignment for a class with the given Spec.Year, and validates the course file against it.
+func (b *batchRun) buildAssignment(detectedYear string) error {
 	o := b.o
+	year := decideYear(o.Course, &Spec{Profile: o.Course.Profile, Year: detectedYear}, nil)
 	// A folder in which nothing ran has no grades to keep, but it must still open.
 	onlyOpens := b.old.spec != nil && o.Regrade == KeepResults && o.Course.stored != nil
-	o.Course = o.Course.resolve(b.lab, (b.keepResults || onlyOpens) && b.old.log.HasLegacyNames())
+	if b.keepResults || onlyOpens {
+		b.assignment = b.old.keptAssignment(o.Course, b.lab, year)
+	} else {
+		b.assignment = newAssignment(o.Course, b.lab, year)
+	}
 
-	err := o.Course.validateNames(o.CourseFile, b.lab)
+	err := b.assignment.validateNames(o.CourseFile)
 	var mistake *CourseError
 	if errors.As(err, &mistake) && o.Course.stored != nil {
 		mistake.File = o.Course.stored.Source
@@ -103,7 +107,7 @@ func (b *batchRun) resolveCourse() error {
 		return err
 	}
 
-	for _, note := range o.Course.names.notes {
+	for _, note := range b.assignment.names.notes {
 		b.notify(note)
 	}
 	return nil
@@ -119,25 +123,13 @@ func (f *folder) anyResult() *grader.Result {
 	return nil
 }
 
-// wantedSpec is like NewSpec, but can reuse the secret seed of the results folder. The parameter `old` is the folder's
-// current Spec, or nil.
-func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, error) {
-	// The secret seed normally comes from an environment variable. If the course file is the results folder's stored
-	// copy, that variable may be unset, because the folder also stores the seed.
-	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
-	if c.stored != nil && old != nil && secretUnset {
-		c.Seeds.FirstEnv = ""
-		c.Seeds.First = old.Seed
-	}
-	return NewSpec(&c, lab, goRelease)
-}
-
 // chooseSettings sets b.wantedSpec to the settings that the instructor asks for now, and b.spec to the settings that
 // are really used. If the results folder keeps its old results, b.spec keeps their settings too.
 func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	c := b.o.Course
 	old := b.old.spec
-	b.wantedSpec, err = c.wantedSpec(b.o.Lab, goRelease, old)
+	// A regrade would use the current lab, whereas b.assignment may have the folder's stored version.
+	b.wantedSpec, err = b.assignment.rebuild(c, b.o.Lab).wantedSpec(goRelease, old)
 	b.spec = b.wantedSpec
 	if err != nil || !b.keepResults {
 		return err

@@ -303,7 +303,7 @@ func TestChangesUnderAFolder(t *testing.T) {
 	store, course, lab := openRelease(t, "b0086f2", "results", "course.toml")
 	var told string
 	b := &batchRun{o: &Options{Store: store, Course: course, Lab: lab, Tell: func(m i18n.Text) { told += m.En }}}
-	if err := cmp.Or(b.openResults(), b.chooseSettings(b.old.spec.Go)); err != nil || told != "" {
+	if err := cmp.Or(b.openResults(), b.buildAssignment(""), b.chooseSettings(b.old.spec.Go)); err != nil || told != "" {
 		t.Fatal(told, err)
 	}
 	if err := b.chooseSettings("go1.99.0"); err != nil || !strings.Contains(told, b.old.spec.Go+", and this machine has go1.99.0") {

@@ -22,7 +22,6 @@ import (
 
 	"github.com/gofrs/flock"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
@@ -110,7 +109,7 @@ type folder struct {
 	store        *Store
 	log          ledger.Log          // all entries, including withdrawn inputs and unsaved entries
 	course       *Course             // never nil
-	lab          *grader.Lab         // the lab that spec names; set by useStoredLab
+	assignment   *assignment         // nil until openAssignment is called
 	spec         *Spec               // the current tests and settings; nil before the first batch
 	recordKeys   map[string][]string // by submission hash: the keys of its stored results, the preferred one first
 	hasCodeCache map[string]bool     // by submission hash
@@ -203,18 +202,6 @@ func (f *folder) setLog(log ledger.Log) error {
 	}
 	f.spec = new(Spec)
 	return json.Unmarshal(spec, f.spec)
-}
-
-// useStoredLab sets f.lab to the lab that the class is graded with, and resolves the course's names in it. If the
-// folder has no copy of that lab, it uses the current version.
-func (f *folder) useStoredLab(current *grader.Lab) {
-	f.lab = current
-	if current.Hash != f.spec.Hash {
-		if stored, err := f.store.Lab(f.spec.Hash); err == nil {
-			f.lab = stored
-		}
-	}
-	f.course = f.course.inYear(f.spec.Year).resolve(f.lab, f.log.HasLegacyNames())
 }
 
 // enrolledStudents returns the students who were not removed.
