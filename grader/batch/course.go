@@ -32,6 +32,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/coursefile"
 	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/semester"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -240,13 +241,15 @@ func (e *CourseError) Message() i18n.Text {
 	return i18n.Verbatim(at).Add(e.Msg)
 }
 
-// ReadCourse reads a course file.
+// ReadCourse reads a course file. If it belongs to a lab of a course folder, the result also has the settings that the
+// lab inherits from semester.toml.
 func ReadCourse(name string) (*Course, error) {
-	b, err := os.ReadFile(name)
+	if shared := semester.SharedSettingsOf(name); shared != "" {
+		return readCourseOfLab(name, shared)
+	}
+	b, err := readCourseFile(name)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Sprintf(
-			"cannot read the course file: %v",
-			"无法读取课程文件：%v", intake.Cause(err))}
+		return nil, err
 	}
 	c, err := ParseCourse(name, b)
 	if err == nil {
@@ -256,12 +259,22 @@ func ReadCourse(name string) (*Course, error) {
 	return c, err
 }
 
-// ParseCourse parses the contents b of a course file. The file's name is used in messages and to resolve relative
-// paths. Unknown settings are errors, because a misspelled deadline would otherwise be ignored silently.
-func ParseCourse(name string, b []byte) (*Course, error) {
+func readCourseFile(name string) ([]byte, error) {
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return nil, &CourseError{File: name, Msg: i18n.Sprintf(
+			"cannot read the course file: %v",
+			"无法读取课程文件：%v", intake.Cause(err))}
+	}
+	return b, nil
+}
+
+// decodeCourse checks the syntax, the keys and the types of a course file, but not its values. It also returns the
+// file's text, as lineOf expects it.
+func decodeCourse(name string, b []byte) (*Course, []byte, error) {
 	text, _, err := table.Text(b)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
+		return nil, nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
 	b = coursefile.CleanPasted(text)
 
@@ -271,7 +284,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	}
 	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields()
 	if err := d.Decode(&file); err != nil {
-		return nil, courseError(name, text, reflect.TypeOf(file), err)
+		return nil, nil, courseError(name, text, reflect.TypeOf(file), err)
 	}
 
 	c := file.Course
@@ -279,6 +292,17 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err != nil {
 		// Unicode normalization merged two keys that differ only in how they encode an accent. Use the original text.
 		c.rawSettings, _ = coursefile.Decode(text)
+	}
+	c.applyOldNames(name, b, file.OldProfile)
+	return &c, b, nil
+}
+
+// ParseCourse parses the contents b of a course file. The file's name is used in messages and to resolve relative
+// paths. Unknown settings are errors, because a misspelled deadline would otherwise be ignored silently.
+func ParseCourse(name string, b []byte) (*Course, error) {
+	c, b, err := decodeCourse(name, b)
+	if err != nil {
+		return nil, err
 	}
 	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {
 		// Treat NaN as unset instead of rejecting it, because stored course files must still open. The method
@@ -288,7 +312,6 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 		}
 	}
 
-	c.applyOldNames(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
 	if c.Folder != "" {
 		c.Folder = path.Clean(strings.ReplaceAll(c.Folder, `\`, "/"))
@@ -317,7 +340,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if c.Given != "" && !filepath.IsAbs(c.Given) {
 		c.Given = filepath.Join(filepath.Dir(name), filepath.FromSlash(c.Given))
 	}
-	return &c, nil
+	return c, nil
 }
 
 // courseError converts an error of the TOML decoder to a *CourseError. name and text are those of the course file, and

@@ -30,6 +30,9 @@
 // that the instructor confirmed. It changes no points, but it decides which warnings appear and which grades in the
 // LMS an upload may replace.
 //
+// A course folder holds the files of a whole semester. [RunSemester] keeps no history of commands for it, but rebuilds
+// each lab's ledger from these files in every run. The grades are then the same in a new clone without results.
+//
 // A record depends on the submission and on the settings that affect how the tests run (a [Spec]). Identical
 // submissions are therefore graded once. Points, deadlines and feedback settings such as hide_lines are applied to
 // the stored records, so changing them needs no regrade.
@@ -132,6 +135,16 @@
 //	upload_repeated.go        handles students who are twice in a grade book
 //	upload_unmatched.go       handles students who are in no grade book
 //	upload_feedback.go        packs the feedback for Canvas and Moodle
+//
+// Grading a course folder:
+//
+//	semester.go               runs all labs, and writes the files for the whole semester
+//	semester_settings.go      adds the shared settings to a lab's course file
+//	semester_roster.go        decides who gets a grade, and passes free late days on
+//	semester_input.go         turns a lab's files into ledger entries
+//	semester_lock.go          pins the versions of grade, Go and the tests
+//	semester_lab.go           grades one lab, and rebuilds its results folder
+//	semester_history.go       keeps grades, confirmations and uploads in the course folder
 //
 // Other files:
 //

@@ -87,7 +87,11 @@ func studentsToRemove(r *roster.Roster, names []string, onlyThese bool) (gone []
 func findStudent(r *roster.Roster, name string) (*roster.Student, error) {
 	s, err := r.Find(name)
 	if s == nil && err == nil {
-		err = i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)
+		err = errUnknownStudent(name)
 	}
 	return s, err
+}
+
+func errUnknownStudent(name string) error {
+	return i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/archive"
+	"github.com/raftlab/raftlab/internal/semester"
 )
 
 // Class describes the files that the instructor passed to one command: the students, the locations of their
@@ -47,9 +48,8 @@ type Class struct {
 	removed []ledger.Person
 }
 
-// tableSuffixes are the file extensions of spreadsheets. Excel saves "Unicode text" as .txt. The formats .xls and .ods
-// can't be read, but are listed so that the error can explain how to convert them.
-var tableSuffixes = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
+var errEmptyTable = i18n.Errorf("there are no students in the table. To take back an earlier version, use --withdraw",
+	"表格里没有学生。要撤回它之前的版本，请使用 --withdraw")
 
 // FindStudents reads the files and folders in args. Each is one of the following:
 //
@@ -79,7 +79,7 @@ func FindStudents(args []string) (*Class, error) {
 				"%s：应为存放提交的文件夹、压缩包或 CSV 文件：%v", arg, intake.Cause(err))
 		case info.IsDir():
 			err = c.addFolder(arg)
-		case slices.Contains(tableSuffixes, strings.ToLower(filepath.Ext(arg))):
+		case slices.Contains(semester.TableSuffixes, strings.ToLower(filepath.Ext(arg))):
 			err = c.addTable(arg)
 		case archive.ByName(arg) != "":
 			err = c.addArchive(arg, downloads)
@@ -283,11 +283,9 @@ func (c *Class) addTable(name string) error {
 			"%s 不是 UTF-8，已按 %s 读取，例如 %q。如果不对，请另存为 UTF-8", filepath.Base(name), t.CodePage, t.Sample))
 	}
 
-	empty := i18n.Errorf("there are no students in the table. To take back an earlier version, use --withdraw",
-		"表格里没有学生。要撤回它之前的版本，请使用 --withdraw")
 	if book != nil {
 		if len(book.People()) == 0 {
-			return fail(empty)
+			return fail(errEmptyTable)
 		}
 		c.addGradeBook(book, t, absolutePath(name))
 		return nil
@@ -298,7 +296,7 @@ func (c *Class) addTable(name string) error {
 		return fail(err)
 	}
 	if len(all) == 0 {
-		return fail(empty)
+		return fail(errEmptyTable)
 	}
 	c.addRoster(t, all, absolutePath(name))
 	return nil

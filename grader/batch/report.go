@@ -58,7 +58,9 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 	b.noteGrades(past)
-	b.noteFreshFreeDays(past)
+	if !s.inCourse {
+		b.noteFreshFreeDays(past)
+	}
 	b.noteFixedFreeDays(past)
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err

@@ -48,6 +48,9 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkSettings(lab, now)
 	r.checkTables()
 	r.checkFreeDays()
+	if s.inCourse {
+		r.checkRoster()
+	}
 	r.checkPeople()
 	r.checkMissingCode()
 	r.checkUnreadable()

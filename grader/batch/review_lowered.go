@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 
@@ -111,35 +112,33 @@ func (b *batchRun) acceptRequestedReductions() error {
 		return err
 	}
 
-	before := make(map[string]*Grade)
-	for _, g := range b.old.gradeBook(b.o.Lab).Students {
-		before[g.ID] = g
+	before := make(map[string]*recordedGrade)
+	old := b.old.gradeBook(b.o.Lab)
+	for _, g := range old.Students {
+		before[g.ID] = old.recordOf(g)
 	}
 	for _, g := range b.updated.gradeBook(b.o.Lab).Students {
-		was := before[g.ID]
-		state, ok := states[g.ID]
-		if !ok || was == nil || g.Verdict == Ungraded {
-			continue
+		if state, ok := states[g.ID]; ok && before[g.ID] != nil && g.Verdict != Ungraded {
+			states[g.ID] = state.acceptReduction(before[g.ID], g, regraded)
 		}
-
-		switch {
-		case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
-			state.Final = round(state.Final - max(0, was.Final-g.Final))
-			for _, part := range was.countedParts {
-				if state.Parts[part.name] == part.points {
-					delete(state.Parts, part.name)
-				}
-			}
-		case g.hasPersonalPoints():
-			// The course file sets "points" or "adjust" for this student, and teamFinal is the grade without that
-			// setting. Deleting the setting doesn't lead here, and so still causes a warning: the instructor may have
-			// passed the wrong course file.
-			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
-			state.Final = round(state.Final - max(0, deducted))
-		}
-		states[g.ID] = state
 	}
 	return b.o.Store.writeReviewStates(states)
+}
+
+// acceptReduction implements acceptRequestedReductions for a student whose grade has changed from `was` to g.
+func (state reviewState) acceptReduction(was *recordedGrade, g *Grade, regraded bool) reviewState {
+	switch {
+	case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
+		state.Final = round(state.Final - max(0, was.Final-g.Final))
+		maps.DeleteFunc(state.Parts, func(name string, best partPoints) bool { return best == was.Parts[name] })
+	case g.hasPersonalPoints():
+		// The course file sets "points" or "adjust" for this student, and teamFinal is the grade without that setting.
+		// Deleting the setting doesn't lead here, and so still causes a warning: the instructor may have passed the
+		// wrong course file.
+		deducted := was.Personal - (g.Final - g.teamFinal)
+		state.Final = round(state.Final - max(0, deducted))
+	}
+	return state
 }
 
 // updateBest compares the new grade g with the student's highest grade so far. It returns the updated highest grade,

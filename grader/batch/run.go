@@ -19,7 +19,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
-	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/score"
@@ -383,11 +382,11 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 				rejection = &Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
 			}
 			if rejection != nil {
-				record := newRecord(spec, g.submission).reject(rejection)
-				// A rar file may hold a perfect lab, so it waits for the instructor. But a stored verdict stays.
-				if verdict.IsUnsupported(rejection) && kept == nil {
-					record.Verdict = Ungraded
-					record.Unrecognized = true
+				record := newRecord(spec, g.submission)
+				if kept == nil {
+					record.rejectNew(rejection)
+				} else {
+					record.reject(rejection) // a stored verdict stays
 				}
 				if err := o.Store.Put(g.key, &Reply{Record: record.JSON()}); err != nil {
 					return nil, err

@@ -19,7 +19,7 @@ import (
 // is nil in tests that write their input files by hand.
 type workspace struct {
 	*testing.T
-	*semester
+	*randomSemester
 	dir string
 }
 
@@ -122,7 +122,7 @@ func (a workspace) checkRemedy(r *rand.Rand) {
 
 // checkMove checks that correcting a roster has the same effect in the workspace and in a copy at another path.
 func (a workspace) checkMove() {
-	moved := workspace{a.T, a.semester, filepath.Join(a.TempDir(), "deeper")}
+	moved := workspace{a.T, a.randomSemester, filepath.Join(a.TempDir(), "deeper")}
 	if err := os.CopyFS(moved.dir, os.DirFS(a.dir)); err != nil {
 		a.Fatal(err)
 	}

@@ -232,8 +232,8 @@ func (m *model) grade(student int, given []modelAttempt) (final float64, attempt
 	return worth(m.due[0], func(x modelAttempt) int { return x.a }) + worth(m.due[1], func(x modelAttempt) int { return x.b }), len(given)
 }
 
-// A semester is a random class, with the files that Canvas or Moodle would export for it.
-type semester struct {
+// A randomSemester is a random class, with the files that Canvas or Moodle would export for it.
+type randomSemester struct {
 	model
 	start    []string         // the paths of the course file and the roster
 	commands [][]string       // the arguments of each command: submissions, their times, and perhaps new teams
@@ -241,9 +241,9 @@ type semester struct {
 }
 
 // newSemester generates a random semester. If regroup is set, the teams change in its second half.
-func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
+func newSemester(t *testing.T, r *rand.Rand, regroup bool) *randomSemester {
 	const students = 6
-	s := &semester{model: model{extended: r.IntN(students), best: r.IntN(2) == 0, due: [2]int{0, 72 * r.IntN(2)}}}
+	s := &randomSemester{model: model{extended: r.IntN(students), best: r.IntN(2) == 0, due: [2]int{0, 72 * r.IntN(2)}}}
 	dir := t.TempDir()
 	moodle := r.IntN(2) == 0
 	file := func(name, text string) string {
@@ -326,11 +326,11 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 
 // compare compares a grade book with the reference model. The slice `done` lists the indexes of the commands that have
 // run.
-func (s *semester) compare(b *GradeBook, done []int) error {
+func (s *randomSemester) compare(b *GradeBook, done []int) error {
 	return s.compareSome(b, done, func(*Grade) bool { return true })
 }
 
-func (s *semester) compareSome(b *GradeBook, done []int, matters func(*Grade) bool) error {
+func (s *randomSemester) compareSome(b *GradeBook, done []int, matters func(*Grade) bool) error {
 	var given []modelAttempt
 	for _, n := range done {
 		given = append(given, s.attempts[n]...)

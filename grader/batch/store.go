@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/replaced"
+	"github.com/raftlab/raftlab/internal/semester"
 )
 
 // Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
@@ -40,6 +41,8 @@ type Store struct {
 	dir     string
 	records *sync.Map       // caches the results in records/ by key; nil in a Store that isn't locked
 	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
+	// inCourse means that RunSemester is rebuilding the folder as the results of one of a course's labs.
+	inCourse bool
 }
 
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.
@@ -48,6 +51,9 @@ var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 // OpenStore creates or opens a results folder. It rejects an existing folder that is neither empty nor a results
 // folder.
 func OpenStore(dir string) (*Store, error) {
+	if err := rejectResultsOfCourse(dir); err != nil {
+		return nil, err
+	}
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, i18n.Errorf("%s: expected a folder for the results: %v", "%s：应为存放结果的文件夹：%v", dir, intake.Cause(err))
@@ -61,13 +67,36 @@ func OpenStore(dir string) (*Store, error) {
 	}
 
 	s := &Store{dir: dir}
-	for _, sub := range []string{"records", "submissions", "traces", "costs", "labs"} {
-		if err := os.MkdirAll(filepath.Join(dir, sub), 0o777); err != nil {
-			return nil, i18n.Errorf("cannot create the results folder %s: %v", "无法创建结果文件夹 %s：%v", dir, intake.Cause(err))
+	if err := s.createFolders(); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+// rejectResultsOfCourse returns an *InputError if dir has results of a course folder. The next run on that course would
+// discard whatever another command changes there.
+func rejectResultsOfCourse(dir string) error {
+	marker := semester.ReadMarker(dir)
+	if marker == nil {
+		return nil
+	}
+	return &InputError{i18n.Sprintf(
+		"%s belongs to the course %s, whose grades follow from its files. Edit those, or name another folder",
+		"%s 属于课程 %s，其中的成绩由课程的文件决定。请修改那些文件，或另选一个文件夹", dir, marker.CourseDir(dir))}
+}
+
+func (s *Store) createFolders() error {
+	for _, sub := range semester.CacheFolders {
+		if err := os.MkdirAll(filepath.Join(s.dir, sub), 0o777); err != nil {
+			return errCreateResults(s.dir, err)
 		}
 	}
 	s.removeTempFiles(time.Hour)
-	return s, nil
+	return nil
+}
+
+func errCreateResults(dir string, err error) error {
+	return i18n.Errorf("cannot create the results folder %s: %v", "无法创建结果文件夹 %s：%v", dir, intake.Cause(err))
 }
 
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.

@@ -45,6 +45,14 @@ func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 	if s.records != nil { // the caller already has the lock
 		return s, func() {}, nil
 	}
+	if err := rejectResultsOfCourse(s.dir); err != nil {
+		return nil, nil, err
+	}
+	return s.lock(ctx, notify)
+}
+
+// lock is like Lock, but also accepts the results folder of a course.
+func (s *Store) lock(ctx context.Context, notify func(i18n.Text)) (locked *Store, unlock func(), err error) {
 	if notify == nil {
 		notify = func(i18n.Text) {}
 	}

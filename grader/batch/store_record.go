@@ -12,6 +12,7 @@ import (
 	"unique"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -114,6 +115,17 @@ func (r *Record) reject(u *Rejection) *Record {
 	r.Verdict = u.Verdict
 	r.Reason = u.Reason
 	r.Advice = u.Advice
+	return r
+}
+
+// rejectNew is like reject, for a submission that has no verdict yet. A rar file may hold a perfect lab, so it waits for
+// the instructor instead of earning 0 points.
+func (r *Record) rejectNew(u *Rejection) *Record {
+	r.reject(u)
+	if verdict.IsUnsupported(u) {
+		r.Verdict = Ungraded
+		r.Unrecognized = true
+	}
 	return r
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/semester"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -124,7 +125,7 @@ func Pack(w io.Writer, c *Contents) error {
 // readCourse returns the contents of the course file. If that file takes the tests' random seed from an environment
 // variable, the result `secret` is the shell line "NAME=SEED" that sets the variable. Otherwise it is "".
 func readCourse(c *Contents) (file []byte, secret string, err error) {
-	b, err := os.ReadFile(c.Course)
+	b, err := semester.CourseText(c.Course)
 	if err != nil {
 		return nil, "", err
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/queue"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/semester"
 )
 
 // batchFlags holds the flags of grade batch.
@@ -57,7 +58,23 @@ Each submission runs in its own process with limits on time and memory. Every st
 gets points, or the reason why there are none.
 
 The results folder keeps every attempt, table and course file, so later commands need
-only the new files. If a batch is interrupted, run the same command again to continue.`,
+only the new files. If a batch is interrupted, run the same command again to continue.
+
+To grade a whole semester, pass a course folder instead:
+
+  semester.toml      marks the course, and has the settings that all labs share
+  roster.csv         the students
+  lab3/grade.toml    the lab's course file, which must set lab
+  lab3/week1/        a download and its tables; number further ones week2, week3, ...
+  lab3/*.csv         tables for the whole lab, such as extensions
+
+Each run calculates all grades from these files, and passes free late days from lab to
+lab. To withdraw a download or grant an extension, edit the files. Names that begin with
+. or _ are ignored. Commit the files that grade adds to the course: the locks pin the
+versions until you accept a --regrade, and history.json has the last grades and your
+confirmations. The results folder can be deleted. It has grades.csv and summary.md for
+the semester, and unresolved.txt only while questions are open. To apply --confirm or
+--replace-grades to a single lab, write --out results/lab3.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
@@ -68,12 +85,28 @@ only the new files. If a batch is interrupted, run the same command again to con
 每份提交在单独的进程里运行，时间和内存都有限制。每个学生都会得到分数，或者没有分数的原因。
 
 结果文件夹会保存每次提交、表格和课程文件，之后的命令只需给出新内容。批次中断后，再运行同一条
-命令就会继续。`),
+命令就会继续。
+
+要为整个学期评分，请改为给出课程文件夹：
+
+  semester.toml      标记这是一门课程，并含有各实验共用的设置
+  roster.csv         学生名单
+  lab3/grade.toml    该实验的课程文件，必须设置 lab
+  lab3/week1/        一次下载及其表格；之后的依次编号为 week2、week3……
+  lab3/*.csv         适用于整个实验的表格，例如延期
+
+每次运行都从这些文件算出全部成绩，免罚迟交天数会自动转入下一个实验。要撤回某次下载或批准延期，
+直接修改文件即可。以 . 或 _ 开头的名称会被忽略。请提交（commit）grade 写入课程文件夹的文件：
+锁文件固定各项版本，直到你接受 --regrade；history.json 记录上次的成绩和你的确认。结果文件夹可以
+删除，其中有整个学期的 grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让
+--confirm 或 --replace-grades 只作用于一个实验，请写 --out results/lab3。`),
 		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
+  grade batch course/ --out results/
   grade batch --out results/ --explain ada`,
 			`  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
+  grade batch course/ --out results/
   grade batch --out results/ --explain ada`),
 		Args: func(cmd *cobra.Command, args []string) error {
 			// Catch a likely mistake: without the equals sign, "--regrade accept" is parsed as --regrade followed by a
@@ -82,6 +115,9 @@ only the new files. If a batch is interrupted, run the same command again to con
 				if _, err := os.Stat(string(batch.AcceptRegrade)); err != nil {
 					return i18n.Errorf("write --regrade=accept, with an equals sign", "请写成 --regrade=accept，中间是等号")
 				}
+			}
+			if slices.ContainsFunc(args, semester.IsCourse) || (f.out != "" && semester.ReadMarker(f.out) != nil) {
+				return nil // findCourse and batchCourse check the other arguments
 			}
 			if f.explain != "" && len(args) > 0 {
 				return i18n.Errorf("--explain only reads the results folder, so it takes no files: found %s",
@@ -165,6 +201,13 @@ func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *g
 
 // batch runs grade batch. args are the paths of submissions, rosters and exported grade books.
 func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) error {
+	switch target, err := findCourse(args, f.out); {
+	case err != nil:
+		return err
+	case target != nil:
+		return c.batchCourse(ctx, f, target)
+	}
+
 	shard, shards, err := c.parseShard(f.shard)
 	if err != nil {
 		return err
@@ -209,30 +252,44 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		}
 	}
 
+	o, err := c.gradingOptions(f, progress, sender)
+	if err != nil {
+		return err
+	}
+	o.Class = class
+	o.Course, o.CourseFile = r.course, f.course
+	o.Lab, o.DetectLab = r.lab, !c.NamesLab(r.course)
+	o.Store = r.store
+	o.Remove, o.OnlyThese, o.Withdraw = f.remove, f.onlyThese, f.withdraw
+	o.Shard, o.Shards = shard, shards
+
+	summary, err := batch.Run(ctx, o)
+	progress.clearLine()
+	if err != nil {
+		return c.gradingError(err)
+	}
+
+	r.lab, err = c.labOfResults(r.store, r.course, r.lab) // the batch may have chosen another lab
+	if err != nil {
+		return err
+	}
+	return c.finishBatch(r, summary)
+}
+
+// gradingOptions returns the options that determine where and how submissions are graded. sender may be nil.
+func (c *Commands) gradingOptions(f *batchFlags, progress *batchProgress, sender *queue.Sender) (batch.Options, error) {
 	self, err := os.Executable()
 	if err != nil {
-		return cli.NoVerdict(err)
+		return batch.Options{}, cli.NoVerdict(err)
 	}
-	regrade := batch.Regrade(f.regrade)
 	o := batch.Options{
-		Class:      class,
-		Course:     r.course,
-		CourseFile: f.course,
-		Lab:        r.lab,
-		DetectLab:  !c.NamesLab(r.course),
-		Store:      r.store,
-		Remove:     f.remove,
-		OnlyThese:  f.onlyThese,
-		Withdraw:   f.withdraw,
-		Command:    []string{self, gradingCommandName},
-		Workers:    f.workers,
-		Shard:      shard,
-		Shards:     shards,
-		GoCache:    f.cache,
-		Player:     f.player,
-		Progress:   progress.update,
-		Regrade:    regrade,
-		Tell:       func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
+		Command:  []string{self, gradingCommandName},
+		Workers:  f.workers,
+		GoCache:  f.cache,
+		Player:   f.player,
+		Progress: progress.update,
+		Regrade:  batch.Regrade(f.regrade),
+		Tell:     func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
 	}
 
 	if sender != nil {
@@ -241,27 +298,22 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
 		progress.printLine(c.noMemoryLimitWarning())
 	}
+	return o, nil
+}
 
-	summary, err := batch.Run(ctx, o)
-	progress.clearLine()
+// gradingError is like batchError, but also explains the errors of a queue.
+func (c *Commands) gradingError(err error) error {
 	var q *queue.Error
-	if errors.As(err, &q) {
-		err = c.queueError(err)
-		if !c.JSON && (q.Kind == queue.NoWorkers || q.Kind == queue.OnlyOthers || q.Kind == queue.Unreachable) {
-			c.Note("The submissions stay in the queue. Run the same command again to continue.\n",
-				"提交仍在队列里。再运行同一条命令就会继续。\n")
-		}
-		return err
-	}
-	if err != nil {
+	if !errors.As(err, &q) {
 		return c.batchError(err)
 	}
 
-	r.lab, err = c.labOfResults(r.store, r.course, r.lab) // the batch may have chosen another lab
-	if err != nil {
-		return err
+	err = c.queueError(err)
+	if !c.JSON && (q.Kind == queue.NoWorkers || q.Kind == queue.OnlyOthers || q.Kind == queue.Unreachable) {
+		c.Note("The submissions stay in the queue. Run the same command again to continue.\n",
+			"提交仍在队列里。再运行同一条命令就会继续。\n")
 	}
-	return c.finishBatch(r, summary)
+	return err
 }
 
 // askYes shows a warning, and reports whether the user types yes.
@@ -275,19 +327,25 @@ func (c *Commands) askYes(warning i18n.Text) bool {
 
 // explainGrade implements --explain. It prints how a student's grade is calculated, and changes no files.
 func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
-	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
+	lines, err := c.explanation(r, f)
+	if err != nil {
 		return err
 	}
+	return c.printExplanation(lines)
+}
 
+func (c *Commands) explanation(r *resultsFolder, f *batchFlags) ([]i18n.Text, error) {
+	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
+		return nil, err
+	}
 	book, err := batch.MakeGradeBook(r.store, r.course, r.lab)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	lines, err := book.Explain(f.explain)
-	if err != nil {
-		return err
-	}
+	return book.Explain(f.explain)
+}
 
+func (c *Commands) printExplanation(lines []i18n.Text) error {
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]any{"explanation": lines})
 	}
@@ -461,6 +519,21 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		return nil
 	}
 
+	c.printResults(book, s, r.class)
+	c.printUploads(book, r.course.ReplaceGrades)
+	c.printUnresolved(book.Unresolved)
+
+	if s.OtherShards > 0 {
+		c.Print("%d students belong to other shards\n", "%d 名学生属于别的分片\n", s.OtherShards)
+	} else if n := len(book.Missing); n > 0 {
+		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
+	}
+	c.printNextSteps(store.Dir(), book)
+	return exit
+}
+
+// printResults prints the verdicts, the grades and the notes of a lab. class has the unused files, and may be nil.
+func (c *Commands) printResults(book *batch.GradeBook, s *batch.Summary, class *batch.Class) {
 	fmt.Fprintln(c.Stdout, cli.Printable(book.Scope().In(c.Lang)))
 	c.Print("%d students. Submissions: %d already done, %d graded now\n",
 		"%d 名学生。提交：%d 份已完成，这次评了 %d 份\n", s.Students, s.Reused, s.Graded)
@@ -481,22 +554,12 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	fmt.Fprintln(c.Stdout)
 
 	c.printGrades(book)
-	c.printUnused(r.class)
+	c.printUnused(class)
 	for _, n := range book.Notes {
 		if !slices.Contains(book.Unresolved, n) && !slices.Contains(book.Repeated, n) {
 			fmt.Fprintf(c.Stdout, "%s\n\n", cli.Printable(n.In(c.Lang)))
 		}
 	}
-	c.printUploads(book, r.course)
-	c.printUnresolved(book)
-
-	if s.OtherShards > 0 {
-		c.Print("%d students belong to other shards\n", "%d 名学生属于别的分片\n", s.OtherShards)
-	} else if n := len(book.Missing); n > 0 {
-		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
-	}
-	c.printNextSteps(store.Dir(), book)
-	return exit
 }
 
 // displayName formats a student's ID for output. A numeric ID is shown with the student's name, as in "Ada Lovelace

@@ -62,7 +62,7 @@ type resultsFolder struct {
 // readBookFlags validates the flags and returns the results folder, without creating or locking it.
 func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	if f.out == "" {
-		return nil, i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
+		return nil, errNoOut()
 	}
 
 	r = &resultsFolder{store: batch.ReadStore(f.out)}
@@ -76,6 +76,10 @@ func (c *Commands) readBookFlags(f *bookFlags) (r *resultsFolder, err error) {
 	}
 	r.lab, err = c.openLabFor(r, f)
 	return r, err
+}
+
+func errNoOut() error {
+	return i18n.Errorf("name a folder for the results: --out DIR", "请给出存放结果的文件夹：--out DIR")
 }
 
 // openLabFor opens the lab that --lab or r.course names. Only a new class and a regrade need that lab, so other commands
@@ -131,23 +135,29 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 		}
 	}
 
-	// The value of --replace-grades is either a boolean ("true" for the bare flag) or a list of students.
-	for _, name := range f.replace {
-		if all, err := strconv.ParseBool(name); err == nil && (len(f.replace) == 1 || name == "true") {
-			r.course.ReplaceGrades = all
-		} else {
-			r.course.ReplaceOnly = append(r.course.ReplaceOnly, name)
-		}
-	}
+	r.course.ReplaceGrades, r.course.ReplaceOnly = f.replacements()
 	r.course.Confirm = f.confirm
 
 	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
 	return err
 }
 
+// replacements interprets --replace-grades, whose value is either a boolean ("true" for the bare flag) or a list of
+// students.
+func (f *bookFlags) replacements() (replace bool, students []string) {
+	for _, name := range f.replace {
+		if all, err := strconv.ParseBool(name); err == nil && (len(f.replace) == 1 || name == "true") {
+			replace = all
+		} else {
+			students = append(students, name)
+		}
+	}
+	return replace, students
+}
+
 // printUploads prints, for each upload file, how importing it would change the grades in the learning management
 // system.
-func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
+func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
 			"把 %s 上传到 %q：新增 %d，更改 %d，保留 %d，相同 %d\n", u.File, cli.Printable(u.Assignment),
@@ -194,7 +204,7 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
 		}
-		if replaceable && !course.ReplaceGrades {
+		if replaceable && !replaceGrades {
 			c.Print("To replace these grades, run the command again with --replace-grades.\n",
 				"要替换这些成绩，请再次运行同一条命令并加上 --replace-grades。\n")
 		}
@@ -203,13 +213,13 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 }
 
 // printUnresolved prints the warnings about grades that may be wrong.
-func (c *Commands) printUnresolved(book *batch.GradeBook) {
-	if len(book.Unresolved) == 0 {
+func (c *Commands) printUnresolved(notes []i18n.Text) {
+	if len(notes) == 0 {
 		return
 	}
 
 	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
-	for _, n := range book.Unresolved {
+	for _, n := range notes {
 		words := strings.Split(n.In(c.Lang), " ")
 		// Shorten a long warning in the middle, where it lists the students. Keep the end, which tells the instructor
 		// what to do.
@@ -223,22 +233,29 @@ func (c *Commands) printUnresolved(book *batch.GradeBook) {
 
 // printNextSteps ends a batch with the files in the results folder `dir` that the instructor should open and upload.
 func (c *Commands) printNextSteps(dir string, book *batch.GradeBook) {
-	printIfWritten := func(name, en, zh string) {
-		if slices.Contains(book.Files, name) {
-			c.Print(en, zh, cli.Printable(filepath.Join(dir, name)))
-		}
+	c.printIfWritten(dir, book, "report.html", "Open %s\n", "请打开 %s\n")
+	c.printIfWritten(dir, book, "unresolved.txt", "Check %s\n", "请检查 %s\n")
+	c.printUploadSteps(dir, book)
+	if len(book.Uploads) == 0 {
+		c.printIfWritten(dir, book, "grades.csv", "Grades: %s\n", "成绩：%s\n")
+		c.printIfWritten(dir, book, "students/*/feedback.txt", "Feedback: %s\n", "反馈：%s\n")
 	}
+}
 
-	printIfWritten("report.html", "Open %s\n", "请打开 %s\n")
-	printIfWritten("unresolved.txt", "Check %s\n", "请检查 %s\n")
+// printUploadSteps names the files in the results folder `dir` that the instructor should upload.
+func (c *Commands) printUploadSteps(dir string, book *batch.GradeBook) {
 	for _, u := range book.Uploads {
-		printIfWritten(u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
+		c.printIfWritten(dir, book, u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
 	}
 	for _, system := range lms.FeedbackSystems {
-		printIfWritten("feedback-"+strings.ToLower(string(system))+".zip", "Upload the feedback: %s\n", "上传反馈：%s\n")
+		name := "feedback-" + strings.ToLower(string(system)) + ".zip"
+		c.printIfWritten(dir, book, name, "Upload the feedback: %s\n", "上传反馈：%s\n")
 	}
-	if len(book.Uploads) == 0 {
-		printIfWritten("grades.csv", "Grades: %s\n", "成绩：%s\n")
-		printIfWritten("students/*/feedback.txt", "Feedback: %s\n", "反馈：%s\n")
+}
+
+// printIfWritten prints a message with the path of a file in the results folder `dir`, if the batch wrote that file.
+func (c *Commands) printIfWritten(dir string, book *batch.GradeBook, name, en, zh string) {
+	if slices.Contains(book.Files, name) {
+		c.Print(en, zh, cli.Printable(filepath.Join(dir, name)))
 	}
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/coursefile"
 	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/semester"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -166,7 +167,7 @@ func (c *Commands) noteIgnoredSettings(file string) error {
 	if file == "" {
 		return nil
 	}
-	data, err := os.ReadFile(file)
+	data, err := semester.CourseText(file)
 	if err != nil {
 		return err
 	}

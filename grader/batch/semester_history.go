@@ -1,0 +1,294 @@
+package batch
+
+// This file reads and writes a lab's history.json, which remembers what can't be calculated from the course's other
+// files: the last grades, the confirmations, and the grades that were written for upload. It changes no points.
+//
+// An ordinary results folder keeps these facts in grades.json and highest.json. A run on a course overwrites both files
+// with the history before it writes the reports. So the changed grades and the open questions are the same whether the
+// results folder is new or old.
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/semester"
+)
+
+// historyFormat is the version of a history's JSON form.
+const historyFormat = 1
+
+// A history is the content of history.json. The file is indented and sorted, and contains no time of a run. It changes
+// only where a student's data does, so Git can merge the runs of two assistants.
+type history struct {
+	Format int `json:"format"`
+	// Class has the notes that concern no single student, in the form of reviewState.Notes.
+	Class    map[string]bool           `json:"class,omitempty"`
+	Students map[string]studentHistory `json:"students"` // by ID
+}
+
+type studentHistory struct {
+	Email  string         `json:"email,omitempty"` // recognizes the student if the ID changes
+	Grade  *recordedGrade `json:"grade,omitempty"` // nil if the student had no grade
+	Review reviewState    `json:"review,omitzero"`
+}
+
+// A recordedGrade has the parts of a Grade that are needed to explain a later change.
+type recordedGrade struct {
+	Final    float64 `json:"final"`
+	Points   float64 `json:"points"`
+	Max      float64 `json:"max"`
+	Verdict  Verdict `json:"verdict"`
+	Personal float64 `json:"personal,omitempty"` // the share of Final that comes from "points" or "adjust"
+	// Parts has the points of each part, if the parts have separate deadlines.
+	Parts      map[string]partPoints `json:"parts,omitempty"`
+	Submitted  time.Time             `json:"submitted,omitzero"`
+	LateDays   int                   `json:"lateDays,omitempty"`
+	FreeDays   int                   `json:"freeDays,omitempty"` // the free late days at the start of the lab
+	Steps      []i18n.Text           `json:"steps,omitempty"`
+	Submission string                `json:"submission"`
+	Key        string                `json:"key"`
+}
+
+// recordOf returns the record of one of b's grades.
+func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
+	c := b.folder.course
+	r := &recordedGrade{
+		Final: g.Final, Points: g.Points, Max: g.Max, Verdict: g.Verdict, Personal: round(g.Final - g.teamFinal),
+		Submitted: g.Submitted.UTC(), LateDays: g.LateDays, FreeDays: c.freeDays(g.student), Steps: g.Steps,
+		Submission: g.Submission, Key: g.Key,
+	}
+	if len(c.deadlines) > 0 {
+		r.Parts = make(map[string]partPoints)
+		for _, part := range g.countedParts {
+			r.Parts[part.name] = part.points
+		}
+	}
+	return r
+}
+
+// readKeptFile returns the text of a lock or a history, however an editor or Git has saved it. It returns nil if the
+// file doesn't exist.
+func readKeptFile(path string) ([]byte, error) {
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	} else if err != nil {
+		return nil, i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
+	}
+	text, _, err := table.Text(data)
+	if err != nil {
+		return nil, errDamaged(path, err)
+	}
+	return []byte(text), nil
+}
+
+func errDamaged(path string, cause error) error {
+	return i18n.Errorf("%s is damaged: %v. If it has a merge conflict, resolve that. Otherwise restore it from Git or a backup",
+		"%s 已损坏：%v。如果其中有合并冲突，请先解决；否则请从 Git 或备份中恢复", path, cause)
+}
+
+// readHistory reads a lab's history. If there is none yet, it returns an empty one whose Format is 0.
+func readHistory(path string) (*history, error) {
+	h := &history{Students: make(map[string]studentHistory)}
+	data, err := readKeptFile(path)
+	if data == nil {
+		return h, err
+	}
+
+	err = json.Unmarshal(data, h)
+	switch {
+	case h.Format > historyFormat:
+		return nil, i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", path)
+	case err != nil:
+		return nil, errDamaged(path, err)
+	case h.Format < 1 || h.Students == nil:
+		return nil, errDamaged(path, i18n.Errorf("it lacks the keys format and students", "缺少 format 和 students"))
+	}
+	return h, nil
+}
+
+// histories returns the new histories of the labs that have had grades.
+func (s *semesterRun) histories() (all []keptFile) {
+	for _, l := range s.labs {
+		if l.history.Format > 0 {
+			all = append(all, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
+		}
+	}
+	return all
+}
+
+// followRenames moves each student's history to their current ID. An ID changes if the instructor corrects the roster,
+// or if a namesake joins or leaves. Without the history, an upload could replace a grade that was edited in the LMS.
+func (h *history) followRenames(class *roster.Roster) {
+	moved := make(map[string]studentHistory)
+	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
+		entry := h.Students[id]
+		s, _ := class.Find(cmp.Or(entry.Email, id)) // an ambiguous name finds nobody
+		if s == nil && entry.Email != "" {
+			s, _ = class.FindRemoved(entry.Email)
+		}
+		if s == nil {
+			s, _ = class.Find(id)
+		}
+
+		// Two entries can lead to one student, for example after same_as. The entry under the current ID then counts.
+		if s != nil && !hasKey(h.Students, s.ID) && !hasKey(moved, s.ID) {
+			id = s.ID
+		}
+		moved[id] = entry
+	}
+	h.Students = moved
+}
+
+func hasKey(all map[string]studentHistory, id string) bool {
+	_, ok := all[id]
+	return ok
+}
+
+// pastBook returns the recorded grades, or nil if the lab has no history.
+func (h *history) pastBook() *pastBook {
+	if h.Format == 0 {
+		return nil
+	}
+	past := &pastBook{}
+	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
+		if g := h.Students[id].Grade; g != nil {
+			past.Students = append(past.Students, pastGrade{
+				ID: id, Key: g.Key, Submission: g.Submission, Verdict: g.Verdict, Submitted: g.Submitted,
+				Points: g.Points, Max: g.Max, Final: g.Final, Steps: g.Steps,
+			})
+		}
+	}
+	return past
+}
+
+// acceptReductions prevents questions about the grades in b that the instructor has lowered on purpose.
+func (h *history) acceptReductions(b *GradeBook, regraded bool) {
+	for _, g := range b.Students {
+		if entry := h.Students[g.ID]; entry.Grade != nil && g.Verdict != Ungraded {
+			entry.Review = entry.Review.acceptReduction(entry.Grade, g, regraded)
+			h.Students[g.ID] = entry
+		}
+	}
+}
+
+// restoreIn writes the history into the files of a results folder in which Report looks for it.
+func (h *history) restoreIn(s *Store) error {
+	states := map[string]reviewState{wholeClass: {Notes: h.Class}}
+	for id, entry := range h.Students {
+		states[id] = entry.Review
+	}
+	err := cmp.Or(s.writeReviewStates(states), disk.Remove(filepath.Join(s.dir, "grades.previous.json")))
+
+	grades := filepath.Join(s.dir, "grades.json")
+	if past := h.pastBook(); past != nil {
+		return cmp.Or(err, disk.Write(grades, indentedJSON(past)))
+	}
+	return cmp.Or(err, disk.Remove(grades))
+}
+
+// takeReviewFrom replaces the confirmations and the uploads with those that Report has left in a results folder.
+func (h *history) takeReviewFrom(s *Store) error {
+	states, err := s.readReviewStates()
+	if err != nil {
+		return err
+	}
+	h.Class = states[wholeClass].Notes
+	delete(states, wholeClass)
+
+	for id, entry := range h.Students {
+		entry.Review = reviewState{}
+		h.Students[id] = entry
+	}
+	for id, state := range states {
+		entry := h.Students[id]
+		entry.Review = state
+		h.Students[id] = entry
+	}
+	return nil
+}
+
+// recordGrades adds a lab's changes and questions to its outcome, and replaces the grades in its history.
+func (l *labRun) recordGrades(b *GradeBook) {
+	h := l.history
+	now := make(map[string]*recordedGrade)
+	for _, g := range b.Students {
+		if g.Verdict == Ungraded {
+			l.outcome.Ungraded = append(l.outcome.Ungraded, g.ID)
+		} else {
+			now[g.ID] = b.recordOf(g)
+		}
+	}
+
+	for i := range b.Changes {
+		c := &b.Changes[i]
+		was, is := h.Students[c.Student].Grade, now[c.Student]
+		if was != nil && is != nil && was.FreeDays != is.FreeDays && was.LateDays+is.LateDays > 0 {
+			// The cause may lie in an earlier lab, which the steps of this lab's calculation can't show.
+			c.Reason = i18n.Sprintf("free late days at the start of this lab: %d → %d; %v",
+				"本实验开始时的免罚迟交天数：%d → %d；%v", was.FreeDays, is.FreeDays, c.Reason)
+		} else if s, _ := b.folder.Find(c.Student); c.Gone && (s == nil || s.Removed) {
+			c.Reason = i18n.New("no longer in the roster", "已不在学生名单里")
+		}
+		l.outcome.Changes = append(l.outcome.Changes, changeBetween(c.Student, was, is, c.Reason))
+	}
+	l.outcome.Compared = h.Format > 0
+	l.outcome.Questions = b.Unresolved
+
+	h.Format = historyFormat
+	for _, s := range b.folder.Students {
+		entry := h.Students[s.ID]
+		entry.Email = cmp.Or(s.Email, entry.Email)
+		h.Students[s.ID] = entry
+	}
+	h.setGrades(now)
+}
+
+// withdrawGrades handles a lab without submissions. If it had grades before, they are listed as changes.
+func (l *labRun) withdrawGrades() {
+	h := l.history
+	for id, entry := range h.Students {
+		if entry.Grade != nil {
+			why := i18n.New("the lab has no submissions", "这个实验没有任何提交")
+			l.outcome.Changes = append(l.outcome.Changes, changeBetween(id, entry.Grade, nil, why))
+		}
+	}
+	slices.SortFunc(l.outcome.Changes, func(a, b semester.Change) int { return strings.Compare(a.Student, b.Student) })
+	l.outcome.Compared = h.Format > 0
+	h.setGrades(nil)
+}
+
+// setGrades replaces all grades, and forgets the students about whom nothing is left to remember.
+func (h *history) setGrades(grades map[string]*recordedGrade) {
+	for id, entry := range h.Students {
+		entry.Grade = grades[id]
+		h.Students[id] = entry
+		if r := entry.Review; entry.Grade == nil && r.Final == 0 && len(r.Notes) == 0 && len(r.Uploads) == 0 {
+			delete(h.Students, id)
+		}
+	}
+}
+
+func changeBetween(student string, was, is *recordedGrade, reason i18n.Text) semester.Change {
+	c := semester.Change{Student: student, Reason: reason}
+	if was != nil {
+		c.Before = &was.Final
+	}
+	if is != nil {
+		c.After = &is.Final
+	}
+	return c
+}

@@ -1,0 +1,180 @@
+package batch
+
+// This file applies the roster of a course. The roster is the first input of every lab, so a student has the same ID in
+// all of them. It decides who gets a grade, and its rows carry the free late days from one lab to the next.
+
+import (
+	"errors"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/semester"
+)
+
+// A courseRoster is the roster of a course during a run.
+type courseRoster struct {
+	// list has each student's free late days after the labs that were graded so far.
+	list     ledger.Table
+	notes    []i18n.Text
+	students []*roster.Student // derived from the roster alone
+}
+
+func (s *semesterRun) readRoster() (*courseRoster, error) {
+	name := s.course.Roster
+	var class Class
+	if err := class.addTable(name); errors.Is(err, errEmptyTable) {
+		return nil, i18n.Errorf("%s has no students", "%s 里没有学生", name)
+	} else if err != nil {
+		return nil, err
+	}
+
+	t := class.tables[0]
+	fromMoodle := t.Book != nil && t.Book.System == lms.Moodle // its participant numbers hold for one assignment
+	if fromMoodle || t.HasTimes() || t.HasExtensions() || t.UnusedExtensions || namesCommits(t) || class.attempts != nil {
+		return nil, i18n.Errorf(
+			"%s applies to all labs, so it can't be a worksheet or have times, extensions, paths or commits. "+
+				"Put those into a table in the lab's folder",
+			"%s 适用于所有实验，所以不能是评分表，也不能含有时间、延期、路径或 commit。请把这些内容放进实验文件夹里的表格", name)
+	}
+
+	// A student who is granted other days keeps the difference if a later lab changes late.free_days.
+	if i := slices.IndexFunc(s.labs, func(l *labRun) bool { return l.course.setsFreeDays() }); i >= 0 {
+		for k := range t.Rows {
+			if row := &t.Rows[k]; row.FreeDays != nil && row.TotalFreeDays == nil {
+				row.TotalFreeDays = new(s.labs[i].course.Late.FreeDays)
+			}
+		}
+	}
+
+	// If the roster is an export of the grade book, it is too old to base an upload on, so only its rows are kept.
+	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
+	r := &courseRoster{notes: class.Notes}
+	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
+	r.students = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil).Students
+	return r, nil
+}
+
+// input returns the roster as an input for the ledger of the next lab.
+func (r *courseRoster) input() *ledger.Input {
+	t := r.list
+	t.Rows = slices.Clone(t.Rows)
+	return &ledger.Input{Tables: []ledger.Table{t}}
+}
+
+// strangers returns the people in a lab's class who aren't in the roster, as a ledger entry that removes them.
+func (r *courseRoster) strangers(class *roster.Roster) ledger.Entry {
+	listed := make(map[*roster.Student]bool)
+	for _, row := range r.list.Rows {
+		listed[class.StudentOf(&row.Person)] = true
+	}
+
+	var e ledger.Entry
+	for _, s := range class.Students {
+		if !listed[s] {
+			e.Removed = append(e.Removed, s.Refs()...)
+		}
+	}
+	return e
+}
+
+// spendFreeDays deducts the free late days that a lab has used. A student who has no grade yet has used none.
+func (r *courseRoster) spendFreeDays(b *GradeBook) {
+	used := make(map[*roster.Student]int)
+	for _, g := range b.Students {
+		used[g.student] = g.freeDaysUsed
+	}
+	for i := range r.list.Rows {
+		row := &r.list.Rows[i]
+		s := b.folder.StudentOf(&row.Person)
+		start := b.folder.course.startingBalance(s)
+		row.FreeDays = new(start.Left - used[s])
+		row.TotalFreeDays = start.Total
+	}
+}
+
+// gradesIn returns the final points in a lab, by the IDs that the roster gives to the students.
+func (r *courseRoster) gradesIn(b *GradeBook) map[string]float64 {
+	grades := make(map[*roster.Student]*Grade)
+	for _, g := range b.Students {
+		grades[g.student] = g
+	}
+
+	points := make(map[string]float64)
+	for _, s := range r.students {
+		if g := grades[b.folder.StudentOf(&s.Ref)]; g != nil && g.Verdict != Ungraded {
+			points[s.ID] = g.Final
+		}
+	}
+	return points
+}
+
+// table returns the rows of the semester's table, after all labs were graded.
+func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
+	left := make(map[string]*int) // by Person.Key
+	hasFreeDays := false
+	for _, row := range r.list.Rows {
+		left[row.Key()] = row.FreeDays
+		hasFreeDays = hasFreeDays || isPositive(row.FreeDays) || isPositive(row.TotalFreeDays)
+	}
+	// Until a lab has been graded, only the students who are granted other days have a number.
+	hasFreeDays = hasFreeDays && !slices.Contains(slices.Collect(maps.Values(left)), nil)
+
+	for _, s := range r.students {
+		row := &semester.Student{ID: s.ID, Name: s.Name, Email: s.Email, Grades: make(map[string]float64)}
+		for _, lab := range labs {
+			if points, ok := lab.points[s.ID]; ok {
+				row.Grades[lab.files.Name] = points
+			}
+		}
+		if hasFreeDays {
+			row.FreeDays = left[s.Ref.Key()]
+		}
+		all = append(all, row)
+	}
+	return all
+}
+
+func isPositive(n *int) bool { return n != nil && *n > 0 }
+
+// checkRoster lists the people who are in a lab's files, but not in the course's roster. Usually they have left the
+// course. But if their name is misspelled, a student in the roster loses a submission, a team or an extension.
+func (r *review) checkRoster() {
+	files := make(map[*roster.Student]string) // the first file that names each person
+	for _, file := range slices.Backward(r.folder.log.Given()) {
+		for _, t := range file.Tables {
+			for _, row := range t.Rows {
+				files[r.folder.StudentOf(&row.Person)] = file.Source
+			}
+		}
+	}
+
+	var people []i18n.Text
+	for _, s := range r.folder.Students {
+		if !s.Removed || isTestStudent(s) {
+			continue
+		}
+		// A confirmation doesn't cover code that is submitted under this name later.
+		var labels []string
+		for _, a := range s.Attempts {
+			labels = append(labels, a.Label)
+			files[s] = filepath.ToSlash(a.Path)
+		}
+		if !r.updateConfirmation(s.ID, "not-in-roster", strings.Join(labels, " ")) {
+			people = append(people, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(s), files[s]))
+		}
+	}
+
+	if people != nil {
+		r.addUnresolved(i18n.Sprintf(
+			"Not in the roster, so they get no grade: %s. If one is a student under another name, that student may lose points: "+
+				"correct the name, or add it to the student's row. If they have left the course: --confirm all",
+			"不在学生名单里，所以没有成绩：%s。如果其中有人是某名学生的另一个名称，该学生可能因此失分：请改正名称，或把它加进该学生的那一行。"+
+				"如果他们已经退课：--confirm all", i18n.Join(people, comma)))
+	}
+}

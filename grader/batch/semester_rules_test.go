@@ -1,0 +1,337 @@
+package batch
+
+// This file tests the rules of a course folder one by one, with the fake grader markExecutor.
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	gocmp "github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/internal/semester"
+)
+
+// A testCourse is a course folder with the students Ada and Bob. Bob is two days late in lab1, and one day in lab2.
+type testCourse struct {
+	*testing.T
+	dir, out string
+}
+
+func newTestCourse(t *testing.T) *testCourse {
+	t.Parallel()
+	root := t.TempDir()
+	c := &testCourse{t, filepath.Join(root, "course"), filepath.Join(root, "results")}
+	files := maps.Clone(tinyTests)
+	files["semester.toml"] = "time_zone = 'UTC'\n[late]\nper_day = 10\nfree_days = 2\n"
+	files["roster.csv"] = "student,name,email\nada,Ada,ada@example.org\nbob,Bob,bob@example.org\n"
+	files["lab1/grade.toml"] = "lab = '../tests'\ndue = 2026-10-01T23:59:59\n"
+	files["lab1/week1/times.csv"] = "student,submitted\nada,2026-10-01 10:00\nbob,2026-10-03 10:00\n"
+	files["lab2/grade.toml"] = "lab = '../tests'\ndue = 2026-11-01T23:59:59\n"
+	files["lab2/week1/times.csv"] = "student,submitted\nada,2026-11-01 10:00\nbob,2026-11-02 10:00\n"
+	for _, name := range []string{"lab1/week1/ada", "lab1/week1/bob", "lab2/week1/ada", "lab2/week1/bob"} {
+		files[name+"/lab/raft/raft.go"] = "++++" + name
+	}
+	writeFiles(t, c.dir, files)
+	return c
+}
+
+// edit changes the files of the course. The text "DELETE" deletes a file or folder, "EMPTY" creates an empty folder, and
+// a text that begins with ">>" is appended.
+func (c *testCourse) edit(files map[string]string) {
+	c.Helper()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		path := filepath.Join(c.dir, name)
+		var err error
+		switch text, appends := strings.CutPrefix(files[name], ">>"); {
+		case text == "DELETE":
+			err = os.RemoveAll(path)
+		case text == "EMPTY":
+			err = cmp.Or(os.RemoveAll(path), os.MkdirAll(path, 0o777))
+		case appends:
+			writeFile(c.T, path, []byte(c.read(path)+text))
+		default:
+			writeFile(c.T, path, []byte(text))
+		}
+		if err != nil {
+			c.Fatal(err)
+		}
+	}
+}
+
+func (c *testCourse) read(path ...string) string {
+	c.Helper()
+	data, err := os.ReadFile(filepath.Join(path...))
+	if err != nil {
+		c.Fatal(err)
+	}
+	return string(data)
+}
+
+// grade deletes the results folder, so that nothing can depend on it, and grades the course.
+func (c *testCourse) grade(adjust ...func(*Options, *semester.Request)) *semester.Outcome {
+	c.Helper()
+	if err := os.RemoveAll(c.out); err != nil {
+		c.Fatal(err)
+	}
+	o, err := gradeCourse(c.dir, c.out, adjust...)
+	if err != nil {
+		c.Fatal(err)
+	}
+	return o
+}
+
+// expectTable checks the rows of the semester's table, without the columns name and email.
+func (c *testCourse) expectTable(o *semester.Outcome, want ...string) {
+	c.Helper()
+	var got []string
+	for _, row := range o.Table(formatNumber)[1:] {
+		got = append(got, strings.Join(slices.Delete(row, 1, 3), ","))
+	}
+	if diff := gocmp.Diff(want, got); diff != "" {
+		c.Errorf("wrong table (-want +got):\n%s", diff)
+	}
+}
+
+// expectQuestion checks that some open question contains the text. For "", it checks that none is open.
+func (c *testCourse) expectQuestion(o *semester.Outcome, text string) {
+	c.Helper()
+	got := string(o.QuestionsText())
+	if !strings.Contains(got, text) || (text == "" && got != "") {
+		c.Errorf("expected the open question %q, got:\n%s", text, got)
+	}
+	if _, err := os.Stat(filepath.Join(c.out, semester.QuestionsFile)); (err == nil) != (text != "") {
+		c.Errorf("expected unresolved.txt only if questions are open, got the error %v", err)
+	}
+}
+
+// expectError checks that a run fails with a mistake in the input, whose message contains the text.
+func (c *testCourse) expectError(text string) {
+	c.Helper()
+	_, err := gradeCourse(c.dir, c.out)
+	if !errors.As(err, new(*InputError)) && !errors.As(err, new(*CourseError)) {
+		c.Fatalf("expected a mistake in the input with %q, got %v", text, err)
+	}
+	if got := filepath.ToSlash(err.Error()); !strings.Contains(got, text) {
+		c.Errorf("expected an error with %q, got: %s", text, got)
+	}
+}
+
+func confirmAll(_ *Options, r *semester.Request) { r.Confirm = []string{everyone} }
+
+func regrade(mode Regrade) func(*Options, *semester.Request) {
+	return func(o *Options, _ *semester.Request) { o.Regrade = mode }
+}
+
+func TestCourseRejectsMistakes(t *testing.T) {
+	t.Parallel()
+	type files = map[string]string
+	for _, x := range []struct {
+		files files
+		want  string
+	}{
+		{files{"roster.csv": "DELETE"}, "has no roster.csv"},
+		{files{"roster.csv": "student\n"}, "roster.csv has no students"},
+		{files{"roster.tsv": "student\nada\n"}, "two rosters"},
+		{files{"roster.csv": "student,extended until\nada,2026-10-05 10:00\n"}, "roster.csv applies to all labs"},
+		{files{"semester.toml": "DELETE", "semester.toml.txt": ""}, "semester.toml.txt is not expected"},
+		{files{"extensions.csv": "student\nada\n"}, "course/extensions.csv is not expected"},
+		{files{"lab3/grades.toml": ""}, "lab3 is not expected here: a lab's folder must contain grade.toml"},
+		{files{"lab1/submissions.zip": ""}, "lab1/submissions.zip is not expected"},
+		{files{"lab1/week1/cyd.go": ""}, "week1/cyd.go is not expected"},
+		{files{"lab1/week1/notes.txt": "ask Bob"}, "If it isn't a table of students"},
+		{files{"lab1/late/ada/raft.go": "x"}, "the names don't show whether"},
+		{files{"lab1/week01/ada/raft.go": "x"}, "the names don't show whether"},
+		{files{"lab1/week1/submissions.zip": "x"}, "lies next to it"},
+		{files{"lab1/week2/submissions.zip": "damaged"}, "can't be read as the submissions of a class"},
+		{files{"lab1/week2/class.zip": "version https://git-lfs.github.com/spec/v1\n"}, "git lfs pull"},
+		{files{"lab1/week1": "EMPTY"}, "week1 is an empty folder"},
+		{files{"lab1/week1/bob": "EMPTY"}, "bob is an empty folder"},
+		{files{"lab1/week1/bob/lab": "EMPTY", "lab1/week1/bob/README.md": ""}, "bob/lab is an empty folder"},
+		{files{"lab1/week2/raft-submissions/raft-bob": "EMPTY"}, "raft-bob is an empty folder"},
+		{files{"lab1/grade.toml": "due = 2026-10-01T23:59:59"}, "lab1/grade.toml: lab: each lab of a course must name"},
+		{files{"lab1/grade.toml": "lab = 'rafft'\ndue = 2026-10-01T23:59:59"}, "lab1/grade.toml: lab: "},
+		{files{"lab1/grade.toml": ">>late.per_day = 101"}, "lab1/grade.toml:3: late.per_day"},
+		{files{"lab1/grade.toml": "lab = '../tests'"}, "semester.toml:3: late.per_day: a late policy needs a deadline"},
+		{files{"semester.toml": ">>free_day = 2"}, "semester.toml:5: unknown setting late.free_day"},
+		{files{"semester.toml": "lab = 'raft'"}, "semester.toml:1: lab: this setting belongs to a single lab"},
+		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
+		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
+		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
+		{files{"../results/batch.json": "{}"}, "is not the results folder of a course"},
+		{files{"../results/course.json": `{"course": "x"}`, "../results/lab2/batch.json": "{}"}, "lab2 is not the results"},
+	} {
+		t.Run(x.want, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(x.files)
+			c.expectError(x.want)
+		})
+	}
+}
+
+func TestCourseAcceptsEachFormOfDownload(t *testing.T) {
+	t.Parallel()
+	const code = "+++-"
+	zip := string(submissionZip(t, code))
+	for name, files := range map[string]map[string]string{
+		"archives":    {"ada.zip": zip, "README.txt": "notes", "_bob.zip": zip},
+		"folders":     {"ada/lab/raft/raft.go": code, "ada/semester.toml": "", "_bob/lab/raft/raft.go": code},
+		"submissions": {"submissions/ada/lab/raft/raft.go": code},
+		"Canvas":      {"ada_812_9034_lab.zip": zip, "ada_812_9035_times.csv": "student,submitted\nada,2026-01-01 10:00\n"},
+		"Moodle":      {"class.zip": string(zipped(t, member{"Ada_1_assignsubmission_file/lab.zip", zip, 0}))},
+		"paths":       {"code/x/lab/raft/raft.go": code, "times.csv": "student,path,submitted\nada,code/x,2026-11-01 10:00\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{"lab2/week1": "DELETE", "lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n"})
+			writeFiles(t, filepath.Join(c.dir, "lab2/week1"), files)
+			o := c.grade()
+			c.expectTable(o, "ada,100,75,175,2", "bob,100,0,100,0")
+			c.expectQuestion(o, "")
+		})
+	}
+}
+
+func TestCoursePassesFreeDaysOn(t *testing.T) {
+	c := newTestCourse(t)
+	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+
+	// A lab without submissions gives no zeros, and takes no days.
+	c.edit(map[string]string{"lab0/grade.toml": "lab = 'raft'\ndue = 2026-10-15T23:59:59\n"})
+	c.expectTable(c.grade(), "ada,100,,100,200,2", "bob,100,,90,190,0")
+
+	c.edit(map[string]string{"lab1/extensions.csv": "student,extended until\nbob,2026-10-03 23:00\n"})
+	o := c.grade()
+	c.expectTable(o, "ada,100,,100,200,2", "bob,100,,100,200,1")
+	if want := `lab2, bob: 90 → 100 (free late days at the start of this lab: 0 → 2;`; !strings.Contains(string(o.Markdown()), want) {
+		t.Errorf("expected %q in:\n%s", want, o.Markdown())
+	}
+
+	c.edit(map[string]string{"lab1/extensions.csv": "DELETE", "roster.csv": "student,free days left\nada,\nbob,5\n"})
+	c.expectTable(c.grade(), "ada,100,,100,200,2", "bob,100,,100,200,2")
+}
+
+func TestCourseAsksAboutPeopleOutsideTheRoster(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab2/week1/bob": "DELETE", "lab2/week1/bbo/lab/raft/raft.go": "++++"})
+	c.expectQuestion(c.grade(), "lab2: Not in the roster, so they get no grade: bbo (lab2/week1/bbo)")
+
+	c.edit(map[string]string{"roster.csv": "student\nada\n"})
+	c.expectQuestion(c.grade(), "lab1: Not in the roster, so they get no grade: bob (lab1/week1/bob)")
+	c.expectQuestion(c.grade(confirmAll), "")
+	o := c.grade()
+	c.expectTable(o, "ada,100,100,200,2")
+	c.expectQuestion(o, "")
+
+	c.edit(map[string]string{"lab2/extensions.csv": "student,extended until\nadda,2026-11-03 23:00\n"})
+	c.expectQuestion(c.grade(), "adda (lab2/extensions.csv)")
+}
+
+func TestCourseRemembersLoweredGrades(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"lab1/week1/ada/lab/raft/raft.go": "++--", "lab2/week1/ada/lab/raft/raft.go": "+---"})
+	c.grade()
+	c.expectQuestion(c.grade(), "lab1: Grades that have fallen: ada (100 → 50)")
+
+	o := c.grade(confirmAll, func(_ *Options, r *semester.Request) { r.Lab = "lab1" })
+	if len(o.Labs[0].Questions) != 0 || len(o.Labs[1].Questions) != 1 {
+		t.Errorf("expected a question only in lab2, got:\n%s", o.QuestionsText())
+	}
+	c.grade(confirmAll)
+
+	// A deduction that the instructor asks for needs no confirmation.
+	c.edit(map[string]string{"lab1/grade.toml": ">>students.bob = {adjust = -20, reason = 'copied'}"})
+	c.expectQuestion(c.grade(), "")
+}
+
+func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
+	c := newTestCourse(t)
+	const book = "Student,ID,SIS Login ID,Section,Raft (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
+	c.edit(map[string]string{"lab1/book.csv": book})
+	c.grade()
+
+	// After the upload, the instructor enters 0 for copying, and Bob gets another ID.
+	c.edit(map[string]string{"lab1/book.csv": book + "0",
+		"roster.csv": "student,login,email\nada,ada,ada@example.org\nb42,bob,bob@example.org\n"})
+	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true })
+	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
+	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob,A,100") {
+		t.Errorf("expected that the upload keeps Bob's 0, got:\n%s", upload)
+	}
+}
+
+func TestCourseRegradesOnlyWithConsent(t *testing.T) {
+	t.Parallel()
+	for want, files := range map[string]map[string]string{
+		"semester.lock: grade (v0.0.1, now":     {"semester.lock": "grade = 'v0.0.1'\ngo = 'go1.0'\n"},
+		"Go (go1.0, now":                        {"semester.lock": "grade = 'v0.0.1'\ngo = 'go1.0'\n"},
+		"lab2/grade.lock: the tests of the lab": {"tests/a.star": ">>x = 1\n"},
+		"lab2/grade.lock: the seeds":            {"lab2/grade.toml": ">>seeds.first = 7\n"},
+		"lab1/grade.lock: the limits":           {"semester.toml": ">>[limits]\ncpu = '9s'\n"},
+	} {
+		t.Run(want, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.grade()
+			c.edit(files)
+			c.expectError(want)
+			if _, err := os.Stat(filepath.Join(c.out, semester.SummaryFile)); err == nil {
+				t.Error("the failed run left the earlier summary")
+			}
+
+			before := snapshot(t, c.dir)
+			c.grade(regrade(PreviewRegrade))
+			checkSameFiles(t, snapshot(t, c.dir), before)
+			c.expectError(want)
+			c.grade(regrade(AcceptRegrade))
+			c.expectQuestion(c.grade(), "")
+		})
+	}
+}
+
+// The preview includes the effect on later labs: without points in lab1, Bob spends no free days there.
+func TestCoursePreviewEqualsTheRegrade(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/week1/bob/lab/raft/raft.go": "++--"})
+	c.grade()
+	c.edit(map[string]string{"lab1/grade.toml": ">>parts = ['b']\n"})
+
+	preview := c.grade(regrade(PreviewRegrade))
+	accepted := c.grade(regrade(AcceptRegrade))
+	c.expectTable(accepted, "ada,50,100,150,2", "bob,0,100,100,1")
+	c.expectQuestion(accepted, "")
+	if diff := gocmp.Diff(preview.Labs, accepted.Labs); diff != "" {
+		t.Errorf("the regrade differs from its preview (-preview +regrade):\n%s", diff)
+	}
+}
+
+func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"lab2": "DELETE"})
+	if _, err := gradeCourse(c.dir, c.out); err != nil {
+		t.Fatal(err)
+	}
+
+	entries, _ := os.ReadDir(filepath.Join(c.out, "lab2"))
+	for _, e := range entries {
+		if e.Name() != semester.MarkerFile && !slices.Contains(semester.CacheFolders, e.Name()) {
+			t.Errorf("expected only the gradings of the deleted lab, found %s", e.Name())
+		}
+	}
+}
+
+// The next run on the course would discard whatever another command adds to a lab's ledger.
+func TestOtherCommandsLeaveACoursesResultsAlone(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	_, err := runCommand(filepath.Join(c.out, "lab1"), "--remove=bob")
+	if err == nil || !strings.Contains(err.Error(), "belongs to the course") {
+		t.Errorf("expected an error that names the course, got %v", err)
+	}
+}
