@@ -145,6 +145,7 @@
 //	semester_lock.go          pins the versions of grade, Go and the tests
 //	semester_lab.go           grades one lab, and rebuilds its results folder
 //	semester_history.go       keeps grades, confirmations and uploads in the course folder
+//	semester_copies.go        reuses the comparison of code while its inputs stay the same
 //
 // Other files:
 //

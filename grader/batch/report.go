@@ -105,7 +105,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.writeLateDays(b); err != nil {
 		return err
 	}
-	if err := s.detectCopies(b, b.folder.course, lab); err != nil {
+	if err := s.updateCopies(b, b.folder.course, lab); err != nil {
 		return err
 	}
 

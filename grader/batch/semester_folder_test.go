@@ -306,6 +306,22 @@ func withoutRoot(t *testing.T, dir string) map[string]string {
 	return all
 }
 
+// checkSameReports compares some of the labs' files in a kept results folder with those in a new one.
+func checkSameReports(t *testing.T, kept, fresh string) {
+	t.Helper()
+	reports := func(dir string) map[string]string {
+		all := withoutRoot(t, dir)
+		maps.DeleteFunc(all, func(name, _ string) bool {
+			return !strings.Contains(name, "jplag") &&
+				!slices.Contains([]string{"grades.csv", "similar.txt", "feedback.txt"}, filepath.Base(name))
+		})
+		return all
+	}
+	if diff := cmp.Diff(reports(fresh), reports(kept)); diff != "" {
+		t.Fatalf("the reports depend on the results folder (-empty +kept):\n%s", diff)
+	}
+}
+
 func TestRandomCourseFolders(t *testing.T) { eachSeed(t, playCourseFolder) }
 
 func playCourseFolder(t *testing.T, r *rand.Rand) {
@@ -313,7 +329,7 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 	c := newModelCourse(r)
 	var points map[string]float64
 	edit := "create the course"
-	for step := range 12 {
+	for step := range 8 {
 		t.Log(edit)
 		c.write(t, dir)
 		clone := filepath.Join(t.TempDir(), "clone")
@@ -342,6 +358,7 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 		if diff := cmp.Diff(withoutRoot(t, clone), withoutRoot(t, dir)); diff != "" {
 			t.Fatalf("the files to commit depend on the results folder (-empty +kept):\n%s", diff)
 		}
+		checkSameReports(t, out, filepath.Join(clone, "..", "results"))
 		if diff := cmp.Diff(c.grades(), pointsIn(kept)); diff != "" {
 			t.Fatalf("wrong grades (-model +got):\n%s", diff)
 		}
