@@ -129,7 +129,7 @@ func isLFSPointer(path string) bool {
 		return false
 	}
 	defer f.Close()
-	head, _ := io.ReadAll(io.LimitReader(f, int64(len(start)))) // whoever reads the file next reports the error
+	head, _ := io.ReadAll(io.LimitReader(f, int64(len(start)))) // the batch reports an unreadable file
 	return bytes.Equal(head, []byte(start))
 }
 
