@@ -32,6 +32,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/coursefile"
 	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/semester"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -92,14 +93,12 @@ type Course struct {
 	// outdated names of parts and tests.
 	Renamed []i18n.Text `toml:"-"`
 
-	rawSettings  coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
-	names        resolvedNames        // set by resolve
-	detectedYear string               // Spec.Year; set by inYear
-	zone         *time.Location       // nil without a TimeZone
-	deadlines    map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
-	file         *ledger.Course       // the file's path and text; nil unless ReadCourse read it
-	stored       *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
-	givenFiles   *Files               // the results folder's copy of the code that students started from, or nil
+	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
+	zone        *time.Location       // nil without a TimeZone
+	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
+	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
+	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
+	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
 }
 
 // bestAttempt is the value of Course.Attempts that lets the best attempt count instead of the last.
@@ -242,13 +241,15 @@ func (e *CourseError) Message() i18n.Text {
 	return i18n.Verbatim(at).Add(e.Msg)
 }
 
-// ReadCourse reads a course file.
+// ReadCourse reads a course file. If it belongs to a lab of a course folder, the result also has the settings that the
+// lab inherits from semester.toml.
 func ReadCourse(name string) (*Course, error) {
-	b, err := os.ReadFile(name)
+	if shared := semester.SharedSettingsOf(name); shared != "" {
+		return readCourseOfLab(name, shared)
+	}
+	b, err := readCourseFile(name)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Sprintf(
-			"cannot read the course file: %v",
-			"无法读取课程文件：%v", intake.Cause(err))}
+		return nil, err
 	}
 	c, err := ParseCourse(name, b)
 	if err == nil {
@@ -258,12 +259,22 @@ func ReadCourse(name string) (*Course, error) {
 	return c, err
 }
 
-// ParseCourse parses the contents b of a course file. The file's name is used in messages and to resolve relative
-// paths. Unknown settings are errors, because a misspelled deadline would otherwise be ignored silently.
-func ParseCourse(name string, b []byte) (*Course, error) {
+func readCourseFile(name string) ([]byte, error) {
+	b, err := os.ReadFile(name)
+	if err != nil {
+		return nil, &CourseError{File: name, Msg: i18n.Sprintf(
+			"cannot read the course file: %v",
+			"无法读取课程文件：%v", intake.Cause(err))}
+	}
+	return b, nil
+}
+
+// decodeCourse checks the syntax, the keys and the types of a course file, but not its values. It also returns the
+// file's text, as lineOf expects it.
+func decodeCourse(name string, b []byte) (*Course, []byte, error) {
 	text, _, err := table.Text(b)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
+		return nil, nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
 	b = coursefile.CleanPasted(text)
 
@@ -273,7 +284,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	}
 	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields()
 	if err := d.Decode(&file); err != nil {
-		return nil, courseError(name, text, reflect.TypeOf(file), err)
+		return nil, nil, courseError(name, text, reflect.TypeOf(file), err)
 	}
 
 	c := file.Course
@@ -281,6 +292,17 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err != nil {
 		// Unicode normalization merged two keys that differ only in how they encode an accent. Use the original text.
 		c.rawSettings, _ = coursefile.Decode(text)
+	}
+	c.applyOldNames(name, b, file.OldProfile)
+	return &c, b, nil
+}
+
+// ParseCourse parses the contents b of a course file. The file's name is used in messages and to resolve relative
+// paths. Unknown settings are errors, because a misspelled deadline would otherwise be ignored silently.
+func ParseCourse(name string, b []byte) (*Course, error) {
+	c, b, err := decodeCourse(name, b)
+	if err != nil {
+		return nil, err
 	}
 	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {
 		// Treat NaN as unset instead of rejecting it, because stored course files must still open. The method
@@ -290,7 +312,6 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 		}
 	}
 
-	c.applyOldNames(name, b, file.OldProfile)
 	c.Title = table.Clean(c.Title)
 	if c.Folder != "" {
 		c.Folder = path.Clean(strings.ReplaceAll(c.Folder, `\`, "/"))
@@ -319,7 +340,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if c.Given != "" && !filepath.IsAbs(c.Given) {
 		c.Given = filepath.Join(filepath.Dir(name), filepath.FromSlash(c.Given))
 	}
-	return &c, nil
+	return c, nil
 }
 
 // courseError converts an error of the TOML decoder to a *CourseError. name and text are those of the course file, and
@@ -487,8 +508,9 @@ func isOutOfRange(x *float64, least, most float64) bool {
 }
 
 // gradesPart reports whether the course grades a part.
-func (c *Course) gradesPart(p *script.Part) bool {
-	return len(c.Parts) == 0 || slices.ContainsFunc(c.Parts, func(name string) bool { return c.namesPart(name, p) })
+func (a *assignment) gradesPart(p *script.Part) bool {
+	parts := a.course.Parts
+	return len(parts) == 0 || slices.ContainsFunc(parts, func(name string) bool { return a.namesPart(name, p) })
 }
 
 // limits returns the course's limits, or the defaults.
@@ -531,12 +553,12 @@ func parseBytes(s string) (int64, error) {
 // Validate checks that the parts and tests that the course file names exist in the lab, and that no name depends on an
 // unknown course year. name is the course file's name, for error messages.
 func (c *Course) Validate(name string, lab *grader.Lab) error {
-	resolved := c.resolve(lab, false)
-	if err := resolved.validateNames(name, lab); err != nil {
+	a := c.assignmentFor(lab)
+	if err := a.validateNames(name); err != nil {
 		return err
 	}
 
-	for _, note := range resolved.names.notes {
+	for _, note := range a.names.notes {
 		if !slices.Contains(c.Renamed, note) {
 			c.Renamed = append(slices.Clip(c.Renamed), note)
 		}
@@ -544,19 +566,20 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	return nil
 }
 
-// validateNames implements Validate for a result of resolve.
-func (c *Course) validateNames(name string, lab *grader.Lab) error {
-	if err := c.names.ambiguous; err != nil {
+// validateNames implements Course.Validate.
+func (a *assignment) validateNames(name string) error {
+	lab := a.lab
+	if err := a.names.ambiguous; err != nil {
 		return &CourseError{File: name, Key: err.Key, Msg: err.Msg}
 	}
 
 	known := func(n string) bool {
 		for _, p := range lab.Parts {
-			if c.namesPart(n, p) {
+			if a.namesPart(n, p) {
 				return true
 			}
 			for _, t := range p.Tests {
-				if c.namesTest(n, t) {
+				if a.namesTest(n, t) {
 					return true
 				}
 			}
@@ -564,35 +587,35 @@ func (c *Course) validateNames(name string, lab *grader.Lab) error {
 		return false
 	}
 
-	for _, n := range c.Parts {
-		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return c.namesPart(n, p) }) {
+	for _, n := range a.course.Parts {
+		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return a.namesPart(n, p) }) {
 			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf(
 				"the lab %s has no part %q",
 				"实验 %s 没有部分 %q", lab.Name, n)}
 		}
 	}
 	if err := cmp.Or(
-		c.validateDeadlines(name, lab),
-		c.validatePatterns(name, "feedback.hidden", c.Feedback.Hidden, lab),
-		c.validatePatterns(name, "tests.drop", c.Tests.Drop, lab),
-		c.validatePatterns(name, "tests.full_marks", c.Tests.FullMarks, lab),
-		c.validatePatterns(name, "tests.enforce_advice", c.Tests.EnforceAdvice, lab),
+		a.validateDeadlines(name),
+		a.validatePatterns(name, "feedback.hidden", a.course.Feedback.Hidden),
+		a.validatePatterns(name, "tests.drop", a.course.Tests.Drop),
+		a.validatePatterns(name, "tests.full_marks", a.course.Tests.FullMarks),
+		a.validatePatterns(name, "tests.enforce_advice", a.course.Tests.EnforceAdvice),
 	); err != nil {
 		return err
 	}
 
 	// Service.Model is "" in a lab that tests Raft itself, instead of a service on top of Raft.
-	if c.Raft.IsReference() && lab.Service.Model == "" {
+	if a.course.Raft.IsReference() && lab.Service.Model == "" {
 		return &CourseError{File: name, Key: "raft", Msg: i18n.Sprintf(
 			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",
 			"实验 %s 评的就是 Raft 本身。只有建立在 Raft 之上的实验（例如 kv）才能使用参考 Raft", lab.Name)}
 	}
-	for _, n := range slices.Sorted(maps.Keys(c.Points)) {
+	for _, n := range slices.Sorted(maps.Keys(a.course.Points)) {
 		if !known(n) {
 			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a test as part/test",
 				"实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}
 	}
-	return c.validateExtraTests(name, lab)
+	return a.validateExtraTests(name)
 }
