@@ -147,7 +147,8 @@ lint: site/node_modules ## run the linters, and check formatting, wording (.ci/w
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	@rm -rf bin/workflow; mkdir -p bin/workflow/.git; $(GO) run ./cmd/grade init --ci github bin/workflow >/dev/null
-	$(GO) run $(ACTIONLINT) .github/workflows/*.yml docs/instructors/scale/github-matrix.yml bin/workflow/.github/workflows/*.yml
+	$(GO) run $(ACTIONLINT) .github/workflows/*.yml docs/instructors/scale/github-matrix.yml \
+		docs/instructors/example-course/.github/workflows/course.yml bin/workflow/.github/workflows/*.yml
 
 typecheck: site ## type-check the website, after a build that generates Astro's types
 	@rm -rf site/.svelte-check # this cache keeps stale copies of moved components

@@ -83,24 +83,31 @@ func TestTemplatesInstallFromAnyRepository(t *testing.T) {
 	}
 }
 
-func TestGitLabTemplatesLogInOnlyToTheirOwnServer(t *testing.T) {
-	gitDir := filepath.Join(strings.TrimPrefix(fakeFork(t, "/bin/echo"), "file://"), ".git")
+// servePrivately serves the Git repository in dir on loopback, to the given user with the password "made-up". It
+// returns the repository's URL.
+func servePrivately(t *testing.T, dir, allowed string) string {
+	t.Helper()
+	gitDir := filepath.Join(dir, ".git")
 	if out, err := exec.Command("git", "-C", gitDir, "update-server-info").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	private := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if user, password, _ := r.BasicAuth(); user != "gitlab-ci-token" || password != "made-up" {
-			w.Header().Set("WWW-Authenticate", `Basic realm="GitLab"`)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if user, password, _ := r.BasicAuth(); user != allowed || password != "made-up" {
+			w.Header().Set("WWW-Authenticate", `Basic realm="Git"`)
 			w.WriteHeader(http.StatusUnauthorized)
 			return
 		}
 		http.FileServer(http.Dir(gitDir)).ServeHTTP(w, r)
 	}))
-	defer private.Close()
+	t.Cleanup(server.Close)
+	return server.URL
+}
 
+func TestGitLabTemplatesLogInOnlyToTheirOwnServer(t *testing.T) {
+	private := servePrivately(t, strings.TrimPrefix(fakeFork(t, "/bin/echo"), "file://"), "gitlab-ci-token")
 	for _, script := range gitLabInstallScripts(t) {
-		for server, want := range map[string]bool{private.URL: true, "https://gitlab.example.org": false} {
-			graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+private.URL, "GRADE_VERSION=main",
+		for server, want := range map[string]bool{private: true, "https://gitlab.example.org": false} {
+			graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+private, "GRADE_VERSION=main",
 				"CI_SERVER_URL="+server, "CI_JOB_TOKEN=made-up", "no_proxy=127.0.0.1",
 				"GIT_TERMINAL_PROMPT=0", "GIT_ASKPASS=", "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
 			if graded != want {

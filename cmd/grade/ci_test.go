@@ -155,7 +155,8 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	files = append(files, filepath.Join(repository, ".github/actions/grade/action.yml"),
-		filepath.Join(repository, "docs/instructors/scale/github-matrix.yml"))
+		filepath.Join(repository, "docs/instructors/scale/github-matrix.yml"),
+		filepath.Join(repository, "docs/instructors/example-course/.github/workflows/course.yml"))
 
 	setup := regexp.MustCompile(`uses: actions/setup-go@.*\n +with:\n +go-version: "` + regexp.QuoteMeta(goRelease(t)) + `"\n +check-latest: true\n`)
 	found := 0

@@ -5,6 +5,12 @@
 # grade.toml must name the lab, as in lab = "raft".
 # Every table in that folder is read, and enrolls the people in it, so keep no others there.
 # Each run starts with empty results, so it doesn't know the attempts of earlier runs.
+#
+# Prefer ../example-course/.github/workflows/course.yml, which grades all labs of a semester and knows
+# every attempt. Use this file for a single lab with one deadline, if one job would be too slow.
+# Git stores a student's clone only as a link, so delete its .git before you commit it.
+# For a private copy of raftlab, save a read-only token as a secret, and set GRADE_REPOSITORY to
+# https://x-access-token:${{ secrets.RAFTLAB_TOKEN }}@github.com/OWNER/raftlab
 name: grade
 on:
   workflow_dispatch:

@@ -3,6 +3,11 @@
 # submissions/ and tables, such as roster.csv. grade.toml must name the lab, as in lab = "raft".
 # Every table in that folder is read, and enrolls the people in it, so keep no others there.
 # Each run starts with empty results, so it doesn't know the attempts of earlier runs.
+#
+# Prefer ../example-course/.gitlab-ci.yml, which grades all labs of a semester and knows
+# every attempt. Use this file for a single lab with one deadline, if one job would be too slow.
+# Git stores a student's clone only as a link, so delete its .git before you commit it.
+# For a private copy of raftlab, add this project to the copy's job token allowlist.
 variables:
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
   GRADE_VERSION: main # use a tag or a commit, because all jobs need the same

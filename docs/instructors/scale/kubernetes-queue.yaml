@@ -6,7 +6,8 @@
 #	kubectl port-forward service/queue 4222 &
 #	QUEUE=nats://grade:PASSWORD@127.0.0.1:4222 grade batch submissions/ roster.csv --course grade.toml --out results/ --queue env:QUEUE
 #
-# grade.toml must name the lab, as in lab = "raft".
+# grade.toml must name the lab, as in lab = "raft". For a semester, prefer a course folder
+# (../semester.md), and pass it instead of the submissions, the roster and --course.
 # To add workers at any time: kubectl scale deployment/grade-worker --replicas=20
 apiVersion: v1
 kind: Service

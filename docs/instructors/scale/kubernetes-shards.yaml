@@ -4,6 +4,8 @@
 # Every table in that folder is read, and enrolls the people in it, so keep no others there.
 # grade.toml must name the lab, as in lab = "raft".
 # Keep the folder shards/ between runs, because it has the earlier attempts.
+# These Jobs grade a single lab. For a semester, prefer a course folder (../semester.md) and
+# kubernetes-queue.yaml.
 #
 #	kubectl apply -f kubernetes-shards.yaml -l step=share
 #	until kubectl get job/grade-share -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 30; done

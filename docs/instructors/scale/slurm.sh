@@ -10,6 +10,7 @@
 # Go and grade must be in PATH on all nodes. If a task is lost, run this again. Nothing is
 # graded twice. grade.toml must name the lab, as in lab = "raft".
 # Keep the folder shards/ between runs, because it has the earlier attempts.
+# This script grades a single lab. For a semester, prefer a course folder (../semester.md) and --queue.
 #SBATCH --job-name=grade
 #SBATCH --cpus-per-task=2
 #SBATCH --mem=5G
