@@ -34,11 +34,11 @@ grade:
         fail "This project is $CI_PROJECT_VISIBILITY. Make it private, because it has students' code and grades."
     - |
       # Install the versions in semester.lock.
-      [ -f semester.lock ] || fail "semester.lock is missing. Grade the course on your computer, and commit that file."
+      [ -f semester.lock ] || fail "semester.lock is missing. Grade on your computer, and commit that file."
       version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
       release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
       case $version in
-      *+*) fail "grade $version is not the build of a commit. Install grade from an unchanged clone, and regrade." ;;
+      *+*) fail "grade $version is not the build of a commit. Install it from an unchanged clone, and regrade." ;;
       *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit
       *) revision=$version ;;
       esac
@@ -78,7 +78,7 @@ grade:
 
   after_script:
     - |
-      # Move the results into the cache. Without a summary, they have the grades of an earlier job, so don't deliver them.
+      # Move the results into the cache. Without a summary, their grades are from an earlier job, so deliver nothing.
       if [ -d results ]; then
         mkdir -p .cache
         mv results .cache/

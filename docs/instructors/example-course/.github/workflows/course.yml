@@ -47,11 +47,11 @@ jobs:
           RAFTLAB_TOKEN: ${{ secrets.RAFTLAB_TOKEN }}
         run: |
           fail() { echo "::error::$1"; exit 1; }
-          [ -f semester.lock ] || fail "semester.lock is missing. Grade the course on your computer, and commit that file."
+          [ -f semester.lock ] || fail "semester.lock is missing. Grade on your computer, and commit that file."
           version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
           release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
           case $version in
-          *+*) fail "grade $version is not the build of a commit. Install grade from an unchanged clone, and regrade." ;;
+          *+*) fail "grade $version is not the build of a commit. Install it from an unchanged clone, and regrade." ;;
           *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit
           *) revision=$version ;;
           esac
