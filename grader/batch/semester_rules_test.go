@@ -124,6 +124,10 @@ func (c *testCourse) expectError(text string) {
 
 func confirmAll(_ *Options, r *semester.Request) { r.Confirm = []string{everyone} }
 
+func confirm(names ...string) func(*Options, *semester.Request) {
+	return func(_ *Options, r *semester.Request) { r.Confirm = names }
+}
+
 func regrade(mode Regrade) func(*Options, *semester.Request) {
 	return func(o *Options, _ *semester.Request) { o.Regrade = mode }
 }
@@ -160,6 +164,11 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab1/grade.toml": "lab = '../tests'"}, "semester.toml:3: late.per_day: a late policy needs a deadline"},
 		{files{"semester.toml": ">>free_day = 2"}, "semester.toml:5: unknown setting late.free_day"},
 		{files{"semester.toml": "lab = 'raft'"}, "semester.toml:1: lab: this setting belongs to a single lab"},
+		{files{"lab1/grade.toml": ">>given = 'week1/ada'"}, "lab1/week1 mixes tests or starter code"},
+		{files{"lab1/grade.toml": ">>given = 'week1'"}, "(see times.csv)"},
+		{files{"lab2/grade.toml": ">>given = '../lab1'"}, "(see grade.toml)"},
+		{files{"lab3/lab.star": "", "lab3/grade.toml.txt": ""}, "(see grade.toml.txt)"},
+		{files{"lab1/week2/lab.star": "", "lab1/week2/ada/raft.go": "x"}, "week2/lab.star is not expected"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
 		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
@@ -193,6 +202,42 @@ func TestCourseAcceptsEachFormOfDownload(t *testing.T) {
 			o := c.grade()
 			c.expectTable(o, "ada,100,75,175,2", "bob,100,0,100,0")
 			c.expectQuestion(o, "")
+		})
+	}
+}
+
+// Each case grades the course, edits it, and grades it twice more, because a question must stay open.
+func TestCourseAfterAnEdit(t *testing.T) {
+	t.Parallel()
+	type files = map[string]string
+	const ada, bob = "ada,100,100,200,2", "bob,100,90,190,0"
+	for name, x := range map[string]struct {
+		files    files
+		ada, bob string // the rows of the table
+		question string
+		confirm  string // the value of --confirm that closes the question, or ""
+	}{
+		"starter code in a download": {
+			files{"lab1/grade.toml": ">>given = 'week1/_starter'", "lab1/week1/_starter/raft/raft.go": "package raft"},
+			ada, bob, "", ""},
+		"starter code in a folder of its own": {
+			files{"lab1/grade.toml": ">>given = '../code/lab1'", "code/lab1/raft/raft.go": "package raft", "code/lab1/grade.toml": ""},
+			ada, bob, "", ""},
+		"no edit": {nil, ada, bob, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.grade()
+			c.edit(x.files)
+			// A confirmation must not cover a question that no run has shown yet.
+			c.expectQuestion(c.grade(confirmAll), x.question)
+			o := c.grade()
+			c.expectTable(o, x.ada, x.bob)
+			c.expectQuestion(o, x.question)
+			if x.confirm != "" {
+				c.expectQuestion(c.grade(confirm(x.confirm)), "")
+				c.expectQuestion(c.grade(), "")
+			}
 		})
 	}
 }

@@ -43,6 +43,8 @@ func (c *Course) readDownload(dir entry) (*Download, error) {
 	d := &Download{Name: dir.name, Dir: dir.path}
 	for _, e := range entries {
 		switch {
+		case c.containsResource(e.path):
+			return nil, errMixedResource(dir.path, e.name)
 		case e.isDir && isEmpty(e.path):
 			return nil, ErrEmpty(e.path)
 		case !e.isDir && isLFSPointer(e.path):

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/labs"
 )
 
 // A Course lists the files of a course folder. All paths begin with Dir.
@@ -19,7 +18,8 @@ type Course struct {
 	Dir    string
 	Roster string
 	Labs   []*Lab // sorted by name
-	// SetAside lists the files and folders that don't count, because the instructor began their names with "_".
+	// SetAside lists the files and folders that don't count, because the instructor began their names with "_",
+	// and the folders of tests that no lab uses.
 	SetAside []string
 
 	resources []string // the absolute paths of the folders that the settings "lab" and "given" name
@@ -99,12 +99,19 @@ func (c *Course) list(dir string) ([]entry, error) {
 
 // add places an entry at the top of the course.
 func (c *Course) add(e entry) error {
-	switch {
-	case e.isDir && exists(filepath.Join(e.path, CourseFile)) && !c.isResource(e.path):
+	switch isResource, err := c.isResource(e.path); {
+	case err != nil:
+		return err
+	case isResource && !c.containsResource(e.path):
+		c.SetAside = append(c.SetAside, e.path) // no lab uses these tests
+		return nil
+	case isResource:
+		return nil
+	case e.isDir && exists(filepath.Join(e.path, CourseFile)):
 		lab, err := c.readLab(e)
 		c.Labs = append(c.Labs, lab)
 		return err
-	case e.isDir && (c.isResource(e.path) || holdsResults(e.path)):
+	case e.isDir && holdsResults(e.path):
 		return nil
 	case e.isDir && isEmpty(e.path):
 		return ErrEmpty(e.path)
@@ -131,8 +138,10 @@ func (c *Course) readLab(dir entry) (*Lab, error) {
 
 	lab := &Lab{Name: dir.name, Dir: dir.path}
 	for _, e := range entries {
-		switch {
-		case e.isDir && c.isResource(e.path):
+		switch isResource, err := c.isResource(e.path); {
+		case err != nil:
+			return nil, err
+		case isResource && c.containsResource(e.path):
 		case e.isDir:
 			d, err := c.readDownload(e)
 			if err != nil {
@@ -148,35 +157,6 @@ func (c *Course) readLab(dir entry) (*Lab, error) {
 		}
 	}
 	return lab, checkOrder(lab.Downloads)
-}
-
-// resourcesOf returns the folders that a lab's course file names: the tests, and the code that students started from.
-func resourcesOf(labDir string) (all []string) {
-	settings, _ := readSettings(filepath.Join(labDir, CourseFile)) // package batch reports a mistake in the file
-	for _, key := range []string{"lab", "given"} {
-		name := filepath.FromSlash(settings.Text(key))
-		if _, builtIn := labs.Named(name); name == "" || (builtIn && key == "lab") {
-			continue
-		}
-		if !filepath.IsAbs(name) {
-			name = filepath.Join(labDir, name)
-		}
-		// The folder of the lab itself must not turn into a resource, or the lab would disappear from the course.
-		if !Contains(labDir, name) || !Contains(name, labDir) {
-			all = append(all, name)
-		}
-	}
-	return all
-}
-
-// isResource reports whether a folder holds tests or starter code, instead of being a lab or a download.
-func (c *Course) isResource(dir string) bool {
-	if exists(filepath.Join(dir, CourseFile)) {
-		// Starter code has a course file for the students. A lab that merely contains its own tests stays a lab.
-		return slices.ContainsFunc(c.resources, func(r string) bool { return Contains(dir, r) && Contains(r, dir) })
-	}
-	return exists(filepath.Join(dir, "lab.star")) ||
-		slices.ContainsFunc(c.resources, func(r string) bool { return Contains(dir, r) })
 }
 
 // Contains reports whether path is the folder dir, or lies inside it.

@@ -36,8 +36,8 @@ type Outcome struct {
 	Preview  bool          `json:"preview,omitempty"` // the grades are those that a regrade would give
 	Labs     []*LabOutcome `json:"labs"`              // in the order in which they use the free late days
 	Students []*Student    `json:"students"`          // sorted by ID
-	// Written lists the files in the course that the run changed, and SetAside those that it ignored because their names
-	// begin with "_". The paths are relative to the course.
+	// Written lists the files in the course that the run changed, and SetAside those in Course.SetAside. The paths are
+	// relative to the course.
 	Written  []string `json:"written,omitempty"`
 	SetAside []string `json:"setAside,omitempty"`
 }
