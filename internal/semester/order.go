@@ -34,6 +34,24 @@ func splitName(name string) []string { return wordOrNumber.FindAllString(strings
 
 func isNumber(piece string) bool { return '0' <= piece[0] && piece[0] <= '9' }
 
+// isUnsortableDate matches the dates that CompareNames would put into the wrong order, because they don't begin with the
+// year or have the name of a month.
+var isUnsortableDate = func() func(name string) bool {
+	const (
+		day   = `\d\d?(st|nd|rd|th)?`
+		gap   = `[-._ ]`
+		month = `(jan(uary)?|feb(ruary)?|mar(ch)?|apr(il)?|may|june?|july?|aug(ust)?|sep(t|tember)?|oct(ober)?|` +
+			`(nov|dec)(ember)?)`
+	)
+	return regexp.MustCompile(`(?i)` + strings.Join([]string{
+		`^` + day + gap + `\d\d?(\D|$)`,              // 28-10
+		`^` + day + gap + `?` + month + `([^a-z]|$)`, // 9-oct
+		`^\D*` + day + gap + `\d\d?` + gap + `\d\d`,  // due-28.10.26
+		`^\D*\d+` + gap + `?` + month + gap + `?\d`,  // 2026-oct-09
+		`^\D*\d{4}20\d\d(\D|$)`,                      // 28102026
+	}, "|")).MatchString
+}()
+
 // checkOrder returns an error unless the names of a lab's sorted downloads show which came first. The alphabet would
 // put "final" before "first" and nov2 before oct9, so the names must agree up to their first number.
 func checkOrder(downloads []*Download) error {
@@ -41,7 +59,8 @@ func checkOrder(downloads []*Download) error {
 		a, b := downloads[i-1], downloads[i]
 		prefixA, numberedA := textBeforeNumber(a.Name)
 		prefixB, numberedB := textBeforeNumber(b.Name)
-		if !numberedA || !numberedB || prefixA != prefixB || compareLoosely(a.Name, b.Name) == 0 {
+		isSortable := numberedA && numberedB && prefixA == prefixB && !isUnsortableDate(a.Name) && !isUnsortableDate(b.Name)
+		if !isSortable || compareLoosely(a.Name, b.Name) == 0 {
 			return i18n.Errorf(
 				"the names don't show whether %s or %s is the earlier download. Number a lab's downloads in the same way, "+
 					"such as week1 and week2, or 2026-10-01 and 2026-10-15. To ignore a folder, begin its name with _",

@@ -64,6 +64,28 @@ func TestCompareNames(t *testing.T) {
 	}
 }
 
+func TestCheckOrder(t *testing.T) {
+	for names, want := range map[string]bool{
+		"2026-10-28 2026-11-04":     true,
+		"20261028 20261104":         true,
+		"week2 week2-2":             true,
+		"week2 week2-jan":           true,
+		"2 2-maria":                 true,
+		"1-2026-10-28 2-2026-11-04": true,
+		"04-11-2026 28-10-2026":     false,
+		"4.11 28.10":                false,
+		"2-nov 9-oct":               false,
+		"due-4.11.26 due-28.10.26":  false,
+		"2026-Nov-02 2026-Oct-09":   false,
+		"04112026 28102026":         false,
+	} {
+		a, b, _ := strings.Cut(names, " ")
+		if err := checkOrder([]*Download{{Name: a}, {Name: b}}); (err == nil) != want {
+			t.Errorf("downloads %s: got the error %v, expected them to be accepted: %v", names, err, want)
+		}
+	}
+}
+
 func TestCourseTextMergesSettingsKeyByKey(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "lab3", CourseFile)
