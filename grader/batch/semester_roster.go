@@ -43,11 +43,15 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 			"%s 适用于所有实验，所以不能是评分表，也不能含有时间、延期、路径或 commit。请把这些内容放进实验文件夹里的表格", name)
 	}
 
-	// A student who is granted other days keeps the difference if a later lab changes late.free_days.
-	if i := slices.IndexFunc(s.labs, func(l *labRun) bool { return l.course.setsFreeDays() }); i >= 0 {
+	// A student who is granted other days keeps the difference if a lab overrides late.free_days.
+	settings := []*Course{s.shared}
+	for _, l := range s.labs {
+		settings = append(settings, l.course)
+	}
+	if i := slices.IndexFunc(settings, (*Course).setsFreeDays); i >= 0 {
 		for k := range t.Rows {
 			if row := &t.Rows[k]; row.FreeDays != nil && row.TotalFreeDays == nil {
-				row.TotalFreeDays = new(s.labs[i].course.Late.FreeDays)
+				row.TotalFreeDays = new(settings[i].Late.FreeDays)
 			}
 		}
 	}

@@ -169,6 +169,9 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab2/grade.toml": ">>given = '../lab1'"}, "(see grade.toml)"},
 		{files{"lab3/lab.star": "", "lab3/grade.toml.txt": ""}, "(see grade.toml.txt)"},
 		{files{"lab1/week2/lab.star": "", "lab1/week2/ada/raft.go": "x"}, "week2/lab.star is not expected"},
+		{files{"lab2/grade.toml": ">>[Late]\nper_day = 50"}, "lab2/grade.toml:3: Late: in a course, settings are written in"},
+		{files{"lab2/grade.toml": ">>late.Per_Day = 50"}, "Write late.per_day"},
+		{files{"semester.toml": ">>[Students.bob]\npoints = 0"}, "Write students"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
 		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
@@ -223,6 +226,10 @@ func TestCourseAfterAnEdit(t *testing.T) {
 		"starter code in a folder of its own": {
 			files{"lab1/grade.toml": ">>given = '../code/lab1'", "code/lab1/raft/raft.go": "package raft", "code/lab1/grade.toml": ""},
 			ada, bob, "", ""},
+		"a first lab without free days": {
+			files{"lab1/grade.toml": ">>late.free_days = 0", "roster.csv": "student,free days left\nada,\nbob,3\n",
+				"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\nbob,2026-10-01 10:00\n"},
+			ada, "bob,100,100,200,2", "", ""},
 		"no edit": {nil, ada, bob, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -4,6 +4,7 @@ package batch
 
 import (
 	"errors"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -17,7 +18,15 @@ func readSettingsFile(name string) (c *Course, text []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return decodeCourse(name, data)
+	c, text, err = decodeCourse(name, data)
+	if err != nil {
+		return nil, nil, err
+	}
+	if key := semester.CapitalizedSetting(c.rawSettings); key != "" {
+		return nil, nil, &CourseError{File: name, Line: lineOf(text, key), Key: key, Msg: i18n.Sprintf(
+			"in a course, settings are written in lowercase. Write %s", "课程里的设置名必须小写。请写成 %s", strings.ToLower(key))}
+	}
+	return c, text, nil
 }
 
 // readSharedSettings reads semester.toml.

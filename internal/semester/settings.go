@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/pelletier/go-toml/v2"
 
@@ -39,6 +40,22 @@ func MisplacedSetting(shared coursefile.Settings) string {
 	return labSettings[i]
 }
 
+// CapitalizedSetting returns the first key of a setting that has a capital letter, or "". The decoder of course files
+// ignores case, but MisplacedSetting and CourseText compare keys exactly, so the files of a course must use lowercase.
+func CapitalizedSetting(settings coursefile.Settings) string {
+	for _, key := range slices.Sorted(maps.Keys(settings)) {
+		if key != strings.ToLower(key) {
+			return key
+		}
+		// The keys in a table such as [students] are names. Those tables are never merged.
+		inner, _ := settings[key].(map[string]any)
+		if found := CapitalizedSetting(inner); found != "" && !slices.Contains(labSettings, key) {
+			return key + "." + found
+		}
+	}
+	return ""
+}
+
 // CourseText returns the contents of a course file. If the file belongs to a lab of a course, the result is a course
 // file that also has the shared settings, and so works anywhere.
 func CourseText(courseFile string) ([]byte, error) {
@@ -57,6 +74,9 @@ func CourseText(courseFile string) ([]byte, error) {
 
 	// A lab's title names its assignment in Canvas, so a shared title would send all grades to one column.
 	delete(shared, "title")
+	if own["profile"] != nil {
+		delete(shared, "edition") // the lab overrides this setting under its old name
+	}
 	return toml.Marshal(merge(shared, own))
 }
 
