@@ -43,6 +43,9 @@ func RunSemester(
 	if err := s.readCourse(); err != nil {
 		return nil, asInputError(err)
 	}
+	if err := s.claimResults(); err != nil {
+		return nil, err
+	}
 	for _, lab := range s.labs {
 		if err := lab.read(ctx); err != nil {
 			return nil, err
@@ -106,10 +109,6 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 		return nil, err
 	}
 
-	marker := cmp.Or(semester.ReadMarker(dir), &semester.Marker{})
-	// The results can contain a secret seed, and must not be committed along with the course.
-	err = cmp.Or(s.mark(dir, *marker), disk.WriteOnce(s.output(".gitignore"), []byte("*\n")))
-
 	// If this run fails, a CI job must not show the summary of an earlier run.
 	outdated := []string{semester.PreviewFile}
 	if !s.isPreview() {
@@ -125,6 +124,15 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 	return unlock, nil
 }
 
+// claimResults marks the top of the results folder, after which no other kind of batch can use it. So it is called
+// only once the course has turned out to be one.
+func (s *semesterRun) claimResults() error {
+	dir := s.o.Store.dir
+	marker := cmp.Or(semester.ReadMarker(dir), &semester.Marker{})
+	// The results can contain a secret seed, and must not be committed along with the course.
+	return cmp.Or(s.mark(dir, *marker), disk.WriteOnce(s.output(".gitignore"), []byte("*\n")))
+}
+
 // mark records that a folder has results of this course.
 func (s *semesterRun) mark(dir string, m semester.Marker) error {
 	m.Course = semester.Relative(dir, s.request.Dir)
@@ -133,7 +141,7 @@ func (s *semesterRun) mark(dir string, m semester.Marker) error {
 
 // readCourse reads the layout, the settings and the roster, and puts the labs in order.
 func (s *semesterRun) readCourse() (err error) {
-	s.course, err = semester.Read(s.request.Dir)
+	s.course, err = semester.Read(s.request.Dir, s.o.Store.dir)
 	if err != nil {
 		return err
 	}

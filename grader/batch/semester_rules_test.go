@@ -172,6 +172,7 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab2/grade.toml": ">>[Late]\nper_day = 50"}, "lab2/grade.toml:3: Late: in a course, settings are written in"},
 		{files{"lab2/grade.toml": ">>late.Per_Day = 50"}, "Write late.per_day"},
 		{files{"semester.toml": ">>[Students.bob]\npoints = 0"}, "Write students"},
+		{files{"lab1": "DELETE", "lab2": "DELETE", "ada/raft/raft.go": "x"}, "is a folder of submissions and not a course"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
 		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
@@ -375,6 +376,15 @@ func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
 		if e.Name() != semester.MarkerFile && !slices.Contains(semester.CacheFolders, e.Name()) {
 			t.Errorf("expected only the gradings of the deleted lab, found %s", e.Name())
 		}
+	}
+}
+
+func TestCourseWithAMistakeLeavesTheResultsFolderFree(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"ada/raft/raft.go": "x"})
+	c.expectError("ada is not expected")
+	if err := semester.CheckLabResults(c.out); err != nil || semester.ReadMarker(c.out) != nil {
+		t.Errorf("expected an empty results folder without a marker, got the error %v", err)
 	}
 }
 

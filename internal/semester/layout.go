@@ -22,6 +22,7 @@ type Course struct {
 	// and the folders of tests that no lab uses.
 	SetAside []string
 
+	results   string   // the results folder of this run, which may not be marked yet
 	resources []string // the absolute paths of the folders that the settings "lab" and "given" name
 }
 
@@ -39,9 +40,10 @@ type entry struct {
 	isDir      bool
 }
 
-// Read lists the files of the course folder dir. It opens no submissions and no tables.
-func Read(dir string) (*Course, error) {
-	c := &Course{Dir: dir}
+// Read lists the files of the course folder dir. It opens no submissions and no tables. It skips the results
+// folder, which may lie inside the course.
+func Read(dir, results string) (*Course, error) {
+	c := &Course{Dir: dir, results: results}
 	entries, err := c.list(dir)
 	if err != nil {
 		return nil, err
@@ -53,7 +55,11 @@ func Read(dir string) (*Course, error) {
 	}
 
 	for _, e := range entries {
-		if err := c.add(e); err != nil {
+		err := c.add(e)
+		if all, _ := os.ReadDir(dir); err != nil && hasSubmissions(dir, all) {
+			return nil, i18n.Errorf("%v. If %s is a folder of submissions and not a course, remove %s from it instead",
+				"%v。如果 %s 是存放提交的文件夹而不是课程，请改为把 %s 移走", err, Name(dir), SettingsFile)
+		} else if err != nil {
 			return nil, err
 		}
 	}
@@ -63,10 +69,10 @@ func Read(dir string) (*Course, error) {
 			"%s contains %s, so it is a course, but it has no roster.csv. Add one with a row for each student. "+
 				"If it is a folder of submissions, remove %[2]s from it",
 			"%s 里有 %s，所以它是一门课程，但缺少 roster.csv。请添加这个文件，每名学生一行。如果它是存放提交的文件夹，请把 %[2]s 移走",
-			dir, SettingsFile)
+			Name(dir), SettingsFile)
 	case c.Labs == nil:
 		return nil, i18n.Errorf("%s has no lab. Add a folder with a course file, such as %s",
-			"%s 里没有实验。请添加含有课程文件的文件夹，例如 %s", dir, filepath.Join(dir, "lab3", CourseFile))
+			"%s 里没有实验。请添加含有课程文件的文件夹，例如 %s", Name(dir), filepath.Join(dir, "lab3", CourseFile))
 	}
 	return c, nil
 }
@@ -111,7 +117,7 @@ func (c *Course) add(e entry) error {
 		lab, err := c.readLab(e)
 		c.Labs = append(c.Labs, lab)
 		return err
-	case e.isDir && holdsResults(e.path):
+	case e.isDir && (holdsResults(e.path) || Contains(e.path, c.results)):
 		return nil
 	case e.isDir && isEmpty(e.path):
 		return ErrEmpty(e.path)
@@ -175,6 +181,14 @@ func Relative(dir, path string) string {
 		rel = absPath
 	}
 	return filepath.ToSlash(rel)
+}
+
+// Name returns the path of a folder for use in a sentence, where "." would look like punctuation.
+func Name(dir string) string {
+	if abs, err := filepath.Abs(dir); err == nil && filepath.Clean(dir) == "." {
+		return abs
+	}
+	return dir
 }
 
 func isEmpty(dir string) bool {

@@ -58,7 +58,7 @@ func findCourse(args []string, out string) (*courseTarget, error) {
 	case others != nil:
 		return nil, i18n.Errorf(
 			"the grades in %s follow from the files in the course %s, so it takes no others. Move %s into a lab's folder there",
-			"%s 里的成绩由课程 %s 里的文件决定，所以不接受别的文件。请把 %s 移到该课程某个实验的文件夹里", out, t.dir, others[0])
+			"%s 里的成绩由课程 %s 里的文件决定，所以不接受别的文件。请把 %s 移到该课程某个实验的文件夹里", out, semester.Name(t.dir), others[0])
 	}
 	return t, nil
 }
@@ -70,7 +70,7 @@ func (t *courseTarget) labPath(name string) string {
 
 // checkCourseFlags rejects the flags that would make the grades depend on a command instead of on the course's files.
 func (c *Commands) checkCourseFlags(f *batchFlags, t *courseTarget) error {
-	editRoster := i18n.Sprintf("Delete the students from the roster in %s", "请从 %s 的学生名单里删除这些学生", t.dir)
+	editRoster := i18n.Sprintf("Delete the students from the roster in %s", "请从 %s 的学生名单里删除这些学生", semester.Name(t.dir))
 	for _, flag := range []struct {
 		name   string
 		isSet  bool
@@ -108,7 +108,7 @@ If you graded with a queue, its server keeps code and results for 30 days`, `要
   3. 删除 %s 及其副本，例如 CI 的缓存和产物，然后重新为课程评分。
   4. 如果课程保存在 Git 里，历史记录中仍有这些数据。请改写历史，或新建一个仓库。
 如果评分时用过队列，代码和结果会在队列的服务器上保留 30 天`,
-		student, t.dir, semester.CourseFile, semester.HistoryFile, t.out)
+		student, semester.Name(t.dir), semester.CourseFile, semester.HistoryFile, t.out)
 }
 
 // gradedLab holds the results of one lab until the run is over.
@@ -127,7 +127,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	}
 	if !semester.IsCourse(t.dir) {
 		return i18n.Errorf("%s has the results of the course %s, which is no longer there. Run: grade batch COURSE --out %s",
-			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, t.dir, cli.Quote(t.out))
+			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, semester.Name(t.dir), cli.Quote(t.out))
 	}
 
 	formats, err := c.parseFormats(f.formats)
@@ -237,7 +237,7 @@ func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs m
 	}
 	if o.Written != nil {
 		c.Print("Commit these files in %s: %s\n", "请提交（commit）%s 里的这些文件：%s\n",
-			cli.Printable(t.dir), cli.Printable(strings.Join(o.Written, " ")))
+			cli.Printable(semester.Name(t.dir)), cli.Printable(strings.Join(o.Written, " ")))
 	}
 }
 
