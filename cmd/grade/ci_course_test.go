@@ -218,7 +218,8 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 
 			// A lowered grade is an open question, until a confirmation reaches the repository.
 			push("echo 'late.free_days = 0' >>lab2/grade.toml", "", 1, true, "lab2, bob: 18 → 16")
-			push("true", "--confirm all", 0, true, "Open questions: 0")
+			push("true", "--confirm all", 1, true, "commit that file first")
+			push(applyPatch, "--confirm lab2", 0, true, "Open questions: 0")
 			push(applyPatch, "", 0, true, "Open questions: 0")
 
 			// After a mistake, the cached grades must not be delivered as if they were new.

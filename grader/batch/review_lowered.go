@@ -66,9 +66,17 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 func (r *review) checkLoweredGrades(past *pastBook) {
 	c := r.folder.course
 	before := past.gradesByID()
+
+	// In a course, a confirmation can be meant for another lab, so it covers only a grade that the last run has shown.
+	shown := make(map[string]bool)
+	for _, g := range r.Students {
+		was := before[g.ID]
+		shown[g.ID] = was != nil && was.Final == g.Final && was.Submission == g.Submission
+	}
+
 	for _, s := range r.folder.Students {
 		switch state, ok := r.storedStates[s.ID]; {
-		case r.confirms(s.ID):
+		case r.confirms(s.ID) && (shown[s.ID] || !r.folder.store.inCourse):
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
 		case ok:
 			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}

@@ -177,18 +177,16 @@ func (s *semesterRun) startedLabs() []*labRun {
 // checkNames returns an error if --confirm or --replace-grades names a student whom no lab knows.
 func (s *semesterRun) checkNames() error {
 	r := s.request
-	if r.Lab != "" && !slices.ContainsFunc(s.labs, func(l *labRun) bool { return l.files.Name == r.Lab }) {
-		return i18n.Errorf("the course %s no longer has the lab %s", "课程 %s 里已经没有实验 %s", r.Dir, r.Lab)
-	}
-	for _, name := range slices.Concat(r.Confirm, r.ReplaceOnly) {
+	for _, value := range slices.Concat(r.Confirm, r.ReplaceOnly) {
+		lab, name := s.course.Scope(value)
 		knows := func(l *labRun) bool {
-			return slices.Contains(slices.Concat(l.course.Confirm, l.course.ReplaceOnly), name)
+			return (lab == "" || lab == l.files.Name) && slices.Contains(slices.Concat(l.course.Confirm, l.course.ReplaceOnly), name)
 		}
-		if name != everyone && !slices.ContainsFunc(s.labs, knows) {
-			return errUnknownStudent(name)
+		if name != "" && name != everyone && !slices.ContainsFunc(s.labs, knows) {
+			return errUnknownStudent(value)
 		}
 	}
-	return nil
+	return s.course.CheckReplacements(r.ReplaceOnly)
 }
 
 // finish writes the locks, the histories, and the files for the whole semester.

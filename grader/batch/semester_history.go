@@ -16,7 +16,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
@@ -257,16 +256,33 @@ func (l *labRun) recordGrades(b *GradeBook) {
 	h.setGrades(now)
 }
 
-// withdrawGrades handles a lab without submissions. If it had grades before, they are listed as changes.
+// withdrawGrades handles a lab without submissions. If it had grades before, they are listed as changes. The
+// loss is also an open question until it is confirmed, because a download may be missing by mistake.
 func (l *labRun) withdrawGrades() {
 	h := l.history
-	for id, entry := range h.Students {
+	var lost []string
+	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
+		entry := h.Students[id]
+		// An entry without a grade means that an earlier run has already shown the question.
+		if entry.Grade == nil && (slices.Contains(l.course.Confirm, everyone) || slices.Contains(l.course.Confirm, id)) {
+			entry.Review.Final, entry.Review.Parts = 0, nil
+			h.Students[id] = entry
+		}
+		if entry.Review.Final > 0 {
+			lost = append(lost, id)
+		}
 		if entry.Grade != nil {
 			why := i18n.New("the lab has no submissions", "这个实验没有任何提交")
 			l.outcome.Changes = append(l.outcome.Changes, changeBetween(id, entry.Grade, nil, why))
 		}
 	}
-	slices.SortFunc(l.outcome.Changes, func(a, b semester.Change) int { return strings.Compare(a.Student, b.Student) })
+	if lost != nil {
+		l.outcome.Questions = []i18n.Text{i18n.Sprintf(
+			"The lab has no submissions any more, so these students have lost their grades: %s. "+
+				"Restore the download, and commit it. If you have withdrawn it on purpose: --confirm %s",
+			"这个实验已经没有任何提交，所以这些学生失去了成绩：%s。请恢复下载的文件并提交（commit）。如果是有意撤回的：--confirm %s",
+			joinFirstTen(lost), l.files.Name)}
+	}
 	l.outcome.Compared = h.Format > 0
 	h.setGrades(nil)
 }

@@ -69,7 +69,7 @@ func (l *labRun) read(ctx context.Context) error {
 	}
 	l.outcome.Started = slices.ContainsFunc(inputs, func(in *ledger.Input) bool { return len(in.Attempts) > 0 })
 	if !l.outcome.Started {
-		return nil
+		return l.applyRequest()
 	}
 
 	if err := l.openResults(); err != nil {
@@ -131,26 +131,40 @@ func (l *labRun) openResults() (err error) {
 // know, because someone who isn't in the roster may appear in only one lab.
 func (l *labRun) applyRequest() error {
 	r := l.semester.request
-	if r.Lab != "" && r.Lab != l.files.Name {
-		return nil
-	}
-
-	known := map[string]bool{everyone: true}
-	for _, name := range slices.Concat(r.Confirm, r.ReplaceOnly) {
-		s, err := l.batch.updated.Find(name)
-		if err != nil {
-			return l.inputError(err)
+	c := l.course
+	c.ReplaceGrades = r.ReplaceGrades
+	for i, value := range slices.Concat(r.Confirm, r.ReplaceOnly) {
+		isConfirmation := i < len(r.Confirm)
+		lab, name := l.semester.course.Scope(value)
+		if lab != "" && lab != l.files.Name {
+			continue
 		}
-		known[name] = known[name] || s != nil
+		known, err := l.knows(name)
+		switch {
+		case err != nil:
+			return l.inputError(err)
+		case isConfirmation && (known || l.history.Students[name].Review.Uploads != nil):
+			// A question can be about the uploaded grade of someone whom no file names any more.
+			c.Confirm = append(c.Confirm, cmp.Or(name, everyone))
+		case !isConfirmation && name == "":
+			c.ReplaceGrades = true
+		case !isConfirmation && known:
+			c.ReplaceOnly = append(c.ReplaceOnly, name)
+		}
 	}
-
-	l.course.ReplaceGrades = r.ReplaceGrades
-	l.course.ReplaceOnly = slices.DeleteFunc(slices.Clone(r.ReplaceOnly), func(name string) bool { return !known[name] })
-	l.course.Confirm = slices.DeleteFunc(slices.Clone(r.Confirm), func(name string) bool {
-		// A question can be about the uploaded grade of someone whom no file names any more.
-		return !known[name] && l.history.Students[name].Review.Uploads == nil
-	})
 	return nil
+}
+
+// knows reports whether a name stands for a student in the lab, or for all of them.
+func (l *labRun) knows(name string) (bool, error) {
+	switch {
+	case name == "" || name == everyone:
+		return true, nil
+	case !l.outcome.Started:
+		return hasKey(l.history.Students, name), nil
+	}
+	s, err := l.batch.updated.Find(name)
+	return s != nil, err
 }
 
 // ledger returns the lab's ledger. `keys` has the keys of the stored results that count, by submission. It is nil until

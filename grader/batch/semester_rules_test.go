@@ -111,9 +111,9 @@ func (c *testCourse) expectQuestion(o *semester.Outcome, text string) {
 }
 
 // expectError checks that a run fails with a mistake in the input, whose message contains the text.
-func (c *testCourse) expectError(text string) {
+func (c *testCourse) expectError(text string, adjust ...func(*Options, *semester.Request)) {
 	c.Helper()
-	_, err := gradeCourse(c.dir, c.out)
+	_, err := gradeCourse(c.dir, c.out, adjust...)
 	if !errors.As(err, new(*InputError)) && !errors.As(err, new(*CourseError)) {
 		c.Fatalf("expected a mistake in the input with %q, got %v", text, err)
 	}
@@ -231,6 +231,11 @@ func TestCourseAfterAnEdit(t *testing.T) {
 			files{"lab1/grade.toml": ">>late.free_days = 0", "roster.csv": "student,free days left\nada,\nbob,3\n",
 				"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\nbob,2026-10-01 10:00\n"},
 			ada, "bob,100,100,200,2", "", ""},
+		"a wrong time": {
+			files{"lab2/week1/times.csv": "student,submitted\nada,2026-11-11 10:00\nbob,2026-11-02 10:00\n"},
+			"ada,100,20,120,0", bob, "lab2: Grades that have fallen: ada (100 → 20)", "lab2/ada"},
+		"a lost download": {files{"lab2/week1": "DELETE"},
+			"ada,100,,100,2", "bob,100,,100,0", "lab2: The lab has no submissions any more", "lab2"},
 		"no edit": {nil, ada, bob, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -292,7 +297,7 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 	c.grade()
 	c.expectQuestion(c.grade(), "lab1: Grades that have fallen: ada (100 → 50)")
 
-	o := c.grade(confirmAll, func(_ *Options, r *semester.Request) { r.Lab = "lab1" })
+	o := c.grade(confirm("lab1/ada"))
 	if len(o.Labs[0].Questions) != 0 || len(o.Labs[1].Questions) != 1 {
 		t.Errorf("expected a question only in lab2, got:\n%s", o.QuestionsText())
 	}
@@ -312,10 +317,22 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	// After the upload, the instructor enters 0 for copying, and Bob gets another ID.
 	c.edit(map[string]string{"lab1/book.csv": book + "0",
 		"roster.csv": "student,login,email\nada,ada,ada@example.org\nb42,bob,bob@example.org\n"})
-	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true })
+	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1"} })
 	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob,A,100") {
 		t.Errorf("expected that the upload keeps Bob's 0, got:\n%s", upload)
+	}
+}
+
+func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
+	t.Parallel()
+	for want, adjust := range map[string]func(*Options, *semester.Request){
+		"is a folder for a single lab": func(o *Options, _ *semester.Request) { o.Store = ReadStore(o.Store.dir + "/lab1") },
+		"must begin with a lab":        func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"bob"} },
+		`no student "lab1/cyd"`:        confirm("lab1/cyd"),
+		`no student "lab9/bob"`:        confirm("lab9/bob"),
+	} {
+		t.Run(want, func(t *testing.T) { newTestCourse(t).expectError(want, adjust) })
 	}
 }
 

@@ -21,12 +21,11 @@ type Request struct {
 	Formats []export.Format
 	Now     time.Time // decides which tests are still hidden from students, and affects no grade
 
-	// These three fields have the meaning that they have in batch.Course.
+	// These three fields have the meaning that they have in batch.Course, except that a name can begin with a lab, as in
+	// "lab3/ada". The name of a lab alone stands for --confirm all, or for a plain --replace-grades, in that lab.
 	Confirm       []string
 	ReplaceGrades bool
 	ReplaceOnly   []string
-	// Lab limits the three fields above to the lab with this folder name. If it is "", they apply to all labs.
-	Lab string
 }
 
 // An Outcome is the result of grading a course.
@@ -142,9 +141,13 @@ func (o *Outcome) Questions() (all []i18n.Text) {
 func Remedies() i18n.Text {
 	return i18n.New(
 		"In a course, you pass a file by saving it in the lab's folder or next to its download. "+
-			"Instead of --withdraw, delete the file. Instead of --remove, delete the student from the roster.",
+			"Instead of --withdraw, delete the file. Instead of --remove, delete the student from the roster. "+
+			"To decide for one lab, write --confirm LAB, --confirm LAB/STUDENT or --replace-grades=LAB/STUDENT. "+
+			"A new question can't be confirmed until the lab's history.json records it, so in CI, commit that file first.",
 		"在课程文件夹里，“给出”文件就是把它存进实验的文件夹，或放在对应的下载文件旁边。"+
-			"不要用 --withdraw，直接删除文件；不要用 --remove，直接从学生名单里删除该学生。")
+			"不要用 --withdraw，直接删除文件；不要用 --remove，直接从学生名单里删除该学生。"+
+			"只针对一个实验时，请写 --confirm LAB、--confirm LAB/STUDENT 或 --replace-grades=LAB/STUDENT。"+
+			"新问题要先记入该实验的 history.json 才能确认，所以在 CI 里请先提交（commit）这个文件。")
 }
 
 // QuestionsText returns the contents of QuestionsFile, or nil if no question is open.

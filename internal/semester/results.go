@@ -57,7 +57,17 @@ func CheckResults(course, out string) error {
 		return i18n.Errorf("%s overlaps with the files of the course. Name another folder for the results, such as %s",
 			"%s 与课程的文件重叠。请为结果另选一个文件夹，例如 %s", out, filepath.Join(course, "results"))
 	}
-	if ReadMarker(out) != nil {
+
+	// The name decides as well as the marker, so that the answer is the same after the results were deleted.
+	marker := ReadMarker(out)
+	if lab := filepath.Base(Name(out)); exists(filepath.Join(course, lab, CourseFile)) || marker != nil && marker.Lab != "" {
+		return i18n.Errorf(
+			"%s is a folder for a single lab, but --out must name the results of the whole course. "+
+				"To decide for one lab, write --confirm %s/STUDENT or --replace-grades=%[2]s",
+			"%s 是单个实验的文件夹，而 --out 必须是整门课程的结果文件夹。"+
+				"只针对一个实验时，请写 --confirm %s/STUDENT 或 --replace-grades=%[2]s", out, lab)
+	}
+	if marker != nil {
 		return nil
 	}
 

@@ -74,7 +74,7 @@ lab. To withdraw a download or grant an extension, edit the files. Names that be
 versions until you accept a --regrade, and history.json has the last grades and your
 confirmations. The results folder can be deleted. It has grades.csv and summary.md for
 the semester, and unresolved.txt only while questions are open. To apply --confirm or
---replace-grades to a single lab, write --out results/lab3.`,
+--replace-grades to a single lab, give it the value lab3 or lab3/STUDENT.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
@@ -99,7 +99,7 @@ the semester, and unresolved.txt only while questions are open. To apply --confi
 直接修改文件即可。以 . 或 _ 开头的名称会被忽略。请提交（commit）grade 写入课程文件夹的文件：
 锁文件固定各项版本，直到你接受 --regrade；history.json 记录上次的成绩和你的确认。结果文件夹可以
 删除，其中有整个学期的 grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让
---confirm 或 --replace-grades 只作用于一个实验，请写 --out results/lab3。`),
+--confirm 或 --replace-grades 只作用于一个实验，请把它的值写成 lab3 或 lab3/STUDENT。`),
 		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch course/ --out results/

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -134,7 +135,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	if err != nil {
 		return err
 	}
-	r := &semester.Request{Dir: t.dir, Formats: formats, Now: time.Now(), Confirm: f.confirm, Lab: t.lab}
+	r := &semester.Request{Dir: t.dir, Formats: formats, Now: time.Now(), Confirm: f.confirm}
 	r.ReplaceGrades, r.ReplaceOnly = f.replacements()
 
 	progress := newBatchProgress(c, c.Stderr)
@@ -146,7 +147,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	if err != nil {
 		return err
 	}
-	o.Store = batch.ReadStore(t.out)
+	o.Store = batch.ReadStore(f.out)
 
 	labs := make(map[string]gradedLab)
 	outcome, err := batch.RunSemester(ctx, o, r, func(lab string, book *batch.GradeBook, s *batch.Summary) {
@@ -175,7 +176,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	for _, lab := range o.Labs {
-		c.printLab(o, lab, labs[lab.Name], r.ReplaceGrades && (r.Lab == "" || r.Lab == lab.Name))
+		c.printLab(o, lab, labs[lab.Name], r.ReplaceGrades || slices.Contains(r.ReplaceOnly, lab.Name))
 	}
 	if o.SetAside != nil {
 		c.Print("Ignored: %s\n\n", "已忽略：%s\n\n", cli.Printable(strings.Join(o.SetAside, ", ")))
