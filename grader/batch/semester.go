@@ -75,6 +75,7 @@ type semesterRun struct {
 	roster  *courseRoster
 	labs    []*labRun // in the order in which they use the free late days
 
+	version   string // the version of grade, as semester.lock spells it
 	goRelease string // the Go release that the gradings use
 	goErr     error  // the reason why this machine has no usable Go, or nil
 }

@@ -28,12 +28,13 @@ type labRun struct {
 	outcome  *semester.LabOutcome
 
 	// The remaining fields are set only if the lab has submissions.
-	store   *Store
-	batch   *batchRun          // does the gradings; its folder `old` is empty
-	inputs  []*ledger.Input    // the oldest first, without the roster
-	removal ledger.Entry       // removes the people who aren't in the roster
-	lock    *labLock           // the contents of grade.lock, or nil
-	points  map[string]float64 // the final points, by the IDs in the roster
+	store    *Store
+	batch    *batchRun          // does the gradings; its folder `old` is empty
+	inputs   []*ledger.Input    // the oldest first, without the roster
+	removal  ledger.Entry       // removes the people who aren't in the roster
+	lock     *labLock           // the contents of grade.lock, or nil
+	regraded bool               // the versions or the settings differ from the locks
+	points   map[string]float64 // the final points, by the IDs in the roster
 }
 
 func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
@@ -50,7 +51,18 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 			`课程里的每个实验都必须写明所用的测试。请在文件开头加上一行，例如 lab = "raft"`)}
 	}
 	l.history, err = readHistory(l.path(semester.HistoryFile))
-	return l, err
+	if err != nil {
+		return nil, err
+	}
+	if was := l.history.Lab; was != "" && was != files.Name {
+		return nil, i18n.Errorf(
+			"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
+				"If you renamed it, write \"lab\": %q in this file",
+			"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
+			l.path(semester.HistoryFile), was, l.path(semester.LabLockFile), files.Name)
+	}
+	l.history.Lab = files.Name
+	return l, nil
 }
 
 // path returns the path of a file in the lab's folder of the course.
@@ -312,7 +324,7 @@ func (l *labRun) report() (*GradeBook, error) {
 		return book, nil
 	}
 
-	l.history.acceptReductions(book, b.o.Regrade == AcceptRegrade)
+	l.history.acceptReductions(book, l.regraded)
 	if err := cmp.Or(l.store.putLab(b.lab.Hash, b.packedLab), l.history.restoreIn(l.store)); err != nil {
 		return nil, err
 	}

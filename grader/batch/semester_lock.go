@@ -12,9 +12,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"path/filepath"
+	"runtime/debug"
+	"slices"
+	"strings"
 
 	"github.com/pelletier/go-toml/v2"
+	"golang.org/x/mod/module"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
@@ -61,7 +66,8 @@ func newLabLock(s *Spec) *labLock {
 	return l
 }
 
-// hashOfSeed is short enough that millions of secret seeds share each value.
+// hashOfSeed detects a changed seed. It hides only a long random one: a reader of the lock or the history can try out
+// all short seeds, which is one more reason why a course must stay private.
 func hashOfSeed(seed uint64) string {
 	return ledger.Hash(fmt.Appendf(nil, "raftlab locked seed 1\n%d", seed))[:8]
 }
@@ -105,43 +111,43 @@ func (s *semesterRun) locks() (all []keptFile) {
 			all = append(all, keptFile{l.path(semester.LabLockFile), append([]byte(lockComment), data...)})
 		}
 	}
-	if all == nil {
-		return nil
+	if s.goRelease == "" {
+		return all // the course has no submissions, and this machine has no Go
 	}
 	// The file is formatted by hand, because CI jobs read it with tools such as sed, and expect double quotes.
-	versions := fmt.Appendf(nil, "%sgrade = %q\ngo = %q\n", lockComment, Version(), s.goRelease)
+	versions := fmt.Appendf(nil, "%sgrade = %q\ngo = %q\n", lockComment, s.version, s.goRelease)
 	return append(all, keptFile{s.versionsPath(), versions})
 }
 
 // chooseSettings decides the Spec of each lab. Unless the run is a regrade, it fails if one differs from the locks.
 func (s *semesterRun) chooseSettings(ctx context.Context) error {
 	locked, err := readLock[versionLock](s.versionsPath())
-	if err != nil || len(s.startedLabs()) == 0 {
+	if err != nil {
 		return err
 	}
-	s.goRelease, s.goErr = Prepare(ctx, s.o.Command, s.o.GoCache, false)
-	if s.goErr != nil && (locked == nil || s.o.Regrade != KeepResults) {
-		return s.goErr
-	} else if s.goErr != nil {
-		s.goRelease = locked.Go // a run that only grants an extension compiles nothing, and so needs no Go
+	if err := s.chooseVersions(ctx, locked); err != nil {
+		return err
 	}
 
 	var differences []i18n.Text
-	note := func(path string, changes []i18n.Text) {
+	note := func(path string, changes []i18n.Text) (differs bool) {
 		if changes != nil {
 			differences = append(differences, i18n.Sprintf("  %s: %v", "  %s：%v", path, i18n.Join(changes, comma)))
 		}
+		return changes != nil
 	}
-	if locked != nil {
+	// Until a lab is locked, there are no grades to protect, so semester.lock follows the running versions.
+	upgraded := false
+	if locked != nil && slices.ContainsFunc(s.labs, (*labRun).isLocked) {
 		was := Spec{Grader: locked.Grade, Go: locked.Go}
-		note(s.versionsPath(), was.changes(&Spec{Grader: Version(), Go: s.goRelease}))
+		upgraded = note(s.versionsPath(), was.changes(&Spec{Grader: s.version, Go: s.goRelease}))
 	}
 	for _, l := range s.startedLabs() {
 		if err := l.chooseSettings(); err != nil {
 			return err
 		}
 		if l.lock != nil {
-			note(l.path(semester.LabLockFile), l.lock.changes(&l.batch.spec))
+			l.regraded = note(l.path(semester.LabLockFile), l.lock.changes(&l.batch.spec)) || upgraded
 		}
 	}
 
@@ -153,6 +159,55 @@ func (s *semesterRun) chooseSettings(ctx context.Context) error {
 			"Go back to the locked versions and settings, or preview the new grades with --regrade, and use them with --regrade=accept",
 		"没有评分，因为自上次评分以来，以下内容有了变化：\n%v\n请改回锁定的版本和设置，或用 --regrade 预览新成绩，再用 --regrade=accept 采用",
 		i18n.Join(differences, i18n.Verbatim("\n")))}
+}
+
+// chooseVersions finds the versions of grade and Go for this run. `locked` is nil if there is no semester.lock.
+func (s *semesterRun) chooseVersions(ctx context.Context, locked *versionLock) error {
+	s.version = Version()
+	if locked != nil && isSameCommit(locked.Grade, s.version, builtCommit()) {
+		s.version = locked.Grade
+	}
+
+	s.goRelease, s.goErr = Prepare(ctx, s.o.Command, s.o.GoCache, false)
+	switch {
+	case s.goErr == nil:
+	case locked != nil && s.o.Regrade == KeepResults:
+		s.goRelease = locked.Go // a run that only grants an extension compiles nothing, and so needs no Go
+	case locked == nil && len(s.startedLabs()) == 0:
+		s.goRelease = ""
+	default:
+		return s.goErr
+	}
+	return nil
+}
+
+// isSameCommit reports whether the locked pseudo-version stands for the same code as the running version, which was
+// built from the given commit, or from an unknown one if that is "". Go derives a version from the tags in the clone,
+// so one commit can have several.
+func isSameCommit(locked, running, commit string) bool {
+	want, err := module.PseudoVersionRev(locked)
+	if rev, err := module.PseudoVersionRev(running); err == nil {
+		commit = rev
+	}
+	isEdited := strings.Contains(locked+running, "+") // as in "+dirty"
+	return err == nil && !isEdited && strings.HasPrefix(commit, want)
+}
+
+// builtCommit returns the commit that this program was built from, or "".
+func builtCommit() string {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, setting := range info.Settings {
+			if setting.Key == "vcs.revision" {
+				return setting.Value
+			}
+		}
+	}
+	return ""
+}
+
+func (l *labRun) isLocked() bool {
+	_, err := os.Stat(l.path(semester.LabLockFile))
+	return err == nil
 }
 
 // chooseSettings reads the lab's lock, validates its course file, and sets l.batch.spec.

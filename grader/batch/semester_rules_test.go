@@ -173,6 +173,7 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab2/grade.toml": ">>late.Per_Day = 50"}, "Write late.per_day"},
 		{files{"semester.toml": ">>[Students.bob]\npoints = 0"}, "Write students"},
 		{files{"lab1": "DELETE", "lab2": "DELETE", "ada/raft/raft.go": "x"}, "is a folder of submissions and not a course"},
+		{files{"lab2/history.json": `{"format": 1, "lab": "lab1", "students": {}}`}, "If you copied that lab"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
 		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
@@ -303,6 +304,11 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 	}
 	c.grade(confirmAll)
 
+	// Accepting a regrade doesn't accept a fall in a lab that wasn't regraded.
+	c.edit(map[string]string{"lab2/grade.toml": ">>late.per_day = 50"})
+	c.expectQuestion(c.grade(regrade(AcceptRegrade)), "lab2: Grades that have fallen: bob (90 → 50)")
+	c.grade(confirmAll)
+
 	// A deduction that the instructor asks for needs no confirmation.
 	c.edit(map[string]string{"lab1/grade.toml": ">>students.bob = {adjust = -20, reason = 'copied'}"})
 	c.expectQuestion(c.grade(), "")
@@ -361,6 +367,33 @@ func TestCourseRegradesOnlyWithConsent(t *testing.T) {
 			c.grade(regrade(AcceptRegrade))
 			c.expectQuestion(c.grade(), "")
 		})
+	}
+}
+
+func TestCourseLocksTheVersionsBeforeItsFirstSubmission(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/week1": "DELETE", "lab2/week1": "DELETE", "semester.lock": "grade = 'v0.0.1'\n"})
+	c.grade()
+	if lock := c.read(c.dir, semester.VersionsFile); !strings.Contains(lock, Version()) {
+		t.Errorf("expected the version %s in:\n%s", Version(), lock)
+	}
+}
+
+func TestCourseRecognizesTheLockedCommit(t *testing.T) {
+	const locked = "v0.0.0-20270103153153-0123456789ab"
+	for _, x := range []struct {
+		running, commit string
+		want            bool
+	}{
+		{"v0.12.1-0.20270103153153-0123456789ab", "", true},
+		{"v0.12.0", "0123456789abcdef", true},
+		{"v0.12.0", "", false},
+		{"v0.0.0-20270103153153-ba9876543210", "", false},
+		{locked + "+dirty+0a0a", "0123456789abcdef", false},
+	} {
+		if got := isSameCommit(locked, x.running, x.commit); got != x.want {
+			t.Errorf("isSameCommit = %v for %+v", got, x)
+		}
 	}
 }
 
