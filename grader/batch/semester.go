@@ -60,10 +60,24 @@ func RunSemester(
 
 	for _, lab := range s.labs {
 		if err := cmp.Or(context.Cause(ctx), lab.run(ctx, done)); err != nil {
+			s.discardReports()
 			return nil, err
 		}
 	}
-	return s.finish()
+	outcome, err := s.finish()
+	if err != nil {
+		s.discardReports()
+	}
+	return outcome, err
+}
+
+// discardReports deletes the reports of a failed run. No history or lock records their grades, so nobody may upload them.
+func (s *semesterRun) discardReports() {
+	for _, lab := range s.labs {
+		if lab.rebuilt {
+			removeDerivedFiles(lab.store.dir) // the caller reports the earlier error
+		}
+	}
 }
 
 // semesterRun is the state of one RunSemester.

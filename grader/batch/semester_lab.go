@@ -34,6 +34,7 @@ type labRun struct {
 	removal  ledger.Entry       // removes the people who aren't in the roster
 	lock     *labLock           // the contents of grade.lock, or nil
 	regraded bool               // the versions or the settings differ from the locks
+	rebuilt  bool               // this run has begun to replace the reports
 	points   map[string]float64 // the final points, by the IDs in the roster
 }
 
@@ -95,6 +96,10 @@ func (l *labRun) read(ctx context.Context) error {
 	b.updated, err = l.store.derive(l.ledger(nil), l.course)
 	if err != nil {
 		return err
+	}
+
+	if err := checkExports(b.updated.Books); err != nil {
+		return asInputError(err)
 	}
 
 	l.history.followRenames(b.updated.Roster)
@@ -325,7 +330,9 @@ func (l *labRun) report() (*GradeBook, error) {
 	}
 
 	l.history.acceptReductions(book, l.regraded)
-	if err := cmp.Or(l.store.putLab(b.lab.Hash, b.packedLab), l.history.restoreIn(l.store)); err != nil {
+	l.rebuilt = true
+	err := cmp.Or(l.store.putLab(b.lab.Hash, b.packedLab), l.history.restoreIn(l.store), removeUploads(l.store.dir))
+	if err != nil {
 		return nil, err
 	}
 	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
@@ -338,11 +345,15 @@ func (l *labRun) report() (*GradeBook, error) {
 		return nil, err
 	}
 
-	book, err := Report(l.store, l.course, b.lab, l.semester.request.Now, l.semester.request.Formats)
+	book, err = Report(l.store, l.course, b.lab, l.semester.request.Now, l.semester.request.Formats)
 	if errors.As(err, new(*InputError)) {
 		return nil, l.inputError(err)
 	} else if err != nil {
 		return nil, err
 	}
-	return book, l.history.takeReviewFrom(l.store)
+
+	before := l.history.lastUploads()
+	err = l.history.takeReviewFrom(l.store)
+	l.outcome.SameUploads = book.Uploads != nil && maps.Equal(before, l.history.lastUploads())
+	return book, err
 }

@@ -132,6 +132,12 @@ func regrade(mode Regrade) func(*Options, *semester.Request) {
 	return func(o *Options, _ *semester.Request) { o.Regrade = mode }
 }
 
+// These exports end before Bob's grade.
+const (
+	canvasExport = "Student,ID,SIS Login ID,Section,Raft (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
+	moodleExport = "Identifier,Full name,Email address,Last modified (submission),Grade\nParticipant 2,Bob,bob@example.org,-,"
+)
+
 func TestCourseRejectsMistakes(t *testing.T) {
 	t.Parallel()
 	type files = map[string]string
@@ -174,6 +180,9 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"semester.toml": ">>[Students.bob]\npoints = 0"}, "Write students"},
 		{files{"lab1": "DELETE", "lab2": "DELETE", "ada/raft/raft.go": "x"}, "is a folder of submissions and not a course"},
 		{files{"lab2/history.json": `{"format": 1, "lab": "lab1", "students": {}}`}, "If you copied that lab"},
+		{files{"lab1/book.csv": canvasExport, "lab1/week2/book.csv": canvasExport + "0"}, "Keep only the newer one"},
+		{files{"lab1/book.csv": canvasExport, "lab1/book (1).csv": canvasExport + "0"}, "lab1/book (1).csv"},
+		{files{"lab1/a.csv": moodleExport, "lab1/week1/b.csv": moodleExport + "0"}, "is the newer worksheet"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
 		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
@@ -316,17 +325,44 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 
 func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	c := newTestCourse(t)
-	const book = "Student,ID,SIS Login ID,Section,Raft (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
-	c.edit(map[string]string{"lab1/book.csv": book})
-	c.grade()
+	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	if first, second := c.grade().Labs[0], c.grade().Labs[0]; first.SameUploads || !second.SameUploads {
+		t.Errorf("SameUploads is %v and then %v, expected false and then true", first.SameUploads, second.SameUploads)
+	}
 
 	// After the upload, the instructor enters 0 for copying, and Bob gets another ID.
-	c.edit(map[string]string{"lab1/book.csv": book + "0",
+	c.edit(map[string]string{"lab1/book.csv": canvasExport + "0",
 		"roster.csv": "student,login,email\nada,ada,ada@example.org\nb42,bob,bob@example.org\n"})
 	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1"} })
 	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob,A,100") {
 		t.Errorf("expected that the upload keeps Bob's 0, got:\n%s", upload)
+	}
+}
+
+func TestCourseLeavesNoOutdatedUpload(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]func(*testCourse){
+		"no column fits": func(c *testCourse) {
+			c.edit(map[string]string{"lab1/book.csv": "Student,ID,SIS Login ID,Section,A (1),B (2)\nAda,812,ada,A,,\nBob,813,bob,A,,"})
+			if _, err := gradeCourse(c.dir, c.out); err != nil {
+				c.Fatal(err)
+			}
+		},
+		"a later lab fails": func(c *testCourse) {
+			c.edit(map[string]string{"lab2/week1/ada/lab/raft/raft.go": "+++-"})
+			gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{"lab1/book.csv": canvasExport})
+			c.grade()
+			run(c)
+			if _, err := os.Stat(filepath.Join(c.out, "lab1", "grades-canvas.csv")); err == nil {
+				t.Error("expected that grades-canvas.csv is deleted")
+			}
+		})
 	}
 }
 

@@ -51,6 +51,8 @@ type LabOutcome struct {
 	Changes   []Change    `json:"changes,omitempty"`
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
+	// SameUploads means that the upload files have only grades that an earlier run has already written.
+	SameUploads bool `json:"sameUploads,omitempty"`
 }
 
 // A Change is the difference between a student's grade and the one in the lab's history. Nil stands for no grade.

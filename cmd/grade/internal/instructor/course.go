@@ -226,7 +226,12 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 // printCourseSteps ends a run with the files that the instructor should open, upload and commit.
 func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
-		if lab.Started {
+		switch {
+		case lab.SameUploads:
+			// Uploading an old lab again would overwrite the grades that were edited since its export.
+			c.Print("%s has no new grades to upload. If you have uploaded its earlier ones, don't do so again.\n",
+				"%s 没有新的成绩需要上传。如果之前的成绩已经上传，请不要再次上传。\n", cli.Printable(filepath.Join(t.out, lab.Name)))
+		case lab.Started:
 			c.printUploadSteps(filepath.Join(t.out, lab.Name), labs[lab.Name].book)
 		}
 	}
