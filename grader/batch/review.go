@@ -49,7 +49,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkTables()
 	r.checkFreeDays()
 	if s.inCourse {
-		r.checkRoster()
+		s.reviewCourse(r)
 	}
 	r.checkPeople()
 	r.checkMissingCode()

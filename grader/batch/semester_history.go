@@ -58,6 +58,7 @@ type recordedGrade struct {
 	LateDays   int                   `json:"lateDays,omitempty"`
 	FreeDays   int                   `json:"freeDays,omitempty"` // the free late days at the start of the lab
 	Steps      []i18n.Text           `json:"steps,omitempty"`
+	Teammates  string                `json:"teammates,omitempty"`
 	Submission string                `json:"submission"`
 	Key        string                `json:"key"`
 }
@@ -68,7 +69,7 @@ func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
 	r := &recordedGrade{
 		Final: g.Final, Points: g.Points, Max: g.Max, Verdict: g.Verdict, Personal: round(g.Final - g.teamFinal),
 		Submitted: g.Submitted.UTC(), LateDays: g.LateDays, FreeDays: c.freeDays(g.student), Steps: g.Steps,
-		Submission: g.Submission, Key: g.Key,
+		Teammates: teammatesOf(g), Submission: g.Submission, Key: g.Key,
 	}
 	if len(c.deadlines) > 0 {
 		r.Parts = make(map[string]partPoints)

@@ -17,8 +17,8 @@ import (
 
 // findInputs returns the lab's inputs in order, without the roster. The students' code is not read yet.
 func (l *labRun) findInputs() (all []*ledger.Input, err error) {
-	// Teams apply from their input on, so they precede the downloads. The other tables come last, because the newest
-	// export of the grade book is the basis of the upload.
+	// Teams apply from their input on, so they precede the downloads. The other tables come last, so that they
+	// override those in the downloads.
 	var teams, others []string
 	for _, name := range l.files.Tables {
 		switch class, err := readTableOfLab(name); {
@@ -111,7 +111,7 @@ func (l *labRun) isSetAside(a ledger.Attempt) bool {
 	return slices.Contains(l.semester.course.SetAside, pathsOf(&a)[0])
 }
 
-// checkSubmissions returns an error if students would get 0 points because the course lacks their code.
+// checkSubmissions returns an error if the archive of a class was taken for the submission of one student.
 func checkSubmissions(in *ledger.Input) error {
 	for i := range in.Attempts {
 		a := &in.Attempts[i]
@@ -120,11 +120,6 @@ func checkSubmissions(in *ledger.Input) error {
 				"%s can't be read as the submissions of a class. If it is damaged, download it again. "+
 					"If a single student's archive lies next to it, move that into the folder of another download",
 				"无法把 %s 当作全班的提交读取。如果它已损坏，请重新下载。如果旁边有某一名学生的压缩包，请把那个压缩包移到另一次下载的文件夹里", a.Path)
-		}
-		for _, path := range pathsOf(a) {
-			if err := semester.CheckSubmission(path); err != nil {
-				return err
-			}
 		}
 	}
 	return nil
@@ -137,7 +132,7 @@ func (l *labRun) readInputs(ctx context.Context, inputs []*ledger.Input) error {
 	for _, in := range inputs {
 		for i := range in.Attempts {
 			b.progress(Progress{Stage: "read", Done: i, Total: len(in.Attempts), Student: in.Attempts[i].ID})
-			if err := b.readAttempt(ctx, &in.Attempts[i]); err != nil {
+			if err := l.readAttempt(ctx, &in.Attempts[i]); err != nil {
 				return err
 			}
 		}
@@ -155,6 +150,14 @@ func (l *labRun) readInputs(ctx context.Context, inputs []*ledger.Input) error {
 	}
 	l.collectNotes()
 	return nil
+}
+
+// readAttempt reads and stores the code of an attempt. If the course lacks that code, the student is not graded.
+func (l *labRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
+	if missing := semester.CheckSubmission(pathsOf(a)); missing != nil {
+		return l.batch.storeAttempt(a, nil, missing)
+	}
+	return l.batch.readAttempt(ctx, a)
 }
 
 // withRelativePaths returns a copy of an input whose paths are relative to the course. Confirmations and the reasons for

@@ -132,7 +132,7 @@ func (l *labRun) openResults() (err error) {
 	}
 	// The store counts as locked, because the run holds the lock of the course's results. Its only message would be to
 	// pass late-days.csv on, so it gets no callback.
-	l.store = &Store{dir: dir, records: new(sync.Map), inCourse: true}
+	l.store = &Store{dir: dir, records: new(sync.Map), inCourse: true, reviewCourse: l.review}
 	if err := l.store.createFolders(); err != nil {
 		return err
 	}
@@ -223,7 +223,7 @@ func (l *labRun) run(ctx context.Context, done func(lab string, book *GradeBook,
 	}
 	l.recordGrades(book)
 	l.points = l.semester.roster.gradesIn(book)
-	l.semester.roster.spendFreeDays(book)
+	l.semester.roster.spendFreeDays(l.files.Name, book)
 
 	summary := &Summary{Students: len(book.Students), Distinct: len(b.updated.recordKeys), Reused: b.reused,
 		Graded: len(b.byKey), Verdicts: make(map[Verdict]int), Changes: book.Changes}

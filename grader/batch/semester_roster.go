@@ -23,6 +23,8 @@ type courseRoster struct {
 	list     ledger.Table
 	notes    []i18n.Text
 	students []*roster.Student // derived from the roster alone
+	// ungradedIn has the last lab so far in which a student is not graded, by the index of the student's row.
+	ungradedIn map[int]string
 }
 
 func (s *semesterRun) readRoster() (*courseRoster, error) {
@@ -58,7 +60,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 
 	// If the roster is an export of the grade book, it is too old to base an upload on, so only its rows are kept.
 	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
-	r := &courseRoster{notes: class.Notes}
+	r := &courseRoster{notes: class.Notes, ungradedIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
 	r.students = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil).Students
 	return r, nil
@@ -88,9 +90,11 @@ func (r *courseRoster) strangers(class *roster.Roster) ledger.Entry {
 }
 
 // spendFreeDays deducts the free late days that a lab has used. A student who has no grade yet has used none.
-func (r *courseRoster) spendFreeDays(b *GradeBook) {
+func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 	used := make(map[*roster.Student]int)
+	ungraded := make(map[*roster.Student]bool)
 	for _, g := range b.Students {
+		ungraded[g.student] = g.Verdict == Ungraded
 		used[g.student] = g.freeDaysUsed
 	}
 	for i := range r.list.Rows {
@@ -99,6 +103,9 @@ func (r *courseRoster) spendFreeDays(b *GradeBook) {
 		start := b.folder.course.startingBalance(s)
 		row.FreeDays = new(start.Left - used[s])
 		row.TotalFreeDays = start.Total
+		if ungraded[s] {
+			r.ungradedIn[i] = lab
+		}
 	}
 }
 

@@ -162,8 +162,6 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab1/week2/class.zip": "version https://git-lfs.github.com/spec/v1\n"}, "git lfs pull"},
 		{files{"lab1/week1": "EMPTY"}, "week1 is an empty folder"},
 		{files{"lab1/week1/bob": "EMPTY"}, "bob is an empty folder"},
-		{files{"lab1/week1/bob/lab": "EMPTY", "lab1/week1/bob/README.md": ""}, "bob/lab is an empty folder"},
-		{files{"lab1/week2/raft-submissions/raft-bob": "EMPTY"}, "raft-bob is an empty folder"},
 		{files{"lab1/grade.toml": "due = 2026-10-01T23:59:59"}, "lab1/grade.toml: lab: each lab of a course must name"},
 		{files{"lab1/grade.toml": "lab = 'rafft'\ndue = 2026-10-01T23:59:59"}, "lab1/grade.toml: lab: "},
 		{files{"lab1/grade.toml": ">>late.per_day = 101"}, "lab1/grade.toml:3: late.per_day"},
@@ -224,6 +222,7 @@ func TestCourseAcceptsEachFormOfDownload(t *testing.T) {
 func TestCourseAfterAnEdit(t *testing.T) {
 	t.Parallel()
 	type files = map[string]string
+	const pointer = "version https://git-lfs.github.com/spec/v1\n"
 	const ada, bob = "ada,100,100,200,2", "bob,100,90,190,0"
 	for name, x := range map[string]struct {
 		files    files
@@ -246,6 +245,19 @@ func TestCourseAfterAnEdit(t *testing.T) {
 			"ada,100,20,120,0", bob, "lab2: Grades that have fallen: ada (100 → 20)", "lab2/ada"},
 		"a lost download": {files{"lab2/week1": "DELETE"},
 			"ada,100,,100,2", "bob,100,,100,0", "lab2: The lab has no submissions any more", "lab2"},
+		"a student's .gitignore": {files{"lab2/week1/bob/.gitignore": "raft"}, ada, bob, "lab2/week1/bob/.gitignore", "lab2"},
+		"a student's clone":      {files{"lab2/week1/bob/.git/HEAD": ""}, ada, bob, "because of lab2/week1/bob/.git.", "lab2"},
+		"a pointer next to code": {files{"lab2/week1/bob/a.zip": pointer}, ada, bob, "", ""},
+		"a pointer instead of code": {files{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/a.zip": pointer},
+			ada, "bob,100,,,0", "git lfs pull", ""},
+		"a link instead of code": {files{"lab2/week1/bob/lab": "EMPTY", "lab2/week1/bob/README.md": ""},
+			ada, "bob,100,,,0", "lab is an empty folder", ""},
+		"no grade in an earlier lab": {files{"lab1/week1/bob/lab/raft/raft.go": pointer},
+			ada, "bob,,100,,1", "lab2: These students use free late days that an earlier lab may still need", ""},
+		"teams in the roster": {
+			files{"lab2/week1/bob": "DELETE", "lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
+				"roster.csv": "student,team\nada,red\nbob,red\n"},
+			"ada,100,100,200,0", "bob,100,100,200,0", "lab2: The grade has changed, because the student now has", "all"},
 		"no edit": {nil, ada, bob, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -42,7 +42,8 @@ type Store struct {
 	records *sync.Map       // caches the results in records/ by key; nil in a Store that isn't locked
 	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
 	// inCourse means that RunSemester is rebuilding the folder as the results of one of a course's labs.
-	inCourse bool
+	inCourse     bool
+	reviewCourse func(*review) // asks the questions of a course; set together with inCourse
 }
 
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.

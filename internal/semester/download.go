@@ -4,12 +4,14 @@ package semester
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -47,7 +49,7 @@ func (c *Course) readDownload(dir entry) (*Download, error) {
 			return nil, errMixedResource(dir.path, e.name)
 		case e.isDir && isEmpty(e.path):
 			return nil, ErrEmpty(e.path)
-		case !e.isDir && isLFSPointer(e.path):
+		case !e.isDir && !isNamedByLMS(e.name) && isLFSPointer(e.path): // CheckSubmission handles a student's upload
 			return nil, errLFS(e.path)
 		case !e.isDir && isTable(e.name):
 			d.Tables = append(d.Tables, e.path)
@@ -91,27 +93,61 @@ func (d *Download) Code(named []string) ([]string, error) {
 	return []string{d.Dir}, nil
 }
 
-// CheckSubmission returns an error if the file or folder of a single student lacks code that the instructor's copy of
-// the course probably has. Grading it would give 0 points in a clone of the course, and more on the instructor's laptop.
-func CheckSubmission(path string) error {
-	var missing error
-	filepath.WalkDir(path, func(name string, e fs.DirEntry, err error) error {
+// CheckSubmission returns an error if the files and folders of a single student lack code that another copy of the
+// course probably has. Grading them would give 0 points in a clone of the course, and more on the instructor's laptop.
+func CheckSubmission(paths []string) error {
+	var missingSource, missingFolder error
+	hasSource, hasArchive := false, false
+	visit := func(name string, e fs.DirEntry, err error) error {
+		isSource := filepath.Ext(name) == ".go"
 		switch {
 		case err != nil: // the batch reports a submission that it can't read
 		case e.IsDir() && e.Name() == ".git":
 			return fs.SkipDir
 		case e.IsDir() && isEmpty(name):
-			missing = ErrEmpty(name)
-		case e.Type().IsRegular() && (filepath.Ext(name) == ".go" || isArchive(e.Name()) || isNamedByLMS(e.Name())):
-			missing = nil
-			if isLFSPointer(name) {
-				missing = errLFS(name)
-			}
-			return fs.SkipAll
+			missingFolder = ErrEmpty(name)
+		case !e.Type().IsRegular():
+		case isSource && isLFSPointer(name):
+			missingSource = errLFS(name)
+		case isSource:
+			hasSource = true
+		case !isArchive(e.Name()) && !isNamedByLMS(e.Name()):
+		case isLFSPointer(name):
+			missingFolder = errLFS(name)
+		default:
+			hasArchive = true
 		}
 		return nil
-	})
-	return missing
+	}
+	for _, path := range paths {
+		filepath.WalkDir(path, visit)
+	}
+
+	if hasSource || hasArchive {
+		return missingSource
+	}
+	return cmp.Or(missingSource, missingFolder)
+}
+
+// GitFiles returns the files in a lab's downloads that change what Git stores. Git obeys a student's .gitignore and
+// .gitattributes, and stores only a link to a folder that has .git. It can't see such files inside an archive.
+func (c *Course) GitFiles(lab *Lab) (all []string) {
+	for _, d := range lab.Downloads {
+		// With the separator at the end, WalkDir also enters a download that is a symbolic link.
+		filepath.WalkDir(d.Dir+string(filepath.Separator), func(path string, e fs.DirEntry, err error) error {
+			if err != nil {
+				return nil // the batch reports a submission that it can't read
+			}
+			if slices.Contains([]string{".git", ".gitignore", ".gitattributes"}, strings.ToLower(e.Name())) {
+				all = append(all, path)
+			}
+			if e.IsDir() && (strings.HasPrefix(e.Name(), ".") || slices.Contains(c.SetAside, path)) {
+				return fs.SkipDir
+			}
+			return nil
+		})
+	}
+	return all
 }
 
 // IsClassArchive reports whether a file has the name of an archive with the submissions of a class.
