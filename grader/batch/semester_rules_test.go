@@ -4,6 +4,7 @@ package batch
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"maps"
 	"os"
@@ -459,6 +460,34 @@ func TestCoursePreviewEqualsTheRegrade(t *testing.T) {
 	if diff := gocmp.Diff(preview.Labs, accepted.Labs); diff != "" {
 		t.Errorf("the regrade differs from its preview (-preview +regrade):\n%s", diff)
 	}
+}
+
+// A slowMachine is a machine on which every submission is too slow.
+type slowMachine struct{}
+
+func (slowMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+	for _, key := range keys {
+		j, err := job(key)
+		if err != nil {
+			return err
+		}
+		r := newRecord(&j.Spec, j.Submission)
+		r.Verdict, r.MachineDependent = TooSlow, true
+		if err := done(key, &Reply{Record: r.JSON()}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
+	c := newTestCourse(t)
+	c.expectQuestion(c.grade(func(o *Options, _ *semester.Request) { o.Executor = slowMachine{} }), "To settle the grade")
+	o, err := gradeCourse(c.dir, c.out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
 }
 
 func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
