@@ -43,6 +43,9 @@ func RunSemester(
 	if err := s.readCourse(); err != nil {
 		return nil, asInputError(err)
 	}
+	if err := s.claimResults(); err != nil {
+		return nil, err
+	}
 	for _, lab := range s.labs {
 		if err := lab.read(ctx); err != nil {
 			return nil, err
@@ -57,10 +60,24 @@ func RunSemester(
 
 	for _, lab := range s.labs {
 		if err := cmp.Or(context.Cause(ctx), lab.run(ctx, done)); err != nil {
+			s.discardReports()
 			return nil, err
 		}
 	}
-	return s.finish()
+	outcome, err := s.finish()
+	if err != nil {
+		s.discardReports()
+	}
+	return outcome, err
+}
+
+// discardReports deletes the reports of a failed run. No history or lock records their grades, so nobody may upload them.
+func (s *semesterRun) discardReports() {
+	for _, lab := range s.labs {
+		if lab.rebuilt {
+			removeDerivedFiles(lab.store.dir) // the caller reports the earlier error
+		}
+	}
 }
 
 // semesterRun is the state of one RunSemester.
@@ -72,6 +89,7 @@ type semesterRun struct {
 	roster  *courseRoster
 	labs    []*labRun // in the order in which they use the free late days
 
+	version   string // the version of grade, as semester.lock spells it
 	goRelease string // the Go release that the gradings use
 	goErr     error  // the reason why this machine has no usable Go, or nil
 }
@@ -106,10 +124,6 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 		return nil, err
 	}
 
-	marker := cmp.Or(semester.ReadMarker(dir), &semester.Marker{})
-	// The results can contain a secret seed, and must not be committed along with the course.
-	err = cmp.Or(s.mark(dir, *marker), disk.WriteOnce(s.output(".gitignore"), []byte("*\n")))
-
 	// If this run fails, a CI job must not show the summary of an earlier run.
 	outdated := []string{semester.PreviewFile}
 	if !s.isPreview() {
@@ -125,6 +139,15 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 	return unlock, nil
 }
 
+// claimResults marks the top of the results folder, after which no other kind of batch can use it. So it is called
+// only once the course has turned out to be one.
+func (s *semesterRun) claimResults() error {
+	dir := s.o.Store.dir
+	marker := cmp.Or(semester.ReadMarker(dir), &semester.Marker{})
+	// The results can contain a secret seed, and must not be committed along with the course.
+	return cmp.Or(s.mark(dir, *marker), disk.WriteOnce(s.output(".gitignore"), []byte("*\n")))
+}
+
 // mark records that a folder has results of this course.
 func (s *semesterRun) mark(dir string, m semester.Marker) error {
 	m.Course = semester.Relative(dir, s.request.Dir)
@@ -133,7 +156,7 @@ func (s *semesterRun) mark(dir string, m semester.Marker) error {
 
 // readCourse reads the layout, the settings and the roster, and puts the labs in order.
 func (s *semesterRun) readCourse() (err error) {
-	s.course, err = semester.Read(s.request.Dir)
+	s.course, err = semester.Read(s.request.Dir, s.o.Store.dir)
 	if err != nil {
 		return err
 	}
@@ -169,18 +192,16 @@ func (s *semesterRun) startedLabs() []*labRun {
 // checkNames returns an error if --confirm or --replace-grades names a student whom no lab knows.
 func (s *semesterRun) checkNames() error {
 	r := s.request
-	if r.Lab != "" && !slices.ContainsFunc(s.labs, func(l *labRun) bool { return l.files.Name == r.Lab }) {
-		return i18n.Errorf("the course %s no longer has the lab %s", "课程 %s 里已经没有实验 %s", r.Dir, r.Lab)
-	}
-	for _, name := range slices.Concat(r.Confirm, r.ReplaceOnly) {
+	for _, value := range slices.Concat(r.Confirm, r.ReplaceOnly) {
+		lab, name := s.course.Scope(value)
 		knows := func(l *labRun) bool {
-			return slices.Contains(slices.Concat(l.course.Confirm, l.course.ReplaceOnly), name)
+			return (lab == "" || lab == l.files.Name) && slices.Contains(slices.Concat(l.course.Confirm, l.course.ReplaceOnly), name)
 		}
-		if name != everyone && !slices.ContainsFunc(s.labs, knows) {
-			return errUnknownStudent(name)
+		if name != "" && name != everyone && !slices.ContainsFunc(s.labs, knows) {
+			return errUnknownStudent(value)
 		}
 	}
-	return nil
+	return s.course.CheckReplacements(r.ReplaceOnly)
 }
 
 // finish writes the locks, the histories, and the files for the whole semester.

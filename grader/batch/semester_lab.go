@@ -28,12 +28,14 @@ type labRun struct {
 	outcome  *semester.LabOutcome
 
 	// The remaining fields are set only if the lab has submissions.
-	store   *Store
-	batch   *batchRun          // does the gradings; its folder `old` is empty
-	inputs  []*ledger.Input    // the oldest first, without the roster
-	removal ledger.Entry       // removes the people who aren't in the roster
-	lock    *labLock           // the contents of grade.lock, or nil
-	points  map[string]float64 // the final points, by the IDs in the roster
+	store    *Store
+	batch    *batchRun          // does the gradings; its folder `old` is empty
+	inputs   []*ledger.Input    // the oldest first, without the roster
+	removal  ledger.Entry       // removes the people who aren't in the roster
+	lock     *labLock           // the contents of grade.lock, or nil
+	regraded bool               // the versions or the settings differ from the locks
+	rebuilt  bool               // this run has begun to replace the reports
+	points   map[string]float64 // the final points, by the IDs in the roster
 }
 
 func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
@@ -50,7 +52,18 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 			`课程里的每个实验都必须写明所用的测试。请在文件开头加上一行，例如 lab = "raft"`)}
 	}
 	l.history, err = readHistory(l.path(semester.HistoryFile))
-	return l, err
+	if err != nil {
+		return nil, err
+	}
+	if was := l.history.Lab; was != "" && was != files.Name {
+		return nil, i18n.Errorf(
+			"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
+				"If you renamed it, write \"lab\": %q in this file",
+			"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
+			l.path(semester.HistoryFile), was, l.path(semester.LabLockFile), files.Name)
+	}
+	l.history.Lab = files.Name
+	return l, nil
 }
 
 // path returns the path of a file in the lab's folder of the course.
@@ -69,7 +82,7 @@ func (l *labRun) read(ctx context.Context) error {
 	}
 	l.outcome.Started = slices.ContainsFunc(inputs, func(in *ledger.Input) bool { return len(in.Attempts) > 0 })
 	if !l.outcome.Started {
-		return nil
+		return l.applyRequest()
 	}
 
 	if err := l.openResults(); err != nil {
@@ -83,6 +96,10 @@ func (l *labRun) read(ctx context.Context) error {
 	b.updated, err = l.store.derive(l.ledger(nil), l.course)
 	if err != nil {
 		return err
+	}
+
+	if err := checkExports(b.updated.Books); err != nil {
+		return asInputError(err)
 	}
 
 	l.history.followRenames(b.updated.Roster)
@@ -115,7 +132,7 @@ func (l *labRun) openResults() (err error) {
 	}
 	// The store counts as locked, because the run holds the lock of the course's results. Its only message would be to
 	// pass late-days.csv on, so it gets no callback.
-	l.store = &Store{dir: dir, records: new(sync.Map), inCourse: true}
+	l.store = &Store{dir: dir, records: new(sync.Map), inCourse: true, reviewCourse: l.review}
 	if err := l.store.createFolders(); err != nil {
 		return err
 	}
@@ -131,26 +148,40 @@ func (l *labRun) openResults() (err error) {
 // know, because someone who isn't in the roster may appear in only one lab.
 func (l *labRun) applyRequest() error {
 	r := l.semester.request
-	if r.Lab != "" && r.Lab != l.files.Name {
-		return nil
-	}
-
-	known := map[string]bool{everyone: true}
-	for _, name := range slices.Concat(r.Confirm, r.ReplaceOnly) {
-		s, err := l.batch.updated.Find(name)
-		if err != nil {
-			return l.inputError(err)
+	c := l.course
+	c.ReplaceGrades = r.ReplaceGrades
+	for i, value := range slices.Concat(r.Confirm, r.ReplaceOnly) {
+		isConfirmation := i < len(r.Confirm)
+		lab, name := l.semester.course.Scope(value)
+		if lab != "" && lab != l.files.Name {
+			continue
 		}
-		known[name] = known[name] || s != nil
+		known, err := l.knows(name)
+		switch {
+		case err != nil:
+			return l.inputError(err)
+		case isConfirmation && (known || l.history.Students[name].Review.Uploads != nil):
+			// A question can be about the uploaded grade of someone whom no file names any more.
+			c.Confirm = append(c.Confirm, cmp.Or(name, everyone))
+		case !isConfirmation && name == "":
+			c.ReplaceGrades = true
+		case !isConfirmation && known:
+			c.ReplaceOnly = append(c.ReplaceOnly, name)
+		}
 	}
-
-	l.course.ReplaceGrades = r.ReplaceGrades
-	l.course.ReplaceOnly = slices.DeleteFunc(slices.Clone(r.ReplaceOnly), func(name string) bool { return !known[name] })
-	l.course.Confirm = slices.DeleteFunc(slices.Clone(r.Confirm), func(name string) bool {
-		// A question can be about the uploaded grade of someone whom no file names any more.
-		return !known[name] && l.history.Students[name].Review.Uploads == nil
-	})
 	return nil
+}
+
+// knows reports whether a name stands for a student in the lab, or for all of them.
+func (l *labRun) knows(name string) (bool, error) {
+	switch {
+	case name == "" || name == everyone:
+		return true, nil
+	case !l.outcome.Started:
+		return hasKey(l.history.Students, name), nil
+	}
+	s, err := l.batch.updated.Find(name)
+	return s != nil, err
 }
 
 // ledger returns the lab's ledger. `keys` has the keys of the stored results that count, by submission. It is nil until
@@ -192,7 +223,7 @@ func (l *labRun) run(ctx context.Context, done func(lab string, book *GradeBook,
 	}
 	l.recordGrades(book)
 	l.points = l.semester.roster.gradesIn(book)
-	l.semester.roster.spendFreeDays(book)
+	l.semester.roster.spendFreeDays(l.files.Name, book)
 
 	summary := &Summary{Students: len(book.Students), Distinct: len(b.updated.recordKeys), Reused: b.reused,
 		Graded: len(b.byKey), Verdicts: make(map[Verdict]int), Changes: book.Changes}
@@ -298,8 +329,10 @@ func (l *labRun) report() (*GradeBook, error) {
 		return book, nil
 	}
 
-	l.history.acceptReductions(book, b.o.Regrade == AcceptRegrade)
-	if err := cmp.Or(l.store.putLab(b.lab.Hash, b.packedLab), l.history.restoreIn(l.store)); err != nil {
+	l.history.acceptReductions(book, l.regraded)
+	l.rebuilt = true
+	err := cmp.Or(l.store.putLab(b.lab.Hash, b.packedLab), l.history.restoreIn(l.store), removeUploads(l.store.dir))
+	if err != nil {
 		return nil, err
 	}
 	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
@@ -312,11 +345,15 @@ func (l *labRun) report() (*GradeBook, error) {
 		return nil, err
 	}
 
-	book, err := Report(l.store, l.course, b.lab, l.semester.request.Now, l.semester.request.Formats)
+	book, err = Report(l.store, l.course, b.lab, l.semester.request.Now, l.semester.request.Formats)
 	if errors.As(err, new(*InputError)) {
 		return nil, l.inputError(err)
 	} else if err != nil {
 		return nil, err
 	}
-	return book, l.history.takeReviewFrom(l.store)
+
+	before := l.history.lastUploads()
+	err = l.history.takeReviewFrom(l.store)
+	l.outcome.SameUploads = book.Uploads != nil && maps.Equal(before, l.history.lastUploads())
+	return book, err
 }

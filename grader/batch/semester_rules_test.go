@@ -4,6 +4,7 @@ package batch
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"maps"
 	"os"
@@ -111,9 +112,9 @@ func (c *testCourse) expectQuestion(o *semester.Outcome, text string) {
 }
 
 // expectError checks that a run fails with a mistake in the input, whose message contains the text.
-func (c *testCourse) expectError(text string) {
+func (c *testCourse) expectError(text string, adjust ...func(*Options, *semester.Request)) {
 	c.Helper()
-	_, err := gradeCourse(c.dir, c.out)
+	_, err := gradeCourse(c.dir, c.out, adjust...)
 	if !errors.As(err, new(*InputError)) && !errors.As(err, new(*CourseError)) {
 		c.Fatalf("expected a mistake in the input with %q, got %v", text, err)
 	}
@@ -124,9 +125,19 @@ func (c *testCourse) expectError(text string) {
 
 func confirmAll(_ *Options, r *semester.Request) { r.Confirm = []string{everyone} }
 
+func confirm(names ...string) func(*Options, *semester.Request) {
+	return func(_ *Options, r *semester.Request) { r.Confirm = names }
+}
+
 func regrade(mode Regrade) func(*Options, *semester.Request) {
 	return func(o *Options, _ *semester.Request) { o.Regrade = mode }
 }
+
+// These exports end before Bob's grade.
+const (
+	canvasExport = "Student,ID,SIS Login ID,Section,Raft (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
+	moodleExport = "Identifier,Full name,Email address,Last modified (submission),Grade\nParticipant 2,Bob,bob@example.org,-,"
+)
 
 func TestCourseRejectsMistakes(t *testing.T) {
 	t.Parallel()
@@ -152,14 +163,25 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab1/week2/class.zip": "version https://git-lfs.github.com/spec/v1\n"}, "git lfs pull"},
 		{files{"lab1/week1": "EMPTY"}, "week1 is an empty folder"},
 		{files{"lab1/week1/bob": "EMPTY"}, "bob is an empty folder"},
-		{files{"lab1/week1/bob/lab": "EMPTY", "lab1/week1/bob/README.md": ""}, "bob/lab is an empty folder"},
-		{files{"lab1/week2/raft-submissions/raft-bob": "EMPTY"}, "raft-bob is an empty folder"},
 		{files{"lab1/grade.toml": "due = 2026-10-01T23:59:59"}, "lab1/grade.toml: lab: each lab of a course must name"},
 		{files{"lab1/grade.toml": "lab = 'rafft'\ndue = 2026-10-01T23:59:59"}, "lab1/grade.toml: lab: "},
 		{files{"lab1/grade.toml": ">>late.per_day = 101"}, "lab1/grade.toml:3: late.per_day"},
 		{files{"lab1/grade.toml": "lab = '../tests'"}, "semester.toml:3: late.per_day: a late policy needs a deadline"},
 		{files{"semester.toml": ">>free_day = 2"}, "semester.toml:5: unknown setting late.free_day"},
 		{files{"semester.toml": "lab = 'raft'"}, "semester.toml:1: lab: this setting belongs to a single lab"},
+		{files{"lab1/grade.toml": ">>given = 'week1/ada'"}, "lab1/week1 mixes tests or starter code"},
+		{files{"lab1/grade.toml": ">>given = 'week1'"}, "(see times.csv)"},
+		{files{"lab2/grade.toml": ">>given = '../lab1'"}, "(see grade.toml)"},
+		{files{"lab3/lab.star": "", "lab3/grade.toml.txt": ""}, "(see grade.toml.txt)"},
+		{files{"lab1/week2/lab.star": "", "lab1/week2/ada/raft.go": "x"}, "week2/lab.star is not expected"},
+		{files{"lab2/grade.toml": ">>[Late]\nper_day = 50"}, "lab2/grade.toml:3: Late: in a course, settings are written in"},
+		{files{"lab2/grade.toml": ">>late.Per_Day = 50"}, "Write late.per_day"},
+		{files{"semester.toml": ">>[Students.bob]\npoints = 0"}, "Write students"},
+		{files{"lab1": "DELETE", "lab2": "DELETE", "ada/raft/raft.go": "x"}, "is a folder of submissions and not a course"},
+		{files{"lab2/history.json": `{"format": 1, "lab": "lab1", "students": {}}`}, "If you copied that lab"},
+		{files{"lab1/book.csv": canvasExport, "lab1/week2/book.csv": canvasExport + "0"}, "Keep only the newer one"},
+		{files{"lab1/book.csv": canvasExport, "lab1/book (1).csv": canvasExport + "0"}, "lab1/book (1).csv"},
+		{files{"lab1/a.csv": moodleExport, "lab1/week1/b.csv": moodleExport + "0"}, "is the newer worksheet"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
 		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
 		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
@@ -193,6 +215,65 @@ func TestCourseAcceptsEachFormOfDownload(t *testing.T) {
 			o := c.grade()
 			c.expectTable(o, "ada,100,75,175,2", "bob,100,0,100,0")
 			c.expectQuestion(o, "")
+		})
+	}
+}
+
+// Each case grades the course, edits it, and grades it twice more, because a question must stay open.
+func TestCourseAfterAnEdit(t *testing.T) {
+	t.Parallel()
+	type files = map[string]string
+	const pointer = "version https://git-lfs.github.com/spec/v1\n"
+	const ada, bob = "ada,100,100,200,2", "bob,100,90,190,0"
+	for name, x := range map[string]struct {
+		files    files
+		ada, bob string // the rows of the table
+		question string
+		confirm  string // the value of --confirm that closes the question, or ""
+	}{
+		"starter code in a download": {
+			files{"lab1/grade.toml": ">>given = 'week1/_starter'", "lab1/week1/_starter/raft/raft.go": "package raft"},
+			ada, bob, "", ""},
+		"starter code in a folder of its own": {
+			files{"lab1/grade.toml": ">>given = '../code/lab1'", "code/lab1/raft/raft.go": "package raft", "code/lab1/grade.toml": ""},
+			ada, bob, "", ""},
+		"a first lab without free days": {
+			files{"lab1/grade.toml": ">>late.free_days = 0", "roster.csv": "student,free days left\nada,\nbob,3\n",
+				"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\nbob,2026-10-01 10:00\n"},
+			ada, "bob,100,100,200,2", "", ""},
+		"a wrong time": {
+			files{"lab2/week1/times.csv": "student,submitted\nada,2026-11-11 10:00\nbob,2026-11-02 10:00\n"},
+			"ada,100,20,120,0", bob, "lab2: Grades that have fallen: ada (100 → 20)", "lab2/ada"},
+		"a lost download": {files{"lab2/week1": "DELETE"},
+			"ada,100,,100,2", "bob,100,,100,0", "lab2: The lab has no submissions any more", "lab2"},
+		"a student's .gitignore": {files{"lab2/week1/bob/.gitignore": "raft"}, ada, bob, "lab2/week1/bob/.gitignore", "lab2"},
+		"a student's clone":      {files{"lab2/week1/bob/.git/HEAD": ""}, ada, bob, "because of lab2/week1/bob/.git.", "lab2"},
+		"a pointer next to code": {files{"lab2/week1/bob/a.zip": pointer}, ada, bob, "", ""},
+		"a pointer instead of code": {files{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/a.zip": pointer},
+			ada, "bob,100,,,0", "git lfs pull", ""},
+		"a link instead of code": {files{"lab2/week1/bob/lab": "EMPTY", "lab2/week1/bob/README.md": ""},
+			ada, "bob,100,,,0", "lab is an empty folder", ""},
+		"no grade in an earlier lab": {files{"lab1/week1/bob/lab/raft/raft.go": pointer},
+			ada, "bob,,100,,1", "lab2: These students use free late days that an earlier lab may still need", ""},
+		"teams in the roster": {
+			files{"lab2/week1/bob": "DELETE", "lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
+				"roster.csv": "student,team\nada,red\nbob,red\n"},
+			"ada,100,100,200,0", "bob,100,100,200,0", "lab2: The grade has changed, because the student now has", "all"},
+		"no edit": {nil, ada, bob, "", ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.grade()
+			c.edit(x.files)
+			// A confirmation must not cover a question that no run has shown yet.
+			c.expectQuestion(c.grade(confirmAll), x.question)
+			o := c.grade()
+			c.expectTable(o, x.ada, x.bob)
+			c.expectQuestion(o, x.question)
+			if x.confirm != "" {
+				c.expectQuestion(c.grade(confirm(x.confirm)), "")
+				c.expectQuestion(c.grade(), "")
+			}
 		})
 	}
 }
@@ -239,10 +320,15 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 	c.grade()
 	c.expectQuestion(c.grade(), "lab1: Grades that have fallen: ada (100 → 50)")
 
-	o := c.grade(confirmAll, func(_ *Options, r *semester.Request) { r.Lab = "lab1" })
+	o := c.grade(confirm("lab1/ada"))
 	if len(o.Labs[0].Questions) != 0 || len(o.Labs[1].Questions) != 1 {
 		t.Errorf("expected a question only in lab2, got:\n%s", o.QuestionsText())
 	}
+	c.grade(confirmAll)
+
+	// Accepting a regrade doesn't accept a fall in a lab that wasn't regraded.
+	c.edit(map[string]string{"lab2/grade.toml": ">>late.per_day = 50"})
+	c.expectQuestion(c.grade(regrade(AcceptRegrade)), "lab2: Grades that have fallen: bob (90 → 50)")
 	c.grade(confirmAll)
 
 	// A deduction that the instructor asks for needs no confirmation.
@@ -252,17 +338,56 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 
 func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	c := newTestCourse(t)
-	const book = "Student,ID,SIS Login ID,Section,Raft (77)\nPoints Possible,,,,100\nAda,812,ada,A,\nBob,813,bob,A,"
-	c.edit(map[string]string{"lab1/book.csv": book})
-	c.grade()
+	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	if first, second := c.grade().Labs[0], c.grade().Labs[0]; first.SameUploads || !second.SameUploads {
+		t.Errorf("SameUploads is %v and then %v, expected false and then true", first.SameUploads, second.SameUploads)
+	}
 
 	// After the upload, the instructor enters 0 for copying, and Bob gets another ID.
-	c.edit(map[string]string{"lab1/book.csv": book + "0",
+	c.edit(map[string]string{"lab1/book.csv": canvasExport + "0",
 		"roster.csv": "student,login,email\nada,ada,ada@example.org\nb42,bob,bob@example.org\n"})
-	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true })
+	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1"} })
 	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob,A,100") {
 		t.Errorf("expected that the upload keeps Bob's 0, got:\n%s", upload)
+	}
+}
+
+func TestCourseLeavesNoOutdatedUpload(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]func(*testCourse){
+		"no column fits": func(c *testCourse) {
+			c.edit(map[string]string{"lab1/book.csv": "Student,ID,SIS Login ID,Section,A (1),B (2)\nAda,812,ada,A,,\nBob,813,bob,A,,"})
+			if _, err := gradeCourse(c.dir, c.out); err != nil {
+				c.Fatal(err)
+			}
+		},
+		"a later lab fails": func(c *testCourse) {
+			c.edit(map[string]string{"lab2/week1/ada/lab/raft/raft.go": "+++-"})
+			gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{"lab1/book.csv": canvasExport})
+			c.grade()
+			run(c)
+			if _, err := os.Stat(filepath.Join(c.out, "lab1", "grades-canvas.csv")); err == nil {
+				t.Error("expected that grades-canvas.csv is deleted")
+			}
+		})
+	}
+}
+
+func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
+	t.Parallel()
+	for want, adjust := range map[string]func(*Options, *semester.Request){
+		"is a folder for a single lab": func(o *Options, _ *semester.Request) { o.Store = ReadStore(o.Store.dir + "/lab1") },
+		"must begin with a lab":        func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"bob"} },
+		`no student "lab1/cyd"`:        confirm("lab1/cyd"),
+		`no student "lab9/bob"`:        confirm("lab9/bob"),
+	} {
+		t.Run(want, func(t *testing.T) { newTestCourse(t).expectError(want, adjust) })
 	}
 }
 
@@ -294,6 +419,33 @@ func TestCourseRegradesOnlyWithConsent(t *testing.T) {
 	}
 }
 
+func TestCourseLocksTheVersionsBeforeItsFirstSubmission(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/week1": "DELETE", "lab2/week1": "DELETE", "semester.lock": "grade = 'v0.0.1'\n"})
+	c.grade()
+	if lock := c.read(c.dir, semester.VersionsFile); !strings.Contains(lock, Version()) {
+		t.Errorf("expected the version %s in:\n%s", Version(), lock)
+	}
+}
+
+func TestCourseRecognizesTheLockedCommit(t *testing.T) {
+	const locked = "v0.0.0-20270103153153-0123456789ab"
+	for _, x := range []struct {
+		running, commit string
+		want            bool
+	}{
+		{"v0.12.1-0.20270103153153-0123456789ab", "", true},
+		{"v0.12.0", "0123456789abcdef", true},
+		{"v0.12.0", "", false},
+		{"v0.0.0-20270103153153-ba9876543210", "", false},
+		{locked + "+dirty+0a0a", "0123456789abcdef", false},
+	} {
+		if got := isSameCommit(locked, x.running, x.commit); got != x.want {
+			t.Errorf("isSameCommit = %v for %+v", got, x)
+		}
+	}
+}
+
 // The preview includes the effect on later labs: without points in lab1, Bob spends no free days there.
 func TestCoursePreviewEqualsTheRegrade(t *testing.T) {
 	c := newTestCourse(t)
@@ -310,6 +462,34 @@ func TestCoursePreviewEqualsTheRegrade(t *testing.T) {
 	}
 }
 
+// A slowMachine is a machine on which every submission is too slow.
+type slowMachine struct{}
+
+func (slowMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+	for _, key := range keys {
+		j, err := job(key)
+		if err != nil {
+			return err
+		}
+		r := newRecord(&j.Spec, j.Submission)
+		r.Verdict, r.MachineDependent = TooSlow, true
+		if err := done(key, &Reply{Record: r.JSON()}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
+	c := newTestCourse(t)
+	c.expectQuestion(c.grade(func(o *Options, _ *semester.Request) { o.Executor = slowMachine{} }), "To settle the grade")
+	o, err := gradeCourse(c.dir, c.out)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+}
+
 func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
@@ -323,6 +503,15 @@ func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
 		if e.Name() != semester.MarkerFile && !slices.Contains(semester.CacheFolders, e.Name()) {
 			t.Errorf("expected only the gradings of the deleted lab, found %s", e.Name())
 		}
+	}
+}
+
+func TestCourseWithAMistakeLeavesTheResultsFolderFree(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"ada/raft/raft.go": "x"})
+	c.expectError("ada is not expected")
+	if err := semester.CheckLabResults(c.out); err != nil || semester.ReadMarker(c.out) != nil {
+		t.Errorf("expected an empty results folder without a marker, got the error %v", err)
 	}
 }
 

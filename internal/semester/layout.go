@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/labs"
 )
 
 // A Course lists the files of a course folder. All paths begin with Dir.
@@ -19,9 +18,11 @@ type Course struct {
 	Dir    string
 	Roster string
 	Labs   []*Lab // sorted by name
-	// SetAside lists the files and folders that don't count, because the instructor began their names with "_".
+	// SetAside lists the files and folders that don't count, because the instructor began their names with "_",
+	// and the folders of tests that no lab uses.
 	SetAside []string
 
+	results   string   // the results folder of this run, which may not be marked yet
 	resources []string // the absolute paths of the folders that the settings "lab" and "given" name
 }
 
@@ -39,9 +40,10 @@ type entry struct {
 	isDir      bool
 }
 
-// Read lists the files of the course folder dir. It opens no submissions and no tables.
-func Read(dir string) (*Course, error) {
-	c := &Course{Dir: dir}
+// Read lists the files of the course folder dir. It opens no submissions and no tables. It skips the results
+// folder, which may lie inside the course.
+func Read(dir, results string) (*Course, error) {
+	c := &Course{Dir: dir, results: results}
 	entries, err := c.list(dir)
 	if err != nil {
 		return nil, err
@@ -53,7 +55,11 @@ func Read(dir string) (*Course, error) {
 	}
 
 	for _, e := range entries {
-		if err := c.add(e); err != nil {
+		err := c.add(e)
+		if all, _ := os.ReadDir(dir); err != nil && hasSubmissions(dir, all) {
+			return nil, i18n.Errorf("%v. If %s is a folder of submissions and not a course, remove %s from it instead",
+				"%v。如果 %s 是存放提交的文件夹而不是课程，请改为把 %s 移走", err, Name(dir), SettingsFile)
+		} else if err != nil {
 			return nil, err
 		}
 	}
@@ -63,10 +69,10 @@ func Read(dir string) (*Course, error) {
 			"%s contains %s, so it is a course, but it has no roster.csv. Add one with a row for each student. "+
 				"If it is a folder of submissions, remove %[2]s from it",
 			"%s 里有 %s，所以它是一门课程，但缺少 roster.csv。请添加这个文件，每名学生一行。如果它是存放提交的文件夹，请把 %[2]s 移走",
-			dir, SettingsFile)
+			Name(dir), SettingsFile)
 	case c.Labs == nil:
 		return nil, i18n.Errorf("%s has no lab. Add a folder with a course file, such as %s",
-			"%s 里没有实验。请添加含有课程文件的文件夹，例如 %s", dir, filepath.Join(dir, "lab3", CourseFile))
+			"%s 里没有实验。请添加含有课程文件的文件夹，例如 %s", Name(dir), filepath.Join(dir, "lab3", CourseFile))
 	}
 	return c, nil
 }
@@ -99,12 +105,19 @@ func (c *Course) list(dir string) ([]entry, error) {
 
 // add places an entry at the top of the course.
 func (c *Course) add(e entry) error {
-	switch {
-	case e.isDir && exists(filepath.Join(e.path, CourseFile)) && !c.isResource(e.path):
+	switch isResource, err := c.isResource(e.path); {
+	case err != nil:
+		return err
+	case isResource && !c.containsResource(e.path):
+		c.SetAside = append(c.SetAside, e.path) // no lab uses these tests
+		return nil
+	case isResource:
+		return nil
+	case e.isDir && exists(filepath.Join(e.path, CourseFile)):
 		lab, err := c.readLab(e)
 		c.Labs = append(c.Labs, lab)
 		return err
-	case e.isDir && (c.isResource(e.path) || holdsResults(e.path)):
+	case e.isDir && (holdsResults(e.path) || Contains(e.path, c.results)):
 		return nil
 	case e.isDir && isEmpty(e.path):
 		return ErrEmpty(e.path)
@@ -131,8 +144,10 @@ func (c *Course) readLab(dir entry) (*Lab, error) {
 
 	lab := &Lab{Name: dir.name, Dir: dir.path}
 	for _, e := range entries {
-		switch {
-		case e.isDir && c.isResource(e.path):
+		switch isResource, err := c.isResource(e.path); {
+		case err != nil:
+			return nil, err
+		case isResource && c.containsResource(e.path):
 		case e.isDir:
 			d, err := c.readDownload(e)
 			if err != nil {
@@ -148,35 +163,6 @@ func (c *Course) readLab(dir entry) (*Lab, error) {
 		}
 	}
 	return lab, checkOrder(lab.Downloads)
-}
-
-// resourcesOf returns the folders that a lab's course file names: the tests, and the code that students started from.
-func resourcesOf(labDir string) (all []string) {
-	settings, _ := readSettings(filepath.Join(labDir, CourseFile)) // package batch reports a mistake in the file
-	for _, key := range []string{"lab", "given"} {
-		name := filepath.FromSlash(settings.Text(key))
-		if _, builtIn := labs.Named(name); name == "" || (builtIn && key == "lab") {
-			continue
-		}
-		if !filepath.IsAbs(name) {
-			name = filepath.Join(labDir, name)
-		}
-		// The folder of the lab itself must not turn into a resource, or the lab would disappear from the course.
-		if !Contains(labDir, name) || !Contains(name, labDir) {
-			all = append(all, name)
-		}
-	}
-	return all
-}
-
-// isResource reports whether a folder holds tests or starter code, instead of being a lab or a download.
-func (c *Course) isResource(dir string) bool {
-	if exists(filepath.Join(dir, CourseFile)) {
-		// Starter code has a course file for the students. A lab that merely contains its own tests stays a lab.
-		return slices.ContainsFunc(c.resources, func(r string) bool { return Contains(dir, r) && Contains(r, dir) })
-	}
-	return exists(filepath.Join(dir, "lab.star")) ||
-		slices.ContainsFunc(c.resources, func(r string) bool { return Contains(dir, r) })
 }
 
 // Contains reports whether path is the folder dir, or lies inside it.
@@ -195,6 +181,14 @@ func Relative(dir, path string) string {
 		rel = absPath
 	}
 	return filepath.ToSlash(rel)
+}
+
+// Name returns the path of a folder for use in a sentence, where "." would look like punctuation.
+func Name(dir string) string {
+	if abs, err := filepath.Abs(dir); err == nil && filepath.Clean(dir) == "." {
+		return abs
+	}
+	return dir
 }
 
 func isEmpty(dir string) bool {

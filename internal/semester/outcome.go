@@ -21,12 +21,11 @@ type Request struct {
 	Formats []export.Format
 	Now     time.Time // decides which tests are still hidden from students, and affects no grade
 
-	// These three fields have the meaning that they have in batch.Course.
+	// These three fields have the meaning that they have in batch.Course, except that a name can begin with a lab, as in
+	// "lab3/ada". The name of a lab alone stands for --confirm all, or for a plain --replace-grades, in that lab.
 	Confirm       []string
 	ReplaceGrades bool
 	ReplaceOnly   []string
-	// Lab limits the three fields above to the lab with this folder name. If it is "", they apply to all labs.
-	Lab string
 }
 
 // An Outcome is the result of grading a course.
@@ -36,8 +35,8 @@ type Outcome struct {
 	Preview  bool          `json:"preview,omitempty"` // the grades are those that a regrade would give
 	Labs     []*LabOutcome `json:"labs"`              // in the order in which they use the free late days
 	Students []*Student    `json:"students"`          // sorted by ID
-	// Written lists the files in the course that the run changed, and SetAside those that it ignored because their names
-	// begin with "_". The paths are relative to the course.
+	// Written lists the files in the course that the run changed, and SetAside those in Course.SetAside. The paths are
+	// relative to the course.
 	Written  []string `json:"written,omitempty"`
 	SetAside []string `json:"setAside,omitempty"`
 }
@@ -52,6 +51,8 @@ type LabOutcome struct {
 	Changes   []Change    `json:"changes,omitempty"`
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
+	// SameUploads means that the upload files have only grades that an earlier run has already written.
+	SameUploads bool `json:"sameUploads,omitempty"`
 }
 
 // A Change is the difference between a student's grade and the one in the lab's history. Nil stands for no grade.
@@ -142,9 +143,13 @@ func (o *Outcome) Questions() (all []i18n.Text) {
 func Remedies() i18n.Text {
 	return i18n.New(
 		"In a course, you pass a file by saving it in the lab's folder or next to its download. "+
-			"Instead of --withdraw, delete the file. Instead of --remove, delete the student from the roster.",
+			"Instead of --withdraw, delete the file. Instead of --remove, delete the student from the roster. "+
+			"To decide for one lab, write --confirm LAB, --confirm LAB/STUDENT or --replace-grades=LAB/STUDENT. "+
+			"A new question can't be confirmed until the lab's history.json records it, so in CI, commit that file first.",
 		"在课程文件夹里，“给出”文件就是把它存进实验的文件夹，或放在对应的下载文件旁边。"+
-			"不要用 --withdraw，直接删除文件；不要用 --remove，直接从学生名单里删除该学生。")
+			"不要用 --withdraw，直接删除文件；不要用 --remove，直接从学生名单里删除该学生。"+
+			"只针对一个实验时，请写 --confirm LAB、--confirm LAB/STUDENT 或 --replace-grades=LAB/STUDENT。"+
+			"新问题要先记入该实验的 history.json 才能确认，所以在 CI 里请先提交（commit）这个文件。")
 }
 
 // QuestionsText returns the contents of QuestionsFile, or nil if no question is open.

@@ -8,6 +8,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -58,7 +59,7 @@ func findCourse(args []string, out string) (*courseTarget, error) {
 	case others != nil:
 		return nil, i18n.Errorf(
 			"the grades in %s follow from the files in the course %s, so it takes no others. Move %s into a lab's folder there",
-			"%s 里的成绩由课程 %s 里的文件决定，所以不接受别的文件。请把 %s 移到该课程某个实验的文件夹里", out, t.dir, others[0])
+			"%s 里的成绩由课程 %s 里的文件决定，所以不接受别的文件。请把 %s 移到该课程某个实验的文件夹里", out, semester.Name(t.dir), others[0])
 	}
 	return t, nil
 }
@@ -70,7 +71,7 @@ func (t *courseTarget) labPath(name string) string {
 
 // checkCourseFlags rejects the flags that would make the grades depend on a command instead of on the course's files.
 func (c *Commands) checkCourseFlags(f *batchFlags, t *courseTarget) error {
-	editRoster := i18n.Sprintf("Delete the students from the roster in %s", "请从 %s 的学生名单里删除这些学生", t.dir)
+	editRoster := i18n.Sprintf("Delete the students from the roster in %s", "请从 %s 的学生名单里删除这些学生", semester.Name(t.dir))
 	for _, flag := range []struct {
 		name   string
 		isSet  bool
@@ -108,7 +109,7 @@ If you graded with a queue, its server keeps code and results for 30 days`, `要
   3. 删除 %s 及其副本，例如 CI 的缓存和产物，然后重新为课程评分。
   4. 如果课程保存在 Git 里，历史记录中仍有这些数据。请改写历史，或新建一个仓库。
 如果评分时用过队列，代码和结果会在队列的服务器上保留 30 天`,
-		student, t.dir, semester.CourseFile, semester.HistoryFile, t.out)
+		student, semester.Name(t.dir), semester.CourseFile, semester.HistoryFile, t.out)
 }
 
 // gradedLab holds the results of one lab until the run is over.
@@ -127,14 +128,14 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	}
 	if !semester.IsCourse(t.dir) {
 		return i18n.Errorf("%s has the results of the course %s, which is no longer there. Run: grade batch COURSE --out %s",
-			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, t.dir, cli.Quote(t.out))
+			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, semester.Name(t.dir), cli.Quote(t.out))
 	}
 
 	formats, err := c.parseFormats(f.formats)
 	if err != nil {
 		return err
 	}
-	r := &semester.Request{Dir: t.dir, Formats: formats, Now: time.Now(), Confirm: f.confirm, Lab: t.lab}
+	r := &semester.Request{Dir: t.dir, Formats: formats, Now: time.Now(), Confirm: f.confirm}
 	r.ReplaceGrades, r.ReplaceOnly = f.replacements()
 
 	progress := newBatchProgress(c, c.Stderr)
@@ -146,7 +147,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	if err != nil {
 		return err
 	}
-	o.Store = batch.ReadStore(t.out)
+	o.Store = batch.ReadStore(f.out)
 
 	labs := make(map[string]gradedLab)
 	outcome, err := batch.RunSemester(ctx, o, r, func(lab string, book *batch.GradeBook, s *batch.Summary) {
@@ -175,7 +176,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	for _, lab := range o.Labs {
-		c.printLab(o, lab, labs[lab.Name], r.ReplaceGrades && (r.Lab == "" || r.Lab == lab.Name))
+		c.printLab(o, lab, labs[lab.Name], r.ReplaceGrades || slices.Contains(r.ReplaceOnly, lab.Name))
 	}
 	if o.SetAside != nil {
 		c.Print("Ignored: %s\n\n", "已忽略：%s\n\n", cli.Printable(strings.Join(o.SetAside, ", ")))
@@ -225,7 +226,12 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 // printCourseSteps ends a run with the files that the instructor should open, upload and commit.
 func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
-		if lab.Started {
+		switch {
+		case lab.SameUploads:
+			// Uploading an old lab again would overwrite the grades that were edited since its export.
+			c.Print("%s has no new grades to upload. If you have uploaded its earlier ones, don't do so again.\n",
+				"%s 没有新的成绩需要上传。如果之前的成绩已经上传，请不要再次上传。\n", cli.Printable(filepath.Join(t.out, lab.Name)))
+		case lab.Started:
 			c.printUploadSteps(filepath.Join(t.out, lab.Name), labs[lab.Name].book)
 		}
 	}
@@ -237,7 +243,7 @@ func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs m
 	}
 	if o.Written != nil {
 		c.Print("Commit these files in %s: %s\n", "请提交（commit）%s 里的这些文件：%s\n",
-			cli.Printable(t.dir), cli.Printable(strings.Join(o.Written, " ")))
+			cli.Printable(semester.Name(t.dir)), cli.Printable(strings.Join(o.Written, " ")))
 	}
 }
 
