@@ -5,7 +5,10 @@
 // are those in labs/. The built-in labs declare that release, so loading them never opens the archive.
 //
 // All copies are in one compressed archive, which keeps them out of searches of the source. docs/maintaining.md
-// explains how to add a release, and how to correct a false positive.
+// explains how to add a release.
+//
+// A copy changes only to correct a false positive. Unpack labs.txtar.gz with gunzip, edit each affected copy, including
+// "@default", and pack it again with "gzip -9n". Quote the edit in the commit message, because Git shows no diff.
 package frozen
 
 import (

@@ -57,7 +57,11 @@ const sampledSituations = `^(kvsrv/faults/retries|kvraft-2025/(rsm/crash|rsm_sna
 // states that a default grading reaches the situation with the fast service, and need not with the slow one. Reaching
 // more is no error, so a change of schedules matters only if a test loses its situation.
 //
-// Write a new row by hand. -update sets its marks, but never removes one. -tests selects rows: "kvraft-2025/rsm".
+// Write a new row by hand, with "- -", and teach situations_trace_test.go to find a new situation. -update sets the
+// marks, but never removes one. -tests selects rows: "kvraft-2025/rsm".
+//
+// If a mark stays "-", let the test wait for the situation with c.wait_until, and go on after a timeout, because a
+// correct program may never get there. Otherwise append "  # " and the reason to the row.
 func TestSituationsOfServices(t *testing.T) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the file is for the runs of " + tableGo + "x")
