@@ -61,7 +61,9 @@ func (b *GradeBook) listFile(name string) {
 // MakeGradeBook computes the grades from the test results in a results folder, with the course's points and late
 // policy.
 func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
-	f, err := (&Store{dir: s.dir, records: cmp.Or(s.records, new(sync.Map))}).openGraded(c)
+	cached := *s // even an unlocked store may cache the results while it computes one grade book
+	cached.records = cmp.Or(s.records, new(sync.Map))
+	f, err := cached.openGraded(c)
 	if err != nil {
 		return nil, err
 	}
