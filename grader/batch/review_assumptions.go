@@ -250,15 +250,22 @@ func (r *review) checkUnreadable() {
 			return cannotOpen(record) || record.Verdict == Nothing
 		}))
 
+	remedy := i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次")
+	if f.store.inCourse {
+		remedy = i18n.New("Then grade the course again", "然后重新为课程评分")
+	}
 	r.noteStudents(i18n.New(
 		"Not graded, because a file is missing or can't be read on this machine",
 		"文件不存在，或在这台机器上无法读取，所以没有评分"),
-		i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次"),
+		remedy,
 		func(g *Grade) string {
-			if g.attempt != nil && g.attempt.Failed {
-				return g.Path
+			switch {
+			case g.attempt == nil || !g.attempt.Failed:
+				return ""
+			case f.store.inCourse: // a CI job may show nothing but the questions, so they must have the reason
+				return g.Reason.In(f.course.Feedback.Lang)
 			}
-			return ""
+			return g.Path
 		})
 }
 

@@ -49,7 +49,8 @@ func (l *labRun) checkNewTeams(r *review) {
 			mates := teammatesOf(g)
 			was := l.history.Students[g.ID].Grade
 			_, asked := r.storedStates[g.ID].Notes[noteKey(noteID, mates)]
-			if asked || was != nil && was.Teammates != mates && was.Final != g.Final {
+			changedWithTeam := was != nil && was.Teammates != mates && was.Final != g.Final
+			if asked || changedWithTeam {
 				return mates
 			}
 			return ""

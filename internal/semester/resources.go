@@ -65,8 +65,8 @@ func checkResource(dir string, entries []fs.DirEntry) error {
 	hasContents := hasGoPackage(dir) || exists(filepath.Join(dir, "lab.star"))
 	for _, e := range entries {
 		name := e.Name()
-		isLabFile := name == HistoryFile || name == LabLockFile ||
-			strings.HasPrefix(strings.ToLower(name), CourseFile) && (name != CourseFile || !hasContents)
+		isCourseFile := strings.HasPrefix(strings.ToLower(name), CourseFile) && (name != CourseFile || !hasContents)
+		isLabFile := isCourseFile || name == HistoryFile || name == LabLockFile
 		isSpreadsheet := isTable(name) && !strings.EqualFold(filepath.Ext(name), ".txt")
 		if isLabFile || isSpreadsheet || isArchive(name) || isNamedByLMS(name) {
 			return errMixedResource(dir, name)

@@ -60,7 +60,8 @@ func CheckResults(course, out string) error {
 
 	// The name decides as well as the marker, so that the answer is the same after the results were deleted.
 	marker := ReadMarker(out)
-	if lab := filepath.Base(Name(out)); exists(filepath.Join(course, lab, CourseFile)) || marker != nil && marker.Lab != "" {
+	isMarkedAsLab := marker != nil && marker.Lab != ""
+	if lab := filepath.Base(Name(out)); isMarkedAsLab || exists(filepath.Join(course, lab, CourseFile)) {
 		return i18n.Errorf(
 			"%s is a folder for a single lab, but --out must name the results of the whole course. "+
 				"To decide for one lab, write --confirm %s/STUDENT or --replace-grades=%[2]s",
