@@ -190,6 +190,7 @@ func (c *Class) addArchive(name string, download bool) error {
 					s.Files[i].Path = strings.TrimPrefix(root+"/"+s.Files[i].Path, "./")
 				}
 			}
+			c.noteSingleClone(d, name, s.ID)
 			c.addDownload(d, name)
 			return nil
 		}
@@ -200,6 +201,20 @@ func (c *Class) addArchive(name string, download bool) error {
 		Number: s.Number, Late: s.Late, Path: name, LocalTime: s.LocalTime}
 	c.attempts = append(c.attempts, st.attempt(absolutePath(name)))
 	return nil
+}
+
+// noteSingleClone warns if an archive was read as a class although it may be one student's clone. The folder inside
+// then names the student, instead of the archive's stem.
+func (c *Class) noteSingleClone(d *lms.Download, name, stem string) {
+	if len(d.Submissions) != 1 || semester.IsClassArchive(name) {
+		return
+	}
+	if s := d.Submissions[0]; s.System == lms.Classroom && s.ID != stem {
+		c.Notes = append(c.Notes, i18n.Sprintf(
+			"%s has only the Git clone %q, so it counts for the student of that name. If it is the work of %q, put it into a folder, and pass that folder",
+			"%s 里只有 Git 克隆 %q，所以它算作这个名字的学生的提交。如果它是 %q 的作业，请把它放进一个文件夹，再给出该文件夹",
+			name, s.ID, stem))
+	}
 }
 
 // addDownload adds the submissions of a class, which were read from the folder or archive at the path `from`.

@@ -228,3 +228,18 @@ func TestEveryStudentHasARow(t *testing.T) {
 		}
 	}
 }
+
+func TestArchiveWithOneCloneGetsANote(t *testing.T) {
+	clone := zipped(t, member{"ada/.git/HEAD", "", 0}, member{"ada/raft/raft.go", ada, 0})
+	for name, notes := range map[string]int{"bob.zip": 1, "ada.zip": 0, "submissions.zip": 0} {
+		path := filepath.Join(t.TempDir(), name)
+		writeFile(t, path, clone)
+		class, err := FindStudents([]string{path})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(class.Notes) != notes {
+			t.Errorf("%s: expected %d notes, got %v", name, notes, class.Notes)
+		}
+	}
+}

@@ -34,7 +34,7 @@ func (l *labRun) findInputs() (all []*ledger.Input, err error) {
 
 	commands := [][]string{teams}
 	for _, d := range l.files.Downloads {
-		args, err := argumentsOf(d)
+		args, err := l.argumentsOf(d)
 		if err != nil {
 			return nil, err
 		}
@@ -74,7 +74,7 @@ func readTableOfLab(name string) (*Class, error) {
 }
 
 // argumentsOf returns the arguments for FindStudents that stand for a download.
-func argumentsOf(d *semester.Download) ([]string, error) {
+func (l *labRun) argumentsOf(d *semester.Download) ([]string, error) {
 	var tables, named []string
 	for _, name := range d.Tables {
 		class, err := readTableOfLab(name)
@@ -90,7 +90,7 @@ func argumentsOf(d *semester.Download) ([]string, error) {
 		}
 	}
 
-	code, err := d.Code(named)
+	code, err := d.Code(named, l.semester.roster.has)
 	return append(code, tables...), err
 }
 

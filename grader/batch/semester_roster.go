@@ -20,9 +20,9 @@ import (
 // A courseRoster is the roster of a course during a run.
 type courseRoster struct {
 	// list has each student's free late days after the labs that were graded so far.
-	list     ledger.Table
-	notes    []i18n.Text
-	students []*roster.Student // derived from the roster alone
+	list  ledger.Table
+	notes []i18n.Text
+	class *roster.Roster // derived from the roster alone
 	// ungradedIn has the last lab so far in which a student is not graded, by the index of the student's row.
 	ungradedIn map[int]string
 }
@@ -62,8 +62,14 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
 	r := &courseRoster{notes: class.Notes, ungradedIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
-	r.students = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil).Students
+	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
 	return r, nil
+}
+
+// has reports whether a name stands for at least one student in the roster.
+func (r *courseRoster) has(name string) bool {
+	s, ambiguous := r.class.Find(name)
+	return s != nil || ambiguous != nil
 }
 
 // input returns the roster as an input for the ledger of the next lab.
@@ -117,7 +123,7 @@ func (r *courseRoster) gradesIn(b *GradeBook) map[string]float64 {
 	}
 
 	points := make(map[string]float64)
-	for _, s := range r.students {
+	for _, s := range r.class.Students {
 		if g := grades[b.folder.StudentOf(&s.Ref)]; g != nil && g.Verdict != Ungraded {
 			points[s.ID] = g.Final
 		}
@@ -136,7 +142,7 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 	// Until a lab has been graded, only the students who are granted other days have a number.
 	hasFreeDays = hasFreeDays && !slices.Contains(slices.Collect(maps.Values(left)), nil)
 
-	for _, s := range r.students {
+	for _, s := range r.class.Students {
 		row := &semester.Student{ID: s.ID, Name: s.Name, Email: s.Email, Grades: make(map[string]float64)}
 		for _, lab := range labs {
 			if points, ok := lab.points[s.ID]; ok {

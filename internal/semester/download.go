@@ -66,7 +66,10 @@ func (c *Course) readDownload(dir entry) (*Download, error) {
 
 // Code returns the paths from which the download's submissions are read: its archives and folders of submissions, or
 // else the download's own folder. `named` has the paths of the submissions that its tables name, which are left out.
-func (d *Download) Code(named []string) ([]string, error) {
+//
+// An archive whose name satisfies isStudent is that student's, whatever it contains. Otherwise a zip of one Git clone
+// would pass for a class, and the name of the folder inside would decide who gets the points.
+func (d *Download) Code(named []string, isStudent func(name string) bool) ([]string, error) {
 	var paths []string
 	var class, student string // an example of each kind of entry
 	for _, e := range d.code {
@@ -78,6 +81,8 @@ func (d *Download) Code(named []string) ([]string, error) {
 		case e.isDir && isClassName(e.name), !e.isDir && IsClassArchive(e.path):
 			class = e.path
 		case e.isDir || !isArchive(e.name):
+			student = e.path
+		case !isNamedByLMS(e.name) && isStudent(lms.Single(e.name).ID):
 			student = e.path
 		}
 	}
