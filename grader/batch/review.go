@@ -65,6 +65,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkTimes()
 	r.checkClones()
 	r.checkParts()
+	r.keepNotesOfUngraded()
 
 	return s.writeReviewStates(r.states)
 }
@@ -147,6 +148,22 @@ func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 		if _, shown := r.storedStates[g.ID].Notes[noteKey(noteID, text)]; shown {
 			r.updateConfirmation(g.ID, noteID, text)
 		}
+	}
+}
+
+// keepNotesOfUngraded keeps the confirmations of the students who have no result on this machine. Their questions
+// can't be asked now, and return with the result.
+func (r *review) keepNotesOfUngraded() {
+	for _, g := range r.Students {
+		stored := r.storedStates[g.ID].Notes
+		if g.Verdict != Ungraded || len(stored) == 0 {
+			continue
+		}
+		state := r.states[g.ID]
+		notes := maps.Clone(stored)
+		maps.Copy(notes, state.Notes)
+		state.Notes = notes
+		r.states[g.ID] = state
 	}
 }
 

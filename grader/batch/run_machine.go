@@ -87,6 +87,9 @@ func (r *review) checkMachine() {
 				return ""
 			}
 			reason, _, _ := strings.Cut(g.Reason.In(f.course.Feedback.Lang), "\n")
+			if advice := g.record.Advice.In(f.course.Feedback.Lang); g.record.Problems != nil && advice != "" {
+				reason += ". " + advice // of the build, such as the module to download
+			}
 			return reason
 		})
 
