@@ -202,6 +202,7 @@ func TestCourseAcceptsEachFormOfDownload(t *testing.T) {
 	zip := string(submissionZip(t, code))
 	for name, files := range map[string]map[string]string{
 		"archives":    {"ada.zip": zip, "README.txt": "notes", "_bob.zip": zip},
+		"a clone":     {"ada.zip": string(zipped(t, member{"lab/.git/HEAD", "", 0}, member{"lab/raft/raft.go", code, 0}))},
 		"folders":     {"ada/lab/raft/raft.go": code, "ada/semester.toml": "", "_bob/lab/raft/raft.go": code},
 		"submissions": {"submissions/ada/lab/raft/raft.go": code},
 		"Canvas":      {"ada_812_9034_lab.zip": zip, "ada_812_9035_times.csv": "student,submitted\nada,2026-01-01 10:00\n"},
@@ -234,7 +235,7 @@ func TestCourseAfterAnEdit(t *testing.T) {
 		"starter code in a download": {
 			files{"lab1/grade.toml": ">>given = 'week1/_starter'", "lab1/week1/_starter/raft/raft.go": "package raft"},
 			ada, bob, "", ""},
-		"starter code in a folder of its own": {
+		"starter code in a separate folder": {
 			files{"lab1/grade.toml": ">>given = '../code/lab1'", "code/lab1/raft/raft.go": "package raft", "code/lab1/grade.toml": ""},
 			ada, bob, "", ""},
 		"a first lab without free days": {
@@ -350,6 +351,10 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob,A,100") {
 		t.Errorf("expected that the upload keeps Bob's 0, got:\n%s", upload)
+	}
+	const kept = "lab1, b42: 0 stays, although the new grade is 100"
+	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, kept) {
+		t.Errorf("expected a summary with %q, got:\n%s", kept, summary)
 	}
 }
 
@@ -523,4 +528,16 @@ func TestOtherCommandsLeaveACoursesResultsAlone(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "belongs to the course") {
 		t.Errorf("expected an error that names the course, got %v", err)
 	}
+}
+
+func TestCourseKeepsTheConfirmationsOfAnUngradedStudent(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/notes.md": "no code"})
+	c.expectQuestion(c.grade(), "has no Go code")
+	c.expectQuestion(c.grade(confirmAll), "")
+
+	c.edit(map[string]string{"lab2/week1/bob/a.zip": "version https://git-lfs.github.com/spec/v1\n"})
+	c.expectQuestion(c.grade(), "git lfs pull")
+	c.edit(map[string]string{"lab2/week1/bob/a.zip": "DELETE"})
+	c.expectQuestion(c.grade(), "")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/semester"
 )
 
 // checkExports returns an error if a student is in two of a lab's exported grade books, and their order is unknown. An
@@ -56,6 +57,18 @@ func removeUploads(dir string) error {
 		}
 	}
 	return err
+}
+
+// keptGrades returns the grades that --replace-grades could change in the upload files.
+func keptGrades(b *GradeBook) (kept []semester.KeptGrade) {
+	for _, u := range b.Uploads {
+		for _, s := range u.Students {
+			if s.Outcome == lms.Kept && !s.Final {
+				kept = append(kept, semester.KeptGrade{Student: s.ID, Old: s.Old, New: s.New})
+			}
+		}
+	}
+	return kept
 }
 
 // lastUploads returns the last grade that was written for each student, by the LMS and the student's ID. It leaves out

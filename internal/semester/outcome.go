@@ -52,7 +52,16 @@ type LabOutcome struct {
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
 	// SameUploads means that the upload files have only grades that an earlier run has already written.
-	SameUploads bool `json:"sameUploads,omitempty"`
+	SameUploads bool        `json:"sameUploads,omitempty"`
+	Kept        []KeptGrade `json:"kept,omitempty"`
+}
+
+// A KeptGrade is a grade of the LMS that the upload doesn't replace, although the student's grade is now another one.
+// Both are on the LMS's scale.
+type KeptGrade struct {
+	Student string `json:"student"`
+	Old     string `json:"old"`
+	New     string `json:"new"`
 }
 
 // A Change is the difference between a student's grade and the one in the lab's history. Nil stands for no grade.

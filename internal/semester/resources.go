@@ -78,7 +78,7 @@ func checkResource(dir string, entries []fs.DirEntry) error {
 func errMixedResource(dir, name string) error {
 	return i18n.Errorf(
 		"%s mixes tests or starter code with the files of a lab or a download (see %s). "+
-			"Give the tests and the starter code folders of their own, and name those in the settings lab and given",
+			"Put the tests and the starter code into separate folders, and name those in the settings lab and given",
 		"%s 把测试或初始代码与实验或下载的文件混在了一起（见 %s）。"+
 			"请把测试和初始代码放进各自的文件夹，并在 lab 和 given 两项设置里写明", dir, name)
 }

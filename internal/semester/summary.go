@@ -23,6 +23,7 @@ func (o *Outcome) Markdown() []byte {
 			"这只是预览。要采用这些成绩，请用 --regrade=accept 再运行同一条命令。"))
 	} else {
 		o.writeQuestions(p)
+		o.writeKept(p)
 	}
 	o.writeChanges(p)
 
@@ -47,6 +48,26 @@ func (o *Outcome) writeQuestions(p *page) {
 		p.list(items, QuestionsFile)
 		p.paragraph(Remedies())
 	}
+}
+
+// writeKept lists where the upload files differ from the table of all grades.
+func (o *Outcome) writeKept(p *page) {
+	var items []string
+	for _, lab := range o.Labs {
+		for _, k := range lab.Kept {
+			item := i18n.Sprintf("%s, %s: %s stays, although the new grade is %s", "%s，%s：保留 %s，但新成绩是 %s",
+				lab.Name, k.Student, k.Old, k.New)
+			items = append(items, item.In(o.Lang))
+		}
+	}
+	if items == nil {
+		return
+	}
+	p.heading(i18n.Sprintf("Old grades that the uploads keep: %d", "上传文件保留的旧成绩：%d 个", len(items)))
+	p.list(items, "grade batch --json")
+	p.paragraph(i18n.New(
+		"To replace them, grade again with --replace-grades=LAB. For a grade that you edited, write --replace-grades=LAB/STUDENT.",
+		"要替换它们，请加上 --replace-grades=LAB 重新评分。对于你手动改过的成绩，请写 --replace-grades=LAB/STUDENT。"))
 }
 
 func (o *Outcome) writeChanges(p *page) {

@@ -70,7 +70,7 @@ grade:
         done
         if ! git diff --quiet; then
           git diff --binary >results/course.patch
-          echo "Unpack the artifact, run git apply results/course.patch, and commit."
+          echo "Unpack the artifact, run git apply --index results/course.patch, and commit."
         fi
         [ ! -e results/unresolved.txt ] || fail "Some grades may be wrong. Read the open questions before you upload."
       fi

@@ -104,7 +104,7 @@ jobs:
             done
             if ! git diff --quiet; then
               git diff --binary >results/course.patch
-              echo "::warning::Unpack the artifact into results/, run git apply results/course.patch, and commit."
+              echo "::warning::Unpack the artifact into results/, run git apply --index results/course.patch, and commit."
             fi
           fi
           exit "${code:-0}"
