@@ -93,9 +93,9 @@ type Rules struct {
 	JointConsensus bool
 	// RandomTimeouts: election timeouts are random (section 5.2, Figure 16).
 	RandomTimeouts bool
-	// MajorityQuorum: elections and commits need more than half of the voters
-	// (sections 5.2 and 5.3). Without this rule, they need one voter fewer, such as
-	// two of five.
+	// MajorityQuorum: a quorum is more than half of the voters (sections 5.2 and
+	// 5.3). Without this rule, it is one voter fewer, such as two of five. This affects
+	// every use of a quorum, including elections, PreVote, commits and reads.
 	MajorityQuorum bool
 	// OneVotePerTerm: a server votes for at most one candidate in a term (section 5.2).
 	OneVotePerTerm bool

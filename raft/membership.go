@@ -202,7 +202,8 @@ func (s *Server) committedInTerm() bool {
 	return ok && t == s.term && s.log.commit > 0
 }
 
-// quorum returns the size of the smallest majority of n voters.
+// quorum returns the size of the smallest majority of n voters. Config.Unsafe can
+// make it one smaller.
 func (s *Server) quorum(n int) int {
 	if s.cfg.Unsafe.MajorityQuorum {
 		return max(1, n/2)

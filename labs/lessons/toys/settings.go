@@ -56,7 +56,8 @@ type Settings struct {
 	Members        int           // the number of voters, counted from the first server; 0 means all servers
 	JointConsensus bool          // membership changes use joint consensus (Raft paper, section 6)
 
-	// Unsafe turns off the rules that have no field of their own above. For the others, that field decides.
+	// Unsafe turns off any of Raft's rules, as in raft.Config. Some rules also have their own setting above, such as
+	// Persistence. A rule is off if either this field or its own setting says so.
 	Unsafe raft.Rules
 
 	GoOnAlone bool   // for KindLock: clients skip a server that doesn't respond
@@ -102,10 +103,10 @@ func (s *Settings) config() raft.Config {
 		},
 		Unsafe: s.Unsafe,
 	}
-	c.Unsafe.CommitCurrentTermOnly = !s.CommitRule
-	c.Unsafe.Persistence = !s.Persistence
-	c.Unsafe.RandomTimeouts = !s.RandomTimeouts
-	c.Unsafe.JointConsensus = !s.JointConsensus
+	c.Unsafe.CommitCurrentTermOnly = s.Unsafe.CommitCurrentTermOnly || !s.CommitRule
+	c.Unsafe.Persistence = s.Unsafe.Persistence || !s.Persistence
+	c.Unsafe.RandomTimeouts = s.Unsafe.RandomTimeouts || !s.RandomTimeouts
+	c.Unsafe.JointConsensus = s.Unsafe.JointConsensus || !s.JointConsensus
 	return c
 }
 
