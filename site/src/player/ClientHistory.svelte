@@ -92,6 +92,12 @@
         : null;
     list.scrollTop = firstViolatingRow ? firstViolatingRow.offsetTop - 30 : list.scrollHeight;
   });
+
+  /** Returns the text for an operation's result, which says so if the result arrives after the playback position. */
+  function describeResult(o: PastOperation): string {
+    const result = resultText(m, model, o.name, o.result!, MAX_OPERATION_LENGTH) || m.emptyValue;
+    return o.to >= at ? `${m.laterResult} → ${result}` : `→ ${result}`;
+  }
 </script>
 
 {#if rows.length === 0}
@@ -121,11 +127,9 @@
           >
           <span class="what"
             >{localOperationText(m, model, o, MAX_OPERATION_LENGTH)}
-            <b
-              >{open
-                ? `… ${m.operationOpen}`
-                : `${o.to >= at ? `${m.laterResult} ` : ''}→ ${resultText(m, model, o.name, o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
-            >{failedOperationIds.has(o.id) ? ' ✸' : ''}</span
+            <b>{open ? `… ${m.operationOpen}` : describeResult(o)}</b>{failedOperationIds.has(o.id)
+              ? ' ✸'
+              : ''}</span
           >
           <time
             >{m.timeValue(

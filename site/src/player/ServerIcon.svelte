@@ -115,7 +115,7 @@
   </text>
 {/if}
 {#if n.fault}
-  <text class="say fault" y={-r - 6}>✸ {n.fault}</text>
+  <text class="say fault" y={-r - 6}>✸ {m.faults[n.fault] ?? n.fault}</text>
 {/if}
 
 <style>
