@@ -12,6 +12,21 @@
   let { placement, cards }: Props = $props();
 
   const scale = $derived(placement.scale);
+
+  /** The least room between a label's text and each side of its box. */
+  const MARGIN = 4;
+
+  /**
+   * Narrows a line that is too wide for its box. The box's width is an estimate for the website's font, but an HTML
+   * replay uses the system's font, which may be wider. Measuring forces a layout, so it happens only once per line.
+   */
+  function fitLine(text: SVGTextElement, boxWidth: number): void {
+    const room = boxWidth - 2 * MARGIN;
+    text.removeAttribute('textLength');
+    if (text.getComputedTextLength() <= room) return;
+    text.setAttribute('textLength', String(room));
+    text.setAttribute('lengthAdjust', 'spacingAndGlyphs');
+  }
 </script>
 
 {#each placement.tethers as [a, b], i (i)}
@@ -21,13 +36,15 @@
   <NodeCard lines={cards[node]!} {box} {scale} />
 {/each}
 {#each placement.labels as { kind, lines, box }, i (i)}
+  {@const width = box.width / scale}
   <g class="label about-{kind}" transform="translate({box.x} {box.y}) scale({scale})" aria-hidden="true">
-    <rect width={box.width / scale} height={box.height / scale} rx="9" />
-    {#each lines as line, k (k)}
+    <rect {width} height={box.height / scale} rx="9" />
+    {#each lines as line, k (`${k} ${line}`)}
       <text
-        x={box.width / scale / 2}
+        x={width / 2}
         y={LABEL.padding + (k + 0.78) * LABEL.lineHeight}
         font-size={lineSize(kind, k)}
+        {@attach (text: SVGTextElement) => fitLine(text, width)}
       >
         {line}
       </text>
