@@ -1,6 +1,7 @@
 // This file makes the cause of a failure an event of its replay: a stop with a caption, a row of the timeline, and
-// lines in the editor. Every view of a failed run opens there. The time, the server and the lines all come from the
-// grader's report, so that the views agree with it and with each other.
+// lines in the editor. A view that has the grader's report opens there. The time, the server and the lines all come
+// from that report, so that the views agree with it and with each other. A trace file has no report, so the website adds
+// the cause to its header when it shares the run (see withSharedCause).
 
 import type { Opening, Text, TimelineEvent } from '../base/go.d.ts';
 import type { BriefFailure, Failure } from './decodedRun.ts';
