@@ -66,7 +66,7 @@ export function drawScenery(
   const frame = { model, state, layout, narrated, player: playerMessages(lang), stage: stageMessages(lang) };
   const scenery = drawCluster(scenario, frame);
   if (!scenario.watch) return scenery;
-  const watched = drawWatch(scenario.watch, frame);
+  const watched = drawWatch(scenario.watch, frame, scenery);
   return { ...scenery, ...watched, tags: [...(scenery.tags ?? []), ...watched.tags] };
 }
 
@@ -224,18 +224,27 @@ function drawLock(frame: Frame): Scenery {
 }
 
 /** Returns the servers whose answers had reached the leader when it won its election or committed an entry. */
-function majorityAt({ model, stage, player }: Frame, { at, kind, node }: Mark) {
-  const { nodes, granted, match } = model.stateAfter(at + 1);
-  const { term, commit, log, base } = nodes[node]!;
+function majorityAt({ model, state, stage, player }: Frame, { at, kind, node }: Mark) {
+  const decided = model.stateAfter(at + 1);
+  const { term, commit, log, base } = decided.nodes[node]!;
   const row = node * model.nodes;
-  const agrees = (i: number): boolean =>
-    kind === 'elected' ? granted[row + i] === term : match[row + i]! >= commit;
+  const membersIn = ({ granted, match }: ClusterState): number[] =>
+    [...Array(model.servers).keys()].filter(
+      (i) => i === node || (kind === 'elected' ? granted[row + i] === term : match[row + i]! >= commit),
+    );
+  const isMajority = (servers: number[]): boolean => 2 * servers.length > model.servers;
+
+  // If the setting `majority` is off, a minority can decide. The leader then commits before all confirmations have
+  // arrived, so the later ones count too, up to the next election.
+  let members = membersIn(decided);
+  if (kind === 'committed' && !isMajority(members)) {
+    const nextElection = model.marks.find((k) => k.kind === 'elected' && k.at > at);
+    members = membersIn(model.stateAfter(Math.min(state.at, nextElection?.at ?? Infinity)));
+  }
+
   const entry = log[commit - base - 1];
   const command = entry ? commandText(player, entry.data, 4) : '…';
-  const members = [...Array(model.servers).keys()].filter((i) => i === node || agrees(i));
-  // If the setting `majority` is off, a minority can decide.
-  const who =
-    2 * members.length > model.servers ? stage.majority : stage.minority(members.length, model.servers);
+  const who = isMajority(members) ? stage.majority : stage.minority(members.length, model.servers);
   const what = kind === 'elected' ? stage.elected(nodeName(model, node)) : stage.storedCommand(command);
   return { members, colour: termColourIndex(term), lines: [who, what] };
 }
@@ -259,10 +268,12 @@ function drawMajorities(frame: Frame): Scenery {
   });
   const [first, second] = majorities;
   const shared = first?.members.filter((i) => second?.members.includes(i)) ?? [];
+  const bottom = { x: layout.width / 2, y: bounds.y + bounds.height - 1.3 * radius };
   if (shared.length > 0) {
     const names = stage.list(shared.map((i) => nodeName(model, i)));
-    const at = { x: layout.width / 2, y: bounds.y + bounds.height - 1.3 * radius };
-    tags.push(tagAt(layout, at, stage.inBoth(names), COLOURS.neutral));
+    tags.push(tagAt(layout, bottom, stage.inBoth(names), COLOURS.neutral));
+  } else if (second) {
+    tags.push(tagAt(layout, bottom, stage.noneInBoth));
   }
 
   const areas = majorities.map(({ members, colour }) => ({

@@ -57,7 +57,7 @@ const en = {
   afterRestart: 'after a restart',
   remembersVote: 'remembers it',
   forgotVote: 'forgot it',
-  votedAgainFor: 'and also for',
+  votedAgainFor: 'then voted for',
 
   master: 'master',
   judge: 'judge',
@@ -72,6 +72,7 @@ const en = {
   elected: (name: string) => `elected ${name}`,
   storedCommand: (command: string) => `stored ${command}`,
   inBoth: (names: string) => [`${names}: in both`, 'majorities'],
+  noneInBoth: ['no server is', 'in both groups'],
   index: 'index',
   overwritten: 'overwritten',
 
@@ -82,13 +83,17 @@ const en = {
   clientWillSend: (command: string) => ['This client', `will send ${command}`],
   clientWaits: (command: string) => ['The client has no', `answer for ${command}`],
   clientHasOk: (command: string) => ['The client has', `an “ok” for ${command}`],
-  commandLost: (command: string, leader: string) => [
-    `But ${command} is lost!`,
-    `${leader} was elected without it`,
+  noPromise: ['No “ok”, so no', 'promise is broken'],
+  commandLost: (command: string) => `But ${command} is lost!`,
+  replacedBy: (other: string) => `${other} took its place`,
+  electedWithout: (leader: string, _command: string) => `${leader} was elected without it`,
+  answeredLate: (command: string, term: number, leaderTerm: number) => [
+    `said “ok” in term ${leaderTerm}`,
+    `for ${command} from term ${term}`,
   ],
-  committedLate: (command: string, term: number, leaderTerm: number) => [
-    `in term ${leaderTerm}, committed`,
-    `${command} from term ${term}`,
+  committedByMinority: (command: string, copies: number, all: number) => [
+    `committed ${command}`,
+    `with ${copies} of ${all}`,
   ],
   commandSkipped: (names: string, command: string, other: string) => [
     `But ${names} ran ${other}`,
@@ -170,6 +175,7 @@ const zh: StageMessages = {
   elected: (name) => `选出了 ${name}`,
   storedCommand: (command) => `存下了 ${command}`,
   inBoth: (names) => [`${names} 同属`, '两个多数派'],
+  noneInBoth: ['两拨没有', '共同的服务器'],
   index: '索引',
   overwritten: '被覆盖',
 
@@ -180,8 +186,15 @@ const zh: StageMessages = {
   clientWillSend: (command) => ['这个客户端', `将要发送 ${command}`],
   clientWaits: (command) => ['客户端还没有', `收到 ${command} 的答复`],
   clientHasOk: (command) => ['客户端收到了', `${command} 的“ok”`],
-  commandLost: (command, leader) => [`可是 ${command} 丢了！`, `${leader} 没有它也当选了`],
-  committedLate: (command, term, leaderTerm) => [`在任期 ${leaderTerm} 提交了`, `任期 ${term} 的 ${command}`],
+  noPromise: ['没有回复过“ok”', '就不算食言'],
+  commandLost: (command) => `可是 ${command} 丢了！`,
+  replacedBy: (other) => `它被 ${other} 取代了`,
+  electedWithout: (leader, command) => `${leader} 缺了 ${command} 却当选了`,
+  answeredLate: (command, term, leaderTerm) => [
+    `${command} 来自任期 ${term}，却在`,
+    `任期 ${leaderTerm} 回复了“ok”`,
+  ],
+  committedByMinority: (command, copies, all) => [`${all} 台中 ${copies} 台`, `就提交了 ${command}`],
   commandSkipped: (names, command, other) => [`可 ${names} 执行的`, `是 ${other}，不是 ${command}！`],
 
   termKey: 'T1 = 任期 1',

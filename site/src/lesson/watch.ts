@@ -2,13 +2,13 @@
 // client's "ok" stays true. A broken promise raises an alarm. Like all drawings, this one is derived from the run.
 import { formatBytes, nodeName } from '../player/describe.ts';
 import { termColourIndex } from '../player/format.ts';
-import type { Box, Point } from '../player/geometry.ts';
+import type { Point } from '../player/geometry.ts';
 import type { Layout } from '../player/layout.ts';
 import { type ClusterState, leadersOf, type Model } from '../player/model.ts';
 import { type Actor, type Scenery, sizedTagAt, type Tag, tagAt } from '../player/scenery.ts';
 import { boxAround, ROW } from '../player/stageLayout.ts';
 import { alignedIndexes } from '../player/stageLog.ts';
-import { Kind } from '../player/trace.ts';
+import { Kind, type TraceRecord } from '../player/trace.ts';
 import { termAt } from './messageLabels.ts';
 import type { Scenario } from './schema.ts';
 import type { StageMessages } from './stageMessages.ts';
@@ -29,8 +29,9 @@ interface Frame {
 
 type Drawing = Scenery & { tags: Tag[] };
 
-export const drawWatch = (watch: NonNullable<Scenario['watch']>, frame: Frame): Drawing =>
-  watch === 'leaders' ? drawLeaders(frame) : drawClient(frame, watch.command);
+/** Returns the parts to add to `cluster`, which is the scenery above the line. */
+export const drawWatch = (watch: NonNullable<Scenario['watch']>, frame: Frame, cluster: Scenery): Drawing =>
+  watch === 'leaders' ? drawLeaders(frame) : drawClient(frame, watch.command, cluster);
 
 /** Returns the point in the line that is `px` to the right of its middle. */
 const pointInLine = ({ width, height, zoom }: Layout, px: number): Point => ({
@@ -61,82 +62,96 @@ function drawLeaders({ model, state, layout, stage }: Frame): Drawing {
   return { tags: say(stage.severalLeaders(rivals.length, term)), culprits };
 }
 
-/** What has become of a command that a server accepted. */
-interface Fate {
+/** A command that a server has accepted, and what has happened to it since. */
+interface Proposal {
+  command: string;
   /** The server, and the place in its log. */
   node: number;
   index: number;
   term: number;
-  /** Whether that server has applied the command. This is the moment at which a service answers "ok". */
-  answered: boolean;
-  /** The server's term at that moment. */
-  answerTerm: number;
-  /** The servers that have applied another command at the same index, and that command. */
-  dissenters: Map<number, string>;
+  /** The number of servers that have ever stored the entry. */
+  copies: number;
+  /** The time at which that server applied the command, and its term then. A service answers "ok" at this moment. */
+  answer: { t: number; term: number } | undefined;
+  /** The other commands that were applied at the same index, by server. */
+  otherCommands: Map<number, string>;
 }
 
-/** Returns the fate of the first proposal of a command, or undefined if no server has accepted it yet. */
-function fateOf({ model, state }: Frame, command: string): Fate | undefined {
+/** Returns the first proposal of a command, or undefined if no server has accepted it yet. */
+function findProposal({ model, state }: Frame, command: string): Proposal | undefined {
   const records = model.records.slice(0, state.at - model.first);
   const request = records.find((r) => r.kind === Kind.Request && formatBytes(r.data) === command);
   const response = request && records.find((r) => r.kind === Kind.Respond && r.id === request.id);
   if (!response?.flag) return undefined;
 
   const { index, term, node } = response;
+  const writes = records.filter(
+    (r) => r.kind === Kind.LogWrite && r.entries?.[index - r.index]?.term === term,
+  );
   const applies = records.filter((r) => r.kind === Kind.Apply && r.index === index);
   const others = applies.filter((r) => formatBytes(r.data) !== command);
-  const answer = applies.find((r) => r.node === node && !others.includes(r));
-  const lastStatus =
-    answer && records.findLast((r) => r.node === node && r.status && r.t <= answer.t)?.status;
+  const applied = applies.find((r) => r.node === node && !others.includes(r));
+  const termDuring = ({ t }: TraceRecord): number =>
+    records.findLast((r) => r.node === node && r.status && r.t <= t)?.status?.term ?? term;
   return {
+    command,
     node,
     index,
     term,
-    answered: answer !== undefined,
-    answerTerm: lastStatus?.term ?? term,
-    dissenters: new Map(others.map((r) => [r.node, formatBytes(r.data)])),
+    copies: new Set(writes.map((r) => r.node)).size,
+    answer: applied && { t: applied.t, term: termDuring(applied) },
+    otherCommands: new Map(others.map((r) => [r.node, formatBytes(r.data)])),
   };
 }
 
+/** Describes the mistake of the server that answered "ok". The result is empty if the "ok" was justified. */
+function describeWrongAnswer({ model, stage }: Frame, { command, term, copies, answer }: Proposal): string[] {
+  if (2 * copies <= model.servers) return stage.committedByMinority(command, copies, model.servers);
+  // Counting the copies of an entry from an earlier term is the mistake of Figure 8.
+  return answer!.term === term ? [] : stage.answeredLate(command, term, answer!.term);
+}
+
 /** Returns the alarm for a command that was answered with "ok", although some servers have applied another one. */
-function alarmLines({ model, state, stage }: Frame, command: string, fate: Fate): string[] {
+function alarmLines(frame: Frame, proposal: Proposal): string[] {
+  const { model, state, stage } = frame;
+  const { command, index, term, answer, otherCommands } = proposal;
+  const [other = ''] = otherCommands.values();
+
   // The newest leader decides what the logs will contain. As long as it has the command, the command isn't lost.
   const [leader] = leadersOf(state, model.servers);
-  if (leader !== undefined && termAt(state.nodes[leader]!, fate.index) !== fate.term)
-    return stage.commandLost(command, nodeName(model, leader));
+  if (leader === undefined || termAt(state.nodes[leader]!, index) === term) {
+    const names = [...otherCommands.keys()].map((i) => nodeName(model, i));
+    return stage.commandSkipped(stage.list(names), command, other);
+  }
 
-  const [other = ''] = fate.dissenters.values();
-  const names = [...fate.dissenters.keys()].map((i) => nodeName(model, i));
-  return stage.commandSkipped(stage.list(names), command, other);
+  // A server may win without the entry until the entry is properly committed. Only a later election is at fault.
+  const election = model.marks.findLast((k) => k.kind === 'elected' && k.node === leader && k.at < state.at);
+  const isElectedLater = election !== undefined && model.record(election.at)!.t > answer!.t;
+  const isElectionAtFault = isElectedLater && describeWrongAnswer(frame, proposal).length === 0;
+  return [
+    stage.commandLost(command),
+    isElectionAtFault ? stage.electedWithout(nodeName(model, leader), command) : stage.replacedBy(other),
+  ];
 }
 
-/** Returns a tag next to the log of a server that answered only in a later term, which is the mistake of Figure 8. */
-function tagLateAnswer({ state, layout, stage }: Frame, command: string, fate: Fate): Tag[] {
-  if (layout.arrangement !== 'rows' || fate.answerTerm === fate.term) return [];
-  const { x, y } = layout.positions[fate.node]!;
+/** Returns an alarm for one server. It stands after the server's log in a row, and to its left in a ring. */
+function tagServer({ state, layout }: Frame, node: number, lines: string[]): Tag {
+  const { x, y } = layout.positions[node]!;
+  const tag = tagAt(layout, { x: 0, y }, lines);
   const logsEnd = x + ROW.logStart + alignedIndexes(state.nodes, layout.logWidth).length * ROW.columnWidth;
-  const tag = tagAt(layout, { x: 0, y }, stage.committedLate(command, fate.term, fate.answerTerm));
-  return [{ ...tag, box: { ...tag.box, x: Math.min(logsEnd + 4, layout.width - tag.box.width) } }];
+  const left = layout.arrangement === 'rows' ? logsEnd + 4 : x - layout.radius - 11 - tag.box.width;
+  return { ...tag, box: { ...tag.box, x: Math.max(0, Math.min(left, layout.width - tag.box.width)) } };
 }
 
-/** Returns frames around the entries that have taken the command's place. Only aligned logs get them. */
-function frameReplacements({ state, layout }: Frame, { index, term }: Fate): Box[] {
-  const column = alignedIndexes(state.nodes, layout.logWidth).indexOf(index);
-  if (layout.arrangement !== 'rows' || column < 0) return [];
-
-  return state.nodes.flatMap((n, i) => {
-    if ((termAt(n, index) ?? term) === term) return [];
-    const { x, y } = layout.positions[i]!;
-    const centre = { x: x + ROW.logStart + column * ROW.columnWidth + ROW.cellWidth / 2, y };
-    return [boxAround(centre, ROW.cellWidth + 8, ROW.cellWidth + 6)];
-  });
-}
+/** Returns, for each node, the proposal's index if the node has another entry there. */
+const findReplacements = ({ state }: Frame, { index, term }: Proposal): (number | undefined)[] =>
+  state.nodes.map((n) => ((termAt(n, index) ?? term) === term ? undefined : index));
 
 /** Draws the client that proposes a command, with the answer that it has got. */
-function drawClient(frame: Frame, command: string): Drawing {
-  const { layout, stage } = frame;
-  const fate = fateOf(frame, command);
-  const isBroken = fate?.answered && fate.dissenters.size > 0;
+function drawClient(frame: Frame, command: string, { ghosts = [] }: Scenery): Drawing {
+  const { model, layout, stage } = frame;
+  const proposal = findProposal(frame, command);
+  const isBroken = proposal?.answer !== undefined && proposal.otherCommands.size > 0;
 
   // The line has three places: the client, what it knows, and the alarm. It shrinks to fit on a phone.
   const scale = Math.min(1, (layout.width * layout.zoom) / 460);
@@ -148,16 +163,23 @@ function drawClient(frame: Frame, command: string): Drawing {
     radius: (21 * scale) / layout.zoom,
     colour: CLIENT_COLOUR,
     status: isBroken ? 'stalled' : 'ready',
-    holds: fate?.answered ? { item: 'ok', side: 1 } : undefined,
+    holds: proposal?.answer ? { item: 'ok', side: 1 } : undefined,
   };
   const bystander = { at: place(-188), actor };
 
   let knowledge = stage.clientWillSend(command);
-  if (fate) knowledge = fate.answered ? stage.clientHasOk(command) : stage.clientWaits(command);
+  if (proposal) knowledge = proposal.answer ? stage.clientHasOk(command) : stage.clientWaits(command);
   const tags = [sizedTagAt(fontSize, place(-50), knowledge, CLIENT_COLOUR)];
+  if (!proposal) return { bystander, tags };
+
+  // An entry may also be overwritten while all rules are on. The line then says why that does no harm.
+  const wrongIndexes = findReplacements(frame, proposal);
+  const isReplaced = 2 * wrongIndexes.filter((index) => index !== undefined).length > model.servers;
+  if (isReplaced && !proposal.answer) tags.push(sizedTagAt(fontSize, place(120), stage.noPromise, NEUTRAL));
   if (!isBroken) return { bystander, tags };
 
-  tags.push(sizedTagAt(fontSize, place(120), alarmLines(frame, command, fate)));
-  tags.push(...tagLateAnswer(frame, command, fate));
-  return { bystander, tags, culprits: frameReplacements(frame, fate) };
+  tags.push(sizedTagAt(fontSize, place(120), alarmLines(frame, proposal)));
+  const mistake = describeWrongAnswer(frame, proposal);
+  if (mistake.length > 0) tags.push(tagServer(frame, proposal.node, mistake));
+  return { bystander, tags, wrongIndexes, ghosts: ghosts.map((g) => ({ ...g, hasOk: g.text === command })) };
 }

@@ -401,7 +401,7 @@
                   tallies={talliesOf(model, cluster, i)}
                   talliesX={aligned ? ROW.logStart + stageLogs[i]!.row.width + 8 : undefined}
                 />
-                <StageLog {m} {...stageLogs[i]!} />
+                <StageLog {m} {...stageLogs[i]!} wrongIndex={scenery.wrongIndexes?.[i]} />
               </DeferredRender>
             {:else}
               <rect class="body" x="-23" y="-17" width="46" height="34" rx="8" />

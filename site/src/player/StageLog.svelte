@@ -18,6 +18,8 @@
     aligned?: boolean;
     /** The indexes to highlight. */
     lit?: number[];
+    /** The index of an entry that an alarm is about. It gets a red frame instead of the highlight. */
+    wrongIndex?: number | undefined;
     /** The leader's nextIndex for this server, if the lesson shows it. */
     nextIndex?: number | undefined;
     /** The server's line of text, such as "x = 3". May be empty. */
@@ -31,6 +33,7 @@
     above = false,
     aligned = false,
     lit = [],
+    wrongIndex,
     nextIndex,
     note = '',
   }: Props = $props();
@@ -43,6 +46,7 @@
   );
   const textX = $derived(aligned ? ROW.logStart + row.width / 2 : 0);
   const next = $derived(row.cells.find((c) => c.index === nextIndex));
+  const wrong = $derived(row.cells.find((c) => c.kind === 'entry' && c.index === wrongIndex));
 
   /** The index of a small cell takes the place of the line of text. If that is in use, it moves to a corner. */
   function badgePosition(cellWidth: number): string {
@@ -64,10 +68,11 @@
   style:font-size="{CELL_FONT_SIZE[small ? 'small' : 'large']}px"
   aria-hidden="true"
 >
-  {#each row.cells.filter((c) => isLit(c, lit)) as c (c.index)}
+  {#each row.cells.filter((c) => c === wrong || isLit(c, lit)) as c (c.index)}
     {@const glow = small ? 4 : 5.5}
     <rect
       class="light"
+      class:wrong={c === wrong}
       x={c.x - glow}
       y={-glow - 1.5}
       width={c.width + 2 * glow}
@@ -99,7 +104,7 @@
         </text>
       {/if}
       {#if sizes.indexHeight > 0 && (c.kind === 'entry' || c.kind === 'missing')}
-        <text class="index" class:lit={isLit(c, lit)} y={height + 15}>{c.index}</text>
+        <text class="index" class:lit={c !== wrong && isLit(c, lit)} y={height + 15}>{c.index}</text>
       {:else if small && (c.kind === 'entry' || c.kind === 'missing') && lit.includes(c.index)}
         <!-- A phone has no row for the indexes, so a highlighted cell carries its own. -->
         <g class="badge" transform="translate({badgePosition(c.width)})">
@@ -159,6 +164,11 @@
   }
   .light {
     fill: var(--now);
+  }
+  .wrong {
+    fill: var(--broken-soft);
+    stroke: var(--broken);
+    stroke-width: 3;
   }
   .badge circle {
     fill: var(--ink);

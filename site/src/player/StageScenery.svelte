@@ -32,13 +32,19 @@
   {#each scenery.headings ?? [] as { at, text }, i (i)}
     <text class="heading" x={at.x} y={at.y + 4} aria-hidden="true">{text}</text>
   {/each}
-  {#each scenery.ghosts ?? [] as { box, text, colour, caption }, i (i)}
+  {#each scenery.ghosts ?? [] as { box, text, colour, caption, hasOk }, i (i)}
     <g class="ghost t{colour}" transform="translate({box.x + 17} {box.y + box.height / 2})">
       <g transform="rotate(14)">
         <rect x="-13" y="-14" width="26" height="28" rx="5" />
         <path d="M-16 15L-7 7M7 -7L16 -15M-16 -15L-7 -7M7 7L16 15" />
         <text y="5">{text}</text>
       </g>
+      {#if hasOk}
+        <g class="ok" transform="translate(14 -19) rotate(-8)">
+          <rect x="-13" y="-10" width="26" height="19" rx="3" />
+          <text y="4.5">ok</text>
+        </g>
+      {/if}
       <text class="fate" x="22" y="4">{caption}</text>
     </g>
   {/each}
@@ -100,6 +106,15 @@
   .ghost path {
     stroke: var(--broken);
     stroke-width: 2.5;
+  }
+  .ghost .ok rect {
+    fill: var(--now);
+    stroke: var(--on-now);
+    stroke-width: 1;
+  }
+  .ok text {
+    fill: var(--on-now);
+    font-size: 14px;
   }
   .fate {
     fill: var(--broken);

@@ -36,13 +36,15 @@ export interface Scenery {
   areas?: { corners: Point[]; colour: number }[];
   /** The centres of the servers that get a ring. */
   rings?: Point[];
-  /** Log entries that were overwritten. */
-  ghosts?: { box: Box; text: string; colour: number; caption: string }[];
+  /** Log entries that were overwritten. `hasOk` marks an entry for which a client has got an "ok". */
+  ghosts?: { box: Box; text: string; colour: number; caption: string; hasOk?: boolean }[];
   /** The numbers above the columns of aligned logs. */
   headings?: { at: Point; text: string }[];
   tags?: Tag[];
-  /** Red frames around the servers or entries that an alarm is about. */
+  /** Red frames around the servers that an alarm is about. */
   culprits?: Box[];
+  /** For each node, the index of the log entry that an alarm is about, if any. */
+  wrongIndexes?: (number | undefined)[];
   /** A client that isn't a node of the cluster. It represents the sender of a proposed command. */
   bystander?: { at: Point; actor: Actor };
 }

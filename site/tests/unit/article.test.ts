@@ -30,21 +30,16 @@ const figureTexts = texts.map((text) =>
 const FIGURES: [id: string, setting?: string, ...disaster: string[]][] = [
   ['single-point-of-failure'],
   ['split-brain'],
-  ['majorities', 'majority', 'But a is lost! S3 was elected without it'],
+  ['majorities', 'majority', 'no server is in both groups', 'But a is lost! S3 was elected without it'],
   ['log'],
   ['elections'],
   ['one-vote', 'oneVote', '2 leaders in term 1!'],
   ['saved-vote', 'persistence', '2 leaders in term 1!'],
   ['split-votes', 'randomTimeouts', '6 elections, and no leader!'],
-  ['old-leader', 'majority', 'But a is lost! S3 was elected without it'],
+  ['old-leader', 'majority', 'But a is lost! b took its place', 'committed a with 2 of 5'],
   ['diverging-logs', 'logCheck', 'But S1 ran c instead of d!'],
   ['election-restriction', 'electionRestriction', 'But b is lost! S2 was elected without it'],
-  [
-    'figure-8',
-    'commitRule',
-    'But b is lost! S4 was elected without it',
-    'in term 3, committed b from term 1',
-  ],
+  ['figure-8', 'commitRule', 'But b is lost! c took its place', 'said “ok” in term 3 for b from term 1'],
   ['commit-rule'],
 ];
 
@@ -189,7 +184,7 @@ test('the voter’s card tells a second vote from a forgotten one', async () => 
     const { claimsAt } = await play(chosen);
     return claimsAt(chosen.story.at(-1)!.until)[voter]!.filter((claim) => claim.includes(': '));
   };
-  assert.deepEqual(await cardOf('one-vote', 'variant', 'S0'), ['voted for: S1', 'and also for: S2']);
+  assert.deepEqual(await cardOf('one-vote', 'variant', 'S0'), ['voted for: S1', 'then voted for: S2']);
   assert.deepEqual(await cardOf('saved-vote', 'original', 'S2'), [
     'voted for: S0',
     'after a restart: remembers it',
@@ -197,7 +192,7 @@ test('the voter’s card tells a second vote from a forgotten one', async () => 
   assert.deepEqual(await cardOf('saved-vote', 'variant', 'S2'), [
     'voted for: S0',
     'after a restart: forgot it',
-    'and also for: S1',
+    'then voted for: S1',
   ]);
 });
 
@@ -230,6 +225,32 @@ test('two majorities are drawn with the server that they share', async () => {
   assert.deepEqual(
     areas!.map((a) => a.corners.length),
     [3, 3],
+  );
+});
+
+test('without the rule, the three servers that stored a face the two that elected S3', async () => {
+  const { sceneries } = await play(figureOf('majorities').variant);
+  const coloured = ({ tags = [] }: Scenery): string[] =>
+    tags.filter((t) => t.colour !== undefined).map((t) => t.lines.join(' '));
+  const client = 'The client has an “ok” for a';
+  assert.deepEqual(coloured(sceneries[0]!), ['majority stored a', client]);
+  assert.deepEqual(coloured(sceneries.at(-1)!), ['majority stored a', 'only 2 of 5 elected S3', client]);
+  assert.deepEqual(
+    sceneries.at(-1)!.areas!.map((a) => a.corners.length),
+    [3, 2],
+  );
+});
+
+test('Figure 8 marks the overwritten entries only if the client has an “ok”', async () => {
+  const on = (await sceneriesOf('figure-8')).at(-1)!;
+  assert.equal(on.tags!.at(-1)!.lines.join(' '), 'No “ok”, so no promise is broken');
+  assert.equal(on.wrongIndexes, undefined);
+
+  const off = (await play(figureOf('figure-8').variant)).sceneries.at(-1)!;
+  assert.deepEqual(off.wrongIndexes!.slice(0, 5), [undefined, 2, 2, 2, 2]);
+  assert.deepEqual(
+    [on, off].map(({ ghosts }) => ghosts!.filter((g) => g.hasOk).length),
+    [0, 2],
   );
 });
 
