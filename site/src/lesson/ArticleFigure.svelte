@@ -17,6 +17,7 @@
   import LessonStage from './LessonStage.svelte';
   import { renderRichText } from './mentions.ts';
   import { parseTimedAction, scriptOf } from './scenarios.ts';
+  import { stillUrl } from './stillUrl.ts';
   import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
   import VariantBar from './VariantBar.svelte';
 
@@ -32,6 +33,8 @@
   let showsVariant = $state(false);
   const telling = $derived(showsVariant ? figure.variant : figure.original);
   const sentences = $derived(sentencesOf(text, showsVariant));
+  /** The picture that replaces the stage if the simulator can't run, for example without WebAssembly. */
+  const still = $derived((showsVariant && text.variant.still) || text.still);
   // svelte-ignore state_referenced_locally
   let story = $state.raw(new StoryPlayer(title, figure.original.story, figure.startMs));
   let root: HTMLElement;
@@ -260,7 +263,10 @@
         }}
       />
     {:else if error}
-      <p role="alert">{error}</p>
+      <div class="fallback">
+        <p role="alert">{error}</p>
+        <img src={stillUrl(still)} alt={still.alt}>
+      </div>
     {:else}
       <p>{playgroundMessages(lang).loading}</p>
     {/if}
