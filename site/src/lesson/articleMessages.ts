@@ -40,7 +40,7 @@ const zh: typeof en = {
   on: '开',
   off: '关',
   whileOn: '为什么需要它？关掉它，再看一遍同样的故事。',
-  whileOff: '服务器的遭遇完全相同，只是它们不再遵守这条规则。',
+  whileOff: '经过完全一样，只是它们不再遵守这条规则。',
   findOut: '揭晓',
   undoTask: '还原',
   beforeTask: '先猜一猜。',
