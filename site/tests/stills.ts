@@ -48,6 +48,47 @@ export async function drawStills(serverUrl?: string): Promise<Map<string, string
   return stills;
 }
 
+/** An element of a still, such as `text "S0"` or `rect`. */
+interface Shape {
+  name: string;
+  /** The red, green and blue parts of its own fill colour, if it has one. */
+  fill: number[];
+}
+
+/** Versions of Chromium may round a mixed colour differently. */
+const COLOUR_TOLERANCE = 3;
+
+const shapesOf = (svg: string): Shape[] =>
+  [...svg.matchAll(/<(\w+)([^>]*)>([^<\n]*)/g)].map(([, tag = '', attributes = '', text]) => ({
+    name: text ? `${tag} "${text}"` : tag,
+    fill: [...Buffer.from(/ fill="#(\w+)"/.exec(attributes)?.[1] ?? '', 'hex')],
+  }));
+
+/**
+ * Describes the first difference between two versions of a still, or returns undefined if there is none. It compares
+ * the shapes, their fill colours and their texts. Positions and sizes may depend on the browser and on the machine's
+ * fonts, so it ignores them.
+ */
+export function findDifference(savedSvg: string, liveSvg: string): string | undefined {
+  const [saved, live] = [shapesOf(savedSvg), shapesOf(liveSvg)];
+  const describe = (shape: Shape | undefined): string => {
+    if (!shape) return 'nothing';
+    return shape.fill.length > 0 ? `${shape.name} in rgb(${shape.fill})` : shape.name;
+  };
+  const isSame = (a: Shape | undefined, b: Shape | undefined): boolean =>
+    a?.name === b?.name &&
+    a!.fill.length === b!.fill.length &&
+    a!.fill.every((part, i) => Math.abs(part - b!.fill[i]!) <= COLOUR_TOLERANCE);
+
+  for (let i = 0; i < Math.max(saved.length, live.length); i++) {
+    if (isSame(saved[i], live[i])) continue;
+    const lastText = saved.slice(0, i).findLast((shape) => shape.name.startsWith('text'));
+    const where = lastText ? `after ${lastText.name}` : 'before the first text';
+    return `${where}, the file has ${describe(saved[i])}, but the figure has ${describe(live[i])}`;
+  }
+  return undefined;
+}
+
 async function drawEnding(figure: Locator): Promise<string> {
   await figure.locator('.node .name').first().waitFor();
   // A real click would leave the pointer on the sentence, which may highlight a server.

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import type { Locator, Page, Request } from 'playwright-core';
 import { cases } from '../cases.ts';
-import { ARTICLE_FOLDER, drawStills } from '../stills.ts';
+import { ARTICLE_FOLDER, drawStills, findDifference } from '../stills.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
 import { openSite, serveSite } from './browser.ts';
 import { PHONE } from './pages.ts';
@@ -43,7 +43,7 @@ test('without JavaScript, the text, each still and step, and the exercise are th
   t.after(() => plain.close());
   const { page } = await plain.open(ARTICLE);
   assert.match(await page.innerText('#figure-8'), /Is the entry safe\?.*S4 overwrites b with c/s);
-  assert.match(await page.innerText('#figure-8'), /Turn this rule off.*holds an “ok” for b/s);
+  assert.match(await page.innerText('#figure-8'), /Turn this rule off.*has an “ok” for b/s);
   for (const image of await page.locator('#figure-8 img').all()) {
     await image.scrollIntoViewIfNeeded();
     const response = await page.request.get(new URL((await image.getAttribute('src'))!, page.url()).href);
@@ -53,6 +53,19 @@ test('without JavaScript, the text, each still and step, and the exercise are th
   assert.equal(await findOverflow(page), '');
   assert.equal(await page.locator('.controls:visible').count(), 0);
   assert.equal(await page.getAttribute('.exercise a', 'href'), '/steps/#candidate');
+});
+
+test('without WebAssembly, a figure shows the still for each position of its switch', async (t) => {
+  const plain = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  t.after(() => plain.close());
+  await plain.context.addInitScript(() => Reflect.deleteProperty(globalThis, 'WebAssembly'));
+  const { page } = await plain.open(`${ARTICLE}#one-vote-off`);
+  const figure = page.locator('#one-vote figure');
+  await figure.getByRole('img', { name: 'both lead term 1' }).waitFor();
+  await figure.getByRole('switch').click();
+  const still = figure.getByRole('img', { name: 'the only leader of term 1' });
+  await still.evaluate((e: HTMLImageElement) => e.decode());
+  assert.ok((await still.boundingBox())!.height > 200, 'the still is too small to read');
 });
 
 test('reading it all on a phone downloads at most 1.6 MB, and moves no text', async (t) => {
@@ -203,11 +216,13 @@ test('a link opens a figure with its rule off, and the keyboard turns the rule o
   const { page, errors } = await site.open(`${ARTICLE}#figure-8-off`);
   t.after(() => page.close());
   const figure = page.locator('#figure-8 figure');
-  const rule = figure.getByRole('switch', { name: 'Count copies only for entries of your own term.' });
+  const rule = figure.getByRole('switch', {
+    name: 'A leader counts copies only for entries of its own term.',
+  });
   await figure.getByRole('switch', { checked: false }).waitFor();
   await showEnding(figure);
   await figure.getByText('But b is lost!').waitFor();
-  assert.match(await figure.locator('.remark').innerText(), /^The rule had kept S0 from promising too early/);
+  assert.match(await figure.locator('.remark').innerText(), /^Without the rule, S0 promises too early/);
   assert.deepEqual(await findAxeViolations(page, { where: '#figure-8', includeMinor: true }), []);
 
   // With reduced motion, the figure stays at its last sentence.
@@ -239,12 +254,24 @@ test('a switch and a task play by themselves up to their closing sentence', asyn
   assert.deepEqual(errors, []);
 });
 
+test('a still is stale if a text, a colour or a shape differs, but not if it has only moved', () => {
+  const saved = '<g><text x="1">S0</text><rect x="2" fill="#102030"/></g>';
+  const compare = (from: string, to: string): string | undefined =>
+    findDifference(saved, saved.replace(from, to));
+  assert.equal(compare('x="2" fill="#102030"', 'x="3.5" fill="#112030"'), undefined);
+  assert.match(compare('S0', 'S1')!, /the file has text "S0", but the figure has text "S1"/);
+  assert.match(compare('#102030', '#ff2030')!, /after text "S0".*rgb\(16,32,48\).*rgb\(255,32,48\)/);
+  assert.match(compare('</g>', '<circle/></g>')!, /the file has nothing, but the figure has circle/);
+});
+
 test('the stills show what the live figures show', async () => {
-  const stills = [...(await drawStills())];
-  const stale = stills.filter(([path, svg]) => readFileSync(ARTICLE_FOLDER + path, 'utf8') !== svg);
+  const differences = [...(await drawStills())].flatMap(([path, svg]) => {
+    const difference = findDifference(readFileSync(ARTICLE_FOLDER + path, 'utf8'), svg);
+    return difference ? [`${path}: ${difference}`] : [];
+  });
   assert.deepEqual(
-    stale.map(([path]) => path),
+    differences,
     [],
-    'these stills are stale: run `make pictures`',
+    `run \`make pictures\`, because stills are stale:\n${differences.join('\n')}`,
   );
 });
