@@ -15,6 +15,7 @@
 //   - An attempt is a submission that a student or a team handed in at a certain time.
 //   - A grading builds and tests one submission. A record is its stored result.
 //   - A part is a group of a lab's tests, such as "election". Each part can have a separate deadline.
+//   - An assignment is what a class is graded on: a lab, a course year, and the course file's names and points.
 //   - An exception is a [students.NAME] table in the course file, such as an extension for one student.
 //
 // # Design
@@ -28,6 +29,9 @@
 // The file highest.json is not derived from the ledger. It remembers earlier grades, earlier uploads, and the warnings
 // that the instructor confirmed. It changes no points, but it decides which warnings appear and which grades in the
 // LMS an upload may replace.
+//
+// A course folder holds the files of a whole semester. [RunSemester] keeps no history of commands for it, but rebuilds
+// each lab's ledger from these files in every run. The grades are then the same in a new clone without results.
 //
 // A record depends on the submission and on the settings that affect how the tests run (a [Spec]). Identical
 // submissions are therefore graded once. Points, deadlines and feedback settings such as hide_lines are applied to
@@ -49,6 +53,11 @@
 //	course_names.go           translates names such as 4A to the lab's parts and tests
 //	course_renamed.go         accepts the former names of settings
 //	course_stored.go          keeps a copy of the course file in the results folder
+//
+// Combining the course file with a lab and a course year:
+//
+//	assignment.go             defines the assignment, and decides which year applies
+//	assignment_legacy.go      builds the assignment of a class whose names an earlier release misread
 //
 // Reading a command's arguments:
 //
@@ -106,7 +115,6 @@
 //	review_free_days.go       lists missing and outdated tables of late days
 //	review_imports.go         lists refused imports
 //	review_lowered.go         lists lowered grades
-//	review_names.go           lists grades that rest on an earlier release's reading of names
 //	review_settings.go        lists settings that have no effect
 //	review_tables.go          lists tables that have no effect
 //	review_withheld.go        lists failures that the sandbox may have caused
@@ -127,6 +135,17 @@
 //	upload_repeated.go        handles students who are twice in a grade book
 //	upload_unmatched.go       handles students who are in no grade book
 //	upload_feedback.go        packs the feedback for Canvas and Moodle
+//
+// Grading a course folder:
+//
+//	semester.go               runs all labs, and writes the files for the whole semester
+//	semester_settings.go      adds the shared settings to a lab's course file
+//	semester_roster.go        decides who gets a grade, and passes free late days on
+//	semester_input.go         turns a lab's files into ledger entries
+//	semester_lock.go          pins the versions of grade, Go and the tests
+//	semester_lab.go           grades one lab, and rebuilds its results folder
+//	semester_history.go       keeps grades, confirmations and uploads in the course folder
+//	semester_copies.go        reuses the comparison of code while its inputs stay the same
 //
 // Other files:
 //

@@ -58,7 +58,9 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 	b.noteGrades(past)
-	b.noteFreshFreeDays(past)
+	if !s.inCourse {
+		b.noteFreshFreeDays(past)
+	}
 	b.noteFixedFreeDays(past)
 	if err := s.review(b, uploads, lab, past, now); err != nil {
 		return nil, err
@@ -85,7 +87,7 @@ func (f *folder) lastDeadline() (last time.Time) {
 	extraDays := 0
 	for _, s := range enrolledStudents(f.Roster) {
 		extraDays = max(extraDays, c.freeDays(s)-c.Late.FreeDays)
-		for _, p := range f.lab.Parts {
+		for _, p := range f.assignment.lab.Parts {
 			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
 		}
 	}
@@ -103,7 +105,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.writeLateDays(b); err != nil {
 		return err
 	}
-	if err := s.detectCopies(b, b.folder.course, lab); err != nil {
+	if err := s.updateCopies(b, b.folder.course, lab); err != nil {
 		return err
 	}
 
