@@ -91,10 +91,7 @@ const en = {
     `said “ok” in term ${leaderTerm}`,
     `for ${command} from term ${term}`,
   ],
-  committedByMinority: (command: string, copies: number, all: number) => [
-    `committed ${command}`,
-    `with ${copies} of ${all}`,
-  ],
+  answeredWithMinority: (copies: number, all: number) => ['said “ok”', `with ${copies} of ${all}`],
   commandSkipped: (names: string, command: string, other: string) => [
     `But ${names} ran ${other}`,
     `instead of ${command}!`,
@@ -194,7 +191,7 @@ const zh: StageMessages = {
     `${command} 来自任期 ${term}，却在`,
     `任期 ${leaderTerm} 回复了“ok”`,
   ],
-  committedByMinority: (command, copies, all) => [`${all} 台中 ${copies} 台`, `就提交了 ${command}`],
+  answeredWithMinority: (copies, all) => [`${all} 台中 ${copies} 台`, '就回复“ok”'],
   commandSkipped: (names, command, other) => [`可 ${names} 执行的`, `是 ${other}，不是 ${command}！`],
 
   termKey: 'T1 = 任期 1',

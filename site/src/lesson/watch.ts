@@ -106,7 +106,7 @@ function findProposal({ model, state }: Frame, command: string): Proposal | unde
 
 /** Describes the mistake of the server that answered "ok". The result is empty if the "ok" was justified. */
 function describeWrongAnswer({ model, stage }: Frame, { command, term, copies, answer }: Proposal): string[] {
-  if (2 * copies <= model.servers) return stage.committedByMinority(command, copies, model.servers);
+  if (2 * copies <= model.servers) return stage.answeredWithMinority(copies, model.servers);
   // Counting the copies of an entry from an earlier term is the mistake of Figure 8.
   return answer!.term === term ? [] : stage.answeredLate(command, term, answer!.term);
 }

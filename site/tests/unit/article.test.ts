@@ -36,7 +36,7 @@ const FIGURES: [id: string, setting?: string, ...disaster: string[]][] = [
   ['one-vote', 'oneVote', '2 leaders in term 1!'],
   ['saved-vote', 'persistence', '2 leaders in term 1!'],
   ['split-votes', 'randomTimeouts', '6 elections, and no leader!'],
-  ['old-leader', 'majority', 'But a is lost! b took its place', 'committed a with 2 of 5'],
+  ['old-leader', 'majority', 'But a is lost! b took its place', 'said “ok” with 2 of 5'],
   ['diverging-logs', 'logCheck', 'But S1 ran c instead of d!'],
   ['election-restriction', 'electionRestriction', 'But b is lost! S2 was elected without it'],
   ['figure-8', 'commitRule', 'But b is lost! c took its place', 'said “ok” in term 3 for b from term 1'],
