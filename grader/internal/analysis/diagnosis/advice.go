@@ -79,7 +79,7 @@ func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) li
 func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {
-			if c := newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
+			if c := r.newCall(r.calls.Of(rec.ID)); c != nil && c.Granted() && r.findTimerReset(server, c.Arrived, at) < 0 {
 				return func() []Line { return r.showAction(r.findAnswer(c)) }
 			}
 		}

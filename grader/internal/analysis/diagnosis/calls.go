@@ -9,11 +9,37 @@ type call struct {
 	request *schema.Request
 }
 
-func newCall(c *schema.Call) *call {
+func (r *replay) newCall(c *schema.Call) *call {
 	if c == nil {
 		return nil
 	}
-	return &call{c, c.Request()}
+
+	request := c.Request()
+	if r.carriesPlaceholder(c) {
+		heartbeat := *request // equal messages share a Request
+		heartbeat.Entries = nil
+		request = &heartbeat
+	}
+	return &call{c, request}
+}
+
+// carriesPlaceholder reports whether the only entry in a request stands for "no entries", as in a heartbeat with
+// Entries: []LogEntry{{}}. Like a new leader's no-op, such an entry has no command. But it isn't in the sender's log.
+func (r *replay) carriesPlaceholder(c *schema.Call) bool {
+	q := c.Request()
+	if len(q.Entries) != 1 || q.Entries[0].Command != (schema.Command{}) {
+		return false
+	}
+
+	index, term := q.Index.Or(0)+1, q.Entries[0].Term
+	log := r.stateAt(c.From, c.Sent).log
+	switch {
+	case !q.Index.Known() || !log.Known || index <= log.Base:
+		return term <= 0
+	case log.Has(index):
+		return term != log.Term(index) || log.Command(index) != 0
+	}
+	return true
 }
 
 // asksForVote is true for both votes and pre-votes, while isVote is true only for real votes.

@@ -19,7 +19,7 @@ func (r *replay) handleWrongStep(step observer.WrongStep, e observer.Evidence) {
 	switch {
 	case r.skipRules || !slices.Contains(r.rules, rule):
 	case rule.onWrongStep != nil && rule.name == string(step.Rule):
-		rule.onWrongStep(ruleContext{r, rule}, s, wrongStep{step, e.Index, newCall(r.calls.Of(r.Record(r.now).ID))})
+		rule.onWrongStep(ruleContext{r, rule}, s, wrongStep{step, e.Index, r.newCall(r.calls.Of(r.Record(r.now).ID))})
 	default:
 		ruleContext{r, rule}.reportObserved(s, step, e)
 	}
@@ -28,7 +28,7 @@ func (r *replay) handleWrongStep(step observer.WrongStep, e observer.Evidence) {
 // reportObserved adds the finding for a wrong step whose rule has nothing to add to the observer's evidence.
 func (r ruleContext) reportObserved(s *server, step observer.WrongStep, e observer.Evidence) {
 	at := r.now
-	c := newCall(e.Call)
+	c := r.newCall(e.Call)
 	f := r.reportText(s, at, func() []Line { return r.showObserved(step, e, at) }, step.What)
 	f.observed = step.Rule
 
@@ -77,7 +77,7 @@ func (r *replay) dropRepeatedSteps() {
 // showObserved returns the source lines of a wrong step that the observer noticed at trace position `at`.
 func (r *replay) showObserved(step observer.WrongStep, e observer.Evidence, at int) []Line {
 	s := r.servers[step.Server]
-	c := newCall(cmp.Or(e.Call, r.calls.Of(r.Record(at).ID)))
+	c := r.newCall(cmp.Or(e.Call, r.calls.Of(r.Record(at).ID)))
 	switch step.Rule.Row().Subject {
 	case observer.TermHandling:
 		if c.Returned > 0 {

@@ -27,13 +27,19 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 
 	stack := slices.Clone(stop.Lines)
 	panicking := r.At(stack[0].File, stack[0].Line)
-	if at := r.Last(stop.Server, r.Since(stop.Time), r.now, func(s *statement) bool { return s == panicking }); at >= 0 {
+	at := r.Last(stop.Server, r.Since(stop.Time), r.now, func(s *statement) bool { return s == panicking })
+	if at >= 0 {
 		stack[0].spot = activity.Spot{At: at, Part: r.PartOn(panicking, stack[0].Line), IsFinal: true}
 	}
 
+	// The panic may have interrupted a change. For example, Snapshot has cut the log, but hasn't yet stored the index at
+	// which the log now begins. The variables then describe a log that the server never meant to have.
+	isUnfinished := func(f *finding) bool {
+		return at >= 0 && r.Marks[f.at].Goroutine == r.Marks[at].Goroutine && r.StepEnd(f.at) >= at
+	}
 	damage := slices.DeleteFunc(r.findings, func(f *finding) bool {
 		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
-		return f.server != stop.Server || !damagesLog || r.isHarmless(f)
+		return f.server != stop.Server || !damagesLog || r.isHarmless(f) || isUnfinished(f)
 	})
 	if len(damage) > 0 && panicking != nil && panicking.Uses(nameOf(r.Named.Log)) {
 		f := slices.MinFunc(damage, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })

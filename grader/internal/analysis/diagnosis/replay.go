@@ -255,7 +255,7 @@ func (r *replay) handleRecord(s *server, rec *sim.Record) {
 		r.handleApply(s, rec)
 	case sim.RecSend, sim.RecReceive:
 		s.gotMessage = s.gotMessage || rec.Kind == sim.RecReceive
-		r.handleMessage(s, newCall(r.calls.Watch(rec, r.now)))
+		r.handleMessage(s, r.newCall(r.calls.Watch(rec, r.now)))
 	}
 }
 

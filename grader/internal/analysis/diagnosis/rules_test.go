@@ -492,6 +492,49 @@ func TestRulesAboutSavingBelieveTheDisk(t *testing.T) {
 	}
 }
 
+// Some programs mark a heartbeat with an entry that the follower is not meant to store.
+func TestAPlaceholderInAHeartbeatIsNoEntry(t *testing.T) {
+	for _, term := range []int64{-1, 0, 1} {
+		s := afterElection(func(s *script) {
+			s.agree()
+			heartbeat := appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1, LeaderCommit: 1, Entries: []entry{{Term: term}}}
+			for range 3 {
+				s.call(0, 1, heartbeat, nil, true)
+				s.call(0, 2, heartbeat, nil, true)
+				s.wait(100)
+			}
+		})
+		if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), nil); said != nil {
+			t.Errorf("with a placeholder of term %d: got %q, want no finding", term, said)
+		}
+	}
+}
+
+// Snapshot cuts the log, and then moves its base. In between, the log seems to have lost its last entries.
+func TestAChangeThatAPanicInterruptsIsNotJudged(t *testing.T) {
+	const readsLog = 4 // a line of the script's source
+	cutLog := func(s *script) { s.set(1, func(v *variables) { v.log = v.log[1:] }) }
+	panics := func(s *script) { s.Execute(1, "raft.go", readsLog) }
+
+	for want, steps := range map[*rule][]func(*script){
+		stopped:      {panics, cutLog}, // a trace lists the statements of a basic block before its writes
+		entryDropped: {cutLog, panics},
+	} {
+		s := afterElection(func(s *script) {
+			s.agree()
+			s.agree()
+			for _, step := range steps {
+				step(s)
+			}
+		})
+		stop := newCause(stopped, kindStop, s.now, 1)
+		stop.Lines = []Line{{File: "raft.go", Line: readsLog}}
+		if got := BadIndex(s.Trace(), scriptRoles(), nil, stop); got.Rule != want.name {
+			t.Errorf("got the rule %s (%v), want %s", got.Rule, got.What, want.name)
+		}
+	}
+}
+
 func TestARefusedSnapshotGetsNoHintToBackUp(t *testing.T) {
 	s := afterElection(func(s *script) {
 		s.agree()

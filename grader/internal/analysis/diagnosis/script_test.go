@@ -70,9 +70,13 @@ func entries(index int64, terms ...int64) (list []entry) {
 
 func snapshotOf(index int64) []byte { return wire.Digest{Index: uint64(index)}.Append(nil) }
 
-// newScript returns a script with three running servers. Its source code is a placeholder that never runs.
+// newScript returns a script with three running servers. Its source code runs only if a test calls Execute.
 func newScript() *script {
-	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte("package raft\nfunc Make() {}\nfunc Start() {}")}})
+	const source = `package raft
+		func Make() {}
+		func Start() {}
+		func Snapshot() { term = rf.log[index].Term }`
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(source)}})
 	s := &script{Recorder: exectrace.NewRecorder(code, 3, sim.Never, 1_000_000)}
 	for n := range 3 {
 		s.disk[n].vote = -1
