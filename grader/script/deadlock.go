@@ -61,9 +61,11 @@ func allLocksTakenRecently(dump string) bool {
 	return len(held) > 0
 }
 
-// deadlockFromDumps checks whether a deadlock caused the violation v. It compares each server's current goroutine dump
-// with its earlier dump in `before`. If a goroutine is stuck on a lock in both dumps, the result is a new violation
-// that names the deadlock. Otherwise the result is v.
+// deadlockFromDumps looks for a deadlock at the time of the violation v. It compares each server's current goroutine
+// dump with its earlier dump in `before`. If a goroutine is stuck on a lock in both dumps, the result is a new
+// violation that names the deadlock. Otherwise the result is v.
+//
+// The dumps don't show that the deadlock caused v, which may be about another server. So the message doesn't say that.
 func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *check.Violation {
 	servers := make([]int, 0, len(r.outcome.Dumps))
 	for n := range r.outcome.Dumps {
@@ -91,13 +93,13 @@ func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *c
 		deadlock.Server = n
 		deadlock.Stack = r.outcome.Dumps[n]
 		deadlock.Message = i18n.Sprintf(
-			"server %d is deadlocked: a goroutine waits for a lock that is never released. As a result, %v",
-			"服务器 %d 发生死锁：有 goroutine 在等待一把永远不会释放的锁。因此，%v", n, v.Message)
+			"server %d is deadlocked: a goroutine waits for a lock that is never released. Meanwhile, %v",
+			"服务器 %d 发生死锁：有 goroutine 在等待一把永远不会释放的锁。与此同时，%v", n, v.Message)
 		if r.checker.Unread(n) {
 			deadlock.Message = i18n.Sprintf(
 				"server %d is stuck while its service doesn't read applyCh: a goroutine waits for a lock. "+
-					"As a result, %v",
-				"服务器 %d 在服务不读取 applyCh 期间卡住了：有 goroutine 在等待锁。因此，%v", n, v.Message)
+					"Meanwhile, %v",
+				"服务器 %d 在服务不读取 applyCh 期间卡住了：有 goroutine 在等待锁。与此同时，%v", n, v.Message)
 		}
 		return &deadlock
 	}

@@ -605,7 +605,7 @@ func (r *runner) emitLine(line string) {
 const stuckAfter = 500 * sim.Millisecond
 
 // violate reports a violation that the test found, and returns the error that the calling method must return. If a
-// deadlock explains a liveness violation, it reports the deadlock instead.
+// server is deadlocked at a liveness violation, it reports the deadlock instead.
 func (r *runner) violate(v *check.Violation) error {
 	v.Time = r.cluster.Now()
 	isLiveness := check.KindOf(v.Property) == check.Liveness
@@ -626,7 +626,7 @@ func (r *runner) report(v *check.Violation) error {
 	return errEnded
 }
 
-// findDeadlock returns the violation for a deadlock that explains v, or v if there is no deadlock. It advances the
+// findDeadlock returns the violation for a deadlock that accompanies v, or v if there is no deadlock. It advances the
 // simulation by about stuckAfter.
 func (r *runner) findDeadlock(v *check.Violation) *check.Violation {
 	// Goroutines that still wait for a lock after a while are stuck.
