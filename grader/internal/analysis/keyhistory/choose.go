@@ -149,13 +149,22 @@ func (b *builder) describeChanges() {
 
 func (b *builder) describeChange(r *row) {
 	c := r.change
-	r.what = b.formatDelta(c.delta)
+	r.who, r.what = b.authorOf(r), b.formatDelta(c.delta)
 	if r.code == nil {
 		r.code = b.findWrites(c)
 	}
 	if b.staysAlone(r) {
 		r.what = r.what.Add(i18n.Sprintf(" (only on server %d)", "（仅在服务器 %d 上）", r.node))
 	}
+}
+
+// authorOf names the group behind a row's change if most of its servers make that change, and otherwise the first server
+// that does. A leader's own variables change on no other server, and an entry may not have reached the others yet.
+func (r *run) authorOf(changed *row) i18n.Text {
+	if 2*len(changed.change.servers) > r.groupSize() {
+		return r.nameOf(changed.node)
+	}
+	return r.serverName(changed.node)
 }
 
 // configNumber returns the variable for the configuration's number if the change includes it, or nil.
