@@ -140,7 +140,32 @@ func (r *reader) ranInBranch(seg *segment, row row) bool {
 // provesBranch reports whether the statement at a position is one that the compiler can't compute before its condition.
 func (r *reader) provesBranch(at int) bool {
 	s := r.Statement(at)
-	return s.LeavesTrace() || (is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock)
+	return (s.LeavesTrace() || (is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock)) && !r.mayBeSkipped(at)
+}
+
+// mayBeSkipped reports whether the trace may list the statement at a position although its branch wasn't taken. Where
+// two branches join, the compiler can attribute an instruction to a line of either one. A branch that did run ends its
+// basic block before the join. So a statement proves nothing if its block also has code from below its if statement,
+// or from a caller into which its function was inlined.
+func (r *reader) mayBeSkipped(at int) bool {
+	s := r.Statement(at)
+	if s.Parent == nil || !is[*ast.IfStmt](s.Parent) {
+		return false
+	}
+
+	isPastJoin := func(other *exectrace.Statement) bool {
+		if other.Function == s.Function {
+			return other.Node.Pos() >= s.Parent.Node.End()
+		}
+		return slices.ContainsFunc(r.Statements, func(call *exectrace.Statement) bool {
+			return call.Function == other.Function && call.Call(s.Function.Name.Name) != nil
+		})
+	}
+	last := at
+	for last+1 < len(r.Marks) && r.Marks[last+1].InBlock {
+		last++
+	}
+	return r.FindInBlock(last, isPastJoin) >= 0
 }
 
 // outcome returns "true" or "false" if s is an if statement whose condition provably had that value each time in seg.

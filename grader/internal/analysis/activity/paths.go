@@ -35,6 +35,8 @@ type Query struct {
 
 	// AboutSaving makes Quote treat the calls that save the state as the most relevant lines, next to the spots.
 	AboutSaving bool
+	// AboutLocks makes Quote include the calls of Lock and Unlock, which it otherwise leaves out.
+	AboutLocks bool
 	// InService tells Flood that the trace has the code of a service and its clients, but not that of Raft.
 	InService bool
 	// OnQuote, if not nil, receives the first line of each statement that Quote returns, and its trace position.

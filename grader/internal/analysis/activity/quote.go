@@ -75,7 +75,8 @@ const unrelated = 1 << 30
 func (r *reader) newExcerpt(spot Spot, final int) *excerpt {
 	e := &excerpt{reader: r, spot: spot, seg: r.segmentAround(spot, final)}
 	for _, row := range r.shownRows(e.seg, hidden) {
-		if r.importanceAt(row.statement, row.at) == hidden && !r.ranInBranch(e.seg, row) {
+		isRelevantLock := r.AboutLocks && usesLock(row.statement)
+		if r.importanceAt(row.statement, row.at) == hidden && !r.ranInBranch(e.seg, row) && !isRelevantLock {
 			continue
 		}
 		// Skip the lines in which an event loop serves the grader's calls of GetState. Keep those of GetState itself,

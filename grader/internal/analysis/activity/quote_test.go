@@ -52,6 +52,11 @@ func (rf *Raft) expire() {
 }
 func (l *Log) After(i int) bool {
 	return l.last > i
+}
+func (rf *Raft) count() {
+	rf.mu.Lock()
+	defer rf.mu.Lock()
+	rf.votes++
 }`
 
 func TestQuoteKeepsTheWholePath(t *testing.T) {
@@ -67,6 +72,8 @@ func TestQuoteKeepsTheWholePath(t *testing.T) {
 		{"a problem about saving", []int{3, 11, 12, 15, 4, 7}, 7, Query{AboutSaving: true},
 			lines{[]int{3, 11, 12, 4, 7}, []int{15}}},
 		{"a deferred call", []int{28, 29, 30, 15}, 30, Query{}, lines{[]int{29, 30}, []int{15}}},
+		{"a deferred Lock", []int{46, 47, 48}, 48, Query{}, lines{Main: []int{47, 48}}},
+		{"a problem about locks", []int{28, 29, 30}, 30, Query{AboutLocks: true}, lines{Main: []int{28, 29, 30}}},
 		{"an inlined helper decides", []int{4, 7}, 4, Query{}, lines{Main: []int{4, 18, 7}}},
 		{"a library's method has a helper's name", []int{38, 39}, 38, Query{}, lines{Main: []int{38, 39}}},
 		{"a range loop's head is above its body", []int{34, 33}, 34, Query{}, lines{Main: []int{33, 34}}},

@@ -119,7 +119,7 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 	switch {
 	case IsBoilerplate(s):
 		return hidden
-	case s.Tests, s.HasCases(), s.IsCase():
+	case s.Tests, s.HasCases(), s.IsCase(), defersLock(s):
 		return major
 	case writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
 		return major
@@ -167,15 +167,25 @@ func findResults(code *exectrace.Code) map[*exectrace.Statement]bool {
 	return results
 }
 
-// IsBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed, or belongs to
-// the handout's Persister.
+// IsBoilerplate reports whether a statement only locks in the usual way, prints, or checks whether the server was killed,
+// or belongs to the handout's Persister.
 func IsBoilerplate(s *exectrace.Statement) bool {
 	const namesInCall = 2 // the identifiers in rf.killed()
 	onlyKilled := s.Call("killed") != nil && len(slices.DeleteFunc(slices.Clone(s.Names), isBoolean)) <= namesInCall
 	receiver := s.Function.Recv
 	inPersister := receiver != nil && types.ExprString(receiver.List[0].Type) == "*Persister"
 	return onlyKilled || inPersister || s.Function.Name.Name == "killed" || s.InPrinter() ||
-		s.Call("Lock", "Unlock", "RLock", "RUnlock", "lock", "unlock") != nil
+		(usesLock(s) && !defersLock(s))
+}
+
+func usesLock(s *exectrace.Statement) bool {
+	return s.Call("Lock", "Unlock", "RLock", "RUnlock", "lock", "unlock") != nil
+}
+
+// defersLock reports whether s takes a lock when its function returns. A reader who doesn't see such a line assumes the
+// usual Unlock.
+func defersLock(s *exectrace.Statement) bool {
+	return is[*ast.DeferStmt](s) && s.Call("Lock", "RLock", "lock") != nil
 }
 
 // InGetter reports whether s is in a function that only returns a value, possibly after a Lock and a deferred Unlock.

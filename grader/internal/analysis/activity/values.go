@@ -19,12 +19,13 @@ import (
 func (r *reader) formatValues(seg *segment, reads []read) string {
 	var texts []string
 	for _, read := range reads {
+		from := r.earliestRead(seg, read.at)
 		read.statement.Inspect(func(n ast.Node) {
 			e, ok := n.(*ast.SelectorExpr)
 			if !ok {
 				return
 			}
-			for _, text := range []string{r.formatServerField(e, read.at), r.formatRequestField(seg, e, read.at)} {
+			for _, text := range []string{r.formatServerField(e, from, read.at), r.formatRequestField(seg, e, read.at)} {
 				if text != "" && !slices.Contains(texts, text) {
 					texts = append(texts, text)
 				}
@@ -32,6 +33,30 @@ func (r *reader) formatValues(seg *segment, reads []read) string {
 		})
 	}
 	return strings.Join(texts, " ")
+}
+
+// earliestRead returns the earliest position at which the statement at `at` may have read its operands. The trace can
+// list a statement long after that, when other code has changed them.
+func (r *reader) earliestRead(seg *segment, at int) int {
+	s := r.Statement(at)
+	isFirstInFunction := true
+	for _, earlier := range seg.positions {
+		other := r.Statement(earlier)
+		if earlier >= at || other.Function != s.Function {
+			continue
+		}
+		// An assignment can have several basic blocks, and a statement without code of its own is listed with a later one.
+		if (other == s && writesField(s)) || r.leadsTo(s, other) {
+			return earlier
+		}
+		isFirstInFunction = false
+	}
+
+	// A statement such as "if rf.send(rf.term) {" is listed again when the goroutine has waited in it.
+	if isFirstInFunction && seg.waitedAt != nil && (mayWait(r.Code, s) || callsAny(s, r.waiters())) {
+		return r.lastBoot(at)
+	}
+	return at
 }
 
 // annotate returns all that is known about a quoted row: the outcome of its condition, and its values.
@@ -92,8 +117,8 @@ func firstName(fields *ast.FieldList) string {
 }
 
 // formatServerField returns a text such as "rf.term=1" or "rf.term: 1→2" if e is a field of the server with a known
-// value. Otherwise it returns "".
-func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
+// value. Otherwise it returns "". The statement at `at` has read the field at some point from the position `from` on.
+func (r *reader) formatServerField(e *ast.SelectorExpr, from, at int) string {
 	s := r.Statement(at)
 	name := types.ExprString(e)
 	receiver := s.Function.Recv
@@ -108,7 +133,8 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 
 	v := r.Variables[i]
 	before, after, certain := r.valuesAround(v, at)
-	if !certain {
+	mayBeLater := from < at && s.Sets(v) == nil && r.Version(r.Node, v, from).At != before.At
+	if !certain || mayBeLater {
 		return ""
 	}
 

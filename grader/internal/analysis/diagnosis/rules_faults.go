@@ -37,6 +37,7 @@ var (
 		title: title{en: "A lower-case field isn't sent or saved", zh: "小写字母开头的字段没有被发送或保存"},
 	}
 
+	lockRules  = []*rule{deadlock, lockKept, lockedTwice}
 	faultRules = []*rule{stopped, deadlock, lockKept, lockedTwice, unexported}
 )
 

@@ -182,6 +182,7 @@ func (r *Recorder) Write(node int, values map[Variable][]int64) {
 	s := &tracedServer{r: r, node: node, goroutine: 1}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		s.declare(name)
+		r.trace.kinds[name] = reflect.Int
 		s.markWrite(&cell{name: name, value: values[name]})
 	}
 	s.mark(Idle, 0)
@@ -195,6 +196,15 @@ func (r *Recorder) Execute(node int, file string, lines ...int) {
 		s.mark(Ran, r.trace.At(file, line).number)
 	}
 	r.flush()
+}
+
+// ExecuteBlock is like Execute, but puts all statements into one basic block.
+func (r *Recorder) ExecuteBlock(node int, file string, lines ...int) {
+	first := len(r.trace.Marks)
+	r.Execute(node, file, lines...)
+	for at := first + 1; at < len(r.trace.Marks); at++ {
+		r.trace.Marks[at].InBlock = true
+	}
 }
 
 func (r *Recorder) spend(cost int) {

@@ -181,5 +181,18 @@ func (s *scope) describeOperands(at int, c *call) (parts []i18n.Text) {
 			parts = append(parts, part)
 		}
 	}
-	return append(parts, s.formatValues(s.valuesFor(st, s.wholeStateAt(s.nodeAt(at), s.BlockEnd(at)), c))...)
+	return append(parts, s.formatValues(s.valuesReadAt(at, c))...)
+}
+
+// valuesReadAt is like valuesFor, for the statement at a position. The state is known only before and after its basic
+// block. A value that changes in between is left out, because the statement may have read either one.
+func (s *scope) valuesReadAt(at int, c *call) map[string]*exectrace.Value {
+	st, node := s.Statement(at), s.nodeAt(at)
+	before := s.valuesFor(st, s.wholeStateAt(node, at), c)
+	values := s.valuesFor(st, s.wholeStateAt(node, s.BlockEnd(at)), c)
+	maps.DeleteFunc(values, func(path string, after *exectrace.Value) bool {
+		old, existed := before[path]
+		return !existed || !equal(old, after)
+	})
+	return values
 }
