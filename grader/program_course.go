@@ -5,6 +5,7 @@ package grader
 // are its names in the course: "election" is "2A" in 2020 and "3A" in 2024.
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,7 +42,31 @@ func (p *Program) courseTests() map[*script.Test]bool {
 	if len(byEdition) > 0 && 2*len(byFiles) > len(byEdition) {
 		return byFiles
 	}
+	if present := p.withoutMissingTests(byEdition); 2*len(present) > len(byEdition) {
+		return present
+	}
 	return byEdition
+}
+
+// withoutMissingTests returns the tests whose counterparts are in the checkout. It serves the labs about services, whose
+// files can only rule a test out, because MIT has reused names such as TestBasic4A for other tests.
+func (p *Program) withoutMissingTests(tests map[*script.Test]bool) map[*script.Test]bool {
+	if len(p.edition.Tests) == 0 {
+		return tests // a year that was chosen counts the same tests for the whole class
+	}
+
+	inFiles := make(map[string]bool)
+	for _, name := range slices.Concat(p.edition.TestsByFile...) {
+		inFiles[withoutLabNumber(name)] = true
+	}
+	isInFiles := func(name string) bool { return inFiles[withoutLabNumber(name)] }
+
+	present := maps.Clone(tests)
+	maps.DeleteFunc(present, func(t *script.Test, _ bool) bool {
+		names := t.CourseNames()
+		return names != nil && !slices.ContainsFunc(names, isInFiles)
+	})
+	return present
 }
 
 // mitName returns the name under which "go test" runs the counterpart of t in the student's course, or "" if the lab

@@ -108,6 +108,30 @@ func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
 	}
 }
 
+// A checkout of another course, or from early in a semester, may lack a test that its year usually has.
+func TestAServiceTestThatTheCheckoutLacksIsNoCourseTest(t *testing.T) {
+	for _, list := range readMITLists(t) {
+		if list.lab == "raft" || list.unsupported != "" {
+			continue
+		}
+		lab := mustOpen(t, list.lab)
+		usual := len(courseTestsOf(lab, submission.Edition{Name: list.edition}))
+		for _, c := range []struct {
+			inFiles []string
+			want    int
+		}{
+			{list.names, usual},
+			{list.names[1:], usual - 1},
+			{[]string{"TestMine"}, usual},
+		} {
+			edition := submission.Edition{Name: list.edition, Tests: c.inFiles, TestsByFile: [][]string{c.inFiles}}
+			if got := courseTestsOf(lab, edition); len(got) != c.want {
+				t.Errorf("%s in %s with %v: got %d tests, want %d", list.lab, list.edition, c.inFiles, len(got), c.want)
+			}
+		}
+	}
+}
+
 // Each entry in a lab's course.json must name an existing part or test. The manual must list exactly the tests that
 // correspond to one of MIT's tests in some year.
 func TestCourseTablesFitTheLabs(t *testing.T) {
