@@ -3,6 +3,11 @@ package grader
 import (
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 func TestPanicInAnalysisEndsTests(t *testing.T) {
@@ -22,5 +27,28 @@ func TestPanicInAnalysisLeavesUsersANote(t *testing.T) {
 	f.analyze(func() { panic("a bug") })
 	if len(f.Evidence) != 1 || !strings.Contains(f.Evidence[0].En, "(a bug). The verdict is not affected.") {
 		t.Errorf("got %v", f.Evidence)
+	}
+}
+
+func TestAFailureOfAShardedServiceNamesTheGroup(t *testing.T) {
+	for _, c := range []struct {
+		edition           string
+		groupSize, server int
+		want              string
+	}{
+		{"6.5840-2024", 3, 8, "in group 101, it failed"},
+		{"6.5840-2025", 3, 8, "in group 2, it failed"},
+		{"6.5840-2025", 3, 2, "in the controller's group, it failed"},
+		{"6.5840-2025", 3, 9, "it failed"}, // a client
+		{"6.5840-2025", 3, -1, "it failed"},
+		{"6.5840-2025", 0, 8, "it failed"},
+	} {
+		test := new(script.Test)
+		test.Servers, test.Config.GroupSize = 9, c.groupSize
+		p := &Program{edition: submission.Edition{Name: c.edition}}
+		v := &check.Violation{Property: check.NoPanic, Server: c.server, Message: i18n.Verbatim("it failed")}
+		if got := p.withGroup(test, v).En; got != c.want {
+			t.Errorf("%+v: got %q", c, got)
+		}
 	}
 }

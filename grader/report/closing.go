@@ -97,7 +97,8 @@ func (r *Report) closingRows(c closing) (rows []closingRow) {
 			"It differs from go test for %s, which may have caused a failure. See above.",
 			"它对 %s 的处理与 go test 不同，失败可能由此造成。见上文。", strings.Join(c.withheld, r.msg.comma))))
 	} else if c.note != "" {
-		add(i18n.New("Note:", "注意："), r.style.bold, func(room int) []string { return r.wrapShort(c.note, room) })
+		note := func(room int) []string { return r.wrapShort(c.note, room, maxNoteLines) }
+		add(i18n.New("Note:", "注意："), r.style.bold, note)
 	}
 	addCommand(i18n.New("Run it:", "重现："), c.command)
 	addCommand(i18n.New("Next:", "下一步："), c.next)
@@ -109,18 +110,25 @@ func (r *Report) closingRows(c closing) (rows []closingRow) {
 	return rows
 }
 
-// wrapShort is like wrap, but cuts s to two lines. The explanation above the closing block has the whole text.
-func (r *Report) wrapShort(s string, room int) []string {
+// The numbers of lines for the texts of a closing block. A title may end with the remedy, as in "Make has not returned
+// after 1 s. It must return quickly, so run long work in a goroutine". Its limit is for a program's panic message.
+const (
+	maxTitleLines = 4
+	maxNoteLines  = 2
+)
+
+// wrapShort is like wrap, but cuts s to n lines. The explanation above the closing block has the whole text.
+func (r *Report) wrapShort(s string, room, n int) []string {
 	lines := r.wrap(s, room)
-	if len(lines) <= 2 {
+	if len(lines) <= n {
 		return lines
 	}
-	return []string{lines[0], truncate(lines[1]+"…", room)}
+	return append(lines[:n-1], truncate(lines[n-1]+"…", room))
 }
 
 // formatClosingProblem returns a title, followed by its place and its effect. These stay in one line if they can.
 func (r *Report) formatClosingProblem(c closing, room int) []string {
-	lines := r.wrapShort(strings.TrimRight(c.title, ".。"), room)
+	lines := r.wrapShort(strings.TrimRight(c.title, ".。"), room, maxTitleLines)
 	if facts := slices.DeleteFunc([]string{c.place, c.effect}, func(s string) bool { return s == "" }); len(facts) > 0 {
 		text := fmt.Sprintf(r.msg.inParentheses, strings.Join(facts, r.localize(i18n.New("; ", "；"))))
 		if last := &lines[len(lines)-1]; r.width(*last+text) <= room {

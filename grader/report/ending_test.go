@@ -82,6 +82,11 @@ func TestClosingBlock(t *testing.T) {
 			first(res).Message = i18n.New(strings.Repeat("long\n", 500), strings.Repeat("很长", 500))
 			first(res).Code = "raft/a.go:3"
 		}, `^Fix first: long .*… \(raft/a.go:3; fails part0/test0\) ` + runIt},
+		{"title with a remedy", []int{0, 0}, func(res *grader.Result) {
+			first(res).Message = i18n.Verbatim(`in group 101, server 8 misused the lab's framework: there is no RPC method ` +
+				`"ShardKV.pull", only ShardKV.Get, ShardKV.PutAppend. A handler is an exported method with two parameters, ` +
+				`the second a pointer, and no results`)
+		}, `^Fix first: in group 101, .* and no results \(fails part0/test0\) ` + runIt},
 		{"withheld from another run", []int{7, 8}, func(res *grader.Result) {
 			res.Parts[0].Tests[1].Failure.Withheld = []grader.Withheld{{Name: "big.json", Message: i18n.Verbatim("no")}}
 		}, `Sandbox: It differs from go test for big.json.* ` + runIt},
