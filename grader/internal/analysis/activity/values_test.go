@@ -39,7 +39,8 @@ func (rf *Raft) reset() {
 // quotedValues returns the values of each line in the path through the last statement. `play` makes the trace of a
 // server that begins in term 1.
 func quotedValues(play func(*exectrace.Recorder)) map[int]string {
-	recorder := exectrace.NewRecorder(exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(follower)}}), 1, sim.Never, 1000)
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(follower)}})
+	recorder := exectrace.NewRecorder(code, 1, sim.Never, 1000)
 	recorder.Watch(&sim.Record{Kind: sim.RecBoot})
 	setTerm(recorder, 1)
 	play(recorder)
