@@ -26,7 +26,7 @@ type Start struct {
 
 	Returned bool
 	Index    int64  // the first result
-	indexAt  uint64 // the distance of that result from the top of the stack
+	depth    uint64 // the size of the goroutine's stack when Start begins
 }
 
 // A Delivery is a message that a service receives from applyCh.
@@ -55,6 +55,12 @@ type Send struct {
 const (
 	channelElem = 40 // in a channel: the type of its elements
 	stackTop    = 8  // in a goroutine: the upper end of its stack, which follows the lower end
+)
+
+// Byte offsets from the stack pointer at the beginning of Start. The results follow the arguments.
+const (
+	startCommand = 2 * wordSize
+	startIndex   = 4 * wordSize
 )
 
 // A logWatcher fills the Log for one server until it crashes. Its maps by goroutine use the goroutine's address.
@@ -98,7 +104,7 @@ func (s *tracedServer) watchCall(m memory, number int, g uint32, sp uint64) {
 	arg := func(i uint64) uint64 { return m.word(sp + wordSize*(i+1)) }
 	switch number {
 	case instrument.ProbeStart:
-		s.beginStart(m, g, sp+2*wordSize)
+		s.beginStart(m, g, sp)
 	case instrument.ProbeSend:
 		s.beginSend(m, g, arg(0))
 	case instrument.ProbeReceive:
@@ -132,9 +138,8 @@ func (s *tracedServer) markUpdate(update func(*Trace)) {
 	s.r.updates = append(s.r.updates, update)
 }
 
-func (s *tracedServer) beginStart(m memory, g uint32, command uint64) {
-	start := &Start{Command: s.readCommand(m, command)}
-	start.indexAt = m.word(uint64(g)+stackTop) - (command + 2*wordSize) // the results follow the arguments
+func (s *tracedServer) beginStart(m memory, g uint32, sp uint64) {
+	start := &Start{Command: s.readCommand(m, sp+startCommand), depth: m.word(uint64(g)+stackTop) - sp}
 	s.log.starts[g] = start
 	s.afterStatement(g, func(log *Log, at int) {
 		start.At = at
@@ -214,11 +219,14 @@ func (w *logWatcher) messageFields(m memory, channel uint64) map[string]goField 
 }
 
 // resume is called before each basic block of the goroutine g. It records what g has just got from Start or from applyCh.
-func (s *tracedServer) resume(m memory, g uint32) {
+func (s *tracedServer) resume(m memory, g uint32, sp uint64) {
 	w := &s.log
 	w.inUse[g] = true
 	if start := w.starts[g]; start != nil && !start.Returned {
-		start.Returned, start.Index = true, int64(m.word(m.word(uint64(g)+stackTop)-start.indexAt))
+		// Start can call code with probes, such as a Persister or a command's String method, long before it returns.
+		if entry := m.word(uint64(g)+stackTop) - start.depth; sp >= entry {
+			start.Returned, start.Index = true, int64(m.word(entry+startIndex))
+		}
 	}
 
 	for _, r := range w.receives[g] {

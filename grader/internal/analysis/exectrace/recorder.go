@@ -347,7 +347,7 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 		s.findCells(m, uint64(sp)+wordSize)
 	case isBlock:
 		if r.Log {
-			s.resume(m, goroutine)
+			s.resume(m, goroutine, uint64(sp))
 			s.watchTakeover(m, block, goroutine, uint64(sp))
 		}
 		s.markBlock(block)
