@@ -105,7 +105,7 @@ func (r *Report) quote(indent string, lines []opening.Line) {
 		heading := lines[max(0, slices.IndexFunc(lines[:end], func(l opening.Line) bool { return l.IsPlace }))]
 		// A terminal can't open a place with a line break, so it is never wrapped.
 		where := r.localize(heading.Where())
-		r.printf("%s%s%s\n", indent, r.style.accent(where), r.formatCuts(lines[:end], r.opts.Width-width(indent+where)))
+		r.printf("%s%s%s\n", indent, r.style.accent(where), r.formatCuts(lines[:end], r.opts.Width-r.width(indent+where)))
 		r.writeWithGutter(indent, lines[:end], column)
 		lines = lines[end:]
 	}

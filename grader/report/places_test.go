@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // folderAt is a localFolder at the path dir.
@@ -51,5 +53,16 @@ func TestWrappingLeavesRoomForPathsAndKeepsThemWhole(t *testing.T) {
 				t.Errorf("too wide: %s", line)
 			}
 		}
+	}
+}
+
+func TestTheMarkOfACutLeavesRoomForThePath(t *testing.T) {
+	line := opening.Line{File: "raft.go", Line: 4, Function: "commit", Text: "n++", AlsoRan: strings.Fields(strings.Repeat("persist ", 9))}
+	var b strings.Builder
+	New(&b, Options{Code: folderAt{fstest.MapFS{"raft.go": {}}, "a-long-folder"}}).quote("  ", []opening.Line{line})
+
+	heading, _, _ := strings.Cut(b.String(), "\n")
+	if want := "  a-long-folder/raft.go:4, in commit (also ran: persist, persist, persist, +6)"; heading != want {
+		t.Errorf("got %q, want %q", heading, want)
 	}
 }
