@@ -384,7 +384,9 @@ func TestLargeArchiveInADownload(t *testing.T) {
 	}
 
 	_, alone := ReadSubmission(name)
-	_, inClass := intake.ReadFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
+	var downloads intake.DownloadReader
+	defer downloads.Close()
+	_, inClass := downloads.ReadFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
 	type rejection struct {
 		Verdict Verdict
 		Reason  string

@@ -31,9 +31,11 @@ func describeSubmissions(t *testing.T, args ...string) string {
 		t.Fatal(err)
 	}
 
+	var downloads intake.DownloadReader
+	defer downloads.Close()
 	var lines []string
 	for _, s := range class.Students {
-		f, err := s.read(t.Context())
+		f, err := s.read(t.Context(), &downloads)
 		var rejection *Rejection
 		switch {
 		case errors.As(err, &rejection):

@@ -68,7 +68,7 @@ func nothingSubmitted() *Rejection {
 }
 
 // read returns the student's submitted files.
-func (s *Student) read(ctx context.Context) (*Files, error) {
+func (s *Student) read(ctx context.Context, downloads *intake.DownloadReader) (*Files, error) {
 	switch _, err := os.Stat(s.Path); {
 	case s.Path == "":
 		return nil, nothingSubmitted()
@@ -77,7 +77,7 @@ func (s *Student) read(ctx context.Context) (*Files, error) {
 	case s.Commit != "":
 		return ReadCommit(ctx, s.Path, s.Commit, s.Folder)
 	case len(s.Files) > 0:
-		return intake.ReadFiles(s.Path, s.Files)
+		return downloads.ReadFiles(s.Path, s.Files)
 	}
 	return ReadSubmission(s.Path)
 }

@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -168,6 +169,7 @@ type batchRun struct {
 	entry        ledger.Entry          // the ledger entry that this batch adds
 	submissions  map[string]*Rejection // this batch's submissions by hash; nil for a readable submission
 	byKey        map[string]*grading   // the gradings that this shard must do, by record key
+	downloads    intake.DownloadReader // has a download open while the input is read
 
 	mu           sync.Mutex // guards the field `done`, and the calls of Options.Progress during grading
 	begin        time.Time  // when grading started, for Progress.Left

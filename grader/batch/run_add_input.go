@@ -38,6 +38,7 @@ func (b *batchRun) addInput(ctx context.Context) (announce func(), err error) {
 	for i := range in.Tables {
 		in.Tables[i].Source = knownPath(in.Tables[i].Source)
 	}
+	defer b.downloads.Close()
 	for i := range in.Attempts {
 		in.Attempts[i].Source = knownPath(in.Attempts[i].Source)
 		b.progress(Progress{Stage: "read", Done: i, Total: len(in.Attempts), Student: in.Attempts[i].ID})
@@ -148,7 +149,7 @@ func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx)
+	files, err := (&Student{Path: a.Path, Files: a.Files, Commit: a.Commit, Folder: a.Folder}).read(ctx, &b.downloads)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}

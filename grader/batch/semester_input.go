@@ -128,6 +128,7 @@ func checkSubmissions(in *ledger.Input) error {
 // readInputs reads and stores the code of all inputs, and appends them to l.inputs.
 func (l *labRun) readInputs(ctx context.Context, inputs []*ledger.Input) error {
 	b := l.batch
+	defer b.downloads.Close()
 	log := ledger.Log{{Input: l.semester.roster.input()}}
 	for _, in := range inputs {
 		for i := range in.Attempts {

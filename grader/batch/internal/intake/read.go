@@ -166,15 +166,34 @@ func cannotRead(name string, err error) error {
 	return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), Cause(err)))
 }
 
-// ReadFiles reads one student's files from a download, which is a folder or a zip with the submissions of a whole
-// class. name is the path of the download.
-func ReadFiles(name string, files []lms.File) (*Files, error) {
-	fsys, closer, err := openDownload(name)
-	if err != nil {
-		return nil, err
+// A DownloadReader reads students' files from downloads, which are folders or zips with the submissions of a whole
+// class. It keeps the last download open, because opening a zip reads the names of all students' files. The zero value
+// is ready to use, also after Close.
+type DownloadReader struct {
+	name   string
+	fsys   fs.FS
+	closer io.Closer // nil if no download is open
+}
+
+// ReadFiles reads one student's files. name is the path of the download.
+func (r *DownloadReader) ReadFiles(name string, files []lms.File) (*Files, error) {
+	if r.closer == nil || r.name != name {
+		r.Close()
+		fsys, closer, err := openDownload(name)
+		if err != nil {
+			return nil, err
+		}
+		*r = DownloadReader{name, fsys, closer}
 	}
-	defer closer.Close()
-	return collect(func(t *importer) error { return t.addUploads(fsys, files) })
+	return collect(func(t *importer) error { return t.addUploads(r.fsys, files) })
+}
+
+// Close closes the open download, if there is one.
+func (r *DownloadReader) Close() {
+	if r.closer != nil {
+		r.closer.Close() // nothing was written
+	}
+	*r = DownloadReader{}
 }
 
 // addUploads adds one student's files and folders from the download of a whole class.
