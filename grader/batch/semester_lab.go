@@ -287,6 +287,7 @@ func (l *labRun) lastSubmissions() (all []*grading) {
 // grade stores a result for each of the given submissions that has none yet.
 func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	b := l.batch
+	l.store.preload(needed)
 	var todo []*grading
 	for _, g := range needed {
 		switch rejection := b.submissions[g.submission]; {

@@ -11,9 +11,12 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
@@ -198,6 +201,19 @@ func (s *Store) Record(key string) *Record {
 		s.records.Store(key, r)
 	}
 	return r
+}
+
+// preload reads the results of gradings into the cache, on all cores. s must be locked.
+func (s *Store) preload(gradings []*grading) {
+	var g errgroup.Group
+	g.SetLimit(runtime.GOMAXPROCS(0))
+	for _, task := range gradings {
+		g.Go(func() error {
+			s.Record(task.key)
+			return nil
+		})
+	}
+	g.Wait()
 }
 
 // Put stores the output of one grading under a key. It writes records/KEY.json last, so if that file exists, the trace

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"bytes"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -207,7 +208,13 @@ func ParseRecord(b []byte) (*Record, error) {
 		return nil, fmt.Errorf("expected a record of at most %d bytes, found %d", maxRecord, len(b))
 	}
 	var r Record
-	if err := json.Unmarshal(grader.FromFormat1(b), &r); err != nil {
+	err := json.Unmarshal(withoutIndentation(b), &r)
+	if r.Format != RecordFormat || err != nil {
+		// FromFormat1 reads the whole text to find the format, so only old records should pay for it.
+		r = Record{}
+		err = json.Unmarshal(grader.FromFormat1(b), &r)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("expected the JSON of a record: %w", err)
 	}
 	r.upgrade()
@@ -221,4 +228,14 @@ func ParseRecord(b []byte) (*Record, error) {
 		return nil, fmt.Errorf("a record with the verdict %q must have a result if and only if it is graded", r.Verdict)
 	}
 	return &r, nil
+}
+
+// withoutIndentation returns a copy of JSON text without the spaces at the start of its lines. They are half of a record,
+// and package json scans them several times. The meaning stays the same, because a JSON string can't span lines.
+func withoutIndentation(text []byte) []byte {
+	out := make([]byte, 0, len(text)*2/3)
+	for line := range bytes.Lines(text) {
+		out = append(out, bytes.TrimLeft(line, " ")...)
+	}
+	return out
 }
