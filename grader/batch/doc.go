@@ -145,7 +145,8 @@
 //	semester_lock.go          pins the versions of grade, Go and the tests
 //	semester_lab.go           grades one lab, and rebuilds its results folder
 //	semester_history.go       keeps grades, confirmations and uploads in the course folder
-//	semester_copies.go        reuses the comparison of code while its inputs stay the same
+//	semester_stamps.go        skips the steps of Report whose files are up to date
+//	semester_steps.go         lists the inputs and outputs of those steps
 //
 // Other files:
 //

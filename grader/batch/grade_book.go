@@ -49,6 +49,7 @@ type GradeBook struct {
 	folder    *folder                   // nil in a grade book that was read from JSON
 	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
+	stamps    *stamps                   // nil unless Report is writing the files of a course's lab
 }
 
 // listFile adds a name to b.Files, unless it is already there.

@@ -105,13 +105,20 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.writeLateDays(b); err != nil {
 		return err
 	}
-	if err := s.updateCopies(b, b.folder.course, lab); err != nil {
+
+	b.stamps = s.readStamps(b.folder, v, formats)
+	compared, err := b.runStep(b.comparisonStep(lab), func() (stepResult, error) {
+		err := s.detectCopies(b, b.folder.course, lab)
+		return stepResult{Notes: b.copyNotes}, err
+	})
+	if err != nil {
 		return err
 	}
+	b.copyNotes = compared.Notes
 
 	current := make(map[string]bool)
 	for _, g := range b.Students {
-		if err := cmp.Or(s.writeFeedback(g, v, b), s.writeInterview(g, v, b)); err != nil {
+		if err := s.writeStudentFiles(b, g, v, formats); err != nil {
 			return err
 		}
 		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interviewPage} {
@@ -127,13 +134,31 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 			return err
 		}
 	}
-	return s.export(b, v, formats)
+	if err := s.writeClassFiles(b, v, formats); err != nil {
+		return err
+	}
+	return s.writeStamps(b.stamps)
+}
+
+// writeStudentFiles writes a student's feedback in all formats, and the page for the interview.
+func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []export.Format) error {
+	r, err := b.runStep(b.studentStep(g), func() (stepResult, error) {
+		kept := s.readTrace(g.Key)
+		err := cmp.Or(s.writeFeedback(g, kept, v, b), s.writeInterview(g, kept, v, b), s.exportStudent(b, g, v, formats))
+		return stepResult{ReplayPage: g.replayPage, ReplayTest: g.replayTest, InterviewPage: g.interviewPage}, err
+	})
+	g.replayPage, g.replayTest, g.interviewPage = r.ReplayPage, r.ReplayTest, r.InterviewPage
+	return err
 }
 
 // removeOutdated deletes the per-student files that this call of Report did not produce, such as the feedback of
 // removed students. The set `current` contains the paths to keep, in lowercase.
 func (s *Store) removeOutdated(current map[string]bool) error {
-	for _, pattern := range []string{"students/*/feedback.txt", "gradescope/*.json", "interviews/*.html"} {
+	feedback := "students/*/feedback.txt"
+	if s.inCourse {
+		feedback = "students/*" // a course owns its results, so the folder goes even if someone has deleted that file
+	}
+	for _, pattern := range []string{feedback, "gradescope/*.json", "interviews/*.html"} {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
 		for _, name := range names {
 			name = strings.TrimSuffix(name, "/feedback.txt")

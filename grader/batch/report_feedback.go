@@ -27,15 +27,15 @@ import (
 const feedbackHints = 1
 
 // writeFeedback writes a student's feedback.txt and, if a failing run can be shown, feedback.html. The text gives the
-// number of hidden tests, but not their names.
-func (s *Store) writeFeedback(g *Grade, v view, b *GradeBook) error {
+// number of hidden tests, but not their names. `kept` is nil if the grading has no stored trace.
+func (s *Store) writeFeedback(g *Grade, kept *storedTrace, v view, b *GradeBook) error {
 	dir := filepath.Join(s.dir, "students", g.ID)
 	if err := disk.Write(filepath.Join(dir, "feedback.txt"), g.feedbackText(v)); err != nil {
 		return err
 	}
 	b.listFile("students/*/feedback.txt")
 
-	there, err := s.writeReplayPage(filepath.Join(dir, "feedback.html"), g, v)
+	there, err := s.writeReplayPage(filepath.Join(dir, "feedback.html"), g, kept, v)
 	if there {
 		g.replayPage = path.Join("students", g.ID, "feedback.html")
 		b.listFile("students/*/feedback.html")
@@ -325,13 +325,12 @@ func everyTest(*grader.TestResult) bool { return true }
 // writeReplayPage writes the HTML replay of the first failing run, and reports whether it wrote the page. There is no
 // page if the trace was not kept or the test is hidden. There is also none while seeds are hidden, because a trace
 // reveals its seed.
-func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
+func (s *Store) writeReplayPage(file string, g *Grade, kept *storedTrace, v view) (bool, error) {
 	// Remove the previous page first, because its test may be hidden now.
 	if err := disk.Remove(file); err != nil {
 		return false, err
 	}
 
-	kept := s.readTrace(g.Key)
 	if kept == nil || kept.Trace == nil || !v.showSeeds {
 		return false, nil
 	}

@@ -5,6 +5,7 @@ package batch
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io"
 	"path/filepath"
@@ -123,44 +124,55 @@ var (
 		export.Annotations: "annotations.txt"}
 )
 
-// export writes the grade book in the given formats. It removes the files of all other formats, because they may be
-// out of date. To save memory, it drops the test results from b, so it must run after all other code that reads them.
-func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
-	title := b.Course
-	if title == "" {
-		title = b.Lab
+// title returns the heading of the reports.
+func (b *GradeBook) title() string { return cmp.Or(b.Course, b.Lab) }
+
+// exportStudent writes a grade in the given formats. It removes the files of all other formats, because they may be
+// out of date.
+func (s *Store) exportStudent(b *GradeBook, g *Grade, v view, formats []export.Format) error {
+	seen := g.sheet(b.title(), v)
+	// The Markdown feedback omits the parts that aren't due yet. The formats for Gradescope and GitHub Classroom
+	// keep these parts, because the student is working on them.
+	due := seen
+	if g.partsNotDue != nil {
+		due = g.onlyDueParts().sheet(b.title(), v)
 	}
+	seen.Student = g.displayName()
+	due.Student = g.displayName()
 
-	s.records.Clear()
-	var all []*export.Sheet
-	for _, g := range b.Students {
-		all = append(all, g.sheet(title, v.forInstructor()))
-		seen := g.sheet(title, v)
-		// The Markdown feedback omits the parts that aren't due yet. The formats for Gradescope and GitHub Classroom
-		// keep these parts, because the student is working on them.
-		due := seen
-		if g.partsNotDue != nil {
-			due = g.onlyDueParts().sheet(title, v)
-		}
-		seen.Student = g.displayName()
-		due.Student = g.displayName()
-		g.dropRecords()
-
-		for f, pattern := range studentFiles {
-			if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
-				switch f {
-				case export.Gradescope:
-					return export.WriteGradescope(w, seen)
-				case export.Classroom:
-					return export.WriteClassroom(w, seen)
-				}
-				return export.WriteMarkdown(w, due)
-			}); err != nil {
-				return err
+	for f, pattern := range studentFiles {
+		if err := s.writeOrRemove(b, pattern, g.ID, slices.Contains(formats, f), func(w *bytes.Buffer) error {
+			switch f {
+			case export.Gradescope:
+				return export.WriteGradescope(w, seen)
+			case export.Classroom:
+				return export.WriteClassroom(w, seen)
 			}
+			return export.WriteMarkdown(w, due)
+		}); err != nil {
+			return err
 		}
 	}
-	return s.exportClass(b, v, formats, title, all)
+	return nil
+}
+
+// writeClassFiles writes the files that cover all students. To save memory, it drops the test results from b, so it
+// must run after all other code that reads them.
+func (s *Store) writeClassFiles(b *GradeBook, v view, formats []export.Format) error {
+	s.records.Clear()
+	_, err := b.runStep(b.classStep(), func() (stepResult, error) {
+		var all []*export.Sheet
+		for _, g := range b.Students {
+			all = append(all, g.sheet(b.title(), v.forInstructor()))
+			g.dropRecords()
+		}
+		return stepResult{}, s.exportClass(b, v, formats, b.title(), all)
+	})
+
+	for _, g := range b.Students {
+		g.dropRecords() // the step may have been skipped
+	}
+	return err
 }
 
 // classReportSheets returns copies of the sheets for the class report, which shows names instead of IDs and omits the
@@ -205,7 +217,7 @@ func (g *Grade) isOnTrack() bool {
 	return g.partsNotDue != nil && g.Verdict == Graded && points >= maxPoints/2
 }
 
-// exportClass writes the files that cover all students.
+// exportClass writes the class report, and the sheets of all students in the given formats.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.classReportSheets(all)
 	class := export.ClassOf(title, sheets)

@@ -101,10 +101,11 @@ func interviewScope(lab *grader.Lab, onReference bool) i18n.Text {
 }
 
 // writeInterview writes the page with the questions and the run for the examiner.
-func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
-	kept := s.readTrace(g.Key)
+func (s *Store) writeInterview(g *Grade, kept *storedTrace, v view, b *GradeBook) error {
+	name := path.Join("interviews", g.ID+".html")
+	file := filepath.Join(s.dir, filepath.FromSlash(name))
 	if kept == nil || kept.Interview == nil || g.Verdict != Graded {
-		return nil
+		return disk.Remove(file)
 	}
 
 	interview := kept.Interview
@@ -123,7 +124,7 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 		return err
 	}
 
-	g.interviewPage = path.Join("interviews", g.ID+".html")
+	g.interviewPage = name
 	b.listFile("interviews/*.html")
-	return disk.Write(filepath.Join(s.dir, filepath.FromSlash(g.interviewPage)), page.Bytes())
+	return disk.Write(file, page.Bytes())
 }

@@ -269,7 +269,7 @@ func isSameFile(a, b string) bool {
 // removeDerivedFiles deletes everything that a batch wrote into a lab's results folder, except for the gradings.
 func removeDerivedFiles(dir string) error {
 	others := []string{"facts", "students", "gradescope", "interviews", "batch.json", "highest.json", "grades.json",
-		"grades.previous.json", comparisonFile}
+		"grades.previous.json", stampsFile}
 	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
 		if name := e.Name(); isReport(name) || isUpload(name) || slices.Contains(others, name) {

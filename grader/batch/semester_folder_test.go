@@ -1,10 +1,13 @@
 package batch
 
-// This file edits course folders at random. After each edit, the grades must equal those of a new clone with an empty
-// results folder, and those of a simple reference model. The fake grader markExecutor stands in for the compiler.
+// This file edits course folders and damages their results at random. After each edit, the grades and the reports must
+// equal those of a new clone with an empty results folder, and the grades those of a simple reference model. The fake
+// grader markExecutor stands in for the compiler.
 
 import (
+	"bytes"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
@@ -18,7 +21,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/semester"
 )
 
@@ -54,6 +61,12 @@ type modelCourse struct {
 	enrolled [classSize]bool
 	freeDays int
 	labs     []*modelLab // by deadline
+
+	// The remaining fields change the reports, but no grade.
+	names          [classSize]string
+	afterDeadlines bool
+	fewerFormats   bool
+	regrade        Regrade
 }
 
 type modelLab struct {
@@ -63,6 +76,8 @@ type modelLab struct {
 	team      [classSize]int
 	extension [classSize]int // in days
 	downloads []*modelDownload
+	canvas    bool   // whether the uploads are named as in a download from Canvas
+	settings  string // further lines of the course file, which change no grade
 }
 
 type modelDownload struct {
@@ -80,6 +95,7 @@ func newModelCourse(r *rand.Rand) *modelCourse {
 	// The order of the names differs from that of the deadlines.
 	for i, name := range []string{"raft", "kv", "lab10"} {
 		lab := &modelLab{name: name, month: time.October + time.Month(i), team: [classSize]int{0, 1, 2, 3, 4}}
+		lab.canvas = i == 0
 		lab.addDownload(r)
 		c.labs = append(c.labs, lab)
 	}
@@ -128,14 +144,56 @@ func (c *modelCourse) edit(r *rand.Rand) string {
 	return fmt.Sprintf("grant %d free days", c.freeDays)
 }
 
+// editReports makes a random change that affects no grade, and describes it.
+func (c *modelCourse) editReports(r *rand.Rand) string {
+	switch r.IntN(8) {
+	case 0:
+		c.afterDeadlines = !c.afterDeadlines
+		return "change the date"
+	case 1:
+		c.fewerFormats = !c.fewerFormats
+		return "change the formats"
+	case 2:
+		s := r.IntN(classSize)
+		c.names[s] = fmt.Sprintf("Ada %c", 'A'+rune(s)+5*r.Int32N(2))
+		return fmt.Sprintf("rename s%d", s)
+	case 3:
+		return "keep the settings"
+	}
+
+	lab := c.labs[r.IntN(len(c.labs))]
+	lab.settings = ""
+	for _, line := range []string{
+		"title = 'Raft'", "feedback.lang = 'zh'", "feedback.hints = 2", "feedback.hidden = ['b/two']",
+		"feedback.hide_seeds = true", "feedback.hide_lines = true", "safety.part_cap = 50",
+	} {
+		if r.IntN(4) == 0 {
+			lab.settings += line + "\n"
+		}
+	}
+	return fmt.Sprintf("set %q in %s", lab.settings, lab.name)
+}
+
+// adjust sets the options of a run.
+func (c *modelCourse) adjust(o *Options, r *semester.Request) {
+	o.Executor, o.Regrade = tracingExecutor{}, c.regrade
+	r.Formats = []export.Format{export.JUnit, export.Markdown}
+	if !c.fewerFormats {
+		r.Formats = append(r.Formats, export.Gradescope, export.Classroom, export.Summary, export.Annotations)
+	}
+	if c.afterDeadlines {
+		r.Now = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+	}
+}
+
 // write replaces the instructor's files in dir, and keeps those that grade has written.
 func (c *modelCourse) write(t *testing.T, dir string) {
 	files := maps.Clone(tinyTests)
 	files["semester.toml"] = fmt.Sprintf("time_zone = 'Asia/Tokyo'\nlate = {per_day = 20, free_days = %d}\n", c.freeDays)
-	files["roster.csv"] = "student,email\n"
+	files["roster.csv"] = "student,email,name\n"
 	for s, enrolled := range c.enrolled {
 		if enrolled {
-			files["roster.csv"] += fmt.Sprintf("s%d,s%[1]d@example.org\n", s)
+			files["roster.csv"] += fmt.Sprintf("s%d,s%[1]d@example.org,%s\n", s, c.names[s])
 		}
 	}
 
@@ -165,7 +223,7 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 		return time.Date(2026, lab.month, 1, hour, 0, 0, 0, time.UTC).Format(table.Local)
 	}
 	files := map[string]string{
-		"grade.toml":     fmt.Sprintf("lab = '../tests'\ndue = %s\n", at(0)),
+		"grade.toml":     fmt.Sprintf("lab = '../tests'\ndue = %s\n", at(0)) + lab.settings,
 		"teams.csv":      "student,team\n",
 		"extensions.csv": "student,extended until\n",
 	}
@@ -187,7 +245,11 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 		files[dir+"times.csv"] = "student,submitted\n"
 		for _, u := range d.uploads {
 			code := fmt.Sprint("++++----"[4-u.passed:][:4], u)
-			files[fmt.Sprintf("%ss%d.zip", dir, u.student)] = string(submissionZip(t, code))
+			name := fmt.Sprintf("s%d.zip", u.student)
+			if lab.canvas {
+				name = fmt.Sprintf("s%d_%d_%d_lab.zip", u.student, 100+u.student, 9000+u.hour)
+			}
+			files[dir+name] = string(submissionZip(t, code))
 			files[dir+"times.csv"] += fmt.Sprintf("s%d,%s\n", u.student, at(u.hour))
 		}
 	}
@@ -267,11 +329,39 @@ func applyChanges(before map[string]float64, o *semester.Outcome) map[string]flo
 	return after
 }
 
-// A tiredExecutor is like markExecutor, but interrupts the run after a number of gradings.
+// A tracingExecutor is like markExecutor, but adds the hints and traces from which a report makes its pages.
+type tracingExecutor struct{}
+
+func (tracingExecutor) Grade(ctx context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+	return markExecutor{}.Grade(ctx, keys, job, func(key string, reply *Reply) error {
+		r, err := ParseRecord(reply.Record)
+		if err != nil {
+			return err
+		} else if r.Result == nil {
+			return done(key, reply)
+		}
+		var trace bytes.Buffer
+		if err := sim.NewRecorder(true).WriteTrace(&trace, sim.Header{}); err != nil {
+			return err
+		}
+
+		last := &r.Result.Parts[1].Tests[1]
+		last.Runs = []grader.RunResult{{Seed: 1, Status: last.Status, Hash: r.Submission}}
+		reply.Interview = &Interview{Test: "b/two", Result: last, Trace: trace.Bytes()}
+		if f := last.Failure; f != nil {
+			f.Seed, f.Hints = 1, []i18n.Text{i18n.New("first", "第一"), i18n.New("second", "第二")}
+			reply.Trace, reply.TraceTest, reply.TraceSeed = trace.Bytes(), "b/two", 1
+		}
+		reply.Record = r.JSON()
+		return done(key, reply)
+	})
+}
+
+// A tiredExecutor is like tracingExecutor, but interrupts the run after a number of gradings.
 type tiredExecutor struct{ gradings *int }
 
 func (e tiredExecutor) Grade(ctx context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
-	return markExecutor{}.Grade(ctx, keys, job, func(key string, r *Reply) error {
+	return tracingExecutor{}.Grade(ctx, keys, job, func(key string, r *Reply) error {
 		*e.gradings--
 		if *e.gradings < 0 {
 			return context.Canceled
@@ -306,20 +396,54 @@ func withoutRoot(t *testing.T, dir string) map[string]string {
 	return all
 }
 
-// checkSameReports compares some of the labs' files in a kept results folder with those in a new one.
-func checkSameReports(t *testing.T, kept, fresh string) {
-	t.Helper()
-	reports := func(dir string) map[string]string {
-		all := withoutRoot(t, dir)
-		maps.DeleteFunc(all, func(name, _ string) bool {
-			return !strings.Contains(name, "jplag") &&
-				!slices.Contains([]string{"grades.csv", "similar.txt", "feedback.txt"}, filepath.Base(name))
-		})
-		return all
+// reportsIn returns the files in a course's results that follow from the course alone, by their relative paths. That
+// leaves out the stored gradings, and the files that have the path of the course. Long texts are replaced by a hash.
+func reportsIn(t *testing.T, dir string) map[string]string {
+	all := make(map[string]string)
+	for name, data := range snapshot(t, dir) {
+		name = semester.Relative(dir, name)
+		_, inLab, _ := strings.Cut(name, "/")
+		top, _, _ := strings.Cut(inLab, "/")
+		switch {
+		case slices.Contains(semester.CacheFolders, top), top == "facts":
+		case filepath.Base(name) == semester.MarkerFile, name == ".lock":
+		case len(data) > 20_000:
+			all[name] = fmt.Sprintf("%x", sha256.Sum256(data))
+		default:
+			all[name] = string(data)
+		}
 	}
-	if diff := cmp.Diff(reports(fresh), reports(kept)); diff != "" {
-		t.Fatalf("the reports depend on the results folder (-empty +kept):\n%s", diff)
+	return all
+}
+
+// damageReports deletes or edits a few random reports of the labs. An edit keeps the file's size.
+func damageReports(t *testing.T, r *rand.Rand, dir string) {
+	for _, name := range slices.Sorted(maps.Keys(reportsIn(t, dir))) {
+		if !strings.Contains(name, "/") || r.IntN(25) > 0 {
+			continue
+		}
+		t.Log("damage", name)
+		name = filepath.Join(dir, name)
+		data, err := os.ReadFile(name)
+		if len(data) > 0 && r.IntN(2) == 0 {
+			data[r.IntN(len(data))] ^= 1
+			writeFile(t, name, data)
+		} else if err := errors.Join(err, os.Remove(name)); err != nil {
+			t.Fatal(err)
+		}
 	}
+}
+
+// gradeAndList is like gradeCourse, but also returns each lab's list of files and its notes, which the command prints.
+func gradeAndList(dir, out string, c *modelCourse, confirm []string) (*semester.Outcome, map[string]string, error) {
+	o := Options{Store: ReadStore(out)}
+	r := &semester.Request{Dir: dir, Confirm: confirm}
+	c.adjust(&o, r)
+	printed := make(map[string]string)
+	outcome, err := RunSemester(context.Background(), o, r, func(lab string, b *GradeBook, _ *Summary) {
+		printed[lab] = fmt.Sprint(b.Files, b.Notes)
+	})
+	return outcome, printed, err
 }
 
 func TestRandomCourseFolders(t *testing.T) { eachSeed(t, playCourseFolder) }
@@ -341,13 +465,17 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 			interruptCourse(t, dir, out)
 		}
 
-		confirm := func(_ *Options, request *semester.Request) {
-			if step%4 == 3 {
-				request.Confirm = []string{everyone}
-			}
+		if step%2 == 0 {
+			damageReports(t, r, out)
 		}
-		kept, errKept := gradeCourse(dir, out, confirm)
-		fresh, errFresh := gradeCourse(clone, filepath.Join(clone, "..", "results"), confirm)
+
+		var confirm []string
+		if step%4 == 3 {
+			confirm = []string{everyone}
+		}
+		empty := filepath.Join(clone, "..", "results")
+		kept, keptLists, errKept := gradeAndList(dir, out, c, confirm)
+		fresh, freshLists, errFresh := gradeAndList(clone, empty, c, confirm)
 		if err := errors.Join(errKept, errFresh); err != nil {
 			t.Fatal(err)
 		}
@@ -358,7 +486,12 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 		if diff := cmp.Diff(withoutRoot(t, clone), withoutRoot(t, dir)); diff != "" {
 			t.Fatalf("the files to commit depend on the results folder (-empty +kept):\n%s", diff)
 		}
-		checkSameReports(t, out, filepath.Join(clone, "..", "results"))
+		if diff := cmp.Diff(reportsIn(t, empty), reportsIn(t, out)); diff != "" {
+			t.Fatalf("the reports depend on the results folder (-empty +kept):\n%s", diff)
+		}
+		if diff := cmp.Diff(freshLists, keptLists); diff != "" {
+			t.Fatalf("the printed lists depend on the results folder (-empty +kept):\n%s", diff)
+		}
 		if diff := cmp.Diff(c.grades(), pointsIn(kept)); diff != "" {
 			t.Fatalf("wrong grades (-model +got):\n%s", diff)
 		}
@@ -368,11 +501,11 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 			}
 		}
 		points = pointsIn(kept)
-		edit = c.edit(r)
+		edit = c.edit(r) + "; " + c.editReports(r)
 	}
 
 	// Without an edit, a run grades nothing, and leaves nothing to commit.
-	again, err := gradeCourse(dir, out, func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} })
+	again, err := gradeCourse(dir, out, c.adjust, func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -114,27 +114,49 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 		return disk.Remove(filepath.Join(s.dir, name))
 	}
 
-	b.listFile(name)
-	return disk.Create(filepath.Join(s.dir, name), func(out io.Writer) error {
-		w := lms.NewFeedbackWriter(out, system)
-		for _, to := range all {
-			g := readers[to][0]
-			text, err := os.ReadFile(filepath.Join(s.dir, "students", g.ID, "feedback.txt"))
-			if to.team != "" {
-				g = b.teamGrade(to.team, readers[to])
-				text = g.feedbackText(v)
-			}
-			var page []byte
-			if g.replayPage != "" && err == nil {
-				page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(g.replayPage)))
-			}
-			files := []lms.File{{Path: to.file, Name: to.file}}
-			if err := cmp.Or(err, w.Add(to.name, to.number, files, text, page)); err != nil {
-				return err
-			}
+	var parcels []feedbackParcel
+	for _, to := range all {
+		g := readers[to][0]
+		p := feedbackParcel{to: to, firstReader: g, replayPage: g.replayPage}
+		if to.team != "" {
+			team := b.teamGrade(to.team, readers[to])
+			p.text, p.replayPage = team.feedbackText(v), team.replayPage
 		}
-		return w.Close()
+		parcels = append(parcels, p)
+	}
+
+	b.listFile(name)
+	_, err := b.runStep(b.archiveStep(name, parcels), func() (stepResult, error) {
+		pack := func(out io.Writer) error { return s.packFeedback(lms.NewFeedbackWriter(out, system), parcels) }
+		return stepResult{}, disk.Create(filepath.Join(s.dir, name), pack)
 	})
+	return err
+}
+
+// A feedbackParcel is the feedback for one address.
+type feedbackParcel struct {
+	to          feedbackAddress
+	firstReader *Grade
+	text        []byte // the feedback for a team; nil stands for the first reader's feedback.txt
+	replayPage  string // the path of the first reader's feedback.html, or "" if the parcel has no page
+}
+
+// packFeedback adds the parcels to an archive, and closes it.
+func (s *Store) packFeedback(w *lms.FeedbackWriter, parcels []feedbackParcel) (err error) {
+	for _, p := range parcels {
+		if p.text == nil {
+			p.text, err = os.ReadFile(filepath.Join(s.dir, "students", p.firstReader.ID, "feedback.txt"))
+		}
+		var page []byte
+		if p.replayPage != "" && err == nil {
+			page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(p.replayPage)))
+		}
+		files := []lms.File{{Path: p.to.file, Name: p.to.file}}
+		if err := cmp.Or(err, w.Add(p.to.name, p.to.number, files, p.text, page)); err != nil {
+			return err
+		}
+	}
+	return w.Close()
 }
 
 // teamGrade returns the grade to show in feedback that a whole team receives. It omits adjustments for individual

@@ -1,0 +1,165 @@
+package batch
+
+// This file saves a course from writing all reports in every run. Most edits, such as an extension, change the feedback
+// of a few students, and nothing that the comparison of code reads.
+//
+// As in a build tool, each expensive step of Report has a stamp. That is one hash of the step's inputs, and of the files
+// that it wrote. A step is skipped only if today's inputs and files give the same stamp again. So a stamp never has to be
+// invalidated: after an interruption, or after someone has edited or deleted a file, it just doesn't match.
+//
+// semester_steps.go lists the inputs of each step.
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"hash"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"runtime"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// stampsFile is in the results of a course's lab. It has the stamps of the last complete Report, by the steps' names.
+const stampsFile = "stamps.json"
+
+// A step is a part of Report that a course can skip.
+type step struct {
+	name    string
+	inputs  func(*hasher) // adds everything that the step reads, apart from the version of grade
+	outputs []string      // the files and folders that the step may write, relative to the results folder
+}
+
+// A stepResult has the effects of a step other than its files.
+type stepResult struct {
+	Listed []string    `json:"listed,omitempty"` // its entries in GradeBook.Files; set by runStep
+	Notes  []i18n.Text `json:"notes,omitempty"`  // GradeBook.copyNotes
+
+	// These are the fields of Grade with the same names.
+	ReplayPage    string `json:"replayPage,omitempty"`
+	ReplayTest    string `json:"replayTest,omitempty"`
+	InterviewPage string `json:"interviewPage,omitempty"`
+}
+
+// A stamp records a finished step.
+type stamp struct {
+	Hash string `json:"hash"` // covers the inputs, the outputs and the stepResult
+	stepResult
+}
+
+// stamps has the stamps of one lab during Report.
+type stamps struct {
+	previous, current map[string]stamp
+	hasher            *hasher
+	settings          string // the hash of addSettings, computed once for all students
+}
+
+// readStamps returns the stamps of a results folder, or nil if the folder doesn't belong to a course.
+func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
+	if !s.inCourse {
+		return nil
+	}
+	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s.dir)}
+	all.hasher.addSettings(f, v, formats)
+	all.settings = all.hasher.sum()
+
+	// A missing or damaged file only costs time.
+	data, _ := os.ReadFile(filepath.Join(s.dir, stampsFile))
+	json.Unmarshal(data, &all.previous)
+	return all
+}
+
+func (s *Store) writeStamps(all *stamps) error {
+	if all == nil {
+		return nil
+	}
+	return disk.Write(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
+}
+
+// runStep calls `write`, unless the step's files are up to date.
+func (b *GradeBook) runStep(s step, write func() (stepResult, error)) (stepResult, error) {
+	if b.stamps == nil {
+		return write()
+	}
+	h := b.stamps.hasher
+	h.add(Version(), runtime.Version()) // another release of Go may compress the same page differently
+	s.inputs(h)
+	inputs := h.sum()
+	stampOf := func(r stepResult) stamp {
+		h.add(inputs, r)
+		h.addFiles(s.outputs...)
+		return stamp{h.sum(), r}
+	}
+
+	done, known := b.stamps.previous[s.name]
+	if !known || stampOf(done.stepResult).Hash != done.Hash {
+		// Start with an empty list, to record also the patterns that another student's step has already listed.
+		listed := b.Files
+		b.Files = nil
+		result, err := write()
+		result.Listed, b.Files = b.Files, listed
+		if err != nil {
+			return stepResult{}, err
+		}
+		done = stampOf(result)
+	}
+
+	for _, name := range done.Listed {
+		b.listFile(name)
+	}
+	b.stamps.current[s.name] = done
+	return done.stepResult, h.err
+}
+
+// A hasher hashes values, and the files of a results folder. The hashes stay the same if that folder moves.
+type hasher struct {
+	dir    string
+	state  hash.Hash
+	buffer []byte
+	err    error // the first error; the hashes are meaningless after it
+}
+
+func newHasher(dir string) *hasher {
+	return &hasher{dir: dir, state: sha256.New(), buffer: make([]byte, 64<<10)}
+}
+
+// add adds values as JSON, which omits unexported fields.
+func (h *hasher) add(values ...any) {
+	h.err = cmp.Or(h.err, json.NewEncoder(h.state).Encode(values))
+}
+
+// addFiles adds the names and contents of files, and of all files in folders. They needn't exist.
+func (h *hasher) addFiles(names ...string) {
+	for _, name := range names {
+		filepath.WalkDir(filepath.Join(h.dir, filepath.FromSlash(name)), func(path string, e fs.DirEntry, err error) error {
+			var size int64
+			if err == nil && !e.IsDir() {
+				size, err = h.addContents(path)
+			}
+			relative, _ := filepath.Rel(h.dir, path) // path is below h.dir
+			h.add(filepath.ToSlash(relative), size, err == nil)
+			return nil
+		})
+	}
+}
+
+func (h *hasher) addContents(path string) (size int64, err error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return 0, err
+	}
+	defer f.Close()
+	return io.CopyBuffer(h.state, struct{ io.Reader }{f}, h.buffer) // File.WriteTo would allocate a buffer for each file
+}
+
+// sum returns the hash of everything that was added since the previous call.
+func (h *hasher) sum() string {
+	defer h.state.Reset()
+	return hex.EncodeToString(h.state.Sum(nil))
+}

@@ -1,0 +1,114 @@
+package batch
+
+// This file checks that a course skips the steps whose files are up to date. TestRandomCourseFolders checks that it
+// skips no others.
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/internal/semester"
+)
+
+// newStampedCourse grades a course in which all uploads are on time, so that an extension changes no other lab.
+func newStampedCourse(t *testing.T) (c *modelCourse, dir, out string) {
+	c = &modelCourse{enrolled: [classSize]bool{true, true}}
+	for i, name := range []string{"lab1", "lab2"} {
+		d := &modelDownload{uploads: []modelUpload{{0, -2, 1}, {1, -1, 2}}}
+		c.labs = append(c.labs, &modelLab{name: name, month: time.October + time.Month(i), canvas: true,
+			team: [classSize]int{0, 1, 2, 3, 4}, downloads: []*modelDownload{d}})
+	}
+	dir, out = t.TempDir(), t.TempDir()
+	c.write(t, dir)
+	if _, err := gradeCourse(dir, out, c.adjust); err != nil {
+		t.Fatal(err)
+	}
+	return c, dir, out
+}
+
+// rewrittenBy returns the files that a run writes again. It watches one file of each kind of step: the files that are
+// replaced even if their contents stay the same.
+func rewrittenBy(t *testing.T, c *modelCourse, dir, out string) (names []string) {
+	t.Helper()
+	past := time.Unix(1e9, 0)
+	var watched []string
+	for name := range snapshot(t, out) {
+		if slices.Contains([]string{"similar.txt", "feedback.html", "feedback-canvas.zip", "junit.xml"}, filepath.Base(name)) {
+			watched = append(watched, name)
+			if err := os.Chtimes(name, past, past); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+
+	c.write(t, dir)
+	if _, err := gradeCourse(dir, out, c.adjust); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range watched {
+		if info, err := os.Stat(name); err != nil || !info.ModTime().Equal(past) {
+			names = append(names, semester.Relative(out, name))
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+func TestCourseRewritesOnlyTheFilesOfAnExtension(t *testing.T) {
+	t.Parallel()
+	c, dir, out := newStampedCourse(t)
+	rewrittenBy(t, c, dir, out) // the second run adds the earlier grades to the class report
+	if got := rewrittenBy(t, c, dir, out); got != nil {
+		t.Errorf("a repeated run wrote %v, expected none of these files", got)
+	}
+
+	c.labs[0].settings = "students.s1 = {due = 2026-10-03T00:00:00, reason = 'ill'}\n"
+	want := []string{"lab1/feedback-canvas.zip", "lab1/junit.xml", "lab1/students/s1/feedback.html"}
+	if diff := cmp.Diff(want, rewrittenBy(t, c, dir, out)); diff != "" {
+		t.Errorf("rewritten files (-want +got):\n%s", diff)
+	}
+}
+
+// The test isn't parallel, because it replaces Version.
+func TestCourseRewritesAllFilesAfterAnUpgrade(t *testing.T) {
+	defer func(version func() string) { Version = version }(Version)
+	Version = func() string { return "v1.0.0" }
+	c, dir, out := newStampedCourse(t)
+
+	Version = func() string { return "v1.1.0" }
+	c.regrade = AcceptRegrade
+	var want []string
+	for _, lab := range []string{"lab1/", "lab2/"} {
+		want = append(want, lab+"feedback-canvas.zip", lab+"junit.xml", lab+"similar.txt",
+			lab+"students/s0/feedback.html", lab+"students/s1/feedback.html")
+	}
+	if diff := cmp.Diff(want, rewrittenBy(t, c, dir, out)); diff != "" {
+		t.Errorf("rewritten files (-want +got):\n%s", diff)
+	}
+}
+
+// A stamp covers the exported fields of a grade by itself, but someone has to decide about each other field.
+func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
+	for typ, known := range map[reflect.Type]string{
+		reflect.TypeFor[Grade](): "deductedDays teamSteps extraTests rejectedAttempt partsNotDue record " + // in addGrade
+			"hideLines lab course " + // follow from the settings and the record
+			"replayPage replayTest interviewPage " + // in stepResult
+			"previousFinal " + // in classStep
+			"freeDaysUsed penalized teamFinal deadlines student attempt countedParts", // not read by a student's step
+		reflect.TypeFor[TestGrade](): "record " + // in addGrade
+			"floorPoints unsafe result buildError", // follow from the settings and the record
+	} {
+		for field := range typ.Fields() {
+			if !field.IsExported() && !slices.Contains(strings.Fields(known), field.Name) {
+				t.Errorf("%s.%s is new. If a report reads it, add it to addGrade. Then list it here", typ.Name(), field.Name)
+			}
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package batch
+
+// This file lists the inputs and outputs of the steps that a course can skip. If the code of a step reads something
+// new, add it here. Otherwise a kept results folder would have other files than an empty one.
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"maps"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report/export"
+)
+
+// comparisonStep describes detectCopies.
+func (b *GradeBook) comparisonStep(lab *grader.Lab) step {
+	f := b.folder
+	inputs := func(h *hasher) {
+		given, err := f.course.givenCode(lab)
+		h.err = cmp.Or(h.err, err)
+		for _, file := range given {
+			h.add(file.Path, sha256.Sum256(file.Data))
+		}
+		h.addLab(lab)
+		h.add(f.spec, f.course.Feedback.Lang, f.course.Given != "")
+
+		// Attempts that don't count matter too, because a student inherits the code of earlier teams.
+		for _, s := range f.Students {
+			h.add(s.ID, s.Name, s.Removed)
+			for _, a := range s.Attempts {
+				h.add(attemptKey(a), a.EntryIndex())
+			}
+		}
+		for _, g := range b.Students {
+			for _, a := range g.comparedAttempts() {
+				_, record := f.entry(g.student, a)
+				h.add(g.ID, attemptKey(a), record.Verdict, a == g.attempt)
+			}
+		}
+	}
+	return step{name: "comparison", inputs: inputs, outputs: []string{"similar.txt", "similar.json", "jplag"}}
+}
+
+// addLab adds the files of a lab. Its Hash covers only the tests, and not, for example, the hints.
+func (h *hasher) addLab(lab *grader.Lab) {
+	files, err := lab.GradingFiles()
+	h.err = cmp.Or(h.err, err)
+	h.add(lab.Name, lab.Hash, files)
+}
+
+// addSettings adds the inputs that the files of all students share.
+func (h *hasher) addSettings(f *folder, v view, formats []export.Format) {
+	// An exception reaches the files only through the student's Grade, and the flags of a command not at all. The paths
+	// differ between clones.
+	settings := *f.course
+	settings.Students = nil
+	settings.Confirm, settings.ReplaceGrades, settings.ReplaceOnly = nil, false, nil
+	settings.Lab, settings.Given, settings.Renamed = "", "", nil
+
+	h.addLab(f.assignment.lab)
+	h.add(settings, f.spec, f.assignment.year.ofNames, f.assignment.year.ofTests)
+	h.add(v.lang, v.hints, v.hideTests, v.showSeeds, formats)
+}
+
+// studentStep describes writeStudentFiles.
+func (b *GradeBook) studentStep(g *Grade) step {
+	inputs := func(h *hasher) {
+		h.add(b.stamps.settings)
+		h.addGrade(g)
+		h.addFiles("traces/" + g.Key + ".json")
+	}
+	return step{name: g.stepName(), inputs: inputs,
+		outputs: []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", "interviews/" + g.ID + ".html"}}
+}
+
+func (g *Grade) stepName() string { return "students/" + g.ID }
+
+// addGrade adds the fields of a grade that reports show. The results of its tests follow from the records and the
+// settings, so it adds the records' files instead, which is much faster.
+func (h *hasher) addGrade(g *Grade) {
+	h.add(g, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.extraTests)
+
+	keys := []string{g.record.Key} // the tests have other keys if the parts have separate deadlines
+	for _, t := range slices.Concat(g.Tests, g.extraTests) {
+		keys = append(keys, t.record.Key)
+	}
+	h.add(keys)
+	slices.Sort(keys)
+	for _, key := range slices.Compact(keys) {
+		h.addFiles("records/" + key + ".json")
+	}
+
+	h.add(g.rejectedAttempt != nil)
+	if g.rejectedAttempt != nil {
+		h.addGrade(g.rejectedAttempt)
+	}
+}
+
+// stampOf returns the stamp of a student's files, whose step must be done. It stands for all inputs of that step too.
+func (b *GradeBook) stampOf(g *Grade) string { return b.stamps.current[g.stepName()].Hash }
+
+// archiveStep describes packFeedback.
+func (b *GradeBook) archiveStep(name string, parcels []feedbackParcel) step {
+	inputs := func(h *hasher) {
+		for _, p := range parcels {
+			h.add(p.to.name, p.to.number, p.to.file, p.text, p.replayPage, b.stampOf(p.firstReader))
+		}
+	}
+	return step{name: name, inputs: inputs, outputs: []string{name}}
+}
+
+// classStep describes exportClass.
+func (b *GradeBook) classStep() step {
+	inputs := func(h *hasher) {
+		h.add(b.stamps.settings, b.Scope(), b.Notes, b.Unresolved)
+		for _, g := range b.Students {
+			h.add(b.stampOf(g), g.previousFinal)
+		}
+	}
+	return step{name: "class", inputs: inputs, outputs: append(slices.Sorted(maps.Values(classFiles)), "report.html")}
+}
