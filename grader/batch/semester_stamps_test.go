@@ -1,9 +1,11 @@
 package batch
 
-// This file checks that a course skips the steps whose files are up to date. TestRandomCourseFolders checks that it
-// skips no others.
+// This file checks that a course skips the steps whose files are up to date, and no others. TestRandomCourseFolders
+// checks the same for random edits.
 
 import (
+	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -64,7 +66,6 @@ func rewrittenBy(t *testing.T, c *modelCourse, dir, out string) (names []string)
 func TestCourseRewritesOnlyTheFilesOfAnExtension(t *testing.T) {
 	t.Parallel()
 	c, dir, out := newStampedCourse(t)
-	rewrittenBy(t, c, dir, out) // the second run adds the earlier grades to the class report
 	if got := rewrittenBy(t, c, dir, out); got != nil {
 		t.Errorf("a repeated run wrote %v, expected none of these files", got)
 	}
@@ -91,6 +92,76 @@ func TestCourseRewritesAllFilesAfterAnUpgrade(t *testing.T) {
 	}
 	if diff := cmp.Diff(want, rewrittenBy(t, c, dir, out)); diff != "" {
 		t.Errorf("rewritten files (-want +got):\n%s", diff)
+	}
+}
+
+// Each edit changes a single input, so that no other input can make a step run.
+func TestStampsNoticeEachInput(t *testing.T) {
+	t.Parallel()
+	dir, out := t.TempDir(), t.TempDir()
+	c := &modelCourse{}
+	const settings = "lab = '../tests'\ndue = 2026-10-08T00:00:00Z\ndeadlines.a = 2026-10-01T00:00:00Z\n"
+	writeFiles(t, dir, tinyTests)
+	writeFiles(t, dir, map[string]string{
+		"semester.toml":        "time_zone = 'UTC'\nfeedback.hidden = ['a/one']\n",
+		"roster.csv":           "student\nada\n",
+		"lab1/grade.toml":      settings,
+		"lab1/week1/ada.zip":   string(submissionZip(t, "+-+-")),
+		"lab1/week1/times.csv": "student,submitted\nada,2026-09-30 12:00\n",
+	})
+
+	write := func(name, text string) { writeFile(t, filepath.Join(dir, "lab1", name), []byte(text)) }
+	replaceIn := func(folder, old, new string) {
+		for name, data := range snapshot(t, filepath.Join(out, "lab1", folder)) {
+			writeFile(t, name, bytes.ReplaceAll(data, []byte(old), []byte(new)))
+		}
+	}
+	for _, edit := range []struct {
+		name string
+		do   func()
+	}{
+		{"the date", func() { c.afterDeadlines = true }},
+		{"the formats", func() { c.fewerFormats = true }},
+		{"a question", func() { write("extensions.csv", "student,extended until\neve,2026-10-09 12:00\n") }},
+		{"a title", func() { write("grade.toml", settings+"title = 'Raft'\n") }},
+		{"someone else's extension, which hides a test again", func() {
+			write("grade.toml", settings+"title = 'Raft'\nstudents.eve = {due = 2031-01-01T00:00:00Z, reason = 'ill'}\n")
+		}},
+		{"a record", func() { replaceIn("records", `"first"`, `"another hint"`) }},
+		{"a trace", func() { replaceIn("traces", `"test":"b/two","seed"`, `"test":"b/one","seed"`) }},
+		{"a later attempt that doesn't build", func() {
+			write("week2/ada.zip", string(submissionZip(t, "????")))
+			write("week2/times.csv", "student,submitted\nada,2026-10-09 12:00\n")
+		}},
+		{"the record of that attempt", func() { replaceIn("records", `"`+string(NoBuild)+`"`, `"`+string(Refused)+`"`) }},
+	} {
+		// The second run has no changed grades to report, so it leaves nothing that would make a step run anyway.
+		for range 2 {
+			if _, err := gradeCourse(dir, out, c.adjust); err != nil {
+				t.Fatal(err)
+			}
+		}
+		before := reportsIn(t, out)
+		edit.do()
+
+		// The copy has the same gradings, but no stamps.
+		clone, unstamped := t.TempDir(), t.TempDir()
+		err := errors.Join(os.CopyFS(clone, os.DirFS(dir)), os.CopyFS(unstamped, os.DirFS(out)),
+			os.Remove(filepath.Join(unstamped, "lab1", stampsFile)))
+		_, errKept := gradeCourse(dir, out, c.adjust)
+		_, errCopy := gradeCourse(clone, unstamped, c.adjust)
+		if err := errors.Join(err, errKept, errCopy); err != nil {
+			t.Fatal(err)
+		}
+
+		want := reportsIn(t, unstamped)
+		if diff := cmp.Diff(want, reportsIn(t, out)); diff != "" {
+			t.Fatalf("after a change of %s, some reports are out of date (-without stamps +with stamps):\n%s", edit.name, diff)
+		}
+		before["lab1/"+stampsFile] = want["lab1/"+stampsFile]
+		if cmp.Equal(before, want) {
+			t.Errorf("a change of %s changed no report, so it tests nothing", edit.name)
+		}
 	}
 }
 
