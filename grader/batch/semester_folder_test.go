@@ -332,7 +332,9 @@ func applyChanges(before map[string]float64, o *semester.Outcome) map[string]flo
 // A tracingExecutor is like markExecutor, but adds the hints and traces from which a report makes its pages.
 type tracingExecutor struct{}
 
-func (tracingExecutor) Grade(ctx context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+func (tracingExecutor) Grade(
+	ctx context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error,
+) error {
 	return markExecutor{}.Grade(ctx, keys, job, func(key string, reply *Reply) error {
 		r, err := ParseRecord(reply.Record)
 		if err != nil {
@@ -505,7 +507,8 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 	}
 
 	// Without an edit, a run grades nothing, and leaves nothing to commit.
-	again, err := gradeCourse(dir, out, c.adjust, func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} })
+	gradeNothing := func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} }
+	again, err := gradeCourse(dir, out, c.adjust, gradeNothing)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,9 +40,10 @@ func newStampedCourse(t *testing.T) (c *modelCourse, dir, out string) {
 func rewrittenBy(t *testing.T, c *modelCourse, dir, out string) (names []string) {
 	t.Helper()
 	past := time.Unix(1e9, 0)
+	kinds := []string{"similar.txt", "feedback.html", "feedback-canvas.zip", "junit.xml"}
 	var watched []string
 	for name := range snapshot(t, out) {
-		if slices.Contains([]string{"similar.txt", "feedback.html", "feedback-canvas.zip", "junit.xml"}, filepath.Base(name)) {
+		if slices.Contains(kinds, filepath.Base(name)) {
 			watched = append(watched, name)
 			if err := os.Chtimes(name, past, past); err != nil {
 				t.Fatal(err)
@@ -156,7 +157,7 @@ func TestStampsNoticeEachInput(t *testing.T) {
 
 		want := reportsIn(t, unstamped)
 		if diff := cmp.Diff(want, reportsIn(t, out)); diff != "" {
-			t.Fatalf("after a change of %s, some reports are out of date (-without stamps +with stamps):\n%s", edit.name, diff)
+			t.Fatalf("a change of %s left outdated reports (-without stamps +with stamps):\n%s", edit.name, diff)
 		}
 		before["lab1/"+stampsFile] = want["lab1/"+stampsFile]
 		if cmp.Equal(before, want) {

@@ -17,8 +17,8 @@
 // # Design
 //
 // Grades follow from the files alone, as the output of a build does. So they are the same on a laptop and in a new
-// clone, and the results folder is only a cache of gradings. Nothing here may depend on modification times or on the
-// machine's time zone.
+// clone, and the results folder is only a cache. Nothing here may depend on modification times or on the machine's
+// time zone.
 //
 // The two locks and the history are the only files that grade writes into the course, because they can't be calculated
 // again. A missing lock or history changes no points. A CI job that can't commit them therefore has the right grades.
