@@ -4,7 +4,7 @@ import "testing"
 
 func TestStartHasNotReturnedWhileItCallsTracedCode(t *testing.T) {
 	const g, entry, top = 0, 4 * wordSize, 10 * wordSize
-	stack := func(index uint64) memory { return memory{words(0, top, 0, 0, 0, 0, 0, 0, index, 0)} }
+	stack := func(index uint64) memory { return memory{words(top, 0, 0, 0, 0, 0, 0, index, 0)} }
 	s := probedServer()
 	s.log = newLogWatcher()
 	start := &Start{depth: top - entry}
