@@ -199,10 +199,13 @@ func namesWithheld(failures []*grader.Failure) (names []string) {
 	for _, f := range failures {
 		for _, w := range f.Withheld {
 			name := truncateMiddle(strings.Join(strings.Fields(sanitize(w.Name)), " "), maxWidth)
-			if len(names) < most && !slices.Contains(names, name) {
+			if !slices.Contains(names, name) {
 				names = append(names, name)
 			}
 		}
+	}
+	if len(names) > most {
+		return append(names[:most], "…")
 	}
 	return names
 }

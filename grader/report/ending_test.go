@@ -90,6 +90,11 @@ func TestClosingBlock(t *testing.T) {
 		{"withheld from another run", []int{7, 8}, func(res *grader.Result) {
 			res.Parts[0].Tests[1].Failure.Withheld = []grader.Withheld{{Name: "big.json", Message: i18n.Verbatim("no")}}
 		}, `Sandbox: It differs from go test for big.json.* ` + runIt},
+		{"much is withheld", []int{7, 7}, func(res *grader.Result) {
+			for _, name := range []string{"a", "b", "c", "d"} {
+				first(res).Withheld = append(first(res).Withheld, grader.Withheld{Name: name, Message: i18n.Verbatim(name)})
+			}
+		}, `Sandbox: It differs from go test for a, b, c, ….* ` + runIt},
 		{"note", []int{7, 7}, func(res *grader.Result) {
 			first(res).KeyEvidence = []i18n.Text{i18n.Verbatim("Check your Raft.")}
 		}, `Note: Check your Raft. ` + runIt},

@@ -66,7 +66,7 @@ func (w Withheld) Text() i18n.Text {
 }
 
 const (
-	maxWithheld = 3    // the first few explain the rest
+	maxWithheld = 11   // one more than a report names, so that it can tell when its list is incomplete
 	maxRequests = 1000 // distinct requests that a Monitor examines, so that a program can't keep it busy
 	maxLists    = 20   // the same for requests of the kind List, each of which takes a search of the checkout
 )

@@ -73,16 +73,28 @@ func Of(f *grader.Failure) Opening {
 // Withheld returns the sentences about what the sandbox withheld from the given failing runs. They come before all
 // other notes, because such a failure may be no bug.
 func Withheld(failures ...*grader.Failure) (list []i18n.Text) {
-	const most = 3
+	const mostSentences, mostNames = 3, 7
+	var listed, others []string
 	for _, f := range failures {
 		for _, w := range f.Withheld {
-			if len(list) < most && !slices.Contains(list, w.Text()) {
-				list = append(list, w.Text())
+			switch {
+			case slices.Contains(list, w.Text()):
+			case len(list) < mostSentences:
+				list, listed = append(list, w.Text()), append(listed, w.Name)
+			case !slices.Contains(listed, w.Name) && !slices.Contains(others, w.Name):
+				others = append(others, w.Name)
 			}
 		}
 	}
 	if list == nil {
 		return nil
+	}
+
+	if len(others) > mostNames {
+		others = append(others[:mostNames], "…")
+	}
+	if others != nil {
+		list = append(list, i18n.Sprintf("It also differs for %s.", "它对这些的处理也不同：%s。", strings.Join(others, ", ")))
 	}
 	return slices.Insert(list, 0, i18n.New(
 		"The sandbox differs from go test in a way that may have caused a failure:",
