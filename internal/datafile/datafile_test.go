@@ -190,7 +190,7 @@ func TestChecksNeverHideANeededFile(t *testing.T) {
 	for _, w := range m.Withheld() {
 		got = append(got, w.Name)
 	}
-	if diff := cmp.Diff([]string{"big", "os.Link", "os.Symlink"}, got); diff != "" {
+	if diff := cmp.Diff([]string{"big", "os.Link", "os.Symlink", "os.Rename"}, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
