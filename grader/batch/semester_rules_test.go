@@ -226,6 +226,7 @@ func TestCourseAfterAnEdit(t *testing.T) {
 	type files = map[string]string
 	const pointer = "version https://git-lfs.github.com/spec/v1\n"
 	const ada, bob = "ada,100,100,200,2", "bob,100,90,190,0"
+	code, logs := string(submissionZip(t, "++++")), string(zipped(t, member{"run.log", "ok", 0}))
 	for name, x := range map[string]struct {
 		files    files
 		ada, bob string // the rows of the table
@@ -251,6 +252,13 @@ func TestCourseAfterAnEdit(t *testing.T) {
 		"a student's clone":      {files{"lab2/week1/bob/.git/HEAD": ""}, ada, bob, "because of lab2/week1/bob/.git.", "lab2"},
 		"a pointer next to code": {files{"lab2/week1/bob/a.zip": pointer}, ada, bob, "", ""},
 		"a pointer instead of code": {files{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/a.zip": pointer},
+			ada, "bob,100,,,0", "git lfs pull", ""},
+		"a pointer next to another archive": {
+			files{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/a.zip": pointer, "lab2/week1/bob/logs.zip": logs},
+			ada, "bob,100,,,0", "git lfs pull", ""},
+		"a pointer next to a report in Canvas": {
+			files{"lab2/week1/bob": "DELETE", "lab2/week1/ada": "DELETE", "lab2/week1/ada_812_9033_lab.zip": code,
+				"lab2/week1/bob_813_9034_lab.zip": pointer, "lab2/week1/bob_813_9035_report.pdf": "%PDF"},
 			ada, "bob,100,,,0", "git lfs pull", ""},
 		"a link instead of code": {files{"lab2/week1/bob/lab": "EMPTY", "lab2/week1/bob/README.md": ""},
 			ada, "bob,100,,,0", "lab is an empty folder", ""},

@@ -101,8 +101,8 @@ func (d *Download) Code(named []string, isStudent func(name string) bool) ([]str
 // CheckSubmission returns an error if the files and folders of a single student lack code that another copy of the
 // course probably has. Grading them would give 0 points in a clone of the course, and more on the instructor's laptop.
 func CheckSubmission(paths []string) error {
-	var missingSource, missingFolder error
-	hasSource, hasArchive := false, false
+	var missingSource, missingUpload, missingFolder error
+	hasSource, hasUpload := false, false // an upload is an archive, or any file that an LMS named
 	visit := func(name string, e fs.DirEntry, err error) error {
 		isSource := filepath.Ext(name) == ".go"
 		switch {
@@ -118,9 +118,9 @@ func CheckSubmission(paths []string) error {
 			hasSource = true
 		case !isArchive(e.Name()) && !isNamedByLMS(e.Name()):
 		case isLFSPointer(name):
-			missingFolder = errLFS(name)
+			missingUpload = errLFS(name)
 		default:
-			hasArchive = true
+			hasUpload = true
 		}
 		return nil
 	}
@@ -128,10 +128,13 @@ func CheckSubmission(paths []string) error {
 		filepath.WalkDir(path, visit)
 	}
 
-	if hasSource || hasArchive {
+	switch {
+	case hasSource:
 		return missingSource
+	case hasUpload: // it may be only a report, while a pointer stands for the code
+		return cmp.Or(missingSource, missingUpload)
 	}
-	return cmp.Or(missingSource, missingFolder)
+	return cmp.Or(missingSource, missingUpload, missingFolder)
 }
 
 // GitFiles returns the files in a lab's downloads that change what Git stores. Git obeys a student's .gitignore and
