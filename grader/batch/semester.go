@@ -197,7 +197,8 @@ func (s *semesterRun) checkNames() error {
 		knows := func(l *labRun) bool {
 			return (lab == "" || lab == l.files.Name) && slices.Contains(slices.Concat(l.course.Confirm, l.course.ReplaceOnly), name)
 		}
-		if name != "" && name != everyone && !slices.ContainsFunc(s.labs, knows) {
+		// An empty value, as in "--confirm ada,", names neither a lab nor a student, and must not stand for all.
+		if value == "" || (name != "" && name != everyone && !slices.ContainsFunc(s.labs, knows)) {
 			return errUnknownStudent(value)
 		}
 	}

@@ -399,6 +399,7 @@ func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
 		"must begin with a lab":        func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"bob"} },
 		`no student "lab1/cyd"`:        confirm("lab1/cyd"),
 		`no student "lab9/bob"`:        confirm("lab9/bob"),
+		`no student ""`:                confirm("bob", ""), // --confirm bob,
 	} {
 		t.Run(want, func(t *testing.T) { newTestCourse(t).expectError(want, adjust) })
 	}
