@@ -355,7 +355,7 @@ func (l *labRun) report() (*GradeBook, error) {
 
 	before := l.history.lastUploads()
 	err = l.history.takeReviewFrom(l.store)
-	l.outcome.SameUploads = book.Uploads != nil && maps.Equal(before, l.history.lastUploads())
+	l.outcome.SameUploads = repeatsUploads(book, before, l.history.lastUploads())
 	l.outcome.Kept = keptGrades(book)
 	return book, err
 }

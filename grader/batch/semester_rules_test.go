@@ -364,6 +364,18 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, kept) {
 		t.Errorf("expected a summary with %q, got:\n%s", kept, summary)
 	}
+
+	// The instructor takes the 0 back. The file must be uploaded, although an earlier one had the same grades.
+	replace := func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/b42"} }
+	if first, second := c.grade(replace).Labs[0], c.grade(replace).Labs[0]; first.SameUploads || !second.SameUploads {
+		t.Errorf("SameUploads is %v and then %v, expected false and then true", first.SameUploads, second.SameUploads)
+	}
+
+	// An export that shows the uploaded grades is no reason for another upload.
+	c.edit(map[string]string{"lab1/book.csv": strings.Replace(canvasExport, "ada,A,", "ada,A,100", 1) + "100"})
+	if !c.grade().Labs[0].SameUploads {
+		t.Error("SameUploads is false after a new export with the same grades, expected true")
+	}
 }
 
 func TestCourseLeavesNoOutdatedUpload(t *testing.T) {

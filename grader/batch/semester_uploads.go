@@ -71,16 +71,34 @@ func keptGrades(b *GradeBook) (kept []semester.KeptGrade) {
 	return kept
 }
 
-// lastUploads returns the last grade that was written for each student, by the LMS and the student's ID. It leaves out
-// the export that the grade was written into.
+// lastUploads returns the last grade that was written for each student, by the LMS and the student's ID.
 func (h *history) lastUploads() map[[2]string]writtenGrade {
 	last := make(map[[2]string]writtenGrade)
 	for id, entry := range h.Students {
 		for system, all := range entry.Review.Uploads {
 			for _, w := range all {
-				last[[2]string{string(system), id}] = writtenGrade{Points: w.Points, Assignment: w.Assignment}
+				last[[2]string{string(system), id}] = w
 			}
 		}
 	}
 	return last
+}
+
+// repeatsUploads reports whether b has upload files, and uploading the earlier ones had the same effect. `before` and
+// `after` are the results of lastUploads before and after b was written.
+func repeatsUploads(b *GradeBook, before, after map[[2]string]writtenGrade) bool {
+	for _, u := range b.Uploads {
+		for _, s := range u.Students {
+			key := [2]string{string(u.System), s.ID}
+			was, is := before[key], after[key]
+			// A new export matters only if it shows that the LMS lacks the grade, for example after an edit there.
+			if s.Outcome != lms.New && s.Outcome != lms.Changed {
+				was.Export = is.Export
+			}
+			if was != is {
+				return false
+			}
+		}
+	}
+	return b.Uploads != nil
 }

@@ -51,7 +51,8 @@ type LabOutcome struct {
 	Changes   []Change    `json:"changes,omitempty"`
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
-	// SameUploads means that the upload files have only grades that an earlier run has already written.
+	// SameUploads means that the upload files have only grades that an earlier run has already written, and that no
+	// newer export shows a need to upload one of them again.
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
 }
