@@ -480,8 +480,8 @@ func (b *batchRun) storeReply(g *grading, r *Reply) error {
 
 	// A regrade repeats a machine-dependent verdict under the same key, so the stored result may be in use.
 	switch stored := b.o.Store.Record(g.key).certainty(); {
-	case rec.certainty() < stored:
-		// The repetition failed, so the stored result stays.
+	case rec.certainty() < stored && !b.o.Store.inCourse:
+		// The repetition failed, so the stored result stays. In a course, an empty results folder would lack it.
 	case b.o.Regrade == PreviewRegrade && stored != noVerdict:
 		b.o.Store.preview(rec)
 	default:

@@ -15,6 +15,7 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/semester"
 )
 
@@ -514,6 +515,32 @@ func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+}
+
+// A brokenMachine is a machine on which every grading fails.
+type brokenMachine struct{}
+
+func (brokenMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+	for _, key := range keys {
+		j, err := job(key)
+		if err != nil {
+			return err
+		}
+		if err := done(key, j.Abandon(i18n.Verbatim("out of memory"), i18n.Text{})); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func TestCourseKeepsNoVerdictOfAnotherMachineIfItsOwnGradingFails(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade(func(o *Options, _ *semester.Request) { o.Executor = slowMachine{} })
+	o, err := gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Executor = brokenMachine{} })
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.expectTable(o, "ada,,,,2", "bob,,,,2")
 }
 
 func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
