@@ -116,13 +116,13 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	}
 	b.copyNotes = compared.Notes
 
-	current := make(map[string]bool)
+	current := make(map[string]string)
 	for _, g := range b.Students {
 		if err := s.writeStudentFiles(b, g, v, formats); err != nil {
 			return err
 		}
 		for _, name := range []string{"students/" + g.ID, "gradescope/" + g.ID + ".json", g.interviewPage} {
-			current[strings.ToLower(table.Clean(name))] = true
+			current[strings.ToLower(table.Clean(name))] = name
 		}
 	}
 	if err := s.removeOutdated(current); err != nil {
@@ -152,8 +152,8 @@ func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []expo
 }
 
 // removeOutdated deletes the per-student files that this call of Report did not produce, such as the feedback of
-// removed students. The set `current` contains the paths to keep, in lowercase.
-func (s *Store) removeOutdated(current map[string]bool) error {
+// removed students. `current` has the paths to keep, by their lowercase form.
+func (s *Store) removeOutdated(current map[string]string) error {
 	feedback := "students/*/feedback.txt"
 	if s.inCourse {
 		feedback = "students/*" // a course owns its results, so the folder goes even if someone has deleted that file
@@ -162,7 +162,9 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
 		for _, name := range names {
 			name = strings.TrimSuffix(name, "/feedback.txt")
-			if current[strings.ToLower(table.Clean(name))] {
+			// After a course's roster has changed "ada" to "Ada", the file system decides whether that is another folder.
+			kept, ok := current[strings.ToLower(table.Clean(name))]
+			if ok && (!s.inCourse || kept == name || isSameFile(filepath.Join(s.dir, kept), filepath.Join(s.dir, name))) {
 				continue
 			}
 			if err := os.RemoveAll(filepath.Join(s.dir, name)); err != nil {

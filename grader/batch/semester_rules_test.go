@@ -543,6 +543,20 @@ func TestCourseKeepsNoVerdictOfAnotherMachineIfItsOwnGradingFails(t *testing.T) 
 	c.expectTable(o, "ada,,,,2", "bob,,,,2")
 }
 
+func TestCourseRemovesTheFeedbackUnderAnOldSpelling(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"roster.csv": "student\nAda\nbob\n"})
+	if _, err := gradeCourse(c.dir, c.out); err != nil {
+		t.Fatal(err)
+	}
+
+	// The names aren't compared, because a file system may ignore their case.
+	if got, _ := filepath.Glob(filepath.Join(c.out, "lab1", "students", "*", "feedback.txt")); len(got) != 2 {
+		t.Errorf("expected the feedback of two students, got %v", got)
+	}
+}
+
 func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
