@@ -88,7 +88,8 @@ func (r *review) checkMachine() {
 			}
 			reason, _, _ := strings.Cut(g.Reason.In(f.course.Feedback.Lang), "\n")
 			if advice := g.record.Advice.In(f.course.Feedback.Lang); g.record.Problems != nil && advice != "" {
-				reason += ". " + advice // of the build, such as the module to download
+				// The advice is that of the build, such as the module to download.
+				reason = i18n.Sprintf("%s. %s", "%s。%s", reason, advice).In(f.course.Feedback.Lang)
 			}
 			return reason
 		})

@@ -16,6 +16,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/semester"
 )
 
@@ -489,17 +490,19 @@ func TestCoursePreviewEqualsTheRegrade(t *testing.T) {
 	}
 }
 
-// A slowMachine is a machine on which every submission is too slow.
-type slowMachine struct{}
+// A weakMachine ends every grading with the verdict and the reason of this record.
+type weakMachine Record
 
-func (slowMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+func (m weakMachine) use(o *Options, _ *semester.Request) { o.Executor = m }
+
+func (m weakMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
 	for _, key := range keys {
 		j, err := job(key)
 		if err != nil {
 			return err
 		}
 		r := newRecord(&j.Spec, j.Submission)
-		r.Verdict, r.MachineDependent = TooSlow, true
+		r.Verdict, r.Reason, r.Advice, r.Problems, r.MachineDependent = m.Verdict, m.Reason, m.Advice, m.Problems, true
 		if err := done(key, &Reply{Record: r.JSON()}); err != nil {
 			return err
 		}
@@ -509,7 +512,7 @@ func (slowMachine) Grade(_ context.Context, keys []string, job func(string) (*Jo
 
 func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
 	c := newTestCourse(t)
-	c.expectQuestion(c.grade(func(o *Options, _ *semester.Request) { o.Executor = slowMachine{} }), "To settle the grade")
+	c.expectQuestion(c.grade(weakMachine{Verdict: TooSlow}.use), "To settle the grade")
 	o, err := gradeCourse(c.dir, c.out)
 	if err != nil {
 		t.Fatal(err)
@@ -517,30 +520,23 @@ func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
 	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
 }
 
-// A brokenMachine is a machine on which every grading fails.
-type brokenMachine struct{}
-
-func (brokenMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
-	for _, key := range keys {
-		j, err := job(key)
-		if err != nil {
-			return err
-		}
-		if err := done(key, j.Abandon(i18n.Verbatim("out of memory"), i18n.Text{})); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func TestCourseKeepsNoVerdictOfAnotherMachineIfItsOwnGradingFails(t *testing.T) {
 	c := newTestCourse(t)
-	c.grade(func(o *Options, _ *semester.Request) { o.Executor = slowMachine{} })
-	o, err := gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Executor = brokenMachine{} })
+	c.grade(weakMachine{Verdict: TooSlow}.use)
+	o, err := gradeCourse(c.dir, c.out, weakMachine{Verdict: Ungraded}.use)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.expectTable(o, "ada,,,,2", "bob,,,,2")
+}
+
+func TestCourseGivesTheAdviceOfAFailedBuild(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab2/grade.toml": ">>feedback.lang = 'zh'"})
+	o := c.grade(weakMachine{Verdict: Ungraded, Problems: make([]submission.Problem, 1),
+		Reason: i18n.New("a module is missing", "缺少模块"), Advice: i18n.New("Download it", "请下载")}.use)
+	c.expectQuestion(o, "a module is missing. Download it")
+	c.expectQuestion(o, "缺少模块。请下载")
 }
 
 func TestCourseRemovesTheFeedbackUnderAnOldSpelling(t *testing.T) {
