@@ -145,6 +145,8 @@
 //	semester_lock.go          pins the versions of grade, Go and the tests
 //	semester_lab.go           grades one lab, and rebuilds its results folder
 //	semester_history.go       keeps grades, confirmations and uploads in the course folder
+//	semester_review.go        asks the questions that arise only in a course
+//	semester_uploads.go       keeps the upload files from overwriting newer grades
 //	semester_stamps.go        skips the steps of Report whose files are up to date
 //	semester_steps.go         lists the inputs and outputs of those steps
 //

@@ -11,6 +11,7 @@ package batch
 //   - The first such outcome of a grading is discarded, and the grading is repeated (Attempt).
 //   - The verdict never replaces a completed grading (Record.certainty, folder.finalRecord).
 //   - unresolved.txt lists it (review.checkMachine), and every regrade repeats it (batchRun.canReuse).
+//   - In a course, every run repeats it, and the new outcome always replaces it (batchRun.storeReply).
 //
 // A submission that exhausts a limit supplies the evidence itself. If a submission stays Ungraded anyway, for example
 // because it takes down a small machine, the instructor can set the student's points (folder.finalGrade).
