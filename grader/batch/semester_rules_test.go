@@ -15,6 +15,8 @@ import (
 
 	gocmp "github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/semester"
 )
 
@@ -226,6 +228,7 @@ func TestCourseAfterAnEdit(t *testing.T) {
 	type files = map[string]string
 	const pointer = "version https://git-lfs.github.com/spec/v1\n"
 	const ada, bob = "ada,100,100,200,2", "bob,100,90,190,0"
+	code, logs := string(submissionZip(t, "++++")), string(zipped(t, member{"run.log", "ok", 0}))
 	for name, x := range map[string]struct {
 		files    files
 		ada, bob string // the rows of the table
@@ -251,6 +254,13 @@ func TestCourseAfterAnEdit(t *testing.T) {
 		"a student's clone":      {files{"lab2/week1/bob/.git/HEAD": ""}, ada, bob, "because of lab2/week1/bob/.git.", "lab2"},
 		"a pointer next to code": {files{"lab2/week1/bob/a.zip": pointer}, ada, bob, "", ""},
 		"a pointer instead of code": {files{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/a.zip": pointer},
+			ada, "bob,100,,,0", "git lfs pull", ""},
+		"a pointer next to another archive": {
+			files{"lab2/week1/bob/lab": "DELETE", "lab2/week1/bob/a.zip": pointer, "lab2/week1/bob/logs.zip": logs},
+			ada, "bob,100,,,0", "git lfs pull", ""},
+		"a pointer next to a report in Canvas": {
+			files{"lab2/week1/bob": "DELETE", "lab2/week1/ada": "DELETE", "lab2/week1/ada_812_9033_lab.zip": code,
+				"lab2/week1/bob_813_9034_lab.zip": pointer, "lab2/week1/bob_813_9035_report.pdf": "%PDF"},
 			ada, "bob,100,,,0", "git lfs pull", ""},
 		"a link instead of code": {files{"lab2/week1/bob/lab": "EMPTY", "lab2/week1/bob/README.md": ""},
 			ada, "bob,100,,,0", "lab is an empty folder", ""},
@@ -356,6 +366,18 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, kept) {
 		t.Errorf("expected a summary with %q, got:\n%s", kept, summary)
 	}
+
+	// The instructor takes the 0 back. The file must be uploaded, although an earlier one had the same grades.
+	replace := func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/b42"} }
+	if first, second := c.grade(replace).Labs[0], c.grade(replace).Labs[0]; first.SameUploads || !second.SameUploads {
+		t.Errorf("SameUploads is %v and then %v, expected false and then true", first.SameUploads, second.SameUploads)
+	}
+
+	// An export that shows the uploaded grades is no reason for another upload.
+	c.edit(map[string]string{"lab1/book.csv": strings.Replace(canvasExport, "ada,A,", "ada,A,100", 1) + "100"})
+	if !c.grade().Labs[0].SameUploads {
+		t.Error("SameUploads is false after a new export with the same grades, expected true")
+	}
 }
 
 func TestCourseLeavesNoOutdatedUpload(t *testing.T) {
@@ -391,6 +413,7 @@ func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
 		"must begin with a lab":        func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"bob"} },
 		`no student "lab1/cyd"`:        confirm("lab1/cyd"),
 		`no student "lab9/bob"`:        confirm("lab9/bob"),
+		`no student ""`:                confirm("bob", ""), // --confirm bob,
 	} {
 		t.Run(want, func(t *testing.T) { newTestCourse(t).expectError(want, adjust) })
 	}
@@ -467,17 +490,19 @@ func TestCoursePreviewEqualsTheRegrade(t *testing.T) {
 	}
 }
 
-// A slowMachine is a machine on which every submission is too slow.
-type slowMachine struct{}
+// A weakMachine ends every grading with the verdict and the reason of this record.
+type weakMachine Record
 
-func (slowMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+func (m weakMachine) use(o *Options, _ *semester.Request) { o.Executor = m }
+
+func (m weakMachine) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
 	for _, key := range keys {
 		j, err := job(key)
 		if err != nil {
 			return err
 		}
 		r := newRecord(&j.Spec, j.Submission)
-		r.Verdict, r.MachineDependent = TooSlow, true
+		r.Verdict, r.Reason, r.Advice, r.Problems, r.MachineDependent = m.Verdict, m.Reason, m.Advice, m.Problems, true
 		if err := done(key, &Reply{Record: r.JSON()}); err != nil {
 			return err
 		}
@@ -487,12 +512,45 @@ func (slowMachine) Grade(_ context.Context, keys []string, job func(string) (*Jo
 
 func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
 	c := newTestCourse(t)
-	c.expectQuestion(c.grade(func(o *Options, _ *semester.Request) { o.Executor = slowMachine{} }), "To settle the grade")
+	c.expectQuestion(c.grade(weakMachine{Verdict: TooSlow}.use), "To settle the grade")
 	o, err := gradeCourse(c.dir, c.out)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+}
+
+func TestCourseKeepsNoVerdictOfAnotherMachineIfItsOwnGradingFails(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade(weakMachine{Verdict: TooSlow}.use)
+	o, err := gradeCourse(c.dir, c.out, weakMachine{Verdict: Ungraded}.use)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.expectTable(o, "ada,,,,2", "bob,,,,2")
+}
+
+func TestCourseGivesTheAdviceOfAFailedBuild(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab2/grade.toml": ">>feedback.lang = 'zh'"})
+	o := c.grade(weakMachine{Verdict: Ungraded, Problems: make([]submission.Problem, 1),
+		Reason: i18n.New("a module is missing", "缺少模块"), Advice: i18n.New("Download it", "请下载")}.use)
+	c.expectQuestion(o, "a module is missing. Download it")
+	c.expectQuestion(o, "缺少模块。请下载")
+}
+
+func TestCourseRemovesTheFeedbackUnderAnOldSpelling(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"roster.csv": "student\nAda\nbob\n"})
+	if _, err := gradeCourse(c.dir, c.out); err != nil {
+		t.Fatal(err)
+	}
+
+	// The names aren't compared, because a file system may ignore their case.
+	if got, _ := filepath.Glob(filepath.Join(c.out, "lab1", "students", "*", "feedback.txt")); len(got) != 2 {
+		t.Errorf("expected the feedback of two students, got %v", got)
+	}
 }
 
 func TestCourseRemovesTheReportsOfADeletedLab(t *testing.T) {
