@@ -69,6 +69,12 @@ func (p *Program) withoutMissingTests(tests map[*script.Test]bool) map[*script.T
 	return present
 }
 
+// numberedPart matches the part at the end of an MIT test's name, such as "3E". Its group is the letter.
+var numberedPart = regexp.MustCompile(`\d([A-Z])$`)
+
+// withoutLabNumber turns TestBackup3B into TestBackupB, because courses number the same lab differently.
+func withoutLabNumber(test string) string { return numberedPart.ReplaceAllString(test, "$1") }
+
 // mitName returns the name under which "go test" runs the counterpart of t in the student's course, or "" if the lab
 // doesn't name the counterpart.
 func (p *Program) mitName(t *script.Test) string {

@@ -4,15 +4,8 @@ package grader
 // release of raftlab.
 
 import (
-	"regexp"
 	"slices"
 )
-
-// numberedPart matches the part at the end of an MIT test's name, such as "3E". Its group is the letter.
-var numberedPart = regexp.MustCompile(`\d([A-Z])$`)
-
-// withoutLabNumber turns TestBackup3B into TestBackupB, because courses number the same lab differently.
-func withoutLabNumber(test string) string { return numberedPart.ReplaceAllString(test, "$1") }
 
 // unmatchedTests returns the value of Result.UnmatchedTests.
 func (p *Program) unmatchedTests(pl *plan) []string {
