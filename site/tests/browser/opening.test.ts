@@ -47,10 +47,13 @@ test('a service’s bug also shows on the reference Raft, and the stage marks th
   const page = await compare(t, files, 'kv', 'faults/lossy');
   assert.match(await page.innerText('.failure > h2 + p'), /also fails on the reference Raft/);
   const [, server] = /Server (\d) answers/.exec(await page.innerText('.cause'))!;
-  assert.deepEqual(await nodesLabelled(page, /answered C\d's Get/), [`S${server}`]);
-
+  await page.locator('.caption .is-cause').waitFor();
   await page.locator('.cm-activeLine', { hasText: 'kv.change(*op)' }).waitFor();
   assert.equal(await page.locator('.cm-wrong').count(), 0, 'only a panic is marked as an error');
+
+  // The label appears when the answer has reached the client, which is after the cause.
+  await page.locator('.raftlab-player').press('End');
+  assert.deepEqual(await nodesLabelled(page, /answered C\d's Get/), [`S${server}`]);
 });
 
 test('the learner of a correct service hears that their Raft may be at fault', async (t) => {
