@@ -1,7 +1,7 @@
 package batch
 
-// This file saves a course from writing all reports in every run. Most edits, such as an extension, change the feedback
-// of a few students, and nothing that the comparison of code reads.
+// This file lets a course skip the reports that are up to date. Most edits, such as an extension, change the feedback of
+// only a few students, and don't affect the check for copied code.
 //
 // As in a build tool, each expensive step of Report has a stamp. That is one hash of the step's inputs, and of the files
 // that it wrote. A step is skipped only if today's inputs and files give the same stamp again. So a stamp never has to be
@@ -36,7 +36,8 @@ type step struct {
 	outputs []string      // the files and folders that the step may write, relative to the results folder
 }
 
-// A stepResult has the effects of a step other than its files.
+// A stepResult holds the values that a step stores in the GradeBook. They are saved with the stamp, so that they can be
+// restored when the step is skipped.
 type stepResult struct {
 	Listed []string    `json:"listed,omitempty"` // its entries in GradeBook.Files; set by runStep
 	Notes  []i18n.Text `json:"notes,omitempty"`  // GradeBook.copyNotes
@@ -53,7 +54,7 @@ type stamp struct {
 	stepResult
 }
 
-// stamps has the stamps of one lab during Report.
+// stamps holds one lab's stamps from the previous Report, and collects those of the current one.
 type stamps struct {
 	previous, current map[string]stamp
 	hasher            *hasher

@@ -136,7 +136,7 @@ func TestStampsNoticeEachInput(t *testing.T) {
 		}},
 		{"the record of that attempt", func() { replaceIn("records", `"`+string(NoBuild)+`"`, `"`+string(Refused)+`"`) }},
 	} {
-		// The second run has no changed grades to report, so it leaves nothing that would make a step run anyway.
+		// Grade twice. The first run reports changed grades, which alone would make the next run rewrite the reports.
 		for range 2 {
 			if _, err := gradeCourse(dir, out, c.adjust); err != nil {
 				t.Fatal(err)

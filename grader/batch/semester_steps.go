@@ -51,8 +51,8 @@ func (h *hasher) addLab(lab *grader.Lab) {
 
 // addSettings adds the inputs that the files of all students share.
 func (h *hasher) addSettings(f *folder, v view, formats []export.Format) {
-	// An exception reaches the files only through the student's Grade, and the flags of a command not at all. The paths
-	// differ between clones.
+	// Leave out three kinds of settings. A student's exceptions affect only that student's Grade, which addGrade covers.
+	// Flags such as --confirm don't affect these files. Paths differ between clones.
 	settings := *f.course
 	settings.Students = nil
 	settings.Confirm, settings.ReplaceGrades, settings.ReplaceOnly = nil, false, nil
@@ -76,8 +76,8 @@ func (b *GradeBook) studentStep(g *Grade) step {
 
 func (g *Grade) stepName() string { return "students/" + g.ID }
 
-// addGrade adds the fields of a grade that reports show. The results of its tests follow from the records and the
-// settings, so it adds the records' files instead, which is much faster.
+// addGrade adds the fields of a grade that reports show. For the test results, it hashes the stored record files, which
+// is much faster than encoding the results again.
 func (h *hasher) addGrade(g *Grade) {
 	h.add(g, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.extraTests)
 
@@ -97,7 +97,8 @@ func (h *hasher) addGrade(g *Grade) {
 	}
 }
 
-// stampOf returns the stamp of a student's files, whose step must be done. It stands for all inputs of that step too.
+// stampOf returns the hash of the inputs and outputs of g's studentStep, which must have run already. A later step adds
+// this hash to its inputs, so that it runs again whenever the student's files change.
 func (b *GradeBook) stampOf(g *Grade) string { return b.stamps.current[g.stepName()].Hash }
 
 // archiveStep describes packFeedback.

@@ -59,7 +59,7 @@ func removeUploads(dir string) error {
 	return err
 }
 
-// keptGrades returns the grades that --replace-grades could change in the upload files.
+// keptGrades returns the old grades that the upload files leave unchanged unless --replace-grades is given.
 func keptGrades(b *GradeBook) (kept []semester.KeptGrade) {
 	for _, u := range b.Uploads {
 		for _, s := range u.Students {
@@ -84,7 +84,7 @@ func (h *history) lastUploads() map[[2]string]writtenGrade {
 	return last
 }
 
-// repeatsUploads reports whether b has upload files, and uploading the earlier ones had the same effect. `before` and
+// repeatsUploads reports whether b has upload files that add nothing to those of an earlier run. `before` and
 // `after` are the results of lastUploads before and after b was written.
 func repeatsUploads(b *GradeBook, before, after map[[2]string]writtenGrade) bool {
 	for _, u := range b.Uploads {

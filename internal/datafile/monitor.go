@@ -66,7 +66,7 @@ func (w Withheld) Text() i18n.Text {
 }
 
 const (
-	maxWithheld = 11   // one more than a report names, so that it can tell when its list is incomplete
+	maxWithheld = 11   // a report lists 10, and needs one more to know that it must mark a cut
 	maxRequests = 1000 // distinct requests that a Monitor examines, so that a program can't keep it busy
 	maxLists    = 20   // the same for requests of the kind List, each of which takes a search of the checkout
 )

@@ -175,7 +175,7 @@ type DownloadReader struct {
 	closer io.Closer // nil if no download is open
 }
 
-// ReadFiles reads one student's files. name is the path of the download.
+// ReadFiles reads one student's files from the download at the path `name`.
 func (r *DownloadReader) ReadFiles(name string, files []lms.File) (*Files, error) {
 	if r.closer == nil || r.name != name {
 		r.Close()

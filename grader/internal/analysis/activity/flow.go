@@ -143,10 +143,11 @@ func (r *reader) provesBranch(at int) bool {
 	return (s.LeavesTrace() || (is[*ast.ReturnStmt](s) && !r.Marks[at].InBlock)) && !r.mayBeSkipped(at)
 }
 
-// mayBeSkipped reports whether the trace may list the statement at a position although its branch wasn't taken. Where
-// two branches join, the compiler can attribute an instruction to a line of either one. A branch that did run ends its
-// basic block before the join. So a statement proves nothing if its block also has code from below its if statement,
-// or from a caller into which its function was inlined.
+// mayBeSkipped reports whether the statement at a position may be in the trace although it didn't run.
+//
+// The compiler can give the first instruction after an if statement a line number from inside a branch. That line then
+// appears in the trace even if the branch was skipped. Such a line shares its basic block with code that follows the
+// if statement. In an inlined function, that code may belong to the caller.
 func (r *reader) mayBeSkipped(at int) bool {
 	s := r.Statement(at)
 	if s.Parent == nil || !is[*ast.IfStmt](s.Parent) {

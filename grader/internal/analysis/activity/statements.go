@@ -182,8 +182,8 @@ func usesLock(s *exectrace.Statement) bool {
 	return s.Call("Lock", "Unlock", "RLock", "RUnlock", "lock", "unlock") != nil
 }
 
-// defersLock reports whether s takes a lock when its function returns. A reader who doesn't see such a line assumes the
-// usual Unlock.
+// defersLock reports whether s takes a lock when its function returns. That is usually a typo for Unlock, so a
+// report must not hide the line.
 func defersLock(s *exectrace.Statement) bool {
 	return is[*ast.DeferStmt](s) && s.Call("Lock", "RLock", "lock") != nil
 }

@@ -117,7 +117,7 @@ func firstName(fields *ast.FieldList) string {
 }
 
 // formatServerField returns a text such as "rf.term=1" or "rf.term: 1→2" if e is a field of the server with a known
-// value. Otherwise it returns "". The statement at `at` has read the field at some point from the position `from` on.
+// value. Otherwise it returns "". The statement at `at` read the field sometime between the positions `from` and `at`.
 func (r *reader) formatServerField(e *ast.SelectorExpr, from, at int) string {
 	s := r.Statement(at)
 	name := types.ExprString(e)

@@ -32,8 +32,8 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 		stack[0].spot = activity.Spot{At: at, Part: r.PartOn(panicking, stack[0].Line), IsFinal: true}
 	}
 
-	// The panic may have interrupted a change. For example, Snapshot has cut the log, but hasn't yet stored the index at
-	// which the log now begins. The variables then describe a log that the server never meant to have.
+	// Ignore findings from the step that panicked, because it may have left the log half updated. For example, Snapshot
+	// may have cut the log without updating its first index yet, which looks like lost entries.
 	isUnfinished := func(f *finding) bool {
 		return at >= 0 && r.Marks[f.at].Goroutine == r.Marks[at].Goroutine && r.StepEnd(f.at) >= at
 	}
