@@ -97,6 +97,7 @@ type Course struct {
 	zone        *time.Location       // nil without a TimeZone
 	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
 	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
+	ofSemester  bool                 // the file belongs to a lab of a course folder
 	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
 	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
 }

@@ -127,10 +127,10 @@ func (f *folder) findExceptions() {
 	f.exceptions = make(map[*roster.Student]*StudentRules)
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
 		r := f.course.Students[name]
-		s, err := f.Find(name)
+		s, err := f.ownerOfException(name)
 		switch {
 		case err != nil:
-		case s == nil || s.Removed:
+		case s == nil:
 			f.unknownNames = append(f.unknownNames, name)
 		case f.exceptions[s] != nil:
 			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
@@ -140,6 +140,27 @@ func (f *folder) findExceptions() {
 		f.addSettingError("students."+name, err)
 	}
 	f.applyCorrections()
+}
+
+// ownerOfException returns the student whom [students.NAME] names, or nil. In a course, the exceptions of a student
+// who has left still count, because an extension or a corrected time also applies to the teammates.
+func (f *folder) ownerOfException(name string) (*roster.Student, error) {
+	if f.course.ofSemester {
+		return f.findAnyone(name)
+	}
+	s, err := f.Find(name)
+	if s != nil && s.Removed {
+		return nil, nil
+	}
+	return s, err
+}
+
+// findAnyone is like Find, but also finds a removed student by any of their names.
+func (f *folder) findAnyone(name string) (*roster.Student, error) {
+	if s, err := f.Find(name); s != nil || err != nil {
+		return s, err
+	}
+	return f.FindRemoved(name)
 }
 
 // addSettingError records err as a mistake in the setting with the given key. It appends to f.Questions, the list of

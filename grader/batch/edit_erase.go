@@ -170,10 +170,8 @@ func (e *eraser) findSoloGroupKeys(attempts []*roster.Attempt) map[string]bool {
 // find looks up a student by name. It also finds removed students, and students who appear only in withdrawn or
 // corrected files.
 func (e *eraser) find(name string) (*roster.Student, error) {
-	for _, find := range []func(string) (*roster.Student, error){e.Find, e.FindRemoved} {
-		if s, err := find(name); s != nil || err != nil {
-			return s, err
-		}
+	if s, err := e.findAnyone(name); s != nil || err != nil {
+		return s, err
 	}
 
 	s, err := findStudent(e.fullRoster, name)

@@ -49,6 +49,7 @@ type GradeBook struct {
 	folder    *folder                   // nil in a grade book that was read from JSON
 	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
+	heading   string                    // the heading of the class report, if it differs from that of the feedback
 	stamps    *stamps                   // nil unless Report is writing the files of a course's lab
 }
 

@@ -101,7 +101,8 @@ func conflictError(label string) error {
 // student's TOML table, such as "students.ada".
 func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules, key string)) {
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
-		if s, _ := f.Find(name); s != nil && f.exceptions[s] == f.course.Students[name] { // findExceptions reports errors
+		s, _ := f.ownerOfException(name) // findExceptions reports errors
+		if s != nil && f.exceptions[s] == f.course.Students[name] {
 			visit(s, f.exceptions[s], "students."+name)
 		}
 	}

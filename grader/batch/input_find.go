@@ -46,6 +46,8 @@ type Class struct {
 	originalStudents []Student
 	// removed lists the students that Store.Remove took out of the class.
 	removed []ledger.Person
+	// lastTable has the cells of the spreadsheet that was read last.
+	lastTable *table.Table
 }
 
 var errEmptyTable = i18n.Errorf("there are no students in the table. To take back an earlier version, use --withdraw",
@@ -291,6 +293,7 @@ func (c *Class) addTable(name string) error {
 	if err != nil {
 		return fail(err)
 	}
+	c.lastTable = t
 	defer c.noteTable(name, t) // deferred, because parsing the rows adds notes to t
 	if t.Sample != "" {
 		c.Notes = append(c.Notes, i18n.Sprintf(

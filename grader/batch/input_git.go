@@ -126,8 +126,8 @@ func (r *review) checkClones() {
 	r.noteAssumption("unread-commit",
 		i18n.New("A table names a submitted commit that was not found, so other code is graded",
 			"没有找到表格里写的提交（commit），所以评的是别的代码"),
-		i18n.New("Pass the table together with clones that have this commit or tag. If it is in a teammate's clone, add a roster with the columns student and team",
-			"请把表格和含有这个 commit 或标签的克隆一起给出。如果它在队友的克隆里，请再加上含有 student、team 两列的学生名单"),
+		i18n.New("Put the table together with clones that have this commit or tag. If it is in a teammate's clone, add a roster with the columns student and team",
+			"请把表格和含有这个 commit 或标签的克隆放在一起。如果它在队友的克隆里，请再加上含有 student、team 两列的学生名单"),
 		rosterAssumption(roster.UnreadCommit))
 
 	r.noteAssumption("disputed-commit",
@@ -162,13 +162,13 @@ func (r *review) checkClones() {
 	r.noteAssumption("newer-than-time",
 		i18n.New("The graded code was committed after the deadline, and later than its submission time",
 			"评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
-		i18n.New("Correct the time in the table, or name the submitted commit in a column commit. Then pass the table together with the clones",
-			"请改正表格里的时间，或在 commit 一列写上学生提交的 commit，再把表格和克隆一起给出"),
+		i18n.New("Correct the time in the table, or name the submitted commit in a column commit. Keep the table together with the clones",
+			"请改正表格里的时间，或在 commit 一列写上学生提交的 commit，并把表格和克隆放在一起"),
 		r.compareLateDays(func(_ *roster.Attempt, byTable, byGit int) bool { return byGit > byTable }))
 	r.noteAssumption("older-than-time",
 		i18n.New("Counted as late, but the Go code was committed before the deadline", "按迟交计分，但 Go 代码在截止之前就已 commit"),
-		i18n.New("If the time is that of a later push, correct it in the table, and pass the table again",
-			"如果这是后来某次推送的时间，请在表格里改正，再给出一次"),
+		i18n.New("If the time is that of a later push, correct it in the table",
+			"如果这是后来某次推送的时间，请在表格里改正"),
 		r.compareLateDays(func(a *roster.Attempt, byTable, byGit int) bool {
 			// If a roster names the commit, the roster's time is the submission time, however old the commit is.
 			return r.folder.course.needsTimes() && a.Commit == "" && byGit == 0 && byTable > 0

@@ -38,47 +38,39 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 		return nil, err
 	}
 
-	course, err := s.newCourseVersion(f.log, c)
+	states, err := s.readReviewStates()
 	if err != nil {
 		return nil, err
 	}
-	f.log = f.log.Add(ledger.Entry{Home: absolutePath(s.dir), Course: course}, time.Now())
-	if err := f.save(); err != nil {
+	if err := f.saveWithCourse(c); err != nil {
 		return nil, err
 	}
 
-	v := c.studentView(now, f.lastDeadline())
-	for _, g := range b.Students {
-		g.partsNotDue = f.partsNotDue(g, now)
-	}
-
-	b.Notes = append(b.Notes, b.Class.Notes...)
-	uploads, err := s.writeUploads(b, past, v, now)
-	if err != nil {
+	r := b.newReview(states)
+	if err := r.run(lab, past, now); err != nil {
 		return nil, err
 	}
-	b.noteGrades(past)
-	if !s.inCourse {
-		b.noteFreshFreeDays(past)
-	}
-	b.noteFixedFreeDays(past)
-	if err := s.review(b, uploads, lab, past, now); err != nil {
+	if err := s.writeReviewStates(r.states); err != nil {
 		return nil, err
 	}
-
 	if err := s.recordChanges(b, past); err != nil {
 		return nil, err
 	}
-	if err := s.writeFiles(b, lab, v, formats); err != nil {
-		return nil, err
-	}
-	b.noteCopies()
-
-	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
-	// the next command then still lists the changes.
-	b.listFile("grades.json")
-	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
+	return b, s.writeFiles(b, lab, now, formats)
 }
+
+// saveWithCourse saves the ledger, with an entry for the course file c and the folder's location.
+func (f *folder) saveWithCourse(c *Course) error {
+	course, err := f.store.newCourseVersion(f.log, c)
+	if err != nil {
+		return err
+	}
+	f.log = f.log.Add(ledger.Entry{Home: absolutePath(f.store.dir), Course: course}, time.Now())
+	return f.save()
+}
+
+// studentView returns what the students may see at the given time.
+func (f *folder) studentView(now time.Time) view { return f.course.studentView(now, f.lastDeadline()) }
 
 // lastDeadline returns the latest deadline of any student, including students who have no grade yet. Free late days
 // beyond those of the course file count as an extension.
@@ -94,7 +86,9 @@ func (f *folder) lastDeadline() (last time.Time) {
 	return c.latePolicy().End(last, extraDays)
 }
 
-func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []export.Format) error {
+// writeFiles writes all reports other than the upload files.
+func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats []export.Format) error {
+	v := b.folder.studentView(now)
 	b.listFile("grades.csv")
 	if err := disk.Write(filepath.Join(s.dir, "grades.csv"), b.CSV()); err != nil {
 		return err
@@ -137,7 +131,15 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	if err := s.writeClassFiles(b, v, formats); err != nil {
 		return err
 	}
-	return s.writeStamps(b.stamps)
+	if err := s.writeStamps(b.stamps); err != nil {
+		return err
+	}
+	b.noteCopies()
+
+	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
+	// the next command then still lists the changes.
+	b.listFile("grades.json")
+	return disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
 
 // writeStudentFiles writes a student's feedback in all formats, and the page for the interview.
@@ -155,7 +157,8 @@ func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []expo
 // removed students. `current` has the paths to keep, by their lowercase form.
 func (s *Store) removeOutdated(current map[string]string) error {
 	feedback := "students/*/feedback.txt"
-	if s.inCourse {
+	inCourse := s.courseLab != ""
+	if inCourse {
 		feedback = "students/*" // a course owns its results, so the folder goes even if someone has deleted that file
 	}
 	for _, pattern := range []string{feedback, "gradescope/*.json", "interviews/*.html"} {
@@ -164,7 +167,7 @@ func (s *Store) removeOutdated(current map[string]string) error {
 			name = strings.TrimSuffix(name, "/feedback.txt")
 			// After a course's roster has changed "ada" to "Ada", the file system decides whether that is another folder.
 			kept, ok := current[strings.ToLower(table.Clean(name))]
-			if ok && (!s.inCourse || kept == name || isSameFile(filepath.Join(s.dir, kept), filepath.Join(s.dir, name))) {
+			if ok && (!inCourse || kept == name || isSameFile(filepath.Join(s.dir, kept), filepath.Join(s.dir, name))) {
 				continue
 			}
 			if err := os.RemoveAll(filepath.Join(s.dir, name)); err != nil {
@@ -188,12 +191,16 @@ func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 			return err
 		}
 	}
+	b.setPrevious(past)
+	return nil
+}
 
+// setPrevious sets the earlier grades that the class report shows next to the current ones. past may be nil.
+func (b *GradeBook) setPrevious(past *pastBook) {
 	before := past.gradesByID()
 	for _, g := range b.Students {
 		if was := before[g.ID]; was != nil {
 			g.previousFinal = &was.Final
 		}
 	}
-	return nil
 }

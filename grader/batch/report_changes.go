@@ -167,7 +167,7 @@ func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 		why = append(why, g.Reason)
 	case g.Submission != was.Submission:
 		why = append(why, i18n.Sprintf("submission %s", "提交 %s", describeOrigin(g.student, g.attempt)))
-	case g.Key != was.Key && g.attempt != nil, g.Verdict == Graded && was.Verdict != Graded:
+	case g.Key != was.Key && was.Key != "" && g.attempt != nil, g.Verdict == Graded && was.Verdict != Graded:
 		why = append(why, i18n.New("graded again", "重新评分"))
 	case !g.Submitted.Equal(was.Submitted):
 		why = append(why, i18n.New("new submission time", "提交时间有变"))

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/coursefile"
+	"github.com/raftlab/raftlab/internal/semester"
 )
 
 // A review collects warnings ("notes") that a grade may be wrong, during one call of Report. Each note is shown again
@@ -24,19 +25,29 @@ type review struct {
 	*GradeBook
 	storedStates, states map[string]reviewState // by student ID, before and after this command
 	confirmedIDs         map[string]bool        // the IDs of the students named with --confirm
+	checkCourse          func(*review)          // asks the questions that arise only in a course; may be nil
 }
 
 // wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
 const wholeClass = ""
 
-// review looks for grades that may be wrong, and adds warnings to b.Unresolved. It also updates highest.json, which
-// stores each student's best grade and the warnings that the instructor accepted. `past` is the previous grade book,
-// or nil.
-func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
-	r, err := s.newReview(b)
+// run writes the upload files, and adds a warning to r.Unresolved for each grade that may be wrong. Afterwards,
+// r.states has what the next command must remember. `lab` is the lab that a regrade would use, and `past` is the
+// previous grade book, or nil.
+func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
+	for _, g := range r.Students {
+		g.partsNotDue = r.folder.partsNotDue(g, now)
+	}
+	r.Notes = append(r.Notes, r.Class.Notes...)
+	uploads, err := r.writeUploads(past, now)
 	if err != nil {
 		return err
 	}
+	r.noteGrades(past)
+	if r.checkCourse == nil {
+		r.noteFreshFreeDays(past)
+	}
+	r.noteFixedFreeDays(past)
 
 	if err := r.checkLab(); err != nil {
 		return err
@@ -48,8 +59,8 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkSettings(lab, now)
 	r.checkTables()
 	r.checkFreeDays()
-	if s.inCourse {
-		s.reviewCourse(r)
+	if r.checkCourse != nil {
+		r.checkCourse(r)
 	}
 	r.checkPeople()
 	r.checkMissingCode()
@@ -66,20 +77,14 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkClones()
 	r.checkParts()
 	r.keepNotesOfUngraded()
-
-	return s.writeReviewStates(r.states)
+	return nil
 }
 
 // newReview starts a review with the stored confirmations, and those of this command.
-func (s *Store) newReview(b *GradeBook) (*review, error) {
-	old, err := s.readReviewStates()
-	if err != nil {
-		return nil, err
-	}
-
+func (b *GradeBook) newReview(stored map[string]reviewState) *review {
 	r := &review{
 		GradeBook:    b,
-		storedStates: old,
+		storedStates: stored,
 		states:       make(map[string]reviewState),
 		confirmedIDs: make(map[string]bool),
 	}
@@ -91,7 +96,7 @@ func (s *Store) newReview(b *GradeBook) (*review, error) {
 	for _, id := range b.folder.confirmedVanished {
 		r.confirmedIDs[id] = true
 	}
-	return r, nil
+	return r
 }
 
 // confirms reports whether this command's --confirm covers the student with the given ID.
@@ -104,6 +109,11 @@ func (r *review) confirms(id string) bool {
 func (r *review) isConfirmed(studentID, noteID, subject string) bool {
 	accepted, shown := r.storedStates[studentID].Notes[noteKey(noteID, subject)]
 	return accepted || (shown && r.confirms(studentID))
+}
+
+// wasAsked reports whether the previous command has shown a warning, or found it confirmed.
+func (r *review) wasAsked(studentID, noteID, subject string) bool {
+	return hasKey(r.storedStates[studentID].Notes, noteKey(noteID, subject))
 }
 
 // updateConfirmation records that the warning noteID applies to a student, and reports whether the instructor accepted
@@ -128,16 +138,30 @@ func noteKey(noteID, subject string) string {
 	return ledger.Hash([]byte(name + subject))[:12]
 }
 
-var confirmHint = i18n.New(". If it is right: --confirm all", "。确认无误：--confirm all")
+// confirmFlag returns the flag that closes a question about the students with the given IDs, or about the whole class.
+func (r *review) confirmFlag(ids ...string) string {
+	if lab := r.folder.store.courseLab; lab != "" {
+		return "--confirm " + semester.ScopedNames(lab, ids)
+	}
+	return "--confirm " + everyone
+}
+
+// confirmHint returns confirmFlag as the last sentence of a question.
+func (r *review) confirmHint(ids ...string) i18n.Text {
+	return i18n.Sprintf(". If it is right: %s", "。确认无误：%s", r.confirmFlag(ids...))
+}
 
 // noteAssumption adds a note that lists the students whose grades rest on an unconfirmed assumption.
 func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjectOf subjectFunc) {
-	r.noteStudents(message, remedy.Add(confirmHint), func(g *Grade) string {
+	var ids []string
+	subjects := make(map[*Grade]string)
+	for _, g := range r.Students {
 		if text := subjectOf(g); text != "" && !r.updateConfirmation(g.ID, noteID, text) {
-			return text
+			ids = append(ids, g.ID)
+			subjects[g] = text
 		}
-		return ""
-	})
+	}
+	r.noteStudents(message, remedy.Add(r.confirmHint(ids...)), func(g *Grade) string { return subjects[g] })
 }
 
 // keepConfirmations is for a warning that this command doesn't show. It copies the warning's stored state to the new
@@ -145,7 +169,7 @@ func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjec
 func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	for _, g := range r.Students {
 		text := subjectOf(g)
-		if _, shown := r.storedStates[g.ID].Notes[noteKey(noteID, text)]; shown {
+		if r.wasAsked(g.ID, noteID, text) {
 			r.updateConfirmation(g.ID, noteID, text)
 		}
 	}
@@ -195,7 +219,7 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 // noteFinding adds a warning about the course settings that f lists. It does nothing if the list is empty.
 func (r *review) noteFinding(f coursefile.Finding) {
 	if len(f.Keys) > 0 {
-		r.addUnresolved(f.Message().Add(confirmHint))
+		r.addUnresolved(f.Message().Add(r.confirmHint()))
 	}
 }
 

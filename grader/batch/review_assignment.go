@@ -80,8 +80,8 @@ func (r *review) checkYear() {
 	r.noteAssumption("other-year",
 		i18n.New("These grades may be wrong, because the code's course year has other parts or tests than those that count",
 			"这些成绩可能有误，因为代码所属课程年份的部分或测试与计分的不同"),
-		i18n.New(`Write edition = "YEAR" at the top of the course file, pass it with --course, and add --regrade`,
-			`请在课程文件开头写上 edition = "YEAR"，用 --course 给出，并加上 --regrade`),
+		i18n.New(`Write edition = "YEAR" at the top of the course file, and add --regrade`,
+			`请在课程文件开头写上 edition = "YEAR"，并加上 --regrade`),
 		func(g *Grade) string {
 			for _, t := range g.Tests {
 				res := t.record.Result

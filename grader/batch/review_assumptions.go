@@ -68,11 +68,11 @@ func partsWhere(applies func(*Grade, *script.Part) bool) subjectFunc {
 
 var (
 	pairFilesRemedy = i18n.New(
-		"Pass each download together with its own table, or --withdraw the wrong file",
-		"请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
+		"Keep each download together with its own table, or withdraw the wrong file",
+		"请把每份下载文件和对应的表格放在一起，或撤回有误的文件")
 	renameFilesRemedy = i18n.New(
-		"If they are from different students, --withdraw them, name each file after its student, and pass them again",
-		"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次")
+		"If they are from different students, withdraw them, and add each file under its student's name",
+		"如果它们来自不同的学生，请撤回这些文件，改成各自学生的名称后重新添加")
 	joinedClassMessage = i18n.New(
 		"The file names join a whole download into one student, because they look like names from Canvas with the same user ID",
 		"这些文件名看起来像 Canvas 的命名，而且用户编号相同，所以整份下载文件都算作同一名学生的")
@@ -81,13 +81,22 @@ var (
 		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
 )
 
+// leavingRemedy says how to leave a student out of the grades.
+func (c *Course) leavingRemedy(student string) i18n.Text {
+	if c.ofSemester {
+		return i18n.New(`If the student has left the course, write "yes" in the roster's column "dropped"`,
+			`如果该学生已退课，请在学生名单的 "dropped" 列里写上 "yes"`)
+	}
+	return i18n.Sprintf("If the student has left the course: --remove %q", "如果该学生已退课：--remove %q", student)
+}
+
 // checkPeople lists the assumptions about the students' identities and teams.
 func (r *review) checkPeople() {
 	r.noteAssumption("stranger",
 		i18n.New("A row matches nobody in the grade book or the downloads, so it counts as another student",
 			"有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
-		i18n.New("Write the name as in grades.csv, and pass the roster again",
-			"请使用 grades.csv 里的名称，再给出一次名单"),
+		i18n.New("Correct the table, and write the name as in grades.csv",
+			"请改正表格，使用 grades.csv 里的名称"),
 		rosterAssumption(roster.UnmatchedRow))
 
 	r.noteAssumption("shared-number",
@@ -100,20 +109,19 @@ func (r *review) checkPeople() {
 	r.noteAssumption("dropout",
 		i18n.New("Not in the newest grade book, so the upload has their rows from an older one",
 			"不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
-		i18n.New("If they have left the course, use --remove",
-			"如果他们已经退课，请使用 --remove"),
+		r.folder.course.leavingRemedy("STUDENT"),
 		func(g *Grade) string { return string(gone[g.student]) })
 
 	r.noteAssumption("other-assignment",
 		i18n.New("A worksheet may belong to another assignment, because its participant numbers differ", "评分表里的编号变了，可能属于另一项作业"),
-		i18n.New("Take the wrong one and its download back with --withdraw",
-			"请用 --withdraw 撤回给错的评分表和对应的下载文件"),
+		i18n.New("Withdraw the wrong one and its download",
+			"请撤回有误的评分表和对应的下载文件"),
 		rosterAssumption(roster.OtherAssignment))
 
 	r.noteAssumption("twin-list",
 		i18n.New("An extension still counts, although a later roster with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
-		i18n.New("To replace the earlier roster, --withdraw it",
-			"要取代较早的名单，请用 --withdraw 撤回它"),
+		i18n.New("To replace the earlier roster, withdraw it",
+			"要取代较早的名单，请撤回它"),
 		rosterAssumption(roster.SameNameRoster))
 
 	r.noteAssumption("group-kind",
@@ -125,24 +133,24 @@ func (r *review) checkPeople() {
 
 	r.noteAssumption("two-teams",
 		i18n.New("A roster puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
-		i18n.New("Delete the wrong row, and pass the roster again", "请删除错误的那一行，再给出一次名单"), rosterAssumption(roster.TwoTeams))
+		i18n.New("Correct the roster by deleting the wrong row", "请改正名单，删除错误的那一行"), rosterAssumption(roster.TwoTeams))
 
 	r.noteAssumption("unlisted-member",
 		i18n.New("A roster names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
-		i18n.New("Add all members to the roster, former ones with another team or none, and pass it again",
-			"请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"),
+		i18n.New("Correct the roster, so that it has all members, and former ones with another team or none",
+			"请改正名单，列出全部成员，已离开的写上别的小组或留空"),
 		rosterAssumption(roster.Unlisted))
 
 	r.noteAssumption("other-group",
 		i18n.New("The group in a Canvas file name differs from the team that gets the points", "Canvas 文件名里的小组与这份提交计入的小组不符"),
-		i18n.New("Pass that download together with a roster of its teams, named as in Canvas",
-			"请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"),
+		i18n.New("Put a roster of its teams, named as in Canvas, together with that download",
+			"请把该下载文件和它的分组名单放在一起，组名要与 Canvas 一致"),
 		r.filesOfOtherGroup())
 
 	r.noteAssumption("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
-		i18n.New("If the new team made it, pass the new roster together with the first download that has it",
-			"如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
+		i18n.New("If the new team made it, put the new roster together with the first download that has it",
+			"如果它是新小组完成的，请把新名单和最早包含它的下载文件放在一起"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			// The attempt counts for the student's old team, but could be the work of the new team. That is plausible
 			// if the instructor passed the new roster without any code (`alone`), or together with submissions for the
@@ -172,8 +180,8 @@ func (r *review) mayBeWholeClass(g *Grade) bool {
 func (r *review) checkMissingCode() {
 	r.noteAssumption("missing-code",
 		i18n.New("A file shows a submission, but its code was not found", "文件里记录了一次提交，但没有找到它的代码"),
-		i18n.New("Pass the download that has the code together with its table. If a teammate submitted it, add a roster with the columns student and team",
-			"请把含有这些代码的下载文件和对应的表格一起给出。如果是队友提交的，请再加上含有 student、team 两列的学生名单"),
+		i18n.New("Add the download that has the code, together with its table. If a teammate submitted it, add a roster with the columns student and team",
+			"请添加含有这些代码的下载文件和对应的表格。如果是队友提交的，请再加上含有 student、team 两列的学生名单"),
 		func(g *Grade) string {
 			s := g.student
 			// Two other notes can be about the same submission, and the instructor needs to confirm only one.
@@ -187,8 +195,8 @@ func (r *review) checkMissingCode() {
 		})
 }
 
-var repackRemedy = i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it. With a deadline, also pass a table with its submission time",
-	"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出。如果有截止时间，请同时给出写有其提交时间的表格")
+var repackRemedy = i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and add it as a new download. With a deadline, also add a table with its submission time",
+	"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名，作为新的下载文件添加。如果有截止时间，请同时添加写有其提交时间的表格")
 
 // needsRepacking reports whether a student has no grade because grade can't unpack the format of their archive.
 func (f *folder) needsRepacking(g *Grade) bool {
@@ -250,22 +258,15 @@ func (r *review) checkUnreadable() {
 			return cannotOpen(record) || record.Verdict == Nothing
 		}))
 
-	remedy := i18n.New("Correct its path or its permissions, and pass it again", "请改正它的路径或权限，再给出一次")
-	if f.store.inCourse {
-		remedy = i18n.New("Then grade the course again", "然后重新为课程评分")
-	}
-	r.noteStudents(i18n.New(
-		"Not graded, because a file is missing or can't be read on this machine",
-		"文件不存在，或在这台机器上无法读取，所以没有评分"),
-		remedy,
+	r.noteStudents(
+		i18n.New("Not graded, because a file is missing or can't be read on this machine",
+			"文件不存在，或在这台机器上无法读取，所以没有评分"),
+		i18n.New("Correct that, and grade again", "请改正后重新评分"),
 		func(g *Grade) string {
-			switch {
-			case g.attempt == nil || !g.attempt.Failed:
+			if g.attempt == nil || !g.attempt.Failed {
 				return ""
-			case f.store.inCourse: // a CI job may show nothing but the questions, so they must have the reason
-				return g.Reason.In(f.course.Feedback.Lang)
 			}
-			return g.Path
+			return g.Reason.In(f.course.Feedback.Lang)
 		})
 }
 
@@ -308,8 +309,8 @@ func (r *review) checkAttempts() {
 
 	r.noteAssumption("redated",
 		i18n.New("An attempt has a new time, but the same code", "提交的时间是新的，代码却没有变"),
-		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download",
-			"如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
+		i18n.New("If a table came with the wrong download, withdraw the table. Then add it together with its own download",
+			"如果表格配错了下载文件，请撤回表格，再和对应的下载文件一起添加"),
 		func(g *Grade) string { return g.student.Redated() })
 }
 
@@ -339,7 +340,7 @@ func (r *review) checkEarlierAttempts() {
 			"Grades may be too low, because earlier attempts count with %s, but the merged folders have only one download. "+
 				"If there were earlier downloads, grade them too, oldest first, and keep the results folders between runs",
 			"成绩可能偏低：设置了 %s，之前的提交也可以计分，但合并的文件夹里只有一次下载的提交。"+
-				"如果之前还下载过，请从最早的一次开始依次评分，并在各次运行之间保留结果文件夹", setting).Add(confirmHint))
+				"如果之前还下载过，请从最早的一次开始依次评分，并在各次运行之间保留结果文件夹", setting).Add(r.confirmHint()))
 	}
 }
 
@@ -383,8 +384,8 @@ func (r *review) checkTimes() {
 	}
 
 	r.noteStudents(i18n.New("Without a submission time, there is no late penalty", "没有提交时间，所以无法判断是否迟交"),
-		i18n.New("Pass the download together with a table that has the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
-			"请同时给出下载的文件和含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
+		i18n.New("Add a table to the download, with the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
+			"请为下载的文件添加含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
 		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
 			// Canvas marks late files. With a single deadline, an unmarked file from Canvas is therefore on time, and
 			// needs no submission time.
@@ -395,15 +396,15 @@ func (r *review) checkTimes() {
 	r.noteAssumption(strayTimeNote,
 		i18n.New("A table has a time that matches no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFilesRemedy.Add(i18n.New(
-			". If a team is named, it has no code: correct its roster, and pass that again",
-			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.UnmatchedTime))
+			". If a team is named, it has no code: correct its roster",
+			"。如果列出了小组，说明它没有代码：请改正它的名单")), rosterAssumption(roster.UnmatchedTime))
 	r.checkSeparateTimes()
 
 	r.noteAssumption("repacked",
 		i18n.New("New code has the time of an earlier upload that couldn't be graded, because the student's row is unchanged",
 			"表格里该学生的那一行没有变，所以新代码沿用了之前那次无法评分的上传的提交时间"),
-		i18n.New("If it was submitted later, pass it together with a table that has its time",
-			"如果它是后来才提交的，请把它和写有其提交时间的表格一起给出"),
+		i18n.New("If it was submitted later, put it together with a table that has its time",
+			"如果它是后来才提交的，请把它和写有其提交时间的表格放在一起"),
 		func(g *Grade) string {
 			var copies []string
 			for _, a := range g.student.Attempts {
@@ -416,7 +417,7 @@ func (r *review) checkTimes() {
 
 	r.noteAssumption("late-before-deadline",
 		i18n.New("Marked as late, but the time in the roster is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
-		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
+		i18n.New("Correct the time or the deadline", "请改正提交时间或截止时间"),
 		countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool {
 			at, _ := c.resolveTime(a.When())
 			return a.Late && a.TimeSource() != courseFileSource && !at.IsZero() && !at.After(c.allDeadlines()[0])
@@ -424,8 +425,8 @@ func (r *review) checkTimes() {
 
 	r.noteAssumption("late-without-mark",
 		i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
-		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z), and pass that file again. If an earlier download is missing, pass it",
-			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
+		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z). If an earlier download is missing, add it",
+			"请改正截止时间、延期或提交时间（UTC 时间要带 Z）。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
 
 	r.noteAssumption("clock-change",
 		i18n.New("Daylight saving time may affect the number of late days", "夏令时的切换可能影响迟交天数"), i18n.New(
@@ -471,8 +472,8 @@ func (r *review) checkParts() {
 
 	r.noteAssumption("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
-		i18n.New("If they began later, --withdraw the roster, and pass it together with their first download",
-			"如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"),
+		i18n.New("If they began later, withdraw the roster, and add it together with their first download",
+			"如果分组开始得更晚，请撤回名单，再和这些小组的第一份下载文件一起添加"),
 		rosterAssumption(roster.Backdated))
 
 	decide := i18n.New(

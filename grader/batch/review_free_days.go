@@ -27,7 +27,7 @@ func (r *review) checkFreeDays() {
 	r.noteAssumption("no-free-days",
 		i18n.New("No table has the remaining free late days of these students, so late.free_days applies",
 			"没有表格给出这些学生剩余的免罚迟交天数，所以按 late.free_days 计算"),
-		i18n.Sprintf("Pass a roster that has them in the column %q", "请给出一份名单，在 %q 列里写上天数", freeDaysColumn),
+		i18n.Sprintf("Add a roster that has them in the column %q", "请添加一份名单，在 %q 列里写上天数", freeDaysColumn),
 		func(g *Grade) string {
 			if len(g.student.FreeDays) > 0 {
 				return ""
@@ -38,7 +38,7 @@ func (r *review) checkFreeDays() {
 	r.noteAssumption("different-free-days",
 		i18n.New("The tables disagree about the remaining free late days, so the smallest number counts",
 			"各表格里剩余的免罚迟交天数不一致，以最小的为准"),
-		i18n.New("To use another number, --withdraw the outdated table", "要使用别的天数，请用 --withdraw 撤回过时的表格"),
+		i18n.New("To use another number, withdraw the outdated table", "要使用别的天数，请撤回过时的表格"),
 		func(g *Grade) string {
 			balances := r.folder.course.balances(g.student)
 			slices.SortFunc(balances, roster.FreeDays.Compare)
@@ -154,7 +154,7 @@ func (r *review) checkStaleFreeDays() {
 				"%s has changed since you passed it, so these students have outdated free late days: %s. "+
 					"Pass it again, unless it now has the days that are left after this lab. If it no longer exists, --withdraw it",
 				"%s 在给出之后有了变化，所以这些学生的免罚迟交天数已经过时：%s。请再给出一次，除非它现在记的是本实验之后剩余的天数。如果它已不存在，请用 --withdraw 撤回",
-				path, formatStudents(affected...)).Add(confirmHint))
+				path, formatStudents(affected...)).Add(r.confirmHint()))
 		}
 	}
 }

@@ -76,7 +76,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	for _, s := range r.folder.Students {
 		switch state, ok := r.storedStates[s.ID]; {
-		case r.confirms(s.ID) && (shown[s.ID] || !r.folder.store.inCourse):
+		case r.confirms(s.ID) && (shown[s.ID] || r.checkCourse == nil):
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
 		case ok:
 			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
@@ -87,6 +87,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 
 	var lowered []i18n.Text
+	var ids []string
 	for _, g := range r.Students {
 		if g.Verdict == Ungraded {
 			continue
@@ -94,6 +95,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		var drops []i18n.Text
 		r.states[g.ID], drops = r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
 		if drops != nil {
+			ids = append(ids, g.ID)
 			lowered = append(lowered, i18n.Sprintf(
 				"%s (%s)",
 				"%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
@@ -102,8 +104,8 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	if lowered != nil {
 		r.addUnresolved(i18n.Sprintf(
-			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
-			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
+			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: %s",
+			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：%s", i18n.Join(lowered, comma), r.confirmFlag(ids...)))
 	}
 }
 

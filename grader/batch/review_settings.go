@@ -31,10 +31,12 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			"%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
-	if changes := f.unappliedSettings(current); changes != nil {
-		r.addUnresolved(i18n.Sprintf(
-			"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
-			"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
+	if r.checkCourse == nil { // a course asks with the command for a single one of its labs
+		if changes := f.spec.changes(f.unappliedSpec(current)); changes != nil {
+			r.addUnresolved(i18n.Sprintf(
+				"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
+				"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
+		}
 	}
 	r.checkRules()
 	misread := a.dialect.checkNames(r)
@@ -57,9 +59,9 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 	}
 }
 
-// unappliedSettings lists the instructor's changes to how the tests run, such as their seeds and limits. A results
-// folder keeps the settings of its first grading (f.spec), so these changes take effect only in a regrade.
-func (f *folder) unappliedSettings(current *grader.Lab) []i18n.Text {
+// unappliedSpec returns f.spec with the instructor's changes to how the tests run, such as their seeds and limits. A
+// results folder keeps the settings of its first grading, so these changes take effect only in a regrade.
+func (f *folder) unappliedSpec(current *grader.Lab) *Spec {
 	wanted, err := f.assignment.wantedSpec(f.spec.Go, f.spec)
 	// When folders are merged, the secret seed or the course file may be unavailable. Treat the settings as unchanged
 	// then.
@@ -78,7 +80,7 @@ func (f *folder) unappliedSettings(current *grader.Lab) []i18n.Text {
 	if f.wasLabEdited(current) {
 		wanted.Hash = current.Hash
 	}
-	return f.spec.changes(&wanted)
+	return &wanted
 }
 
 // wasLabEdited reports whether the instructor's own files differ between the current lab and the stored one. The hashes

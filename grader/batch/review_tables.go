@@ -34,8 +34,8 @@ func (r *review) checkTables() {
 		// A confirmation doesn't cover an edited version of the file.
 		subject := file.Contents + strings.Join(file.Tables[0].UnusedColumns, ",")
 		if reason.En != "" && !r.updateConfirmation(wholeClass, "unused-table", subject) {
-			r.addUnresolved(i18n.Sprintf("%s: %s, or --withdraw the file", "%s：%s，或用 --withdraw 撤回该文件",
-				name, reason).Add(confirmHint))
+			r.addUnresolved(i18n.Sprintf("%s: %s, or withdraw the file", "%s：%s，或撤回该文件",
+				name, reason).Add(r.confirmHint()))
 		}
 	}
 }
@@ -50,18 +50,18 @@ func (f *folder) explainNoEffect(file *ledger.File) i18n.Text {
 	switch {
 	case t.UnusedExtensions:
 		return i18n.Sprintf(
-			`no effect on deadlines, because these columns are not used: %s. Extensions need a roster with the column "extended until". Pass one`,
-			`不影响截止时间，因为这些列没有使用：%s。延期要写在学生名单的 "extended until" 列里。请给出这样的名单`, unused)
+			`no effect on deadlines, because these columns are not used: %s. Extensions need a roster with the column "extended until". Add one`,
+			`不影响截止时间，因为这些列没有使用：%s。延期要写在学生名单的 "extended until" 列里。请添加这样的名单`, unused)
 	case !namesAndTimes || t.HasFreeDays:
 	case t.HasTimes():
 		if !f.course.hasDeadline() && !f.ordersAttempts(file) && !f.identifiesStudents(file) {
-			return i18n.New("no effect, because no course file sets a deadline. Set due, and pass the course file with --course",
-				"没有效果，因为没有课程文件设置截止时间。请设置 due，并用 --course 给出课程文件")
+			return i18n.New("no effect, because no course file sets a deadline. Set due in the course file",
+				"没有效果，因为没有课程文件设置截止时间。请在课程文件里设置 due")
 		}
 	case unused != "" && !f.identifiesStudents(file):
 		return i18n.Sprintf(
-			`no effect, because these columns are not used: %s. Rename a column to "submitted", "team" or "extended until", and pass the table again`,
-			`没有效果，因为这些列没有使用：%s。请把列名改为 "submitted"、"team" 或 "extended until" 后再给出一次`, unused)
+			`no effect, because these columns are not used: %s. Rename a column to "submitted", "team" or "extended until"`,
+			`没有效果，因为这些列没有使用：%s。请把列名改为 "submitted"、"team" 或 "extended until"`, unused)
 	}
 	return i18n.Text{}
 }

@@ -14,9 +14,9 @@ func (r *review) checkWithheld() {
 	r.noteAssumption("withheld",
 		i18n.New("A submission fails tests in which it asked for something that go test provides, but the sandbox doesn't",
 			"提交在一些测试中失败，而它在这些测试里要用的东西 go test 会提供，沙箱却没有"),
-		i18n.New("The student's feedback begins with the reason. If only a file's name was stored, pass the download again. "+
+		i18n.New("The student's feedback begins with the reason. If only a file's name was stored, add the download again. "+
 			"Otherwise ask for another submission, or set the student's points in the course file",
-			"原因写在该学生反馈的开头。如果保存下来的只有文件名，请再给出一次下载文件。否则请让其重新提交，或在课程文件里设置其 points"),
+			"原因写在该学生反馈的开头。如果保存下来的只有文件名，请重新添加下载文件。否则请让其重新提交，或在课程文件里设置其 points"),
 		func(g *Grade) string {
 			if f.setsPoints(g) {
 				return ""

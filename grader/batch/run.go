@@ -286,10 +286,10 @@ func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
 	}
 
 	// The secret seed normally comes from an environment variable. If the course file is the results folder's stored
-	// copy, that variable may be unset, because the folder also stores the seed.
+	// copy, or belongs to a course, that variable may be unset, because the gradings also store the seed.
 	seeds := c.Seeds
 	secretUnset := seeds.FirstEnv != "" && os.Getenv(seeds.FirstEnv) == ""
-	if c.stored != nil && old != nil && secretUnset {
+	if (c.stored != nil || c.ofSemester) && old != nil && secretUnset {
 		seeds = SeedRules{First: old.Seed}
 	}
 	s.Seed, err = seeds.FirstSeed(os.Getenv)
@@ -480,8 +480,8 @@ func (b *batchRun) storeReply(g *grading, r *Reply) error {
 
 	// A regrade repeats a machine-dependent verdict under the same key, so the stored result may be in use.
 	switch stored := b.o.Store.Record(g.key).certainty(); {
-	case rec.certainty() < stored && !b.o.Store.inCourse:
-		// The repetition failed, so the stored result stays. In a course, an empty results folder would lack it.
+	case rec.certainty() < stored:
+		// The repetition failed, so the stored result stays.
 	case b.o.Regrade == PreviewRegrade && stored != noVerdict:
 		b.o.Store.preview(rec)
 	default:

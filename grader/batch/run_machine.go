@@ -11,7 +11,6 @@ package batch
 //   - The first such outcome of a grading is discarded, and the grading is repeated (Attempt).
 //   - The verdict never replaces a completed grading (Record.certainty, folder.finalRecord).
 //   - unresolved.txt lists it (review.checkMachine), and every regrade repeats it (batchRun.canReuse).
-//   - In a course, every run repeats it, and the new outcome always replaces it (batchRun.storeReply).
 //
 // A submission that exhausts a limit supplies the evidence itself. If a submission stays Ungraded anyway, for example
 // because it takes down a small machine, the instructor can set the student's points (folder.finalGrade).
@@ -68,8 +67,7 @@ func (r *Record) certainty() certainty {
 
 // canReuse reports whether a stored result, which may be nil, makes another grading with the same key unnecessary.
 func (b *batchRun) canReuse(r *Record) bool {
-	// A course's grades must not depend on the machine that once filled its results folder.
-	if b.o.Regrade == KeepResults && !b.o.Store.inCourse {
+	if b.o.Regrade == KeepResults {
 		return r.certainty() >= onThisMachine
 	}
 	return r.certainty() == onEveryMachine
@@ -103,10 +101,6 @@ func (r *review) checkMachine() {
 		})
 	}
 	remedy := i18n.New("To grade it again, add --regrade", "要重新评分，请加上 --regrade")
-	if f.store.inCourse {
-		remedy = i18n.New("Each run grades it again. To settle the grade, set the student's points in the course file",
-			"每次运行都会重新为它评分。要把成绩定下来，请在课程文件里设置该学生的 points")
-	}
 	r.noteAssumption("machine-dependent",
 		i18n.New("A submission earns no points, because it reached a limit or crashed, which can depend on the machine",
 			"提交因达到限额或崩溃而没有得分，这可能与机器有关"),

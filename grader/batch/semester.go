@@ -4,19 +4,21 @@ package batch
 // folder, but replaces that folder's ledger in every run with one that follows from the lab's files.
 //
 // A run has three stages. It reads and checks all labs, so that a mistake in the last lab is reported before hours of
-// grading. It then grades the labs in order, because each starts with the free late days that the previous one leaves.
-// Only at the end does it write into the course. An interrupted run therefore changes neither a lock nor a history, and
-// the next run still lists all changed grades.
+// grading. It then grades the new submissions. Only when nothing slow is left does it replace the reports, and write
+// into the course. A run that stops earlier leaves all grades as they were, and the next run still lists all changes.
 
 import (
 	"bytes"
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/disk"
@@ -33,7 +35,7 @@ func RunSemester(
 	ctx context.Context, o Options, r *semester.Request, done func(lab string, book *GradeBook, s *Summary),
 ) (*semester.Outcome, error) {
 	o.Workers = cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0))
-	s := &semesterRun{o: o, request: r}
+	s := &semesterRun{o: o, request: r, canvasFiles: make(map[string]string)}
 	unlock, err := s.openResults(ctx)
 	if err != nil {
 		return nil, err
@@ -54,30 +56,32 @@ func RunSemester(
 	if err := s.checkNames(); err != nil {
 		return nil, asInputError(err)
 	}
-	if err := s.chooseSettings(ctx); err != nil {
+	if err := s.checkErasure(); err != nil {
 		return nil, err
 	}
-
-	for _, lab := range s.labs {
-		if err := cmp.Or(context.Cause(ctx), lab.run(ctx, done)); err != nil {
-			s.discardReports()
+	s.goRelease = r.GoRelease
+	if s.goRelease == "" {
+		s.goRelease, s.goErr = Prepare(ctx, o.Command, o.GoCache, false)
+	}
+	for _, lab := range s.startedLabs() {
+		if err := lab.chooseSettings(); err != nil {
 			return nil, err
 		}
 	}
-	outcome, err := s.finish()
-	if err != nil {
-		s.discardReports()
-	}
-	return outcome, err
-}
 
-// discardReports deletes the reports of a failed run. No history or lock records their grades, so nobody may upload them.
-func (s *semesterRun) discardReports() {
-	for _, lab := range s.labs {
-		if lab.rebuilt {
-			removeDerivedFiles(lab.store.dir) // the caller reports the earlier error
+	for _, lab := range s.startedLabs() {
+		if err := cmp.Or(lab.gradeSubmissions(ctx), context.Cause(ctx)); err != nil {
+			return nil, err
 		}
 	}
+
+	// Each lab starts with the free late days that the previous one leaves.
+	for _, lab := range s.labs {
+		if err := lab.report(done); err != nil {
+			return nil, err
+		}
+	}
+	return s.finish()
 }
 
 // semesterRun is the state of one RunSemester.
@@ -89,9 +93,10 @@ type semesterRun struct {
 	roster  *courseRoster
 	labs    []*labRun // in the order in which they use the free late days
 
-	version   string // the version of grade, as semester.lock spells it
-	goRelease string // the Go release that the gradings use
+	goRelease string // the Go release on this machine
 	goErr     error  // the reason why this machine has no usable Go, or nil
+
+	canvasFiles map[string]string // the first lab that has each file from Canvas, by the file's name
 }
 
 func (s *semesterRun) isPreview() bool { return s.o.Regrade == PreviewRegrade }
@@ -120,23 +125,7 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 		return nil, asInputError(errCreateResults(dir, err))
 	}
 	_, unlock, err = s.o.Store.lock(ctx, s.o.Tell)
-	if err != nil {
-		return nil, err
-	}
-
-	// If this run fails, a CI job must not show the summary of an earlier run.
-	outdated := []string{semester.PreviewFile}
-	if !s.isPreview() {
-		outdated = append(outdated, semester.SummaryFile, semester.GradesFile, semester.QuestionsFile)
-	}
-	for _, name := range outdated {
-		err = cmp.Or(err, disk.Remove(s.output(name)))
-	}
-	if err != nil {
-		unlock()
-		return nil, err
-	}
-	return unlock, nil
+	return unlock, err
 }
 
 // claimResults marks the top of the results folder, after which no other kind of batch can use it. So it is called
@@ -195,7 +184,7 @@ func (s *semesterRun) checkNames() error {
 	for _, value := range slices.Concat(r.Confirm, r.ReplaceOnly) {
 		lab, name := s.course.Scope(value)
 		knows := func(l *labRun) bool {
-			return (lab == "" || lab == l.files.Name) && slices.Contains(slices.Concat(l.course.Confirm, l.course.ReplaceOnly), name)
+			return (lab == "" || lab == l.files.Name) && slices.Contains(l.requestedNames(), name)
 		}
 		// An empty value, as in "--confirm ada,", names neither a lab nor a student, and must not stand for all.
 		if value == "" || (name != "" && name != everyone && !slices.ContainsFunc(s.labs, knows)) {
@@ -205,7 +194,30 @@ func (s *semesterRun) checkNames() error {
 	return s.course.CheckReplacements(r.ReplaceOnly)
 }
 
-// finish writes the locks, the histories, and the files for the whole semester.
+// checkErasure returns the steps for erasing a student as an error, as long as the course's files name the student.
+// grade never edits those files. Once the instructor has done so, the run erases what grade has stored.
+func (s *semesterRun) checkErasure() error {
+	name := s.request.Erase
+	if name == "" {
+		return nil
+	}
+	isInFiles := func(l *labRun) bool {
+		student, ambiguous := l.batch.updated.findAnyone(name)
+		return student != nil || ambiguous != nil
+	}
+	if s.roster.has(name) || slices.ContainsFunc(s.startedLabs(), isInFiles) {
+		return &InputError{semester.ErasingSteps(name, s.request.Dir, s.o.Store.dir)}
+	}
+
+	for _, l := range s.labs {
+		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
+			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)
+		})
+	}
+	return nil
+}
+
+// finish writes the gradings, the histories, and the files for the whole semester.
 func (s *semesterRun) finish() (*semester.Outcome, error) {
 	out := &semester.Outcome{Title: s.shared.Title, Lang: s.shared.Feedback.Lang, Preview: s.isPreview()}
 	out.Students = s.roster.table(s.labs)
@@ -219,31 +231,66 @@ func (s *semesterRun) finish() (*semester.Outcome, error) {
 		return out, disk.Write(s.output(semester.PreviewFile), out.Markdown())
 	}
 
-	if err := s.removeOutdatedLabs(); err != nil {
+	written, err := s.writeIntoCourse()
+	if err != nil {
 		return nil, err
 	}
+	for _, path := range written {
+		out.Written = append(out.Written, s.relative(path))
+	}
+
 	var marker semester.Marker
 	for _, lab := range s.startedLabs() {
 		marker.Labs = append(marker.Labs, lab.files.Name)
 	}
-	err := cmp.Or(s.mark(s.o.Store.dir, marker), disk.Write(s.output(semester.GradesFile), out.CSV()))
-	if text := out.QuestionsText(); text != nil {
-		err = cmp.Or(err, disk.Write(s.output(semester.QuestionsFile), text))
-	}
-	if err != nil {
-		return nil, err
+	_, err = keptFile{s.output(semester.QuestionsFile), out.QuestionsText()}.write()
+	return out, cmp.Or(err, s.mark(s.o.Store.dir, marker), disk.Write(s.output(semester.GradesFile), out.CSV()),
+		disk.Write(s.output(semester.SummaryFile), out.Markdown()), disk.Remove(s.output(semester.PreviewFile)),
+		s.removeOutdatedLabs())
+}
+
+// writeIntoCourse updates the files that grade keeps in the course folder, and returns the paths that have changed.
+func (s *semesterRun) writeIntoCourse() (written []string, err error) {
+	var files []keptFile
+	for _, l := range s.labs {
+		// A lab whose downloads are withdrawn keeps its gradings, in case they return.
+		if !l.outcome.Started && s.request.Erase == "" {
+			continue
+		}
+		changed, err := l.writeGradings()
+		if err != nil {
+			return nil, err
+		}
+		if changed {
+			written = append(written, l.path(semester.GradingsDir))
+		}
+		files = append(files, keptFile{path: l.path(semester.LabLockFile)})
 	}
 
-	for _, file := range append(s.locks(), s.histories()...) {
+	// The lock tells a CI job what to install. It follows the versions that stored the newest gradings, so a run that
+	// only grants an extension doesn't change it. CI jobs read it with tools such as sed, and expect double quotes.
+	lock := filepath.Join(s.request.Dir, semester.VersionsFile)
+	_, missing := os.Stat(lock)
+	if s.goErr == nil && (written != nil || missing != nil || len(s.startedLabs()) == 0) {
+		const text = "# grade batch writes this file. Commit it. CI jobs install these versions.\ngrade = %q\ngo = %q\n"
+		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), s.goRelease)})
+	}
+
+	for _, l := range s.labs {
+		if l.history.Format > 0 {
+			files = append(files, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
+		}
+	}
+	for _, file := range files {
 		changed, err := file.write()
 		if err != nil {
 			return nil, err
 		}
 		if changed {
-			out.Written = append(out.Written, s.relative(file.path))
+			written = append(written, file.path)
 		}
 	}
-	return out, disk.Write(s.output(semester.SummaryFile), out.Markdown())
+	return written, nil
 }
 
 // removeOutdatedLabs deletes the reports of the labs that were renamed, deleted, or have lost their submissions.
@@ -280,19 +327,26 @@ func removeDerivedFiles(dir string) error {
 	return err
 }
 
-// A keptFile is a file that grade keeps in the course folder, with its new contents.
+// A keptFile is a file that grade writes, with its new contents.
 type keptFile struct {
 	path string
-	data []byte
+	data []byte // nil if the file must not exist
 }
 
-// write replaces the file, and reports whether its contents changed.
+// write replaces or removes the file, and reports whether that changed anything.
 func (f keptFile) write() (changed bool, err error) {
 	// On Windows, Git may have changed the line endings, which is no reason for another commit.
-	if old, _ := readKeptFile(f.path); bytes.Equal(old, f.data) {
+	old, _ := os.ReadFile(f.path)
+	if bytes.Equal(old, f.data) || bytes.Equal(bytes.ReplaceAll(old, []byte("\r\n"), []byte("\n")), f.data) {
 		return false, nil
 	}
-	if err := disk.Write(f.path, f.data); err != nil {
+
+	if f.data == nil {
+		err = disk.Remove(f.path)
+	} else {
+		err = disk.Write(f.path, f.data)
+	}
+	if err != nil {
 		return false, i18n.Errorf("cannot write %s: %v", "无法写入 %s：%v", f.path, err)
 	}
 	return true, nil

@@ -58,7 +58,7 @@ const classSize = 5
 // A modelCourse is the content of a course folder. Students are numbered from 0, and times are in hours after a lab's
 // deadline.
 type modelCourse struct {
-	enrolled [classSize]bool
+	enrolled [classSize]bool // the others have left, and are marked in the roster
 	freeDays int
 	labs     []*modelLab // by deadline
 
@@ -66,7 +66,8 @@ type modelCourse struct {
 	names          [classSize]string
 	afterDeadlines bool
 	fewerFormats   bool
-	regrade        Regrade
+	goRelease      string
+	interviews     bool // a clone lacks them, so only the tests of a single results folder set this
 }
 
 type modelLab struct {
@@ -77,6 +78,7 @@ type modelLab struct {
 	extension [classSize]int // in days
 	downloads []*modelDownload
 	canvas    bool   // whether the uploads are named as in a download from Canvas
+	exported  int    // the grade that the export of the grade book has for everyone
 	settings  string // further lines of the course file, which change no grade
 }
 
@@ -85,7 +87,10 @@ type modelDownload struct {
 	uploads   []modelUpload
 }
 
-type modelUpload struct{ student, hour, passed int }
+type modelUpload struct {
+	student, hour, passed int
+	delay                 int // the hours that the current table of times adds to `hour`
+}
 
 func newModelCourse(r *rand.Rand) *modelCourse {
 	c := &modelCourse{freeDays: 3}
@@ -109,7 +114,7 @@ func (lab *modelLab) addDownload(r *rand.Rand) {
 	}
 	d := &modelDownload{}
 	for i, s := range r.Perm(classSize)[:2+r.IntN(3)] {
-		d.uploads = append(d.uploads, modelUpload{s, 36*len(lab.downloads) + 10*i - 12, r.IntN(5)})
+		d.uploads = append(d.uploads, modelUpload{s, 36*len(lab.downloads) + 10*i - 12, r.IntN(5), 0})
 	}
 	lab.downloads = append(lab.downloads, d)
 }
@@ -118,7 +123,7 @@ func (lab *modelLab) addDownload(r *rand.Rand) {
 func (c *modelCourse) edit(r *rand.Rand) string {
 	lab := c.labs[r.IntN(len(c.labs))]
 	s := r.IntN(classSize)
-	switch r.IntN(9) {
+	switch r.IntN(12) {
 	case 0, 1:
 		lab.addDownload(r)
 		return "add a download to " + lab.name
@@ -139,6 +144,17 @@ func (c *modelCourse) edit(r *rand.Rand) string {
 	case 7:
 		lab.best = !lab.best
 		return "change the attempt that counts in " + lab.name
+	case 8, 9:
+		// Only the very first upload becomes earlier, and the very last one later, so their order stays the same.
+		lab.downloads[0].uploads[0].delay = -24 * r.IntN(2)
+		if len(lab.downloads) == 3 {
+			uploads := lab.downloads[2].uploads
+			uploads[len(uploads)-1].delay = 24 * r.IntN(2)
+		}
+		return "replace the table of times in " + lab.name
+	case 10:
+		lab.exported = 25 * r.IntN(5)
+		return "replace the export of the grade book in " + lab.name
 	}
 	c.freeDays = r.IntN(5)
 	return fmt.Sprintf("grant %d free days", c.freeDays)
@@ -176,7 +192,8 @@ func (c *modelCourse) editReports(r *rand.Rand) string {
 
 // adjust sets the options of a run.
 func (c *modelCourse) adjust(o *Options, r *semester.Request) {
-	o.Executor, o.Regrade = tracingExecutor{}, c.regrade
+	o.Executor, o.Player = tracingExecutor{interviews: c.interviews}, true
+	r.GoRelease = c.goRelease
 	r.Formats = []export.Format{export.JUnit, export.Markdown}
 	if !c.fewerFormats {
 		r.Formats = append(r.Formats, export.Gradescope, export.Classroom, export.Summary, export.Annotations)
@@ -190,11 +207,9 @@ func (c *modelCourse) adjust(o *Options, r *semester.Request) {
 func (c *modelCourse) write(t *testing.T, dir string) {
 	files := maps.Clone(tinyTests)
 	files["semester.toml"] = fmt.Sprintf("time_zone = 'Asia/Tokyo'\nlate = {per_day = 20, free_days = %d}\n", c.freeDays)
-	files["roster.csv"] = "student,email,name\n"
+	files["roster.csv"] = "student,email,name,dropped\n"
 	for s, enrolled := range c.enrolled {
-		if enrolled {
-			files["roster.csv"] += fmt.Sprintf("s%d,s%[1]d@example.org,%s\n", s, c.names[s])
-		}
+		files["roster.csv"] += fmt.Sprintf("s%d,s%[1]d@example.org,%s,%v\n", s, c.names[s], !enrolled)
 	}
 
 	for _, lab := range c.labs {
@@ -230,7 +245,13 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 	if lab.best {
 		files["grade.toml"] += "attempts = 'best'\n"
 	}
+	if lab.canvas {
+		files["book.csv"] = "Student,ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,100\n"
+	}
 	for s := range classSize {
+		if lab.canvas {
+			files["book.csv"] += fmt.Sprintf("s%d,%d,s%[1]d,A,%[3]d\n", s, 100+s, lab.exported)
+		}
 		files["teams.csv"] += fmt.Sprintf("s%d,t%d\n", s, lab.team[s])
 		if days := lab.extension[s]; days > 0 {
 			files["extensions.csv"] += fmt.Sprintf("s%d,%s\n", s, at(24*days))
@@ -244,21 +265,21 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 		}
 		files[dir+"times.csv"] = "student,submitted\n"
 		for _, u := range d.uploads {
-			code := fmt.Sprint("++++----"[4-u.passed:][:4], u)
+			code := fmt.Sprint("++++----"[4-u.passed:][:4], u.student, u.hour)
 			name := fmt.Sprintf("s%d.zip", u.student)
 			if lab.canvas {
 				name = fmt.Sprintf("s%d_%d_%d_lab.zip", u.student, 100+u.student, 9000+u.hour)
 			}
 			files[dir+name] = string(submissionZip(t, code))
-			files[dir+"times.csv"] += fmt.Sprintf("s%d,%s\n", u.student, at(u.hour))
+			files[dir+"times.csv"] += fmt.Sprintf("s%d,%s\n", u.student, at(u.hour+u.delay))
 		}
 	}
 	return files
 }
 
-// grades returns the expected points by "lab student".
-func (c *modelCourse) grades() map[string]float64 {
-	all := make(map[string]float64)
+// grades returns the expected points and the free days that they use, by "lab student".
+func (c *modelCourse) grades() (all map[string]float64, days map[string]int) {
+	all, days = make(map[string]float64), make(map[string]int)
 	for s, enrolled := range c.enrolled {
 		left := c.freeDays
 		for _, lab := range c.labs {
@@ -266,11 +287,12 @@ func (c *modelCourse) grades() map[string]float64 {
 			if enrolled && started {
 				points, used := lab.grade(s, left)
 				all[fmt.Sprint(lab.name, " s", s)] = points
+				days[fmt.Sprint(lab.name, " s", s)] = used
 				left -= used
 			}
 		}
 	}
-	return all
+	return all, days
 }
 
 // grade returns a student's points, and the fewest free days that achieve them.
@@ -295,13 +317,20 @@ func (lab *modelLab) grade(s, freeDays int) (points float64, used int) {
 
 	for spent := range freeDays + 1 {
 		for _, u := range uploads {
-			days := max(0, (u.hour+23)/24-extension-spent)
+			days := max(0, (u.hour+u.delay+23)/24-extension-spent)
 			if worth := float64(25*u.passed*(100-20*days)) / 100; worth > points {
 				points, used = worth, spent
 			}
 		}
 	}
 	return points, used
+}
+
+// useVersion imitates another version of grade until the end of a test, which must not be parallel.
+func useVersion(t *testing.T, version string) {
+	original := Version
+	t.Cleanup(func() { Version = original })
+	Version = func() string { return version }
 }
 
 // pointsIn returns the points in an outcome by "lab student".
@@ -330,9 +359,9 @@ func applyChanges(before map[string]float64, o *semester.Outcome) map[string]flo
 }
 
 // A tracingExecutor is like markExecutor, but adds the hints and traces from which a report makes its pages.
-type tracingExecutor struct{}
+type tracingExecutor struct{ interviews bool }
 
-func (tracingExecutor) Grade(
+func (e tracingExecutor) Grade(
 	ctx context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error,
 ) error {
 	return markExecutor{}.Grade(ctx, keys, job, func(key string, reply *Reply) error {
@@ -349,7 +378,9 @@ func (tracingExecutor) Grade(
 
 		last := &r.Result.Parts[1].Tests[1]
 		last.Runs = []grader.RunResult{{Seed: 1, Status: last.Status, Hash: r.Submission}}
-		reply.Interview = &Interview{Test: "b/two", Result: last, Trace: trace.Bytes()}
+		if e.interviews {
+			reply.Interview = &Interview{Test: "b/two", Result: last, Trace: trace.Bytes()}
+		}
 		if f := last.Failure; f != nil {
 			f.Seed, f.Hints = 1, []i18n.Text{i18n.New("first", "第一"), i18n.New("second", "第二")}
 			reply.Trace, reply.TraceTest, reply.TraceSeed = trace.Bytes(), "b/two", 1
@@ -372,20 +403,30 @@ func (e tiredExecutor) Grade(ctx context.Context, keys []string, job func(string
 	})
 }
 
-// interruptCourse starts a run, and stops it after the first grading or after the first lab, whichever comes first.
+// interruptCourse starts a regrade, and stops it during the first lab.
 func interruptCourse(t *testing.T, dir, out string) {
-	before := snapshot(t, dir)
+	course, reports := snapshot(t, dir), reportsIn(t, out)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	o := Options{Store: ReadStore(out), Executor: tiredExecutor{new(1)}}
-	_, err := RunSemester(ctx, o, &semester.Request{Dir: dir}, func(string, *GradeBook, *Summary) { cancel() })
-	if err == nil {
-		t.Fatal("the run was not interrupted")
-	} else if !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
+	o := Options{Store: ReadStore(out), Executor: tiredExecutor{new(1)}, Player: true, Regrade: AcceptRegrade}
+	o.Progress = func(p Progress) {
+		if p.Stage == "grade" {
+			cancel()
+		}
 	}
-	if diff := cmp.Diff(before, snapshot(t, dir)); diff != "" {
+	_, err := RunSemester(ctx, o, &semester.Request{Dir: dir}, func(string, *GradeBook, *Summary) {})
+	if !errors.Is(err, context.Canceled) {
+		t.Fatalf("expected an interrupted run, got the error %v", err)
+	}
+
+	if diff := cmp.Diff(course, snapshot(t, dir)); diff != "" {
 		t.Fatalf("an interrupted run changed the course (-before +after):\n%s", diff)
+	}
+	after := reportsIn(t, out)
+	delete(after, ".gitignore")
+	delete(reports, ".gitignore")
+	if diff := cmp.Diff(reports, after); diff != "" {
+		t.Fatalf("an interrupted run changed the reports (-before +after):\n%s", diff)
 	}
 }
 
@@ -448,22 +489,68 @@ func gradeAndList(dir, out string, c *modelCourse, confirm []string) (*semester.
 	return outcome, printed, err
 }
 
-func TestRandomCourseFolders(t *testing.T) { eachSeed(t, playCourseFolder) }
+// The test isn't parallel, because it replaces Version.
+func TestRandomCourseFolders(t *testing.T) {
+	for seed := range uint64(semesterCount()) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { playCourseFolder(t, rand.New(rand.NewPCG(seed, 1))) })
+	}
+}
+
+// checkListed checks that an outcome has a line for each student whose use of free days has changed, and a question for
+// each grade that has fallen.
+func checkListed(t *testing.T, o *semester.Outcome, oldDays, days map[string]int) {
+	t.Helper()
+	for _, lab := range o.Labs {
+		for _, s := range o.Students {
+			old, known := oldDays[lab.Name+" "+s.ID]
+			isListed := slices.ContainsFunc(lab.Changes, func(c semester.Change) bool { return c.Student == s.ID })
+			if now := days[lab.Name+" "+s.ID]; known && old != now && !isListed {
+				t.Errorf("%s uses %d free days in %s instead of %d, but isn't listed", s.ID, now, lab.Name, old)
+			}
+		}
+		for _, c := range lab.Changes {
+			hasFallen := c.Before != nil && c.After != nil && *c.After < *c.Before
+			if hasFallen && !strings.Contains(fmt.Sprint(lab.Questions), c.Student+" (") {
+				t.Errorf("the grade of %s in %s has fallen without a question", c.Student, lab.Name)
+			}
+		}
+	}
+}
+
+// checkUploadedRows checks that each row of the upload for Canvas has the grade of the model.
+func checkUploadedRows(t *testing.T, out string, want map[string]float64) {
+	t.Helper()
+	data, _ := os.ReadFile(filepath.Join(out, "raft", "grades-canvas.csv")) // the lab may have no submissions
+	for line := range strings.Lines(string(data)) {
+		cells := strings.Split(strings.TrimSpace(line), ",")
+		points, isGraded := want["raft "+cells[0]]
+		if len(cells[0]) == 2 && (!isGraded || cells[len(cells)-1] != formatNumber(points)) {
+			t.Errorf("the upload has the row %q, but the grade is %v", line, points)
+		}
+	}
+}
 
 func playCourseFolder(t *testing.T, r *rand.Rand) {
 	dir, out := t.TempDir(), t.TempDir()
 	c := newModelCourse(r)
 	var points map[string]float64
+	var days map[string]int
+	graded := make(map[string]string) // the key of each result that has counted, by lab and submission
 	edit := "create the course"
 	for step := range 8 {
 		t.Log(edit)
+		if r.IntN(3) == 0 {
+			useVersion(t, fmt.Sprint("v1.", step))
+			c.goRelease = fmt.Sprint("go1.26.", r.IntN(3))
+			t.Log("upgrade to", Version(), c.goRelease)
+		}
 		c.write(t, dir)
+		want, wantDays := c.grades()
 		clone := filepath.Join(t.TempDir(), "clone")
 		if err := os.CopyFS(clone, os.DirFS(dir)); err != nil {
 			t.Fatal(err)
 		}
-		// A run can't be interrupted between labs if only the last one has submissions.
-		if _, started := c.grades()["raft s0"]; started && step%3 == 0 {
+		if step%3 == 0 && len(want) > 0 {
 			interruptCourse(t, dir, out)
 		}
 
@@ -494,7 +581,7 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 		if diff := cmp.Diff(freshLists, keptLists); diff != "" {
 			t.Fatalf("the printed lists depend on the results folder (-empty +kept):\n%s", diff)
 		}
-		if diff := cmp.Diff(c.grades(), pointsIn(kept)); diff != "" {
+		if diff := cmp.Diff(want, pointsIn(kept)); diff != "" {
 			t.Fatalf("wrong grades (-model +got):\n%s", diff)
 		}
 		if step > 0 {
@@ -502,12 +589,27 @@ func playCourseFolder(t *testing.T, r *rand.Rand) {
 				t.Fatalf("the listed changes don't lead to the new grades (-new +listed):\n%s", diff)
 			}
 		}
-		points = pointsIn(kept)
+		checkListed(t, kept, days, wantDays)
+		checkUploadedRows(t, out, want)
+		for _, lab := range c.labs {
+			h, err := readHistory(filepath.Join(dir, lab.name, semester.HistoryFile))
+			if err != nil {
+				t.Fatal(err)
+			}
+			for submission, key := range h.gradings() {
+				if old, ok := graded[lab.name+submission]; ok && old != key {
+					t.Fatalf("a submission in %s was graded again without a regrade", lab.name)
+				}
+				graded[lab.name+submission] = key
+			}
+		}
+		points, days = want, wantDays
 		edit = c.edit(r) + "; " + c.editReports(r)
 	}
 
-	// Without an edit, a run grades nothing, and leaves nothing to commit.
-	gradeNothing := func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} }
+	// Without an edit, a run grades nothing, and leaves nothing to commit, even after an upgrade.
+	useVersion(t, "v2.0")
+	c.goRelease = "go1.27.0"
 	again, err := gradeCourse(dir, out, c.adjust, gradeNothing)
 	if err != nil {
 		t.Fatal(err)

@@ -3,9 +3,8 @@ package batch
 // This file reads and writes a lab's history.json, which remembers what can't be calculated from the course's other
 // files: the last grades, the confirmations, and the grades that were written for upload. It changes no points.
 //
-// An ordinary results folder keeps these facts in grades.json and highest.json. A run on a course overwrites both files
-// with the history before it writes the reports. So the changed grades and the open questions are the same whether the
-// results folder is new or old.
+// An ordinary results folder keeps these facts in grades.json and highest.json. A course reads neither file, so the
+// changed grades and the open questions are the same whether the results folder is new or old.
 
 import (
 	"cmp"
@@ -14,11 +13,9 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -26,8 +23,9 @@ import (
 	"github.com/raftlab/raftlab/internal/semester"
 )
 
-// historyFormat is the version of a history's JSON form.
-const historyFormat = 1
+// historyFormat is the version of a history's JSON form. Format 1 lacks the times of the attempts, and the free days
+// that a grade uses. It also predates the stored gradings, so the number keeps release 0.12 from replacing their grades.
+const historyFormat = 2
 
 // A history is the content of history.json. The file is indented and sorted, and contains no time of a run. It changes
 // only where a student's data does, so Git can merge the runs of two assistants.
@@ -57,10 +55,12 @@ type recordedGrade struct {
 	Submitted  time.Time             `json:"submitted,omitzero"`
 	LateDays   int                   `json:"lateDays,omitempty"`
 	FreeDays   int                   `json:"freeDays,omitempty"` // the free late days at the start of the lab
+	UsedDays   int                   `json:"usedDays,omitempty"` // the free late days that the lab uses
+	Times      map[string]time.Time  `json:"times,omitempty"`    // the time of each attempt, by its label
 	Steps      []i18n.Text           `json:"steps,omitempty"`
 	Teammates  string                `json:"teammates,omitempty"`
 	Submission string                `json:"submission"`
-	Key        string                `json:"key"`
+	Key        string                `json:"key,omitempty"` // "" if there was no code to grade
 }
 
 // recordOf returns the record of one of b's grades.
@@ -69,7 +69,15 @@ func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
 	r := &recordedGrade{
 		Final: g.Final, Points: g.Points, Max: g.Max, Verdict: g.Verdict, Personal: round(g.Final - g.teamFinal),
 		Submitted: g.Submitted.UTC(), LateDays: g.LateDays, FreeDays: c.freeDays(g.student), Steps: g.Steps,
-		Teammates: teammatesOf(g), Submission: g.Submission, Key: g.Key,
+		Teammates: teammatesOf(g), Submission: g.Submission, UsedDays: g.freeDaysUsed, Times: make(map[string]time.Time),
+	}
+	if b.folder.store.hasSubmission(g.Submission) {
+		r.Key = g.Key
+	}
+	for _, a := range g.student.Attempts {
+		if at, ok := c.resolveTime(a.When(), g.deadlines...); ok {
+			r.Times[a.Label] = at.UTC()
+		}
 	}
 	if len(c.deadlines) > 0 {
 		r.Parts = make(map[string]partPoints)
@@ -80,55 +88,44 @@ func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
 	return r
 }
 
-// readKeptFile returns the text of a lock or a history, however an editor or Git has saved it. It returns nil if the
-// file doesn't exist.
-func readKeptFile(path string) ([]byte, error) {
+// readHistory reads a lab's history, however an editor or Git has saved it. If there is none yet, it returns an empty
+// one whose Format is 0.
+func readHistory(path string) (*history, error) {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return &history{Students: make(map[string]studentHistory)}, nil
 	} else if err != nil {
 		return nil, i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
 	}
+
+	var h history
 	text, _, err := table.Text(data)
-	if err != nil {
-		return nil, errDamaged(path, err)
+	if err == nil {
+		err = json.Unmarshal([]byte(text), &h)
 	}
-	return []byte(text), nil
-}
-
-func errDamaged(path string, cause error) error {
-	return i18n.Errorf("%s is damaged: %v. If it has a merge conflict, resolve that. Otherwise restore it from Git or a backup",
-		"%s 已损坏：%v。如果其中有合并冲突，请先解决；否则请从 Git 或备份中恢复", path, cause)
-}
-
-// readHistory reads a lab's history. If there is none yet, it returns an empty one whose Format is 0.
-func readHistory(path string) (*history, error) {
-	h := &history{Students: make(map[string]studentHistory)}
-	data, err := readKeptFile(path)
-	if data == nil {
-		return h, err
+	if err == nil && (h.Format < 1 || h.Students == nil) {
+		err = i18n.Errorf("it lacks the keys format and students", "缺少 format 和 students")
 	}
-
-	err = json.Unmarshal(data, h)
 	switch {
 	case h.Format > historyFormat:
 		return nil, i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", path)
 	case err != nil:
-		return nil, errDamaged(path, err)
-	case h.Format < 1 || h.Students == nil:
-		return nil, errDamaged(path, i18n.Errorf("it lacks the keys format and students", "缺少 format 和 students"))
+		return nil, i18n.Errorf(
+			"%s is damaged: %v. If it has a merge conflict, take either side, and grade again. Otherwise restore it from Git or a backup",
+			"%s 已损坏：%v。如果其中有合并冲突，请任选一方的版本，再重新评分；否则请从 Git 或备份中恢复", path, err)
 	}
-	return h, nil
+	return &h, nil
 }
 
-// histories returns the new histories of the labs that have had grades.
-func (s *semesterRun) histories() (all []keptFile) {
-	for _, l := range s.labs {
-		if l.history.Format > 0 {
-			all = append(all, keptFile{l.path(semester.HistoryFile), indentedJSON(l.history)})
+// gradings returns the keys of the test results behind the recorded grades, by submission.
+func (h *history) gradings() map[string]string {
+	keys := make(map[string]string)
+	for _, id := range slices.Sorted(maps.Keys(h.Students)) {
+		if g := h.Students[id].Grade; g != nil && g.Verdict == Graded {
+			keys[g.Submission] = g.Key
 		}
 	}
-	return all
+	return keys
 }
 
 // followRenames moves each student's history to their current ID. An ID changes if the instructor corrects the roster,
@@ -154,8 +151,8 @@ func (h *history) followRenames(class *roster.Roster) {
 	h.Students = moved
 }
 
-func hasKey(all map[string]studentHistory, id string) bool {
-	_, ok := all[id]
+func hasKey[V any](all map[string]V, key string) bool {
+	_, ok := all[key]
 	return ok
 }
 
@@ -176,50 +173,55 @@ func (h *history) pastBook() *pastBook {
 	return past
 }
 
-// acceptReductions prevents questions about the grades in b that the instructor has lowered on purpose.
-func (h *history) acceptReductions(b *GradeBook, regraded bool) {
-	for _, g := range b.Students {
-		if entry := h.Students[g.ID]; entry.Grade != nil && g.Verdict != Ungraded {
-			entry.Review = entry.Review.acceptReduction(entry.Grade, g, regraded)
-			h.Students[g.ID] = entry
-		}
-	}
-}
-
-// restoreIn writes the history into the files of a results folder in which Report looks for it.
-func (h *history) restoreIn(s *Store) error {
+// reviewStates returns the best grades, the confirmations and the uploads with which a review of b starts. A grade that
+// the instructor has lowered on purpose counts as the best one, and so causes no question.
+func (h *history) reviewStates(b *GradeBook, regraded bool) map[string]reviewState {
 	states := map[string]reviewState{wholeClass: {Notes: h.Class}}
 	for id, entry := range h.Students {
 		states[id] = entry.Review
 	}
-	err := cmp.Or(s.writeReviewStates(states), disk.Remove(filepath.Join(s.dir, "grades.previous.json")))
-
-	grades := filepath.Join(s.dir, "grades.json")
-	if past := h.pastBook(); past != nil {
-		return cmp.Or(err, disk.Write(grades, indentedJSON(past)))
+	for _, g := range b.Students {
+		if was := h.Students[g.ID].Grade; was != nil && g.Verdict != Ungraded {
+			states[g.ID] = states[g.ID].acceptReduction(was, g, regraded)
+		}
 	}
-	return cmp.Or(err, disk.Remove(grades))
+	return states
 }
 
-// takeReviewFrom replaces the confirmations and the uploads with those that Report has left in a results folder.
-func (h *history) takeReviewFrom(s *Store) error {
-	states, err := s.readReviewStates()
-	if err != nil {
-		return err
-	}
+// setReviewStates stores the states with which a review has ended.
+func (h *history) setReviewStates(states map[string]reviewState) {
 	h.Class = states[wholeClass].Notes
-	delete(states, wholeClass)
-
-	for id, entry := range h.Students {
-		entry.Review = reviewState{}
-		h.Students[id] = entry
-	}
-	for id, state := range states {
+	for _, id := range slices.Concat(slices.Collect(maps.Keys(h.Students)), slices.Collect(maps.Keys(states))) {
 		entry := h.Students[id]
-		entry.Review = state
+		entry.Review = states[id]
 		h.Students[id] = entry
 	}
-	return nil
+	delete(h.Students, wholeClass)
+}
+
+// timeChanges describes how the times of a student's submissions and the use of free days have changed. Either can cost
+// points in a later lab, even if this lab's points stay the same.
+func (h *history) timeChanges(c *Course, was, is *recordedGrade) (all []i18n.Text) {
+	format := func(at time.Time) string {
+		if at.IsZero() {
+			return "?"
+		}
+		return c.formatTime(at)
+	}
+	for _, label := range slices.Sorted(maps.Keys(is.Times)) {
+		if old, known := was.Times[label]; known && !old.Equal(is.Times[label]) {
+			all = append(all, i18n.Sprintf("time of attempt %s: %s → %s", "提交 %s 的时间：%s → %s",
+				label, format(old), format(is.Times[label])))
+		}
+	}
+	if all == nil && was.Submission == is.Submission && !was.Submitted.Equal(is.Submitted) {
+		all = append(all, i18n.Sprintf("submission time: %s → %s", "提交时间：%s → %s", format(was.Submitted), format(is.Submitted)))
+	}
+
+	if was.Final == is.Final && was.UsedDays != is.UsedDays && h.Format > 1 {
+		all = append(all, i18n.Sprintf("free late days used: %d → %d", "已使用免罚迟交天数：%d → %d", was.UsedDays, is.UsedDays))
+	}
+	return all
 }
 
 // recordGrades adds a lab's changes and questions to its outcome, and replaces the grades in its history.
@@ -234,17 +236,35 @@ func (l *labRun) recordGrades(b *GradeBook) {
 		}
 	}
 
+	for _, g := range b.Students {
+		was, is := h.Students[g.ID].Grade, now[g.ID]
+		if was == nil || is == nil {
+			continue
+		}
+		reasons := h.timeChanges(b.folder.course, was, is)
+		i, listed := slices.BinarySearchFunc(b.Changes, g.ID, func(c Change, id string) int { return cmp.Compare(c.Student, id) })
+		if listed {
+			reasons = append(reasons, b.Changes[i].Reason)
+		} else if reasons != nil {
+			b.Changes = slices.Insert(b.Changes, i, Change{Student: g.ID, Before: was.Final, After: is.Final})
+		} else {
+			continue
+		}
+
+		if was.FreeDays != is.FreeDays && was.LateDays+is.LateDays > 0 {
+			// The cause may lie in an earlier lab, which the steps of this lab's calculation can't show.
+			reasons = slices.Insert(reasons, 0, i18n.Sprintf("free late days at the start of this lab: %d → %d",
+				"本实验开始时的免罚迟交天数：%d → %d", was.FreeDays, is.FreeDays))
+		}
+		b.Changes[i].Reason = i18n.Join(reasons, semicolon)
+	}
+
 	for i := range b.Changes {
 		c := &b.Changes[i]
-		was, is := h.Students[c.Student].Grade, now[c.Student]
-		if was != nil && is != nil && was.FreeDays != is.FreeDays && was.LateDays+is.LateDays > 0 {
-			// The cause may lie in an earlier lab, which the steps of this lab's calculation can't show.
-			c.Reason = i18n.Sprintf("free late days at the start of this lab: %d → %d; %v",
-				"本实验开始时的免罚迟交天数：%d → %d；%v", was.FreeDays, is.FreeDays, c.Reason)
-		} else if s, _ := b.folder.Find(c.Student); c.Gone && (s == nil || s.Removed) {
-			c.Reason = i18n.New("no longer in the roster", "已不在学生名单里")
+		if s, _ := b.folder.Find(c.Student); c.Gone && (s == nil || s.Removed) {
+			c.Reason = i18n.New("no longer in the course", "已不在课程里")
 		}
-		l.outcome.Changes = append(l.outcome.Changes, changeBetween(c.Student, was, is, c.Reason))
+		l.outcome.Changes = append(l.outcome.Changes, changeBetween(c.Student, h.Students[c.Student].Grade, now[c.Student], c.Reason))
 	}
 	l.outcome.Compared = h.Format > 0
 	l.outcome.Questions = b.Unresolved

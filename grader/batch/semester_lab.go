@@ -6,13 +6,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
@@ -27,15 +30,19 @@ type labRun struct {
 	history  *history
 	outcome  *semester.LabOutcome
 
+	// vanished lists the IDs after --confirm that only the history still has.
+	vanished []string
+
 	// The remaining fields are set only if the lab has submissions.
-	store    *Store
-	batch    *batchRun          // does the gradings; its folder `old` is empty
-	inputs   []*ledger.Input    // the oldest first, without the roster
-	removal  ledger.Entry       // removes the people who aren't in the roster
-	lock     *labLock           // the contents of grade.lock, or nil
-	regraded bool               // the versions or the settings differ from the locks
-	rebuilt  bool               // this run has begun to replace the reports
-	points   map[string]float64 // the final points, by the IDs in the roster
+	store   *Store
+	batch   *batchRun          // does the gradings; its folder `old` describes the stored ones
+	inputs  []*ledger.Input    // the oldest first, without the roster
+	removal ledger.Entry       // removes the people who have left the course, or aren't in the roster
+	spec    Spec               // the lab's tests and settings, and the versions of one of its gradings
+	kept    map[string]string  // the keys of the gradings that the course stores, by submission
+	keys    map[string]string  // the keys of the results that this run needs, by submission
+	renewed bool               // a regrade gives the lab other versions or settings
+	points  map[string]float64 // the final points, by the IDs in the roster
 }
 
 func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
@@ -60,7 +67,7 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 			"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
 				"If you renamed it, write \"lab\": %q in this file",
 			"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
-			l.path(semester.HistoryFile), was, l.path(semester.LabLockFile), files.Name)
+			l.path(semester.HistoryFile), was, l.path(semester.GradingsDir), files.Name)
 	}
 	l.history.Lab = files.Name
 	return l, nil
@@ -91,9 +98,9 @@ func (l *labRun) read(ctx context.Context) error {
 	if err := l.readInputs(ctx, inputs); err != nil {
 		return err
 	}
-	l.removal = l.semester.roster.strangers(l.course.buildRoster(l.ledger(nil), nil))
+	l.removal = l.semester.roster.removal(l.course.buildRoster(l.ledger(), nil))
 	b := l.batch
-	b.updated, err = l.store.derive(l.ledger(nil), l.course)
+	b.updated, err = l.store.derive(l.ledger(), l.course)
 	if err != nil {
 		return err
 	}
@@ -116,6 +123,9 @@ func (l *labRun) read(ctx context.Context) error {
 func (l *labRun) openResults() (err error) {
 	o := l.semester.o
 	o.Course, o.CourseFile, o.Class = l.course, l.path(semester.CourseFile), &Class{}
+	if only := l.semester.request.RegradeOnly; only != nil && !slices.Contains(only, l.files.Name) {
+		o.Regrade = KeepResults
+	}
 	o.Lab, err = OpenLab(l.course.Lab)
 	if err != nil && !errors.As(err, new(*script.Error)) {
 		return &CourseError{File: o.CourseFile, Key: "lab", Msg: i18n.Message(err)}
@@ -132,7 +142,7 @@ func (l *labRun) openResults() (err error) {
 	}
 	// The store counts as locked, because the run holds the lock of the course's results. Its only message would be to
 	// pass late-days.csv on, so it gets no callback.
-	l.store = &Store{dir: dir, records: new(sync.Map), inCourse: true, reviewCourse: l.review}
+	l.store = &Store{dir: dir, records: new(sync.Map), courseLab: l.files.Name}
 	if err := l.store.createFolders(); err != nil {
 		return err
 	}
@@ -160,9 +170,11 @@ func (l *labRun) applyRequest() error {
 		switch {
 		case err != nil:
 			return l.inputError(err)
-		case isConfirmation && (known || l.history.Students[name].Review.Uploads != nil):
-			// A question can be about the uploaded grade of someone whom no file names any more.
+		case isConfirmation && known:
 			c.Confirm = append(c.Confirm, cmp.Or(name, everyone))
+		case isConfirmation && l.history.Students[name].Review.Uploads != nil:
+			// A question can be about the uploaded grade of someone whom no file names any more.
+			l.vanished = append(l.vanished, name)
 		case !isConfirmation && name == "":
 			c.ReplaceGrades = true
 		case !isConfirmation && known:
@@ -184,16 +196,20 @@ func (l *labRun) knows(name string) (bool, error) {
 	return s != nil, err
 }
 
-// ledger returns the lab's ledger. `keys` has the keys of the stored results that count, by submission. It is nil until
-// the settings are chosen. The entries have no times, so that the ledger follows from the files alone.
-func (l *labRun) ledger(keys map[string]string) (log ledger.Log) {
+// requestedNames returns the names after --confirm and --replace-grades that the lab knows.
+func (l *labRun) requestedNames() []string {
+	return slices.Concat(l.course.Confirm, l.course.ReplaceOnly, l.vanished)
+}
+
+// ledger returns the lab's ledger. The entries have no times, so that the ledger follows from the files alone.
+func (l *labRun) ledger() (log ledger.Log) {
 	entries := []ledger.Entry{{Input: l.semester.roster.input()}}
 	for _, in := range l.inputs {
 		entries = append(entries, ledger.Entry{Input: in})
 	}
 	entries = append(entries, l.removal)
-	if keys != nil {
-		results := &ledger.Results{Spec: indentedJSON(l.batch.spec), Keys: keys, NamesByYear: true, LabNamed: true}
+	if l.keys != nil {
+		results := &ledger.Results{Spec: indentedJSON(l.spec), Keys: maps.Clone(l.keys), NamesByYear: true, LabNamed: true}
 		entries = append(entries, ledger.Entry{Results: results})
 	}
 
@@ -203,65 +219,108 @@ func (l *labRun) ledger(keys map[string]string) (log ledger.Log) {
 	return log
 }
 
-// run grades the lab, writes its reports, and passes the remaining free late days on.
-func (l *labRun) run(ctx context.Context, done func(lab string, book *GradeBook, s *Summary)) error {
-	if !l.outcome.Started {
-		l.withdrawGrades()
+func (l *labRun) isRegraded() bool { return l.batch.o.Regrade != KeepResults }
+
+// chooseSettings reads the stored gradings, validates the course file, and chooses the Spec for new gradings.
+func (l *labRun) chooseSettings() (err error) {
+	b := l.batch
+	defer l.store.records.Clear() // the results of a large class need gigabytes, so only one lab's are in memory
+	l.kept = make(map[string]string)
+	if err := l.readGradings(); err != nil {
+		return err
+	}
+
+	var year, goRelease string
+	stored := b.old.spec
+	b.keepResults = stored != nil && !l.isRegraded()
+	if b.keepResults {
+		l.spec = *stored
+		year, goRelease = l.spec.Year, l.spec.Go
+		err = l.useStoredTests()
+	} else {
+		clear(l.kept)
+		b.old.spec = nil
+		goRelease = l.semester.goRelease
+		if l.semester.goErr != nil {
+			return l.semester.goErr
+		}
+		year, err = b.chooseAssignment()
+	}
+	if err != nil {
+		return l.inputError(err)
+	}
+
+	if err := b.buildAssignment(year); err != nil {
+		return err
+	}
+	_, givenErr := l.course.givenCode(b.lab) // the comparison of code needs it only after the grading
+	b.packedLab, err = packLab(b.lab)
+	if err := cmp.Or(givenErr, err, b.chooseSettings(goRelease)); err != nil {
+		return err
+	}
+	b.spec.Go = cmp.Or(l.semester.goRelease, goRelease)
+	if !b.keepResults {
+		l.spec = b.spec
+	}
+
+	if l.isRegraded() {
+		l.renewed = stored == nil || stored.changes(&l.spec) != nil
 		return nil
 	}
-	if err := l.gradeSubmissions(ctx); err != nil {
-		return err
-	}
-
-	b := l.batch
-	if b.updated.anyResult() != nil {
-		l.lock = newLabLock(&b.spec)
-	}
-	book, err := l.report()
-	if err != nil {
-		return err
-	}
-	l.recordGrades(book)
-	l.points = l.semester.roster.gradesIn(book)
-	l.semester.roster.spendFreeDays(l.files.Name, book)
-
-	summary := &Summary{Students: len(book.Students), Distinct: len(b.updated.recordKeys), Reused: b.reused,
-		Graded: len(b.byKey), Verdicts: make(map[Verdict]int), Changes: book.Changes}
-	for _, g := range book.Students {
-		summary.Verdicts[g.Verdict]++
-	}
-	done(l.files.Name, book, summary)
-
-	// A large class needs gigabytes for its results, so release them before the next lab.
-	l.store.records.Clear()
-	l.batch, l.inputs = nil, nil
-	return nil
+	return asInputError(l.checkGradings())
 }
 
-// gradeSubmissions makes sure that all submissions that can count have a result, and sets l.batch.updated.
+// useStoredTests makes new submissions get the tests of the stored gradings.
+func (l *labRun) useStoredTests() (err error) {
+	b := l.batch
+	b.old.course = l.course
+	b.old.log = ledger.Log{{Results: &ledger.Results{NamesByYear: true}}}
+	switch {
+	case l.spec.Lab != b.lab.Name:
+		return i18n.Errorf("its gradings are for the lab %s, but its course file names %s. To grade it again: %s",
+			"它的评分记录属于实验 %s，而课程文件写的是 %s。要重新评分：%s", l.spec.Lab, b.lab.Name, l.regradeCommand())
+	case l.spec.Hash != b.lab.Hash:
+		b.lab, err = l.store.Lab(l.spec.Hash)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		return i18n.Errorf("its tests are missing from %s. Restore that folder from Git, or grade the lab again: %s",
+			"%s 里缺少它的测试。请从 Git 恢复该文件夹，或重新为这个实验评分：%s", l.path(semester.GradingsDir), l.regradeCommand())
+	}
+	return err
+}
+
+// gradeSubmissions makes sure that all submissions that can count have a result, and sets l.keys and l.kept.
 //
 // A result can change which attempts count. For example, a repacked copy inherits the time of an upload that couldn't be
-// graded. So the ledger must list the same results whether or not the folder has others from earlier runs. It starts
-// with each student's last submission in each download, and adds more until no other submission can count.
+// graded. So the function starts with each student's last submission in each download, as separate commands would, and
+// adds more until no other submission can count.
 func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
 	b := l.batch
-	keys := make(map[string]string)
+	defer l.store.records.Clear()
+	l.keys = make(map[string]string)
 	for needed := l.lastSubmissions(); len(needed) > 0; {
-		for _, g := range needed {
-			keys[g.submission] = g.key
-		}
 		if err := l.grade(ctx, needed); err != nil {
 			return err
 		}
-
-		b.updated, err = l.store.derive(l.ledger(maps.Clone(keys)), l.course)
+		b.updated, err = l.store.derive(l.ledger(), l.course)
 		if err != nil {
 			return err
 		}
 		needed = slices.DeleteFunc(b.neededGradings(), func(g *grading) bool {
-			_, listed := keys[g.submission]
-			return listed || g.submission == rejectionHash(g.student, Nothing)
+			return l.keys[g.submission] != "" || g.submission == rejectionHash(g.student, Nothing)
 		})
+	}
+
+	for submission, key := range l.keys {
+		if l.kept[submission] == "" {
+			l.keep([]string{key})
+		}
+	}
+	if b.old.spec == nil {
+		clear(l.kept) // no submission has run yet
+	}
+	if l.semester.request.Erase != "" {
+		maps.DeleteFunc(l.kept, func(submission, _ string) bool { return !hasKey(b.submissions, submission) })
 	}
 	return nil
 }
@@ -284,24 +343,28 @@ func (l *labRun) lastSubmissions() (all []*grading) {
 	return all
 }
 
-// grade stores a result for each of the given submissions that has none yet.
+// grade adds the given submissions to l.keys, and grades those that have no result yet.
 func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	b := l.batch
-	l.store.preload(needed)
 	var todo []*grading
 	for _, g := range needed {
 		switch rejection := b.submissions[g.submission]; {
 		case rejection != nil:
-			record := newRecord(&b.spec, g.submission).rejectNew(rejection)
+			record := newRecord(&l.spec, g.submission).rejectNew(rejection)
+			g.key = record.Key
 			if err := l.store.Put(g.key, &Reply{Record: record.JSON()}); err != nil {
 				return err
 			}
-		case b.canReuse(l.store.Record(g.key)):
+		case l.kept[g.submission] != "":
+			g.key = l.kept[g.submission]
+			b.reused++
+		case b.canReuse(l.store.Record(g.key)) && !l.lacksInterview(g.key):
 			b.reused++
 		default:
 			todo = append(todo, g)
 			b.byKey[g.key] = g
 		}
+		l.keys[g.submission] = g.key
 	}
 	if todo == nil {
 		return nil
@@ -311,6 +374,9 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	}
 
 	b.notify(i18n.Sprintf("%s: submissions to grade: %d", "%s：待评的提交：%d 份", l.files.Name, len(todo)))
+	if l.spec.Go != b.spec.Go {
+		b.notify(warnOfOtherGo(l.files.Name, l.spec.Go, b.spec.Go))
+	}
 	if b.o.Executor == nil {
 		b.progress(Progress{Stage: "prepare"})
 		if _, err := Prepare(ctx, b.o.Command, b.o.GoCache, true); err != nil {
@@ -321,41 +387,73 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	return b.gradeAll(ctx, todo)
 }
 
-// report computes the lab's grades and their changes. Unless the run is a preview, it also rebuilds the results folder.
-func (l *labRun) report() (*GradeBook, error) {
+// lacksInterview reports whether a regrade must repeat a grading to get its interview, which the course doesn't store.
+// A grading has a cost only in the results folder in which it ran.
+func (l *labRun) lacksInterview(key string) bool {
+	_, err := os.Stat(l.store.path("costs", key, ".json"))
+	return err != nil && l.isRegraded() && l.batch.o.Player
+}
+
+// report computes the lab's grades and their changes, and passes the remaining free late days on. Unless the run is a
+// preview, it also rebuilds the lab's results folder.
+func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) error {
+	if !l.outcome.Started {
+		l.withdrawGrades()
+		return nil
+	}
 	b := l.batch
-	book := b.updated.gradeBook(b.lab)
-	if l.semester.isPreview() {
-		book.Changes = book.changesSince(l.history.pastBook())
-		return book, nil
+	defer l.store.records.Clear()
+	if err := l.store.putLab(b.lab.Hash, b.packedLab); err != nil {
+		return err
+	}
+	l.store.preload(slices.Collect(maps.Values(l.keys)))
+	f, err := l.store.derive(l.ledger(), l.course)
+	if err != nil {
+		return err
 	}
 
-	l.history.acceptReductions(book, l.regraded)
-	l.rebuilt = true
-	err := cmp.Or(l.store.putLab(b.lab.Hash, b.packedLab), l.history.restoreIn(l.store), removeUploads(l.store.dir))
-	if err != nil {
-		return nil, err
-	}
-	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
-	for _, name := range []string{filepath.Join(l.store.dir, "batch.json"), l.store.ledgerDir()} {
-		if err := os.RemoveAll(name); err != nil {
-			return nil, err
+	book := f.gradeBook(b.lab)
+	past := l.history.pastBook()
+	book.Changes = book.changesSince(past)
+	if !l.semester.isPreview() {
+		if err := l.writeReports(book, past); err != nil {
+			return err
 		}
 	}
-	if err := b.updated.log.Save(l.store.ledgerDir()); err != nil {
-		return nil, err
+	l.recordGrades(book)
+	l.points = l.semester.roster.gradesIn(book)
+	l.semester.roster.spendFreeDays(l.files.Name, book)
+
+	summary := &Summary{Students: len(book.Students), Distinct: len(l.keys), Reused: b.reused,
+		Graded: len(b.byKey), Verdicts: make(map[Verdict]int), Changes: book.Changes}
+	for _, g := range book.Students {
+		summary.Verdicts[g.Verdict]++
+	}
+	done(l.files.Name, book, summary)
+	return nil
+}
+
+// writeReports is like Report, but takes the earlier grades and the confirmations from the lab's history.
+func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
+	f, request := book.folder, l.semester.request
+	// The manifest goes first. Without a ledger next to it, a reader would advise restoring a backup.
+	err := cmp.Or(disk.Remove(filepath.Join(l.store.dir, "batch.json")), os.RemoveAll(l.store.ledgerDir()))
+	if err := cmp.Or(err, f.saveWithCourse(l.course)); err != nil {
+		return err
 	}
 
-	book, err = Report(l.store, l.course, b.lab, l.semester.request.Now, l.semester.request.Formats)
-	if errors.As(err, new(*InputError)) {
-		return nil, l.inputError(err)
-	} else if err != nil {
-		return nil, err
+	f.confirmedVanished = l.vanished
+	r := book.newReview(l.history.reviewStates(book, l.renewed))
+	r.checkCourse = l.review
+	if err := r.run(l.batch.o.Lab, past, request.Now); err != nil {
+		return err
 	}
+	l.history.setReviewStates(r.states)
+	l.describeUploads(book)
 
-	before := l.history.lastUploads()
-	err = l.history.takeReviewFrom(l.store)
-	l.outcome.SameUploads = repeatsUploads(book, before, l.history.lastUploads())
-	l.outcome.Kept = keptGrades(book)
-	return book, err
+	if len(book.Changes) > 0 {
+		book.setPrevious(past)
+	}
+	book.heading = strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · ")
+	return l.store.writeFiles(book, l.batch.o.Lab, request.Now, request.Formats)
 }

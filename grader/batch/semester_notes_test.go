@@ -98,8 +98,8 @@ func (a workspace) checkRemedy(r *rand.Rand) {
 		args, remedy       string // the arguments of the mistaken command, and of the command that fixes it
 		note               string // a regular expression for the expected note
 	}{
-		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "matches nobody.*9@example.org.*pass the roster again"},
-		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "matches no attempt.*--withdraw"},
+		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "matches nobody.*9@example.org.*Correct the table"},
+		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "matches no attempt.*withdraw the wrong file"},
 		{"x.csv", "", "", "1.csv", "1 1.csv", "together with its own table"},
 		{"x.toml", "seeds.count = 2\n" + course, "seeds.count = 2\n" + course, "1 1.csv x.toml", "--regrade=accept", "the seeds.*--regrade=accept"},
 		{"x.toml", "late.max_days = 0\n" + course, course, "1 1.csv x.toml", "x.toml", "max_days. Delete it"},

@@ -3,17 +3,105 @@ package batch
 // This file asks the open questions that arise only in a course.
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // review adds the course's questions to those of an ordinary batch. It runs before the lab's history is updated.
 func (l *labRun) review(r *review) {
-	r.checkRoster()
+	l.semester.roster.checkStrangers(r)
+	l.checkUnappliedSettings(r)
+	l.checkSecretSeed(r)
+	l.checkRepeatedFiles(r)
+	l.checkLaterTimes(r)
 	l.checkGitFiles(r)
 	l.checkNewTeams(r)
 	l.semester.roster.checkUnspentDays(r)
+}
+
+// checkUnappliedSettings lists the instructor's changes to how the tests run. The question can be confirmed, because a
+// finished lab may share its tests or its settings with a later one.
+func (l *labRun) checkUnappliedSettings(r *review) {
+	wanted := r.folder.unappliedSpec(l.batch.o.Lab)
+	changes := l.spec.changes(wanted)
+	if changes == nil || r.updateConfirmation(wholeClass, "unapplied-settings", new(wanted.settings()).Key("")) {
+		return
+	}
+	r.addUnresolved(i18n.Sprintf(
+		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+
+			"To preview them, run grade batch COURSE/%s --regrade with your --out. To keep the lab as it is: %s",
+		"没有效果，因为这个实验沿用第一次评分时的测试和设置：你对%s的修改。"+
+			"要预览新成绩，请运行 grade batch COURSE/%s --regrade 并加上你的 --out。要保持不变：%s",
+		i18n.Join(changes, comma), l.files.Name, r.confirmFlag()))
+}
+
+// checkSecretSeed warns if later labs have the same secret seed. This lab's feedback shows it after the deadline.
+func (l *labRun) checkSecretSeed(r *review) {
+	var names []string
+	for _, later := range l.semester.labs[slices.Index(l.semester.labs, l)+1:] {
+		seeds := later.course.Seeds
+		isSecret := seeds.FirstEnv != "" || (seeds.First > 1 && later.course.Feedback.HideSeeds)
+		isShared := later.spec.Seed == l.spec.Seed
+		if !later.outcome.Started {
+			isShared = seeds.FirstEnv == l.course.Seeds.FirstEnv && seeds.First == l.course.Seeds.First
+		}
+		if isSecret && isShared && !r.updateConfirmation(wholeClass, "shared-seed", later.files.Name) {
+			names = append(names, later.files.Name)
+		}
+	}
+	if names != nil {
+		r.addUnresolved(i18n.Sprintf(
+			"The feedback reveals the secret seed of %s, because it is the same. Set another seeds.first_env in each lab's course file",
+			"反馈会泄露 %s 的保密种子，因为它们的种子相同。请在每个实验的课程文件里设置不同的 seeds.first_env",
+			strings.Join(names, ", ")).Add(r.confirmHint()))
+	}
+}
+
+// checkRepeatedFiles lists the files from Canvas that an earlier lab has too. Their names contain the ID of the upload.
+func (l *labRun) checkRepeatedFiles(r *review) {
+	firstLab := l.semester.canvasFiles
+	r.noteAssumption("file-of-other-lab",
+		i18n.New("The same upload to Canvas also counts in an earlier lab", "Canvas 里的同一次上传也计入了之前的实验"),
+		i18n.New("Download the submissions of this lab's assignment", "请下载本实验对应作业的提交"),
+		func(g *Grade) (earlier string) {
+			for _, a := range g.student.Attempts {
+				if a.System != lms.Canvas || a.Number == "" {
+					continue
+				}
+				firstLab[a.FileName()] = cmp.Or(firstLab[a.FileName()], l.files.Name)
+				if lab := firstLab[a.FileName()]; lab != l.files.Name {
+					earlier = lab
+				}
+			}
+			return earlier
+		})
+}
+
+// checkLaterTimes lists the attempts to which a worksheet gives a later time than the last run has recorded. Moodle shows
+// only the time of a student's newest submission, which the download may lack.
+func (l *labRun) checkLaterTimes(r *review) {
+	const noteID = "later-time"
+	r.noteAssumption(noteID,
+		i18n.New("The worksheet has a later time than before, but the code is the same", "评分表里的时间比之前晚，代码却没有变"),
+		i18n.New("Put the old worksheet back. Then download the submissions again, and save them with the new worksheet in a new folder",
+			"请放回原来的评分表，然后重新下载提交，和新的评分表一起存进新的文件夹"),
+		func(g *Grade) string {
+			was := l.history.Students[g.ID].Grade
+			if was == nil || g.attempt == nil || g.attempt.System != lms.Moodle || g.attempt.TimeSource() == courseFileSource {
+				return ""
+			}
+			subject := g.attempt.Label + ", " + r.folder.course.formatTime(g.Submitted)
+			isLater := was.Submission == g.Submission && !was.Submitted.IsZero() && g.Submitted.After(was.Submitted)
+			hasNoNewAttempt := was.Times == nil || hasKey(was.Times, g.attempt.Label)
+			if r.wasAsked(g.ID, noteID, subject) || (isLater && hasNoNewAttempt) {
+				return subject
+			}
+			return ""
+		})
 }
 
 // checkGitFiles warns that a clone of the course may have other code than this copy. It doesn't ask Git, so that the
@@ -48,9 +136,8 @@ func (l *labRun) checkNewTeams(r *review) {
 		func(g *Grade) string {
 			mates := teammatesOf(g)
 			was := l.history.Students[g.ID].Grade
-			_, asked := r.storedStates[g.ID].Notes[noteKey(noteID, mates)]
 			changedWithTeam := was != nil && was.Teammates != mates && was.Final != g.Final
-			if asked || changedWithTeam {
+			if r.wasAsked(g.ID, noteID, mates) || changedWithTeam {
 				return mates
 			}
 			return ""

@@ -2,6 +2,9 @@ package batch
 
 // This file applies the roster of a course. The roster is the first input of every lab, so a student has the same ID in
 // all of them. It decides who gets a grade, and its rows carry the free late days from one lab to the next.
+//
+// A student who leaves keeps a row, which is marked as dropped. That row may be the only link between the student's
+// names in a download and in a table of teams, and so between a submission and its other authors.
 
 import (
 	"errors"
@@ -13,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/semester"
 )
@@ -23,6 +27,8 @@ type courseRoster struct {
 	list  ledger.Table
 	notes []i18n.Text
 	class *roster.Roster // derived from the roster alone
+	// enrolled has the rows that aren't marked in the column "dropped", by Person.Key.
+	enrolled map[string]bool
 	// ungradedIn has the last lab so far in which a student is not graded, by the index of the student's row.
 	ungradedIn map[int]string
 }
@@ -63,7 +69,51 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 	r := &courseRoster{notes: class.Notes, ungradedIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
 	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
+
+	var err error
+	r.enrolled, err = enrolledIn(class.lastTable, t.Book)
+	if err != nil {
+		return nil, i18n.Errorf("%s: %v", "%s：%v", name, err)
+	}
 	return r, nil
+}
+
+// enrolledIn returns the people in the rows of a roster that aren't marked as dropped, by Person.Key. A student who has
+// changed sections can have both kinds of rows. `book` is nil unless the roster is an export of the grade book.
+func enrolledIn(cells *table.Table, book *lms.GradeBook) (map[string]bool, error) {
+	rows, err := semester.EnrolledRows(cells)
+	if err != nil {
+		return nil, err
+	}
+
+	enrolled := make(map[string]bool)
+	if book == nil {
+		for _, row := range rows {
+			s, _ := parseRosterRow(cells, row, "") // addTable has accepted the row
+			enrolled[new(s.person()).Key()] = true
+		}
+		return enrolled, nil
+	}
+
+	rest := &lms.GradeBook{System: book.System, Comma: book.Comma, Rows: [][]string{cells.Header}}
+	for _, row := range rows {
+		rest.Rows = append(rest.Rows, row.Cells)
+	}
+	people, _ := bookTable(rest)
+	for _, row := range people.Rows {
+		enrolled[row.Key()] = true
+	}
+	return enrolled, nil
+}
+
+// members returns the students of a class who are in the roster. The value is false for those who have left.
+func (r *courseRoster) members(class *roster.Roster) map[*roster.Student]bool {
+	all := make(map[*roster.Student]bool)
+	for _, row := range r.list.Rows {
+		s := class.StudentOf(&row.Person)
+		all[s] = all[s] || r.enrolled[row.Key()]
+	}
+	return all
 }
 
 // has reports whether a name stands for at least one student in the roster.
@@ -79,16 +129,12 @@ func (r *courseRoster) input() *ledger.Input {
 	return &ledger.Input{Tables: []ledger.Table{t}}
 }
 
-// strangers returns the people in a lab's class who aren't in the roster, as a ledger entry that removes them.
-func (r *courseRoster) strangers(class *roster.Roster) ledger.Entry {
-	listed := make(map[*roster.Student]bool)
-	for _, row := range r.list.Rows {
-		listed[class.StudentOf(&row.Person)] = true
-	}
-
+// removal returns a ledger entry that removes the people in a lab's class who have left, or aren't in the roster.
+func (r *courseRoster) removal(class *roster.Roster) ledger.Entry {
+	isEnrolled := r.members(class)
 	var e ledger.Entry
 	for _, s := range class.Students {
-		if !listed[s] {
+		if !isEnrolled[s] {
 			e.Removed = append(e.Removed, s.Refs()...)
 		}
 	}
@@ -142,7 +188,11 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 	// Until a lab has been graded, only the students who are granted other days have a number.
 	hasFreeDays = hasFreeDays && !slices.Contains(slices.Collect(maps.Values(left)), nil)
 
+	isEnrolled := r.members(r.class)
 	for _, s := range r.class.Students {
+		if !isEnrolled[s] {
+			continue
+		}
 		row := &semester.Student{ID: s.ID, Name: s.Name, Email: s.Email, Grades: make(map[string]float64)}
 		for _, lab := range labs {
 			if points, ok := lab.points[s.ID]; ok {
@@ -159,9 +209,9 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 
 func isPositive(n *int) bool { return n != nil && *n > 0 }
 
-// checkRoster lists the people who are in a lab's files, but not in the course's roster. Usually they have left the
-// course. But if their name is misspelled, a student in the roster loses a submission, a team or an extension.
-func (r *review) checkRoster() {
+// checkStrangers lists the people who are in a lab's files, but not in the roster. Their names are misspelled, or their
+// rows were deleted. Either can cost a student in the roster a submission, a team or an extension.
+func (c *courseRoster) checkStrangers(r *review) {
 	files := make(map[*roster.Student]string) // the first file that names each person
 	for _, file := range slices.Backward(r.folder.log.Given()) {
 		for _, t := range file.Tables {
@@ -172,8 +222,12 @@ func (r *review) checkRoster() {
 	}
 
 	var people []i18n.Text
+	var ids []string
+	var affected []*roster.Student
+	hasCode := false
+	members := c.members(r.folder.Roster)
 	for _, s := range r.folder.Students {
-		if !s.Removed || isTestStudent(s) {
+		if _, listed := members[s]; listed || isTestStudent(s) {
 			continue
 		}
 		// A confirmation doesn't cover code that is submitted under this name later.
@@ -184,14 +238,27 @@ func (r *review) checkRoster() {
 		}
 		if !r.updateConfirmation(s.ID, "not-in-roster", strings.Join(labels, " ")) {
 			people = append(people, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(s), files[s]))
+			ids = append(ids, s.ID)
+			affected = append(affected, s.Mates...)
+			hasCode = hasCode || s.Attempts != nil
 		}
 	}
-
-	if people != nil {
-		r.addUnresolved(i18n.Sprintf(
-			"Not in the roster, so they get no grade: %s. If one is a student under another name, that student may lose points: "+
-				"correct the name, or add it to the student's row. If they have left the course: --confirm all",
-			"不在学生名单里，所以没有成绩：%s。如果其中有人是某名学生的另一个名称，该学生可能因此失分：请改正名称，或把它加进该学生的那一行。"+
-				"如果他们已经退课：--confirm all", i18n.Join(people, comma)))
+	if people == nil {
+		return
 	}
+
+	question := i18n.Sprintf("Not in the roster, so they get no grade: %s. ", "不在学生名单里，所以没有成绩：%s。", i18n.Join(people, comma))
+	// If the deleted row named the team, nothing shows any more who shared the code.
+	losers := slices.DeleteFunc(enrolledStudents(r.folder.Roster), func(s *roster.Student) bool {
+		return !slices.Contains(affected, s) && !(hasCode && s.Attempts == nil)
+	})
+	if len(losers) > 0 {
+		question = question.Add(i18n.Sprintf("That may cost these students points, who are teammates or have no submission: %s. ",
+			"这些学生是他们的队友或者没有提交，可能因此失分：%s。", formatStudents(losers...)))
+	}
+	r.addUnresolved(question.Add(i18n.Sprintf(
+		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+
+			"under another name, correct the name, or add it to the student's row. If nobody is affected: %s",
+		`如果有人已经退课，请保留其所在的行，并在 "dropped" 列里写上 "yes"。如果有人是某名学生的另一个名称，`+
+			"请改正名称，或把它加进该学生的那一行。如果没有人受到影响：%s", r.confirmFlag(ids...))))
 }

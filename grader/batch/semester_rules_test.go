@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -28,6 +29,11 @@ type testCourse struct {
 
 func newTestCourse(t *testing.T) *testCourse {
 	t.Parallel()
+	return newSerialTestCourse(t)
+}
+
+// newSerialTestCourse is for the tests that change Version or the environment.
+func newSerialTestCourse(t *testing.T) *testCourse {
 	root := t.TempDir()
 	c := &testCourse{t, filepath.Join(root, "course"), filepath.Join(root, "results")}
 	files := maps.Clone(tinyTests)
@@ -127,6 +133,9 @@ func (c *testCourse) expectError(text string, adjust ...func(*Options, *semester
 
 func confirmAll(_ *Options, r *semester.Request) { r.Confirm = []string{everyone} }
 
+// gradeNothing makes a run fail if it has to grade a submission.
+func gradeNothing(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} }
+
 func confirm(names ...string) func(*Options, *semester.Request) {
 	return func(_ *Options, r *semester.Request) { r.Confirm = names }
 }
@@ -185,8 +194,9 @@ func TestCourseRejectsMistakes(t *testing.T) {
 		{files{"lab1/book.csv": canvasExport, "lab1/book (1).csv": canvasExport + "0"}, "lab1/book (1).csv"},
 		{files{"lab1/a.csv": moodleExport, "lab1/week1/b.csv": moodleExport + "0"}, "is the newer worksheet"},
 		{files{"lab1/history.json": "<<<<<<< HEAD"}, "merge conflict"},
-		{files{"lab1/history.json": `{"format": 2}`}, "a newer version"},
-		{files{"lab1/grade.lock": "<<<<<<< HEAD"}, "merge conflict"},
+		{files{"lab1/history.json": `{"format": 3}`}, "a newer version"},
+		{files{"roster.csv": "student,dropped\nada,maybe\n"}, `roster.csv: line 2: expected "yes", "no" or nothing`},
+		{files{"lab1/week2/submissions (1).zip": "x", "lab1/week2/bob.zip": "x"}, "lies next to it"},
 		{files{"../results/batch.json": "{}"}, "is not the results folder of a course"},
 		{files{"../results/course.json": `{"course": "x"}`, "../results/lab2/batch.json": "{}"}, "lab2 is not the results"},
 	} {
@@ -270,6 +280,14 @@ func TestCourseAfterAnEdit(t *testing.T) {
 			files{"lab2/week1/bob": "DELETE", "lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
 				"roster.csv": "student,team\nada,red\nbob,red\n"},
 			"ada,100,100,200,0", "bob,100,100,200,0", "lab2: The grade has changed, because the student now has", "all"},
+		"a student who has left": {files{"roster.csv": "student,dropped\nada,no\nbob,\ncyd,yes\nbob,yes\n"}, ada, bob, "", ""},
+		"other seeds":            {files{"lab1/grade.toml": ">>seeds.first = 7"}, ada, bob, "lab1: No effect, because the lab keeps", "lab1"},
+		"other tests":            {files{"tests/a.star": ">>x = 1\n"}, ada, bob, "your changes to the tests of the lab", "lab1,lab2"},
+		"the download of another lab": {
+			files{"lab1/week1/ada": "DELETE", "lab2/week1/ada": "DELETE", "lab1/week1/bob": "DELETE", "lab2/week1/bob": "DELETE",
+				"lab1/week1/ada_812_9033_lab.zip": code, "lab1/week1/bob_LATE_813_9034_lab.zip": code,
+				"lab2/week1/ada_812_9033_lab.zip": code, "lab2/week1/bob_LATE_813_9099_lab.zip": code},
+			ada, bob, "lab2: The same upload to Canvas also counts in an earlier lab: ada (lab1).", "lab2/ada"},
 		"no edit": {nil, ada, bob, "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -282,7 +300,7 @@ func TestCourseAfterAnEdit(t *testing.T) {
 			c.expectTable(o, x.ada, x.bob)
 			c.expectQuestion(o, x.question)
 			if x.confirm != "" {
-				c.expectQuestion(c.grade(confirm(x.confirm)), "")
+				c.expectQuestion(c.grade(confirm(strings.Split(x.confirm, ",")...)), "")
 				c.expectQuestion(c.grade(), "")
 			}
 		})
@@ -324,6 +342,57 @@ func TestCourseAsksAboutPeopleOutsideTheRoster(t *testing.T) {
 	c.expectQuestion(c.grade(), "adda (lab2/extensions.csv)")
 }
 
+// Only Ada's row links her name in the download to her login in the table of teams.
+func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
+	t.Parallel()
+	for name, roster := range map[string]string{
+		"a list":    "student,name,email,dropped\nada,Ada One,ada@example.org,MARK\nbob,Bob Two,bob@example.org,\n",
+		"an export": "Student,ID,SIS Login ID,Section,Dropped\nAda One,812,ada,A,MARK\nbob,813,bob,A,\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{"lab2": "DELETE", "lab1/week1": "DELETE", "roster.csv": strings.Replace(roster, "MARK", "yes", 1),
+				"lab1/week1/Ada One.zip": string(submissionZip(t, "++++")),
+				"lab1/week1/times.csv":   "name,submitted\nAda One,2026-10-06 10:00\n",
+				"lab1/teams.csv":         "login,team\nada,red\nbob,red\n",
+				"lab1/grade.toml":        ">>students.ada = {due = 2026-10-07T00:00:00, reason = 'ill'}"})
+			o := c.grade()
+			c.expectTable(o, "bob,100,100,2")
+			c.expectQuestion(o, "")
+
+			c.edit(map[string]string{"roster.csv": regexp.MustCompile(`.*MARK\n`).ReplaceAllString(roster, "")})
+			o = c.grade()
+			c.expectQuestion(o, "who are teammates or have no submission: bob.")
+			c.expectQuestion(o, `If nobody is affected: --confirm "lab1/`)
+		})
+	}
+}
+
+func TestCourseListsANewTimeThatCostsOnlyFreeDays(t *testing.T) {
+	c := newTestCourse(t)
+	worksheet := "Identifier,Full name,Email address,Grade,Last modified (submission)\nParticipant 501,Ada,ada@example.org,,"
+	c.edit(map[string]string{"lab1/week1": "DELETE", "lab1/week1/worksheet.csv": worksheet + "1 October 2026 8:00 PM",
+		"lab1/week1/Ada_501_assignsubmission_file/lab.zip": string(submissionZip(t, "++++"))})
+	c.grade()
+	c.edit(map[string]string{"lab1/week1/worksheet.csv": worksheet + "3 October 2026 8:00 PM"})
+	want := regexp.MustCompile(`lab1, ada: 100 → 100 \(time of attempt \w+: 2026-10-01 20:00 .* → 2026-10-03 20:00 .*used: 0 → 2\)`)
+	if summary := c.grade().Markdown(); !want.Match(summary) {
+		t.Errorf("expected %s in:\n%s", want, summary)
+	}
+	c.expectQuestion(c.grade(), "lab1: The worksheet has a later time than before")
+
+	c.edit(map[string]string{"lab1/week1/worksheet.csv": worksheet + "1 October 2026 8:00 PM"})
+	c.expectQuestion(c.grade(), "")
+}
+
+func TestCourseAsksAboutOneSecretSeedForSeveralLabs(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"semester.toml": ">>[seeds]\nfirst = 987654321\n[feedback]\nhide_seeds = true\n",
+		"lab3/grade.toml": "lab = '../tests'\ndue = 2026-12-01T23:59:59\n",
+		"lab4/grade.toml": "lab = '../tests'\ndue = 2026-12-02T23:59:59\nseeds.first = 123456789\n"})
+	c.expectQuestion(c.grade(), "lab1: The feedback reveals the secret seed of lab2, lab3, because")
+}
+
 func TestCourseRemembersLoweredGrades(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
@@ -350,8 +419,8 @@ func TestCourseRemembersLoweredGrades(t *testing.T) {
 func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 	c := newTestCourse(t)
 	c.edit(map[string]string{"lab1/book.csv": canvasExport})
-	if first, second := c.grade().Labs[0], c.grade().Labs[0]; first.SameUploads || !second.SameUploads {
-		t.Errorf("SameUploads is %v and then %v, expected false and then true", first.SameUploads, second.SameUploads)
+	if c.grade(); c.grade().Labs[0].SameUploads {
+		t.Error("SameUploads is true, although no export shows that anything was uploaded")
 	}
 
 	// After the upload, the instructor enters 0 for copying, and Bob gets another ID.
@@ -359,18 +428,18 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 		"roster.csv": "student,login,email\nada,ada,ada@example.org\nb42,bob,bob@example.org\n"})
 	o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1"} })
 	c.expectQuestion(o, "Edited in the grade book since an upload, so the edited grade stays: b42 (0 ≠ 100)")
-	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob,A,100") {
-		t.Errorf("expected that the upload keeps Bob's 0, got:\n%s", upload)
+	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); strings.Contains(upload, "bob") || !strings.Contains(upload, "ada") {
+		t.Errorf("expected an upload with a row only for Ada, got:\n%s", upload)
 	}
-	const kept = "lab1, b42: 0 stays, although the new grade is 100"
+	const kept = "lab1, b42: the export has 0, and the new grade is 100"
 	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, kept) {
 		t.Errorf("expected a summary with %q, got:\n%s", kept, summary)
 	}
 
 	// The instructor takes the 0 back. The file must be uploaded, although an earlier one had the same grades.
 	replace := func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/b42"} }
-	if first, second := c.grade(replace).Labs[0], c.grade(replace).Labs[0]; first.SameUploads || !second.SameUploads {
-		t.Errorf("SameUploads is %v and then %v, expected false and then true", first.SameUploads, second.SameUploads)
+	if c.grade(replace).Labs[0].SameUploads {
+		t.Error("SameUploads is true, although the upload replaces a grade")
 	}
 
 	// An export that shows the uploaded grades is no reason for another upload.
@@ -381,29 +450,39 @@ func TestCourseKeepsAGradeThatWasEditedInCanvas(t *testing.T) {
 }
 
 func TestCourseLeavesNoOutdatedUpload(t *testing.T) {
-	t.Parallel()
-	for name, run := range map[string]func(*testCourse){
-		"no column fits": func(c *testCourse) {
-			c.edit(map[string]string{"lab1/book.csv": "Student,ID,SIS Login ID,Section,A (1),B (2)\nAda,812,ada,A,,\nBob,813,bob,A,,"})
-			if _, err := gradeCourse(c.dir, c.out); err != nil {
-				c.Fatal(err)
-			}
-		},
-		"a later lab fails": func(c *testCourse) {
-			c.edit(map[string]string{"lab2/week1/ada/lab/raft/raft.go": "+++-"})
-			gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Executor = tiredExecutor{new(0)} })
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := newTestCourse(t)
-			c.edit(map[string]string{"lab1/book.csv": canvasExport})
-			c.grade()
-			run(c)
-			if _, err := os.Stat(filepath.Join(c.out, "lab1", "grades-canvas.csv")); err == nil {
-				t.Error("expected that grades-canvas.csv is deleted")
-			}
-		})
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	c.grade()
+	c.edit(map[string]string{"lab1/book.csv": "Student,ID,SIS Login ID,Section,A (1),B (2)\nAda,812,ada,A,,\nBob,813,bob,A,,"})
+	if _, err := gradeCourse(c.dir, c.out); err != nil {
+		t.Fatal(err)
 	}
+	if _, err := os.Stat(filepath.Join(c.out, "lab1", "grades-canvas.csv")); err == nil {
+		t.Error("expected that grades-canvas.csv is deleted")
+	}
+}
+
+// Canvas may have the 70 from the earlier file, so the 100 in the export must neither be copied nor be trusted.
+func TestCourseUploadsOnlyCalculatedGrades(t *testing.T) {
+	c := newTestCourse(t)
+	due := c.read(c.dir, "lab1/grade.toml")
+	c.edit(map[string]string{"lab1/book.csv": strings.Replace(canvasExport, "ada,A,", "ada,A,EX", 1) + "100",
+		"lab1/grade.toml": ">>students.bob = {adjust = -30, reason = 'copied'}"})
+	expect := func(o *semester.Outcome, rows string, same bool) {
+		t.Helper()
+		_, got, _ := strings.Cut(c.read(c.out, "lab1", "grades-canvas.csv"), ",100\n") // the maximum
+		if got != rows || o.Labs[0].SameUploads != same {
+			t.Errorf("got the rows %q and SameUploads %v, expected %q and %v", got, o.Labs[0].SameUploads, rows, same)
+		}
+	}
+	expect(c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true }), "Bob,813,bob,A,70\n", false)
+	expect(c.grade(), "", true)
+	if summary := c.read(c.out, semester.SummaryFile); !strings.Contains(summary, "ada: the export has EX") {
+		t.Errorf("expected a note about the excused student, got:\n%s", summary)
+	}
+
+	c.edit(map[string]string{"lab1/grade.toml": due})
+	expect(c.grade(), "Bob,813,bob,A,100\n", false)
 }
 
 func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
@@ -419,58 +498,12 @@ func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
 	}
 }
 
-func TestCourseRegradesOnlyWithConsent(t *testing.T) {
-	t.Parallel()
-	for want, files := range map[string]map[string]string{
-		"semester.lock: grade (v0.0.1, now":     {"semester.lock": "grade = 'v0.0.1'\ngo = 'go1.0'\n"},
-		"Go (go1.0, now":                        {"semester.lock": "grade = 'v0.0.1'\ngo = 'go1.0'\n"},
-		"lab2/grade.lock: the tests of the lab": {"tests/a.star": ">>x = 1\n"},
-		"lab2/grade.lock: the seeds":            {"lab2/grade.toml": ">>seeds.first = 7\n"},
-		"lab1/grade.lock: the limits":           {"semester.toml": ">>[limits]\ncpu = '9s'\n"},
-	} {
-		t.Run(want, func(t *testing.T) {
-			c := newTestCourse(t)
-			c.grade()
-			c.edit(files)
-			c.expectError(want)
-			if _, err := os.Stat(filepath.Join(c.out, semester.SummaryFile)); err == nil {
-				t.Error("the failed run left the earlier summary")
-			}
-
-			before := snapshot(t, c.dir)
-			c.grade(regrade(PreviewRegrade))
-			checkSameFiles(t, snapshot(t, c.dir), before)
-			c.expectError(want)
-			c.grade(regrade(AcceptRegrade))
-			c.expectQuestion(c.grade(), "")
-		})
-	}
-}
-
 func TestCourseLocksTheVersionsBeforeItsFirstSubmission(t *testing.T) {
 	c := newTestCourse(t)
 	c.edit(map[string]string{"lab1/week1": "DELETE", "lab2/week1": "DELETE", "semester.lock": "grade = 'v0.0.1'\n"})
 	c.grade()
 	if lock := c.read(c.dir, semester.VersionsFile); !strings.Contains(lock, Version()) {
 		t.Errorf("expected the version %s in:\n%s", Version(), lock)
-	}
-}
-
-func TestCourseRecognizesTheLockedCommit(t *testing.T) {
-	const locked = "v0.0.0-20270103153153-0123456789ab"
-	for _, x := range []struct {
-		running, commit string
-		want            bool
-	}{
-		{"v0.12.1-0.20270103153153-0123456789ab", "", true},
-		{"v0.12.0", "0123456789abcdef", true},
-		{"v0.12.0", "", false},
-		{"v0.0.0-20270103153153-ba9876543210", "", false},
-		{locked + "+dirty+0a0a", "0123456789abcdef", false},
-	} {
-		if got := isSameCommit(locked, x.running, x.commit); got != x.want {
-			t.Errorf("isSameCommit = %v for %+v", got, x)
-		}
 	}
 }
 
@@ -510,24 +543,24 @@ func (m weakMachine) Grade(_ context.Context, keys []string, job func(string) (*
 	return nil
 }
 
-func TestCourseReusesNoVerdictOfAnotherMachine(t *testing.T) {
+func TestCourseAsksAboutAVerdictOfOneMachineUntilARegrade(t *testing.T) {
 	c := newTestCourse(t)
-	c.expectQuestion(c.grade(weakMachine{Verdict: TooSlow}.use), "To settle the grade")
-	o, err := gradeCourse(c.dir, c.out)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "+++-", "lab1/week2/times.csv": "student,submitted\nada,2026-10-01 12:00\n"})
+	c.grade()
+	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "++--"})
+	c.grade(weakMachine{Verdict: TooSlow}.use)
+	o := c.grade(gradeNothing)
+	c.expectTable(o, "ada,0,100,100,2", "bob,100,90,190,0")
+	c.expectQuestion(o, "can depend on the machine")
+
+	c.grade(regrade(AcceptRegrade))
+	c.expectTable(c.grade(gradeNothing), "ada,50,100,150,2", "bob,100,90,190,0")
 }
 
-func TestCourseKeepsNoVerdictOfAnotherMachineIfItsOwnGradingFails(t *testing.T) {
+func TestCourseRepeatsAFailedGrading(t *testing.T) {
 	c := newTestCourse(t)
-	c.grade(weakMachine{Verdict: TooSlow}.use)
-	o, err := gradeCourse(c.dir, c.out, weakMachine{Verdict: Ungraded}.use)
-	if err != nil {
-		t.Fatal(err)
-	}
-	c.expectTable(o, "ada,,,,2", "bob,,,,2")
+	c.expectTable(c.grade(weakMachine{Verdict: Ungraded}.use), "ada,,,,2", "bob,,,,2")
+	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
 }
 
 func TestCourseGivesTheAdviceOfAFailedBuild(t *testing.T) {

@@ -72,6 +72,7 @@ func readCourseOfLab(name, sharedFile string) (*Course, error) {
 		return nil, err
 	}
 
+	c.ofSemester = true
 	c.Renamed = append(shared.Renamed, own.Renamed...)
 	c.file = &ledger.Course{Source: absolutePath(name), Text: string(merged)}
 	return c, nil

@@ -63,7 +63,7 @@ type stamps struct {
 
 // readStamps returns the stamps of a results folder, or nil if the folder doesn't belong to a course.
 func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
-	if !s.inCourse {
+	if s.courseLab == "" {
 		return nil
 	}
 	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s.dir)}

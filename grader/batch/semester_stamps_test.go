@@ -21,9 +21,9 @@ import (
 
 // newStampedCourse grades a course in which all uploads are on time, so that an extension changes no other lab.
 func newStampedCourse(t *testing.T) (c *modelCourse, dir, out string) {
-	c = &modelCourse{enrolled: [classSize]bool{true, true}}
+	c = &modelCourse{enrolled: [classSize]bool{true, true}, interviews: true}
 	for i, name := range []string{"lab1", "lab2"} {
-		d := &modelDownload{uploads: []modelUpload{{0, -2, 1}, {1, -1, 2}}}
+		d := &modelDownload{uploads: []modelUpload{{0, -2, 1, 0}, {1, -1, 2, 0}}}
 		c.labs = append(c.labs, &modelLab{name: name, month: time.October + time.Month(i), canvas: true,
 			team: [classSize]int{0, 1, 2, 3, 4}, downloads: []*modelDownload{d}})
 	}
@@ -80,12 +80,10 @@ func TestCourseRewritesOnlyTheFilesOfAnExtension(t *testing.T) {
 
 // The test isn't parallel, because it replaces Version.
 func TestCourseRewritesAllFilesAfterAnUpgrade(t *testing.T) {
-	defer func(version func() string) { Version = version }(Version)
-	Version = func() string { return "v1.0.0" }
+	useVersion(t, "v1.0.0")
 	c, dir, out := newStampedCourse(t)
 
-	Version = func() string { return "v1.1.0" }
-	c.regrade = AcceptRegrade
+	useVersion(t, "v1.1.0")
 	var want []string
 	for _, lab := range []string{"lab1/", "lab2/"} {
 		want = append(want, lab+"feedback-canvas.zip", lab+"junit.xml", lab+"similar.txt",
@@ -100,7 +98,7 @@ func TestCourseRewritesAllFilesAfterAnUpgrade(t *testing.T) {
 func TestStampsNoticeEachInput(t *testing.T) {
 	t.Parallel()
 	dir, out := t.TempDir(), t.TempDir()
-	c := &modelCourse{}
+	c := &modelCourse{interviews: true}
 	const settings = "lab = '../tests'\ndue = 2026-10-08T00:00:00Z\ndeadlines.a = 2026-10-01T00:00:00Z\n"
 	writeFiles(t, dir, tinyTests)
 	writeFiles(t, dir, map[string]string{
@@ -128,13 +126,11 @@ func TestStampsNoticeEachInput(t *testing.T) {
 		{"someone else's extension, which hides a test again", func() {
 			write("grade.toml", settings+"title = 'Raft'\nstudents.eve = {due = 2031-01-01T00:00:00Z, reason = 'ill'}\n")
 		}},
-		{"a record", func() { replaceIn("records", `"first"`, `"another hint"`) }},
 		{"a trace", func() { replaceIn("traces", `"test":"b/two","seed"`, `"test":"b/one","seed"`) }},
 		{"a later attempt that doesn't build", func() {
 			write("week2/ada.zip", string(submissionZip(t, "????")))
 			write("week2/times.csv", "student,submitted\nada,2026-10-09 12:00\n")
 		}},
-		{"the record of that attempt", func() { replaceIn("records", `"`+string(NoBuild)+`"`, `"`+string(Refused)+`"`) }},
 	} {
 		// Grade twice. The first run reports changed grades, which alone would make the next run rewrite the reports.
 		for range 2 {

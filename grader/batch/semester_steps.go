@@ -76,19 +76,12 @@ func (b *GradeBook) studentStep(g *Grade) step {
 
 func (g *Grade) stepName() string { return "students/" + g.ID }
 
-// addGrade adds the fields of a grade that reports show. For the test results, it hashes the stored record files, which
-// is much faster than encoding the results again.
+// addGrade adds the fields of a grade that reports show. The keys stand for the test results, which they determine. Only
+// the verdict and its reason can depend on the machine.
 func (h *hasher) addGrade(g *Grade) {
-	h.add(g, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.extraTests)
-
-	keys := []string{g.record.Key} // the tests have other keys if the parts have separate deadlines
+	h.add(g, g.deductedDays, g.hasPersonalPoints(), g.partsNotDue, g.extraTests, g.record.Advice)
 	for _, t := range slices.Concat(g.Tests, g.extraTests) {
-		keys = append(keys, t.record.Key)
-	}
-	h.add(keys)
-	slices.Sort(keys)
-	for _, key := range slices.Compact(keys) {
-		h.addFiles("records/" + key + ".json")
+		h.add(t.record.Key) // the tests have different keys if the parts have separate deadlines
 	}
 
 	h.add(g.rejectedAttempt != nil)
@@ -114,7 +107,7 @@ func (b *GradeBook) archiveStep(name string, parcels []feedbackParcel) step {
 // classStep describes exportClass.
 func (b *GradeBook) classStep() step {
 	inputs := func(h *hasher) {
-		h.add(b.stamps.settings, b.Scope(), b.Notes, b.Unresolved)
+		h.add(b.stamps.settings, b.heading, b.Scope(), b.Notes, b.Unresolved)
 		for _, g := range b.Students {
 			h.add(b.stampOf(g), g.previousFinal)
 		}

@@ -354,13 +354,16 @@ func (s *randomSemester) compareSome(b *GradeBook, done []int, matters func(*Gra
 // batch" commands are reordered, repeated, concurrent, killed, or run in another folder that is merged later.
 func TestRandomSemesters(t *testing.T) { eachSeed(t, playSemester) }
 
+func semesterCount() int {
+	if testing.Short() {
+		return 1
+	}
+	return *semesters
+}
+
 func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {
 	t.Parallel()
-	count := *semesters
-	if testing.Short() {
-		count = 1
-	}
-	for seed := range uint64(count) {
+	for seed := range uint64(semesterCount()) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			t.Parallel()
 			play(t, rand.New(rand.NewPCG(seed, 1)))

@@ -3,13 +3,9 @@ package batch
 // This file keeps the upload files of a course from overwriting newer grades in the LMS.
 
 import (
-	"cmp"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -48,57 +44,19 @@ func downloadOf(path string) string {
 	return ""
 }
 
-// removeUploads deletes the upload files in a lab's results. Report keeps an old file if it can't write a new one.
-func removeUploads(dir string) error {
-	entries, err := os.ReadDir(dir)
-	for _, e := range entries {
-		if isUpload(e.Name()) {
-			err = cmp.Or(err, disk.Remove(filepath.Join(dir, e.Name())))
-		}
-	}
-	return err
-}
-
-// keptGrades returns the old grades that the upload files leave unchanged unless --replace-grades is given.
-func keptGrades(b *GradeBook) (kept []semester.KeptGrade) {
+// describeUploads adds to the lab's outcome whether the upload files are needed, and which grades they leave out.
+func (l *labRun) describeUploads(b *GradeBook) {
+	l.outcome.SameUploads = b.Uploads != nil
 	for _, u := range b.Uploads {
 		for _, s := range u.Students {
-			if s.Outcome == lms.Kept && !s.Final {
-				kept = append(kept, semester.KeptGrade{Student: s.ID, Old: s.Old, New: s.New})
+			// If an earlier file had another grade than the export, the LMS may have that grade by now.
+			mayDiffer := func(w writtenGrade) bool { return !cellEquals(u.System, s.Old, w.Points) }
+			switch written := l.history.Students[s.ID].Review.Uploads[u.System]; {
+			case s.Outcome == lms.Kept:
+				l.outcome.Kept = append(l.outcome.Kept, semester.KeptGrade{Student: s.ID, Old: s.Old, New: s.New})
+			case s.Outcome != lms.Unchanged, slices.ContainsFunc(written, mayDiffer):
+				l.outcome.SameUploads = false
 			}
 		}
 	}
-	return kept
-}
-
-// lastUploads returns the last grade that was written for each student, by the LMS and the student's ID.
-func (h *history) lastUploads() map[[2]string]writtenGrade {
-	last := make(map[[2]string]writtenGrade)
-	for id, entry := range h.Students {
-		for system, all := range entry.Review.Uploads {
-			for _, w := range all {
-				last[[2]string{string(system), id}] = w
-			}
-		}
-	}
-	return last
-}
-
-// repeatsUploads reports whether b has upload files that add nothing to those of an earlier run. `before` and
-// `after` are the results of lastUploads before and after b was written.
-func repeatsUploads(b *GradeBook, before, after map[[2]string]writtenGrade) bool {
-	for _, u := range b.Uploads {
-		for _, s := range u.Students {
-			key := [2]string{string(u.System), s.ID}
-			was, is := before[key], after[key]
-			// A new export matters only if it shows that the LMS lacks the grade, for example after an edit there.
-			if s.Outcome != lms.New && s.Outcome != lms.Changed {
-				was.Export = is.Export
-			}
-			if was != is {
-				return false
-			}
-		}
-	}
-	return b.Uploads != nil
 }

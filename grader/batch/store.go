@@ -44,9 +44,8 @@ type Store struct {
 	dir     string
 	records *sync.Map       // caches the results in records/ by key; nil in a Store that isn't locked
 	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
-	// inCourse means that RunSemester is rebuilding the folder as the results of one of a course's labs.
-	inCourse     bool
-	reviewCourse func(*review) // asks the questions of a course; set together with inCourse
+	// courseLab is the name of the lab's folder if RunSemester is rebuilding this folder as its results, and "" otherwise.
+	courseLab string
 }
 
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.
@@ -203,13 +202,13 @@ func (s *Store) Record(key string) *Record {
 	return r
 }
 
-// preload reads the results of gradings into the cache, on all cores. s must be locked.
-func (s *Store) preload(gradings []*grading) {
+// preload reads the results with the given keys into the cache, on all cores. s must be locked.
+func (s *Store) preload(keys []string) {
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
-	for _, task := range gradings {
+	for _, key := range keys {
 		g.Go(func() error {
-			s.Record(task.key)
+			s.Record(key)
 			return nil
 		})
 	}

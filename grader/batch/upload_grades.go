@@ -81,7 +81,7 @@ func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *
 	}
 
 	if len(books) > 0 {
-		_, err = findUnmatched(r)
+		_, err = findUnmatched(r, course)
 	}
 	return warning, err
 }
@@ -231,16 +231,12 @@ type uploader struct {
 	failed           []lms.System // the systems for which an upload file could not be built
 }
 
-// writeUploads writes the upload files for Canvas and Moodle, sets b.Uploads, and deletes outdated upload files. It
-// returns the uploader, so that review.checkUploads can report the problems that were found.
-func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
-	r, err := s.newReview(b)
-	if err != nil {
-		return nil, err
-	}
-
+// writeUploads writes the upload files for Canvas and Moodle, sets r.Uploads, and deletes outdated upload files. It
+// returns the uploader, so that checkUploads can report the problems that were found.
+func (r *review) writeUploads(past *pastBook, now time.Time) (*uploader, error) {
+	b, s := r.GradeBook, r.folder.store
 	u := &uploader{
-		GradeBook: b, view: v, now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
+		GradeBook: b, view: b.folder.studentView(now), now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
 		mayHaveSubmitted: make(map[*roster.Student]bool), keptPoints: make(map[bookRow]float64),
 		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
 		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
@@ -257,7 +253,7 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 		}
 	}
 
-	unmatched, matchErr := findUnmatched(b.folder.Roster)
+	unmatched, matchErr := findUnmatched(b.folder.Roster, b.folder.course)
 	if matchErr == nil {
 		u.unmatched = unmatched
 	}
@@ -283,7 +279,8 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 }
 
 // removeOutdatedUploads deletes the upload files that this command didn't write. If a file for an LMS could not be
-// built, the earlier files for that LMS stay, and a warning names them.
+// built, the earlier files for that LMS stay, and a warning names them. That doesn't apply to a course, whose results
+// must be the same in a new clone.
 func (s *Store) removeOutdatedUploads(u *uploader) error {
 	entries, err := os.ReadDir(s.dir)
 	var kept []string
@@ -291,7 +288,7 @@ func (s *Store) removeOutdatedUploads(u *uploader) error {
 		failed := func(system lms.System) bool { return strings.HasPrefix(e.Name(), uploadStem(system)) }
 		switch {
 		case !isUpload(e.Name()) || slices.Contains(u.Files, e.Name()):
-		case slices.ContainsFunc(u.failed, failed):
+		case slices.ContainsFunc(u.failed, failed) && s.courseLab == "":
 			kept = append(kept, e.Name())
 		default:
 			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
@@ -366,8 +363,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 
 	if refilled || (exported && !books[0].inLastInput) {
 		u.Notes = append(u.Notes, i18n.Sprintf(
-			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book and pass it",
-			"没有新导出的 %s 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请导出成绩册并给出", system))
+			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book again",
+			"没有新导出的 %s 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请重新导出成绩册", system))
 	}
 	u.notePoints(all[0], exported)
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
@@ -460,6 +457,22 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	}
 
 	file := &Upload{System: b.System, Upload: *out}
+	if u.folder.store.courseLab != "" {
+		// A course fills the same export again and again. A row that is only copied from it would put an old grade back.
+		isCalculated := func(i int) bool { return grades[i] != nil && out.Changes[i].Outcome != lms.Kept }
+		var calculated []*lms.Grade
+		for i, grade := range grades {
+			if isCalculated(i) {
+				calculated = append(calculated, grade)
+			}
+		}
+		rows, err := b.Only(isCalculated).Upload(c.Assignment, c.assignmentNames(u.Lab), calculated, false)
+		if err != nil {
+			return nil, err
+		}
+		file.CSV = rows.CSV
+	}
+
 	for i, change := range out.Changes {
 		if change.Outcome != "" {
 			file.Students = append(file.Students, StudentChange{
@@ -580,9 +593,9 @@ func (u *uploader) noteGroups(books []lmsBook) bool {
 
 	slices.Sort(without)
 	u.Notes = append(u.Notes, i18n.Sprintf(
-		"Some file names don't match the students in the grade book, such as %s. If they are from groups, pass a roster with the "+
-			"columns name and group, too. Students without a file get no grade until then: %s",
-		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
+		"Some file names don't match the students in the grade book, such as %s. If they are from groups, add a roster with the "+
+			"columns name and group. Students without a file get no grade until then: %s",
+		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请添加带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
 		example, joinFirstTen(without)))
 	return true
 }
@@ -610,8 +623,8 @@ func (b *GradeBook) notePoints(file *Upload, exported bool) {
 	}
 	if !exported && file.System == lms.Canvas {
 		b.Notes = append(b.Notes, i18n.Sprintf(
-			"Canvas will create a new assignment %q from %s. To fill an existing one, pass the exported grade book, too",
-			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请同时给出导出的成绩册", file.Assignment, "grades-canvas.csv"))
+			"Canvas will create a new assignment %q from %s. To fill an existing one, add the exported grade book",
+			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请添加导出的成绩册", file.Assignment, "grades-canvas.csv"))
 	}
 }
 

@@ -270,7 +270,7 @@ func (r *review) checkUploads(u *uploader) {
 		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
 			r.addUnresolved(i18n.Sprintf(
 				"The grades go to the assignment %q, which is an assumption. To choose one, set assignment to its full name in the course file",
-				"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
+				"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(r.confirmHint()))
 		}
 	}
 }
@@ -292,7 +292,7 @@ func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
 	for _, s := range r.folder.Students {
 		students[s.ID] = s
 	}
-	var stale []string
+	var stale, ids []string
 	for _, id := range slices.Sorted(maps.Keys(u.histories)) {
 		written := u.histories[id][system]
 		s := students[id]
@@ -302,16 +302,16 @@ func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
 			points = written[len(written)-1].Points
 		}
 		if text := id + " (" + formatNumber(points) + ")"; points != 0 && !r.updateConfirmation(id, "stale-upload", text) {
-			stale = append(stale, text)
+			stale, ids = append(stale, text), append(ids, id)
 		}
 	}
 	if stale != nil {
 		r.addUnresolved(i18n.Sprintf(
-			"An earlier file for %s gave points to students who now have no submission: %s. If you uploaded it, export the grade book, and pass it with --replace-grades. "+
+			"An earlier file for %s gave points to students who now have no submission: %s. If you uploaded it, add a new export of the grade book, and grade with --replace-grades. "+
 				"If the grade stays even then, it may have been entered by hand. To replace it anyway: --replace-grades=STUDENTS",
-			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请导出成绩册，加上 --replace-grades 给出。"+
+			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请重新导出并添加成绩册，再加上 --replace-grades 评分。"+
 				"如果成绩仍然保留，它可能是手工录入的。要一并替换：--replace-grades=STUDENTS",
-			system, strings.Join(stale, ", ")).Add(confirmHint))
+			system, strings.Join(stale, ", ")).Add(r.confirmHint(ids...)))
 	}
 
 	if len(r.folder.Books) > 0 {
@@ -320,6 +320,6 @@ func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
 	r.noteAssumption("no-user-id",
 		i18n.Sprintf("No upload file has these grades, because the download from %s has no user IDs for them",
 			"%s 的下载文件里没有这些学生的用户编号，所以上传文件里没有他们的成绩", system),
-		i18n.New("Pass the exported grade book", "请给出导出的成绩册"),
+		i18n.New("Add the exported grade book", "请添加导出的成绩册"),
 		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.System == system && !uploaded[g.ID] }))
 }

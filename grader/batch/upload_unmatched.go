@@ -26,7 +26,7 @@ type unmatchedStudent struct {
 
 // findUnmatched returns the students who submitted but are in no exported grade book. It also returns an error if the
 // grade book probably lists one of them, because a row has the same name, or because no submission matches any row.
-func findUnmatched(r *roster.Roster) (all []unmatchedStudent, err error) {
+func findUnmatched(r *roster.Roster, c *Course) (all []unmatchedStudent, err error) {
 	var found []*roster.Student
 	var withoutSubmission []bookRow
 	inBook := make(map[*roster.Student]bool)
@@ -62,7 +62,7 @@ func findUnmatched(r *roster.Roster) (all []unmatchedStudent, err error) {
 			}
 			missing.possibleRows = append(missing.possibleRows, row)
 			if err == nil && (sameName || found == nil) {
-				err = unmatchedError(s, row)
+				err = unmatchedError(s, row, c)
 			}
 		}
 		all = append(all, missing)
@@ -84,17 +84,17 @@ func haveOtherNumbers(s *roster.Student, row bookRow, found []*roster.Student) b
 	})
 }
 
-func unmatchedError(s *roster.Student, row bookRow) error {
+func unmatchedError(s *roster.Student, row bookRow, c *Course) error {
 	if files := cmp.Or(s.Assumptions[roster.JoinedClass], s.Assumptions[roster.SharedNumber]); files != "" {
 		return i18n.Errorf("%s: %s (%s). %s", "%s：%s（%s）。%s", joinedClassMessage, s.ID, files, i18n.New(
 			"If they are from different students, name each file after its student", "如果它们来自不同的学生，请把每个文件改成学生的名称"))
 	}
 	return i18n.Errorf(
 		"%s submitted, but is not in the grade book of %s. It could be %s, who would get 0. Export the grade book again, "+
-			"or also pass a roster with both names: in one row for one student, or in two rows for two. If the student has left the course: --remove %q",
-		"%s 提交了作业，但不在 %s 的成绩册里。可能就是 %s，而后者会得到 0 分。请重新导出成绩册，或同时给出含有两个名称的学生名单："+
-			"同一名学生写在一行，两名学生分两行写。如果该学生已退课：--remove %q",
-		s.ID, row.system, cmp.Or(row.Name, row.ID), s.ID)
+			"or put both names into a roster: in one row for one student, or in two rows for two. %v",
+		"%s 提交了作业，但不在 %s 的成绩册里。可能就是 %s，而后者会得到 0 分。请重新导出成绩册，或把两个名称都写进学生名单："+
+			"同一名学生写在一行，两名学生分两行写。%v",
+		s.ID, row.system, cmp.Or(row.Name, row.ID), c.leavingRemedy(s.ID))
 }
 
 const unmatchedNote = "not-in-grade-book"
@@ -110,8 +110,8 @@ func (r *review) checkUnmatched(u *uploader) {
 	}
 
 	remedy := i18n.New(
-		"Export the grade book again when it has them. If it has one under another name, pass a roster with both names in one row",
-		"等成绩册里有了他们，再重新导出。如果成绩册里用的是别的名称，请给出把两个名称写在同一行的学生名单")
+		"Export the grade book again when it has them. If it has one under another name, put both names into one row of a roster",
+		"等成绩册里有了他们，再重新导出。如果成绩册里用的是别的名称，请在学生名单里把两个名称写在同一行")
 	var waiting []string
 	for _, g := range r.Students {
 		if u.mayHaveSubmitted[g.student] {

@@ -71,7 +71,7 @@ func NoEffect(id string, keys []string, because i18n.Text) Finding {
 	return Finding{
 		ID: id, Keys: keys,
 		What:   i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
-		Remedy: i18n.New("Correct or delete that, and pass the file again", "请改正或删除，再给出一次该文件"),
+		Remedy: i18n.New("Correct or delete that", "请改正或删除"),
 	}
 }
 

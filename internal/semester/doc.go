@@ -2,11 +2,11 @@
 //
 //	course/
 //	  semester.toml     marks the course, and has the settings that all labs share
-//	  semester.lock     the versions of grade and Go
+//	  semester.lock     the versions of grade and Go that a CI job installs
 //	  roster.csv        the students
 //	  lab3/
 //	    grade.toml      the lab's course file
-//	    grade.lock      the hash of the tests, and the settings that they run with
+//	    .gradings/      the test results of each submission, and the tests
 //	    history.json    the last grades, the confirmations, and the grades that were written for upload
 //	    extensions.csv  a table for the whole lab
 //	    week1/          a download and its tables
@@ -16,12 +16,12 @@
 //
 // # Design
 //
-// Grades follow from the files alone, as the output of a build does. So they are the same on a laptop and in a new
-// clone, and the results folder is only a cache. Nothing here may depend on modification times or on the machine's
-// time zone.
+// A course keeps facts, and calculates only the policy again. The roster says who a student was, the downloads say what
+// was submitted when, and the gradings say how the tests ended. Each run applies the deadlines, the free late days and
+// the exceptions to these facts. So the grades are the same on a laptop and in a new clone, and the results folder can
+// be deleted. Nothing here may depend on modification times or on the machine's time zone.
 //
-// The two locks and the history are the only files that grade writes into the course, because they can't be calculated
-// again. A missing lock or history changes no points. A CI job that can't commit them therefore has the right grades.
+// grade writes only the gradings, the histories and semester.lock into the course. It never edits the instructor's files.
 //
 // A file that the instructor misplaced would cost a student points if it were skipped. So every file in a course must
 // have a known purpose, or a name that marks it as ignored.
@@ -32,7 +32,8 @@ const (
 	SettingsFile = "semester.toml"
 	VersionsFile = "semester.lock"
 	CourseFile   = "grade.toml"
-	LabLockFile  = "grade.lock"
+	GradingsDir  = ".gradings"
+	LabLockFile  = "grade.lock" // release 0.12 wrote it instead of GradingsDir
 	HistoryFile  = "history.json"
 )
 

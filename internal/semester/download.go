@@ -30,8 +30,9 @@ type Download struct {
 // gradescopeMetadata lists the students of an unpacked export from Gradescope.
 const gradescopeMetadata = "submission_metadata.yml"
 
-// isClassName matches the names that Canvas, GitHub Classroom and Classroom 50 give to the submissions of a class.
-var isClassName = regexp.MustCompile(`(?i)^(submissions|.+-submissions|.+_submissions_[\d_T]+)$`).MatchString
+// isClassName matches the names that Canvas, GitHub Classroom and Classroom 50 give to the submissions of a class. A
+// browser adds a number to a second download, as in "submissions (1)".
+var isClassName = regexp.MustCompile(`(?i)^(submissions|.+-submissions|.+_submissions_[\d_T]+)( ?\(\d+\)|[ -]\d)?$`).MatchString
 
 func (c *Course) readDownload(dir entry) (*Download, error) {
 	if isEmpty(dir.path) {

@@ -20,12 +20,17 @@ type Request struct {
 	Dir     string // the course folder
 	Formats []export.Format
 	Now     time.Time // decides which tests are still hidden from students, and affects no grade
+	// GoRelease is the release that compiles new submissions. If it is "", that of this machine is looked up.
+	GoRelease string
 
 	// These three fields have the meaning that they have in batch.Course, except that a name can begin with a lab, as in
 	// "lab3/ada". The name of a lab alone stands for --confirm all, or for a plain --replace-grades, in that lab.
 	Confirm       []string
 	ReplaceGrades bool
 	ReplaceOnly   []string
+
+	RegradeOnly []string // the labs to which a regrade applies; nil stands for all
+	Erase       string   // the student whose stored gradings and histories are to be deleted, or ""
 }
 
 // An Outcome is the result of grading a course.
@@ -51,14 +56,13 @@ type LabOutcome struct {
 	Changes   []Change    `json:"changes,omitempty"`
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
-	// SameUploads means that the upload files have only grades that an earlier run has already written, and that no
-	// newer export shows a need to upload one of them again.
+	// SameUploads means that the export of the grade book already shows all grades in the upload files.
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
 }
 
-// A KeptGrade is a grade of the LMS that the upload doesn't replace, although the student's grade is now another one.
-// Both are on the LMS's scale.
+// A KeptGrade is a student whom the upload leaves out, because the export of the grade book has another grade, such as
+// EX. Both grades are on the LMS's scale.
 type KeptGrade struct {
 	Student string `json:"student"`
 	Old     string `json:"old"`
@@ -149,19 +153,6 @@ func (o *Outcome) Questions() (all []i18n.Text) {
 	return all
 }
 
-// Remedies translates the advice in the open questions, which is written for a single lab, into edits of a course.
-func Remedies() i18n.Text {
-	return i18n.New(
-		"In a course, you pass a file by saving it in the lab's folder or next to its download. "+
-			"Instead of --withdraw, delete the file. Instead of --remove, delete the student from the roster. "+
-			"To decide for one lab, write --confirm LAB, --confirm LAB/STUDENT or --replace-grades=LAB/STUDENT. "+
-			"A new question can't be confirmed until the lab's history.json records it, so in CI, commit that file first.",
-		"在课程文件夹里，“给出”文件就是把它存进实验的文件夹，或放在对应的下载文件旁边。"+
-			"不要用 --withdraw，直接删除文件；不要用 --remove，直接从学生名单里删除该学生。"+
-			"只针对一个实验时，请写 --confirm LAB、--confirm LAB/STUDENT 或 --replace-grades=LAB/STUDENT。"+
-			"新问题要先记入该实验的 history.json 才能确认，所以在 CI 里请先提交（commit）这个文件。")
-}
-
 // QuestionsText returns the contents of QuestionsFile, or nil if no question is open.
 func (o *Outcome) QuestionsText() []byte {
 	questions := o.Questions()
@@ -172,7 +163,6 @@ func (o *Outcome) QuestionsText() []byte {
 	for _, q := range questions {
 		fmt.Fprintln(&b, q.In(o.Lang))
 	}
-	fmt.Fprintf(&b, "\n%s\n", Remedies().In(o.Lang))
 	return b.Bytes()
 }
 

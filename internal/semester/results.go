@@ -20,7 +20,7 @@ import (
 const MarkerFile = "course.json"
 
 // CacheFolders are the subfolders of a lab's results whose files are named after their contents. They are valid for any
-// class, and are all that a run needs in order to grade nothing again.
+// class, so a run never has to delete them.
 var CacheFolders = []string{"records", "submissions", "traces", "costs", "labs"}
 
 // A Marker is the content of MarkerFile.

@@ -3,6 +3,7 @@ package semester
 // This file decides to which labs the values of --confirm and --replace-grades apply.
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +18,25 @@ func (c *Course) Scope(value string) (lab, student string) {
 		return lab, student
 	}
 	return "", value
+}
+
+// isPlain matches the names that every shell leaves alone within double quotes, and that --confirm doesn't split.
+var isPlain = regexp.MustCompile(`^[\pL\pN ._@+'-]+$`).MatchString
+
+// ScopedNames returns a value of --confirm for some students of a lab, as it is typed into a shell. Without students, it
+// stands for the whole lab. It has a placeholder instead of a long list.
+func ScopedNames(lab string, students []string) string {
+	if len(students) > 10 || slices.ContainsFunc(students, func(name string) bool { return !isPlain(name) }) {
+		students = []string{"STUDENT"}
+	}
+	value := lab
+	if students != nil {
+		value += "/" + strings.Join(students, ","+lab+"/")
+	}
+	if strings.ContainsAny(value, " '") {
+		return `"` + value + `"`
+	}
+	return value
 }
 
 // CheckReplacements returns an error if --replace-grades names a student without a lab. Naming a student replaces even a

@@ -30,8 +30,8 @@ func (o *Outcome) Markdown() []byte {
 	if o.Written != nil {
 		p.heading(i18n.New("Commit these files", "请提交（commit）这些文件"))
 		p.paragraph(i18n.New(
-			"The run changed them. They pin the versions, and record the grades that the next run compares with.",
-			"这次运行改动了它们。它们固定各项版本，并记录下次运行用来比较的成绩。"))
+			"The run changed them. They store the test results, and the grades that the next run compares with.",
+			"这次运行改动了它们。它们保存测试结果，以及下次运行用来比较的成绩。"))
 		p.list(o.Written, "git status")
 	}
 	o.writeTable(p)
@@ -44,9 +44,10 @@ func (o *Outcome) writeQuestions(p *page) {
 		items = append(items, q.In(o.Lang))
 	}
 	p.heading(i18n.Sprintf("Open questions: %d", "待解决的问题：%d 个", len(items)))
+	p.list(items, QuestionsFile)
 	if items != nil {
-		p.list(items, QuestionsFile)
-		p.paragraph(Remedies())
+		p.paragraph(i18n.New("--confirm accepts only questions that history.json records, so in CI, commit that file first.",
+			"--confirm 只接受 history.json 里已有记录的问题，所以在 CI 里请先提交（commit）这个文件。"))
 	}
 }
 
@@ -55,7 +56,7 @@ func (o *Outcome) writeKept(p *page) {
 	var items []string
 	for _, lab := range o.Labs {
 		for _, k := range lab.Kept {
-			item := i18n.Sprintf("%s, %s: %s stays, although the new grade is %s", "%s，%s：保留 %s，但新成绩是 %s",
+			item := i18n.Sprintf("%s, %s: the export has %s, and the new grade is %s", "%s，%s：导出的成绩册里是 %s，新成绩是 %s",
 				lab.Name, k.Student, k.Old, k.New)
 			items = append(items, item.In(o.Lang))
 		}
@@ -63,11 +64,13 @@ func (o *Outcome) writeKept(p *page) {
 	if items == nil {
 		return
 	}
-	p.heading(i18n.Sprintf("Old grades that the uploads keep: %d", "上传文件保留的旧成绩：%d 个", len(items)))
+	p.heading(i18n.Sprintf("Grades that the uploads leave out: %d", "上传文件不含的成绩：%d 个", len(items)))
 	p.list(items, "grade batch --json")
 	p.paragraph(i18n.New(
-		"To replace them, grade again with --replace-grades=LAB. For a grade that you edited, write --replace-grades=LAB/STUDENT.",
-		"要替换它们，请加上 --replace-grades=LAB 重新评分。对于你手动改过的成绩，请写 --replace-grades=LAB/STUDENT。"))
+		"The table below has the new grades, even for an excused student. If you have uploaded them since, save a new export. "+
+			"Otherwise add --replace-grades=LAB, or --replace-grades=LAB/STUDENT for a grade that you edited.",
+		"下面的表格里是新成绩，免交的学生也不例外。如果此后已经上传过，请重新导出成绩册并保存。"+
+			"否则请加上 --replace-grades=LAB；对于你手动改过的成绩，请写 --replace-grades=LAB/STUDENT。"))
 }
 
 func (o *Outcome) writeChanges(p *page) {

@@ -56,6 +56,7 @@ var standardColumns = [][]string{
 	{"student_repository_url", "student_repository_name", "assignment_name", "assignment_url", "starter_code_url",
 		"points_awarded", "points_available"}, // GitHub Classroom
 	{"canvas_group_id", "group_id", "sections"}, // Canvas's groups
+	{"dropped"}, {"Dropped"}, {"退课"}, // a course folder reads this column in its roster
 }
 
 func isStandard(t *table.Table, column string) bool {

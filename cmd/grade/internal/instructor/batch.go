@@ -68,13 +68,14 @@ To grade a whole semester, pass a course folder instead:
   lab3/week1/        a download and its tables; number further ones week2, week3, ...
   lab3/*.csv         tables for the whole lab, such as extensions
 
-Each run calculates all grades from these files, and passes free late days from lab to
-lab. To withdraw a download or grant an extension, edit the files. Names that begin with
-. or _ are ignored. Commit the files that grade adds to the course: the locks pin the
-versions until you accept a --regrade, and history.json has the last grades and your
-confirmations. The results folder can be deleted. It has grades.csv and summary.md for
-the semester, and unresolved.txt only while questions are open. To apply --confirm or
---replace-grades to a single lab, give it the value lab3 or lab3/STUDENT.`,
+Each run grades the new submissions, calculates all grades from these files, and passes
+free late days from lab to lab. To withdraw a download or grant an extension, edit the
+files. Names that begin with . or _ are ignored. Commit the files that grade adds to the
+course: they store the test results, the last grades and your confirmations. The results
+folder can be deleted. It has grades.csv and summary.md for the semester, and
+unresolved.txt only while questions are open. To apply --confirm or --replace-grades to
+a single lab, give it the value lab3 or lab3/STUDENT. To --regrade a single lab, pass
+that lab's folder instead of the course.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
@@ -95,11 +96,12 @@ the semester, and unresolved.txt only while questions are open. To apply --confi
   lab3/week1/        一次下载及其表格；之后的依次编号为 week2、week3……
   lab3/*.csv         适用于整个实验的表格，例如延期
 
-每次运行都从这些文件算出全部成绩，免罚迟交天数会自动转入下一个实验。要撤回某次下载或批准延期，
-直接修改文件即可。以 . 或 _ 开头的名称会被忽略。请提交（commit）grade 写入课程文件夹的文件：
-锁文件固定各项版本，直到你接受 --regrade；history.json 记录上次的成绩和你的确认。结果文件夹可以
-删除，其中有整个学期的 grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让
---confirm 或 --replace-grades 只作用于一个实验，请把它的值写成 lab3 或 lab3/STUDENT。`),
+每次运行都为新的提交评分，再从这些文件算出全部成绩，免罚迟交天数会自动转入下一个实验。要撤回某次
+下载或批准延期，直接修改文件即可。以 . 或 _ 开头的名称会被忽略。请提交（commit）grade 写入课程
+文件夹的文件：它们保存测试结果、上次的成绩和你的确认。结果文件夹可以删除，其中有整个学期的
+grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让 --confirm 或
+--replace-grades 只作用于一个实验，请把它的值写成 lab3 或 lab3/STUDENT。要只对一个实验 --regrade，
+请给出该实验的文件夹，而不是整门课程。`),
 		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch course/ --out results/
@@ -201,7 +203,7 @@ func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *g
 
 // batch runs grade batch. args are the paths of submissions, rosters and exported grade books.
 func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) error {
-	switch target, err := findCourse(args, f.out); {
+	switch target, err := findCourse(args, &f.bookFlags); {
 	case err != nil:
 		return err
 	case target != nil:
@@ -522,6 +524,12 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	c.printResults(book, s, r.class)
 	c.printUploads(book, r.course.ReplaceGrades)
 	c.printUnresolved(book.Unresolved)
+	if book.Unresolved != nil {
+		c.Print("Pass each new or corrected file to grade batch with the same --out, and a course file with --course. "+
+			"Pass files that belong together in one command. To withdraw a file, use --withdraw FILE.\n\n",
+			"请把新增或改正的文件交给 grade batch，并使用相同的 --out；课程文件要用 --course 给出。"+
+				"需要放在一起的文件请在同一条命令里给出。要撤回文件，请使用 --withdraw FILE。\n\n")
+	}
 
 	if s.OtherShards > 0 {
 		c.Print("%d students belong to other shards\n", "%d 名学生属于别的分片\n", s.OtherShards)

@@ -23,17 +23,25 @@ type courseTarget struct {
 	dir string
 	out string // the results folder of the whole course
 	lab string // the lab whose results --out names, or ""
+
+	regraded []string // the labs among the arguments of a regrade
 }
 
 // findCourse returns the course that is among the arguments, or else the course to which the results folder belongs. It
 // returns nil for an ordinary batch.
-func findCourse(args []string, out string) (*courseTarget, error) {
+func findCourse(args []string, f *bookFlags) (*courseTarget, error) {
+	out := f.out
 	t := &courseTarget{out: out}
 	var others []string
 	for _, arg := range args {
 		if course := semester.CourseOfLab(arg); course != "" {
-			return nil, i18n.Errorf("%s is a lab of a course, whose labs are graded together. Run: grade batch %s --out DIR",
-				"%s 是一门课程里的实验，而课程的各个实验要一起评分。请运行：grade batch %s --out DIR", arg, cli.Quote(course))
+			if f.regrade == "" || (t.dir != "" && semester.Relative(t.dir, course) != ".") {
+				return nil, i18n.Errorf("%s is a lab of a course, whose labs are graded together. Run: grade batch %s --out DIR",
+					"%s 是一门课程里的实验，而课程的各个实验要一起评分。请运行：grade batch %s --out DIR", arg, cli.Quote(course))
+			}
+			t.dir = course
+			t.regraded = append(t.regraded, semester.Relative(course, arg))
+			continue
 		}
 		if t.dir == "" && semester.IsCourse(arg) {
 			t.dir = arg
@@ -71,7 +79,8 @@ func (t *courseTarget) labPath(name string) string {
 
 // checkCourseFlags rejects the flags that would make the grades depend on a command instead of on the course's files.
 func (c *Commands) checkCourseFlags(f *batchFlags, t *courseTarget) error {
-	editRoster := i18n.Sprintf("Delete the students from the roster in %s", "请从 %s 的学生名单里删除这些学生", semester.Name(t.dir))
+	editRoster := i18n.Sprintf(`Write "yes" in the column "dropped" of the roster in %s`,
+		`请在 %s 的学生名单的 "dropped" 列里写上 "yes"`, semester.Name(t.dir))
 	for _, flag := range []struct {
 		name   string
 		isSet  bool
@@ -85,7 +94,6 @@ func (c *Commands) checkCourseFlags(f *batchFlags, t *courseTarget) error {
 		{"--withdraw", f.withdraw != nil, i18n.Sprintf("Delete the file from %s, or begin its name with _",
 			"请从 %s 里删除该文件，或在名称前加上 _", t.labPath(""))},
 		{"--shard", f.shard != "", i18n.New("To grade on several machines, use --queue", "要在多台机器上评分，请使用 --queue")},
-		{"--erase", f.erase != "", t.erasingSteps(f.erase)},
 	} {
 		if flag.isSet {
 			return i18n.Errorf("%s doesn't apply to a course, whose grades follow from its files. %v",
@@ -93,23 +101,6 @@ func (c *Commands) checkCourseFlags(f *batchFlags, t *courseTarget) error {
 		}
 	}
 	return nil
-}
-
-// erasingSteps explains how to erase a student. grade doesn't do it, because it never edits the instructor's files, and
-// the next run would restore everything from them.
-func (t *courseTarget) erasingSteps(student string) i18n.Text {
-	return i18n.Sprintf(`To erase %s:
-  1. Delete the student from the roster in %s, and from every download and table there.
-  2. Delete the student's entries in each lab's %s and %s.
-  3. Delete %s and its copies, such as caches and artifacts in CI. Then grade the course again.
-  4. If the course is in Git, its history still has the data. Rewrite the history, or start a new repository.
-If you graded with a queue, its server keeps code and results for 30 days`, `要抹除 %s：
-  1. 从 %s 的学生名单，以及其中所有的下载文件和表格里删除该学生。
-  2. 删除各实验的 %s 和 %s 里该学生的条目。
-  3. 删除 %s 及其副本，例如 CI 的缓存和产物，然后重新为课程评分。
-  4. 如果课程保存在 Git 里，历史记录中仍有这些数据。请改写历史，或新建一个仓库。
-如果评分时用过队列，代码和结果会在队列的服务器上保留 30 天`,
-		student, semester.Name(t.dir), semester.CourseFile, semester.HistoryFile, t.out)
 }
 
 // gradedLab holds the results of one lab until the run is over.
@@ -122,6 +113,9 @@ type gradedLab struct {
 func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarget) error {
 	if err := c.checkCourseFlags(f, t); err != nil {
 		return err
+	}
+	if f.erase != "" && (f.explain != "" || f.regrade != "") {
+		return i18n.Errorf("use --erase in a separate command", "请用单独的命令执行 --erase")
 	}
 	if f.explain != "" {
 		return c.explainInCourse(f, t)
@@ -136,6 +130,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 		return err
 	}
 	r := &semester.Request{Dir: t.dir, Formats: formats, Now: time.Now(), Confirm: f.confirm}
+	r.RegradeOnly, r.Erase = t.regraded, f.erase
 	r.ReplaceGrades, r.ReplaceOnly = f.replacements()
 
 	progress := newBatchProgress(c, c.Stderr)
@@ -184,14 +179,17 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	if o.Preview {
 		c.Print("This was a preview. To use the new grades, run the same command with --regrade=accept.\n",
 			"这只是预览。要采用新成绩，请用 --regrade=accept 再运行同一条命令。\n")
+		if r.RegradeOnly == nil {
+			c.Print("To regrade only one lab, pass its folder instead of the course.\n", "如果只想为一个实验重新评分，请给出它的文件夹，而不是整门课程。\n")
+		}
 		return nil
 	}
 
-	if questions := o.Questions(); questions != nil {
-		c.printUnresolved(questions)
-		fmt.Fprintf(c.Stdout, "%s\n\n", semester.Remedies().In(c.Lang))
-	}
+	c.printUnresolved(o.Questions())
 	c.printCourseSteps(t, o, labs)
+	if r.Erase != "" {
+		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(t.out).In(c.Lang)))
+	}
 	return exit
 }
 
@@ -229,8 +227,8 @@ func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs m
 		switch {
 		case lab.SameUploads:
 			// Uploading an old lab again would overwrite the grades that were edited since its export.
-			c.Print("%s has no new grades to upload. If you have uploaded its earlier ones, don't do so again.\n",
-				"%s 没有新的成绩需要上传。如果之前的成绩已经上传，请不要再次上传。\n", cli.Printable(filepath.Join(t.out, lab.Name)))
+			c.Print("%s has no new grades to upload, because the export of the grade book already has them.\n",
+				"%s 没有新的成绩需要上传，因为导出的成绩册里已经有这些成绩。\n", cli.Printable(filepath.Join(t.out, lab.Name)))
 		case lab.Started:
 			c.printUploadSteps(filepath.Join(t.out, lab.Name), labs[lab.Name].book)
 		}

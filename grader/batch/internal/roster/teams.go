@@ -228,8 +228,8 @@ func (b *builder) findTeams(groups map[string][]*group, versions []*codeVersion)
 		case o.group == nil && o.hasRepositoryTeam(): // there is no group to classify
 		case o.author == nil && o.group == nil:
 			b.Questions = append(b.Questions, i18n.Sprintf(
-				"%s is named after a group, but %d groups have that name. Pass it with one roster that lists all members of the group",
-				"%s 以小组命名，但叫这个名字的小组有 %d 个。请同时给出一份列有该小组全部成员的学生名单", o.ID, len(groupsInUse(groups[groupKey(o.ID)], o.entry))))
+				"%s is named after a group, but %d groups have that name. Put it together with one roster that lists all members of the group",
+				"%s 以小组命名，但叫这个名字的小组有 %d 个。请把它和一份列有该小组全部成员的学生名单放在一起", o.ID, len(groupsInUse(groups[groupKey(o.ID)], o.entry))))
 		case o.author == nil:
 			o.group.isTeam = true
 		case o.group != nil:

@@ -1,0 +1,253 @@
+package batch
+
+// This file keeps a lab's gradings in the course. As in an ordinary results folder, a grading stays until the instructor
+// accepts a regrade. So a new clone grades nothing again, and an upgrade can't change a finished lab.
+//
+// The folder .gradings is laid out like a Store, and each run copies it into the lab's results:
+//
+//	records/KEY.json   the result of each grading, with its settings and its seed
+//	traces/KEY.json    the first failing run, for the student's replay
+//	labs/HASH.zip      the tests, which later submissions get too
+//
+// It has no index, so Git can merge the gradings that two assistants add. The files aren't compressed, so Git can store
+// their differences. Interviews are left out, because they would double the size.
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/raftlab/raftlab/grader/batch/internal/disk"
+	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/semester"
+)
+
+// storedFiles returns the files of the lab's stored gradings, as in "records/KEY.json". It skips other files, such as
+// those that an editor or a file manager leaves behind.
+func (l *labRun) storedFiles() []string {
+	names, _ := fs.Glob(os.DirFS(l.path(semester.GradingsDir)), "*/*") // the pattern is valid
+	return slices.DeleteFunc(names, func(name string) bool { return !isKey(keyInName(name)) })
+}
+
+// storedKeys returns the keys of the lab's stored gradings.
+func (l *labRun) storedKeys() (keys []string) {
+	for _, name := range l.storedFiles() {
+		if path.Dir(name) == "records" {
+			keys = append(keys, keyInName(name))
+		}
+	}
+	return keys
+}
+
+func keyInName(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }
+
+// readGradings copies the stored gradings into the lab's results, and sets l.kept and the Spec of l.batch.old.
+func (l *labRun) readGradings() error {
+	var copies errgroup.Group
+	copies.SetLimit(runtime.GOMAXPROCS(0))
+	for _, name := range l.storedFiles() {
+		copies.Go(func() error { return l.restore(name) })
+	}
+	if err := copies.Wait(); err != nil {
+		return asInputError(err)
+	}
+
+	l.keep(l.storedKeys())
+
+	// Release 0.12 kept the gradings only in the results folder. The history names those that count, and the gradings
+	// of the other attempts have the same Spec.
+	l.keep(slices.Sorted(maps.Values(l.history.gradings())))
+	if spec := l.batch.old.spec; spec != nil {
+		for _, submission := range slices.Sorted(maps.Keys(l.batch.submissions)) {
+			l.keep([]string{spec.Key(submission)})
+		}
+	}
+	return nil
+}
+
+// restore checks one file of the stored gradings, and copies it into the lab's results.
+func (l *labRun) restore(name string) error {
+	from, to := filepath.Join(l.path(semester.GradingsDir), name), filepath.Join(l.store.dir, name)
+	kind, key := path.Dir(name), keyInName(name)
+	data, err := os.ReadFile(from)
+	if err == nil && kind != "labs" {
+		data, err = withoutChecksum(data)
+	}
+	if err != nil {
+		return l.errDamagedGrading(from, err)
+	}
+
+	switch kind {
+	case "records":
+		if err := disk.Write(to, data); err != nil {
+			return err
+		}
+		if l.store.Record(key) == nil {
+			return l.errDamagedGrading(from, i18n.Errorf("it is not the grading with this key", "它不是这个键对应的评分记录"))
+		}
+	case "labs":
+		if err := disk.Write(to, data); err != nil {
+			return err
+		}
+		if _, err := l.store.Lab(key); err != nil {
+			return l.errDamagedGrading(from, err)
+		}
+	case "traces":
+		if l.batch.o.Player {
+			return disk.WriteOnce(to, data) // an existing file also has the interview
+		}
+	}
+	return nil
+}
+
+func (l *labRun) errDamagedGrading(name string, cause error) error {
+	return i18n.Errorf(
+		"%s is damaged or was edited: %v. Restore it from Git or a backup, or delete it and grade again. "+
+			"To change a grade, set the student's points in %s",
+		"%s 已损坏或被改动过：%v。请从 Git 或备份中恢复，或者删除它再重新评分。要修改成绩，请在 %s 里设置该学生的 points",
+		name, cause, l.path(semester.CourseFile))
+}
+
+// keep adds the gradings with the given keys to l.kept, unless their submissions already have one. It skips a grading
+// that the next run must repeat, and a rejected upload, which every run reads again.
+func (l *labRun) keep(keys []string) {
+	for _, key := range keys {
+		r := l.store.Record(key)
+		if r == nil || l.kept[r.Submission] != "" || l.batch.submissions[r.Submission] != nil {
+			continue
+		}
+		if r.Verdict.Final() || r.Unrecognized {
+			l.kept[r.Submission] = key
+		}
+		// Until a submission has run, perhaps because of a mistake in the lab, the settings may change freely.
+		if r.Result != nil && l.batch.old.spec == nil {
+			l.batch.old.spec = &r.Spec
+		}
+	}
+}
+
+// checkGradings returns an error if continuing without a regrade would treat students differently, or would replace a
+// result with that of other versions or settings.
+func (l *labRun) checkGradings() error {
+	b := l.batch
+	for _, key := range append(l.storedKeys(), slices.Sorted(maps.Values(l.kept))...) {
+		spec := l.store.Record(key).Spec.settings()
+		if changes := spec.changes(new(l.spec.settings())); changes != nil && b.keepResults {
+			return i18n.Errorf("the gradings in %s differ in %v, perhaps after a merge. To grade everyone in the same way: %s",
+				"%s 里的评分记录在这些方面不一致（可能是合并造成的）：%v。要用同样的方式为所有人评分：%s",
+				l.path(semester.GradingsDir), i18n.Join(changes, comma), l.regradeCommand())
+		}
+	}
+
+	for submission, key := range l.history.gradings() {
+		_, isPresent := b.submissions[submission]
+		// Grading is deterministic, so a lost grading can be repeated if its key is still the same.
+		if isPresent && l.kept[submission] == "" && key != b.spec.Key(submission) {
+			return i18n.Errorf(
+				"%s has grades whose gradings are missing from %s, and the versions or the settings have changed since. "+
+					"Restore that folder from Git. If release 0.12 graded the lab, put its results back into %s. "+
+					"To grade the lab again instead: %s",
+				"%s 里有些成绩的评分记录不在 %s 里，而且此后版本或设置有了变化。请从 Git 恢复该文件夹。"+
+					"如果这个实验是用 0.12 版评分的，请把当时的结果放回 %s。也可以重新为这个实验评分：%s",
+				l.path(semester.HistoryFile), l.path(semester.GradingsDir), l.store.dir, l.regradeCommand())
+		}
+	}
+	return nil
+}
+
+// regradeCommand returns the command that previews a regrade of this lab alone.
+func (l *labRun) regradeCommand() string {
+	return fmt.Sprintf("grade batch %s --out %s --regrade", l.files.Dir, l.semester.o.Store.dir)
+}
+
+// writeGradings makes the stored gradings equal to l.kept, and reports whether that changed a file.
+func (l *labRun) writeGradings() (changed bool, err error) {
+	stored := l.storedFiles()
+	var wanted []string
+	for _, key := range l.kept {
+		wanted = append(wanted, "records/"+key+".json", "traces/"+key+".json", "labs/"+l.spec.Hash+".zip")
+	}
+	slices.Sort(wanted)
+	wanted = slices.Compact(wanted)
+
+	for _, name := range wanted {
+		// A regrade can give another result under the same key, if the first one depended on the machine.
+		if _, exists := slices.BinarySearch(stored, name); exists && !l.isRegraded() {
+			continue
+		}
+		data, err := l.storedForm(name)
+		if err != nil {
+			return changed, err
+		} else if data == nil {
+			continue
+		}
+		wrote, err := keptFile{filepath.Join(l.path(semester.GradingsDir), name), data}.write()
+		if err != nil {
+			return changed, err
+		}
+		changed = changed || wrote
+	}
+
+	// The old gradings go last, when all their successors are stored.
+	for _, name := range stored {
+		if _, isWanted := slices.BinarySearch(wanted, name); !isWanted {
+			changed = true
+			err = cmp.Or(err, disk.Remove(filepath.Join(l.path(semester.GradingsDir), name)))
+		}
+	}
+	return changed, err
+}
+
+// storedForm returns a file of the lab's results in the form in which the course stores it. It returns nil for the
+// trace of a grading that has no failing run.
+func (l *labRun) storedForm(name string) ([]byte, error) {
+	if path.Dir(name) == "traces" {
+		t := l.store.readTrace(keyInName(name))
+		if t == nil || t.Trace == nil {
+			return nil, nil
+		}
+		t.Interview = nil
+		return withChecksum(indentedJSON(t))
+	}
+
+	data, err := os.ReadFile(filepath.Join(l.store.dir, name))
+	if err != nil || path.Dir(name) == "labs" {
+		return data, err
+	}
+	return withChecksum(data)
+}
+
+// checksumField is the first field of a stored JSON object. It has the hash of the object without that field. It reveals
+// damage and careless edits. Only "grade batch verify" can reveal a forgery.
+const checksumField = `{"sha256":"`
+
+// withChecksum returns a JSON object on one line, with checksumField.
+func withChecksum(object []byte) ([]byte, error) {
+	var line bytes.Buffer
+	if err := json.Compact(&line, object); err != nil {
+		return nil, err
+	}
+	return fmt.Appendf(nil, "%s%s\",%s\n", checksumField, ledger.Hash(line.Bytes()), line.Bytes()[1:]), nil
+}
+
+// withoutChecksum is the inverse of withChecksum. It returns an error if the checksum is wrong.
+func withoutChecksum(data []byte) ([]byte, error) {
+	sum, fields, _ := bytes.Cut(bytes.TrimSpace(data), []byte(`",`)) // Git may have changed the line ending
+	object := append([]byte("{"), fields...)
+	if string(sum) != checksumField+ledger.Hash(object) {
+		return nil, i18n.Errorf("its checksum doesn't match", "校验和不符")
+	}
+	return object, nil
+}

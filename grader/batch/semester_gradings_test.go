@@ -1,0 +1,182 @@
+package batch
+
+// This file tests the gradings that a course stores.
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/internal/semester"
+)
+
+// storedGradings returns the paths of the stored files of one kind in a lab, relative to the course.
+func (c *testCourse) storedGradings(lab, kind string) (names []string) {
+	paths, _ := filepath.Glob(filepath.Join(c.dir, lab, semester.GradingsDir, kind, "*"))
+	for _, path := range paths {
+		names = append(names, semester.Relative(c.dir, path))
+	}
+	return names
+}
+
+func TestCourseGrantsAnExtensionWithoutTheOldVersions(t *testing.T) {
+	c := newSerialTestCourse(t)
+	t.Setenv("COURSE_SEED", "12345")
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first_env = 'COURSE_SEED'"})
+	c.grade()
+
+	useVersion(t, "v9.9.9")
+	t.Setenv("COURSE_SEED", "")
+	t.Setenv("GOTOOLCHAIN", "go1.99.9") // no such Go exists
+	c.edit(map[string]string{"lab1/extensions.csv": "student,extended until\nbob,2026-10-03 23:00\n"})
+	o := c.grade(gradeNothing)
+	c.expectTable(o, "ada,100,100,200,2", "bob,100,100,200,1")
+	c.expectQuestion(o, "")
+	if diff := cmp.Diff([]string{"lab1/history.json", "lab2/history.json"}, o.Written); diff != "" {
+		t.Errorf("files to commit (-want +got):\n%s", diff)
+	}
+
+	// A new submission needs Go. The run stops, and leaves all grades where they were.
+	before := reportsIn(t, c.out)
+	c.edit(map[string]string{"lab2/week2/ada/lab/raft/raft.go": "+---"})
+	if _, err := gradeCourse(c.dir, c.out); err == nil || !strings.Contains(err.Error(), "go1.99.9") {
+		t.Errorf("expected an error about the missing Go, got %v", err)
+	}
+	if diff := cmp.Diff(before, reportsIn(t, c.out)); diff != "" {
+		t.Errorf("the failed run changed the reports (-before +after):\n%s", diff)
+	}
+}
+
+func TestCourseRegradesOnlyTheNamedLab(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"tests/a.star": strings.Replace(tinyPart("a"), "50", "10", 1)})
+
+	// Even a later submission gets the stored tests.
+	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "++++ again",
+		"lab1/week2/times.csv": "student,submitted\nada,2026-10-01 12:00\n"})
+	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+
+	onlyLab2 := func(_ *Options, r *semester.Request) { r.RegradeOnly = []string{"lab2"} }
+	before := snapshot(t, c.dir)
+	c.expectTable(c.grade(onlyLab2, regrade(PreviewRegrade)), "ada,100,60,160,2", "bob,100,54,154,0")
+	checkSameFiles(t, snapshot(t, c.dir), before)
+
+	c.grade(onlyLab2, regrade(AcceptRegrade))
+	o := c.grade(gradeNothing)
+	c.expectTable(o, "ada,100,60,160,2", "bob,100,54,154,0")
+	if len(o.Labs[1].Questions) > 0 {
+		t.Errorf("expected no question in the regraded lab, got %v", o.Labs[1].Questions)
+	}
+	if got := append(c.storedGradings("lab2", "records"), c.storedGradings("lab2", "labs")...); len(got) != 3 {
+		t.Errorf("expected only two new gradings and their tests, got %v", got)
+	}
+}
+
+func TestCourseRejectsDamagedGradings(t *testing.T) {
+	t.Parallel()
+	replace := func(old, new string) func(string) string {
+		return func(text string) string { return strings.Replace(text, old, new, 1) }
+	}
+	for name, x := range map[string]struct {
+		kind string
+		edit func(text string) string
+		want string // the error, or "" if the edit is harmless
+	}{
+		"other points":  {"records", replace(`"points":25`, `"points":24`), "is damaged or was edited: its checksum"},
+		"cut off":       {"records", func(text string) string { return text[:len(text)/2] }, "is damaged"},
+		"empty":         {"records", func(string) string { return "" }, "is damaged"},
+		"a conflict":    {"records", replace("{", "<<<<<<< HEAD\n{"), "is damaged"},
+		"CRLF":          {"records", replace("\n", "\r\n"), ""},
+		"damaged tests": {"labs", func(text string) string { return text[:len(text)/2] }, "is damaged"},
+		"missing tests": {"labs", func(string) string { return "DELETE" }, ""},
+		"missing":       {"records", func(string) string { return "DELETE" }, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.grade()
+			file := c.storedGradings("lab1", x.kind)[0]
+			c.edit(map[string]string{file: x.edit(c.read(c.dir, file))})
+			if x.want != "" {
+				c.expectError(file + " " + x.want)
+				c.edit(map[string]string{file: "DELETE"})
+			}
+			c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+			c.read(c.dir, file)
+		})
+	}
+}
+
+func TestCourseRejectsAGradingUnderAnotherKey(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	files := c.storedGradings("lab1", "records")
+	c.edit(map[string]string{files[0]: c.read(c.dir, files[1])})
+	c.expectError("it is not the grading with this key")
+}
+
+func TestCourseRejectsGradingsWithDifferentSettings(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	old := c.storedGradings("lab1", "records")[0]
+	text := c.read(c.dir, old)
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first = 7"})
+	c.grade(regrade(AcceptRegrade))
+
+	c.edit(map[string]string{old: text})
+	c.expectError("differ in the seeds, perhaps after a merge")
+	c.grade(regrade(AcceptRegrade))
+	c.expectQuestion(c.grade(gradeNothing), "")
+}
+
+// Release 0.12 kept a course's gradings only in the results folder.
+func TestCourseTakesLostGradingsFromItsResults(t *testing.T) {
+	c := newSerialTestCourse(t)
+	c.edit(map[string]string{"lab1/grade.toml": ">>attempts = 'best'", "lab1/week2/ada/lab/raft/raft.go": "++--",
+		"lab1/week2/times.csv": "student,submitted\nada,2026-10-01 12:00\n"})
+	c.grade()
+	want := c.storedGradings("lab1", "records")
+	c.edit(map[string]string{"lab1/.gradings": "DELETE", "lab1/grade.lock": "lab = 'raft'"})
+	useVersion(t, "v9.9.9")
+
+	results := c.out
+	c.out = t.TempDir()
+	c.expectError("has grades whose gradings are missing")
+
+	if _, err := gradeCourse(c.dir, results, gradeNothing); err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, c.storedGradings("lab1", "records")); diff != "" {
+		t.Errorf("stored gradings (-want +got):\n%s", diff)
+	}
+	if _, err := os.Stat(filepath.Join(c.dir, "lab1", semester.LabLockFile)); err == nil {
+		t.Error("expected that grade.lock is deleted")
+	}
+}
+
+func TestCourseErasesWhatItHasStored(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	erase := func(_ *Options, r *semester.Request) { r.Erase = "bob" }
+	c.edit(map[string]string{"roster.csv": "student\nada\n", "lab2/week1": "DELETE"})
+	c.expectError("the course's files still name bob", erase)
+
+	c.edit(map[string]string{"lab1/week1/bob": "DELETE", "lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n"})
+	c.grade(gradeNothing)
+	if got := c.storedGradings("lab1", "records"); len(got) != 2 {
+		t.Errorf("expected that a plain run deletes no grading, got %v", got)
+	}
+
+	c.expectTable(c.grade(gradeNothing, erase), "ada,100,,100,2")
+	if got := append(c.storedGradings("lab1", "records"), c.storedGradings("lab2", "records")...); len(got) != 1 {
+		t.Errorf("expected only Ada's grading in lab1, got %v", got)
+	}
+	for name, data := range snapshot(t, c.dir) {
+		if strings.Contains(string(data), `"bob`) {
+			t.Errorf("%s still names Bob", name)
+		}
+	}
+}
