@@ -2,16 +2,14 @@ package frozen
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"github.com/raftlab/raftlab/labs"
 )
 
 func TestSearchOrder(t *testing.T) {
@@ -49,12 +47,19 @@ func TestEveryEarlierReleaseIsFrozen(t *testing.T) {
 	}
 }
 
-func TestBuiltInLabsDeclareTheCurrentRelease(t *testing.T) {
+func TestOurLabsDeclareTheCurrentRelease(t *testing.T) {
 	want := fmt.Sprintf("release = %q", Current())
-	for _, name := range labs.Names {
-		files, _ := labs.Named(name)
-		if text, _ := fs.ReadFile(files, "lab.star"); !strings.Contains(string(text), want) {
-			t.Errorf("labs/%s/lab.star lacks %s", name, want)
+	for _, pattern := range []string{
+		"labs/*/lab.star", "labs/*/*/lab.star", "internal/*/*/lab.star", "docs/lab-authors/write-a-test.md",
+	} {
+		names, _ := filepath.Glob("../../" + pattern)
+		if names == nil {
+			t.Errorf("no file matches %s", pattern)
+		}
+		for _, name := range names {
+			if text, _ := os.ReadFile(name); !strings.Contains(string(text), want) {
+				t.Errorf("%s lacks %s. Does internal/dev/freeze update it?", name, want)
+			}
 		}
 	}
 }

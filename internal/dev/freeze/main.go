@@ -3,7 +3,7 @@
 //	go run ./internal/dev/freeze COMMIT NEXT
 //
 // It adds the labs' Starlark files of the released COMMIT to the archive of package frozen. Then it makes NEXT, such as
-// 0.13, the current release, and writes it into each built-in lab.star.
+// 0.13, the current release, and writes it into each lab.star of ours, and into the lab authors' example.
 package main
 
 import (
@@ -30,6 +30,11 @@ const (
 	archiveFile  = "internal/frozen/labs.txtar.gz"
 	releasesFile = "internal/frozen/releases.txt"
 )
+
+// otherDeclarations are the files besides labs/*/lab.star that declare the current release.
+var otherDeclarations = []string{
+	"labs/steps/checks/lab.star", "internal/repair/scripts/lab.star", "docs/lab-authors/write-a-test.md",
+}
 
 var releasePattern = regexp.MustCompile(`^\d+\.\d+$`)
 
@@ -104,7 +109,7 @@ func writeArchive(copies map[string]string) error {
 
 func beginRelease(next string) error {
 	names, _ := filepath.Glob("labs/*/lab.star") // the pattern is valid
-	for _, name := range append(names, "labs/steps/checks/lab.star") {
+	for _, name := range append(names, otherDeclarations...) {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			return err
