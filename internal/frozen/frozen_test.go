@@ -23,16 +23,21 @@ func TestSearchOrder(t *testing.T) {
 	}
 }
 
-// Each heading of the changelog is frozen, except the first. That is "Unreleased", or the release that is being tagged.
+// Each release in the changelog's table is frozen, or else an edit in labs/ would change it. So is each heading, except
+// the first. That is "Unreleased", or the release that is being tagged, which has no commit to list yet.
 func TestEveryEarlierReleaseIsFrozen(t *testing.T) {
 	changelog, err := os.ReadFile("../../CHANGELOG.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	headings := regexp.MustCompile(`(?m)^## (Unreleased|\d+\.\d+)$`).FindAllStringSubmatch(string(changelog), -1)
-	for _, heading := range headings[1:] {
-		if !slices.Contains(SearchOrder(Default), heading[1]) {
-			t.Errorf("release %s isn't frozen: see docs/maintaining.md", heading[1])
+	rows := regexp.MustCompile(`(?m)^\| \[?(\d+\.\d+)\b`).FindAllStringSubmatch(string(changelog), -1)
+	if len(rows) < len(headings)-1 {
+		t.Errorf("the changelog's table has %d releases, want at least %d", len(rows), len(headings)-1)
+	}
+	for _, release := range append(rows, headings[1:]...) {
+		if !slices.Contains(SearchOrder(Default), release[1]) {
+			t.Errorf("release %s isn't frozen: see docs/maintaining.md", release[1])
 		}
 	}
 
