@@ -48,7 +48,7 @@ func (t *Tree) provideFiles() {
 	if !usage.NeedsWrappers() && len(calls) == 0 {
 		return
 	}
-	checkout := datafile.Read(t.code.folder.fsys, t.code.layout.root, usage)
+	checkout := datafile.Read(t.code.folder.fsys, t.code.layout.root, usage, t.code.folder.isPrivate)
 	if !usage.NeedsWrappers() && !checkout.NamesUnopenedFile() {
 		return // the modules could read files, but the student gives them none
 	}

@@ -36,6 +36,9 @@ func (c *checker) embedDataFiles(p *pkg, f *file) {
 		if _, err := fs.Lstat(c.folder.fsys, name); err != nil || !isReachable {
 			return nil, embedOneFile
 		}
+		if c.folder.isPrivate(name) {
+			return nil, datafile.Private.Text()
+		}
 		data, why := datafile.ReadFile(c.folder.fsys, p.dir, relativeTo(p.dir, name))
 		return data, why.Text()
 	})
@@ -52,6 +55,9 @@ func (c *checker) readFromModule(at location, name string) ([]byte, i18n.Text) {
 	name = path.Join(at.dir, name)
 	if ok, _ := at.f.isDir(path.Dir(name)); !ok {
 		return nil, embedOneFile
+	}
+	if at.f.isPrivate(name) { // go.mod can replace a module with a folder of the student's
+		return nil, datafile.Private.Text()
 	}
 	data, err := at.f.readFile(name, c.folder.limits.FileSize)
 	if err != nil {

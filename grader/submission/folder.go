@@ -29,6 +29,7 @@ type folder struct {
 	buildContext build.Context // selects the files that go compiles for the sandbox
 	goVersion    string
 	limits       Limits
+	private      []fs.FileInfo   // the files and folders in Source.Private that exist
 	dirs         map[string]*dir // cached results of the method list, including nil results, by path in fsys
 
 	replaced []source // the student's files that Lab.Given replaces, named by their display paths
@@ -108,7 +109,24 @@ func openFolder(src *Source) (*folder, error) {
 	if err := f.open(abs, "."); err != nil {
 		return nil, unreadableError(name, err)
 	}
+	for _, name := range src.Private {
+		if info, err := os.Stat(name); err == nil {
+			f.private = append(f.private, info)
+		}
+	}
 	return f, nil
+}
+
+// isPrivate reports whether p is in Source.Private, or is below one of its folders.
+func (f *folder) isPrivate(p string) bool {
+	// Stop at the folders around the student's. A lab's author may keep a solution inside the lab's folder.
+	for ; f.private != nil && p != "." && !strings.HasPrefix(f.base+"/", p+"/"); p = path.Dir(p) {
+		info, err := fs.Lstat(f.fsys, p)
+		if err == nil && slices.ContainsFunc(f.private, func(other fs.FileInfo) bool { return os.SameFile(info, other) }) {
+			return true
+		}
+	}
+	return false
 }
 
 func unreadableError(name string, err error) *Error {

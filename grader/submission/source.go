@@ -20,6 +20,10 @@ type Source struct {
 	// Confine forbids searching for a go.mod in the parent folders of Dir. Use it if other submissions are in the
 	// folders next to Dir.
 	Confine bool
+	// Private lists files and folders on disk that a server must not read or embed, such as secret tests. It doesn't
+	// matter by which path or link they are named. A folder that contains Dir has no effect, and neither has Private
+	// if Files is set.
+	Private []string
 
 	// Edition, if not "", overrides the detected course year. It must be a name from [Editions].
 	Edition string

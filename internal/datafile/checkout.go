@@ -31,7 +31,7 @@ type Checkout struct {
 	Files   map[string][]byte
 	Folders []string // the folders that the program names
 
-	withheld   map[string]Reason // the other files; a link or an unsearched folder stands for everything below it
+	withheld   map[string]Reason // the other files; a link or a folder stands for everything below it
 	totalBytes int
 }
 
@@ -52,6 +52,8 @@ const (
 	hidden
 	outside
 	vanished
+
+	Private // the file belongs to the lab or the course
 )
 
 // Text returns the reason and its remedy, as complete sentences.
@@ -91,10 +93,14 @@ var reasons = map[Reason]i18n.Text{
 	vanished: i18n.New(
 		"Another server wrote it, or this one before its crash. Files are private and vanish in a crash, so use the Persister.",
 		"它是别的服务器写的，或是这台服务器在崩溃前写的。文件不共享，崩溃后也会消失，所以请使用 Persister。"),
+	Private: i18n.New(
+		"Servers can't read the lab's folder or the course file. Keep your data elsewhere.",
+		"服务器不能读取实验的文件夹和课程文件。请把数据放在别处。"),
 }
 
-// Read returns the data files of the module in the folder `root` of fsys. It follows no links.
-func Read(fsys fs.FS, root string, u *Usage) *Checkout {
+// Read returns the data files of the module in the folder `root` of fsys. It follows no links, and withholds each
+// path in fsys for which isPrivate returns true.
+func Read(fsys fs.FS, root string, u *Usage, isPrivate func(string) bool) *Checkout {
 	c := &Checkout{Files: make(map[string][]byte), withheld: make(map[string]Reason)}
 
 	// The search is breadth first and sorted, so the same files always fit into the limits.
@@ -108,6 +114,8 @@ func Read(fsys fs.FS, root string, u *Usage) *Checkout {
 			name := path.Join(folders[i], e.Name())
 			switch {
 			case isHidden(name):
+			case isPrivate(path.Join(root, name)):
+				c.withheld[name] = Private
 			case !e.IsDir():
 				c.addFile(fsys, root, name, e.Type(), u)
 			case len(folders) >= maxFolders || slices.Contains([]string{"vendor", "node_modules"}, e.Name()):

@@ -86,7 +86,7 @@ func TestReadTakesOnlySmallRegularFilesOfTheModule(t *testing.T) {
 	}
 
 	got := Read(os.DirFS(dir), "src", usageOf(`os.Open(""); _ = []string{"config.json", "full", "big", "empty", ".env",
-		"../above", ".git/inner", "link", "twin", "linked/inner", "logs"}`))
+		"../above", ".git/inner", "link", "twin", "linked/inner", "logs"}`), nothingIsPrivate)
 	want := &Checkout{
 		Files:   map[string][]byte{"raft/config.json": []byte("{}"), "raft/full": make([]byte, MaxSize)},
 		Folders: []string{"logs"},
@@ -101,13 +101,15 @@ func TestReadTakesOnlySmallRegularFilesOfTheModule(t *testing.T) {
 	}
 }
 
+func nothingIsPrivate(string) bool { return false }
+
 func TestReadStopsAtTheTotalLimits(t *testing.T) {
 	for size, want := range map[int]int{1: maxCount, MaxSize: maxTotal / MaxSize} {
 		files := make(fstest.MapFS)
 		for i := range want + 1 {
 			files[fmt.Sprintf("%03d/data", i)] = &fstest.MapFile{Data: make([]byte, size)}
 		}
-		c := Read(files, ".", usageOf(`os.Open("data")`))
+		c := Read(files, ".", usageOf(`os.Open("data")`), nothingIsPrivate)
 		if diff := cmp.Diff(map[string]Reason{fmt.Sprintf("%03d/data", want): overTotal}, c.withheld); diff != "" {
 			t.Errorf("withheld files of %d bytes (-want +got):\n%s", size, diff)
 		}

@@ -2,12 +2,15 @@ package cli
 
 import (
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/semester"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/steps"
 )
@@ -23,10 +26,12 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 		lab, err = grader.OpenLab(name)
 	} else if _, manifestErr := batch.ReadStore(name).Manifest(); manifestErr == nil {
 		lab, err = batch.OpenLab(name)
+		c.Private = append(c.Private, name)
 	} else if _, statErr := os.Stat(filepath.Join(name, "lab.star")); statErr != nil {
 		return nil, errUnknownLab(name)
 	} else {
 		lab, err = grader.ReadLab(os.DirFS(name))
+		c.Private = append(c.Private, labPaths(name)...)
 	}
 	if err != nil {
 		return nil, NoVerdict(err)
@@ -34,6 +39,19 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 
 	c.NoteOnce(lab.Renamed()...)
 	return lab, nil
+}
+
+// labPaths returns a lab's folder and the paths of its tests. The folder alone isn't enough, because it may contain the
+// student's code, or links to files in that code.
+func labPaths(dir string) []string {
+	paths := []string{dir}
+	fs.WalkDir(os.DirFS(dir), ".", func(name string, _ fs.DirEntry, _ error) error {
+		if filepath.Ext(name) == ".star" || slices.Contains([]string{"adapter", "hints.json", "course.json"}, name) {
+			paths = append(paths, dir+"/"+name) // Join would change the meaning of "link/.."
+		}
+		return nil
+	})
+	return paths
 }
 
 func ErrNoLab(dir string) error {
@@ -47,6 +65,7 @@ func (c *Session) ReadCourse(file string) (*batch.Course, error) {
 	if file == "" {
 		return &batch.Course{}, nil
 	}
+	c.Private = append(c.Private, file, semester.SharedSettingsOf(file))
 	course, err := batch.ReadCourse(file)
 	if err == nil {
 		c.NoteOnce(course.Renamed...)

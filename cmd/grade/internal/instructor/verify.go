@@ -257,7 +257,7 @@ func (c *Commands) verifyResult(
 	}
 
 	reference := original.Program == "core" // the result is for the grader's reference Raft
-	src := submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
+	src := submission.Source{Dir: dir, OnReference: original.Raft.IsReference(), Private: c.Private}
 	// A result lists extra tests separately (Further) only if the instructor's settings specified the year of the MIT
 	// course. Use the same year again instead of detecting it.
 	if original.Further != nil {

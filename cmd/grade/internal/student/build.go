@@ -34,6 +34,7 @@ the same bytes.`,
 				return cli.NoVerdict(err)
 			}
 			src := submission.Source{Dir: dir, Edition: edition, Lab: lab.Submission(), Confine: c.archive.isWhole(dir)}
+			src.Private = c.Private
 			m, err := build.Build(cmd.Context(), src, build.Options{})
 			if err != nil {
 				return cli.NoVerdict(err)

@@ -98,6 +98,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	}
 
 	g.source = g.sourceIn(g.dir)
+	g.source.Private = c.Private
 	c.openCode(g.source.Dir)
 	return nil
 }

@@ -80,7 +80,7 @@ func (c *Commands) vet(ctx context.Context, raft string, args []string) error {
 		return err
 	}
 	src := submission.Source{Dir: dir, Lab: lab.Submission(), OnReference: grader.Raft(raft).IsReference()}
-	src.Confine = c.archive.isWhole(dir)
+	src.Confine, src.Private = c.archive.isWhole(dir), c.Private
 	tree, found, err := explain.Vet(ctx, &src, build.Options{})
 	if err != nil {
 		return cli.NoVerdict(err)
