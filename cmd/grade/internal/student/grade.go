@@ -3,7 +3,9 @@ package student
 // This file implements the root command, "grade [PART...] [DIR]".
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
 )
@@ -118,7 +121,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	if err := c.writeOutputs(outs, g, f.show, res, unlisted); err != nil {
 		return err
 	}
-	if err := c.writeArtifacts(ctx, program, res, f); err != nil {
+	if err := c.writeArtifacts(ctx, program, res, g.unlistedBuildError(whole), f); err != nil {
 		return err
 	}
 
@@ -177,20 +180,38 @@ func (c *Commands) skipNeedlessRuns(g *grading, f *gradeFlags) {
 	g.spec.StopEarly = g.seeds == 0 && f.save == "" && g.course == nil
 }
 
-// writeArtifacts writes the output that --save, --json and --html ask for.
-func (c *Commands) writeArtifacts(ctx context.Context, program *grader.Program, res *grader.Result, f *gradeFlags) error {
+// writeArtifacts writes the output that --save, --json and --html ask for. unlisted is nil, or a build error that no
+// test in res has.
+func (c *Commands) writeArtifacts(
+	ctx context.Context, program *grader.Program, res *grader.Result, unlisted *submission.Error, f *gradeFlags,
+) error {
 	if f.save != "" {
 		if err := c.saveFailures(program, failuresToKeep(res), f); err != nil {
 			return err
 		}
 	}
 	if c.JSON {
-		c.Stdout.Write(res.JSON())
+		c.printResultJSON(res, cmp.Or(advice.BuildError(res), unlisted))
 	}
 	if f.html != "" {
 		return c.writeFailureHTML(ctx, program, res, f.show, f.html)
 	}
 	return nil
+}
+
+// printResultJSON prints res. If a test failed to build, it adds the field "error" of a failed build, because scripts
+// read that field after exit code 3.
+func (c *Commands) printResultJSON(res *grader.Result, buildError *submission.Error) {
+	out := struct {
+		*grader.Result
+		Error json.RawMessage `json:"error,omitempty"`
+	}{Result: res}
+	if buildError != nil && res.Status == grader.Failed {
+		var failed struct{ Error json.RawMessage }
+		json.Unmarshal(report.ErrorJSON(buildError), &failed) // the JSON is valid
+		out.Error = failed.Error
+	}
+	cli.WriteJSON(c.Stdout, out)
 }
 
 // exitStatus returns nil if res passed, and otherwise an error that sets the exit code.

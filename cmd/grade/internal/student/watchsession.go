@@ -200,7 +200,7 @@ func (r *watchResult) applyCourse(g *grading) {
 func (s *watchSession) writeExtras(ctx context.Context, r watchResult, res *grader.Result) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if err := s.c.writeArtifacts(ctx, r.program, res, s.f); err != nil || !s.f.prints.enabled {
+	if err := s.c.writeArtifacts(ctx, r.program, res, r.unlisted, s.f); err != nil || !s.f.prints.enabled {
 		return err
 	}
 
