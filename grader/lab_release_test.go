@@ -190,6 +190,24 @@ func TestStoredLabKeepsItsFrozenCopies(t *testing.T) {
 	}
 }
 
+func TestLintAsksForAMissingRelease(t *testing.T) {
+	const loads = "load('kv/work.star', 'join')"
+	for _, c := range []struct {
+		release, loads string
+		want           bool
+	}{
+		{frozen.Default, loads, true},
+		{frozen.Default, "", false},
+		{"0.11", loads, false},
+		{frozen.Current(), loads, false},
+	} {
+		notes, _ := mustReadLab(t, labFolder(c.release, c.loads)).Lint()
+		if got := strings.Contains(fmt.Sprint(notes), `Add release = "0.11"`); got != c.want {
+			t.Errorf("release %s with %q: got the notes %q, want the line to add: %v", c.release, c.loads, notes, c.want)
+		}
+	}
+}
+
 func TestMistakesInRelease(t *testing.T) {
 	for argument, want := range map[string]string{
 		`release = "99.0"`:      `found "99.0". If that is a newer release, upgrade grade`,

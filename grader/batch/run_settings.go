@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/frozen"
 )
 
 // This file chooses the tests and settings for new gradings. A results folder keeps the tests and settings of its
@@ -107,7 +108,7 @@ func (b *batchRun) buildAssignment(detectedYear string) error {
 		return err
 	}
 
-	for _, note := range b.assignment.names.notes {
+	for _, note := range slices.Concat(b.assignment.names.notes, frozen.MissingRelease(o.Lab.File)) {
 		b.notify(note)
 	}
 	return nil

@@ -23,6 +23,8 @@ import (
 	"sync"
 
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 //go:embed releases.txt
@@ -44,6 +46,22 @@ const Default = "default"
 
 // lastUndeclared is the last release in which lab(...) had no argument release.
 const lastUndeclared = "0.11"
+
+// MissingRelease returns a note with the line to add, if a lab has loaded a Default copy. Otherwise it returns nothing,
+// because the line would only change the lab's hash. `file` returns the text of a file that the lab has loaded, or "".
+func MissingRelease(file func(name string) string) []i18n.Text {
+	for name := range files() {
+		if _, release, _ := SplitName(name); release == Default && file(name) != "" {
+			return []i18n.Text{i18n.Sprintf(
+				"lab.star: the lab has no release, so it loads a mix of the functions of 0.10 and 0.11, which can fail "+
+					"correct code. Add release = %q to lab(...), or the earlier release that you wrote the lab for.",
+				"lab.star：实验没有设置 release，所以导入的函数混合了 0.10 和 0.11 的行为，可能让正确的代码失败。"+
+					"请在 lab(...) 里加上 release = %q；如果实验是为更早的版本编写的，请填写那个版本。",
+				lastUndeclared)}
+		}
+	}
+	return nil
+}
 
 // SearchOrder returns the frozen releases in which a lab of the given release looks for a name. If none has the name,
 // it comes from labs/. The argument must be Default or one of Releases.
