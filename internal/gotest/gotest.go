@@ -60,7 +60,9 @@ func check(src submission.Source, root string) []submission.Problem {
 	if submission.GoMinor(src.GoVersion) < oldestVet {
 		return submission.GoTestProblems(src, lib, nil)
 	}
-	return submission.GoTestProblems(src, lib, runVet)
+	return submission.GoTestProblems(src, lib, func(tested submission.Typed, imported []submission.Typed) []types.Error {
+		return runVet(src.GoVersion, tested, imported)
+	})
 }
 
 // A library imports the standard packages whose API is the same on all systems.

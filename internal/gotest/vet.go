@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/go/analysis/passes/nilfunc"
 	"golang.org/x/tools/go/analysis/passes/printf"
 	"golang.org/x/tools/go/analysis/passes/slog"
+	"golang.org/x/tools/go/analysis/passes/stdversion"
 	"golang.org/x/tools/go/analysis/passes/stringintconv"
 	"golang.org/x/tools/go/analysis/passes/tests"
 	"golang.org/x/tools/go/packages"
@@ -24,10 +25,16 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// analyzers is the list defaultVetFlags from Go's cmd/go/internal/test.
-var analyzers = []*analysis.Analyzer{
-	atomic.Analyzer, bools.Analyzer, buildtag.Analyzer, directive.Analyzer, errorsas.Analyzer, ifaceassert.Analyzer,
-	nilfunc.Analyzer, printf.Analyzer, slog.Analyzer, stringintconv.Analyzer, tests.Analyzer,
+// analyzers returns the list defaultVetFlags from cmd/go/internal/test of a Go release, such as "go1.27.3".
+func analyzers(release string) []*analysis.Analyzer {
+	list := []*analysis.Analyzer{
+		atomic.Analyzer, bools.Analyzer, buildtag.Analyzer, directive.Analyzer, errorsas.Analyzer, ifaceassert.Analyzer,
+		nilfunc.Analyzer, printf.Analyzer, slog.Analyzer, stringintconv.Analyzer, tests.Analyzer,
+	}
+	if submission.GoMinor(release) >= 27 {
+		list = append(list, stdversion.Analyzer)
+	}
+	return list
 }
 
 // oldestVet is the oldest Go release, 1.26, whose "go vet" reports everything that our version of the analyzers does.
@@ -36,7 +43,7 @@ const oldestVet = 26
 
 // runVet returns the findings in the tested package. It analyzes the imported packages too, but only to learn which of
 // their functions take a format like fmt.Printf.
-func runVet(tested submission.Typed, imported []submission.Typed) []types.Error {
+func runVet(release string, tested submission.Typed, imported []submission.Typed) []types.Error {
 	loaded := make(map[*types.Package]*packages.Package)
 	add := func(p submission.Typed) *packages.Package {
 		pkg := &packages.Package{
@@ -56,7 +63,7 @@ func runVet(tested submission.Typed, imported []submission.Typed) []types.Error 
 		add(p)
 	}
 
-	graph, err := checker.Analyze(analyzers, []*packages.Package{add(tested)}, &checker.Options{Sequential: true})
+	graph, err := checker.Analyze(analyzers(release), []*packages.Package{add(tested)}, &checker.Options{Sequential: true})
 	if err != nil {
 		panic(err) // only an invalid list of analyzers causes an error
 	}
