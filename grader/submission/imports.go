@@ -25,7 +25,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	}
 
 	module := c.layout.edition.Module
-	std, reason, advice := Allowed(imp)
+	std, reason, advice := c.folder.allowed(imp)
 	if local := c.resolveGopathImport(p, imp, std); local != "" {
 		imp = local
 		if kitName(imp) == "" {

@@ -117,3 +117,24 @@ func FuzzPrepare(f *testing.F) {
 		}
 	})
 }
+
+func TestNewStandardPackageNeedsItsGoRelease(t *testing.T) {
+	prepare := func(release string, files fstest.MapFS) error {
+		_, err := submission.Prepare(submission.Source{Lab: labNamed(t, ""), Files: files, GoVersion: release})
+		return err
+	}
+	files := labFiles(t, map[string]string{"raft/x.go": `package raft; import _ "uuid"`})
+	if err := prepare("go1.27.0", files); err != nil {
+		t.Errorf("with Go 1.27: %v", err)
+	}
+	if _, text := kindOf(t, prepare("go1.26.0", files)); !strings.Contains(text, "needs Go 1.27") {
+		t.Errorf("with Go 1.26: got %q, want an error that names Go 1.27", text)
+	}
+
+	// A checkout from before Go modules may have its own package of that name.
+	delete(files, "go.mod")
+	files["uuid/uuid.go"] = &fstest.MapFile{Data: []byte("package uuid")}
+	if err := prepare("go1.26.0", files); err != nil {
+		t.Errorf("with the student's own package: %v", err)
+	}
+}

@@ -36,13 +36,13 @@ type refusal struct {
 // students use os.Getenv and os.Exit. The sandbox exposes only the program's data files, and nothing of the machine.
 var allowedPackages = wordSet(`
 	bufio bytes cmp context encoding errors fmt hash io iter log maps math os path
-	reflect regexp runtime slices sort strconv strings structs sync time unicode unique unsafe weak
+	reflect regexp runtime slices sort strconv strings structs sync time unicode unique unsafe uuid weak
 	container/heap container/list container/ring
 	compress/bzip2 compress/flate compress/gzip compress/lzw compress/zlib
 	crypto crypto/aes crypto/cipher crypto/hmac crypto/md5 crypto/rand crypto/sha1 crypto/sha256
 	crypto/sha3 crypto/sha512 crypto/subtle
 	encoding/ascii85 encoding/base32 encoding/base64 encoding/binary encoding/csv encoding/gob
-	encoding/hex encoding/json encoding/xml
+	encoding/hex encoding/json encoding/json/jsontext encoding/json/v2 encoding/xml
 	flag
 	hash/adler32 hash/crc32 hash/crc64 hash/fnv hash/maphash
 	index/suffixarray
@@ -58,6 +58,19 @@ var allowedPackages = wordSet(`
 	text/scanner text/tabwriter text/template text/template/parse
 	unicode/utf16 unicode/utf8
 `)
+
+// addedInGo maps each allowed package that a supported Go release lacks to the first release that has it, as 27 for 1.27.
+var addedInGo = map[string]int{"encoding/json/jsontext": 27, "encoding/json/v2": 27, "uuid": 27}
+
+// allowed is like Allowed, but also refuses a package that the installed Go doesn't have yet. Its path may then mean a
+// package of the student's.
+func (f *folder) allowed(path string) (ok bool, reason, advice i18n.Text) {
+	if minor := addedInGo[path]; GoMinor(f.goVersion) < minor {
+		return false, i18n.Sprintf("it needs Go 1.%d, but %s is installed", "它需要 Go 1.%d，但安装的是 %s", minor, f.goVersion),
+			i18n.New("Use another package, or grade with a newer Go.", "请使用别的包，或用更新的 Go 评分。")
+	}
+	return Allowed(path)
+}
 
 // refusedPackages holds specific explanations for forbidden packages, by import path.
 var refusedPackages = map[string]refusal{

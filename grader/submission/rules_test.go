@@ -1,7 +1,6 @@
 package submission
 
 import (
-	"maps"
 	"os"
 	"os/exec"
 	"slices"
@@ -9,18 +8,57 @@ import (
 	"testing"
 )
 
-// Every allowed package is in the standard library, and none depends on a package such as net or os/exec.
-func TestAllowedPackages(t *testing.T) {
-	args := []string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}
-	c := exec.Command("go", append(args, slices.Sorted(maps.Keys(allowedPackages))...)...)
+// goOutput runs the installed go command for the sandbox's platform.
+func goOutput(t *testing.T, args ...string) string {
+	t.Helper()
+	c := exec.Command("go", args...)
 	c.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOFLAGS=", "CGO_ENABLED=0")
 	c.Stderr = os.Stderr
 	out, err := c.Output()
 	if err != nil {
 		t.Fatal(err)
 	}
+	return string(out)
+}
 
-	for line := range strings.Lines(string(out)) {
+// reviewedPackages holds the standard packages that we refuse on purpose, although refusedPackages lacks them.
+var reviewedPackages = wordSet(`
+	archive/tar archive/zip crypto/des crypto/dsa crypto/ecdh crypto/ecdsa crypto/ed25519 crypto/elliptic
+	crypto/fips140 crypto/hkdf crypto/hpke crypto/mldsa crypto/mlkem crypto/mlkem/mlkemtest crypto/pbkdf2 crypto/rc4
+	crypto/rsa crypto/tls crypto/x509 crypto/x509/pkix database/sql database/sql/driver debug/buildinfo debug/dwarf
+	debug/elf debug/gosym debug/macho debug/pe debug/plan9obj encoding/asn1 encoding/pem go/ast go/build
+	go/build/constraint go/constant go/doc go/doc/comment go/format go/importer go/parser go/printer go/scanner
+	go/token go/types go/version html html/template image image/color image/color/palette image/draw image/gif
+	image/jpeg image/png mime mime/multipart mime/quotedprintable net/http net/http/cgi net/http/cookiejar
+	net/http/fcgi net/http/httptest net/http/httptrace net/http/httputil net/http/pprof net/mail net/rpc
+	net/rpc/jsonrpc net/smtp net/textproto runtime/coverage testing/cryptotest testing/fstest testing/iotest
+	testing/quick testing/slogtest testing/synctest
+`)
+
+// Someone must decide whether servers may use a new standard package. .ci/other-go runs this test with the next Go.
+func TestEveryStandardPackageIsClassified(t *testing.T) {
+	installed := &folder{goVersion: strings.TrimSpace(goOutput(t, "env", "GOVERSION"))}
+	for path := range strings.FieldsSeq(goOutput(t, "list", "std")) {
+		isPrivate := strings.HasPrefix(path, "vendor/") || slices.Contains(strings.Split(path, "/"), "internal")
+		allowed, _, _ := installed.allowed(path)
+		if _, refused := refusedPackages[path]; !isPrivate && !allowed && !refused && !reviewedPackages[path] {
+			t.Errorf("%s has the package %s. Add it to allowedPackages and addedInGo, or to reviewedPackages",
+				installed.goVersion, path)
+		}
+	}
+}
+
+// Every allowed package is in the standard library, and none depends on a package such as net or os/exec.
+func TestAllowedPackages(t *testing.T) {
+	installed := &folder{goVersion: goOutput(t, "env", "GOVERSION")}
+	args := []string{"list", "-deps", "-f", "{{.ImportPath}} {{.Standard}}"}
+	for path := range allowedPackages {
+		if ok, _, _ := installed.allowed(path); ok {
+			args = append(args, path)
+		}
+	}
+
+	for line := range strings.Lines(goOutput(t, args...)) {
 		path, standard, _ := strings.Cut(strings.TrimSpace(line), " ")
 		if standard != "true" {
 			t.Errorf("%s is not in the standard library", path)

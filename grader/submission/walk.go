@@ -76,7 +76,7 @@ func (l *layout) packageDirs(f *folder) (dirs []string) {
 func (c *checker) importedDirs(d *dir, s source) (dirs []string) {
 	l := c.layout
 	for _, imp := range importsOf(&dir{sources: []source{s}}) {
-		if std, _, _ := Allowed(imp); std || imp == "" {
+		if std, _, _ := c.folder.allowed(imp); std || imp == "" {
 			continue
 		}
 		imp = cmp.Or(c.resolveGopathImport(&pkg{dir: d.path}, imp, false), imp)

@@ -31,6 +31,7 @@ type Library struct {
 func NewLibrary(src fs.FS) *Library {
 	l := &Library{src: src, pkgs: make(map[string]*types.Package), partial: make(map[string]bool)}
 	l.ctx = build.Context{GOOS: "wasip1", GOARCH: "wasm", Compiler: "gc", ReleaseTags: build.Default.ReleaseTags}
+	l.ctx.ToolTags = []string{"goexperiment.jsonv2"} // the default since Go 1.27; it only adds to encoding/json's API
 	l.ctx.OpenFile = func(name string) (io.ReadCloser, error) { return src.Open(name) }
 	l.ctx.JoinPath = path.Join
 	return l
