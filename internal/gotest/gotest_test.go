@@ -1,9 +1,15 @@
 package gotest
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
 	"testing"
 	"testing/fstest"
 
@@ -36,6 +42,34 @@ func TestLibrary(t *testing.T) {
 		if got != want {
 			t.Errorf("package %s is %s, want %s", path, got, want)
 		}
+	}
+}
+
+// .ci/other-go runs this test with the next Go release too.
+func TestAnalyzersAreThoseOfGoTest(t *testing.T) {
+	root, release, err := build.FindGo(t.Context(), build.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	src, err := os.ReadFile(filepath.Join(root, "src/cmd/go/internal/test/test.go"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, list, _ := strings.Cut(string(src), "var defaultVetFlags = []string{")
+	list, _, _ = strings.Cut(list, "\n}")
+
+	oldNames := map[string]string{"bool": "bools", "buildtags": "buildtag"}
+	var want, got []string
+	for _, flag := range regexp.MustCompile(`(?m)^\s*"-(.+)",`).FindAllStringSubmatch(list, -1) {
+		want = append(want, cmp.Or(oldNames[flag[1]], flag[1]))
+	}
+	for _, a := range analyzers(release) {
+		got = append(got, a.Name)
+	}
+	slices.Sort(want)
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
+		t.Errorf("we run the checks %q, but go test of %s runs %q", got, release, want)
 	}
 }
 
