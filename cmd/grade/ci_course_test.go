@@ -27,7 +27,7 @@ func gitHubCourseFile(t *testing.T) node {
 }
 
 func gitLabCourseJob(t *testing.T) node {
-	return node{t, ".gitlab-ci.yml", readYAML(t, exampleCourse+"/.gitlab-ci.yml")[0]}.at("grade")
+	return node{t, ".gitlab-ci.yml", readYAML(t, exampleCourse+"/.gitlab-ci.yml")[1]}.at("grade")
 }
 
 // runScript runs a script in dir, and returns its exit code and output. Git ignores the settings of this machine.
@@ -133,7 +133,7 @@ func TestCourseJobsInstallTheLockedVersions(t *testing.T) {
 type jobResult struct {
 	code      int    // the exit code of the first step that failed
 	summary   string // the job's summary on GitHub, or its log on GitLab
-	delivered bool   // the job uploads the folder results as its artifact
+	delivered bool   // the job's artifact has grades
 }
 
 func runGitHubCourseJob(t *testing.T, clone string, env ...string) jobResult {
@@ -144,11 +144,11 @@ func runGitHubCourseJob(t *testing.T, clone string, env ...string) jobResult {
 
 	code, log := runScript(t, clone, job.step("Grade"), env...)
 	t.Log(log)
-	graded := mustRunScript(t, files, "cat output") == "graded=true\n"
-	if graded && code == 0 {
-		code, _ = runScript(t, clone, job.step("Check for open questions"), env...)
+	outputs := mustRunScript(t, files, "cat output")
+	if code == 0 && strings.Contains(outputs, "questions=true\n") {
+		code, _ = runScript(t, clone, gitHubCourseFile(t).at("jobs", "questions").step("Report the open questions"), env...)
 	}
-	return jobResult{code, mustRunScript(t, files, "cat summary"), graded}
+	return jobResult{code, mustRunScript(t, files, "cat summary"), strings.Contains(outputs, "graded=true\n")}
 }
 
 func runGitLabCourseJob(t *testing.T, clone string, env ...string) jobResult {
@@ -157,8 +157,7 @@ func runGitLabCourseJob(t *testing.T, clone string, env ...string) jobResult {
 	script := job.at("before_script", 0).text() + strings.Join(job.at("script").words(), "")
 	code, log := runScript(t, clone, script, append(env, "CI_PROJECT_VISIBILITY=private")...)
 	t.Log(log)
-	mustRunScript(t, clone, strings.Join(job.at("after_script").words(), ""))
-	_, err := os.Stat(filepath.Join(clone, "results"))
+	_, err := os.Stat(filepath.Join(clone, "results", "grades.csv"))
 	return jobResult{code, log, err == nil}
 }
 
@@ -176,7 +175,7 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 	if err := os.CopyFS(laptop, os.DirFS(filepath.Join(repository, exampleCourse))); err != nil {
 		t.Fatal(err)
 	}
-	// The labs' locks and histories stay uncommitted, so that the jobs have to deliver them.
+	// The labs' gradings and histories stay uncommitted, so that the jobs have to deliver them.
 	mustRunScript(t, laptop, `git init -qb main; git add .
 		grade batch . --out results
 		git add semester.lock; git commit -qm "Start the course"`, "TZ=America/Los_Angeles")
@@ -185,21 +184,21 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 	}
 
 	for _, service := range []struct {
-		name, cache string
-		run         func(t *testing.T, clone string, env ...string) jobResult
-	}{{"github", "results", runGitHubCourseJob}, {"gitlab", ".cache", runGitLabCourseJob}} {
+		name string
+		run  func(t *testing.T, clone string, env ...string) jobResult
+	}{{"github", runGitHubCourseJob}, {"gitlab", runGitLabCourseJob}} {
 		t.Run(service.name, func(t *testing.T) {
 			course := t.TempDir()
 			mustRunScript(t, course, `git clone -q "$LAPTOP" .`, "LAPTOP="+laptop)
 
-			// push commits an edit, and runs the job in a new clone with the cache of the previous job.
+			// push commits an edit, and runs the job in a new clone.
 			clone := t.TempDir()
 			push := func(edit, flags string, code int, delivered bool, summary string) {
 				t.Helper()
-				env := []string{"COURSE=" + course, "CACHE=" + filepath.Join(clone, service.cache), "ARTIFACT=" + clone}
+				env := []string{"COURSE=" + course, "ARTIFACT=" + clone}
 				mustRunScript(t, course, edit+"; git add .; git commit -q --allow-empty -m Edit", env...)
 				clone = t.TempDir()
-				mustRunScript(t, clone, `git clone -q "$COURSE" .; if [ -d "$CACHE" ]; then cp -R "$CACHE" .; fi`, env...)
+				mustRunScript(t, clone, `git clone -q "$COURSE" .`, env...)
 
 				got := service.run(t, clone, "TZ=Asia/Tokyo", "GRADE_FLAGS="+flags)
 				if got.code != code || got.delivered != delivered || !strings.Contains(got.summary, summary) {
@@ -214,18 +213,21 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 
 			push(applyPatch, "", 0, true, "Changed grades: 0")
 			mustRunScript(t, clone, "test ! -e results/course.patch")
-			mustRunScript(t, course, `diff -r -x .git -x results . "$LAPTOP"`, "LAPTOP="+laptop)
+			mustRunScript(t, clone, "rmdir results/*/costs") // a grading would have left its cost
+			mustRunScript(t, course, `diff -r -x .git -x results -x traces . "$LAPTOP"`, "LAPTOP="+laptop)
 
 			// A lowered grade is an open question, until a confirmation reaches the repository.
 			push("echo 'late.free_days = 0' >>lab2/grade.toml", "", 1, true, "lab2, bob: 18 → 16")
 			push("true", "--confirm all", 1, true, "commit that file first")
-			push(applyPatch, "--confirm lab2", 0, true, "Open questions: 0")
+			push(applyPatch, `--confirm "lab2/Bob Example"`, 0, true, "Open questions: 0")
 			push(applyPatch, "", 0, true, "Open questions: 0")
 
-			// After a mistake, the cached grades must not be delivered as if they were new.
 			push("touch stray.zip", "", cli.ExitUsage, false, "")
-			push("rm stray.zip; echo 'seeds.count = 1' >>lab2/grade.toml", "", cli.ExitUsage, false, "")
-			push("true", "--regrade", 0, false, "preview")
+			push("rm stray.zip; echo 'seeds.count = 1' >>lab2/grade.toml", "", 1, true, "No effect")
+			push("true", "lab2 --regrade", 0, false, "preview")
+			push("true", "lab2 --regrade=accept", 0, true, "Open questions: 0")
+			push(applyPatch, "", 0, true, "Open questions: 0")
+			mustRunScript(t, clone, "test ! -e results/course.patch")
 		})
 	}
 }
@@ -246,7 +248,12 @@ func TestCourseJobsOnlyReadAndDeliverAfterAFailure(t *testing.T) {
 		t.Error("expected persist-credentials: false, so that the clone has no token")
 	}
 	steps["actions/upload-artifact"].at("if").expect("${{ !cancelled() && steps.grade.outputs.graded }}")
-	steps["actions/cache/save"].at("if").expect("${{ always() && steps.restore.outcome == 'success' }}")
+	file.at("jobs", "questions", "if").expect("${{ !cancelled() && needs.grade.outputs.questions }}")
+	file.at("jobs", "grade", "outputs", "questions").expect("${{ steps.grade.outputs.questions }}")
+	onGitHub := strings.Fields(steps["actions/upload-artifact"].at("with", "path").text())
+	if d := cmp.Diff(onGitHub, gitLabCourseJob(t).at("artifacts", "paths").words()); d != "" {
+		t.Errorf("the artifacts differ (-GitHub +GitLab):\n%s", d)
+	}
 
 	gitLabCourseJob(t).at("artifacts", "when").expect("always")
 	gitLabCourseJob(t).at("cache", "when").expect("always")

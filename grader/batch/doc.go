@@ -31,7 +31,8 @@
 // LMS an upload may replace.
 //
 // A course folder holds the files of a whole semester. [RunSemester] keeps no history of commands for it, but rebuilds
-// each lab's ledger from these files in every run. The grades are then the same in a new clone without results.
+// each lab's ledger from these files in every run. The course also stores the records, so a new clone has the same
+// grades, and grades nothing again.
 //
 // A record depends on the submission and on the settings that affect how the tests run (a [Spec]). Identical
 // submissions are therefore graded once. Points, deadlines and feedback settings such as hide_lines are applied to
@@ -142,7 +143,7 @@
 //	semester_settings.go      adds the shared settings to a lab's course file
 //	semester_roster.go        decides who gets a grade, and passes free late days on
 //	semester_input.go         turns a lab's files into ledger entries
-//	semester_lock.go          pins the versions of grade, Go and the tests
+//	semester_gradings.go      keeps the records in the course folder
 //	semester_lab.go           grades one lab, and rebuilds its results folder
 //	semester_history.go       keeps grades, confirmations and uploads in the course folder
 //	semester_review.go        asks the questions that arise only in a course

@@ -25,7 +25,10 @@ type review struct {
 	*GradeBook
 	storedStates, states map[string]reviewState // by student ID, before and after this command
 	confirmedIDs         map[string]bool        // the IDs of the students named with --confirm
-	checkCourse          func(*review)          // asks the questions that arise only in a course; may be nil
+
+	// In a course, courseLab is the name of the lab's folder, and checkCourse asks the questions that arise only there.
+	courseLab   string
+	checkCourse func(*review)
 }
 
 // wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
@@ -44,7 +47,7 @@ func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
 		return err
 	}
 	r.noteGrades(past)
-	if r.checkCourse == nil {
+	if r.courseLab == "" {
 		r.noteFreshFreeDays(past)
 	}
 	r.noteFixedFreeDays(past)
@@ -140,8 +143,8 @@ func noteKey(noteID, subject string) string {
 
 // confirmFlag returns the flag that closes a question about the students with the given IDs, or about the whole class.
 func (r *review) confirmFlag(ids ...string) string {
-	if lab := r.folder.store.courseLab; lab != "" {
-		return "--confirm " + semester.ScopedNames(lab, ids)
+	if r.courseLab != "" {
+		return "--confirm " + semester.ScopedNames(r.courseLab, ids)
 	}
 	return "--confirm " + everyone
 }

@@ -444,7 +444,7 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 
 	f.confirmedVanished = l.vanished
 	r := book.newReview(l.history.reviewStates(book, l.renewed))
-	r.checkCourse = l.review
+	r.courseLab, r.checkCourse = l.files.Name, l.review
 	if err := r.run(l.batch.o.Lab, past, request.Now); err != nil {
 		return err
 	}

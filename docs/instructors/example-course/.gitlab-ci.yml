@@ -2,26 +2,28 @@
 # repository.
 #
 # The job compiles students' code outside the sandbox, so don't allow job tokens to push, and give the project no other
-# secrets than its seeds. For the same reason, the job doesn't commit the lock files and the history that grade writes.
+# secrets than its seeds. For the same reason, the job doesn't commit the gradings and the history that grade writes.
 # Its artifact has them in course.patch instead.
+spec:
+  inputs:
+    flags:
+      description: More flags for grade batch, such as --replace-grades or --confirm "lab1/Ada One"
+      default: ""
+---
 variables:
   # For a private copy on this server, add this project to the copy's job token allowlist.
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
-  GRADE_FLAGS:
-    description: More flags for grade batch, such as --replace-grades, --confirm ada or --regrade
-    value: ""
 
 grade:
   image: golang:1.26 # This Go only starts the release in semester.lock.
   timeout: 3h
-  resource_group: course # so that a job can reuse the results of the previous job
   variables:
-    RUNNER_SCRIPT_TIMEOUT: 170m # The next job can continue only if there is time to save the cache.
+    GRADE_FLAGS: $[[ inputs.flags ]]
     # GitLab caches only files in the project's folder, and grade ignores names that start with a dot.
     GOCACHE: $CI_PROJECT_DIR/.cache/build
     GOPATH: $CI_PROJECT_DIR/.cache/go
     GOFLAGS: -modcacherw
-  # Without this cache, the job takes longer and calculates the same grades.
+  # Without this cache, the job builds grade again.
   cache:
     key: course
     paths: [.cache]
@@ -38,7 +40,7 @@ grade:
       version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
       release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
       case $version in
-      *+*) fail "grade $version is not the build of a commit. Install it from an unchanged clone, and regrade." ;;
+      *+*) fail "grade $version is not the build of a commit. Name a commit or a tag in semester.lock." ;;
       *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit
       *) revision=$version ;;
       esac
@@ -58,35 +60,39 @@ grade:
 
   script:
     - |
-      # Grade the course.
-      if [ -d .cache/results ]; then mv .cache/results results; fi
-      rm -f results/summary.md results/preview.md results/course.patch
-      grade batch . --out results $GRADE_FLAGS || code=$?
+      # Grade the course. xargs splits the flags as a shell would, but runs nothing in them.
+      flags=$(xargs -rn1 printf '%s\n' <<<"$GRADE_FLAGS")
+      mapfile -t flags < <(printf %s "$flags")
+      # Without --player=false, each failing student's feedback has a replay, which adds 130 KB to the artifact.
+      grade batch . --out results --player=false "${flags[@]}" || code=$?
 
       if [ -f results/summary.md ]; then
         cat results/summary.md
-        for file in semester.lock */grade.lock */history.json; do
-          if [ -f "$file" ]; then git add --force --intent-to-add -- "$file"; fi
+        for file in semester.lock */.gradings */history.json; do
+          if [ -e "$file" ]; then git add --force -- "$file"; fi
         done
-        if ! git diff --quiet; then
-          git diff --binary >results/course.patch
+        if ! git diff --quiet HEAD; then
+          git diff --binary --no-renames HEAD >results/course.patch
           echo "Unpack the artifact, run git apply --index results/course.patch, and commit."
         fi
         [ ! -e results/unresolved.txt ] || fail "Some grades may be wrong. Read the open questions before you upload."
       fi
       exit "${code:-0}"
 
-  after_script:
-    - |
-      # Move the results into the cache. Without a summary, their grades are from an earlier job, so deliver nothing.
-      if [ -d results ]; then
-        mkdir -p .cache
-        mv results .cache/
-        if [ -f .cache/results/summary.md ]; then cp -R .cache/results results; fi
-      fi
-
+  # These are the files to read, upload and commit. Grading a clone writes all others, and runs no tests.
   artifacts:
     when: always
     access: developer
-    expire_in: 30 days
-    paths: [results]
+    expire_in: 14 days
+    paths:
+      - results/.gitignore
+      - results/course.*
+      - results/grades.csv
+      - results/summary.md
+      - results/unresolved.txt
+      - results/*/course.json
+      - results/*/*.csv
+      - results/*/feedback-*.zip
+      - results/*/report.html
+      - results/*/similar.txt
+      - results/*/students/*/feedback.*

@@ -2,24 +2,25 @@
 # raftlab's repository.
 #
 # The job compiles students' code outside the sandbox, so its token can only read. For the same reason, it doesn't
-# commit the lock files and the history that grade writes. Its artifact has them in course.patch instead.
+# commit the gradings and the history that grade writes. Its artifact has them in course.patch instead.
 name: course
 on:
   push:
   workflow_dispatch:
     inputs:
       flags:
-        description: More flags for grade batch, such as --replace-grades, --confirm ada or --regrade
+        description: More flags for grade batch, such as --replace-grades or --confirm "lab1/Ada One"
         type: string
 permissions:
   contents: read
-concurrency: course-${{ github.ref }} # so that a run can reuse the results of the previous run
 env:
   # For a private copy on this server, save a token that can only read the copy as the secret RAFTLAB_TOKEN.
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
 jobs:
   grade:
     runs-on: ubuntu-latest
+    outputs:
+      questions: ${{ steps.grade.outputs.questions }}
     steps:
       - name: Check that the repository is private
         env:
@@ -51,7 +52,7 @@ jobs:
           version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
           release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
           case $version in
-          *+*) fail "grade $version is not the build of a commit. Install it from an unchanged clone, and regrade." ;;
+          *+*) fail "grade $version is not the build of a commit. Name a commit or a tag in semester.lock." ;;
           *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit
           *) revision=$version ;;
           esac
@@ -71,62 +72,65 @@ jobs:
           echo "GOTOOLCHAIN=$release" >>"$GITHUB_ENV"
           # If your course files allow modules, add "go mod download MODULE@VERSION" for them and their dependencies.
 
-      # Without this cache, the job takes longer and calculates the same grades.
-      - uses: actions/cache/restore@v5
-        id: restore
-        with:
-          path: results
-          key: results-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: results-
-
       - name: Grade
         id: grade
-        timeout-minutes: 330 # A job ends after 360 minutes, and the next run can continue only if the cache is saved.
         env:
-          COURSE_SEED: ${{ secrets.COURSE_SEED }} # Add a line for each variable that seeds.first_env names.
+          LAB1_SEED: ${{ secrets.LAB1_SEED }} # Add a line for each variable that a lab's seeds.first_env names.
           GRADE_FLAGS: ${{ inputs.flags }}
         run: |
-          rm -f results/summary.md results/preview.md results/course.patch
+          # xargs splits the flags as a shell would, but runs nothing in them.
+          flags=$(xargs -rn1 printf '%s\n' <<<"$GRADE_FLAGS")
+          mapfile -t flags < <(printf %s "$flags")
           # Students' file names appear in the output. The runner must not take them for commands such as ::error::.
           token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
           echo "::stop-commands::$token"
-          # shellcheck disable=SC2086
-          grade batch . --out results $GRADE_FLAGS || code=$?
+          # Without --player=false, each failing student's feedback has a replay, which adds 130 KB to the artifact.
+          grade batch . --out results --player=false "${flags[@]}" || code=$?
           echo "::$token::"
 
           if [ -f results/preview.md ]; then cat results/preview.md >>"$GITHUB_STEP_SUMMARY"; fi
-          # If grade wrote no summary, the folder has only the cached grades of an earlier run.
           if [ -f results/summary.md ]; then
             cat results/summary.md >>"$GITHUB_STEP_SUMMARY"
             echo graded=true >>"$GITHUB_OUTPUT"
-            for file in semester.lock */grade.lock */history.json; do
-              if [ -f "$file" ]; then git add --force --intent-to-add -- "$file"; fi
+            if [ -e results/unresolved.txt ]; then echo questions=true >>"$GITHUB_OUTPUT"; fi
+            for file in semester.lock */.gradings */history.json; do
+              if [ -e "$file" ]; then git add --force -- "$file"; fi
             done
-            if ! git diff --quiet; then
-              git diff --binary >results/course.patch
+            if ! git diff --quiet HEAD; then
+              git diff --binary --no-renames HEAD >results/course.patch
               echo "::warning::Unpack the artifact into results/, run git apply --index results/course.patch, and commit."
             fi
           fi
           exit "${code:-0}"
 
+      # These are the files to read, upload and commit. Grading a clone writes all others, and runs no tests.
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() && steps.grade.outputs.graded }} # The step also fails if one student is "not graded".
         with:
           name: results
-          path: results
-          retention-days: 30
+          path: |
+            results/.gitignore
+            results/course.*
+            results/grades.csv
+            results/summary.md
+            results/unresolved.txt
+            results/*/course.json
+            results/*/*.csv
+            results/*/feedback-*.zip
+            results/*/report.html
+            results/*/similar.txt
+            results/*/students/*/feedback.*
+          include-hidden-files: true
+          retention-days: 14
           overwrite: true
 
-      - uses: actions/cache/save@v5
-        if: ${{ always() && steps.restore.outcome == 'success' }}
-        with:
-          path: results
-          key: ${{ steps.restore.outputs.cache-primary-key }}
-
-      - name: Check for open questions
-        if: ${{ !cancelled() && steps.grade.outputs.graded }}
+  # This is a separate job, because GitHub caches the build of grade only if the job above succeeds.
+  questions:
+    needs: grade
+    if: ${{ !cancelled() && needs.grade.outputs.questions }}
+    runs-on: ubuntu-latest
+    steps:
+      - name: Report the open questions
         run: |
-          if [ -e results/unresolved.txt ]; then
-            echo "::error::Some grades may be wrong. Read the open questions in the summary before you upload."
-            exit 1
-          fi
+          echo "::error::Some grades may be wrong. Read the open questions in the summary before you upload."
+          exit 1
