@@ -219,7 +219,7 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 			// A lowered grade is an open question, until a confirmation reaches the repository.
 			push("echo 'late.free_days = 0' >>lab2/grade.toml", "", 1, true, "lab2, bob: 18 → 16")
 			push("true", "--confirm all", 1, true, "commit that file first")
-			push(applyPatch, `--confirm "lab2/Bob Example"`, 0, true, "Open questions: 0")
+			push(applyPatch, `--confirm "lab2/ada,lab2/Bob Example"`, 0, true, "Open questions: 0")
 			push(applyPatch, "", 0, true, "Open questions: 0")
 
 			push("touch stray.zip", "", cli.ExitUsage, false, "")
