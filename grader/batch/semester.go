@@ -209,6 +209,15 @@ func (s *semesterRun) checkErasure() error {
 		return &InputError{semester.ErasingSteps(name, s.request.Dir, s.o.Store.dir)}
 	}
 
+	// The gradings of a withdrawn download would look like those of the erased student.
+	for _, path := range s.course.SetAside {
+		if strings.HasPrefix(filepath.Base(path), "_") {
+			return asInputError(i18n.Errorf(
+				"%s is set aside, so grade can't tell whose gradings it needs. Restore or delete it before you erase a student",
+				"%s 已被搁置，grade 无法判断它需要谁的评分记录。抹除学生之前，请先恢复或删除它", path))
+		}
+	}
+
 	for _, l := range s.labs {
 		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
 			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)

@@ -38,7 +38,10 @@ import (
 // those that an editor or a file manager leaves behind.
 func (l *labRun) storedFiles() []string {
 	names, _ := fs.Glob(os.DirFS(l.path(semester.GradingsDir)), "*/*") // the pattern is valid
-	return slices.DeleteFunc(names, func(name string) bool { return !isKey(keyInName(name)) })
+	extensions := map[string]string{"records": ".json", "traces": ".json", "labs": ".zip"}
+	return slices.DeleteFunc(names, func(name string) bool {
+		return !isKey(keyInName(name)) || path.Ext(name) != extensions[path.Dir(name)]
+	})
 }
 
 // storedKeys returns the keys of the lab's stored gradings.
@@ -65,6 +68,9 @@ func (l *labRun) readGradings() error {
 	}
 
 	l.keep(l.storedKeys())
+	if l.history.Format != 1 {
+		return nil
+	}
 
 	// Release 0.12 kept the gradings only in the results folder. The history names those that count, and the gradings
 	// of the other attempts have the same Spec.
@@ -114,10 +120,11 @@ func (l *labRun) restore(name string) error {
 
 func (l *labRun) errDamagedGrading(name string, cause error) error {
 	return i18n.Errorf(
-		"%s is damaged or was edited: %v. Restore it from Git or a backup, or delete it and grade again. "+
+		"%s is damaged or was edited: %v. Restore it from Git or a backup. Otherwise delete it, and regrade the lab: %s. "+
 			"To change a grade, set the student's points in %s",
-		"%s 已损坏或被改动过：%v。请从 Git 或备份中恢复，或者删除它再重新评分。要修改成绩，请在 %s 里设置该学生的 points",
-		name, cause, l.path(semester.CourseFile))
+		"%s 已损坏或被改动过：%v。请从 Git 或备份中恢复；否则请删除它，再为这个实验重新评分：%s。"+
+			"要修改成绩，请在 %s 里设置该学生的 points",
+		name, cause, l.regradeCommand(), l.path(semester.CourseFile))
 }
 
 // keep adds the gradings with the given keys to l.kept, unless their submissions already have one. It skips a grading
@@ -156,12 +163,36 @@ func (l *labRun) checkGradings() error {
 		// Grading is deterministic, so a lost grading can be repeated if its key is still the same.
 		if isPresent && l.kept[submission] == "" && key != b.spec.Key(submission) {
 			return i18n.Errorf(
-				"%s has grades whose gradings are missing from %s, and the versions or the settings have changed since. "+
-					"Restore that folder from Git. If release 0.12 graded the lab, put its results back into %s. "+
-					"To grade the lab again instead: %s",
-				"%s 里有些成绩的评分记录不在 %s 里，而且此后版本或设置有了变化。请从 Git 恢复该文件夹。"+
-					"如果这个实验是用 0.12 版评分的，请把当时的结果放回 %s。也可以重新为这个实验评分：%s",
-				l.path(semester.HistoryFile), l.path(semester.GradingsDir), l.store.dir, l.regradeCommand())
+				"%s has grades whose gradings are missing, and the versions or the settings have changed since. "+
+					"%v. To grade the lab again instead: %s",
+				"%s 里有些成绩缺少评分记录，而且此后版本或设置有了变化。%v。也可以重新为这个实验评分：%s",
+				l.path(semester.HistoryFile), l.howToRestore(key), l.regradeCommand())
+		}
+	}
+	return nil
+}
+
+// howToRestore returns the instruction for getting a missing grading back.
+func (l *labRun) howToRestore(key string) i18n.Text {
+	if l.history.Format == 1 {
+		return i18n.Sprintf("Put the results of release 0.12 back into %s", "请把 0.12 版的结果放回 %s", l.store.dir)
+	}
+	return i18n.Sprintf("Restore %s from Git", "请从 Git 恢复 %s", filepath.Join(l.path(semester.GradingsDir), "records", key+".json"))
+}
+
+// checkSuccessors returns an error if an accepted regrade would delete a grading, and has no result to replace it.
+func (l *labRun) checkSuccessors() error {
+	if l.batch.o.Regrade != AcceptRegrade {
+		return nil
+	}
+	for _, old := range l.storedKeys() {
+		submission := l.store.Record(old).Submission
+		if key := l.keys[submission]; key != "" && l.kept[submission] == "" {
+			return l.inputError(i18n.Errorf(
+				"the regrade was not accepted, because it gives no result for a submission that has one: %v. "+
+					"To see who is affected: %s",
+				"没有采用重新评分的结果，因为有一份已评过的提交这次没有结果：%v。要查看哪些学生受到影响：%s",
+				l.store.Record(key).Reason, l.regradeCommand()))
 		}
 	}
 	return nil
@@ -210,8 +241,12 @@ func (l *labRun) writeGradings() (changed bool, err error) {
 	return changed, err
 }
 
-// storedForm returns a file of the lab's results in the form in which the course stores it. It returns nil for the
-// trace of a grading that has no failing run.
+// maxStoredTrace limits the bytes of a trace that the course stores. A rare trace with large snapshots would otherwise
+// take more room in Git than twenty gradings.
+const maxStoredTrace = 1 << 20
+
+// storedForm returns a file of the lab's results in the form in which the course stores it. It returns nil for a trace
+// that is too large, or whose grading has no failing run.
 func (l *labRun) storedForm(name string) ([]byte, error) {
 	if path.Dir(name) == "traces" {
 		t := l.store.readTrace(keyInName(name))
@@ -219,7 +254,11 @@ func (l *labRun) storedForm(name string) ([]byte, error) {
 			return nil, nil
 		}
 		t.Interview = nil
-		return withChecksum(indentedJSON(t))
+		data, err := withChecksum(indentedJSON(t))
+		if len(data) > maxStoredTrace {
+			return nil, nil
+		}
+		return data, err
 	}
 
 	data, err := os.ReadFile(filepath.Join(l.store.dir, name))

@@ -3,6 +3,7 @@ package batch
 // This file tests the gradings that a course stores.
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"strings"
@@ -110,6 +111,51 @@ func TestCourseRejectsDamagedGradings(t *testing.T) {
 	}
 }
 
+func TestCourseRepeatsALostGradingInsteadOfTrustingItsResults(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	file := c.storedGradings("lab1", "records")[0]
+	want := c.read(c.dir, file)
+	copied := filepath.Join(c.out, "lab1", "records", filepath.Base(file))
+	forged := strings.ReplaceAll(c.read(filepath.Dir(copied), filepath.Base(copied)), `"passed"`, `"failed"`)
+	if err := os.WriteFile(copied, []byte(forged), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	c.edit(map[string]string{file: "DELETE", file + "~": "an editor's backup"})
+
+	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+	if diff := cmp.Diff(want, c.read(c.dir, file)); diff != "" {
+		t.Errorf("the stored grading (-want +got):\n%s", diff)
+	}
+}
+
+func TestCourseKeepsGradingsThatARegradeCannotReplace(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first = 7"})
+	before := snapshot(t, c.dir)
+	broken := func(o *Options, _ *semester.Request) { o.Executor = brokenExecutor{} }
+	c.expectError("the regrade was not accepted", regrade(AcceptRegrade), broken)
+	checkSameFiles(t, snapshot(t, c.dir), before)
+}
+
+// A brokenExecutor leaves every submission ungraded.
+type brokenExecutor struct{}
+
+func (brokenExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
+	for _, key := range keys {
+		j, err := job(key)
+		if err != nil {
+			return err
+		}
+		record := newRecord(&j.Spec, j.Submission).reject(&Rejection{Verdict: Ungraded})
+		if err := done(key, &Reply{Record: record.JSON()}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func TestCourseRejectsAGradingUnderAnotherKey(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
@@ -139,7 +185,8 @@ func TestCourseTakesLostGradingsFromItsResults(t *testing.T) {
 		"lab1/week2/times.csv": "student,submitted\nada,2026-10-01 12:00\n"})
 	c.grade()
 	want := c.storedGradings("lab1", "records")
-	c.edit(map[string]string{"lab1/.gradings": "DELETE", "lab1/grade.lock": "lab = 'raft'"})
+	c.edit(map[string]string{"lab1/.gradings": "DELETE", "lab1/grade.lock": "lab = 'raft'",
+		"lab1/history.json": strings.Replace(c.read(c.dir, "lab1/history.json"), `"format": 2`, `"format": 1`, 1)})
 	useVersion(t, "v9.9.9")
 
 	results := c.out
@@ -169,6 +216,10 @@ func TestCourseErasesWhatItHasStored(t *testing.T) {
 	if got := c.storedGradings("lab1", "records"); len(got) != 2 {
 		t.Errorf("expected that a plain run deletes no grading, got %v", got)
 	}
+
+	c.edit(map[string]string{"lab1/_week2/ada/lab/raft/raft.go": "++--"})
+	c.expectError("_week2 is set aside", erase)
+	c.edit(map[string]string{"lab1/_week2": "DELETE"})
 
 	c.expectTable(c.grade(gradeNothing, erase), "ada,100,,100,2")
 	if got := append(c.storedGradings("lab1", "records"), c.storedGradings("lab2", "records")...); len(got) != 1 {

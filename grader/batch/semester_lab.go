@@ -277,8 +277,8 @@ func (l *labRun) useStoredTests() (err error) {
 	b.old.log = ledger.Log{{Results: &ledger.Results{NamesByYear: true}}}
 	switch {
 	case l.spec.Lab != b.lab.Name:
-		return i18n.Errorf("its gradings are for the lab %s, but its course file names %s. To grade it again: %s",
-			"它的评分记录属于实验 %s，而课程文件写的是 %s。要重新评分：%s", l.spec.Lab, b.lab.Name, l.regradeCommand())
+		return i18n.Errorf("its gradings are for the lab %s, but its tests are now those of %s. To grade it again: %s",
+			"它的评分记录属于实验 %s，而现在的测试属于 %s。要重新评分：%s", l.spec.Lab, b.lab.Name, l.regradeCommand())
 	case l.spec.Hash != b.lab.Hash:
 		b.lab, err = l.store.Lab(l.spec.Hash)
 	}
@@ -322,7 +322,7 @@ func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
 	if l.semester.request.Erase != "" {
 		maps.DeleteFunc(l.kept, func(submission, _ string) bool { return !hasKey(b.submissions, submission) })
 	}
-	return nil
+	return l.checkSuccessors()
 }
 
 // lastSubmissions returns each student's last submission in each input.
@@ -346,8 +346,11 @@ func (l *labRun) lastSubmissions() (all []*grading) {
 // grade adds the given submissions to l.keys, and grades those that have no result yet.
 func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	b := l.batch
+	recorded := l.history.gradings()
 	var todo []*grading
 	for _, g := range needed {
+		// If the course has lost a grading, the copy in the results has no checksum to prove that it is the same.
+		isLost := recorded[g.submission] == g.key && !l.isRegraded()
 		switch rejection := b.submissions[g.submission]; {
 		case rejection != nil:
 			record := newRecord(&l.spec, g.submission).rejectNew(rejection)
@@ -358,7 +361,7 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 		case l.kept[g.submission] != "":
 			g.key = l.kept[g.submission]
 			b.reused++
-		case b.canReuse(l.store.Record(g.key)) && !l.lacksInterview(g.key):
+		case b.canReuse(l.store.Record(g.key)) && !isLost && !l.lacksInterview(g.key):
 			b.reused++
 		default:
 			todo = append(todo, g)

@@ -253,7 +253,7 @@ func (c *courseRoster) checkStrangers(r *review) {
 		return !slices.Contains(affected, s) && !(hasCode && s.Attempts == nil)
 	})
 	if len(losers) > 0 {
-		question = question.Add(i18n.Sprintf("That may cost these students points, who are teammates or have no submission: %s. ",
+		question = question.Add(i18n.Sprintf("Their teammates, and students without a submission, may lose points as a result: %s. ",
 			"这些学生是他们的队友或者没有提交，可能因此失分：%s。", formatStudents(losers...)))
 	}
 	r.addUnresolved(question.Add(i18n.Sprintf(

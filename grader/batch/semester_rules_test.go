@@ -362,7 +362,7 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 
 			c.edit(map[string]string{"roster.csv": regexp.MustCompile(`.*MARK\n`).ReplaceAllString(roster, "")})
 			o = c.grade()
-			c.expectQuestion(o, "who are teammates or have no submission: bob.")
+			c.expectQuestion(o, "may lose points as a result: bob.")
 			c.expectQuestion(o, `If nobody is affected: --confirm "lab1/`)
 		})
 	}

@@ -79,7 +79,7 @@ grade:
       fi
       exit "${code:-0}"
 
-  # These are the files to read, upload and commit. Grading a clone writes all others, and runs no tests.
+  # These are the files to read, upload and commit. Grading a clone writes the other reports, and runs no tests.
   artifacts:
     when: always
     access: developer

@@ -186,8 +186,15 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	c.printUnresolved(o.Questions())
+	if slices.ContainsFunc(o.Labs, func(lab *semester.LabOutcome) bool { return len(lab.Questions) > 1 }) {
+		fmt.Fprintf(c.Stdout, "%s\n\n", semester.ScopeOfConfirm().In(c.Lang))
+	}
 	c.printCourseSteps(t, o, labs)
 	if r.Erase != "" {
+		if o.Written == nil {
+			c.Print("Nothing was erased, because the course stores nothing about %s.\n",
+				"没有抹除任何内容，因为课程里没有保存 %s 的信息。\n", cli.Printable(r.Erase))
+		}
 		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(t.out).In(c.Lang)))
 	}
 	return exit
@@ -225,6 +232,9 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
 		switch {
+		case lab.SameUploads && lab.Kept != nil:
+			c.Print("%s has no grades to upload, unless you add --replace-grades=%s.\n",
+				"%s 没有成绩需要上传，除非加上 --replace-grades=%s。\n", cli.Printable(filepath.Join(t.out, lab.Name)), cli.Printable(lab.Name))
 		case lab.SameUploads:
 			// Uploading an old lab again would overwrite the grades that were edited since its export.
 			c.Print("%s has no new grades to upload, because the export of the grade book already has them.\n",

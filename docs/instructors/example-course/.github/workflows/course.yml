@@ -103,7 +103,7 @@ jobs:
           fi
           exit "${code:-0}"
 
-      # These are the files to read, upload and commit. Grading a clone writes all others, and runs no tests.
+      # These are the files to read, upload and commit. Grading a clone writes the other reports, and runs no tests.
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() && steps.grade.outputs.graded }} # The step also fails if one student is "not graded".
         with:
