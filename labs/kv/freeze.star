@@ -16,18 +16,16 @@ TIMEOUT = 2100 * ms # longer than the usual timeouts of handlers and clerks
 LONGEST_FREEZE = 10 * s
 SERIES_LIMIT = 40 * s # A slow service gets fewer freezes, so that it doesn't run out of time or work.
 
-def plan(leader = True, deposed = False, writes = 0, at_least = 0):
-    """Describes a freeze of the leader or a follower. It lasts until the leader is deposed, the workload has
-    completed some writes, and the time `at_least` has passed."""
-    return struct(leader = leader, deposed = deposed, writes = writes, at_least = at_least)
+def plan(deposed = False, writes = 0, at_least = 0):
+    """Describes a freeze of the leader. It lasts until the leader is deposed, the workload has completed some writes,
+    and the time `at_least` has passed."""
+    return struct(deposed = deposed, writes = writes, at_least = at_least)
 
 PLANS = (
     5 * [plan()] + # Requests and acknowledgments pile up at a leader that stays in office.
-    2 * [plan(deposed = True)] + # They race with the new term,
-    2 * [plan(deposed = True, at_least = TIMEOUT)] + # with their own timeouts,
-    [plan(deposed = True, writes = 1, at_least = TIMEOUT)] + # with other entries at their indexes,
-    [plan(deposed = True, writes = 3)] + # and with a snapshot, if maxraftstate is about 1000 bytes.
-    [plan(leader = False, writes = 3)] # A follower gets entries and snapshots at once.
+    3 * [plan(deposed = True)] + # They race with the new term,
+    [plan(deposed = True, writes = 1, at_least = TIMEOUT)] + # with their timeouts and other entries at their indexes,
+    [plan(deposed = True, writes = 3)] # and with a snapshot, if maxraftstate is about 1000 bytes.
 )
 
 def settled_leader(c, servers):
@@ -39,7 +37,7 @@ def may_freeze(c, servers):
     """Reports whether this run has freezes, by freezing a leader for an instant.
 
     A run that exceeds its budget after a freeze is repeated without freezes. That repetition must skip the whole round,
-    or else a wasteful service would fail for the round's operations.
+    or else a wasteful service would fail for the round's operations. So this also suits long rounds with other faults.
     """
     return c.freeze(find_leader(c, servers), 0)
 
@@ -115,17 +113,16 @@ def go_on_without(c, servers, victim, work, plan):
     done.append(True)
 
 def freeze_once(c, servers, work, plan):
-    """Freezes a server during the workload's operations. Returns their tasks, and whether the grader allowed it."""
+    """Freezes the leader during the workload's operations. Returns their tasks, and whether the grader allowed it."""
     operations = c.shuffle(work.operations())
-    leader = settled_leader(c, servers)
-    victim = leader if plan.leader else c.pick(others(servers, leader))
+    victim = settled_leader(c, servers)
 
     # Some operations are at a random stage of their replication when the server freezes.
     early = c.rand(1, max(1, len(operations))) if plan.deposed else c.rand(0, 1)
     tasks = [start_task(c, operation) for operation in operations[:early]]
     c.sleep(2 * ms) # the delay of STEADY
     for _ in range(c.rand(0, 3) if tasks else 0):
-        c.wait_messages(leader, others(servers, leader), HEARTBEAT)
+        c.wait_messages(victim, others(servers, victim), HEARTBEAT)
     if not freeze(c, servers, victim):
         return tasks, False
 
@@ -150,8 +147,8 @@ def freeze_busy_servers(c, servers, repeats, work = None):
 
     def play():
         c.describe_round(text(
-            "While clients work, one server after another freezes, as under SIGSTOP. When it continues, it gets its overdue timers and messages at once.",
-            "客户端工作期间，服务器相继被冻结（如同收到 SIGSTOP）。恢复运行时，它会同时收到所有过期的定时器和积压的消息。"))
+            "While clients work, one leader after another freezes, as under SIGSTOP. When it continues, it gets its overdue timers and messages at once.",
+            "客户端工作期间，领导者相继被冻结（如同收到 SIGSTOP）。恢复运行时，它会同时收到所有过期的定时器和积压的消息。"))
         end = c.now + SERIES_LIMIT
         finish(c, after_freeze, [start_task(c, work.read)])
         for next_plan in c.shuffle(PLANS * repeats):

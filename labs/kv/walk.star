@@ -144,7 +144,7 @@ def random_walk(c, kinds, snapshots = False, writer = None):
 
 def many_clerks(c, most, clients = None):
     """Creates up to `most` clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""
-    c.quiet() # End all faults and goroutine pauses.
+    c.calm()
     clients = clients or range(c.clients)
     each, end = c.rand(most // 2, most) // len(clients), c.now + 10 * s
 

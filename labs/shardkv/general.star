@@ -1,0 +1,84 @@
+# Rounds that each have one kind of fault, many clerks that suffer it at once, and drawn timing.
+#
+# They follow the randomized test, so groups 1 and 2 exist, and at least one of them has joined. Client 0 changes the
+# configuration, and the last two clients write while another one waits.
+
+load("kv/busy.star", "cut_between")
+load("kv/ending.star", "end_round", "finish", "finish_call")
+load("kv/freeze.star", "may_freeze")
+load("kv/pauses.star", "long_pauses")
+load("kv/spare_links.star", "cut_off_followers", "first_operations", "spare_links")
+load("kv/walk.star", "lose_replies", "request", "retry")
+load("work.star", "GROUP", "KEYS", "PATIENCE", "SETTLE", "ending_with_each", "gid", "group", "joins", "leaves", "query", "raft_groups")
+
+PAUSES = 12 * s # Until 2024, polls make the controller's log longer, and each further second more expensive.
+
+def workers(c):
+    return range(1, c.clients - 2)
+
+def after_fault(c, rescue = []):
+    return ending_with_each(c, {1: c.clients - 2, 2: c.clients - 1}, rescue)
+
+def move(c):
+    """Lets a group join, or if both have joined, lets a random one leave."""
+    absent = [number for number in [1, 2] if gid(number) not in query(c, within = PATIENCE).groups]
+    if absent:
+        joins(c, absent[0], sure = False, within = PATIENCE)
+    else:
+        leaves(c, c.rand(1, 2), sure = False, within = PATIENCE)
+
+def finish_move(c):
+    """Waits until all shards are served by their new groups, and their old copies are probably deleted."""
+    if not c.versions:
+        c.new_clerk(0) # Only a clerk with the new configuration has to wait for the move.
+    for key in KEYS:
+        finish_call(c, after_fault(c), c.get, 0, key)
+    c.sleep(SETTLE)
+
+def retries_after_moves(c): # Catches a move that loses records of the table of duplicates, even if the next one restores them.
+    c.describe_round(text(
+        "The replies to several writes are lost. Their clerks retry after no, one or two moves of shards.",
+        "多个写入的回复丢失。它们的 clerk 分别在零次、一次或两次分片移动之后重试。"))
+    kinds = ["put"] if c.versions else ["append", "append", "put"]
+    requests = [request(i, c.pick(kinds), "%s.lost%d" % (c.pick(KEYS), i)) for i in workers(c)]
+    moves = {r.client: c.pick([0, 1, 1, 1, 2]) for r in requests}
+
+    finish_move(c)
+    for task in [c.spawn(c.get, r.client, r.key) for r in requests]: # The clerks learn the configuration.
+        task.join()
+    finish_call(c, after_fault(c), lose_replies, c, requests, range(GROUP, c.servers))
+    for n in range(3):
+        if n > 0:
+            finish_call(c, after_fault(c), move, c)
+            finish_move(c)
+        finish(c, after_fault(c), retry(c, [r for r in requests if moves[r.client] == n], range(c.servers)))
+    end_round(c, after_fault(c))
+
+def fresh_operations(c, suffix):
+    if not c.versions: # Since 2025, the IDs of new clerks could collide.
+        for client in workers(c):
+            c.new_clerk(client)
+    return first_operations(c, {i: "%s.%s%d" % (c.pick(KEYS), suffix, i) for i in workers(c)})
+
+def general_rounds(c):
+    if not may_freeze(c, group(1)):
+        return
+
+    # An RPC may wait at a deposed leader until the next command, but a group without shards gets none.
+    after_election = after_fault(c, rescue = [i for servers in raft_groups(c) for i in servers])
+    c.round(retries_after_moves, c)
+
+    if not c.versions: # Since 2025, the groups never call each other or the store.
+        def separate_groups():
+            finish_move(c)
+            cut_between(c, group(0), range(GROUP, c.servers))
+            cut_between(c, group(1), group(2))
+
+        spare_links(c, after_election, text("no shard has to move, and the groups can't reach each other or the controller",
+            "没有分片需要移动，各组之间以及各组与控制器之间都联系不到"), separate_groups, fresh_operations(c, "apart"))
+
+    spare_links(c, after_election, text("while shards move, one follower of each group can't reach its peers",
+        "分片移动期间，每个组都有一个跟随者联系不到同组的服务器"),
+        lambda: cut_off_followers(c, raft_groups(c)), [lambda: move(c)] + fresh_operations(c, "lonely"))
+
+    long_pauses(c, after_election, {i: c.pick(KEYS) for i in workers(c)}, PAUSES, [lambda: move(c)])
