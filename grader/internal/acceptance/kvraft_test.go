@@ -187,6 +187,21 @@ var courseBugs = []courseBug{
 	}
 `,
 	}, "service", []check.Property{"No Deadlock"}},
+	{"2024", "the applier sends on a channel that the handler has closed", []string{
+		"src/kvraft/server.go", "\t*reply = <-w.ch\n", `	select {
+	case *reply = <-w.ch:
+	case <-time.After(2 * time.Second):
+		reply.Err = ErrWrongLeader
+	}
+	kv.mu.Lock()
+	if kv.waiting[index].ch == w.ch {
+		delete(kv.waiting, index)
+	}
+	close(w.ch)
+	kv.mu.Unlock()
+`,
+		"src/kvraft/server.go", "\t\t\t\tw.ch <- reply\n", "\t\t\t\tkv.mu.Unlock()\n\t\t\t\tw.ch <- reply\n\t\t\t\tkv.mu.Lock()\n",
+	}, "service", []check.Property{"No Panic"}},
 	{"2024", "silent clients are forgotten", []string{
 		"src/kvraft/server.go", "\tapplied int\n", "\tseen    map[int64]time.Time\n\tapplied int\n",
 		"src/kvraft/server.go", "\tkv.restore(persister.", "\tkv.seen = make(map[int64]time.Time)\n\tkv.restore(persister.",
@@ -236,6 +251,20 @@ var courseBugs = []courseBug{
 		"if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
 	}, "rsm", []check.Property{"Client Progress"}},
+	// If no client writes, nothing is ever applied at that index. MIT's own tests hang in about half of their runs.
+	{"2025", "Submit waits only for its index", []string{
+		"src/kvraft1/rsm/rsm.go", "\tgo rsm.watch()\n", "",
+		"src/kvraft1/rsm/rsm.go", "\t\t\trsm.sm.Restore(msg.Snapshot)\n", "\t\t\trsm.sm.Restore(msg.Snapshot)\n\t\t\trsm.releaseAll()\n",
+		"src/kvraft1/rsm/rsm.go", "w.ch <- result{rpc.OK, value}\n\t\t\t} else {\n", `w.ch <- result{rpc.OK, value}
+			} else {
+				for index, later := range rsm.waiting {
+					if later.term == w.term {
+						delete(rsm.waiting, index)
+						later.ch <- result{err: rpc.ErrWrongLeader}
+					}
+				}
+`,
+	}, "service", []check.Property{"Client Progress"}},
 	{"2025", "a refused Start keeps the lock", []string{
 		"src/kvraft1/rsm/rsm.go", "Submit(req any) (rpc.Err, any) {\n", `Submit(req any) (rpc.Err, any) {
 	if _, leads := rsm.rf.GetState(); !leads {
