@@ -23,7 +23,7 @@ func (s *tracedServer) readCell(m memory, c *cell, inAssignment bool) {
 
 	switch {
 	case changed && c.isProvisional:
-		s.r.writes[c.lastWrite] = write{c.name, c.value, c.text}
+		s.r.writes[c.lastWrite] = write{c.name, c.value, c.text, c.isAbsent}
 	case changed:
 		c.lastWrite, c.isProvisional = len(s.r.writes), c.canBeHalfWritten()
 		s.markWrite(c)

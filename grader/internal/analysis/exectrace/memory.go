@@ -103,6 +103,8 @@ type cell struct {
 	value []int64 // never modified in place, because the Trace shares its elements
 	raw   []byte  // the slice's bytes at the last reading
 	text  string  // the beginning of the string, if isText is set
+	// isAbsent is set if a pointer on the way to a single value is nil. The value is then read as 0.
+	isAbsent bool
 
 	lastWrite     int  // the index of the last change in Recorder.writes
 	isProvisional bool // that change was seen in the middle of an assignment, which hasn't ended yet
@@ -270,6 +272,7 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 		c.value = nil
 	}
 	c.value = append(c.value, tail...)
+	c.isAbsent = c.listRoute == nil && m.follow(server, c.valueRoute) == 0
 	if c.isText {
 		c.text = string(m.textPrefix(m.follow(server, c.valueRoute)))
 	}

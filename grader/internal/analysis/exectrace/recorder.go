@@ -51,9 +51,10 @@ type Recorder struct {
 }
 
 type write struct {
-	name  Variable
-	value []int64
-	text  string
+	name     Variable
+	value    []int64
+	text     string
+	isAbsent bool
 }
 
 // Costs, in the units of Recorder.Cost.
@@ -232,7 +233,7 @@ func (r *Recorder) flush() (goroutine int32) {
 		case Wrote:
 			w := r.writes[m.index]
 			key := variableKey{int(m.Server), w.name}
-			t.history[key] = append(t.history[key], Version{At: len(t.Marks), Value: w.value, text: w.text})
+			t.history[key] = append(t.history[key], Version{At: len(t.Marks), Value: w.value, text: w.text, isAbsent: w.isAbsent})
 		}
 		t.Marks = append(t.Marks, m)
 	}
@@ -395,5 +396,5 @@ func (s *tracedServer) readCells(m memory, inAssignment bool) {
 
 func (s *tracedServer) markWrite(c *cell) {
 	s.mark(Wrote, int32(len(s.r.writes)))
-	s.r.writes = append(s.r.writes, write{c.name, c.value, c.text})
+	s.r.writes = append(s.r.writes, write{c.name, c.value, c.text, c.isAbsent})
 }

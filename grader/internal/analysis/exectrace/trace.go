@@ -121,6 +121,8 @@ type Version struct {
 	At    int
 	Value []int64
 	text  string // the beginning of a string, whose Value is only a checksum
+	// isAbsent is set for a field behind a nil pointer. Its Value is 0, which no report may show.
+	isAbsent bool
 }
 
 // Element returns v.Value[i], or 0 if i is out of range.
@@ -228,6 +230,9 @@ const largeNumber = 1_000_000
 // Format formats a string, an integer, a bool, or a short slice of integers or bools. It returns "" for other types,
 // for very large numbers, and for a pointer that may be nil.
 func (t *Trace) Format(v Variable, version Version) string {
+	if version.isAbsent {
+		return ""
+	}
 	if t.isText[v] && len(version.Value) > 0 && (version.text != "" || !t.optional[v]) {
 		return quoteShort(version.text)
 	}
@@ -274,8 +279,11 @@ func quoteShort(text string) string {
 // "log[3].Term" or "log.len".
 //
 // All results are "" if only strings, interfaces or very large numbers differ. Strings are compared by their checksums,
-// and very large numbers are usually times.
+// and very large numbers are usually times. The results are also "" if a field is behind a nil pointer.
 func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string) {
+	if a.isAbsent || b.isAbsent {
+		return "", "", ""
+	}
 	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
 		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))
 	}

@@ -223,15 +223,18 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 		// variables, or repeats ("inherits") a line of one of the previous three blocks.
 		//
 		// After an inlined call, a real block can also begin with a repeated line. Then only that line is dropped.
+		//
+		// A block that begins with a write is real, and so is its first line. The earlier block with that line may have
+		// no probe, or may be on another branch.
+		content := p.skipBlock(&r)
 		own := slices.Compact(slices.Clone(linesOf[block]))
-		inherits := own != nil &&
+		inherits := own != nil && !content.beginsWithWrite &&
 			slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
 		if inherits && len(own) > 1 {
 			own = own[1:]
 			inherits = false
 		}
 
-		content := p.skipBlock(&r)
 		computesOwnLine := content.computes && !inherits
 		if own != nil && (content.jumps || computesOwnLine) {
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
@@ -253,13 +256,27 @@ type blockContent struct {
 	stores       bool // it writes to memory
 	hasBarrier   bool // it calls the garbage collector's write barrier, which precedes the store of a pointer
 	addsMapEntry bool // it asks the runtime for the address of a map's entry, which is zero until a later block fills it
+
+	// beginsWithWrite is set if it stores through a pointer before any jump. Saving a register on the stack is no write.
+	beginsWithWrite bool
 }
 
 // skipBlock reads up to the end of the current block, and describes that block.
 func (p *blockProber) skipBlock(r *reader) (content blockContent) {
 	var in instruction
+	pointers := 0 // addresses that no load has used; unlike the stack pointer, Go must first narrow them to 32 bits
 	for depth := 0; depth >= 0 && r.left() > 0; {
+		previous := in.op
 		r.instruction(&in)
+		switch {
+		case in.op == opI32Wrap:
+			pointers++
+		case opI32Load <= in.op && in.op <= opI64Load32U && previous == opI32Wrap:
+			pointers--
+		case opI32Store <= in.op && in.op <= opI64Store32 && pointers > 0 && !content.jumps:
+			content.beginsWithWrite = true
+		}
+
 		switch in.op {
 		case opBlock, opLoop, opIf:
 			depth++
