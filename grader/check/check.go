@@ -301,8 +301,8 @@ func (c *Checker) Watch(r *sim.Record) {
 		c.busy = append(c.busy, &Violation{
 			Property: NoBusyLoop, Time: r.T, Server: r.Node, Peer: -1, Stack: string(r.Data),
 			Message: i18n.Sprintf(
-				"%v is in a busy loop: it runs again and again without waiting, and takes a whole processor core",
-				"%v 陷入忙循环：循环反复运行，从不等待，占满一个处理器核心", NodeName(r.Node, c.n)),
+				"%v runs the same code again and again without waiting, possibly in a busy loop",
+				"%v 反复运行同一段代码，从不等待，可能是忙循环", NodeName(r.Node, c.n)),
 			Expected: i18n.New("it waits with time.Sleep, a channel or a sync.Cond", "用 time.Sleep、通道或 sync.Cond 等待"),
 		})
 		return
@@ -434,8 +434,8 @@ func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 	s.ticks++
 	if s.ticks == c.settings.TicksPerSecond/10+1 {
 		c.reportHarmless(r, NoBusyLoop, i18n.Sprintf(
-			"server %d woke up %d times within %d ms: it polls with sleeps that are far too short",
-			"服务器 %d 在 %[3]d 毫秒内醒来 %[2]d 次：轮询时每次睡眠的时间太短",
+			"server %d woke up %d times within %d ms, possibly because it polls with very short sleeps",
+			"服务器 %d 在 %[3]d 毫秒内醒来 %[2]d 次，可能是轮询时每次睡眠的时间太短",
 			r.Node, s.ticks, (r.T-s.tickStart)/sim.Millisecond))
 	}
 }

@@ -49,7 +49,7 @@ func (c *Checker) reportFault(r *sim.Record) {
 func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text, hasCause bool) i18n.Text {
 	switch r.Name {
 	case sim.FaultStack:
-		return i18n.Sprintf("%v ran out of stack: infinite recursion", "%v 的栈溢出：无限递归", node)
+		return i18n.Sprintf("%v ran out of stack, possibly in an infinite recursion", "%v 的栈溢出，可能是无限递归", node)
 	case sim.FaultProtocol:
 		if !hasCause {
 			cause = i18n.Verbatim(reason)
@@ -59,8 +59,8 @@ func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text,
 		return i18n.Sprintf("%v exited with code %d", "%v 退出，退出码 %d", node, r.Index)
 	case sim.FaultSpin:
 		return i18n.Sprintf(
-			"%v is stuck in a busy loop: the loop never sleeps or waits, so no other goroutine can run",
-			"%v 陷入忙循环：循环既不睡眠也不等待，其他 goroutine 无法运行", node)
+			"%v computed for too long without sleeping or waiting, possibly in a busy loop or in very slow code",
+			"%v 计算了太久，其间没有睡眠或等待，可能是忙循环，也可能是代码太慢", node)
 	case sim.FaultWork:
 		return i18n.Sprintf(
 			"the servers did too much work: they used up the budget of a whole run in %.3f s of virtual time",

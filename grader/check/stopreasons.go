@@ -50,7 +50,7 @@ var causes = map[string]i18n.Text{
 		"Make has not returned after %s. It must return quickly, so run long work in a goroutine",
 		"Make 在 %s 后仍未返回。它必须很快返回，耗时的工作请放到 goroutine 里"),
 	"long-step":    i18n.New("One step took more than %s", "一步用时超过 %s"),
-	"runtime-loop": i18n.New("The loop is inside Go's runtime", "循环在 Go 运行时内部"),
+	"runtime-loop": i18n.New("It was stopped inside Go's runtime", "它是在 Go 运行时内部被终止的"),
 	"handed-over": i18n.New(
 		"In one step it passed %s MiB to its disk, the network and its output",
 		"它在一步中向磁盘、网络和输出写入了 %s MiB"),

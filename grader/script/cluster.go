@@ -489,7 +489,7 @@ func (r *runner) mShuffle(a call) (starlark.Value, error) {
 	return starlark.NewList(l), nil
 }
 
-// describeServers returns a summary for failure messages, such as "S0 is down, S1 leads term 3".
+// describeServers returns a summary for failure messages, such as "S0 is down, S1 is in term 3".
 func (r *runner) describeServers(ns []int) i18n.Text {
 	var parts []i18n.Text
 	for _, n := range ns {
@@ -500,7 +500,8 @@ func (r *runner) describeServers(ns []int) i18n.Text {
 		case r.cluster.Frozen(n):
 			parts = append(parts, i18n.Sprintf("S%d is frozen", "S%d 已被冻结", n))
 		case st.Role == sim.Leader:
-			parts = append(parts, i18n.Sprintf("S%d leads term %d", "S%d 是任期 %d 的领导者", n, st.Term))
+			// A server whose GetState is blocked may have been deposed since its last answer.
+			parts = append(parts, i18n.Sprintf("S%d last claimed to lead term %d", "S%d 最近一次自称是任期 %d 的领导者", n, st.Term))
 		case r.cluster.Servers() == 1 && st.Term == 0: // a single server without Raft has no term
 			parts = append(parts, i18n.Sprintf("S%d is running", "S%d 在运行", n))
 		default:

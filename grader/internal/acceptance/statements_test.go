@@ -447,7 +447,7 @@ var statements = []statement{
 			return strings.Contains(string(r.Data), c.words[1])
 		})
 	}),
-	newStatement("The run passed with the test's own faults. But N took a wrong step at ANY s, so grade repeated the run and injected targeted faults at that point.",
+	newStatement("The run passed with the test's own faults. But N broke a rule of Raft at ANY s, so grade repeated the run, and added faults such as a crash right after that.",
 		func(c *traceChecker) bool {
 			// The script strike.star injects the faults, so its first executed line gives the time.
 			i := slices.IndexFunc(c.records, func(r sim.Record) bool {

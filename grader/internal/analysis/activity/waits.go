@@ -36,9 +36,8 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 		}
 
 		inner := frames[0]
-		outer := frames[len(frames)-1]
 		w := Wait{
-			Function: shorten(outer.Function.Name.Name),
+			Function: shorten(goroutineName(frames[len(frames)-1])),
 			At:       sourceLine(code, inner, inner.Node.Pos()),
 			State:    describeState(head[1], inner),
 			Kind:     waitKinds[head[1]],
@@ -57,6 +56,17 @@ func Waits(code *exectrace.Code, dump string) []Wait {
 			cmp.Compare(a.At.File, b.At.File), cmp.Compare(a.At.Line, b.At.Line), cmp.Compare(a.Function, b.Function))
 	})
 	return waits[:min(len(waits), maxWaits)]
+}
+
+// goroutineName names a goroutine after the outermost statement on its stack. A goroutine that Start has launched is
+// no call of Start.
+func goroutineName(outermost *exectrace.Statement) string {
+	for s := outermost.Parent; s != nil; s = s.Parent {
+		if is[*ast.GoStmt](s) {
+			return "go func in " + outermost.Function.Name.Name
+		}
+	}
+	return outermost.Function.Name.Name
 }
 
 // framesOf returns the statements in a goroutine's stack, the innermost one first.
@@ -164,7 +174,7 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 		if hasRun && !lives {
 			waits = append(waits, Wait{
 				Function: shorten(cmp.Or(callee, "go func")), At: sourceLine(t.Code, start, start.Node.Pos()),
-				State: i18n.New("was started here, and has ended", "在这里启动，已经结束"),
+				State: i18n.New("is no longer running: its goroutine, started here, has returned", "已不再运行：在这里启动的 goroutine 已经返回"),
 			})
 		}
 	}

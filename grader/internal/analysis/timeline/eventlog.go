@@ -96,7 +96,7 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 		out = append(out, r.TimelineEvent)
 	}
 	return append(out, TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
-		"%v violated",
+		"failed check: %v",
 		"未通过检查：%v", propertyname.Of(string(v.Property))), Violation: true})
 }
 
