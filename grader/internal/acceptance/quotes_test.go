@@ -132,6 +132,9 @@ func checkPaths(t *testing.T, c *grader.Cause) {
 	if n := len(opening.Lines(opening.Code(&grader.Failure{Cause: c}, false))); n > opening.MaxQuoted {
 		t.Errorf("a report quotes %d lines", n)
 	}
+	if c.Lines == nil { // the program's variables weren't recognized
+		return
+	}
 	if place := c.Lines[0].Place(); !slices.ContainsFunc(c.Paths, func(p activity.Path) bool { return p.Shows(place) }) {
 		t.Errorf("no path includes %s", place)
 	}

@@ -20,7 +20,6 @@ type Spot struct {
 	At      int       // the position in the execution trace
 	Part    token.Pos // selects a line of a long statement, such as one field of a literal
 	IsFinal bool      // the statement never finished, because it panicked or blocked
-	IsNew   bool      // the trace lists the statement here for the first time, which the title then mentions
 }
 
 // An excerpt is a segment that is being turned into a Path.
@@ -40,7 +39,6 @@ type candidate struct {
 }
 
 // Quote returns the paths through a few spots, in the order of execution. Spots in the same segment share a path.
-// The path of a spot with IsNew stays last, because code that runs for the first time is only weak evidence.
 // Quote ignores the nodes and times in q.
 func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 	final := -1
@@ -60,7 +58,7 @@ func Quote(t *exectrace.Trace, q Query, spots ...Spot) (paths []Path) {
 	}
 
 	rankRows(excerpts)
-	if len(excerpts) == 2 && !excerpts[1].spot.IsNew && excerpts[1].spot.At < excerpts[0].spot.At {
+	if len(excerpts) == 2 && excerpts[1].spot.At < excerpts[0].spot.At {
 		slices.Reverse(excerpts)
 	}
 	for _, e := range excerpts {
@@ -326,11 +324,6 @@ func (e *excerpt) path() Path {
 	p.Title = i18n.Sprintf("%v ran this code at %v.", "%v 在 %v 执行了这段代码。", who, from)
 	if from != to {
 		p.Title = i18n.Sprintf("%v ran this code from %v to %v.", "%v 在 %v 到 %v 之间执行了这段代码。", who, from, to)
-	}
-	if _, line := e.Position(e.spot.Part); e.spot.IsNew {
-		p.Title = p.Title.Add(i18n.Sprintf(
-			" It may be unrelated, and is shown because the trace first reaches line %d here.",
-			"它未必与失败有关，列出它是因为运行记录在这里第一次出现第 %d 行。", line))
 	}
 	return p.Bounded()
 }

@@ -24,6 +24,7 @@ func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, ste
 
 	c := &Cause{Rule: string(step.Rule), Time: step.Time, Server: step.Server, What: step.What}
 	c.setKind(kindHarmless)
+	c.hasNoPlace = r.lacksVariables(ruleNamed(c.Rule))
 	c.addLines(lines())
 	if c.Lines == nil {
 		return nil

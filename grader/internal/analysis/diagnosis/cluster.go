@@ -346,8 +346,10 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	unclear := !q.Index.Known() || q.Chunk
 	deposed := c.Reply().Term.Above(c.term())
 	overtaken := c.Sent < previous.Returned && r.age(c.Sent) > longestPause
+	// An unreliable network delays most replies. The next lower index is a step back, however late its refusal arrives.
+	isNextStepBack := !c.Accepted() && index == l.lowestIndex-1
 	switch {
-	case unclear || deposed || overtaken:
+	case unclear || deposed || (overtaken && !isNextStepBack):
 		// Such a reply reveals nothing about how the leader chooses the entries to send.
 	case c.Accepted() && c.isAppend():
 		// The term 0 in Lacks matches any term.

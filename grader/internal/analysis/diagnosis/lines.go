@@ -468,39 +468,3 @@ func (r *replay) findBranch(node, from, to int, ok filter) int {
 		to = at - 1
 	}
 }
-
-// findNewestCode supplies a second position for a stall or a panic that has only one, which shows just the symptom.
-// Many mistakes do their damage as soon as they first run. So the result is the last condition or store that appears
-// in the trace for the first time, up to the cause and outside its own path.
-func (r *replay) findNewestCode(c *Cause) (newest []activity.Spot) {
-	spots := c.spots()
-	if len(spots) != 1 {
-		return nil
-	}
-
-	own := spots[0].At
-	quoted := map[*ast.FuncDecl]bool{}
-	for at, end := r.Since(r.Time(own)), r.StepEnd(own); at <= end; at++ {
-		if s := r.Statement(at); s != nil && r.Marks[at].Goroutine == r.Marks[own].Goroutine {
-			quoted[s.Function] = true
-		}
-	}
-
-	end := r.Since(c.Time + 1)
-	if spots[0].IsFinal {
-		end = own // other goroutines may go on while the panic unwinds
-	}
-
-	seen := map[*statement]bool{}
-	for at := range end {
-		s := r.Statement(at)
-		if s == nil || seen[s] {
-			continue
-		}
-		seen[s] = true
-		if !quoted[s.Function] && r.isWork(s) && (is[*ast.IfStmt](s) || s.Stores()) {
-			newest = []activity.Spot{{At: at, Part: s.Node.Pos(), IsNew: true}}
-		}
-	}
-	return newest
-}

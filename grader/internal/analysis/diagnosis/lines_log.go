@@ -76,14 +76,20 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 		if again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name())); again >= 0 {
 			end = again
 		}
-		// If the sending goroutine handles the reply itself, stop at its last statement. Later statements belong to
-		// goroutines that serve other followers.
+		// If the sending goroutine handles the reply itself, search only its statements. The other goroutines serve
+		// other followers, or send the next heartbeat.
+		search := func(ok filter) int { return r.Last(c.From, c.Returned, end, ok) }
 		if last := r.findLatest(c.Sent, end); r.handlesOwnReply(c, last) {
 			end = last
+			search = func(ok filter) int {
+				if at := r.LastInGoroutine(c.Sent, end, ok); at > c.Returned {
+					return at
+				}
+				return -1
+			}
 		}
 
-		updates := firstFound(r.findIgnoredCopy(c.From, c.Returned, end, sets), r.Last(c.From, c.Returned, end, sets),
-			r.findBlockingTest(c.From, c.Returned, end, sets), r.Last(c.From, c.Returned, end, r.isWork))
+		updates := firstFound(r.findIgnoredCopy(c.From, c.Returned, end, sets), search(sets), r.findBlockingTestBy(search, sets))
 		return r.showAction(updates, firstFound(r.findReplyIndex(c), r.findAnswer(c)))
 	}
 }

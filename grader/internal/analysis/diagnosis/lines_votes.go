@@ -17,7 +17,7 @@ func (r *replay) showPromotion(s *server, vote *call, at int) []Line {
 func (r *replay) showReplyCheck(c *call, to int) []Line {
 	last := func(ok filter) int { return r.Last(c.From, c.Returned, to, ok) }
 	return r.showAction(firstFound(last(r.testsField(nameOf(r.Named.Role))), last(r.testsField(c.Reply().AnswerName)),
-		last(r.testsField(c.request.Term.Name())), last(r.isWork)))
+		last(r.testsField(c.request.Term.Name()))))
 }
 
 // blameLogComparison returns a lineFinder for the code that compared the two logs in vote request c. If the request

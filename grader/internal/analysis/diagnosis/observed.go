@@ -17,7 +17,7 @@ func (r *replay) handleWrongStep(step observer.WrongStep, e observer.Evidence) {
 	rule := ruleNamed(string(step.Rule))
 	s := r.servers[step.Server]
 	switch {
-	case r.skipRules || !slices.Contains(r.rules, rule):
+	case r.skipRules || !slices.Contains(r.rules, rule) || observer.IsConsequence(step):
 	case rule.onWrongStep != nil && rule.name == string(step.Rule):
 		rule.onWrongStep(ruleContext{r, rule}, s, wrongStep{step, e.Index, r.newCall(r.calls.Of(r.Record(r.now).ID))})
 	default:

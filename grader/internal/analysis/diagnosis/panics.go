@@ -51,7 +51,6 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 	c := *stop
 	c.Lines = nil
 	c.addLines(slices.Concat(firstLines(2, stack), r.showLastJump(stop), stack))
-	c.newest = r.findNewestCode(&c)
 	return &c
 }
 

@@ -170,7 +170,7 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 
 		lines := func() []Line {
 			end := r.StepEnd(at)
-			handles := firstFound(r.Last(s.id, at, end, r.setting(r.Named.Match)), r.Last(s.id, at, end, r.isWork))
+			handles := r.Last(s.id, at, end, r.setting(r.Named.Match))
 			counts := r.findBlockingTest(s.id, at, now, r.setting(commitVariable))
 			return r.showAction(counts, handles)
 		}

@@ -61,7 +61,7 @@ func (r *FailedRun) FitHints(x *timeline.Explanation, measured int) {
 func IsGeneralHint(hint i18n.Text, c *Cause) bool {
 	// The hint for damage names only its most common reason. For example, an Append also takes effect twice without any
 	// retry, if the service changes a log entry and replays it.
-	return (c != nil && IsDamage(c)) || hint == hintSameCommands || slices.Contains(faultHints[check.NoPanic], hint)
+	return (c != nil && IsDamage(c)) || hint == hintSameCommands
 }
 
 // clerkFrame matches a method of a clerk in a stack.
@@ -239,13 +239,6 @@ func (r *FailedRun) resultHints() []i18n.Text {
 // faultHints maps failures such as panics and deadlocks to hints for a service. They replace the hints that a
 // service's lab inherits from the Raft lab.
 var faultHints = map[check.Property][]i18n.Text{
-	check.NoPanic: {i18n.New(
-		"Start with the line where the program stops. If it is in a helper, check what its caller passes to it.",
-		"先看程序停止的那一行。如果它在辅助函数里，就检查调用方传入了什么。")},
-	check.NoDeadlock: {i18n.New(
-		"Find the goroutine that holds the lock. It must release the lock on every path, and before it waits for a result "+
-			"or sends on a channel that nobody may be reading.",
-		"找到持有锁的 goroutine。它在每条路径上都必须释放锁；等待结果之前，或者向可能无人读取的 channel 发送之前，也要先释放。")},
 	check.Memory: {i18n.New(
 		"Something keeps growing: a map, a queue or the number of goroutines. When an operation ends, remove its temporary state.",
 		"有东西在不断增长：某个 map、队列或 goroutine 的数量。操作结束时，要清理它用过的东西。")},

@@ -66,34 +66,31 @@ func (r *Roles) Persistent(v variable) bool {
 	return slices.Contains([]variable{n.Term, n.Vote, n.Log, n.Base, n.Snapshot, n.SnapshotTerm}, v)
 }
 
-// DescribeUnconfirmed returns a sentence for each part of Raft's state whose variable wasn't identified. The sentence
-// tells the student which checks were skipped as a result.
-func (r *Roles) DescribeUnconfirmed() (notes []i18n.Text) {
-	add := func(missing bool, en, zh string) {
-		if missing {
-			notes = append(notes, i18n.New(en, zh))
+// DescribeUnconfirmed returns one sentence that names the parts of Raft's state whose variables weren't identified, or
+// nil if there are none.
+func (r *Roles) DescribeUnconfirmed() []i18n.Text {
+	var names []string
+	add := func(isMissing bool, name string) {
+		if isMissing {
+			names = append(names, name)
 		}
 	}
-
-	add(r.Term == "", "No variable was recognized as the current term, so changes of variables were not checked.",
-		"没有识别出表示当前任期的变量，因此没有检查变量的变化。")
-	if r.Term == "" {
-		return notes
-	}
-
-	add(r.Role == "", "No variable was recognized as the role, so a leader's log and commits were not checked.",
-		"没有识别出表示角色的变量，因此没有检查领导者的日志和提交。")
-	add(r.Vote == "", "No variable was recognized as votedFor, so votes were not compared before and after a restart.",
-		"没有识别出 votedFor，因此没有比较重启前后的投票。")
+	add(r.Term == "", "currentTerm")
+	add(r.Role == "", "role")
+	add(r.Vote == "", "votedFor")
 	if r.anyAccepted {
-		add(!r.logKnown, "The log was not recognized among the variables, so its changes were not checked.",
-			"没有在变量中识别出日志，因此没有检查日志的变化。")
-		add(r.Commit == "", "No variable was recognized as commitIndex, so its changes were not checked.",
-			"没有识别出 commitIndex，因此没有检查它的变化。")
-		add(r.Match == "", "No variable was recognized as matchIndex, so it was not compared with the followers' replies.",
-			"没有识别出 matchIndex，因此没有把它与跟随者的回复比较。")
+		add(!r.logKnown, "log")
+		add(r.Commit == "", "commitIndex")
+		add(r.Match == "", "matchIndex")
+		add(r.Named.Next == "", "nextIndex")
+		add(r.Named.Applied == "", "lastApplied")
 	}
-	return notes
+
+	if names == nil {
+		return nil
+	}
+	return []i18n.Text{i18n.Sprintf("Variables that grade couldn't recognize and check: %s.",
+		"grade 未能识别、因而没有检查的变量：%s。", strings.Join(names, ", "))}
 }
 
 // HasSnapshots reports whether any server takes a snapshot during the run.

@@ -184,7 +184,9 @@ func (o *Observer) checkDropped(n int, old *disk) {
 			return
 		}
 		if committed {
-			o.reportWrongStep(EntryDropped, n, e, i18n.Sprintf(
+			// The server may only obey a leader that lacks the entry. The mistake is then an earlier vote or commit.
+			o.addPendingRisk(n, e)
+			o.report(EntryDropped, n, e, Evidence{Index: e.index, isConsequence: true}, i18n.Sprintf(
 				"Server %d removes entry %d from its saved log, although a server has already applied that entry.",
 				"服务器 %d 从已保存的日志中删除了条目 %d，但已有服务器应用过该条目。", n, e.index))
 			return

@@ -16,13 +16,21 @@ type WrongStep struct {
 	Time   sim.Time  `json:"time"`
 	Server int       `json:"server"`
 	What   i18n.Text `json:"what"` // a description in one sentence
+
+	isConsequence bool
 }
+
+// IsConsequence reports whether a correct server can take the step after another server's mistake. Such a step is still
+// a target for faults, but no report may blame it for a failure.
+func IsConsequence(step WrongStep) bool { return step.isConsequence }
 
 // Evidence tells where a wrong step showed, so that its source lines can be found.
 type Evidence struct {
 	Index int64        // the log index of the affected entry, or 0
 	Call  *schema.Call // the RPC that was built or handled wrongly, or nil
 	Field string       // the name of the request's wrong field, or ""
+
+	isConsequence bool
 }
 
 // An Observer watches one Raft group during one run, and detects the actions that Raft forbids. It is a sim.Watcher.
@@ -144,7 +152,7 @@ func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 // report records that server n did something that Raft forbids, and calls the callbacks. e is the log entry that could
 // now be lost, or nil.
 func (o *Observer) report(rule Rule, n int, e *entry, evidence Evidence, what i18n.Text) {
-	step := WrongStep{Rule: rule, Time: o.now, Server: n, What: what}
+	step := WrongStep{Rule: rule, Time: o.now, Server: n, What: what, isConsequence: evidence.isConsequence}
 	if o.OnWrongStep != nil {
 		o.OnWrongStep(step, evidence)
 	}
