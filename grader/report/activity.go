@@ -26,6 +26,9 @@ func (r *Report) writeWaits(nodes []grader.Activity, servers int, withCode bool)
 		for _, w := range a.Waits {
 			l := opening.Line{File: w.At.File, Line: w.At.Line}
 			l.Note = i18n.Sprintf("%d× %s %v", "%d× %s %v", w.Count, w.Function, w.State)
+			if w.Count == 0 { // the goroutine has ended
+				l.Note = i18n.Sprintf("%s %v", "%s %v", w.Function, w.State)
+			}
 			if withCode {
 				l.Function, l.Text = w.At.Function, w.At.Text
 			}
@@ -38,28 +41,31 @@ func (r *Report) writeWaits(nodes []grader.Activity, servers int, withCode bool)
 	}
 }
 
-// debugCommand returns a shell command that asks the debugger one question, such as `grade debug --do "paths S1"
-// ...`, or "" if the debugger would add nothing to the detailed report.
+// debugCommand returns a shell command that opens t's failing run in the debugger. If one question stands out, the
+// command asks it, as in `grade debug --do "paths S1" ...`. The result is "" if the debugger has nothing to show.
 //
 // The command must work in sh, fish, PowerShell and cmd.exe. Double quotes are the only quoting that they share, and
 // they have no common way to continue a line, so the command is never wrapped.
 func (r *Report) debugCommand(t *grader.TestResult) string {
-	query := suggestQuery(t.Failure)
 	run := debugArguments(r.replayCommand(t))
-	if query == "" || run == "" {
+	if run == "" || t.Failure.Unfinished || t.Failure.Time == 0 {
 		return ""
 	}
-	return `grade debug --do "` + query + `" ` + run
+	if query := suggestQuery(t.Failure); query != "" {
+		return `grade debug --do "` + query + `" ` + run
+	}
+	return "grade debug " + run
 }
 
 // debugArguments turns the command that repeats a run into the arguments with which "grade debug" selects the run. It
 // returns "" for a command such as "grade race", because the debugger can't select those runs.
 func debugArguments(replay string) string {
-	if file, ok := strings.CutPrefix(replay, "grade replay "); ok {
-		return file
-	}
-	if selection, ok := strings.CutPrefix(replay, "grade --run "); ok {
-		return "--run " + selection
+	arguments := strings.TrimPrefix(replay, "grade ")
+	switch command, rest, _ := strings.Cut(arguments, " "); {
+	case command == "replay":
+		return rest
+	case command == "--run", strings.Contains(command, "/"): // both select a test
+		return arguments
 	}
 	return ""
 }
@@ -69,12 +75,10 @@ func debugArguments(replay string) string {
 var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
 
 // suggestQuery returns the debugger command that is most useful for f, such as "when S1.votedFor". It returns "" if
-// the debugger would add nothing to the report.
+// no single command would add to the report.
 func suggestQuery(f *grader.Failure) string {
 	name := func(node int) string { return check.ShortName(node, f.Servers) }
 	switch c := f.Cause; {
-	case f.Unfinished || f.Time == 0:
-		return ""
 	case opening.IsStall(f):
 		if node := chooseNodeToInspect(f); node >= 0 {
 			return "paths " + name(node)

@@ -10,10 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 const (
@@ -28,24 +26,20 @@ func (r *Report) Brief(t *grader.TestResult) {
 	brief := *r
 	brief.brief = true
 	brief.writeFailureHeading(t)
-	brief.writeBrief(ranking.Problem{Example: t}, true)
+	brief.writeWords("", ranking.FailureProblem(t))
+	brief.writeBrief(t)
 }
 
-// writeBrief explains the failure of p.Example, below a heading with p.Title. Unless isComplete is set, it omits a
-// symptom that only restates the cause.
-func (r *Report) writeBrief(p ranking.Problem, isComplete bool) {
-	f, o := r.openBrief(p.Example)
-	r.writeBriefStory(p, f, isComplete)
+// writeBrief writes the sections of a short explanation that follow its words.
+func (r *Report) writeBrief(t *grader.TestResult) {
+	f, o := r.openBrief(t)
 	r.writeCode(f, o.Code)
-	r.writeLockHolder(f, o.Code)
-	if f.Property == string(check.NoPanic) {
-		r.writeStack(f, o.Code)
-	}
-	r.writeClues(f, o, true)
+	r.writeClues(f, o)
 
 	r.printf("\n")
 	r.writeHints(f)
-	r.writeCommand(r.msg.moreDetails, r.replayCommand(p.Example))
+	r.writeProperty(f)
+	r.writeCommand(r.msg.moreDetails, r.replayCommand(t))
 }
 
 // openBrief returns a copy of t's failure without the details that a short explanation omits. It also returns the
@@ -59,31 +53,13 @@ func (r *Report) openBrief(t *grader.TestResult) (*grader.Failure, opening.Openi
 	return f, o
 }
 
-// writeBriefStory writes the sentences below the heading of p.
-func (r *Report) writeBriefStory(p ranking.Problem, f *grader.Failure, isComplete bool) {
-	story := *f
-	if !isComplete && failsAtItsCause(f) && p.Title != f.Cause.What {
-		// The cause takes the symptom's place, so that the name of the failed check follows it.
-		story.Message = i18n.New(strings.TrimSuffix(f.Cause.What.En, "."), strings.TrimSuffix(f.Cause.What.Zh, "。"))
-		story.Cause = nil
+// writeClues writes the sections that the cause of f and its code leave a need for.
+func (r *Report) writeClues(f *grader.Failure, o opening.Opening) {
+	r.writeLockHolder(f, o.Code)
+	if f.Property == string(check.NoPanic) {
+		r.writeStack(f, o.Code)
 	}
-	r.writeStory(&story, p.Title, brokenProperty(f))
-	if !p.IsNoteRepeated && f.Property != string(check.NoPanic) { // a panic's stack has the place
-		r.writeSentence(p.Note, r.style.plain)
-	}
-}
 
-// failsAtItsCause reports whether a check of Raft failed at the very step that broke a rule. The symptom then only
-// restates the cause, unless it also describes the fault of a round.
-func failsAtItsCause(f *grader.Failure) bool {
-	c := f.Cause
-	isSameStep := c.IsProven() && c.Server == f.Server && c.Time == f.Time
-	return isSameStep && ranking.HasSentence(f) && f.Kind == check.Safety && f.Round == 0 && !ranking.IsInService(f)
-}
-
-// writeClues writes the sections that the cause of f and its code leave a need for. Without withHistory, the caller
-// writes the history of a key.
-func (r *Report) writeClues(f *grader.Failure, o opening.Opening, withHistory bool) {
 	isExplained := f.Unfinished || (ranking.HasSentence(f) && ranking.HasLines(f))
 	hasEvents := len(f.Steps) > 0 || f.KeyHistory != nil
 	if !o.Expected.IsZero() || !o.Found.IsZero() || (len(f.History) > 0 && !hasEvents) {
@@ -100,9 +76,7 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening, withHistory bo
 
 	switch {
 	case f.KeyHistory != nil:
-		if withHistory {
-			r.writeKeyHistory(f.KeyHistory)
-		}
+		r.writeKeyHistory(f.KeyHistory)
 	case len(f.History) > 0, f.Servers > 0 && f.Kind == check.Safety:
 		// A client's wrong result only makes sense together with all earlier operations.
 		r.writeTimelineSection(f)
@@ -129,40 +103,29 @@ func (r *Report) writeClues(f *grader.Failure, o opening.Opening, withHistory bo
 	}
 }
 
-// brokenProperty names the failed check if the student can look it up. Other names, such as "No Panic", only negate
-// the message, so a short explanation omits them.
-func brokenProperty(f *grader.Failure) i18n.Text {
-	if f.Unfinished || (f.Kind != check.Safety && !wording.CitesPaper(f)) {
-		return i18n.Text{}
-	}
-	return opening.Of(f).Property
-}
-
-// writeStory writes the cause of f and its symptom, each with its time. It omits the one that is the heading. The
-// name of a property, if given, follows the symptom.
-func (r *Report) writeStory(f *grader.Failure, heading, property i18n.Text) {
-	_, style := r.describeKind(f.Kind)
-	hasCause := ranking.HasSentence(f) && !isCauseInHistory(f) && f.Cause.What != heading
-	writeEvent := func(at sim.Time, what i18n.Text, style func(...any) string) {
-		label := ""
-		if hasCause && !f.Unfinished {
-			label = padLeft(formatMilliseconds(at), len(formatMilliseconds(f.Time))) + "  "
-		}
-		r.writeText("  "+label, r.localize(what), style)
-	}
-
+// writeWords writes what the check saw in the failure of p.Example, and what went wrong if that is known. The label
+// precedes the check's message, and is empty below a heading with the test's name.
+func (r *Report) writeWords(label string, p ranking.Problem) {
+	f := p.Example.Failure
 	if !r.hasListedWithheld {
 		r.writeWithheld(opening.Withheld(f))
 	}
-	if hasCause {
-		writeEvent(f.Cause.Time, f.Cause.What, r.style.plain)
+
+	// The quoted code has the function and the callers, so the words name only the line.
+	if p.Line != nil {
+		p.Where = i18n.Verbatim(p.Line.Place())
 	}
-	if f.Message != heading || width(r.localize(heading)) > maxTextWidth {
-		symptom := f.Message
-		if !property.IsZero() {
-			symptom = i18n.Sprintf("%v (%v)", "%v。未通过的检查：%v", symptom, property)
-		}
-		writeEvent(f.Time, symptom, style)
+	r.writeFinding(label, r.localize(f.Message), p)
+
+	switch {
+	case p.IsNoteRepeated:
+	case f.Unfinished && ranking.HasSentence(f):
+		r.writeSentence(f.Cause.What, r.style.plain)
+	case ranking.HasSentence(f):
+		at := formatMilliseconds(f.Cause.Time)
+		r.writeSentence(i18n.Sprintf("At %s: %v", "%s 时：%v", at, f.Cause.What), r.style.plain)
+	default:
+		r.writeSentence(opening.Of(f).Conclusion, r.style.plain)
 	}
 	for _, note := range opening.Notes(f) {
 		r.writeSentence(note, r.style.plain)
@@ -189,7 +152,7 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	}
 
 	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
-	r.writeStory(&f, i18n.Text{}, i18n.Text{})
+	r.writeWords("", ranking.FailureProblem(t))
 	r.quote("  ", opening.CauseLines(f.Cause))
 	if f.KeyHistory != nil {
 		r.writeKeyHistory(f.KeyHistory)

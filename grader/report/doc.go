@@ -7,16 +7,17 @@
 //
 // # What a report shows
 //
-// Real code has several bugs, and students fix one at a time. Like a compiler, the default report therefore lists the
-// problems. It explains the first one, and gives each other one a row with its place and a command. A verbose report
-// explains every problem.
+// Real code has several bugs, and only a repair can tell whether two failures share one. So the default report lists
+// failures and counts no bugs. It explains the first row, and gives each other one its place and a command. Warnings
+// follow the failures. A verbose report explains every row.
 //
-// A file is read from the top, so a report begins with the first problem. A terminal keeps only the last rows, so the
-// grade command ends with that problem's code, and a block with its title, a command and the verdict.
+// A file is read from the top, so a report begins with the first row. A terminal keeps only its last lines, so the
+// grade command ends with that row's code, and then its words: what the check saw, what went wrong, the hint, the next
+// command and the verdict.
 //
-// The grader can prove that a server broke a rule, but not which line is wrong. So a heading names a mistake only if it
-// is proven, and the quoted code is a path to read. Hints that name a likely cause can mislead students, and the grade
-// command shows at most one by default.
+// A guess would look like knowledge, so a report leaves out what it doesn't know. It always shows the check's message.
+// It names a mistake only if that is proven, and a place only if the analysis found one. Even then, the grader can't
+// prove which line is wrong, so the quoted code is a path to read.
 //
 // # Untrusted text
 //

@@ -1,7 +1,7 @@
 package report
 
 // This file orders a report for a terminal, which keeps only the last rows on the screen (see package ending). The
-// points and the other problems come first. The first problem follows, with its code last, and then the closing block.
+// points and the other rows of the list come first. The first row follows, with its words last.
 
 import (
 	"cmp"
@@ -10,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/explain/advice"
@@ -23,6 +22,13 @@ func (r *Report) writingTo(w io.Writer) *Report {
 	clone := *r
 	clone.w = w
 	return &clone
+}
+
+// render returns the text that `write` writes.
+func (r *Report) render(write func(*Report)) string {
+	var text strings.Builder
+	write(r.writingTo(&text))
+	return text.String()
 }
 
 // endWithResult implements Result for a terminal.
@@ -45,32 +51,41 @@ func (r *Report) endWithResult(res *grader.Result) {
 	}
 	r.writeProblems(res, problems, others)
 
-	end := r.writingTo(r.end.Out)
 	c := r.closingFor(res)
-	more := len(problems) - others
-	switch {
-	case endsWithBuild:
-		end.writeUnbuilt(res, buildError, true)
-		more += r.addBuildError(&c, buildError)
-	case len(problems) > 0:
-		end.listWithheld(withheld)
-		end.writeLastProblem(res, problems[0], r.problemLabel(0, len(problems)))
-		c.withheld = namesWithheld(withheld)
-		r.addProblem(&c, res, problems[0])
-	}
-
 	if buildError != nil && !endsWithBuild {
 		c.addToSummary(r.localize(i18n.New("some code doesn't build", "部分代码无法构建")))
 	}
-	if c.isWarning && r.end.Summary == "" && countRequestedPasses(res) == 1 {
-		c.addToSummary(r.localize(i18n.New("but 1 run proves no fix", "但 1 次运行不能证明错误已经修复")))
+	c.addToSummary(r.localize(describeRowsAbove(res, problems[min(others, len(problems)):])))
+
+	end := r.writingTo(r.end.Out)
+	switch {
+	case endsWithBuild:
+		end.writeUnbuilt(res, buildError, true)
+		end.closeWithBuildError(buildError, c)
+	case len(problems) == 0:
+		if c.word != "" { // a lone sentence needs no space above it
+			end.printf("\n")
+		}
+		end.writeClosing(c)
+	case problems[0].Example == nil:
+		end.endWithWarning(res, problems[0], c)
+	default:
+		end.listWithheld(withheld)
+		end.endWithFailure(res, problems[0], c)
 	}
-	c.addToSummary(r.countMore(more))
-	if res.Status == grader.Passed && slices.IndexFunc(problems, breaksRule) > 0 {
-		c.addToSummary(r.localize(i18n.New("including a broken rule of Raft", "其中有违反 Raft 规则的问题")))
+}
+
+// describeRowsAbove points to the rows that may have left the screen. It has no number, because rows aren't bugs.
+func describeRowsAbove(res *grader.Result, rows []ranking.Problem) i18n.Text {
+	switch {
+	case len(rows) == 0:
+		return i18n.Text{}
+	case rows[0].Example != nil:
+		return i18n.New("other failures above", "上面还有其他失败")
+	case res.Status == grader.Passed && slices.ContainsFunc(rows, breaksRule):
+		return i18n.New("warnings above, including a broken rule of Raft", "上面还有警告，其中有违反 Raft 规则的问题")
 	}
-	c.addToSummary(r.countUnexplained(len(ranking.Unexplained(res))))
-	end.writeClosing(c)
+	return i18n.New("warnings above", "上面还有警告")
 }
 
 func breaksRule(p ranking.Problem) bool { return p.Advice != nil && p.Advice.BreaksRule }
@@ -81,14 +96,16 @@ func (r *Report) writeOverview(res *grader.Result) {
 	r.writeFacts(res)
 
 	var notes strings.Builder
-	r.writingTo(&notes).writeLabName(res)
+	if r.opts.Verbose {
+		r.writingTo(&notes).writeLabName(res)
+	}
 	r.writingTo(&notes).writeVerdictNotes(res)
 	if notes.Len() > 0 {
 		io.WriteString(r.w, "\n"+notes.String())
 	}
 }
 
-// closingFor returns a closing block that has only the verdict of res.
+// closingFor returns a closing that has only the verdict of res.
 func (r *Report) closingFor(res *grader.Result) closing {
 	c := closing{verdict: r.verdictOf(res), took: r.formatDuration(res)}
 	switch summary := r.end.Summary; {
@@ -108,121 +125,77 @@ func (r *Report) closingFor(res *grader.Result) closing {
 	return c
 }
 
-// writeLastProblem explains the problem to fix first. It is printed last, so that it stays on the screen.
-func (r *Report) writeLastProblem(res *grader.Result, p ranking.Problem, label string) {
-	isDetailed := p.Example != nil && r.isDetailed(res)
-	if !isDetailed || !hasOneTest(res) || p.Example.Max == 0 {
+// endWithFailure explains the failure to fix first. The long sections come first, then the code, and then the words.
+func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing) {
+	t := p.Example
+	f, o := r.openBrief(t)
+	c.label, c.command = r.msg.runIt, r.replayCommand(t)
+	if r.isDetailed(res) { // repeating the run would add nothing
+		f = r.withRelevantEvents(t.Failure)
+		o.Code = opening.Code(f, true)
+		c.label, c.command = r.msg.next, r.debugCommand(t)
+	}
+
+	words := r.render(func(r *Report) {
 		r.printf("\n")
-		r.writeProblemRow(asHeading(p), label)
-	}
-	if p.Example != nil && r.isComplete(res) && !hasOneTest(res) {
-		r.writeTestNames(p.Tests)
-	}
-
-	switch {
-	case p.Race != nil:
-		r.writeRace(*p.Race)
-	case p.Advice != nil:
-		r.writeSentence(p.Advice.Detail, r.style.plain)
-		r.writeQuotes(placeLast(p.Advice.Code, nil))
-	case isDetailed:
-		r.writeDetailsCodeLast(p.Example)
-	default:
-		r.writeBriefCodeLast(p, r.isComplete(res))
-	}
-}
-
-// writeBriefCodeLast has the sections of writeBrief.
-func (r *Report) writeBriefCodeLast(p ranking.Problem, isComplete bool) {
-	f, o := r.openBrief(p.Example)
-	historyIsLast := endsWithHistory(f, o.Code)
-
-	r.writeBriefStory(p, f, isComplete)
-	r.writeLockHolder(f, o.Code)
-	if f.Property == string(check.NoPanic) {
-		r.writeStack(f, o.Code)
-	}
-	r.writeClues(f, o, !historyIsLast)
-	if r.showsHints(f) {
-		r.printf("\n")
+		r.writeFailureWords(res, p)
+		r.writeWithheldNames(failuresOf(res))
 		r.writeHints(f)
-	}
+		r.writeRemark()
+		r.writeClosing(c)
+	})
+	place := opening.Focus(f, o.Code)
+	quotes := placeLast(takeFromHistory(f, o.Code, place), place)
 
-	r.writeCode(f, placeLast(o.Code, f.Activity))
-	if historyIsLast {
-		r.writeKeyHistory(f.KeyHistory)
+	r.writeRule(t)
+	r.writeProperty(f)
+	r.writeFailedRuns(t)
+	if r.isDetailed(res) {
+		r.writeDetails(f, o.Code)
+	} else {
+		r.writeClues(f, o)
 	}
+	r.writeCode(f, r.fitAbove(words, quotes, place))
+	io.WriteString(r.w, words)
 }
 
-// writeDetailsCodeLast has the sections of writeFailure. The long ones come first, so that the story is near the code.
-func (r *Report) writeDetailsCodeLast(t *grader.TestResult) {
-	f := r.withRelevantEvents(t.Failure)
-	quotes := opening.Code(f, true)
-	historyIsLast := endsWithHistory(f, quotes)
-
-	r.writeFailureHeading(t)
-	if r.opts.Verbose {
-		r.writeFailedRuns(t)
+// endWithWarning explains the first warning of a grading without failures.
+func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing) {
+	if p.Race != nil {
+		r.printf("\n")
+		r.writeRace(*p.Race)
+	} else if p.Line != nil {
+		r.writeQuotes(placeLast(p.Advice.Code, p.Line.Place()))
 	}
-	r.writeDetails(f, quotes, !historyIsLast)
 
 	r.printf("\n")
-	r.writeStory(f, i18n.Text{}, i18n.Text{})
-	r.writeProperty(f)
-	r.writeHints(f)
-
-	r.writeCode(f, placeLast(quotes, f.Activity))
-	if historyIsLast {
-		r.writeDetailedHistory(f)
+	r.writeWarning(p)
+	if p.Advice != nil {
+		r.writeSentence(p.Advice.Detail, r.style.plain)
 	}
+	if p.Race != nil || !hasOneTest(res) { // grade race adds the stacks
+		c.label, c.command = r.msg.runIt, r.commandFor(p)
+	}
+	r.writeRemark()
+	r.writeClosing(c)
 }
 
-// endsWithHistory reports whether the history of a key is a better end for an explanation than the quotes. A history
-// quotes code too. But in a stall, it may be about another server.
-func endsWithHistory(f *grader.Failure, quotes []opening.Quote) bool {
-	return f.KeyHistory != nil && !opening.ShowsStall(f) && !slices.ContainsFunc(quotes, hasPlace)
-}
+func (r *Report) writeRemark() { r.writeSentence(i18n.Verbatim(r.end.Remark), r.style.plain) }
 
-// addProblem puts p and its commands into a closing block.
-func (r *Report) addProblem(c *closing, res *grader.Result, p ranking.Problem) {
-	c.title, c.effect = r.formatInLine(p.Title), r.localize(p.Effect)
-	c.isWarning = res.Status == grader.Passed
-	if p.Line != nil {
-		c.place = sanitize(p.Line.Place())
+// closeWithBuildError repeats the first error of e above the verdict.
+func (r *Report) closeWithBuildError(e *submission.Error, c closing) {
+	text := r.buildHeadline(e)
+	if len(e.Problems) > 0 {
+		text = r.withRemark(r.formatInLine(e.Problems[0].Reason), i18n.Verbatim(e.Problems[0].Pos()))
+	}
+	if len(groupProblems(e.Problems))+e.More > 1 {
+		c.addToSummary(r.localize(i18n.New("other errors above", "上面还有其他错误")))
 	}
 
-	c.command = r.commandFor(p)
-	if p.Example == nil {
-		return
-	}
-	if p.Line == nil {
-		c.place = sanitize(quotedPlace(p.Example.Failure, r.isDetailed(res)))
-	}
-	if notes := opening.Notes(p.Example.Failure); notes != nil {
-		c.note = r.formatInLine(notes[0])
-	}
-	if !r.isDetailed(res) {
-		return
-	}
-
-	if hasOneTest(res) && res.Status == grader.Failed {
-		c.effect = "" // it would only name that test
-	}
-	c.next = r.debugCommand(p.Example)
-	ranAlone := !r.isComplete(res) && r.end.Summary == ""
-	if c.next != "" && (ranAlone || c.command == r.end.Command) {
-		c.command = "" // it would repeat what the student has just done
-	}
-}
-
-// addBuildError puts the first error of e into a closing block. It returns the number of other errors.
-func (r *Report) addBuildError(c *closing, e *submission.Error) (others int) {
-	c.title, c.command = r.buildHeadline(e), r.end.Command
-	if len(e.Problems) == 0 {
-		return 0
-	}
-	c.title, c.place = r.formatInLine(e.Problems[0].Reason), sanitize(e.Problems[0].Pos())
-	return len(groupProblems(e.Problems)) - 1 + e.More
+	r.printf("\n")
+	r.writeLabeled("", r.msg.fixFirst, text, r.style.bad)
+	r.writeRemark()
+	r.writeClosing(c)
 }
 
 // endWithBuildError implements Error for a terminal, if the student's code is at fault.
@@ -231,10 +204,7 @@ func (r *Report) endWithBuildError(e *submission.Error) {
 	end.writeBuildError(e, true)
 
 	summary := r.localize(i18n.New("the code doesn't build", "代码无法构建"))
-	c := closing{verdict: verdict{r.msg.someFailed, summary, r.style.bad}}
-	more := r.addBuildError(&c, e)
-	c.addToSummary(r.countMore(more))
-	end.writeClosing(c)
+	end.closeWithBuildError(e, closing{verdict: verdict{r.msg.someFailed, summary, r.style.bad}})
 }
 
 // endWithRaces implements Races for a terminal.
@@ -246,8 +216,11 @@ func (r *Report) endWithRaces(list []grader.Race) {
 		end.writeSection(r.localize(list[0].Title()), "")
 		end.writeRace(list[0])
 
+		p := ranking.RaceProblem(list[0])
+		end.printf("\n")
+		end.writeLabeled("", r.msg.fixFirst, r.describeWarning(p), r.style.bad)
 		c.word, c.style = r.msg.someFailed, r.style.bad
-		r.addProblem(&c, new(grader.Result), ranking.RaceProblem(list[0]))
+		c.label, c.command = r.msg.runIt, r.commandFor(p)
 	}
 	end.writeClosing(c)
 }

@@ -4,12 +4,10 @@ package report
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/explain/opening"
@@ -90,16 +88,6 @@ func (r *Report) writeHistoryRow(row keyhistory.Row, timeWidth, whoWidth int, wi
 		r.printf("%s%s\n", head, style(l))
 		head = indent
 	}
-}
-
-// isCauseInHistory reports whether f's key history has a sentence about the cause of f. The rule alone doesn't decide,
-// because the history in a stored result may lack the cause's row.
-func isCauseInHistory(f *grader.Failure) bool {
-	if f.KeyHistory == nil || !diagnosis.IsFromHistory(f.Cause) {
-		return false
-	}
-	isMarked := func(row keyhistory.Row) bool { return !row.Mark.IsZero() }
-	return diagnosis.IsDamage(f.Cause) || slices.ContainsFunc(f.KeyHistory.Rows, isMarked)
 }
 
 // formatMilliseconds formats a time as precisely as the texts of a history do.

@@ -41,25 +41,3 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 		}
 	}
 }
-
-func TestCauseIsLeftOutOnlyIfTheHistoryCoversIt(t *testing.T) {
-	for _, c := range []struct {
-		kind, row string
-		shown     bool
-	}{
-		{"damage", `{"details": [{"en": "Sentence."}]}`, false},
-		{"wrong", `{"mark": {"en": "Sentence."}}`, false},
-		{"wrong", `{}`, true},
-		{"unrelated", `{"details": [{"en": "Sentence."}]}`, true},
-	} {
-		stored := `{"cause": {"rule": "applied-twice", "kind": "` + c.kind + `", "what": {"en": "Cause."}},
-			"keyHistory": {"rows": [` + c.row + `]}}`
-		var f grader.Failure
-		if err := json.Unmarshal([]byte(stored), &f); err != nil {
-			t.Fatal(err)
-		}
-		if shown := !isCauseInHistory(&f); shown != c.shown {
-			t.Errorf("%+v: got %t", c, shown)
-		}
-	}
-}

@@ -1,82 +1,99 @@
 package report
 
-// This file chooses the code with which an explanation ends in a terminal.
+// This file arranges the code of an explanation for a terminal, so that the function with the failure's place is
+// directly above the words. A place is a text such as "raft/raft.go:42", or "" if the failure has none.
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
-// placeLast reorders quotes to end with the main one. The quotes after that one matter less and less, so they move to
-// the front in reverse order.
-func placeLast(quotes []opening.Quote, stuck []grader.Activity) []opening.Quote {
-	end := mainQuote(quotes, stuck) + 1
-	if end >= len(quotes) {
+// indexOfPlace returns the index of the line at the given place, or -1.
+func indexOfPlace(lines []opening.Line, place string) int {
+	return slices.IndexFunc(lines, func(l opening.Line) bool { return l.Place() == place })
+}
+
+// takeFromHistory moves the code with the place from the history of f's key to the quotes, if only the history has it.
+// f must be a copy of the test's failure.
+func takeFromHistory(f *grader.Failure, quotes []opening.Quote, place string) []opening.Quote {
+	if f.KeyHistory == nil || indexOfPlace(opening.Lines(quotes), place) >= 0 {
 		return quotes
 	}
-	later := slices.Clone(quotes[end:])
+	for i, row := range slices.Backward(f.KeyHistory.Rows) {
+		code := opening.RowCode(f.KeyHistory, i)
+		if indexOfPlace(code.Lines, place) < 0 {
+			continue
+		}
+
+		history := *f.KeyHistory
+		history.Rows = slices.Clone(history.Rows)
+		history.Rows[i].Lines = nil
+		f.KeyHistory = &history
+
+		code.Title = i18n.Sprintf("The code of the history's row at %s:", "历史中 %s 那一行的代码：", formatMilliseconds(row.Time))
+		return append(slices.Clip(quotes), code)
+	}
+	return quotes
+}
+
+// placeLast reorders quotes to end with the function that has the place. Without one, they end with the first quote.
+// The quotes after that one matter less and less, so they move to the front in reverse order.
+func placeLast(quotes []opening.Quote, place string) []opening.Quote {
+	if len(quotes) == 0 {
+		return nil
+	}
+	main := max(0, slices.IndexFunc(quotes, func(q opening.Quote) bool { return indexOfPlace(q.Lines, place) >= 0 }))
+	last := quotes[main]
+	last.Lines, last.Whole = functionLast(last.Lines, place), functionLast(last.Whole, place)
+
+	later := slices.Clone(quotes[main+1:])
 	slices.Reverse(later)
-	return append(later, quotes[:end]...)
+	return slices.Concat(later, quotes[:main], []opening.Quote{last})
 }
 
-// mainQuote returns the index of the quote that has the problem's place. A stall without a cause has no place, so its
-// main quote is that of the path that the stuck nodes repeat most often. The default is 0.
-func mainQuote(quotes []opening.Quote, stuck []grader.Activity) int {
-	if i := slices.IndexFunc(quotes, hasPlace); i >= 0 {
-		return i
+// functionLast moves the lines under the same heading as the place to the end.
+func functionLast(lines []opening.Line, place string) []opening.Line {
+	at := indexOfPlace(lines, place)
+	if at < 0 {
+		return lines
 	}
 
-	best, mostRepeats := 0, 0
-	for _, a := range stuck {
-		for _, path := range a.Paths {
-			i := slices.IndexFunc(quotes, func(q opening.Quote) bool { return isExcerpt(q, path) })
-			if i >= 0 && path.Count > mostRepeats {
-				best, mostRepeats = i, path.Count
-			}
-		}
+	from, to := at, at+1
+	for from > 0 && lines[from].Continues(lines[from-1]) {
+		from--
 	}
-	return best
+	for to < len(lines) && lines[to].Continues(lines[to-1]) {
+		to++
+	}
+	return slices.Concat(lines[:from], lines[to:], lines[from:to])
 }
 
-func hasPlace(q opening.Quote) bool {
-	return slices.ContainsFunc(q.Lines, func(l opening.Line) bool { return l.IsPlace })
-}
-
-// isExcerpt reports whether all lines of q are on the path.
-func isExcerpt(q opening.Quote, path activity.Path) bool {
-	for _, l := range q.Lines {
-		isSame := func(ran activity.SourceLine) bool { return ran.File == l.File && ran.Line == l.Line }
-		if !slices.ContainsFunc(path.Lines, isSame) {
-			return false
-		}
+// fitAbove cuts the lines below the place in a result of placeLast, until the place fits on the screen together with
+// the words. Earlier lines merely scroll away.
+func (r *Report) fitAbove(words string, quotes []opening.Quote, place string) []opening.Quote {
+	if len(quotes) == 0 || r.end.Rows == 0 {
+		return quotes
 	}
-	return len(q.Lines) > 0
-}
-
-// quotedPlace returns a place for a failure without one: the first line of the code that ends its explanation.
-// It returns "" if the explanation quotes no code.
-func quotedPlace(f *grader.Failure, isDetailed bool) string {
-	quotes := placeLast(opening.Code(f, isDetailed), f.Activity)
-	if isDetailed && endsWithHistory(f, quotes) {
-		for i := range f.KeyHistory.Rows {
-			quotes = append(quotes, opening.RowCode(f.KeyHistory, i))
-		}
+	q := &quotes[len(quotes)-1]
+	at := indexOfPlace(q.Lines, place)
+	fits := func() bool {
+		// The row of the heading stands for that of the shell's prompt.
+		code := r.render(func(r *Report) {
+			r.quote("  ", q.Lines[at:])
+			r.writeSentence(q.Sends, r.style.plain)
+		})
+		return strings.Count(code+words, "\n") <= r.end.Rows
 	}
 
-	for _, q := range slices.Backward(quotes) {
-		if len(q.Lines) > 0 {
-			return q.Lines[0].Place()
-		}
+	for at >= 0 && len(q.Lines) > at+1 && !fits() {
+		cut := q.Lines[len(q.Lines)-1]
+		q.Lines = q.Lines[:len(q.Lines)-1]
+		q.Lines[at].AlsoRan = slices.Concat([]string{strconv.Itoa(cut.Line)}, q.Lines[at].AlsoRan)
 	}
-
-	// Without a path, a detailed report still quotes the lines at which the stuck nodes are blocked.
-	for _, a := range f.Activity {
-		if isDetailed && len(a.Waits) > 0 {
-			return opening.Line{File: a.Waits[0].At.File, Line: a.Waits[0].At.Line}.Place()
-		}
-	}
-	return ""
+	return quotes
 }

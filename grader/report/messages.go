@@ -32,11 +32,8 @@ type messages struct {
 	// The line that names the violated property.
 	property string
 
-	// The list of problems.
-	onlyProblem  string
-	firstProblem string // args: number of problems
-	problem      string // args: the problem's number
-	problemRange string // args: the first and the last number
+	// The labels of a warning, of the first build error or data race, and of suggested commands.
+	warning, fixFirst, runIt, next string
 
 	// The titles of a failure's sections.
 	timeline, history, events, testLine, stack, output string
@@ -138,8 +135,7 @@ var english = messages{
 
 	property: "Failed check: ",
 
-	onlyProblem: "Problem: ", firstProblem: "Problem 1 of %d: ", problem: "Problem %d: ",
-	problemRange: "Problems %d-%d: ",
+	warning: "Warning: ", fixFirst: "Fix first: ", runIt: "Run it:", next: "Next:",
 
 	at:     "at %s of virtual time",
 	seedAt: "seed %d, at %s of virtual time", onNode: "on %s",
@@ -252,8 +248,7 @@ var chinese = messages{
 
 	property: "未通过的检查：",
 
-	onlyProblem: "问题：", firstProblem: "问题 1（共 %d 个）：", problem: "问题 %d：",
-	problemRange: "问题 %d-%d：",
+	warning: "警告：", fixFirst: "先修复：", runIt: "重现：", next: "下一步：",
 
 	at:     "虚拟时间 %s",
 	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",

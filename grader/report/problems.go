@@ -1,14 +1,12 @@
 package report
 
-// This file writes the list of problems. Its model is a compiler's list of errors: the first problem is explained, and
-// each other one gets a row with its place and a command. There is one row for all data races, one for all advice, and
-// one for the failures without a known cause. These failures aren't counted as problems.
+// This file writes the list of failures and warnings. The first row is explained, and each other one gets its place and
+// a command. Below failures, there is one row for all data races, and one for all advice.
 //
-//	Problem 2: server 1 panicked: cannot apply (fails 3 tests, including agreement/unread)
-//	  raft/apply.go:39, in applier
-//	  More details: grade --run agreement/unread --seed 1 --seeds 1
-//	Problems 3-5: Advice that costs no points. Add -v to read it.
-//	  More details: grade --run election/initial --seed 1 --seeds 1
+//	agreement/unread failed: server 1 panicked: cannot apply (raft/apply.go:39, in applier)
+//	  (same check fails in 2 more tests, including TestBackup3B)
+//	  More details: grade agreement/unread
+//	Warning: Advice that costs no points. Add -v to read it.
 
 import (
 	"fmt"
@@ -37,8 +35,8 @@ func hasOneTest(res *grader.Result) bool {
 // isDetailed reports whether the failures of res are explained in full detail.
 func (r *Report) isDetailed(res *grader.Result) bool { return r.opts.Verbose || hasOneTest(res) }
 
-// writeProblems writes the problems of res from the given index on, and the failures that belong to none. A detailed
-// report first explains one failure for each of these problems.
+// writeProblems writes the rows of res from the given index on. A detailed report first explains the test that each
+// failure's row is named after.
 func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, from int) {
 	isDetailed := r.isDetailed(res)
 	for i, p := range problems {
@@ -46,13 +44,13 @@ func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, f
 			r.writeFailure(p.Example, r.isComplete(res))
 		}
 	}
-	if isDetailed && len(problems) == 1 && problems[0].Example != nil && problems[0].Example.Max > 0 && !r.opts.Verbose {
-		return // the only row would repeat the failure
-	}
 
 	followsRow := false
 	for i := from; i < len(problems); i++ {
 		p := problems[i]
+		if hasOneTest(res) && p.Example != nil && p.Effect.IsZero() {
+			continue // the row would only repeat the explanation
+		}
 		folded := r.foldedAt(res, problems, i)
 		explains := folded == nil && r.explains(res, p, i == 0) && !(isDetailed && p.Example != nil)
 		if explains || !followsRow {
@@ -62,31 +60,31 @@ func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, f
 
 		switch {
 		case folded != nil:
-			r.writeFolded(folded, i)
+			r.writeFolded(res, folded)
 			i += len(folded) - 1
 		case explains:
-			r.explainProblem(res, p, r.problemLabel(i, len(problems)))
+			r.explainProblem(res, p)
 		default:
-			r.writeProblemRow(p, r.problemLabel(i, len(problems)))
-		}
-		if r.isComplete(res) && p.Example != nil {
-			r.writeTestNames(p.Tests)
-		}
-
-		switch {
-		case explains:
-		case p.Race != nil:
-			r.writeRacesCommand(res.Races())
-		case folded != nil || !isDetailed:
-			r.writeCommand(r.msg.moreDetails, r.commandFor(p))
+			r.writeProblemRow(res, p)
 		}
 	}
+}
 
-	if tests := ranking.Unexplained(res); tests != nil {
-		if !followsRow {
-			r.printf("\n")
-		}
-		r.writeUnexplained(res, tests)
+// writeProblemRow writes a row that isn't explained, with the command that tells more about it.
+func (r *Report) writeProblemRow(res *grader.Result, p ranking.Problem) {
+	if p.Example != nil {
+		r.writeFinding(r.labelOf(p.Name), r.formatInLine(p.Title), p)
+		r.writeOtherTests(res, p)
+	} else {
+		r.writeWarning(p)
+	}
+
+	switch {
+	case p.Race != nil:
+		r.writeRacesCommand(res.Races())
+	case p.Advice != nil && p.Advice.Detail.IsZero() && p.Advice.Code == nil: // the row has all that is known
+	case !r.isDetailed(res):
+		r.writeCommand(r.msg.moreDetails, r.commandFor(p))
 	}
 }
 
@@ -106,40 +104,7 @@ func (r *Report) commandFor(p ranking.Problem) string {
 	// Options.Replay reads the run from a Failure.
 	t := &grader.TestResult{Failure: &grader.Failure{Seed: p.Advice.Seed}}
 	t.Part, t.Name, _ = strings.Cut(p.Advice.Test, "/")
-	t.Failure.Replay = fmt.Sprintf("grade --run %s --seed %d --seeds 1", p.Advice.Test, p.Advice.Seed)
 	return r.replayCommand(t)
-}
-
-// Limits for the row of unexplained failures, unless the report is complete.
-const (
-	maxUnexplainedMessages = 3 // with more tests, the row has only their names
-	maxUnexplainedNames    = 10
-)
-
-// writeUnexplained writes one row for the failing tests that belong to no problem.
-func (r *Report) writeUnexplained(res *grader.Result, tests []*grader.TestResult) {
-	text := i18n.New("1 more test fails.", "另有 1 项测试失败。")
-	next := i18n.New(" Run it alone to look for its cause.", "单独运行它，可以查找原因。")
-	if len(tests) > 1 {
-		text = i18n.Sprintf("%d more tests fail.", "另有 %d 项测试失败。", len(tests))
-		next = i18n.New(" Run one alone to look for its cause.", "单独运行其中一项，可以查找原因。")
-	}
-	// In a batch's feedback, a cause may be missing because the course withholds it (hide_lines). So only a student's own
-	// grading advises to look for the cause.
-	command := r.replayCommand(tests[0])
-	if command != "" && !isStored(res) {
-		text = text.Add(next)
-	}
-	r.writeLabeled("", r.localize(i18n.New("Not explained: ", "未查明原因：")), r.localize(text), r.style.bad)
-
-	if r.isComplete(res) || len(tests) <= maxUnexplainedMessages {
-		for _, t := range tests {
-			r.writeLabeled("  ", fullName(t)+": ", r.formatInLine(t.Failure.Message), r.style.plain)
-		}
-	} else {
-		r.writeText("  ", r.msg.joinAtMost(maxUnexplainedNames, fullNames(tests)), r.style.plain)
-	}
-	r.writeCommand(r.msg.moreDetails, command)
 }
 
 // failuresOf returns the failure of each failing test in res.
@@ -188,8 +153,8 @@ func (r *Report) foldedAt(res *grader.Result, problems []ranking.Problem, i int)
 	return left
 }
 
-// writeFolded writes one row for several data races or pieces of advice, the first of which has the index i.
-func (r *Report) writeFolded(problems []ranking.Problem, i int) {
+// writeFolded writes one row for several data races or pieces of advice.
+func (r *Report) writeFolded(res *grader.Result, problems []ranking.Problem) {
 	text := i18n.New("Advice that costs no points. Add -v to read it.", "不扣分的建议。加上 -v 可查看。")
 	if slices.ContainsFunc(problems, breaksRule) {
 		text = i18n.New("Advice that costs no points, including a broken rule of Raft. Add -v to read it.",
@@ -202,79 +167,104 @@ func (r *Report) writeFolded(problems []ranking.Problem, i int) {
 		}
 		text = i18n.Sprintf("Data races on %s", "%s 上的数据竞争", r.formatRaceVariables(races))
 	}
-	r.writeLabeled("", fmt.Sprintf(r.msg.problemRange, i+1, i+len(problems)), r.localize(text), r.style.liveness)
+	r.writeLabeled("", r.msg.warning, r.localize(text), r.style.liveness)
+	if problems[0].Race != nil {
+		r.writeRacesCommand(res.Races())
+	}
 }
 
 // withChosenExample applies Options.First.
 func (r *Report) withChosenExample(problems []ranking.Problem) []ranking.Problem {
 	if r.opts.First != nil && len(problems) > 0 && problems[0].Example != nil {
-		problems[0].Example = r.opts.First
-		problems[0].Title = r.opts.First.Failure.Title()
+		chosen := ranking.FailureProblem(r.opts.First)
+		chosen.Effect, chosen.Tests = problems[0].Effect, problems[0].Tests
+		problems[0] = chosen
 	}
 	return problems
 }
 
-// asHeading adapts p for the line above its explanation, which has the place and won't repeat the title.
-func asHeading(p ranking.Problem) ranking.Problem {
-	if t := p.Example; t != nil && p.Title == t.Failure.Message && !brokenProperty(t.Failure).IsZero() {
-		p.Effect = i18n.Sprintf("%v; %v", "未通过的检查：%v；%v", brokenProperty(t.Failure), p.Effect)
-	}
-	p.Where, p.Note = i18n.Text{}, i18n.Text{}
-	return p
+// labelOf returns the words that precede the message of a failed test.
+func (r *Report) labelOf(name string) string {
+	return r.localize(i18n.Sprintf("%s failed: ", "%s 失败：", name))
 }
 
-// problemLabel returns the label of problem i of n.
-func (r *Report) problemLabel(i, n int) string {
-	switch {
-	case n == 1:
-		return r.msg.onlyProblem
-	case i == 0:
-		return fmt.Sprintf(r.msg.firstProblem, n)
+// writeFinding writes a check's message after a label, and p.Note below it. The place follows the last of the two.
+func (r *Report) writeFinding(label, message string, p ranking.Problem) {
+	note := r.formatInLine(p.Note)
+	if note == "" {
+		message = r.withRemark(message, p.Where)
 	}
-	return fmt.Sprintf(r.msg.problem, i+1)
+
+	if label == "" {
+		_, style := r.describeKind(p.Example.Failure.Kind)
+		r.writeText("  ", message, style)
+	} else {
+		r.writeLabeled("", label, message, r.style.bad)
+	}
+	if note != "" {
+		r.writeText("  ", r.withRemark(note, p.Where), r.style.bold)
+	}
 }
 
-// writeProblemRow writes the title, the effect and the place of a problem. The label is red if the problem fails a test.
-func (r *Report) writeProblemRow(p ranking.Problem, label string) {
-	style := r.style.bad
-	if p.Example == nil {
-		style = r.style.liveness
+// writeOtherTests writes what the other tests of a failure's row share with it. A complete report also names them.
+func (r *Report) writeOtherTests(res *grader.Result, p ranking.Problem) {
+	if !p.Effect.IsZero() {
+		r.writeSentence(i18n.Sprintf("(%v)", "（%v）", p.Effect), r.style.plain)
 	}
-
-	text := strings.TrimRight(r.formatInLine(p.Title), ".。") + fmt.Sprintf(r.msg.inParentheses, r.localize(p.Effect))
-	lines := r.labeledLines("", label, text, style)
-	if !p.Where.IsZero() {
-		// A row that is wrapped anyway may have room for the place in its last line.
-		where, last := r.localize(p.Where), &lines[len(lines)-1]
-		if len(lines) > 1 && r.width(*last+"  "+where) <= r.opts.Width {
-			*last += "  " + r.style.accent(where)
-			p.Where = i18n.Text{}
-		}
+	if r.isComplete(res) && len(p.Tests) > 1 {
+		r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", strings.Join(p.Tests, r.msg.comma)), r.style.dim)
 	}
-	r.printf("%s\n", strings.Join(lines, "\n"))
-	r.writeSentence(p.Where, r.style.accent)
-	r.writeSentence(p.Note, r.style.plain)
 }
 
-func (r *Report) explainProblem(res *grader.Result, p ranking.Problem, label string) {
-	r.writeProblemRow(asHeading(p), label)
-	switch {
-	case p.Race != nil:
+func (r *Report) writeWarning(p ranking.Problem) {
+	r.writeLabeled("", r.msg.warning, r.describeWarning(p), r.style.liveness)
+}
+
+// describeWarning returns the title of a data race or a piece of advice, with its place and its test.
+func (r *Report) describeWarning(p ranking.Problem) string {
+	remark := p.Effect
+	if p.Line != nil {
+		remark = i18n.Sprintf("%s; %v", "%s；%v", p.Line.Place(), p.Effect)
+	}
+	return r.withRemark(r.formatInLine(p.Title), remark)
+}
+
+// withRemark ends a sentence with a remark in parentheses, unless the remark is empty.
+func (r *Report) withRemark(sentence string, remark i18n.Text) string {
+	if remark.IsZero() {
+		return sentence
+	}
+	return strings.TrimRight(sentence, ".。") + fmt.Sprintf(r.msg.inParentheses, r.localize(remark))
+}
+
+// writeFailureWords writes the words of a failure that has no heading. Their label names and describes the test.
+func (r *Report) writeFailureWords(res *grader.Result, p ranking.Problem) {
+	name := p.Name
+	if title := r.formatInLine(p.Example.Title); title != "" {
+		name += fmt.Sprintf(r.msg.inParentheses, title)
+	}
+	r.writeWords(r.labelOf(name), p)
+	r.writeOtherTests(res, p)
+}
+
+// explainProblem writes a row with its explanation below it.
+func (r *Report) explainProblem(res *grader.Result, p ranking.Problem) {
+	if p.Example != nil {
+		r.writeFailureWords(res, p)
+		r.writeBrief(p.Example)
+		return
+	}
+
+	r.writeWarning(p)
+	if p.Race != nil {
 		r.writeRace(*p.Race)
-		r.writeCommand(r.msg.reproduce, r.commandFor(p))
-	case p.Advice != nil:
+	} else {
 		r.writeSentence(p.Advice.Detail, r.style.plain)
 		r.writeQuotes(p.Advice.Code)
-		if !hasOneTest(res) {
-			r.writeCommand(r.msg.reproduce, r.commandFor(p))
-		}
-	default:
-		r.writeBrief(p, r.isComplete(res))
 	}
-}
-
-func (r *Report) writeTestNames(names []string) {
-	r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", strings.Join(names, r.msg.comma)), r.style.dim)
+	if p.Race != nil || !hasOneTest(res) {
+		r.writeCommand(r.msg.reproduce, r.commandFor(p))
+	}
 }
 
 // formatInLine returns a text as one line of limited length.

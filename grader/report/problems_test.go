@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -64,9 +63,6 @@ func TestEveryFailingTestIsListedOnce(t *testing.T) {
 		for _, p := range ranking.Problems(res) {
 			list += fmt.Sprintln(p.Tests)
 		}
-		for _, test := range ranking.Unexplained(res) {
-			list += fmt.Sprintln(test.Name)
-		}
 		for _, test := range tests {
 			if n := len(regexp.MustCompile(`\b`+test.Name+`\b`).FindAllString(list, -1)); n != 1 {
 				t.Fatalf("seed %d: %s appears %d times:\n%s", seed, test.Name, n, list)
@@ -104,13 +100,6 @@ func TestManyUnexplainedFailuresShareARow(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res), `Run one alone`)
 	res.Timing = grader.Timing{} // as in a batch
 	checkReport(t, renderUnwrapped(report.Options{}, res), `12 more tests fail`, `More details`, `!Run one alone`)
-}
-
-func TestAPageGetsTheNamesOfUnexplainedFailures(t *testing.T) {
-	got := ranking.UnexplainedNames(withTests(0, 7, 0))
-	if want := []string{"part0/test0", "part0/test2"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
-	}
 }
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {

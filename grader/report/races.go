@@ -168,12 +168,3 @@ func (r *Report) writeVet(res *grader.Result) {
 		r.writeText("    ", truncate(sanitize(finding), maxTextWidth), r.style.plain)
 	}
 }
-
-// writeRaceReminder mentions the data races again at the end of a report in which all tests passed, because their
-// descriptions may have scrolled off the screen.
-func (r *Report) writeRaceReminder(res *grader.Result) {
-	if len(res.Races()) > 0 {
-		r.writeText("  ", r.localize(i18n.New("The data races above cost no points here, but can break a real server.",
-			"上面的数据竞争在这里不扣分，但可能让真实的服务器出错。")), r.style.plain)
-	}
-}

@@ -20,7 +20,7 @@ type Options struct {
 	Width   int    // in terminal columns, limited to 40–120; 0 means 80
 	Color   bool
 	ASCII   bool // draw with ASCII instead of line-drawing characters
-	Verbose bool // list all tests, and explain each problem in full
+	Verbose bool // list all tests, and explain each row in full, with its event log
 	Budgets bool // add a table of the tests' limits, such as RPC counts, and the measured values
 	State   bool // show all variables of the servers, not only the most relevant ones
 	Hints   int  // how many hints to show; see also grader.Failure.GeneralHints
@@ -125,19 +125,14 @@ func (r *Report) writeSentence(t i18n.Text, style func(...any) string) {
 
 // writeLabeled writes a paragraph that begins with a styled label. Its later lines are indented a little further.
 func (r *Report) writeLabeled(indent, label, s string, style func(...any) string) {
-	r.printf("%s\n", strings.Join(r.labeledLines(indent, label, s, style), "\n"))
-}
-
-func (r *Report) labeledLines(indent, label, s string, style func(...any) string) (lines []string) {
 	for i, l := range r.wrap(label+s, r.opts.Width-len(indent)-2) {
 		if i == 0 {
 			end := min(len(label), len(l))
-			lines = append(lines, indent+style(l[:end])+l[end:])
+			r.printf("%s%s%s\n", indent, style(l[:end]), l[end:])
 		} else {
-			lines = append(lines, indent+"  "+l)
+			r.printf("%s  %s\n", indent, l)
 		}
 	}
-	return lines
 }
 
 // writeCommand suggests a command, unless it is empty. It is never wrapped, so that it can be copied.

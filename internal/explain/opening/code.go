@@ -385,6 +385,16 @@ func mainLines(quotes ...Quote) []Line {
 	return slices.DeleteFunc(Lines(quotes), func(l Line) bool { return l.isDetail })
 }
 
+// Focus returns the position around which the quotes of f were cut. That is its place if it has one. Any other result is
+// only good for ordering the code. It is "" if there is no code.
+func Focus(f *grader.Failure, quotes []Quote) string {
+	lines := Lines(quotes)
+	if i := slices.IndexFunc(lines, func(l Line) bool { return l.rank == 1 }); i >= 0 && Place(f) == "" {
+		return lines[i].Place()
+	}
+	return Place(f)
+}
+
 // Lines returns the lines of all quotes.
 func Lines(quotes []Quote) (lines []Line) {
 	for _, q := range quotes {

@@ -107,6 +107,9 @@ func Notes(f *grader.Failure) []i18n.Text {
 	if f.Cause != nil && f.Cause.Kind == "unrelated" {
 		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))
 	}
+	if !f.Cause.IsProven() || f.Cause.Lines == nil { // otherwise, the analysis has read all that it needed
+		list = append(list, f.Unread...)
+	}
 	switch {
 	case f.Kind == check.Engine:
 		list = append(list, i18n.New("The grader failed, not your code.", "评分器出错，不是你的代码有问题。"))

@@ -1,15 +1,18 @@
-// Package ranking lists the problems of a result. It groups failing tests by cause, and picks the one that the student
-// should fix first. Package explain spends its work on that test, and reports show it in detail.
+// Package ranking lists the failures and the warnings of a result, and picks the failure that the student should fix
+// first. Package explain spends its work on that test, and reports show it in detail.
+//
+// The list never counts bugs, because only a repair can tell whether two failures share one. A row is named after one
+// test, and its other tests share an observation with that test: the same forbidden step, or the same failed check.
 package ranking
 
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/internal/explain/mistake"
-	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // FixFirst returns the failing test that a report explains in detail, or nil if no test failed.
@@ -20,33 +23,10 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 	return nil
 }
 
-// Groups groups the failing tests of res by cause. The first group is the one to fix first, and the first test
-// of each group is the best one to explain. A test without a known cause is alone in its group.
-func Groups(res *grader.Result) (groups [][]*grader.TestResult) {
-	failing := FailingTests(res)
-	for _, tests := range (ranking{failing: failing, isExamined: true}).groups() {
-		if isExplained(tests[0].Failure, failing) {
-			groups = append(groups, tests)
-		} else {
-			groups = slices.AppendSeq(groups, slices.Chunk(tests, 1))
-		}
-	}
-	return groups
-}
-
-// isExplained reports whether the report knows more about f than that its test failed. `failing` has all failing tests.
-func isExplained(f *grader.Failure, failing []*grader.TestResult) bool {
-	switch {
-	case f.Unfinished, mistake.Key(f) != "", isPanic(f):
-		return true
-	case f.Kind == check.Safety, f.Kind == check.Liveness, f.Property == string(check.Work):
-		return false // almost any bug can lead to a wrong result or a timeout
-	}
-
-	// An exceeded limit or a fault describes itself. But if another test has a cause for it, that may be its cause too.
-	return !slices.ContainsFunc(failing, func(t *grader.TestResult) bool {
-		return symptom(t.Failure) == symptom(f) && mistake.Key(t.Failure) != ""
-	})
+// Groups divides the failing tests of res into rows. The first row is the one to fix first, and the first test of each
+// row is the best one to explain.
+func Groups(res *grader.Result) [][]*grader.TestResult {
+	return ranking{failing: FailingTests(res), isExamined: true}.groups()
 }
 
 // ExamineFirst predicts the choice of [FixFirst] before the search for causes. A wrong prediction costs a second search.
@@ -59,8 +39,19 @@ func ExamineFirst(res *grader.Result) *grader.TestResult {
 }
 
 func (r ranking) groups() [][]*grader.TestResult {
+	// The best examples come first, so that each test is compared with the tests that the rows are named after.
+	var examples []*grader.TestResult
+	rowOf := map[*grader.TestResult]int{}
+	for _, t := range slices.SortedStableFunc(slices.Values(r.failing), r.compareExamples) {
+		rowOf[t] = slices.IndexFunc(examples, func(example *grader.TestResult) bool { return r.joins(t, example) })
+		if rowOf[t] < 0 {
+			rowOf[t] = len(examples)
+			examples = append(examples, t)
+		}
+	}
+
 	groups := GroupFailures(r.failing, func(t *grader.TestResult) (string, check.Kind, string) {
-		return t.Part, t.Failure.Kind, Reason(findSimilar(t, r.failing).Failure)
+		return t.Part, t.Failure.Kind, strconv.Itoa(rowOf[t])
 	})
 	if len(groups) > 0 {
 		r.sort(groups)
@@ -73,26 +64,33 @@ func ExtraGroups(res *grader.Result) [][]*grader.TestResult {
 	return Groups(&grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}})
 }
 
-// findSimilar returns the test whose group t joins, which may be t itself.
-//
-// The analysis has no budget for the source lines of every failure. If t's own run broke a rule at an unknown line, t
-// joins the first failure that has lines for that rule. In a part with unwritten code, only a proven cause or a panic is
-// a separate problem.
-func findSimilar(t *grader.TestResult, failing []*grader.TestResult) *grader.TestResult {
-	f := t.Failure
-	for _, other := range failing {
-		if other.Failure.Unfinished && other.Part == t.Part && !f.Cause.IsProven() && !isPanic(f) {
-			return other
-		}
+// joins reports whether t belongs in the row that is named after `example`.
+func (r ranking) joins(t, example *grader.TestResult) bool {
+	f, g := t.Failure, example.Failure
+	lacksCode := func(other *grader.TestResult) bool { return other.Part == t.Part && other.Failure.Unfinished }
+	switch {
+	case f.Cause.IsProven():
+		// The analysis has no budget for the source lines of every failure, so a step may have only its rule.
+		isSameRule := g.Cause.IsProven() && f.Cause.Requirement() == g.Cause.Requirement()
+		return isSameRule && (!HasLines(f) || mistake.Key(f) == mistake.Key(g))
+	case f.Unfinished, slices.ContainsFunc(r.failing, lacksCode) && !isPanic(f):
+		return g.Unfinished
 	}
-	for _, other := range failing {
-		g := other.Failure
-		isTraced := HasLines(g) && opening.Place(g) != g.Code && !g.Unfinished
-		if isTraced && Reason(f) == g.Cause.Requirement() {
-			return other
-		}
+	return !g.Unfinished && failedCheck(f) == failedCheck(g)
+}
+
+// failedCheck identifies the check that f failed. For a panic or an exit, that includes the place.
+func failedCheck(f *grader.Failure) string {
+	switch check.Property(f.Property) {
+	case check.ExactlyOnce, check.LostUpdate, check.StaleRead:
+		return string(check.Linearizability) // they are its special cases
+	case check.NoPanic, check.NoExit:
+		return f.Property + " " + f.Code + " " + mistake.Caller(f)
+	case check.ClientProgress:
+		// One check waits for an operation, and another one measures the speed of those that have returned.
+		return f.Property + " " + strconv.FormatBool(f.StuckOperation != 0)
 	}
-	return t
+	return f.Property
 }
 
 // GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its

@@ -1,6 +1,7 @@
 package ranking
 
-// This file turns a result into its list of problems, which the terminal, the feedback and the website all show.
+// This file turns a result into its list of failures and warnings, which the terminal, the feedback and the website
+// all show.
 
 import (
 	"cmp"
@@ -26,23 +27,24 @@ const (
 	Advice    Kind = "advice"
 )
 
-// A Problem is one thing for the student to fix. Its texts can contain a program's output, so the caller must make them
-// safe to print.
+// A Problem is a row of the list: a failure or a warning. Its texts can contain a program's output, so the caller must
+// make them safe to print.
 type Problem struct {
-	Kind  Kind      `json:"kind"`
+	Kind Kind `json:"kind"`
+	// Name names the test of a failure's row, as the student's course does if it has that test. A warning has none.
+	Name string `json:"name,omitempty"`
+	// Title is the message of the failed check, or the warning.
 	Title i18n.Text `json:"title"`
-	// IsTitleRepeated is set if the explanation of Example has Title as a sentence. A page then shows it only there.
-	IsTitleRepeated bool `json:"isTitleRepeated,omitempty"`
-	// Effect is a phrase such as "fails 8 tests, including TestBackup3B".
-	Effect i18n.Text `json:"effect"`
-	// Note is a further sentence for the problem's row. Most problems have none.
+	// Note tells in one sentence what went wrong in the named test. It is empty if that is unknown.
 	Note i18n.Text `json:"note,omitzero"`
-	// IsNoteRepeated is set if the explanation of Example has Note as a sentence.
+	// IsNoteRepeated is set if the explanation of Example has Note as a sentence. A page then shows it only there.
 	IsNoteRepeated bool `json:"isNoteRepeated,omitempty"`
+	// Effect is a phrase such as "same step in 5 more tests". It is empty for a failure that is alone in its row.
+	Effect i18n.Text `json:"effect,omitzero"`
 	// Line is where to start reading, or nil. Where describes it, as in "raft/raft.go:42, in Start".
 	Line  *opening.Line `json:"line,omitempty"`
 	Where i18n.Text     `json:"where,omitzero"`
-	// Tests names the tests that show the problem, as "part/test". The first one is the best example.
+	// Tests names the tests of the row, as "part/test". The first one is the test that the row is named after.
 	Tests []string `json:"tests"`
 
 	// Exactly one of the remaining fields is set. It has the material for an explanation.
@@ -51,10 +53,18 @@ type Problem struct {
 	Advice  *advice.Item       `json:"advice,omitempty"`
 }
 
-// Problems lists the problems of res in the order in which to fix them. Each failed test either belongs to exactly one
-// problem with an Example, or is among the [Unexplained]. The list is never nil.
+// Problems lists the failures of res in the order in which to fix them, and then its warnings. Each failed test is in
+// exactly one row. The list is never nil.
 func Problems(res *grader.Result) []Problem {
-	problems, _ := splitFailures(res)
+	problems := []Problem{}
+	for _, tests := range Groups(res) {
+		problems = append(problems, FailureProblem(tests...))
+	}
+	for _, tests := range ExtraGroups(res) {
+		p := FailureProblem(tests...)
+		p.Effect = costsNothing(p.Effect)
+		problems = append(problems, p)
+	}
 
 	// A course file can make data races fail a test.
 	racesCount := slices.ContainsFunc(FailingTests(res), func(t *grader.TestResult) bool {
@@ -81,48 +91,11 @@ func Problems(res *grader.Result) []Problem {
 	return problems
 }
 
-// Unexplained returns the failed tests of res that belong to no problem, because nothing is known about their causes.
-// They may fail for one of the problems, or for another reason. The test to fix first is never among them.
-func Unexplained(res *grader.Result) []*grader.TestResult {
-	_, tests := splitFailures(res)
-	return tests
-}
-
-// UnexplainedNames returns the names of the [Unexplained] tests, as "part/test".
-func UnexplainedNames(res *grader.Result) (names []string) {
-	for _, t := range Unexplained(res) {
-		names = append(names, fullName(t))
-	}
-	return names
-}
-
-// splitFailures returns the problems that fail tests, including extra tests, and the tests that belong to none.
-func splitFailures(res *grader.Result) (problems []Problem, unexplained []*grader.TestResult) {
-	problems = []Problem{}
-	add := func(groups [][]*grader.TestResult, areExtra bool) {
-		failing := slices.Concat(groups...)
-		for _, tests := range groups {
-			if len(problems) > 0 && !isExplained(tests[0].Failure, failing) {
-				unexplained = append(unexplained, tests...)
-				continue
-			}
-			p := failureProblem(tests, len(problems) == 0 && !areExtra)
-			if areExtra {
-				p.Effect = costsNothing(p.Effect)
-			}
-			problems = append(problems, p)
-		}
-	}
-	add(Groups(res), false)
-	add(ExtraGroups(res), true)
-	return problems, unexplained
-}
-
-// failureProblem returns the problem of one of the [Groups].
-func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
-	f := tests[0].Failure
-	p := Problem{Kind: Failure, Title: f.Title(), Effect: describeEffect(tests, isFirst), Example: tests[0]}
-	p.setLine(opening.Of(f).Line)
+// FailureProblem returns the row of some failed tests, such as one of the [Groups]. It is named after the first.
+func FailureProblem(tests ...*grader.TestResult) Problem {
+	f, o := tests[0].Failure, opening.Of(tests[0].Failure)
+	p := Problem{Kind: Failure, Name: shortName(tests[0]), Title: f.Message, Effect: describeOthers(tests), Example: tests[0]}
+	p.setLine(o.Line)
 	if caller := mistake.Caller(f); caller != "" {
 		p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
 	}
@@ -135,48 +108,54 @@ func failureProblem(tests []*grader.TestResult, isFirst bool) Problem {
 		}
 	}
 
-	panicked := slices.IndexFunc(tests, func(t *grader.TestResult) bool { return isPanic(t.Failure) })
 	switch {
 	case f.Unfinished:
 		parts := strings.Join(slices.Compact(unwrittenParts), ", ")
 		p.Kind = Unwritten
-		p.Title = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
-	case panicked == 0 && p.Title == f.Message:
+		p.Note = i18n.Sprintf("Tests of %s need code that is missing", "%s 的测试需要的代码还没有写", parts)
+	case f.Title() != f.Message:
+		p.Note = f.Title()
+	case HasSentence(f) && HasLines(f):
+		p.Note = f.Cause.What // the place belongs to this sentence, and not to the message
+	case isPanic(f):
 		p.Kind = Panic
-	case panicked >= 0 && tests[panicked].Failure.Code != "":
-		t := tests[panicked]
-		p.Note = i18n.Sprintf("%s ends with a panic at %s.", "%s 最后在 %s 处发生 panic。", fullName(t), t.Failure.Code)
-	case !isFirst && p.Title == f.Message && HasSentence(f) && HasLines(f):
-		p.Note = f.Cause.What // the place belongs to this sentence, and not to the title
-		p.IsNoteRepeated = true
 	}
-	p.IsTitleRepeated = p.Title == f.Message || (f.Cause != nil && p.Title == f.Cause.What)
+	p.IsNoteRepeated = HasSentence(f) && p.Note == f.Cause.What
 	return p
 }
 
-// describeEffect counts the tests of a group. It makes no promise for the tests that only look similar. It also names a
-// test that the student can run, except for the first problem, whose explanation does that.
-func describeEffect(tests []*grader.TestResult, isFirst bool) i18n.Text {
-	certain := slices.DeleteFunc(slices.Clone(tests), func(t *grader.TestResult) bool {
-		return Reason(t.Failure) != Reason(tests[0].Failure)
-	})
-	if mistake.Key(tests[0].Failure) == "" {
-		certain = tests[:1]
-	}
-	named := certain[max(0, slices.IndexFunc(certain, IsInCourse))]
-	name := cmp.Or(named.MITName, fullName(named))
-	if len(tests) == 1 {
-		return i18n.Sprintf("fails %s", "%s 失败", name)
+// describeOthers tells what the other tests of a row share with the first one.
+func describeOthers(tests []*grader.TestResult) i18n.Text {
+	var sameStep, sameCheck, unwritten int
+	for _, t := range tests[1:] {
+		switch {
+		case tests[0].Failure.Unfinished:
+			unwritten++
+		case t.Failure.Cause.IsProven():
+			sameStep++
+		default:
+			sameCheck++
+		}
 	}
 
-	effect := i18n.Sprintf("fails %d tests", "%d 项测试失败", len(tests))
-	if len(certain) < len(tests) {
-		effect = i18n.Sprintf("%d tests fail similarly", "%d 项测试以相似的方式失败", len(tests))
+	var phrases []i18n.Text
+	add := func(n int, en, zh string) {
+		switch {
+		case n == 1:
+			phrases = append(phrases, i18n.Sprintf(en+" test", zh, n))
+		case n > 1:
+			phrases = append(phrases, i18n.Sprintf(en+" tests", zh, n))
+		}
 	}
-	if isFirst {
-		return effect
+	add(unwritten, "code is missing in the part of %d more failed", "另有 %d 项失败的测试所在的部分缺少代码")
+	add(sameStep, "same step in %d more", "另有 %d 项测试出现同样的步骤")
+	add(sameCheck, "same check fails in %d more", "另有 %d 项测试未通过同一项检查")
+
+	text := i18n.Join(phrases, i18n.New("; ", "；"))
+	if i := slices.IndexFunc(tests, IsInCourse); i > 0 {
+		return i18n.Sprintf("%v, including %s", "%v，包括 %s", text, shortName(tests[i]))
 	}
-	return i18n.Sprintf("%v, including %s", "%v，包括 %s", effect, name)
+	return text
 }
 
 // RaceProblem returns the problem of a data race.
@@ -198,7 +177,12 @@ func (p *Problem) setLine(l *opening.Line) {
 func seenIn(test string) i18n.Text { return i18n.Sprintf("in %s", "见于 %s", test) }
 
 func costsNothing(effect i18n.Text) i18n.Text {
+	if effect.IsZero() {
+		return i18n.New("costs no points", "不扣分")
+	}
 	return i18n.Sprintf("%v; costs no points", "%v；不扣分", effect)
 }
 
 func fullName(t *grader.TestResult) string { return t.Part + "/" + t.Name }
+
+func shortName(t *grader.TestResult) string { return cmp.Or(t.MITName, fullName(t)) }

@@ -5,7 +5,7 @@
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
   import ProblemList from '../workbench/ProblemList.svelte';
   import TestReplay from '../workbench/TestReplay.svelte';
-  import { countLabel, formatPoints, problemOf, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
+  import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
   import { checkoutMessages } from './messages.ts';
   import Prints from './Prints.svelte';
   import type { ReportLink } from './reportLinks.ts';
@@ -202,8 +202,7 @@
   <ProblemList
     {lang}
     {problems}
-    unexplained={analysis?.unexplained}
-    shown={problemOf(problems, shownTest)}
+    {shownTest}
     busy={session.busy}
     {ongo}
     onshow={(test) => jumpTo('replay', test)}
@@ -212,7 +211,7 @@
 {/snippet}
 
 {#snippet heading()}
-  <ProblemHeading {lang} {problems} shown={problemOf(problems, name)} {ongo} />
+  <ProblemHeading {lang} {problems} test={name} />
 {/snippet}
 
 {#snippet actions()}

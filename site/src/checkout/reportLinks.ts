@@ -15,7 +15,7 @@ export interface Piece {
 
 /** Matches the flags that only select the student's lab. */
 const LAB_FLAGS = String.raw`(?: --(?:lab|raft) \w+)*`;
-const ONE_RUN = String.raw`--run (\w+/\w+) --seed (\d+) --seeds 1${LAB_FLAGS}`;
+const ONE_RUN = String.raw`(\w+/\w+) --seed (\d+)${LAB_FLAGS}`;
 
 /** Splits a text at its links. `files` and `parts` list the checkout's paths and the names of the graded parts. */
 export function splitAtLinks(text: string, files: string[], parts: string[]): Piece[] {

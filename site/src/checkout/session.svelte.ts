@@ -51,8 +51,6 @@ interface Analysis {
   test?: string;
   failure?: Failure;
   problems: ReportProblem[];
-  /** The failed tests that belong to no problem. */
-  unexplained?: string[];
 }
 
 export const MAX_SEEDS = 1000;

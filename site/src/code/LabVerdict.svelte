@@ -193,7 +193,6 @@
     {grading}
     {lab}
     {problems}
-    unexplained={review?.result.unexplained}
     {stale}
     {expanded}
     {ongo}

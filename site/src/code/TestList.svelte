@@ -13,7 +13,6 @@
     formatPoints,
     hasOutcome,
     isFailure,
-    problemOf,
     replaysOnRequest,
     shownRunOf,
     statusLabel,
@@ -27,8 +26,6 @@
     grading: Grading;
     lab: Lab | undefined;
     problems: ReportProblem[];
-    /** The failed tests that belong to no problem. */
-    unexplained: string[] | undefined;
     /** Whether the code was edited after the grading. */
     stale: boolean;
     /**
@@ -50,7 +47,6 @@
     grading,
     lab,
     problems,
-    unexplained,
     stale,
     expanded,
     oncause,
@@ -86,7 +82,6 @@
       (rows.length === 1 ? rows[0] : undefined),
   );
   const shownName = $derived(shownRow?.name);
-  const shownProblem = $derived(problemOf(problems, shownName));
   let listOpen = $state(false);
   let explanation: HTMLElement;
 
@@ -154,7 +149,7 @@
   </ul>
 </details>
 <div class="explained" tabindex="-1" bind:this={explanation}>
-  <ProblemHeading {lang} {problems} shown={shownProblem} {ongo} />
+  <ProblemHeading {lang} {problems} test={shownName} />
   {#if shownRow && failure}
     {#key failure}
       <TestFailure
@@ -178,8 +173,7 @@
 <ProblemList
   {lang}
   {problems}
-  {unexplained}
-  shown={shownProblem}
+  shownTest={shownName}
   busy={!grading.races}
   {ongo}
   onshow={choose}

@@ -76,7 +76,7 @@ export interface ChangeSummary {
 /** The result of searching for the causes of all failures in a grading. */
 export interface Review {
   /** A copy of the grading's result, with the causes filled in. Its problems lack the data races. */
-  result: Result & { problems: ReportProblem[]; unexplained?: string[] };
+  result: Result & { problems: ReportProblem[] };
   /** The changes since the gradings of earlier versions of the learner's code, or null if nothing changed. */
   change: ChangeSummary | null;
 }

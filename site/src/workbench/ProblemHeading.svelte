@@ -1,28 +1,30 @@
 <script lang="ts">
-  // The heading above an explained failure, such as "Problem 1 of 3: a vote isn't saved (fails 6 tests)".
+  // The heading above an explained failure, such as "TestBackup3B failed (same step in 5 more tests)". The check's
+  // message follows in the explanation.
   import type { Lang } from '../base/lang.ts';
   import type { ReportProblem } from '../grader/api.ts';
-  import LinkedText from '../player/LinkedText.svelte';
   import { codeMessages } from './messages.ts';
+  import { problemOf } from './testRows.ts';
 
   interface Props {
     lang: Lang;
     problems: ReportProblem[];
-    shown: ReportProblem | undefined;
-    /** Opens a line of the student's code. */
-    ongo: (file: string, line: number) => void;
+    /** The explained test, as "part/test". */
+    test: string | undefined;
   }
-  let { lang, problems, shown, ongo }: Props = $props();
+  let { lang, problems, test }: Props = $props();
   const m = $derived(codeMessages(lang));
+  const row = $derived(problemOf(problems, test));
 </script>
 
-{#if shown}
-  {@const label = m.problemOf(problems.indexOf(shown) + 1, problems.length)}
+{#if row && test}
   <p class="problem-heading">
-    <b>{shown.isTitleRepeated ? label : label + m.problemTitle(shown.title[lang])}</b>
-    {m.problemEffect(shown.effect[lang])}
-    {#if shown.note && !shown.isNoteRepeated}
-      <LinkedText text={shown.note[lang]} {ongo} />
+    {#if row.tests[0] === test}
+      <b>{m.testFailed(row.name ?? test)}</b>{row.note && !row.isNoteRepeated ? m.problemTitle(row.note[lang]) : ''}
+      {row.effect ? m.problemEffect(row.effect[lang]) : ''}
+    {:else}
+      <!-- The row's sentence is about another test. -->
+      <b>{m.testFailed(test)}</b>
     {/if}
   </p>
 {/if}

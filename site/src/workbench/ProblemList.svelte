@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The problems of a grading, which Go groups and orders as for the terminal (internal/explain/ranking). Each gets a
-  // row with its place. Advice and data races unfold in their row. The page explains one failure, next to its replay.
+  // The failures and warnings of a grading, in the rows that Go makes for the terminal too (internal/explain/ranking).
+  // Advice and data races unfold in their row. The page explains one failure, next to its replay.
   import type { Lang } from '../base/lang.ts';
   import type { ReportProblem } from '../grader/api.ts';
   import CodeQuote from '../player/CodeQuote.svelte';
@@ -12,10 +12,8 @@
   interface Props {
     lang: Lang;
     problems: ReportProblem[];
-    /** The failed tests that belong to no problem, because their causes are unknown. They share one row. */
-    unexplained?: string[] | undefined;
-    /** The problem that the page explains. It gets no row. */
-    shown?: ReportProblem | undefined;
+    /** The test that the page explains, as "part/test". If a row is named after it, that row is left out. */
+    shownTest?: string | undefined;
     /** Whether more problems may still arrive. */
     busy: boolean;
     /** False in the exercises, which show neither points nor the names of tests. */
@@ -27,17 +25,7 @@
     /** Reruns the test that exposed a race. */
     onrun?: (test: string, seed: number) => void;
   }
-  let {
-    lang,
-    problems,
-    unexplained = [],
-    shown,
-    busy,
-    showsEffects = true,
-    ongo,
-    onshow,
-    onrun,
-  }: Props = $props();
+  let { lang, problems, shownTest, busy, showsEffects = true, ongo, onshow, onrun }: Props = $props();
   const m = $derived(codeMessages(lang));
 
   /** The rows that the student has folded or unfolded. */
@@ -51,9 +39,9 @@
 </script>
 
 <div class="problem-list" aria-busy={busy}>
-  {#each problems as p, i (p)}
-    {#if p !== shown}
-      {@const label = m.problemNumber(i + 1)}
+  {#each problems as p (p)}
+    {#if !isFailure(p) || p.tests[0] !== shownTest}
+      {@const label = p.name ? m.testFailed(p.name) : m.warningLabel}
       <div class="listed" class:fails={isFailure(p)} data-kind={p.kind}>
         <p>
           {#if p.advice && !p.advice.detail && !p.advice.code}
@@ -68,13 +56,13 @@
               {label}
             </button>
           {/if}{m.problemTitle(p.title[lang])}
-          {#if showsEffects}
+          {#if showsEffects && p.effect}
             <span class="effect">{m.problemEffect(p.effect[lang])}</span>
           {/if}
         </p>
         {#if !isOpen(p)}
-          {@render sentence(p.where?.[lang])}
           {@render sentence(p.note?.[lang])}
+          {@render sentence(p.where?.[lang])}
         {:else if p.race}
           <RaceView {lang} race={p.race} {ongo} {onrun} />
         {:else}
@@ -88,16 +76,6 @@
       </div>
     {/if}
   {/each}
-  {#if unexplained.length > 0}
-    <div class="unexplained">
-      <p><b>{m.notExplained}</b>{m.moreTestsFail(unexplained.length)}</p>
-      <p class="names">
-        {#each unexplained as test (test)}
-          <button type="button" class="link" onclick={() => onshow?.(test)}>{test}</button>
-        {/each}
-      </p>
-    </div>
-  {/if}
 </div>
 
 {#snippet sentence(text: string | undefined)}
@@ -107,28 +85,23 @@
 {/snippet}
 
 <style>
-  .listed,
-  .unexplained {
+  .listed {
     margin-block: 0.4rem;
     padding-inline-start: 0.6rem;
     border-inline-start: 3px solid var(--now);
     font-size: var(--s1);
     overflow-wrap: anywhere;
   }
-  .fails,
-  .unexplained {
+  .fails {
     border-color: var(--broken);
   }
-  .listed :global(p),
-  .unexplained p {
+  .listed :global(p) {
     margin: 0;
   }
-  .listed :global(button),
-  .names button {
+  .listed :global(button) {
     min-block-size: 24px;
   }
-  .listed :global(:is(.choose, .again)),
-  .names button {
+  .listed :global(:is(.choose, .again)) {
     padding: 0;
     color: inherit;
     background: none;
@@ -137,11 +110,6 @@
     font-weight: 700;
     text-decoration: underline;
     cursor: pointer;
-  }
-  .names {
-    display: flex;
-    flex-wrap: wrap;
-    column-gap: 0.8rem;
   }
   .effect {
     color: var(--quiet);

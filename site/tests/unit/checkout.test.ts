@@ -92,8 +92,8 @@ test('a report’s lines and commands become links, in any order and with the te
   const files = ['raft.go', '我的 lab/raft.go'];
   const samples: [string, object?][] = [
     ['我的 lab/raft.go:41', { kind: 'line', file: '我的 lab/raft.go', line: 41 }],
-    ['grade --run a/b --seed 7 --seeds 1 --lab kv --raft reference', { kind: 'test', test: 'a/b', seed: 7 }],
-    ['grade debug --do "paths" --run a/b --seed 7 --seeds 1', { kind: 'replay', test: 'a/b', seed: 7 }],
+    ['grade a/b --seed 7 --lab kv --raft reference', { kind: 'test', test: 'a/b', seed: 7 }],
+    ['grade debug --do "paths" a/b --seed 7', { kind: 'replay', test: 'a/b', seed: 7 }],
     ['grade race a/b --seed 1', { kind: 'races' }],
     ['grade\n  election', { kind: 'part', part: 'election' }],
     ['--hints 2', { kind: 'hints', hints: 2 }],

@@ -1,7 +1,7 @@
 package cli
 
 // This file keeps the end of a report on the screen. A command may print notes after it has rendered its report, such as
-// the names of saved files. So the session holds back the first problem and the closing block until the command ends.
+// the names of saved files. So the session holds back the first problem and the verdict until the command ends.
 
 import (
 	"strings"
@@ -10,9 +10,10 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/ending"
 )
 
-// FinalReport returns the Report with which a command ends. It sets e.Writer, e.Out and e.Command.
+// FinalReport returns the Report with which a command ends. It sets the fields of e that depend on the session.
 func (c *Session) FinalReport(o report.Options, e ending.Ending) *report.Report {
 	e.Writer, e.Out, e.Command = c.HumanOutput(), &c.ending, c.CommandLine()
+	e.Rows = terminalHeight(e.Writer)
 	return report.New(&e, c.WithStyle(e.Writer, o))
 }
 

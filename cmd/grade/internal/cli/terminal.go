@@ -44,6 +44,14 @@ func TerminalWidth(w io.Writer) int {
 	return columns
 }
 
+// terminalHeight returns the number of rows of w, or 0 if w is no terminal of a known size.
+func terminalHeight(w io.Writer) (rows int) {
+	if f, ok := w.(*os.File); ok && IsTerminal(w) {
+		_, rows, _ = term.GetSize(int(f.Fd()))
+	}
+	return rows
+}
+
 // locale returns the system's locale for a category, such as LC_MESSAGES.
 func locale(category string) string {
 	return cmp.Or(os.Getenv("LC_ALL"), os.Getenv(category), os.Getenv("LANG"), systemLocale())

@@ -63,7 +63,7 @@ func (c *Commands) showResult(
 
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
-	end := ending.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res)}
+	end := ending.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
 	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
 		return nil, 0, cli.NoVerdict(err)
