@@ -30,6 +30,11 @@ func (g *grading) explain(
 	return err
 }
 
+// detailsFor returns the details that a report with the options `show` has about its first failure.
+func (c *Commands) detailsFor(show report.Options) explain.Options {
+	return explain.Options{Variables: true, SamplesVariables: !c.JSON && !show.State, PointOfNoReturn: show.Verbose}
+}
+
 // announces reports whether to show a verdict before its report is ready. `shown` is the visible part of res.
 func (g *grading) announces(res, shown *grader.Result) bool {
 	if shown.Status == grader.Passed {

@@ -13,7 +13,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
 )
 
@@ -94,8 +93,10 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 	defer program.Close()
 
-	details := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}
-	if !c.JSON && len(outs) == 0 && f.save == "" && f.html == "" && g.defersWarnings(res, f.show.Verbose) {
+	details := c.detailsFor(f.show)
+	if c.JSON || len(outs) > 0 || f.save != "" || f.html != "" {
+		details.SamplesVariables = false
+	} else if g.defersWarnings(res, f.show.Verbose) {
 		details.Report = func() string { return c.previewReport(g, res, f.show) }
 	}
 	if err := g.explain(ctx, program, res, details, run); err != nil {
@@ -167,13 +168,14 @@ func (c *Commands) endWithoutVerdict(run *report.LiveProgress, err error) error 
 	return cli.NoVerdict(err)
 }
 
-// skipNeedlessRuns lets a failing grading end sooner, unless a flag asks for all outcomes. With --seeds, each test
-// stops at its first failing seed. Otherwise, the remaining tests are skipped if a failing server makes them slow.
+// skipNeedlessRuns lets a failing grading end sooner, unless a flag asks for all outcomes. A test stops at its
+// first failing seed with --seeds, or if the student has chosen both the test and --seed, as suggested commands do.
+// Without --seeds, the remaining tests are skipped if a failing server makes them slow.
 func (c *Commands) skipNeedlessRuns(g *grading, f *gradeFlags) {
 	if f.all || c.JSON {
 		return
 	}
-	g.spec.FailFast = g.seeds > 0
+	g.spec.FailFast = g.seeds > 0 || (g.seed > 0 && g.spec.Match != nil)
 	g.spec.StopEarly = g.seeds == 0 && f.save == "" && g.course == nil
 }
 

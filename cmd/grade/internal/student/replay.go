@@ -243,7 +243,8 @@ func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, 
 		}
 	}
 
-	o := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose, Saved: p.failure, Work: g.options(run)}
+	o := c.detailsFor(f.show)
+	o.Saved, o.Work = p.failure, g.options(run)
 	if !p.savedServer {
 		o = g.withEvidence(ctx, program, o)
 	}
@@ -329,7 +330,7 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 
 	res, err := grader.Grade(ctx, program, g.spec, g.options(run))
 	if err == nil {
-		err = g.explain(ctx, program, res, explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}, run)
+		err = g.explain(ctx, program, res, c.detailsFor(f.show), run)
 	}
 	if err != nil {
 		return cli.NoVerdict(err)

@@ -140,7 +140,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || cli.IsTerminal(c.Stderr))
 	subject := s.subject
 	grade := subject.prepare(&g, only != nil, run)
-	o := explain.Options{Variables: true, PointOfNoReturn: s.f.show.Verbose, Work: g.options(run)}
+	o := c.detailsFor(s.f.show)
+	o.Work = g.options(run)
 	s.mu.Unlock()
 
 	begin := time.Now()
