@@ -108,7 +108,7 @@ FLAGS-OF-ALL
 `
 
 // setHelp installs the help templates, in the session's language, on root and its subcommands. The root's help must fit
-// on a screen of 30 lines, so it lists only mainGroups.
+// on a screen of 24 lines, so it lists only mainGroups.
 func (c *commands) setHelp(root *cobra.Command, mainGroups []*cobra.Group) {
 	usage := c.Tr("Usage: ", "用法：")
 	root.InitDefaultHelpCmd()
@@ -124,12 +124,10 @@ func (c *commands) setHelp(root *cobra.Command, mainGroups []*cobra.Group) {
 		cmd.SetUsageTemplate(usage + strings.ReplaceAll(commandHelp, "FLAGS-OF-ALL", c.commonFlagsTitle()))
 	}
 
-	labs := c.Tr("Labs, in order: raft, kv, lock, kvlock, shardkv. To begin: grade help init",
-		"实验的顺序：raft、kv、lock、kvlock、shardkv。如何开始：grade help init")
-	moreHelp := c.Tr("More help: grade help COMMAND, grade help flags\n", "更多帮助：grade help 命令、grade help flags\n") +
-		c.Tr("Everything else, also for instructors: grade help commands", "其余全部命令（包括教师用的）：grade help commands")
-	synopsis := usage + "{{.UseLine}}\n\n{{.Example}}\n\n"
-	root.SetUsageTemplate(synopsis + listGroups(root, mainGroups) + labs + "\n" + moreHelp + "\n")
+	moreHelp := c.Tr("More: grade help COMMAND, grade help flags, grade help commands (instructors)",
+		"更多：grade help 命令、grade help flags、grade help commands（含教师用的命令）")
+	synopsis := usage + "{{.UseLine}}\n{{.Example}}\n\n"
+	root.SetUsageTemplate(synopsis + listGroups(root, mainGroups) + moreHelp + "\n")
 
 	writeHelp := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {

@@ -3,7 +3,6 @@ package cli
 // This file accepts the flags that students know from "go test".
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -17,7 +16,7 @@ var goTestFlags = map[string]string{"-run": "--run", "-count": "--seeds", "-json
 // TranslateGoFlags returns a copy of args in which the flags of "go test" are replaced by this command's equivalents.
 // For example, -count=5 becomes --seeds=5. A leading --version becomes the subcommand "version".
 func TranslateGoFlags(args []string) []string {
-	args = slices.Clone(args)
+	args = expandRunVariable(args)
 	for i, arg := range args {
 		name, _, _ := strings.Cut(arg, "=")
 		switch {
@@ -30,6 +29,19 @@ func TranslateGoFlags(args []string) []string {
 		}
 	}
 	return args
+}
+
+// expandRunVariable returns a copy of args with the flags in RUN="-run 3C", which is how MIT's Makefile takes them.
+func expandRunVariable(args []string) []string {
+	expanded := []string{}
+	for _, arg := range args {
+		if flags, ok := strings.CutPrefix(arg, "RUN="); ok && strings.HasPrefix(flags, "-") {
+			expanded = append(expanded, strings.Fields(flags)...)
+		} else {
+			expanded = append(expanded, arg)
+		}
+	}
+	return expanded
 }
 
 // ignoredGoFlags has a note for each flag of "go test" that has no equivalent.

@@ -98,6 +98,25 @@ func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	return strings.Join(append(tests, parts...), "|"), rest
 }
 
+// withoutPackagePatterns replaces Go's patterns for all packages in a folder, such as ./..., with that folder.
+func withoutPackagePatterns(args []string) []string {
+	args = slices.Clone(args)
+	for i, arg := range args {
+		if dir, ok := strings.CutSuffix(arg, "/..."); ok && isDir(dir) {
+			args[i] = dir
+		}
+	}
+	return args
+}
+
+// withoutWordTest lets "grade test 3A" mean "grade 3A", unless the word names a part or a folder.
+func withoutWordTest(lab *grader.Lab, args []string) []string {
+	if len(args) > 0 && args[0] == "test" && partNamed(lab, "test") == nil && !isDir("test") {
+		return args[1:]
+	}
+	return args
+}
+
 // splitArgs separates the arguments into names of parts and at most one folder.
 func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir string, err error) {
 	for _, arg := range args {
@@ -173,8 +192,6 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 	switch {
 	case word == "hint" || word == "hints":
 		return c.DidYouMean("--hints 3")
-	case word == "test" || word == "./...":
-		return strings.TrimSpace(c.DidYouMean(""))
 	case matchesGoTest(lab, word):
 		return c.DidYouMean("--run " + word)
 	case strings.EqualFold(strings.TrimRight(word, "0123456789"), "lab"):

@@ -59,16 +59,16 @@ Delve and Go 1.26 or newer.`,
 加上 --editor，你的服务器就在编辑器的调试器中运行：VS Code、GoLand、Neovim，或终端里的 dlv。
 遇到断点时整个集群都会等待，不会有任何超时。这时代码以你的全部权限运行，所以只应该用于你信任的
 代码。它需要 Delve 和 Go 1.26 或更新版本。`),
-		Example: c.Tr(`  grade debug                                 debug the current folder's first failure
+		Example: c.Tr(`  grade debug                                 debug the last report's first failure
   grade debug persistence/two_candidates mylab   debug one test
-  grade debug --run agreement/rejoin --seed 7 --seeds 1   debug one run
+  grade debug agreement/rejoin --seed 7       begin with another seed
   grade debug --editor election/initial       set breakpoints in your editor
   grade debug agreement-rejoin-1.zip          debug a saved failure
   grade debug election/initial --print "S1.currentTerm, S1.votedFor"
   grade debug persistence/two_candidates --do "when S2.votedFor"`,
-			`  grade debug                                 当前文件夹的第一个失败
+			`  grade debug                                 上一份报告的第一个失败
   grade debug persistence/two_candidates mylab   某项测试
-  grade debug --run agreement/rejoin --seed 7 --seeds 1   某一次运行
+  grade debug agreement/rejoin --seed 7       从另一个种子开始
   grade debug --editor election/initial       在编辑器中设置断点
   grade debug agreement-rejoin-1.zip          保存的失败
   grade debug election/initial --print "S1.currentTerm, S1.votedFor"
@@ -265,8 +265,8 @@ func (c *Commands) recordRun(
 	return program, rec, cli.NoVerdict(err)
 }
 
-// findRun returns the run to debug and its program, which the caller must close. Without a saved run, it grades the
-// selected tests and picks the failure to fix first, or a passing run if nothing fails.
+// findRun returns the run to debug and its program, which the caller must close. Without a saved run or a failure
+// from last time, it grades the selected tests and picks the failure to fix first, or a passing run if nothing fails.
 func (c *Commands) findRun(
 	ctx context.Context, t *debugTarget, run *report.LiveProgress,
 ) (*grader.Program, grader.Run, error) {
@@ -294,6 +294,10 @@ func (c *Commands) findRun(
 		return nil, grader.Run{}, err
 	}
 
+	if program, failed := g.repeatLastFailure(ctx, run); program != nil {
+		return program, failed, nil
+	}
+
 	g.spec.FailFast = true
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
@@ -316,6 +320,26 @@ func (c *Commands) findRun(
 			"没有失败的测试。这是 %s 的一次通过的运行，种子 %d。\n", test.Part+"/"+test.Name, shown.Seed)
 	}
 	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
+}
+
+// repeatLastFailure returns the run that the last report was about, if it still fails and the user has selected nothing
+// else. Otherwise the program is nil. Errors are left to the grading that then follows.
+func (g *grading) repeatLastFailure(ctx context.Context, run *report.LiveProgress) (*grader.Program, grader.Run) {
+	last := g.lastFailures()
+	hasSelection := g.spec.Parts != nil || g.spec.Match != nil || g.seed > 0 || g.seeds > 0
+	if len(last) == 0 || hasSelection || g.course != nil { // a course file may hide that test
+		return nil, grader.Run{}
+	}
+
+	program, err := g.build(ctx, run)
+	if err != nil {
+		return nil, grader.Run{}
+	}
+	if out, err := program.Run(ctx, last[0]); err != nil || out.Run.Status != grader.Failed {
+		program.Close()
+		return nil, grader.Run{}
+	}
+	return program, last[0]
 }
 
 func countFailedTests(res *grader.Result) (n int) {

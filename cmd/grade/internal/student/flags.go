@@ -106,8 +106,8 @@ func (c *Commands) addWorkersFlag(cmd *cobra.Command, p *int) {
 }
 
 func (c *Commands) addVerboseFlag(cmd *cobra.Command, show *report.Options) {
-	cmd.Flags().BoolVarP(&show.Verbose, "verbose", "v", false, c.Tr("list all tests, and explain each problem in full",
-		"列出所有测试，并完整解释每个问题"))
+	cmd.Flags().BoolVarP(&show.Verbose, "verbose", "v", false, c.Tr("list all tests, and explain each failure in full",
+		"列出所有测试，并完整解释每项失败"))
 }
 
 // addHintsFlag adds --hints. The default is one hint, because the first hint is based on the failed run or tells the

@@ -3,8 +3,7 @@ package student
 import (
 	"cmp"
 	"context"
-	"strconv"
-	"strings"
+	"fmt"
 	"sync"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
@@ -44,7 +43,7 @@ type grading struct {
 // readArgs completes g from the positional arguments, which name parts, tests and the student's folder. If g.lab is
 // nil, it also chooses the lab.
 func (c *Commands) readArgs(g *grading, args []string) (err error) {
-	args, err = c.unpackArgs(args)
+	args, err = c.unpackArgs(withoutPackagePatterns(args))
 	if err != nil {
 		return err
 	}
@@ -77,7 +76,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 
 	g.spec.Seed = g.seed
 	g.spec.Seeds = g.seeds
-	tests, args := takeTests(g.lab, args)
+	tests, args := takeTests(g.lab, withoutWordTest(g.lab, args))
 	if tests != "" && g.run != "" {
 		return i18n.Errorf("name tests either as arguments or with --run, not both",
 			"请用参数或 --run 指定测试，不能两者都用")
@@ -200,12 +199,15 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 		return g.withFlags(t.Failure.Replay)
 	}
 
-	words := []string{"grade"}
-	if g.reference {
-		words = append(words, "lab", "check")
+	// The run with the given seed comes first, and its failure ends the test (see skipNeedlessRuns).
+	name, command := t.Part+"/"+t.Name, "grade"
+	switch {
+	case g.reference:
+		command = "grade lab check --run"
+	case isDir(name):
+		command = "grade --run"
 	}
-	words = append(words, "--run", t.Part+"/"+t.Name, "--seed", strconv.FormatUint(t.Failure.Seed, 10), "--seeds", "1")
-	return g.withFlags(strings.Join(words, " "))
+	return g.withFlags(fmt.Sprintf("%s %s --seed %d", command, name, t.Failure.Seed))
 }
 
 // withFlags completes a command that a report suggests, so that it works on the same code as this grading. It appends

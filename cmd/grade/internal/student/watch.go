@@ -35,12 +35,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 
   h  show the next hint            b  open the failing run in the browser
   d  show or hide the details      n  go to the next part or step, after a pass
-  q  quit                          p  go back one step
-
-The exams and the finale of "Raft in steps" add these keys:
-
-  s  skip the rewrite              t    take corrected steps over into the exam's copy
-  r  return to the rewrite         1-8  save your Raft for a year of MIT's course`,
+  q  quit                          p  go back one step`,
 			`为文件夹评分，之后每当代码有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
 
@@ -48,12 +43,7 @@ The exams and the finale of "Raft in steps" add these keys:
 
   h  显示下一条提示                b  在浏览器中打开失败的运行
   d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
-  q  退出                          p  返回上一步
-
-“分步实现 Raft”的测验和终章还有这些按键：
-
-  s  跳过重写                      t    把改正过的步骤同步到测验副本
-  r  回到重写                      1-8  按 MIT 课程的年份保存你的 Raft`),
+  q  退出                          p  返回上一步`),
 		Example: c.Tr(`  grade watch                   watch the current folder
   grade watch election          run only one part
   grade watch --until-pass 3A   stop when everything passes`,
