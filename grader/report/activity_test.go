@@ -113,7 +113,7 @@ func TestAReportSuggestsOneCommand(t *testing.T) {
 	for want, out := range map[string]string{
 		"More details: grade --run": renderUnwrapped(report.Options{}, withTests(1, 1)),
 		"Next: grade debug":         renderDetails(withTests(1, 2)),
-		"Reproduce: grade --run":    renderDetails(withTests(0, 0)),
+		"Next: grade debug --run":   renderDetails(withTests(0, 0)),
 	} {
 		if !strings.Contains(out, want) || strings.Count(out, "--seed ") != 1 {
 			t.Errorf("want only %q in:\n%s", want, out)

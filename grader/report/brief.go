@@ -115,7 +115,11 @@ func (r *Report) writeWords(label string, p ranking.Problem) {
 	if p.Line != nil {
 		p.Where = i18n.Verbatim(p.Line.Place())
 	}
-	r.writeFinding(label, r.localize(f.Message), p)
+	message := r.localize(f.Message)
+	if label != "" && !r.opts.Verbose { // a panic's text can have any length, and would push the code off the screen
+		message = truncate(strings.Join(strings.Fields(message), " "), 2*maxTextWidth)
+	}
+	r.writeFinding(label, message, p)
 
 	switch {
 	case p.IsNoteRepeated:

@@ -20,7 +20,7 @@ func renderForTerminal(o report.Options, e ending.Ending, write func(*report.Rep
 	var out, last strings.Builder
 	e.Writer, e.Out, e.Command = &out, &last, "grade 'my lab'"
 	o.Replay = func(t *grader.TestResult) string {
-		return fmt.Sprintf("grade --run %s/%s --seed %d --seeds 1", t.Part, t.Name, t.Failure.Seed)
+		return fmt.Sprintf("grade %s/%s --seed %d", t.Part, t.Name, t.Failure.Seed)
 	}
 	write(report.New(&e, o))
 	return out.String() + "Saved a file\n" + last.String()
@@ -60,7 +60,8 @@ func pass(res *grader.Result) {
 }
 
 func TestClosingBlock(t *testing.T) {
-	const runIt = `Run it: grade --run part0/test0 --seed 4 --seeds 1 `
+	const runIt = `Run it: grade part0/test0 --seed 4 `
+	const failed = `^part0/test0 \(a follower catches up\) failed: `
 	first := func(res *grader.Result) *grader.Failure { return res.Parts[0].Tests[0].Failure }
 	unbuilt := grader.TestResult{Part: "part0", Name: "later", Status: grader.Skipped, BuildError: buildError(5, 6)}
 
@@ -70,34 +71,38 @@ func TestClosingBlock(t *testing.T) {
 		change func(*grader.Result)
 		want   string // matches the English block
 	}{
-		{"several problems", []int{7, 8, 7, 0, 9}, nil, `^Fix first: It commits.* \(raft/a.go:7; fails 2 tests\) ` + runIt +
-			`FAILED 10 of 30 points, 2 more problems above, 1 failure not explained 3.0 s$`},
-		{"one test", []int{7}, nil, `^Fix first: It commits.* \(raft/a.go:7\) (Next|Run it): grade .* FAILED 10 of 30`},
-		{"no place", []int{0, 0}, nil, `^Fix first: symptom 0 \(fails part0/test0\) ` + runIt + `FAILED`},
+		{"several rows", []int{7, 8, 7, 0, 9}, nil, failed + `symptom 0 It commits.* \(raft/a.go:7\) ` +
+			`\(same step in 1 more test; same check fails in 1 more test\) ` + runIt +
+			`FAILED 10 of 30 points, other failures above 3.0 s$`},
+		{"one test", []int{7}, nil, failed + `symptom 0 It commits.* \(raft/a.go:7\) Next: grade debug .* FAILED 10 of 30`},
+		{"one test without a lead", []int{0}, nil, failed + `symptom 0 Next: grade debug part0/test0 --seed 4 FAILED`},
+		{"no place", []int{0, 0}, nil, failed + `symptom 0 \(same check fails in 1 more test\) ` + runIt + `FAILED`},
 		{"only blocked goroutines", []int{0}, func(res *grader.Result) {
 			wait := activity.Wait{Count: 1, At: activity.SourceLine{File: "raft/a.go", Line: 5, Text: "<-done"}}
 			first(res).Activity = []grader.Activity{{Peer: -1, Waits: []activity.Wait{wait}}}
-		}, `^Fix first: symptom 0 \(raft/a.go:5\)`},
-		{"long title", []int{0, 0}, func(res *grader.Result) {
-			first(res).Message = i18n.New(strings.Repeat("long\n", 500), strings.Repeat("很长", 500))
-			first(res).Code = "raft/a.go:3"
-		}, `^Fix first: long .*… \(raft/a.go:3; fails part0/test0\) ` + runIt},
-		{"title with a remedy", []int{0, 0}, func(res *grader.Result) {
+		}, failed + `symptom 0 Next:`},
+		{"message with a remedy", []int{0, 0}, func(res *grader.Result) {
 			first(res).Message = i18n.Verbatim(`in group 101, server 8 misused the lab's framework: there is no RPC method ` +
 				`"ShardKV.pull", only ShardKV.Get, ShardKV.PutAppend. A handler is an exported method with two parameters, ` +
 				`the second a pointer, and no results`)
-		}, `^Fix first: in group 101, .* and no results \(fails part0/test0\) ` + runIt},
+		}, failed + `in group 101, .* and no results .* ` + runIt},
 		{"withheld from another run", []int{7, 8}, func(res *grader.Result) {
 			res.Parts[0].Tests[1].Failure.Withheld = []grader.Withheld{{Name: "big.json", Message: i18n.Verbatim("no")}}
-		}, `Sandbox: It differs from go test for big.json.* ` + runIt},
+		}, `The sandbox differs from go test for big.json.* ` + runIt},
 		{"much is withheld", []int{7, 7}, func(res *grader.Result) {
 			for _, name := range []string{"a", "b", "c", "d"} {
 				first(res).Withheld = append(first(res).Withheld, grader.Withheld{Name: name, Message: i18n.Verbatim(name)})
 			}
-		}, `Sandbox: It differs from go test for a, b, c, ….* ` + runIt},
+		}, `The sandbox differs from go test for a, b, c, ….* ` + runIt},
 		{"note", []int{7, 7}, func(res *grader.Result) {
 			first(res).KeyEvidence = []i18n.Text{i18n.Verbatim("Check your Raft.")}
-		}, `Note: Check your Raft. ` + runIt},
+		}, `Check your Raft. .* ` + runIt},
+		{"unrecognized variables", []int{0, 0}, func(res *grader.Result) {
+			first(res).Unread = []i18n.Text{i18n.Verbatim("The log is unknown.")}
+		}, `symptom 0 The log is unknown.`},
+		{"conclusion of the timeline", []int{0, 0}, func(res *grader.Result) {
+			first(res).Conclusion = i18n.Verbatim("So it waits for a timer.")
+		}, `symptom 0 So it waits for a timer.`},
 		{"early stop", []int{7, 7}, func(res *grader.Result) {
 			res.Parts[0].Tests[1] = grader.TestResult{Status: grader.Skipped}
 		}, runIt + `FAILED stopped after 1 of 2 tests \(--all runs the rest\)`},
@@ -106,10 +111,11 @@ func TestClosingBlock(t *testing.T) {
 		{"partial build", []int{0, 0}, func(res *grader.Result) {
 			pass(res)
 			res.Status, res.Parts[0].Tests[1] = grader.Failed, unbuilt
-		}, `^Fix first: undefined: x5 \(kv/b.go:5\) Run it: grade 'my lab' FAILED 10 of 30 points, 1 more problem above`},
+		}, `^Fix first: undefined: x5 \(kv/b.go:5\) FAILED 10 of 30 points, other errors above`},
 		{"pass", []int{0, 0}, pass, `^PASSED 10 of 30 points 3.0 s$`},
 		{"pass with a broken rule", []int{0, 7}, pass, `^Warning: It loses its vote \(raft/a.go:7; in part0/test1; ` +
-			`costs no points\) Run it: grade --run part0/test1 --seed 9 --seeds 1 PASSED 10 of 30 points`},
+			`costs no points\) That happened .* Run it: grade part0/test1 --seed 9 PASSED 10 of 30 points`},
+		{"one test with a broken rule", []int{7}, pass, `^Warning: It loses its vote .* in this run. PASSED`},
 		{"pass with a race and a broken rule", []int{0, 7}, func(res *grader.Result) {
 			pass(res)
 			res.Parts[0].Tests[0].Races = []grader.Race{{Variable: "rf.log", Test: "part0/test0", Seed: 2}}
@@ -139,13 +145,13 @@ func TestTheVerdictSaysHowFarItHolds(t *testing.T) {
 	res.Raft, res.Seeds = grader.ReferenceRaft, 1
 	out := renderForTerminal(report.Options{}, ending.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
 	checkReport(t, oneLine(closingBlock(out)),
-		`PASSED 10 of 30 points, hidden tests not counted: 5, on the reference Raft, but 1 run proves no fix`)
+		`PASSED 10 of 30 points, hidden tests not counted: 5, on the reference Raft`)
 }
 
-// checkFitsScreen checks that a closing block leaves room for code, even on a screen of 15 rows.
+// checkFitsScreen checks that a closing block leaves half of a screen of 24 rows for code.
 func checkFitsScreen(t *testing.T, block string, columns int) {
 	t.Helper()
-	const maxRows = 9
+	const maxRows = 12
 	if rows := strings.Count(block, "\n"); rows > maxRows {
 		t.Errorf("got %d rows, want at most %d:\n%s", rows, maxRows, block)
 	}
@@ -156,47 +162,83 @@ func checkFitsScreen(t *testing.T, block string, columns int) {
 	}
 }
 
-func TestATerminalEndsWithTheCodeOfTheFirstProblem(t *testing.T) {
-	const code = `▶ 7 │ rf.commit = n \S+ Fix first`
-	out := oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7, 8)))
-	checkReport(t, out, `Problem 2: .* raft/a.go:8 More details: grade --run part0/test1 .* Saved a file `+
-		`Problem 1 of 2: .* Hint 1 .* `+code)
-
-	out = oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7)))
-	checkReport(t, out, `Saved a file ── part0/test0 .* Event log .* symptom 0 .* Hint 1 .* `+code)
+func TestAHugeMessageIsCut(t *testing.T) {
+	res := withTests(0)
+	res.Parts[0].Tests[0].Failure.Message = i18n.Verbatim(strings.Repeat("long\n", 500))
+	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)), `failed: (long ){100,160}\w*… Next:`)
 }
 
-func TestAStallWithoutACauseEndsWithItsMostFrequentPath(t *testing.T) {
+func TestATerminalEndsWithTheCodeAndThenTheWords(t *testing.T) {
+	const end = `▶ 7 │ rf.commit = n \S+ part0/test0 \(a follower catches up\) failed: symptom 0 It commits.* Hint 1 .* `
+	out := oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7, 8)))
+	checkReport(t, out, `part0/test1 failed: symptom 1 .*raft/a.go:8\) More details: grade part0/test1 .* Saved a file `+
+		`── part0/test0 .* `+end+`Run it:`)
+
+	out = oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7)))
+	checkReport(t, out, `Saved a file ── part0/test0 .* `+end+`Next:`, `!Event log|\.star|Run it`)
+}
+
+// withMarkedLine returns a failure at line 12, whose path begins in the marked function and ends in a helper.
+func withMarkedLine() *grader.Result {
+	res := withTests(12, 12)
+	path := pathThrough("marked", 10, 22)
+	path.Lines = append(path.Lines, pathThrough("helper", 50, 51).Lines...)
+	for i := range path.Lines {
+		path.Lines[i].File = "raft/a.go"
+	}
+	res.Parts[0].Tests[0].Failure.Cause.Paths = []activity.Path{path}
+	return res
+}
+
+func TestTheMarkedFunctionIsTheLastCode(t *testing.T) {
+	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, withMarkedLine())),
+		`in helper .* in marked .* ▶ 12 │ .* 22 │ [^│]* failed: symptom 0`)
+}
+
+func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
+	const rows = 15
+	write := func(r *report.Report) { r.Result(withMarkedLine()) }
+	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, ending.Ending{Rows: rows}, write), "\n")
+	checkReport(t, oneLine(strings.Join(lines[len(lines)-rows:], " ")), `▶ 12 │ .* symptom 0 .* Hint 1 .* FAILED`)
+	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \(also ran: 1\d, .* 10 │`)
+}
+
+func TestAStallWithoutACauseHasNoPlace(t *testing.T) {
 	for _, o := range []report.Options{{}, {Verbose: true}} {
 		res := withTests(0, 0)
 		f := res.Parts[0].Tests[0].Failure
-		paths := []activity.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42), pathThrough("wait", 50, 51)}
-		paths[1].Count = 76
+		paths := []activity.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42)}
 		f.Servers, f.Activity = 3, []grader.Activity{{Node: 3, Peer: -1, Paths: paths}}
-		checkReport(t, oneLine(renderResultForTerminal(o, res)),
-			`in send .* in retry .* 42 │ [^│]* Fix first: symptom 0 \(\S+:41; fails`)
+		out := renderResultForTerminal(o, res)
+		checkReport(t, oneLine(out), `in retry .* in send .* failed: symptom 0`, `!▶ +\d+ │`)
+		checkReport(t, closingBlock(out), `!\.go:`)
 	}
 }
 
-func TestAHistoryWithTheCodeComesLast(t *testing.T) {
+func TestTheCodeOfAHistoryComesAfterItsRows(t *testing.T) {
 	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
 		res := withTests(0, 0)
 		line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
-		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
-		checkReport(t, oneLine(renderResultForTerminal(o, res)), `Hint 1 .* 7 │ if ok { Fix first`, `!if ok.*if ok`)
+		rows := []keyhistory.Row{{Lines: []keyhistory.Line{line}}, {What: i18n.Verbatim("a later row")}}
+		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: rows}
+		checkReport(t, oneLine(renderResultForTerminal(o, res)),
+			`a later row .* 7 │ if ok { part0/test0 .* symptom 0 \(kv/a.go:7\) .* Hint 1`, `!if ok.*if ok`)
+		if rows[0].Lines == nil {
+			t.Error("the report has changed the result")
+		}
 	}
 }
 
-func TestFoldedAdviceNamesABrokenRuleAndHasACommand(t *testing.T) {
+func TestFoldedAdviceNamesABrokenRule(t *testing.T) {
 	res := withTests(7, 8, 9)
 	failing := res.Parts[0].Tests[0]
 	pass(res)
 	res.Status, res.Parts[0].Tests[0] = grader.Failed, failing
 	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)),
-		`Problems 2-3: Advice .* including a broken rule .* More details: grade --run part0/test1 --seed 9`)
+		`Warning: Advice .* including a broken rule of Raft. Add -v`, `warnings above`)
 }
 
-func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
+func TestAVerboseReportExplainsEachRowOnce(t *testing.T) {
 	out := renderResultForTerminal(report.Options{Verbose: true}, withTests(7, 7, 8, 7, 8))
 	if rows, explanations := strings.Count(out, "  FAIL  "), strings.Count(out, "Event log"); rows != 5 || explanations != 2 {
 		t.Errorf("got %d rows and %d explanations, want 5 and 2:\n%s", rows, explanations, out)
@@ -205,6 +247,6 @@ func TestAVerboseReportExplainsEachProblemOnce(t *testing.T) {
 
 func TestTheFirstBuildErrorComesLast(t *testing.T) {
 	out := renderForTerminal(report.Options{}, ending.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
-	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) Run it: grade 'my lab' `+
-		`FAILED the code doesn't build, 2 more problems above$`)
+	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) `+
+		`FAILED the code doesn't build, other errors above$`)
 }

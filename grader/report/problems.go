@@ -73,7 +73,7 @@ func (r *Report) writeProblems(res *grader.Result, problems []ranking.Problem, f
 // writeProblemRow writes a row that isn't explained, with the command that tells more about it.
 func (r *Report) writeProblemRow(res *grader.Result, p ranking.Problem) {
 	if p.Example != nil {
-		r.writeFinding(r.labelOf(p.Name), r.formatInLine(p.Title), p)
+		r.writeFinding(r.labelOf(p.Name, ""), r.formatInLine(p.Title), p)
 		r.writeOtherTests(res, p)
 	} else {
 		r.writeWarning(p)
@@ -183,9 +183,12 @@ func (r *Report) withChosenExample(problems []ranking.Problem) []ranking.Problem
 	return problems
 }
 
-// labelOf returns the words that precede the message of a failed test.
-func (r *Report) labelOf(name string) string {
-	return r.localize(i18n.Sprintf("%s failed: ", "%s 失败：", name))
+// labelOf returns the words that precede the message of a failed test. The test's description may be empty.
+func (r *Report) labelOf(name, description string) string {
+	if description == "" {
+		return r.localize(i18n.Sprintf("%s failed: ", "%s 失败：", name))
+	}
+	return r.localize(i18n.Sprintf("%s (%s) failed: ", "%s（%s）失败：", name, description))
 }
 
 // writeFinding writes a check's message after a label, and p.Note below it. The place follows the last of the two.
@@ -239,11 +242,7 @@ func (r *Report) withRemark(sentence string, remark i18n.Text) string {
 
 // writeFailureWords writes the words of a failure that has no heading. Their label names and describes the test.
 func (r *Report) writeFailureWords(res *grader.Result, p ranking.Problem) {
-	name := p.Name
-	if title := r.formatInLine(p.Example.Title); title != "" {
-		name += fmt.Sprintf(r.msg.inParentheses, title)
-	}
-	r.writeWords(r.labelOf(name), p)
+	r.writeWords(r.labelOf(p.Name, r.formatInLine(p.Example.Title)), p)
 	r.writeOtherTests(res, p)
 }
 

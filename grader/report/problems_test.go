@@ -77,7 +77,7 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 	res = res.Only(func(*grader.TestResult) bool { return true })
 	res.PointNotes = append(res.PointNotes, i18n.Verbatim("A cap applies."))
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), `fails 2 tests`, `A cap applies`, `!three quarters|test1`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `same step in 1 more test`, `A cap applies`, `!three quarters|test1`)
 	complete := []string{`Tests: part0/test0, part0/test1`, `three quarters`}
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), complete...)
 	res.Timing = grader.Timing{} // as in a batch
@@ -85,21 +85,20 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 }
 
 // The first test has no known cause, and violates the same property as the second one.
-func TestAFailureNeverTakesTheCauseOfAnother(t *testing.T) {
+func TestARowSaysWhatItsOtherTestsShare(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)),
-		`^Problem: .* \(fails part0/test1\) symptom 1`, `Not explained: 1 more test fails.* part0/test0: symptom 0`)
+		`^part0/test1 \(a follower catches up\) failed: symptom 1 It commits.* \(same check fails in 1 more test\)`)
+	checkReport(t, renderUnwrapped(report.Options{}, withTests(make([]int, 13)...)),
+		`^part0/test0 .* failed: symptom 0 \(same check fails in 12 more tests\)`)
 }
 
-func TestManyUnexplainedFailuresShareARow(t *testing.T) {
-	res := withTests(make([]int, 13)...)
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`^Problem: symptom 0`, `Not explained: 12 more tests fail.* part0/test1, .*test10 and 2 more More details`)
-	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `part0/test12: symptom 12`)
-	checkReport(t, renderUnwrapped(report.Options{HideSeeds: true}, res), `12 more tests fail`, `!Run one alone`)
-
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Run one alone`)
-	res.Timing = grader.Timing{} // as in a batch
-	checkReport(t, renderUnwrapped(report.Options{}, res), `12 more tests fail`, `More details`, `!Run one alone`)
+// The second test has the step of the first one, but fails another check. The third one has only that other check.
+func TestOnlyTheNamedTestLendsItsCheckToARow(t *testing.T) {
+	res := withTests(7, 7, 0)
+	for _, test := range res.Parts[0].Tests[1:] {
+		test.Failure.Property = string(check.ElectionSafety)
+	}
+	checkReport(t, renderUnwrapped(report.Options{}, res), `\(same step in 1 more test\)`, `part0/test2 failed: symptom 2`)
 }
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
@@ -107,7 +106,7 @@ func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
 	observed, traced := res.Parts[0].Tests[0].Failure.Cause, res.Parts[0].Tests[1].Failure.Cause
 	observed.Rule, observed.Lines = "vote-unsaved", nil
 	traced.Rule = "vote-lost" // the same mistake, after a crash
-	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem: .* \(2 tests fail similarly\) .* symptom 1`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/test1 .* symptom 1 .* \(same step in 1 more test\)`)
 }
 
 func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
@@ -144,7 +143,7 @@ func stepsOf(c *grader.Cause) []grader.WrongStep {
 
 func TestOnlyAStackFrameIsACaller(t *testing.T) {
 	for role, want := range map[i18n.Text]string{
-		linerole.Caller:                 `Problem 2: .* raft/a.go:18, called from raft/b.go:38`,
+		linerole.Caller:                 `part0/test1 failed: .*raft/a.go:18, called from raft/b.go:38`,
 		i18n.Verbatim("sets baseIndex"): `!called from raft`,
 	} {
 		res := withTests(1, 18)
@@ -166,7 +165,7 @@ func TestExitsThroughOneHelperDifferByTheirCallers(t *testing.T) {
 		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, linerole.Caller
 	}
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`^Problem 1 of 2: symptom 0 \(fails 2 tests\)`, `Problem 2: symptom 2 .* in must, called from raft/b.go:52`)
+		`symptom 0 .*\(same check fails in 1 more test\)`, `test2 failed: symptom 2 .* in must, called from raft/b.go:52`)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -182,9 +181,8 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 	run.Interrupted()
 
 	checkReport(t, strings.Join(strings.Fields(status.String()), " "),
-		`^Problem 2: symptom 2 .* Not explained: .* part0/test1: symptom 1 Problem 1 of 2: symptom 0 .* `+
-			`Fix first: symptom 0 \(fails part0/test0\) Interrupted after 4 of 13 tests, so there is no result\. `+
-			`\(1 more problem above, 1 failure not explained\)$`)
+		`^part0/test2 failed: symptom 2 .* part0/test0 .* failed: symptom 0 \(same check fails in 1 more test\) .* `+
+			`Interrupted after 4 of 13 tests, so there is no result\. \(other failures above\)$`)
 }
 
 func TestAnInterruptedBuildCountsNoTests(t *testing.T) {
@@ -200,8 +198,8 @@ func TestUnwrittenPartsAreOneRow(t *testing.T) {
 	for _, p := range res.Parts[1:] {
 		p.Tests[0].Failure.Unfinished = true
 	}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem 1 of 2`,
-		`Problem 2: Tests of part1, part2 need code that is missing \(fails 2 tests, including part1/rejoin\) raft/a.go:2`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/rejoin`,
+		`part1/rejoin failed: .* Tests of part1, part2 need code that is missing \(raft/a.go:2\) \(code is missing .* 1 more`)
 }
 
 func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
@@ -214,8 +212,8 @@ func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
 	course.InCourse, course.MITName = new(true), "TestBasic3D"
 
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`Problem 2: panic: no \(2 tests fail similarly, including TestBasic3D\) raft/b.go:9 More details: [^:]* `+
-			`Problem 3: panic: no .* raft/b.go:4`)
+		`TestBasic3D failed: panic: no \(raft/b.go:9\) \(same check fails in 1 more test\) More details: [^:]* `+
+			`part1/rejoin failed: panic: no \(raft/b.go:4\)`)
 }
 
 func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
@@ -227,11 +225,10 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 		passed.Races = append(passed.Races, grader.Race{Variable: variable, Test: "part0/test1"})
 	}
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), `^Problem 1 of 7`,
-		`Problems 2-6: Data races on a, b, c, d and 1 more More details: grade race part0/test1`,
-		`Problem 7: It commits.* raft/a.go:2`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/test0`,
+		`Warning: Data races on a, b, c, d and 1 more More details: grade race part0/test1 --seed 0 Warning: It commits.*raft/a.go:2`)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res),
-		`Problem 7: It commits.* 2 │ rf.commit`, `!Problems`)
+		`Warning: It commits.* 2 │ rf.commit`, `!Data races on`)
 
 	// A test with races may fail for another reason.
 	passed.Races = passed.Races[:1]
@@ -243,10 +240,10 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res), `Data race on a \(in part0/test1\)`)
 }
 
-func TestAHeadingNamesOnlyAProvenMistake(t *testing.T) {
+func TestARowNamesOnlyAProvenMistake(t *testing.T) {
 	for kind, want := range map[string]string{
-		"wrong":     `^Problem: A server lowers its term .* 0.000 s It commits.* 2.384 s symptom 0 \(.*\) ▶ marks where to start`,
-		"unrelated": `^Problem: symptom 0 .* 0.000 s It commits.* may not be the cause`,
+		"wrong":     `failed: symptom 0 A server lowers its term \(raft/a.go:7\) At 0.000 s: It commits.* ▶ marks where to start`,
+		"unrelated": `failed: symptom 0 It commits.* may not be the cause`,
 	} {
 		res := withTests(7, 7)
 		for _, test := range res.Parts[0].Tests {
@@ -259,21 +256,7 @@ func TestAHeadingNamesOnlyAProvenMistake(t *testing.T) {
 func TestALongReportStillDescribesOtherCauses(t *testing.T) {
 	res := withTests(1, 2, 3, 4, 5)
 	res.Parts[0].Tests[0].Failure.Message = i18n.Verbatim(strings.Repeat("a long message ", 200))
-	checkReport(t, renderUnwrapped(report.Options{Hints: 1}, res), `Hint 1.* raft/a.go:2 .*:3 .*:4 .*:5 `)
-}
-
-func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
-	res := withTests(7, 7, 7)
-	for i, test := range res.Parts[0].Tests {
-		f := test.Failure
-		f.Kind, f.Property = check.Budget, string(check.Work)
-		if i > 0 {
-			f.Cause, f.StuckOperation = nil, 1
-		}
-	}
-
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`\(fails part0/test0\).* Not explained: 2 more tests fail`)
+	checkReport(t, renderUnwrapped(report.Options{Hints: 1}, res), `Hint 1.*raft/a.go:2\).*:3\).*:4\).*:5\)`)
 }
 
 func TestAdviceIsCountedOnceForEachOrigin(t *testing.T) {
@@ -285,13 +268,14 @@ func TestAdviceIsCountedOnceForEachOrigin(t *testing.T) {
 		Causes:   []grader.Cause{*c},
 		Harmless: []grader.HarmlessViolation{{Property: check.KillStops}, {Property: check.LeaderStability, Cause: c}},
 	}}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Problems 2-3: Advice`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `Warning: Advice`)
 }
 
 func TestARowTellsWhatHappenedAtItsPlace(t *testing.T) {
 	res := withTests(1, 2)
-	res.Parts[0].Tests[1].Failure.Cause.Kind = "unrelated"
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Problem 2: symptom 1 .* raft/a.go:2 It commits`)
+	other := res.Parts[0].Tests[1].Failure
+	other.Cause.Kind, other.Property = "unrelated", string(check.ElectionSafety)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `part0/test1 failed: symptom 1 It commits.* \(raft/a.go:2\)`)
 
 	// The explanation of an extra test has that sentence anyway.
 	res.Further = res.Parts[0].Tests[1:]
@@ -300,14 +284,14 @@ func TestARowTellsWhatHappenedAtItsPlace(t *testing.T) {
 	checkReport(t, renderUnwrapped(report.Options{}, res), `It commits`, `!It commits.*It commits`)
 }
 
-func TestASymptomThatRestatesItsCauseIsLeftToTheDetails(t *testing.T) {
+func TestTheChecksMessageStaysEvenIfItsStepIsTheCause(t *testing.T) {
 	res := withTests(7, 7)
 	for _, test := range res.Parts[0].Tests {
 		f := test.Failure
 		f.Cause.Kind, f.Cause.Rule, f.Cause.Time, f.Cause.Server = "wrong", "term-falls", f.Time, f.Server
 	}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `It commits.* of the Raft paper`, `!symptom`)
-	checkReport(t, renderDetails(res), `It commits.* symptom 0`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `symptom 0 .* It commits`)
+	checkReport(t, renderDetails(res), `symptom 0 .* It commits`)
 }
 
 func TestAnInterruptedRepetitionCountsItsRuns(t *testing.T) {

@@ -34,12 +34,12 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 	}
 }
 
-func TestAServicesListSaysHowEachTestFailed(t *testing.T) {
+func TestWrongResultsOfAServiceShareARow(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 \(Stale Read, [^;]*; fails part0/test0\).* Not explained: 4 more tests fail`)
+		`symptom 0 \(same check fails in 2 more tests\).* part0/test3 failed: symptom 3 \(same check fails in 1 more test\)`)
 	res.Timing = grader.Timing{} // as in a batch
-	checkReport(t, renderUnwrapped(report.Options{}, res), `test1: symptom 1 .*test2: symptom 2 .*test3: symptom 3`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `Tests: part0/test0, part0/test1, part0/test2 `)
 }
 
 func TestAFailedChallengeCostsNoPoints(t *testing.T) {
@@ -76,5 +76,5 @@ func TestARowTakesItsPlaceFromTheHistory(t *testing.T) {
 	res := withTraits("wrong", "unknown timeout")
 	line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
 	res.Parts[0].Tests[1].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Problem 2: symptom 1 .* kv/a.go:7, in Get`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), `test1 failed: symptom 1 \(kv/a.go:7, in Get\)`)
 }

@@ -75,7 +75,7 @@ func TestSummaryRepeatsTheEarlyFailure(t *testing.T) {
 	res := withCauses(7, 7)
 	first := &res.Parts[1].Tests[0]
 	first.Failure.Message = i18n.Verbatim("the early symptom")
-	checkReport(t, renderUnwrapped(report.Options{First: first}, res), `\(fails 2 tests\) the early symptom`)
+	checkReport(t, renderUnwrapped(report.Options{First: first}, res), `^part1/rejoin .* the early symptom .* \(same step in 1 more`)
 }
 
 func TestNodesHaveOneName(t *testing.T) {

@@ -61,7 +61,7 @@ func TestAHugeLineOfCodeIsCut(t *testing.T) {
 
 func TestFailuresAreGroupedByCause(t *testing.T) {
 	out := string(render(report.Options{}, inOnePart(withCauses(7, 8, 7, 0, 8))))
-	first, others, _ := strings.Cut(out, "Problem 2")
+	first, others, _ := strings.Cut(out, "More details")
 	if !strings.Contains(first, "7 │ rf.commit = n") || !strings.Contains(others, "raft/a.go:8") || strings.Count(others, "raft/a.go") != 1 {
 		t.Errorf("want line 7 in full, and line 8 once:\n%s", out)
 	}
@@ -92,8 +92,8 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 
 func TestMoreHintsHideNoCause(t *testing.T) {
 	res := inOnePart(withCauses(1, 2, 3, 4, 5))
-	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "Problem 2")
-	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "Problem 2")
+	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "More details")
+	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "More details")
 	if got != want || !strings.Contains(first, "Hint 3") {
 		t.Errorf("want three hints and then %q, got:\n%s\n%s", want, first, got)
 	}
@@ -122,19 +122,6 @@ func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 		if (report.FixFirst(res) == wrong) != stepFirst {
 			t.Errorf("a panic in %s: want the step first: %t", part, stepFirst)
 		}
-	}
-}
-
-func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
-	res := withCauses(7, 7)
-	res.Parts[1].Tests[0].Part = "part0"
-	f := res.Parts[0].Tests[0].Failure
-	f.Kind = check.Fault
-	f.Property = string(check.NoPanic)
-
-	out := renderUnwrapped(report.Options{}, res)
-	if report.FixFirst(res).Failure == f || !strings.Contains(out, "ends with a panic at raft/apply.go:3") {
-		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)
 	}
 }
 

@@ -69,14 +69,19 @@ func (r ranking) joins(t, example *grader.TestResult) bool {
 	f, g := t.Failure, example.Failure
 	lacksCode := func(other *grader.TestResult) bool { return other.Part == t.Part && other.Failure.Unfinished }
 	switch {
+	case f.Unfinished:
+		return g.Unfinished
 	case f.Cause.IsProven():
 		// The analysis has no budget for the source lines of every failure, so a step may have only its rule.
 		isSameRule := g.Cause.IsProven() && f.Cause.Requirement() == g.Cause.Requirement()
 		return isSameRule && (!HasLines(f) || mistake.Key(f) == mistake.Key(g))
-	case f.Unfinished, slices.ContainsFunc(r.failing, lacksCode) && !isPanic(f):
+	case slices.ContainsFunc(r.failing, lacksCode) && !isPanic(f):
 		return g.Unfinished
 	}
-	return !g.Unfinished && failedCheck(f) == failedCheck(g)
+
+	// Students work on one part after the other, so a later part may take only a failure that gives them no lead.
+	canWait := r.partOf(example) <= r.partOf(t) || (!locatesItself(f) && r.isWritten(example))
+	return canWait && !g.Unfinished && failedCheck(f) == failedCheck(g)
 }
 
 // failedCheck identifies the check that f failed. For a panic or an exit, that includes the place.

@@ -644,11 +644,11 @@ export interface AdviceItem {
 
 export interface ReportProblem {
   kind: string;
+  name?: string;
   title: Text;
-  isTitleRepeated?: boolean;
-  effect: Text;
   note?: Text;
   isNoteRepeated?: boolean;
+  effect?: Text;
   line?: OpeningLine;
   where?: Text;
   tests: string[];
