@@ -6,8 +6,12 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/sampling"
 )
 
 // revealingFields maps the names of some bugs in testdata/bugs to the server variable whose values reveal the bug.
@@ -77,6 +81,18 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 			}
 			if !slices.Contains(shown, want) {
 				t.Errorf("%s: the table shows %q, expected %s among them", failed.Failure.Property, shown, want)
+			}
+
+			sampled, err := grader.FindState(sampling.Allow(t.Context()), p, failed)
+			if err != nil {
+				t.Fatal(err)
+			}
+			onlyValues := cmpopts.IgnoreFields(grader.StateRow{}, "Changed", "Relevant")
+			if d := cmp.Diff(rows, sampled, onlyValues); d != "" {
+				t.Errorf("the sampled variables differ (-exact +sampled):\n%s", d)
+			}
+			if !slices.ContainsFunc(sampled, func(r grader.StateRow) bool { return r.Relevant && r.Field == want }) {
+				t.Errorf("the sampled table lacks %s", want)
 			}
 		})
 	}

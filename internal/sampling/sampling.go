@@ -1,0 +1,13 @@
+// Package sampling lets a report ask grader.FindState for a faster answer, without the exact times of changes. The
+// request is a context value, because it has to pass through the public API of package grader.
+package sampling
+
+import "context"
+
+type key struct{}
+
+// Allow returns a context with which grader.FindState reads the variables only twice.
+func Allow(ctx context.Context) context.Context { return context.WithValue(ctx, key{}, true) }
+
+// IsAllowed reports whether ctx comes from Allow.
+func IsAllowed(ctx context.Context) bool { return ctx.Value(key{}) != nil }
