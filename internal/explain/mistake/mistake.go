@@ -1,5 +1,5 @@
 // Package mistake decides whether two findings show the same mistake. Failures and advice are grouped by the same
-// key, so a report lists a mistake once, even if it causes both.
+// key, so a step that fails a test is not listed as a warning too.
 package mistake
 
 import (
