@@ -38,3 +38,23 @@ func TestLabWithBuiltInPackagesGetsTheirAdapters(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedRunIsNotCheckedForRaces(t *testing.T) {
+	lab, err := OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lab.Races = []string{"election/initial"}
+
+	for _, c := range []struct {
+		status  Status
+		mistake string
+		want    int
+	}{{Passed, "", 1}, {Failed, "", 0}, {Failed, "vote-unsaved", 1}} {
+		listed := TestResult{Part: "election", Name: "initial", Runs: []RunResult{{Status: c.status}}, Mistake: c.mistake}
+		other := TestResult{Part: "election", Name: "reelection", Runs: []RunResult{{Status: Passed}}}
+		if got := lab.raceTests(&Result{Parts: []PartResult{{Tests: []TestResult{listed, other}}}}); len(got) != c.want {
+			t.Errorf("%+v: got %d tests", c, len(got))
+		}
+	}
+}

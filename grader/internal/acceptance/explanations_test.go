@@ -61,14 +61,14 @@ func TestExplanationsOfCases(t *testing.T) {
 				"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries",
 				"server 4 applies 1013 at index 13",
 			},
-			log: []string{"applies 1013 at index 13", "Apply Order violated"},
+			log: []string{"applies 1013 at index 13", "failed check: Apply Order"},
 		},
 		{
 			name: "persist-without-snapshot", strict: true, run: "compaction/installed", seed: 1,
 			message: "after a crash, the service did not get the installed snapshot back",
 			hint:    "A snapshot replaces the beginning of the log",
 			steps:   []string{"server 1 restarts"},
-			log:     []string{"enters term 4", "Snapshot Integrity violated"},
+			log:     []string{"enters term 4", "failed check: Snapshot Integrity"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"bytes"
 	"fmt"
 	"io/fs"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/rename"
@@ -132,5 +134,43 @@ func ruleAndLine(t *testing.T, files source, row verdicts.Row) string {
 		return fmt.Sprintf("%s without a line", cause.Rule)
 	default:
 		return fmt.Sprintf("%s at %s", cause.Rule, cause.Lines[0].Place())
+	}
+}
+
+// withVariable returns the program with another name for one of its variables.
+func withVariable(t *testing.T, program, old, name string) fs.FS {
+	files, renamed := programNamed(t, program), fstest.MapFS{}
+	err := fs.WalkDir(files, ".", func(path string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		data, err := fs.ReadFile(files, path)
+		renamed[path] = &fstest.MapFile{Data: bytes.ReplaceAll(data, []byte(old), []byte(name))}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return renamed
+}
+
+// Without the variable, the analysis finds only the code in which each of these mistakes shows, which is correct.
+func TestAnUnrecognizedVariableLeavesNoPlace(t *testing.T) {
+	t.Parallel()
+	table := verdicts.Open(t, verdictsFile, false)
+	for program, variable := range map[string]string{
+		"bugs/vote-cleared-on-step-down": "votedFor",
+		"bugs/match-not-reset":           "matchIndex",
+	} {
+		t.Run(program, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: withVariable(t, program, variable, "pick")}.mustBuild(t)
+			failed := repeatRowRun(t, p, table.Row(program))
+			if failed == nil {
+				t.Fatal("the test passes")
+			}
+			findCauses(t, p, *failed)
+			checkText(t, briefReport(failed, "en"), `couldn't recognize and check: `+variable+`\.`, `ran this code`, `!▶`)
+		})
 	}
 }

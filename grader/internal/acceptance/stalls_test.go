@@ -35,12 +35,12 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 		want               []string // regular expressions for the report; a leading "!" means that it must not match
 	}{
 		{"nil-channel-stops-timer", "raft", "election/initial", []string{
-			`raft/raft.go:174 1× clock sends on a nil channel`, `rf.currentTerm=0`, `!random number|sets a timer|has ended`,
+			`raft/raft.go:174 1× clock sends on a nil channel`, `rf.currentTerm=0`, `!random number|sets a timer|no longer running`,
 			`leads := rf.GetState`, `!s: GetState`, // show the student's calls of GetState, but not the grader's
 			`!grade debug`, // the report has all paths
 		}},
 		{"ticker-has-ended", "raft", "election/initial", []string{
-			`raft/raft.go:\d+ 0× ticker was started here, and has ended`,
+			`raft/raft.go:\d+ ticker is no longer running`,
 			`raft/apply.go:32 1× applier waits in Cond.Wait`, `!waits here|sleeps`,
 		}},
 		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{

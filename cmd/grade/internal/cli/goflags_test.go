@@ -41,3 +41,10 @@ func TestGoFlagsWithoutAnEquivalent(t *testing.T) {
 		}
 	}
 }
+
+func TestTheVariableOfMITsMakefileHoldsFlags(t *testing.T) {
+	got := strings.Join(TranslateGoFlags([]string{"RUN=-run 3C -count 2", "raft1"}), ",")
+	if want := "--run,3C,--seeds,2,raft1"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

@@ -109,3 +109,13 @@ func TestDelayedCallWaitsForItsReturn(t *testing.T) {
 		t.Errorf("got %+v", waits)
 	}
 }
+
+func TestAGoroutineIsNoCallOfTheFunctionThatStartedIt(t *testing.T) {
+	const source = "package raft\nfunc Start() {\n\tgo func() {\n\t\tmu.Lock()\n\t}()\n}"
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Compiled: "lab/raft.go", Data: []byte(source)}})
+
+	waits := Waits(code, "goroutine 1 [sync.Mutex.Lock]:\nStart.func1()\n\tlab/raft.go:4\n")
+	if len(waits) != 1 || waits[0].Function != "go func in Start" {
+		t.Errorf("got %+v", waits)
+	}
+}

@@ -176,7 +176,7 @@ func TestLogEndsWithViolation(t *testing.T) {
 	if what[0] != "restarts" {
 		t.Errorf("the log begins with %q, want the restart", what[0])
 	}
-	want := []string{"enters term 30", "Raft.AppendEntries", `applies "e" at index 5`, "Apply Order violated"}
+	want := []string{"enters term 30", "Raft.AppendEntries", `applies "e" at index 5`, "failed check: Apply Order"}
 	if !slices.Equal(what[len(what)-4:], want) || !log[len(log)-1].Violation {
 		t.Errorf("the log ends with %q, want %q", what[len(what)-4:], want)
 	}

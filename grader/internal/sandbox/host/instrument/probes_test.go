@@ -1,0 +1,30 @@
+package instrument
+
+import (
+	"slices"
+	"testing"
+)
+
+// The second block of each function has the line of the first one, which only moves a variable and so gets no probe.
+func TestABlockWithARepeatedLineGetsAProbeIfItWrites(t *testing.T) {
+	const store = opI32Store + 1 // i64.store
+	for name, c := range map[string]struct {
+		code []byte
+		want int
+	}{
+		"a write to a field": {[]byte{opLocalGet, 2, opI32Wrap, opLocalGet, 3, store, 3, 8}, 1},
+		"a field saved on the stack": {
+			[]byte{opLocalGet, 1, opLocalGet, 2, opI32Wrap, opI32Load + 1, 3, 8, store, 3, 8}, 0,
+		},
+	} {
+		jumpTable := []byte{0, opLocalGet, 0, opBrTable, 2, 0, 1, 1, opEnd}
+		move := []byte{opLocalGet, 2, opLocalSet, 3, opEnd}
+		line := Line{File: "raft.go", Line: 7}
+
+		p := &blockProber{module: new(module)}
+		p.probeBlocks(slices.Concat(jumpTable, move, c.code, []byte{opEnd}), 0, []Line{line, line})
+		if len(p.blocks) != c.want {
+			t.Errorf("%s: got the probes %+v, want %d", name, p.blocks, c.want)
+		}
+	}
+}
