@@ -217,6 +217,7 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 
 	// Block -1 is the code up to the end of the jump table.
 	inAssignment := false
+	probed := map[int][]Line{} // the part of linesOf whose blocks have probes
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
 		// The compiler adds blocks that belong to no statement, but the line table gives them source lines anyway.
 		// They must get no probe, or those lines would be reported as executed. Such a block either only moves
@@ -224,12 +225,17 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 		//
 		// After an inlined call, a real block can also begin with a repeated line. Then only that line is dropped.
 		//
-		// A block that begins with a write is real, and so is its first line. The earlier block with that line may have
-		// no probe, or may be on another branch.
+		// A block that begins with a write is real, so it keeps its only line. It keeps the first of several lines only
+		// if no earlier probe has that line, which may otherwise belong to a branch that didn't run.
 		content := p.skipBlock(&r)
 		own := slices.Compact(slices.Clone(linesOf[block]))
-		inherits := own != nil && !content.beginsWithWrite &&
-			slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
+		isIn := func(earlier map[int][]Line) bool {
+			return own != nil && slices.Contains(slices.Concat(earlier[block-3], earlier[block-2], earlier[block-1]), own[0])
+		}
+		inherits := isIn(linesOf)
+		if content.beginsWithWrite {
+			inherits = len(own) > 1 && isIn(probed)
+		}
 		if inherits && len(own) > 1 {
 			own = own[1:]
 			inherits = false
@@ -237,6 +243,7 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 
 		computesOwnLine := content.computes && !inherits
 		if own != nil && (content.jumps || computesOwnLine) {
+			probed[block] = linesOf[block]
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
 			p.blocks = append(p.blocks, Block{
 				Function: function, Head: lines[0], Lines: own, InAssignment: inAssignment || content.hasBarrier,

@@ -28,3 +28,16 @@ func TestABlockWithARepeatedLineGetsAProbeIfItWrites(t *testing.T) {
 		}
 	}
 }
+
+// The block after a switch can begin with the line of the last case, and with a write that belongs to a later line.
+func TestAWriteDoesNotReportTheLineOfAnotherBranch(t *testing.T) {
+	jumpTable := []byte{0, opLocalGet, 0, opBrTable, 3, 0, 1, 1, 1, opEnd}
+	write := []byte{opLocalGet, 2, opI32Wrap, opLocalGet, 3, opI32Store + 1, 3, 8, opEnd}
+	lastCase, after := Line{File: "raft.go", Line: 7}, Line{File: "raft.go", Line: 9}
+
+	p := &blockProber{module: new(module)}
+	p.probeBlocks(slices.Concat(jumpTable, write, write), 0, []Line{lastCase, lastCase, after})
+	if len(p.blocks) != 2 || !slices.Equal(p.blocks[1].Lines, []Line{after}) {
+		t.Errorf("got the probes %+v, want only line 9 in the second", p.blocks)
+	}
+}
