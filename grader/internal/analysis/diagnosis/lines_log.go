@@ -73,7 +73,9 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 	return func() []Line {
 		sets := r.setting(r.Named.Next)
 		end := r.replyHandlingEnd(c)
-		if again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name())); again >= 0 {
+		again := r.Last(c.From, c.Returned, end, r.settingField(c.request.Index.Name()))
+		// The next request ends the search, unless it was built while the sending goroutine had yet to read the reply.
+		if last := r.findLatest(c.Sent, end); again >= 0 && !(again < last && r.handlesOwnReply(c, last)) {
 			end = again
 		}
 		// If the sending goroutine handles the reply itself, search only its statements. The other goroutines serve
