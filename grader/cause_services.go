@@ -3,6 +3,7 @@ package grader
 // This file explains the failure of a service from its execution trace, with a cause and the history of the key.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
@@ -86,6 +87,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 		f.KeyHistory = nil // Raft's messages explain more
 	}
 	c, h := f.Cause, f.KeyHistory
+	f.Conclusion = cmp.Or(f.Conclusion, keyhistory.Fact(h))
 	isComplete := diagnosis.BreaksLaw(c) || (c != nil && !c.What.IsZero() && c.Lines != nil)
 	if isComplete && h != nil && h.Heading.IsZero() && !diagnosis.IsFromHistory(c) {
 		// The cause quotes the code that matters, and a history without a mark would only distract from it.

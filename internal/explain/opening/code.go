@@ -388,6 +388,10 @@ func mainLines(quotes ...Quote) []Line {
 // Focus returns the position around which the quotes of f were cut. That is its place if it has one. Any other result is
 // only good for ordering the code. It is "" if there is no code.
 func Focus(f *grader.Failure, quotes []Quote) string {
+	if leads := Leads(f); leads != nil {
+		return leads[0].Place()
+	}
+
 	lines := Lines(quotes)
 	if i := slices.IndexFunc(lines, func(l Line) bool { return l.rank == 1 }); i >= 0 && Place(f) == "" {
 		return lines[i].Place()

@@ -153,10 +153,14 @@ func property(f *grader.Failure) i18n.Text {
 
 // Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
 func Place(f *grader.Failure) string {
-	if lines := Leads(f); lines != nil {
+	switch lines := Leads(f); {
+	case lines == nil:
+		return f.Code
+	case CauseLines(f.Cause) == nil && !ShowsStall(f) && conclusion(f).IsZero():
+		return "" // the history found nothing wrong, and only quotes the code that answered
+	default:
 		return lines[0].Place()
 	}
-	return f.Code
 }
 
 // Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a

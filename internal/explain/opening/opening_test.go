@@ -25,6 +25,7 @@ const (
 	wrongStep = `"cause": {"kind": "wrong", "title": "A rule is broken", "what": "votes twice", "server": 2,
 		"lines": [{"file": "raft/vote.go", "line": 7}]}`
 	panics     = `"property": "No Panic", "code": "my lab/a:b.go:3"`
+	answer     = `"keyHistory": {"rows": [{"lines": [{"file": "a.go", "line": 3, "text": "return data[key]"}]}]}`
 	lostAppend = `"kind": "safety", "property": "Lost Update", "servers": 3, "history": [
 		{"id": 4, "client": "C1", "return": 10, "operation": "Append(\"k\", \"<1.5>\")"},
 		{"id": 9, "client": "C0", "return": 20, "operation": "Get(\"k\")"}]`
@@ -62,6 +63,8 @@ func TestChoices(t *testing.T) {
 		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "[a.go 3 false]"},
 		{"no line from a history that a stall replaces", `"cause": {"kind": "stall"}, "activity": [{"paths": [{}]}],
 			"keyHistory": {"rows": [{"lines": [{"file": "a.go", "line": 3, "text": "refuse()"}]}]}`, line, "<nil>"},
+		{"no line from a history that finds nothing", answer, line, "<nil>"},
+		{"the line of a history's fact", answer + `, "conclusion": "lacks x"`, line, "[a.go 3 false]"},
 		{"a malformed place", `"code": "12"`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},

@@ -59,6 +59,8 @@ func (b *builder) finish(f *finding) *History {
 	h := &History{Title: b.title(), Rows: b.format(f)}
 	if f.kind.IsWrongStep() {
 		h.Heading = i18n.Sprintf("A rule is broken, at %s", "违反了一条规则（%s）", seconds(b.Time(f.row.at)))
+	} else if !f.reason.IsZero() {
+		h.fact = capitalize(f.reason)
 	}
 	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",

@@ -42,7 +42,13 @@ type History struct {
 	Heading i18n.Text `json:"heading,omitzero"`
 	// Notes follow the rows in a detailed report.
 	Notes []i18n.Text `json:"notes,omitempty"`
+
+	fact i18n.Text
 }
+
+// Fact returns the sentence about the row that conflicts with the failing operation, if no row has a Mark. It is empty
+// if h is nil, or if no such row was found.
+func Fact(h *History) i18n.Text { return cmp.Or(h, new(History)).fact }
 
 // A Row is one event of a History.
 type Row struct {
