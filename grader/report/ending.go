@@ -130,10 +130,14 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 	t := p.Example
 	f, o := r.openBrief(t)
 	c.label, c.command = r.msg.runIt, r.replayCommand(t)
-	if r.isDetailed(res) { // repeating the run would add nothing
+	if r.isDetailed(res) {
 		f = r.withRelevantEvents(t.Failure)
 		o.Code = opening.Code(f, true)
-		c.label, c.command = r.msg.next, r.debugCommand(t)
+
+		// Repeating the run would add nothing. But an interrupted grading, which has no Command, only seems to have one test.
+		if next := r.debugCommand(t); next != "" || (hasOneTest(res) && r.end.Command != "") {
+			c.label, c.command = r.msg.next, next
+		}
 	}
 
 	words := r.render(func(r *Report) {

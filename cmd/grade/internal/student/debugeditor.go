@@ -97,7 +97,7 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	lab := program.Lab()
 	program.Close()
 
-	sandboxCommand := fmt.Sprintf("grade debug %s/%s --seed %d --seeds 1", failed.Part, failed.Test, failed.Seed)
+	sandboxCommand := fmt.Sprintf("grade debug %s/%s --seed %d", failed.Part, failed.Test, failed.Seed)
 	if t.file != "" {
 		sandboxCommand = "grade debug " + cli.Quote(t.file)
 	}
