@@ -222,7 +222,7 @@ func TestTheCodeOfAHistoryComesAfterItsRows(t *testing.T) {
 		rows := []keyhistory.Row{{Lines: []keyhistory.Line{line}}, {What: i18n.Verbatim("a later row")}}
 		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: rows}
 		checkReport(t, oneLine(renderResultForTerminal(o, res)),
-			`a later row .* 7 │ if ok { part0/test0 .* symptom 0 \(kv/a.go:7\) .* Hint 1`, `!if ok.*if ok`)
+			`a later row .* 7 │ if ok { part0/test0 .* symptom 0 \(same check .* Hint 1`, `!if ok.*if ok`)
 		if rows[0].Lines == nil {
 			t.Error("the report has changed the result")
 		}

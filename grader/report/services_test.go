@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/report"
 )
@@ -72,9 +73,12 @@ func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 	}
 }
 
-func TestARowTakesItsPlaceFromTheHistory(t *testing.T) {
+func TestARowTakesItsPlaceFromAHistoryWithASentence(t *testing.T) {
 	res := withTraits("wrong", "unknown timeout")
 	line := keyhistory.Line{File: "kv/a.go", Line: 7, Function: "Get", Text: "if ok {"}
 	res.Parts[0].Tests[1].Failure.KeyHistory = &grader.KeyHistory{Rows: []keyhistory.Row{{Lines: []keyhistory.Line{line}}}}
+	checkReport(t, renderUnwrapped(report.Options{}, res), `test1 failed: symptom 1`, `!kv/a.go`)
+
+	res.Parts[0].Tests[1].Failure.Conclusion = i18n.Verbatim("Server 1 lacks the value.")
 	checkReport(t, renderUnwrapped(report.Options{}, res), `test1 failed: symptom 1 \(kv/a.go:7, in Get\)`)
 }

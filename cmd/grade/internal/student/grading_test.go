@@ -37,7 +37,7 @@ func TestAnInterruptionRespectsHideLines(t *testing.T) {
 		}
 		run.Interrupted()
 
-		if out := status.String(); !strings.Contains(out, "grade --run election/initial --seed 7") {
+		if out := status.String(); !strings.Contains(out, "grade election/initial --seed 7") {
 			t.Errorf("no command repeats the failure:\n%s", out)
 		}
 		if out := status.String(); !strings.Contains(out, "no leader") || strings.Contains(out, "raft/a.go:7") == hide {

@@ -50,7 +50,7 @@ func TestFinalReportIgnoresTheLastFailures(t *testing.T) {
 	defer os.Remove(file)
 
 	// The pattern matches the progress before the report, the elapsed time, and the timing in JSON.
-	varying := regexp.MustCompile(`(?s)^.*?\nProblem: |  1\d\d\d(\.\d)? s\n|"timing": \{.*?\}`)
+	varying := regexp.MustCompile(`(?s)^.*?\n── |  1\d\d\d(\.\d)? s\n|"timing": \{.*?\}`)
 	keep := func(text string) func() { return func() { build.Keep(file, []byte(text)) } }
 	for _, asJSON := range []bool{false, true} {
 		os.Remove(file)
