@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/internal/facts/propertyname"
 )
 
 // writingTo returns a copy of the Report that writes to w.
@@ -134,8 +135,10 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		f = r.withRelevantEvents(t.Failure)
 		o.Code = opening.Code(f, true)
 
-		// Repeating the run would add nothing. But an interrupted grading, which has no Command, only seems to have one test.
-		if next := r.debugCommand(t); next != "" || (hasOneTest(res) && r.end.Command != "") {
+		// Repeating a test that ran alone adds nothing, except that grade race shows the stacks. An interrupted grading has
+		// no Command, and only seems to have one test.
+		isRepeat := hasOneTest(res) && r.end.Command != "" && f.Property != propertyname.RaceFreedom
+		if next := r.debugCommand(t); next != "" || isRepeat {
 			c.label, c.command = r.msg.next, next
 		}
 	}

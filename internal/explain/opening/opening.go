@@ -107,7 +107,10 @@ func Notes(f *grader.Failure) []i18n.Text {
 	if f.Cause != nil && f.Cause.Kind == "unrelated" {
 		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))
 	}
-	if !f.Cause.IsProven() || f.Cause.Lines == nil { // otherwise, the analysis has read all that it needed
+
+	// A proven cause with lines needed nothing else. A program that was stopped may not have used its variables yet.
+	wasStopped := f.Kind == check.Fault || f.Property == string(check.Work)
+	if !wasStopped && (!f.Cause.IsProven() || f.Cause.Lines == nil) {
 		list = append(list, f.Unread...)
 	}
 	switch {

@@ -58,6 +58,8 @@ func TestChoices(t *testing.T) {
 	}{
 		{"evidence appears once", `"evidence": ["a", "b", "c"], "keyEvidence": ["c"]`, evidence, "[[c] a [b]]"},
 		{"a note replaces the observation", `"evidence": ["a", "b"], "keyEvidence": ["a"]`, evidence, "[[a]  [b]]"},
+		{"unknown variables", `"unread": ["no log"]`, evidence, "[[no log]  []]"},
+		{"no variables before a panic", `"kind": "fault", "unread": ["no log"]`, evidence, "[[]  []]"},
 		{"the cause's line before a panic's", wrongStep + ", " + panics, line, "[raft/vote.go 7 false]"},
 		{"a panic's line", panics, line, "[my lab/a:b.go 3 true]"},
 		{"a line that only waits", `"property": "No Deadlock", "code": "a.go:3"`, line, "[a.go 3 false]"},

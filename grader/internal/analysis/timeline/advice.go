@@ -65,8 +65,4 @@ var (
 			"each of its maps, and restoring saved state must not leave one nil.",
 			"服务器从一个全新的结构体开始，重启后也一样。创建它的函数必须初始化其中的每个 map，恢复已保存的状态时也不能留下 nil。"),
 	}
-	adviceStack = []i18n.Text{
-		i18n.New("Start with the line where the program stops. Then look at the calls that led there.",
-			"先看程序停止的那一行。再看是哪些调用走到了那里。"),
-	}
 )

@@ -512,7 +512,7 @@ func (x *explainer) explainFault() {
 	case nilAccess.MatchString(printed):
 		x.out.Advice = adviceNil
 	default:
-		x.out.Advice = adviceStack
+		x.out.Advice = []i18n.Text{} // the general hints are about indexes
 	}
 }
 
