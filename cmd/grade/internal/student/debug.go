@@ -59,14 +59,14 @@ Delve and Go 1.26 or newer.`,
 加上 --editor，你的服务器就在编辑器的调试器中运行：VS Code、GoLand、Neovim，或终端里的 dlv。
 遇到断点时整个集群都会等待，不会有任何超时。这时代码以你的全部权限运行，所以只应该用于你信任的
 代码。它需要 Delve 和 Go 1.26 或更新版本。`),
-		Example: c.Tr(`  grade debug                                 debug the last report's first failure
+		Example: c.Tr(`  grade debug                                 debug a failure of the last report
   grade debug persistence/two_candidates mylab   debug one test
   grade debug agreement/rejoin --seed 7       begin with another seed
   grade debug --editor election/initial       set breakpoints in your editor
   grade debug agreement-rejoin-1.zip          debug a saved failure
   grade debug election/initial --print "S1.currentTerm, S1.votedFor"
   grade debug persistence/two_candidates --do "when S2.votedFor"`,
-			`  grade debug                                 上一份报告的第一个失败
+			`  grade debug                                 上一份报告中的一个失败
   grade debug persistence/two_candidates mylab   某项测试
   grade debug agreement/rejoin --seed 7       从另一个种子开始
   grade debug --editor election/initial       在编辑器中设置断点
@@ -295,6 +295,8 @@ func (c *Commands) findRun(
 	}
 
 	if program, failed := g.repeatLastFailure(ctx, run); program != nil {
+		t.note = c.Tr("This run of %s failed last time, with seed %d.\n", "%s 的这次运行上次失败了，种子 %d。\n",
+			failed.Part+"/"+failed.Test, failed.Seed)
 		return program, failed, nil
 	}
 
@@ -322,7 +324,7 @@ func (c *Commands) findRun(
 	return program, grader.Run{Part: test.Part, Test: test.Name, Seed: shown.Seed}, nil
 }
 
-// repeatLastFailure returns the run that the last report was about, if it still fails and the user has selected nothing
+// repeatLastFailure returns a run that failed last time, if it still fails and the user has selected nothing
 // else. Otherwise the program is nil. Errors are left to the grading that then follows.
 func (g *grading) repeatLastFailure(ctx context.Context, run *report.LiveProgress) (*grader.Program, grader.Run) {
 	last := g.lastFailures()
