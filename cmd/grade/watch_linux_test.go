@@ -102,9 +102,8 @@ func TestWatchKeysForFailure(t *testing.T) {
 	}
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
-	term.awaitGrading("FAILED  tests: 1/2", "Fix first:", "Run it:", "1.54 of")
-	term.press(strings.Repeat("k", 60), "rf.votedFor = args.CandidateID") // scroll up to the story
-	term.await("doesn't save its vote")
+	term.awaitGrading("FAILED  tests: 1/2", "failed:", "doesn't save its vote", "Run it:", "1.54 of")
+	term.press(strings.Repeat("k", 60), "Failed check: Election Safety") // scroll up to the heading
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 
