@@ -107,6 +107,12 @@ func Notes(f *grader.Failure) []i18n.Text {
 	if f.Cause != nil && f.Cause.Kind == "unrelated" {
 		list = append(list, i18n.New("The broken rule may not be the cause of this failure.", "这次失败未必是违反这条规则造成的。"))
 	}
+
+	// A proven cause with lines needed nothing else. A program that was stopped may not have used its variables yet.
+	wasStopped := f.Kind == check.Fault || f.Property == string(check.Work)
+	if !wasStopped && (!f.Cause.IsProven() || f.Cause.Lines == nil) {
+		list = append(list, f.Unread...)
+	}
 	switch {
 	case f.Kind == check.Engine:
 		list = append(list, i18n.New("The grader failed, not your code.", "评分器出错，不是你的代码有问题。"))
@@ -150,10 +156,14 @@ func property(f *grader.Failure) i18n.Text {
 
 // Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
 func Place(f *grader.Failure) string {
-	if lines := Leads(f); lines != nil {
+	switch lines := Leads(f); {
+	case lines == nil:
+		return f.Code
+	case CauseLines(f.Cause) == nil && !ShowsStall(f) && conclusion(f).IsZero():
+		return "" // the history found nothing wrong, and only quotes the code that answered
+	default:
 		return lines[0].Place()
 	}
-	return f.Code
 }
 
 // Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a

@@ -217,23 +217,33 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 
 	// Block -1 is the code up to the end of the jump table.
 	inAssignment := false
+	probed := map[int][]Line{} // the part of linesOf whose blocks have probes
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
 		// The compiler adds blocks that belong to no statement, but the line table gives them source lines anyway.
 		// They must get no probe, or those lines would be reported as executed. Such a block either only moves
 		// variables, or repeats ("inherits") a line of one of the previous three blocks.
 		//
 		// After an inlined call, a real block can also begin with a repeated line. Then only that line is dropped.
+		//
+		// A block that begins with a write is real, so it keeps its only line. It keeps the first of several lines only
+		// if no earlier probe has that line, which may otherwise belong to a branch that didn't run.
+		content := p.skipBlock(&r)
 		own := slices.Compact(slices.Clone(linesOf[block]))
-		inherits := own != nil &&
-			slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
+		isIn := func(earlier map[int][]Line) bool {
+			return own != nil && slices.Contains(slices.Concat(earlier[block-3], earlier[block-2], earlier[block-1]), own[0])
+		}
+		inherits := isIn(linesOf)
+		if content.beginsWithWrite {
+			inherits = len(own) > 1 && isIn(probed)
+		}
 		if inherits && len(own) > 1 {
 			own = own[1:]
 			inherits = false
 		}
 
-		content := p.skipBlock(&r)
 		computesOwnLine := content.computes && !inherits
 		if own != nil && (content.jumps || computesOwnLine) {
+			probed[block] = linesOf[block]
 			out = p.appendProbe(out, ProbeBlock+len(p.blocks))
 			p.blocks = append(p.blocks, Block{
 				Function: function, Head: lines[0], Lines: own, InAssignment: inAssignment || content.hasBarrier,
@@ -253,13 +263,27 @@ type blockContent struct {
 	stores       bool // it writes to memory
 	hasBarrier   bool // it calls the garbage collector's write barrier, which precedes the store of a pointer
 	addsMapEntry bool // it asks the runtime for the address of a map's entry, which is zero until a later block fills it
+
+	// beginsWithWrite is set if it stores through a pointer before any jump. Saving a register on the stack is no write.
+	beginsWithWrite bool
 }
 
 // skipBlock reads up to the end of the current block, and describes that block.
 func (p *blockProber) skipBlock(r *reader) (content blockContent) {
 	var in instruction
+	pointers := 0 // addresses that no load has used; unlike the stack pointer, Go must first narrow them to 32 bits
 	for depth := 0; depth >= 0 && r.left() > 0; {
+		previous := in.op
 		r.instruction(&in)
+		switch {
+		case in.op == opI32Wrap:
+			pointers++
+		case opI32Load <= in.op && in.op <= opI64Load32U && previous == opI32Wrap:
+			pointers--
+		case opI32Store <= in.op && in.op <= opI64Store32 && pointers > 0 && !content.jumps:
+			content.beginsWithWrite = true
+		}
+
 		switch in.op {
 		case opBlock, opLoop, opIf:
 			depth++
