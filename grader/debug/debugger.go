@@ -352,6 +352,12 @@ func (d *Debugger) state(arg string) string {
 			fmt.Fprintf(&b, "  %s\n", d.formatValue(""))
 		}
 
+		var names []string
+		for _, f := range fields {
+			names = append(names, f.Name)
+		}
+		fields = slices.DeleteFunc(slices.Clone(fields), func(f host.Field) bool { return repeatsRaft(f.Name, names) })
+
 		nameWidth := 0
 		for _, f := range fields {
 			nameWidth = max(nameWidth, len(f.Name))

@@ -1,26 +1,21 @@
 package debug
 
-import (
-	"testing"
-
-	"github.com/raftlab/raftlab/grader"
-)
+import "testing"
 
 // A service refers to its Raft through the field rf, so a change to a Raft variable is recorded twice, for example as
 // "applied" and as "KV.rf.applied". Only the second name counts as a duplicate.
 func TestOnlyRaftsVariablesCountAsRepeated(t *testing.T) {
-	inRaft := []grader.Change{{Field: "applied"}, {Field: "Raft.log.first"}}
+	inRaft := []string{"applied", "Raft.log.first"}
 	for field, want := range map[string]bool{
 		"KV.rf.applied":     true,
 		"KV.rsm.rf.applied": true,
 		"rf.log.first":      true,
-		"rsm.rf":            true,
 		"KV.applied":        false,
 		"KV.rf.term":        false,
 		"applied":           false,
 		"Raft.old.applied":  false,
 	} {
-		if got := repeatsRaft(grader.Change{Field: field, After: "{2}"}, inRaft); got != want {
+		if got := repeatsRaft(field, inRaft); got != want {
 			t.Errorf("%s: got %v, want %v", field, got, want)
 		}
 	}

@@ -50,9 +50,14 @@ func (d *Debugger) formatStep() string {
 
 // formatWrites lists the writes that come right after the given number of the step's events.
 func formatWrites(s *grader.Step, writes []grader.Write, events int) string {
+	var changed []string
+	for _, c := range s.Changes {
+		changed = append(changed, c.Field)
+	}
+
 	var b strings.Builder
 	for _, w := range writes {
-		if w.Events != events || repeatsRaft(grader.Change{Field: w.Field, After: w.After}, s.Changes) {
+		if w.Events != events || repeatsRaft(w.Field, changed) {
 			continue
 		}
 		text := fmt.Sprintf("%s: %s → %s", w.Field, w.Before, w.After)
@@ -102,20 +107,12 @@ func (d *Debugger) formatOutput(step grader.StepTrace) string {
 	return b.String()
 }
 
-// repeatsRaft reports whether the change c duplicates a change to one of Raft's variables. Duplicates arise because a
-// service has a reference to its Raft, which is named rf in the starter code of every lab. For example,
-// KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
-func repeatsRaft(c grader.Change, all []grader.Change) bool {
-	path := "." + c.Field
-	if strings.HasSuffix(path, ".rf") {
-		// If rf has an interface type, the whole Raft struct appears as a single value.
-		return strings.HasPrefix(c.After, "{")
-	}
-
-	_, name, inRaft := strings.Cut(path, ".rf.")
-	return inRaft && slices.ContainsFunc(all, func(other grader.Change) bool {
-		return strings.TrimPrefix(other.Field, "Raft.") == name
-	})
+// repeatsRaft reports whether a variable is one of Raft's, which `names` has too. A service has a reference to its Raft,
+// which is named rf in the starter code of every lab. For example, KVServer.rf.commitIndex is the same variable as
+// commitIndex or Raft.commitIndex.
+func repeatsRaft(variable string, names []string) bool {
+	_, name, inRaft := strings.Cut("."+variable, ".rf.")
+	return inRaft && (slices.Contains(names, name) || slices.Contains(names, "Raft."+name))
 }
 
 func spaceIfUnprintable(r rune) rune {

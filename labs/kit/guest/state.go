@@ -6,7 +6,9 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
+	"unsafe"
 
 	"github.com/raftlab/raftlab/labs/kit/sched"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -29,8 +31,8 @@ func (s *server) state(path []string) []string {
 	if s.node == nil || s.unstarted {
 		return nil
 	}
-	d := describer{start: virtualStart(), path: path}
 	all := s.node.Remote
+	d := describer{start: virtualStart(), path: path, servers: all}
 	for i, x := range all {
 		v := indirect(reflect.ValueOf(x))
 		if v.Kind() != reflect.Struct || uninformative(v.Type()) {
@@ -51,12 +53,13 @@ func (s *server) state(path []string) []string {
 
 // A describer turns values into text.
 type describer struct {
-	root    reflect.Type // the server's type; pointers back to it, as in a logger, are skipped
-	out     []string     // alternating field names and values
-	visited int          // the number of values so far, limited by maxNodes
-	start   int64        // virtual time at which the process's monotonic clock was 0
-	lists   int          // how many lists enclose the current value; structs in lists omit field names
-	b       []byte       // the text of the current field's value
+	servers []interface{} // pointers to the service and its Raft, whose fields are listed only once
+	root    reflect.Type  // the server's type; pointers back to it, as in a logger, are skipped
+	out     []string      // alternating field names and values
+	visited int           // the number of values so far, limited by maxNodes
+	start   int64         // virtual time at which the process's monotonic clock was 0
+	lists   int           // how many lists enclose the current value; structs in lists omit field names
+	b       []byte        // the text of the current field's value
 
 	// If path is not empty, the method fields formats nothing, and stores the field named path[0] in `found`.
 	path  []string
@@ -152,6 +155,10 @@ func (d *describer) value(v reflect.Value, depth int) { // appends the text for 
 			d.b = append(d.b, "nil"...)
 			return
 		}
+		if d.isServer(v) {
+			d.b = append(append(d.b, '*'), v.Type().Elem().Name()...)
+			return
+		}
 		d.value(v.Elem(), depth+1)
 	case reflect.Chan:
 		if v.IsNil() {
@@ -169,12 +176,22 @@ func (d *describer) value(v reflect.Value, depth int) { // appends the text for 
 	case reflect.Slice, reflect.Array:
 		d.list(v, depth)
 	case reflect.Map:
-		d.mapping(v, depth)
+		d.mapping(v.MapKeys(), v.MapIndex, depth)
 	case reflect.Struct:
 		d.structure(v, depth)
 	default:
 		d.b = append(d.b, v.Kind().String()...)
 	}
+}
+
+// isServer reports whether v points to one of d.servers. A command that asks for v by its path gets its fields anyway.
+func (d *describer) isServer(v reflect.Value) bool {
+	for _, x := range d.servers {
+		if server := reflect.ValueOf(x); v.Kind() == reflect.Ptr && v.Type() == server.Type() && v.Pointer() == server.Pointer() {
+			return len(d.path) == 0
+		}
+	}
+	return false
 }
 
 func cut(s string) string { // shortens a long string
@@ -225,15 +242,16 @@ func (d *describer) bytes(v reflect.Value) {
 	d.b = append(strconv.AppendInt(d.b, int64(len(b)), 10), " bytes"...)
 }
 
-func (d *describer) mapping(v reflect.Value, depth int) { // formats up to 16 entries of a map, sorted
+// mapping formats up to 16 entries of a map, sorted.
+func (d *describer) mapping(keys []reflect.Value, valueOf func(key reflect.Value) reflect.Value, depth int) {
 	const most = 16
 	var pairs []string
 	keep := d.b
-	for _, k := range v.MapKeys() {
+	for _, k := range keys {
 		d.b = nil
 		d.value(k, depth+1)
 		d.b = append(d.b, ':')
-		d.value(v.MapIndex(k), depth+1)
+		d.value(valueOf(k), depth+1)
 		pairs = append(pairs, string(d.b))
 	}
 	sort.Strings(pairs)
@@ -243,6 +261,18 @@ func (d *describer) mapping(v reflect.Value, depth int) { // formats up to 16 en
 	d.b = append(keep, '{')
 	d.b = append(d.b, strings.Join(pairs, " ")...)
 	d.b = append(d.b, '}')
+}
+
+func (d *describer) syncMap(m *sync.Map, depth int) {
+	var keys []reflect.Value
+	m.Range(func(key, _ interface{}) bool {
+		keys = append(keys, reflect.ValueOf(&key).Elem())
+		return true
+	})
+	d.mapping(keys, func(key reflect.Value) reflect.Value {
+		value, _ := m.Load(key.Interface())
+		return reflect.ValueOf(&value).Elem()
+	}, depth)
 }
 
 func (d *describer) structure(v reflect.Value, depth int) { // appends the text for the struct v to d.b
@@ -258,6 +288,9 @@ func (d *describer) structure(v reflect.Value, depth int) { // appends the text 
 		if f := v.FieldByName("v"); f.IsValid() {
 			d.value(f, depth+1)
 		}
+		return
+	case t == reflect.TypeOf(sync.Map{}) && v.CanAddr():
+		d.syncMap((*sync.Map)(unsafe.Pointer(v.UnsafeAddr())), depth)
 		return
 	case opaque(t):
 		if f := v.FieldByName("held"); f.IsValid() && f.Kind() == reflect.Struct {

@@ -25,7 +25,7 @@ const en = {
   moreHints: (n: number) => `(more: --hints ${n})`,
   evidence: 'Also seen',
   stack: 'Stack',
-  paths: (node: string, s: string) => `What ${node} does from ${s} s on, with the latest values`,
+  paths: (node: string, s: string) => `What ${node} does from ${s} s on (values, where known, are the latest)`,
   morePaths: (n: number, node: string) =>
     `Paths not shown: ${n}. To see them, run grade debug with --do "paths ${node} all"`,
   moreRows: 'More details',
@@ -104,7 +104,7 @@ const zh: ReportMessages = {
   moreHints: (n) => `（更多：--hints ${n}）`,
   evidence: '另外看到',
   stack: '调用栈',
-  paths: (node, s) => `${node} 从 ${s} s 起做了什么，附最近一次的值`,
+  paths: (node, s) => `${node} 从 ${s} s 起做了什么（已知的值取最近一次）`,
   morePaths: (n, node) =>
     `还有 ${n} 条路径没有显示。要查看它们，请运行 grade debug 并加上 --do "paths ${node} all"`,
   moreRows: '更多细节',

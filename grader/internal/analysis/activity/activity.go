@@ -106,7 +106,7 @@ const (
 // PathsTitle returns the report's heading for a.Paths. It needs the number of servers to tell whether a.Node is a
 // server or a client.
 func (a Activity) PathsTitle(servers int) i18n.Text {
-	return i18n.Sprintf("What %v does from %.3f s on, with the latest values", "%v 从 %.3f s 起做了什么，附最近一次的值",
+	return i18n.Sprintf("What %v does from %.3f s on (values, where known, are the latest)", "%v 从 %.3f s 起做了什么（已知的值取最近一次）",
 		check.NodeName(a.Node, servers), float64(a.Since)/float64(sim.Second))
 }
 

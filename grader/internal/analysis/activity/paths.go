@@ -27,7 +27,7 @@ type Query struct {
 	Peer int // paths that exchange messages with this node are returned separately; -1 for none
 	// From and To delimit the period of interest. A path counts even if only a part of it ran within the period.
 	From, To sim.Time
-	// Detailed makes paths show long strings in messages.
+	// Detailed makes paths show long strings in messages, and what passes between a service and its Raft.
 	Detailed bool
 	// Idle makes the result include goroutines that have been blocked since before the period, each with the last path
 	// that it took.
@@ -209,10 +209,15 @@ func (r *reader) outcomeKey(message *sim.Record) string {
 func (r *reader) buildPath(g *group) Path {
 	seg := g.last
 	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}, Sends: r.describeSend(seg)}
-	for _, row := range inSourceOrder(r, r.shownRows(seg, minor), func(x row) row { return x }) {
+	rows := r.shownRows(seg, minor)
+	exchanges := r.formatExchanges(seg, rows)
+	for _, row := range inSourceOrder(r, rows, func(x row) row { return x }) {
 		line := sourceLine(r.Code, row.statement, row.statement.Node.Pos())
 		line.Values = shorten(r.formatValues(seg, row.reads))
 		line.IsDetail = r.importanceAt(row.statement, row.at) < major || row.statement.IsGiven
+		if text := exchanges[row.at]; text != "" {
+			line.Values, line.IsDetail = shorten(strings.TrimSpace(text+" "+line.Values)), false
+		}
 		p.addLine(line)
 		for _, s := range r.mergedWrites(seg, row) {
 			merged := sourceLine(r.Code, s, s.Node.Pos())

@@ -5,6 +5,7 @@ package activity
 // omitted. A trace position (usually named "at") is an index into Trace.Marks.
 
 import (
+	"fmt"
 	"go/ast"
 	"go/types"
 	"slices"
@@ -33,6 +34,51 @@ func (r *reader) formatValues(seg *segment, reads []read) string {
 		})
 	}
 	return strings.Join(texts, " ")
+}
+
+// formatExchanges returns the results of Start and the first message from applyCh in a segment, by the position of the
+// row that gets them. It returns nil unless the query is Detailed.
+func (r *reader) formatExchanges(seg *segment, rows []row) map[int]string {
+	if !r.Detailed {
+		return nil
+	}
+
+	texts := map[int]string{}
+	for _, start := range r.Log.Starts {
+		// Start.At can be a statement that computes the argument.
+		i := slices.IndexFunc(rows, func(x row) bool { return x.statement.Call("Start") != nil && x.at <= start.At })
+		if i >= 0 && start.Returned && slices.Contains(seg.positions, start.At) && texts[rows[i].at] == "" {
+			texts[rows[i].at] = fmt.Sprintf("index=%d term=%d isLeader=%t", start.Index, start.Term, start.IsLeader)
+		}
+	}
+
+	for _, d := range r.Log.Deliveries {
+		i := slices.IndexFunc(rows, func(x row) bool { return x.at >= d.At })
+		if i >= 0 && slices.Contains(seg.positions, d.At) {
+			texts[rows[i].at] = formatDelivery(d)
+			break
+		}
+	}
+	return texts
+}
+
+func formatDelivery(d *exectrace.Delivery) string {
+	if d.Snapshot != "" {
+		return fmt.Sprintf("from applyCh: SnapshotIndex=%d", d.Index)
+	}
+
+	var scalars []string
+	d.Command.EachScalar(func(v *exectrace.Value) {
+		if v.Kind == exectrace.Text {
+			scalars = append(scalars, strconv.Quote(v.Text))
+		} else {
+			scalars = append(scalars, v.String())
+		}
+	})
+	if scalars == nil {
+		return fmt.Sprintf("from applyCh: index %d", d.Index)
+	}
+	return fmt.Sprintf("from applyCh: CommandIndex=%d Command={%s}", d.Index, strings.Join(scalars, " "))
 }
 
 // earliestRead returns the earliest position at which the statement at `at` may have read its operands. The trace can

@@ -24,9 +24,12 @@ type Start struct {
 	Command  *Value   // nil if it can't be read
 	Channels []uint64 // the addresses of the channels from which the goroutine then tries to receive
 
-	Returned bool
-	Index    int64  // the first result
-	depth    uint64 // the size of the goroutine's stack when Start begins
+	// Index, Term and IsLeader are the results, if the call has returned.
+	Returned    bool
+	Index, Term int64
+	IsLeader    bool
+
+	depth uint64 // the size of the goroutine's stack when Start begins
 }
 
 // A Delivery is a message that a service receives from applyCh.
@@ -61,6 +64,8 @@ const (
 const (
 	startCommand = 2 * wordSize
 	startIndex   = 4 * wordSize
+	startTerm    = 5 * wordSize
+	startLeader  = 6 * wordSize
 )
 
 // A logWatcher fills the Log for one server until it crashes. Its maps by goroutine use the goroutine's address.
@@ -225,7 +230,9 @@ func (s *tracedServer) resume(m memory, g uint32, sp uint64) {
 	if start := w.starts[g]; start != nil && !start.Returned {
 		// Start can call code with probes, such as a Persister or a command's String method, long before it returns.
 		if entry := m.word(uint64(g)+stackTop) - start.depth; sp >= entry {
-			start.Returned, start.Index = true, int64(m.word(entry+startIndex))
+			start.Returned = true
+			start.Index, start.Term = int64(m.word(entry+startIndex)), int64(m.word(entry+startTerm))
+			start.IsLeader = m.integer(entry+startLeader, 1) != 0
 		}
 	}
 
