@@ -49,8 +49,8 @@ def spare_links(c, ending, description, cut, operations):
         # A Raft may hold an election for reasons of its own, and a request may then wait.
         undisturbed = len(before) == len(ending.groups) and all([c.term(i) == term for i, term in before])
         c.expect(returned or not undisturbed, "Client Progress", harm = False, message = text(
-            "an operation has not returned after %d s, although every leader can reach the clients and a majority of its group",
-            "一个操作在 %d 秒后仍未返回，而每个领导者都能联系到客户端和本组的多数派", WAIT // s))
+            "an operation has not returned after %d s, although the test cut only links that it doesn't need: %s",
+            "一个操作在 %d 秒后仍未返回，而测试断开的只是它不需要的链路：%s", WAIT // s, description))
         end_round(c, ending, tasks)
 
     c.round(play)

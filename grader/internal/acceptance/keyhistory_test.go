@@ -177,6 +177,34 @@ func TestHistoryShowsTheLostWriteAndWhatRemovedIt(t *testing.T) {
 		`History of key.* kv/server.go:183`, `!Before the check fails`)
 }
 
+func TestHistoryLeavesAnInnocentGetAlone(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, lab, test string
+		want               []string
+	}{
+		{"history-write-taken-for-duplicate", "kvraft", "service/answers",
+			[]string{`in Do .*?d.Serial\+1 >= args.Serial`, `!kv.data\[args.Key\]`}},
+		{"history-writes-never-stored", "kvraft", "service/basic", []string{`args.Kind == "append"`, `!kv.data\[args.Key\]`}},
+		{"history-shard-copied-early", "shardkv", "shards/group_crashes", []string{`lacks the key's latest value`, `!│`}},
+		{"history-snapshot-in-lower-case", "kvraft", "snapshots/recover", []string{`lacks the key's latest value`, `!│`}},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			checkText(t, briefFailure(t, c.program, c.lab, c.test), c.want...)
+		})
+	}
+}
+
+func TestFirstHintNamesLowerCaseFields(t *testing.T) {
+	t.Parallel()
+	_, result := gradeTest(t, fromCase("history-snapshot-in-lower-case"), "kvraft", "snapshots/recover")
+	if result.Failure == nil {
+		t.Fatal("the test passes")
+	}
+	checkText(t, result.Failure.Hints[0].En, `lower-case letter: image.data, image.clients, image.applied\.`)
+}
+
 // Two controllers make different changes with one number. Much later, a group rightly refuses to install a shard.
 func TestHistoryDoesNotBlameARightRefusal(t *testing.T) {
 	t.Parallel()

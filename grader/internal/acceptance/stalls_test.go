@@ -124,6 +124,27 @@ func openDebugger(t *testing.T, program, lab, part, test string) (first string, 
 	}
 }
 
+func TestDebuggerShowsAService(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "kv-counts-in-a-sync-map", "kvraft", "service", "basic")
+	var paths string
+	for _, server := range []string{"S0", "S1", "S2", "S3", "S4"} {
+		paths += do("paths " + server + " 0s all")
+	}
+	checkText(t, paths, `Start\(w.op\) // index=[1-9]\d* term=[1-9] isLeader=true`, `Start\(w.op\) // index=\S+ term=\S+ isLeader=false`,
+		`from applyCh: CommandIndex=[1-9]\d* Command=\{[^}]*"k"`)
+	checkText(t, do("state S0"), `rsm.rf \*Raft`, `rsm.sm \*KVServer`, `rsm.seen \{"applied":\d+\}`, `!commitIndex.*commitIndex`)
+}
+
+func TestDebuggerNamesTheTestsPauses(t *testing.T) {
+	t.Parallel()
+	const program = "bugs-kvraft/2024-the-applier-sends-on-a-channel-that-the-handler-has-closed"
+	_, do := openDebugger(t, program, "kvraft", "service", "walk")
+	do("back 20")
+	checkText(t, do("goroutines S0")+do("goroutines S1")+do("goroutines S2"), `\[paused by the test\]: \S+\(\*\w+\)`)
+	checkText(t, do("state S1"), `commitIndex`, `!rf.commitIndex`)
+}
+
 func TestDebuggerExaminesAStall(t *testing.T) {
 	t.Parallel()
 	first, do := openDebugger(t, "snapshot-reply-ignored", "raft", "compaction", "install")

@@ -3,6 +3,7 @@ package keyhistory
 // This file finds the facts behind a wrong answer: a value that is never stored, or that is left behind.
 
 import (
+	"bytes"
 	"cmp"
 	"slices"
 	"strings"
@@ -75,6 +76,9 @@ func (b *builder) findUnstoredWrite() *finding {
 	})
 	if r == nil || b.writes() == nil {
 		return nil
+	}
+	if r.call != nil && b.isAnswered(r.call) {
+		r.code = b.findAcknowledgment(r.call)
 	}
 	if b.isNeverDelivered(r.operation) {
 		r.details = append(r.details, i18n.New("Raft delivers it to no server", "Raft 没有把它交付给任何服务器"))
@@ -172,4 +176,68 @@ func (b *builder) findBrokenMove(holder, end *row) *finding {
 		f.row, f.related = gain, []*row{ask, lastRequest(to, gain.at)}
 	}
 	return f
+}
+
+func (b *builder) isAnsweredGet(r *row) bool {
+	o := r.operation
+	return o.hasKey && !o.isWrite && o.end >= 0 && r.call != nil && b.isAnswered(r.call)
+}
+
+// quoteBehindGet chooses the code for a finding about a Get's wrong answer. The Get has often only noticed the damage,
+// so its own code needs evidence.
+func (b *builder) quoteBehindGet(f *finding) {
+	get := f.row
+	switch write := b.findUnseenWrite(get.call); {
+	case write != nil:
+		// There is no sentence about this write, because the service may keep its keys where the trace can't see them.
+		f.row, f.related, b.source = write, append(f.related, get), nil
+		write.code = b.findAcknowledgment(write.call)
+	case b.isSuspectGet(get.call):
+		get.code = b.findDecision(get.call)
+	}
+}
+
+// findUnseenWrite returns the row of the lost write if no traced state ever has its value. It returns nil if the server
+// that answered the Get has merely not got the write from Raft yet.
+func (b *builder) findUnseenWrite(get *call) *row {
+	stores := func(v *version) bool { return v.state.holds(b.lost.value) }
+	if b.lost == nil || slices.ContainsFunc(slices.Concat(b.versions...), stores) || b.describeNoDelivery(get) != nil {
+		return nil
+	}
+	return b.lastRow(func(r *row) bool { return r.operation == b.lost && r.call != nil && b.isAnswered(r.call) })
+}
+
+// findAcknowledgment returns the statement with which a server decided to acknowledge a write: in the applier if Raft
+// delivered the write, and otherwise the handler's last condition.
+func (b *builder) findAcknowledgment(write *call) []int {
+	if b.deliveryFor(write) != nil {
+		return b.findDecision(write)
+	}
+	ran := b.statementsBetween(b.Marks[write.answered].Goroutine, write.arrived, write.answered)
+	return validPositions(b.find(ran, func(s *statement) bool { return decides(s) && !isBookkeeping(s) }))
+}
+
+// isSuspectGet reports whether there is evidence against the code that answered a Get: it bypassed the log, its group
+// never got the shard, or the answer differs from the server's state.
+func (b *builder) isSuspectGet(get *call) bool {
+	server := get.request.Peer
+	if len(b.Log.Deliveries) > 0 && b.deliveryFor(get) == nil {
+		return true
+	}
+
+	writes := b.writes()
+	write := b.lastRow(func(r *row) bool { return r.at < get.answered && slices.Contains(writes, r) })
+	if write != nil && write.change.group != b.groupOf(server) {
+		receives := func(r *row) bool {
+			c := r.change
+			return write.at < r.at && r.at < get.answered && c.group == b.groupOf(server) && c.last().state.texts() != nil
+		}
+		if !slices.ContainsFunc(b.changes, receives) {
+			return true
+		}
+	}
+
+	texts := b.stateAt(server, get.answered).texts()
+	isAnswer := func(text string) bool { return bytes.Contains(get.reply.Data, []byte(text)) }
+	return texts != nil && !slices.ContainsFunc(texts, isAnswer)
 }

@@ -38,7 +38,11 @@ func (b *builder) finish(f *finding) *History {
 	if f.row.change != nil {
 		f.row.call = b.findRequestFor(f.row)
 	}
-	f.row.code = b.findCode(f.row)
+	if f.row == b.failedRow() && f.row.code == nil && b.isAnsweredGet(f.row) {
+		b.quoteBehindGet(f)
+	} else {
+		f.row.code = b.findCode(f.row)
+	}
 	for _, r := range b.rows {
 		o := r.operation
 		r.essential = o != nil && (o == b.failed || o == b.lost || (f.reason.IsZero() && b.isSuspect(o)))

@@ -4,13 +4,13 @@ package timeline
 // texts replaces the general hints for the violated property. A variable that holds a single text is shown before the
 // general hints.
 
-import "github.com/raftlab/raftlab/grader/i18n"
+import (
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
 
 var (
-	adviceLowerCase = i18n.New("labgob doesn't send or save fields whose names begin with a lower-case letter: "+
-		"the other side finds them empty. Fix this first, then look at the failure again.",
-		"labgob 不会发送或保存以小写字母开头的字段，另一方看到的是零值。请先改正这一点，再看是否仍然失败。")
-
 	adviceUsedVariable = i18n.New("labgob decoded into a variable that already held a value, such as the reply of "+
 		"an earlier call. Fields that are false, 0 or \"\" are not sent, so they keep the old value. Use a new "+
 		"variable each time, then look at the failure again.",
@@ -66,3 +66,10 @@ var (
 			"服务器从一个全新的结构体开始，重启后也一样。创建它的函数必须初始化其中的每个 map，恢复已保存的状态时也不能留下 nil。"),
 	}
 )
+
+// adviceLowerCase returns the hint about fields such as "Op.key".
+func adviceLowerCase(fields []string) i18n.Text {
+	return i18n.Sprintf("labgob doesn't send or save fields whose names begin with a lower-case letter: %s. "+
+		"The other side finds them empty. Fix this first.",
+		"labgob 不会发送或保存以小写字母开头的字段：%s。另一方看到的是零值。请先改正这一点。", strings.Join(fields, ", "))
+}

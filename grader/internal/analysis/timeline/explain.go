@@ -213,9 +213,11 @@ func durationText(t sim.Time) string {
 // collectEvidence examines the warnings that the encoding library labgob printed. It adds a warning to the explanation
 // if it shows that a field was lost or kept a stale value.
 func (x *explainer) collectEvidence() {
+	var lowerCase []string
 	for _, w := range x.Warnings(x.violation.Time) {
-		if strings.HasPrefix(w.Text, lowerCaseWarning) {
-			x.out.First = adviceLowerCase
+		if m := lowerCaseWarning.FindStringSubmatch(w.Text); m != nil {
+			lowerCase = append(lowerCase, strings.TrimPrefix(m[2]+"."+m[1], "."))
+			x.out.First = adviceLowerCase(lowerCase)
 		} else if x.keptOldValue(w) {
 			x.out.First = adviceUsedVariable
 		} else {
@@ -490,8 +492,9 @@ func (x *explainer) keptOldValue(warning Print) bool {
 	})
 }
 
-// lowerCaseWarning is the start of labgob's warning about a field that it does not send.
-const lowerCaseWarning = "labgob error: lower-case field"
+// lowerCaseWarning matches labgob's warning about a field that it does not send. The submatches are the field and its
+// struct, which may have no name.
+var lowerCaseWarning = regexp.MustCompile(`^labgob error: lower-case field (\S+) of (\S*)`)
 
 // explainFault adds the message that the program was handling when it crashed, and chooses hints that
 // fit the kind of crash.

@@ -95,6 +95,9 @@ func (tl *Timeline) DescribeFreeze(v *check.Violation) []i18n.Text {
 	if i := slices.IndexFunc(events[at:], ends); i >= 0 {
 		end = events[at+i].t
 	}
+	if end == freeze.t {
+		return nil // a test only asked whether the run has freezes
+	}
 	return []i18n.Text{i18n.Sprintf(
 		"The test last froze server %d from %.3f s to %.3f s.", "测试最近一次冻结服务器 %d 是从 %.3f 秒到 %.3f 秒。",
 		freeze.node, float64(freeze.t)/float64(sim.Second), float64(end)/float64(sim.Second))}
