@@ -42,7 +42,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			`Do never gets the result.* in Do .* 71 │.* in applier .* 101 │` +
 				`.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
-			`^Problem: .*\(Agreement, .* Expected 3 servers .* --run agreement/basic.* Not explained: 1 more test`,
+			`^agreement/basic .* failed: .*\(same check fails in 1 more test\).* Expected 3 servers .* Agreement, .* --run agreement/basic`,
 			`sleeps|took too long|--verbose`},
 		{"submit-waits-one-second", "kvraft", "rsm/(basic|leader_partition)",
 			`: Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,

@@ -20,13 +20,13 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 		want           []string // substrings of the report, in this order
 	}{
 		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
-			"doesn't conflict with the leader's log.", "Leader Completeness",
-			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {",
-			"Problem 2",
+			"doesn't conflict with the leader's log.",
+			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {", "Leader Completeness",
+			"agreement/unread failed:",
 			"is stuck while its service doesn't read applyCh", "has not returned after", "raft/apply.go:39",
 		}},
 		{"cut-log-panics", "agreement/(reordered|late_requests)", []string{
-			"removed without a conflict", "panic at raft/raft.go:186", "raft/replication.go:63", "63 │ rf.log = append(",
+			"removed without a conflict", "raft/replication.go:63", "same step in 1 more test", "63 │ rf.log = append(",
 		}},
 		{"own-names-timer", "agreement/(basic|old_logs)", []string{
 			"Hint 1 Don't restart the election timer when you refuse a candidate",
