@@ -41,7 +41,7 @@
 <div class="problem-list" aria-busy={busy}>
   {#each problems as p (p)}
     {#if !isFailure(p) || p.tests[0] !== shownTest}
-      {@const label = p.name ? m.testFailed(p.name) : m.warningLabel}
+      {@const label = p.name ? m.failureLabel(p.name) : m.warningLabel}
       <div class="listed" class:fails={isFailure(p)} data-kind={p.kind}>
         <p>
           {#if p.advice && !p.advice.detail && !p.advice.code}

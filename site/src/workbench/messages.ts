@@ -101,7 +101,7 @@ const en = {
   raceMeans:
     'In a data race, two goroutines use the same variable, and nothing makes one wait for the other. It fails no test here, but can break a real server.',
   racesOff: 'The check for data races is off, because it could not run in this browser.',
-  testFailed: (test: string) => `${test} failed`,
+  failureLabel: (test: string) => `${test} failed`,
   warningLabel: 'Warning',
   problemTitle: (title: string) => `: ${title.replace(/\.$/, '')}`,
   problemEffect: (effect: string) => `(${effect})`,
@@ -279,7 +279,7 @@ const zh: CodeMessages = {
   raceMeans:
     '数据竞争是指两个 goroutine 使用同一个变量，却没有任何机制让一个等待另一个。它本身不会让这里的测试失败，但可能让真实的服务器出错。',
   racesOff: '数据竞争检查无法在这个浏览器中运行，因此没有检查。',
-  testFailed: (test) => `${test} 失败`,
+  failureLabel: (test) => `${test} 失败`,
   warningLabel: '警告',
   problemTitle: (title) => `：${title.replace(/。$/, '')}`,
   problemEffect: (effect) => `（${effect}）`,
