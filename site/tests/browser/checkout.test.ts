@@ -72,28 +72,30 @@ function grade(dir: string, ...args: string[]): string {
 }
 
 /**
- * Asserts that the grade command prints the same lines, each as often, and the same commands and verdict. Their order
- * differs, because the page begins with the first problem, and the command ends with it and a closing block.
+ * Asserts that the grade command prints the same words, each as often, and the same commands and verdict. Their order
+ * and the line breaks differ, because the page begins with the first failure's words, and the command ends with them.
  */
 function assertSameReport(shown: string, dir: string, ...args: string[]): void {
   const report = grade(dir, ...args);
-  const closing = report.slice(report.lastIndexOf('\n\n'));
+  const closing = report.slice(report.search(/^(PASSED|FAILED) /m));
   const [verdictLine, verdict] = /^ +((?:PASSED|FAILED).*?)(?: {2}[\d.]+ s)?$/m.exec(shown)!;
   assert.ok(closing.replace(/\s+/g, ' ').includes(verdict!.replace(/\s+/g, ' ')), closing);
-  if (verdict!.startsWith('FAILED')) assert.match(shown.trimStart(), /^(Problem( 1 of \d+)?:|──) /);
+  if (verdict!.startsWith('FAILED')) assert.match(shown.trimStart(), /^(\S+ \([^]*?\)\s+failed:|──)\s/);
 
-  const withoutLabel = (line: string) => line.replace(/^ *(More details|Reproduce|Run it|Next): +/, '');
-  const linesOf = (text: string) => text.split('\n').filter(Boolean).map(withoutLabel).sort();
-  const commands = closing.match(/^(Run it|Next): .*/gm) ?? [];
-  assert.deepEqual(
-    linesOf(shown.replace(verdictLine, '')),
-    linesOf([report.slice(0, -closing.length), ...commands].join('\n')),
-  );
+  // A test's name is in a heading or in a label. Only the page names the lab without -v.
+  const wordsOf = (text: string) =>
+    text
+      .replace(/^(── | {2}Lab \w+ of | {2}Graded on the reference Raft).*/gm, '')
+      .replace(/^\S+ \(([^]*?)\)\s+failed:/m, '$1')
+      .replace(/^ *(More details|Reproduce|Run it|Next): /gm, '')
+      .match(/\S+/g)!
+      .sort();
+  assert.deepEqual(wordsOf(shown.replace(verdictLine, '')), wordsOf(report.slice(0, -closing.length)));
 }
 
 /** Asserts that the page shows the opening of the failure that the grade command explains. */
 async function assertSameOpening(page: Page, dir: string, part: string): Promise<void> {
-  const [, again] = /^Run it: +grade (--run .*)/m.exec(grade(dir, part))!;
+  const [, again] = /^Run it: grade (.*)/m.exec(grade(dir, part))!;
   const result = JSON.parse(grade(dir, '--json', ...again!.split(' '))) as Result;
   await page.locator('.problem-heading').waitFor();
   await assertOpeningVisible(page, result.parts[0]!.tests[0]!.failure!);
@@ -121,7 +123,7 @@ function withElection(old: string | RegExp, replacement: string, files = CORRECT
 }
 const VOTE_HANDLER = /func \(rf \*Raft\) RequestVote.*/;
 
-test('failures without a known cause share a row in the list of problems', async (t) => {
+test('failures of the same check share a row, which names one test', async (t) => {
   const busy = `var from, to [1 << 16]byte
 
 $&
@@ -135,12 +137,11 @@ time.Sleep(time.Millisecond)
   const { page } = await openPage(t, 'checkout/');
   await drop(page, cli.folder({ ...CORRECT, 'raft/raft.go': raft }));
   const report = await runPart(page, 'election');
-  const [sentence, count] = /^Not explained: (\d+) more tests? fails?\./m.exec(report)!;
+  const [others] = /\(same check fails in \d+ more tests?\)/.exec(report)!;
 
-  await openTab(page, 'problems');
-  const row = page.locator('.unexplained:visible');
-  assert.equal(await row.locator('p').first().innerText(), sentence);
-  assert.equal(await row.getByRole('button', { name: 'election/' }).count(), Number(count));
+  await openTab(page, 'replay');
+  const heading = await page.locator('.problem-heading:visible').innerText();
+  assert.equal(heading, `election/initial failed ${others}`);
   assert.deepEqual(await findAxeViolations(page), []);
 });
 

@@ -248,7 +248,8 @@ test('the page lists the terminal’s problems, explains each, and marks only a 
   // Like the page, --all runs a test's second seed even if the first has failed.
   const args = ['election', '--seeds', '2', '--all', '--lang', 'en'];
   const report = String(spawnSync(GRADE, args, { cwd: cli.folder(files) }).stdout).replace(/\s+/g, ' ');
-  assert.ok(report.includes(await heading.locator('b').innerText()), report);
+  const [, explained] = /^(\S+) failed$/.exec(await heading.locator('b').innerText())!;
+  assert.match(report, new RegExp(`${explained} \\([^)]*\\) failed: `));
   for (const row of await page.locator('.listed.fails p').allInnerTexts())
     assert.ok(report.includes(row), `${row} in ${report}`);
 
