@@ -217,27 +217,27 @@ func (b *builder) findAcknowledgment(write *call) []int {
 	return validPositions(b.find(ran, func(s *statement) bool { return decides(s) && !isBookkeeping(s) }))
 }
 
-// isSuspectGet reports whether there is evidence against the code that answered a Get: it bypassed the log, its group
-// never got the shard, or the answer differs from the server's state.
+// isSuspectGet reports whether there is evidence against the code that answered a Get: it bypassed the log, the key
+// is in another group, or the answer differs from the server's state.
 func (b *builder) isSuspectGet(get *call) bool {
 	server := get.request.Peer
 	if len(b.Log.Deliveries) > 0 && b.deliveryFor(get) == nil {
 		return true
 	}
-
-	writes := b.writes()
-	write := b.lastRow(func(r *row) bool { return r.at < get.answered && slices.Contains(writes, r) })
-	if write != nil && write.change.group != b.groupOf(server) {
-		receives := func(r *row) bool {
-			c := r.change
-			return write.at < r.at && r.at < get.answered && c.group == b.groupOf(server) && c.last().state.texts() != nil
-		}
-		if !slices.ContainsFunc(b.changes, receives) {
-			return true
-		}
+	if b.isInOtherGroup(get) {
+		return true
 	}
 
 	texts := b.stateAt(server, get.answered).texts()
 	isAnswer := func(text string) bool { return bytes.Contains(get.reply.Data, []byte(text)) }
 	return texts != nil && !slices.ContainsFunc(texts, isAnswer)
+}
+
+// isInOtherGroup reports whether another group than the one that answers a Get was the last to get a value for the key.
+func (b *builder) isInOtherGroup(get *call) bool {
+	last := b.lastRow(func(r *row) bool {
+		c := r.change
+		return c != nil && r.at < get.answered && c.stored() != "" && !c.versions[0].previous.holds(c.stored())
+	})
+	return last != nil && last.change.group != b.groupOf(get.request.Peer)
 }
