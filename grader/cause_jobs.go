@@ -197,7 +197,7 @@ func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) 
 		return diagnosis.Deadlock(trace, f.Stack, f.Server)
 	}
 
-	f.Unread = t.roles.DescribeUnconfirmed()
+	f.Unread = t.roles.DescribeUnrecognized()
 	if f.hasBadIndex() {
 		return diagnosis.BadIndex(trace, t.roles, t.program.messageSchema(), f.Cause)
 	}

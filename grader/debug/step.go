@@ -64,15 +64,22 @@ func formatWrites(s *grader.Step, writes []grader.Write, events int) string {
 		if w.After == "" { // a pointer on the way to the field has changed, and has a row of its own
 			continue
 		}
-		if w.Before == "" { // the server has just started
+		if w.Before == "" { // the server has just started, or a pointer has changed
 			text = w.Field + " = " + w.After
-			if slices.Contains(zeroValues, w.After) {
+			if slices.Contains(zeroValues, w.After) && !losesFields(s, w.Field) {
 				continue
 			}
 		}
 		writeLine(&b, "    %-24s  %s  %s", text, w.Code, w.Source)
 	}
 	return b.String()
+}
+
+// losesFields reports whether a pointer becomes nil in a step, so that its fields have no values any more.
+func losesFields(s *grader.Step, pointer string) bool {
+	return slices.ContainsFunc(s.Changes, func(c grader.Change) bool {
+		return c.After == "" && strings.HasPrefix(c.Field, pointer+".")
+	})
 }
 
 func (d *Debugger) formatEvent(s *grader.Step, e grader.TimelineEvent) string {

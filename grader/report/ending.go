@@ -168,11 +168,13 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 
 // endWithWarning explains the first warning of a grading without failures.
 func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing) {
+	// The rule separates this code from that of the other warnings.
 	if p.Race != nil {
-		r.printf("\n")
+		r.writeSection(p.Tests[0], "")
 		r.writeRace(*p.Race)
-	} else if p.Line != nil {
-		r.writeQuotes(placeLast(p.Advice.Code, p.Line.Place()))
+	} else if p.Advice.Code != nil {
+		r.writeSection(p.Tests[0], "")
+		r.writeQuotes(placeLast(p.Advice.Code, cmp.Or(p.Line, new(opening.Line)).Place()))
 	}
 
 	r.printf("\n")

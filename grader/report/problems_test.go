@@ -199,7 +199,7 @@ func TestUnwrittenPartsAreOneRow(t *testing.T) {
 		p.Tests[0].Failure.Unfinished = true
 	}
 	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/rejoin`,
-		`part1/rejoin failed: .* Tests of part1, part2 need code that is missing \(raft/a.go:2\) \(code is missing .* 1 more`)
+		`part1/rejoin failed: .* Tests of part1, part2 need code that is missing \(raft/a.go:2\) \(unfinished parts fail 1 more`)
 }
 
 func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {

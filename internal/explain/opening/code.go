@@ -171,11 +171,19 @@ func Legend(f *grader.Failure, lines []Line) i18n.Text {
 	if slices.ContainsFunc(lines, func(l Line) bool { return l.IsPlace && !l.Panics }) {
 		sentences = append(sentences, i18n.New("▶ marks where to start reading.", "▶ 标出应当先读的行。"))
 	}
-	if !f.Unfinished && (sentences != nil || f.Cause != nil) {
+	switch {
+	case f.Unfinished:
+	case sentences != nil:
 		sentences = append(sentences, i18n.New(
 			"The bug may be elsewhere, or a missing line.", "错误也可能在别处，或是少了某一行。"))
+	case f.Cause != nil:
+		return unmarkedLegend()
 	}
 	return i18n.Join(sentences, i18n.Text{En: " "})
+}
+
+func unmarkedLegend() i18n.Text {
+	return i18n.New("The bug may be outside this code, or a missing line.", "错误也可能在这段代码之外，或是少了某一行。")
 }
 
 // mark marks the lines that matter most, which are those of f's cause. On a path without any, the last values matter.
@@ -350,7 +358,7 @@ func RowCode(h *grader.KeyHistory, i int) (code Quote) {
 		room = focusLines
 	}
 	if isFocus && !hasMark {
-		code.Legend = i18n.New("The bug may be outside this code, or a missing line.", "错误也可能在这段代码之外，或是少了某一行。")
+		code.Legend = unmarkedLegend()
 	}
 
 	for k, p := range cut(paths, room, keepBare) {

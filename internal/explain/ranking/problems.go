@@ -147,7 +147,7 @@ func describeOthers(tests []*grader.TestResult) i18n.Text {
 			phrases = append(phrases, i18n.Sprintf(en+" tests", zh, n))
 		}
 	}
-	add(unwritten, "code is missing in the part of %d more failed", "另有 %d 项失败的测试所在的部分缺少代码")
+	add(unwritten, "unfinished parts fail %d more", "未完成的部分另有 %d 项测试失败")
 	add(sameStep, "same step in %d more", "另有 %d 项测试出现同样的步骤")
 	add(sameCheck, "same check fails in %d more", "另有 %d 项测试未通过同一项检查")
 

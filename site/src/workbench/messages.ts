@@ -105,7 +105,7 @@ const en = {
   warningLabel: 'Warning',
   problemTitle: (title: string) => `: ${title.replace(/\.$/, '')}`,
   problemEffect: (effect: string) => `(${effect})`,
-  listingProblems: 'Listing the problems…',
+  listingProblems: 'Listing the failures…',
   onCore: 'on the reference Raft',
   what: 'What to run',
   thisPart: (title: string) => `This part: ${title}`,

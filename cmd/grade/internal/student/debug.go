@@ -41,7 +41,7 @@ waits. With --do, debug runs your commands at the cause, prints their answers, a
 Commands from a pipe begin at the end of the run; "jump cause" goes to the cause.
 
 Select tests and seeds as you do for grade, or name a file from grade --save, grade hunt
-or --shrink. If several tests fail, debug opens the failure to fix first. The run is
+or --shrink. Without them, debug opens a failure of the last report. The run is
 exactly the one that failed: looking at it changes nothing.
 
 With --editor, your servers run in your editor's debugger: VS Code, GoLand, Neovim or
@@ -54,7 +54,7 @@ Delve and Go 1.26 or newer.`,
 来自管道的命令从运行的末尾开始，用 jump cause 可以跳到原因处。
 
 选择测试和种子的方式与 grade 相同，也可以给出 grade --save、grade hunt 或 --shrink 写出的文件。
-如果有多项测试失败，debug 会选出最该先修复的失败。这就是失败的那次运行，查看不会改变它。
+如果都不给出，debug 会打开上一份报告里的一个失败。这就是失败的那次运行，查看不会改变它。
 
 加上 --editor，你的服务器就在编辑器的调试器中运行：VS Code、GoLand、Neovim，或终端里的 dlv。
 遇到断点时整个集群都会等待，不会有任何超时。这时代码以你的全部权限运行，所以只应该用于你信任的

@@ -577,7 +577,7 @@ func TestEveryRuleHasACase(t *testing.T) {
 func TestCorrectRunConfirmsAllRolesAndBreaksNoRule(t *testing.T) {
 	known := scriptRoles()
 	known.Named.Next, known.Named.Applied = "nextIndex[]", "lastApplied" // the scripted servers have neither
-	if gaps := known.DescribeUnconfirmed(); gaps != nil || !known.Complete() {
+	if gaps := known.DescribeUnrecognized(); gaps != nil || !known.Complete() {
 		t.Errorf("the roles are incomplete: %v", gaps)
 	}
 	if said := reportedMessages(newReplay(correctRun(), known, nil, replayRules), nil); said != nil {
@@ -601,7 +601,7 @@ func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 	if said := reportedMessages(r, nil); len(said) != 1 || r.findings[0].rule != appliedEarly {
 		t.Errorf("got %q, want only the early apply", said)
 	}
-	if len(unknown.DescribeUnconfirmed()) == 0 {
+	if len(unknown.DescribeUnrecognized()) == 0 {
 		t.Error("nothing says that the variables were not checked")
 	}
 }

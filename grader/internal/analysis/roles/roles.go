@@ -66,24 +66,24 @@ func (r *Roles) Persistent(v variable) bool {
 	return slices.Contains([]variable{n.Term, n.Vote, n.Log, n.Base, n.Snapshot, n.SnapshotTerm}, v)
 }
 
-// DescribeUnconfirmed returns one sentence that names the parts of Raft's state whose variables weren't identified, or
-// nil if there are none.
-func (r *Roles) DescribeUnconfirmed() []i18n.Text {
+// DescribeUnrecognized returns one sentence that names the parts of Raft's state for which no variable was found, or
+// nil. It leaves out a variable that has a usual name but wasn't confirmed, because the bug itself may prevent that.
+func (r *Roles) DescribeUnrecognized() []i18n.Text {
 	var names []string
-	add := func(isMissing bool, name string) {
-		if isMissing {
+	add := func(v variable, name string) {
+		if v == "" {
 			names = append(names, name)
 		}
 	}
-	add(r.Term == "", "currentTerm")
-	add(r.Role == "", "role")
-	add(r.Vote == "", "votedFor")
+	add(r.Named.Term, "currentTerm")
+	add(r.Named.Role, "role")
+	add(r.Named.Vote, "votedFor")
 	if r.anyAccepted {
-		add(!r.logKnown, "log")
-		add(r.Commit == "", "commitIndex")
-		add(r.Match == "", "matchIndex")
-		add(r.Named.Next == "", "nextIndex")
-		add(r.Named.Applied == "", "lastApplied")
+		add(r.Named.Log, "log")
+		add(r.Named.Commit, "commitIndex")
+		add(r.Named.Match, "matchIndex")
+		add(r.Named.Next, "nextIndex")
+		add(r.Named.Applied, "lastApplied")
 	}
 
 	if names == nil {
