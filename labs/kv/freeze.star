@@ -23,8 +23,9 @@ def plan(deposed = False, writes = 0, at_least = 0):
 
 PLANS = (
     5 * [plan()] + # Requests and acknowledgments pile up at a leader that stays in office.
-    3 * [plan(deposed = True)] + # They race with the new term,
-    [plan(deposed = True, writes = 1, at_least = TIMEOUT)] + # with their timeouts and other entries at their indexes,
+    2 * [plan(deposed = True)] + # They race with the new term,
+    [plan(deposed = True, at_least = TIMEOUT)] + # with their own timeouts,
+    [plan(deposed = True, writes = 1, at_least = TIMEOUT)] + # with other entries at their indexes,
     [plan(deposed = True, writes = 3)] # and with a snapshot, if maxraftstate is about 1000 bytes.
 )
 

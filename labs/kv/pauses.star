@@ -9,7 +9,7 @@ load("freeze.star", "may_freeze")
 load("sweep.star", "start_task")
 load("work.star", "say")
 
-THINK = 1200 * ms # A client waits up to this long between two operations. More of them would cause no more pauses.
+THINK = 1200 * ms # between two operations of a client, at most. Each line pauses only every 3 s, so haste finds nothing.
 LIMIT = 60 * s # for an operation: the whole round, and then as long as many moves of shards may take
 
 def random_operation(c, client, key):
@@ -22,16 +22,17 @@ def random_operation(c, client, key):
     else:
         c.append(client, key, tag, within = LIMIT)
 
-def long_pauses(c, after_pauses, keys, duration, background = []):
+def long_pauses(c, keys, duration, end, background = []):
     """Plays the round. The dict `keys` maps each working client to its key, and the grader checks the results.
 
-    Each function in `background`, such as one that moves shards, is repeated like the clients' operations.
+    Each function in `background`, such as one that moves shards, is repeated like the clients' operations. After the
+    pauses, `end` gets the tasks and the functions that read the keys back, for `end_round`.
     """
-    def repeat_until(end, step):
+    def repeat_until(time, step):
         c.sleep(c.rand(0, THINK))
-        while c.now < end:
+        while c.now < time:
             step()
-            c.sleep(min(c.rand(0, THINK), max(0, end - c.now)))
+            c.sleep(min(c.rand(0, THINK), max(0, time - c.now)))
 
     def play():
         c.describe_round(text(
@@ -44,7 +45,7 @@ def long_pauses(c, after_pauses, keys, duration, background = []):
         c.hold_goroutines(False)
 
         readers = {key: client for client, key in keys.items()}
-        end_round(c, after_pauses, tasks, [lambda key = key: c.get(readers[key], key) for key in readers])
+        end(tasks, [lambda key = key: c.get(readers[key], key) for key in readers])
 
     c.round(play)
 
@@ -52,5 +53,6 @@ def pauses_in_one_group(c):
     """Plays the round in a service without shards. The last client writes only while the others finish."""
     servers, writer = range(c.servers), c.clients - 1
     keys = {client: "paused%d" % (client % 3) for client in range(writer)}
+    after_pauses = ending([servers], lambda: add_entry(c, writer))
     if may_freeze(c, servers):
-        long_pauses(c, ending([servers], lambda: add_entry(c, writer)), keys, 20 * s)
+        long_pauses(c, keys, 20 * s, lambda tasks, reads: end_round(c, after_pauses, tasks, reads))

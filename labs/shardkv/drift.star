@@ -20,7 +20,7 @@ DELETION = 100 * ms # After a move, most services delete the old shards in this 
 SILENCE = 5 * s # An operation waits this long before the test tries to wake up the groups.
 LIMIT = SILENCE + 20 * s # for an operation
 OUTAGE = 500 * ms # enough for a group that polls every 100 ms to advance by several configurations
-MOST_ROUNDS = 5 # per run, because each poll makes the controller's log longer, and later rounds more expensive
+MOST_ROUNDS = 6 # per run, because each poll makes the controller's log longer, and later rounds more expensive
 LAST_START = 15 * s # No round starts later, so that a slow service stays within the CPU budget of a run.
 LAST_SILENCE = 12 * s # No silence starts later, because it leads only to advice, and must not exhaust that budget.
 

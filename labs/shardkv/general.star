@@ -20,12 +20,14 @@ def after_fault(c, rescue = []):
     return ending_with_each(c, {1: c.clients - 2, 2: c.clients - 1}, rescue)
 
 def move(c):
-    """Lets a group join, or if both have joined, lets a random one leave."""
-    absent = [number for number in [1, 2] if gid(number) not in query(c, within = PATIENCE).groups]
+    """Lets a group join, or if both have joined, lets a random one leave. Returns whether the configuration changed."""
+    before = query(c, within = PATIENCE)
+    absent = [number for number in [1, 2] if gid(number) not in before.groups]
     if absent:
         joins(c, absent[0], sure = False, within = PATIENCE)
     else:
         leaves(c, c.rand(1, 2), sure = False, within = PATIENCE)
+    return not c.versions or query(c, within = PATIENCE).num != before.num
 
 def finish_move(c):
     """Waits until all shards are served by their new groups, and their old copies are probably deleted."""
@@ -37,7 +39,7 @@ def finish_move(c):
 
 def retries_after_moves(c): # Catches a move that loses records of the table of duplicates, even if the next one restores them.
     c.describe_round(text(
-        "The replies to several writes are lost. Their clerks retry after no, one or two moves of shards.",
+        "The replies to several writes are lost. Their clerks retry after zero, one or two moves of shards.",
         "多个写入的回复丢失。它们的 clerk 分别在零次、一次或两次分片移动之后重试。"))
     kinds = ["put"] if c.versions else ["append", "append", "put"]
     requests = [request(i, c.pick(kinds), "%s.lost%d" % (c.pick(KEYS), i)) for i in workers(c)]
@@ -55,30 +57,42 @@ def retries_after_moves(c): # Catches a move that loses records of the table of 
     end_round(c, after_fault(c))
 
 def fresh_operations(c, suffix):
-    if not c.versions: # Since 2025, the IDs of new clerks could collide.
-        for client in workers(c):
-            c.new_clerk(client)
-    return first_operations(c, {i: "%s.%s%d" % (c.pick(KEYS), suffix, i) for i in workers(c)})
+    keys = {i: "%s.%s%d" % (c.pick(KEYS), suffix, i) for i in workers(c)[:6]} # Stalled clerks cost much work.
+    return first_operations(c, keys, new_clerks = not c.versions) # Since 2025, the IDs of new clerks could collide.
 
 def general_rounds(c):
-    if not may_freeze(c, group(1)):
+    if not may_freeze(c, group(1)): # This skips the rounds for a service that they make exceed its limit on work.
         return
+    groups = raft_groups(c)
 
-    # An RPC may wait at a deposed leader until the next command, but a group without shards gets none.
-    after_election = after_fault(c, rescue = [i for servers in raft_groups(c) for i in servers])
+    # Since 2025, a controller may give up on a group that is silent for longer than in MIT's tests. Shards then stay
+    # frozen, so the test ends without waiting for the clerks.
+    controller = {"moves": False, "gave up": False}
+
+    def try_move():
+        if not controller["gave up"]:
+            controller["moves"] = True
+            controller["gave up"] = not move(c)
+            controller["moves"] = False
+
+    def end(tasks, reads = []):
+        c.heal()
+        c.wait_until(lambda: not (c.versions and controller["moves"]), within = 10 * s)
+        if not controller["gave up"]:
+            # An RPC may wait at a deposed leader until the next command, but a group without shards gets none.
+            end_round(c, after_fault(c, rescue = [i for servers in groups for i in servers]), tasks, reads)
+
+    def separate_groups():
+        finish_move(c)
+        cut_between(c, group(0), range(GROUP, c.servers))
+        cut_between(c, group(1), group(2))
+
     c.round(retries_after_moves, c)
-
     if not c.versions: # Since 2025, the groups never call each other or the store.
-        def separate_groups():
-            finish_move(c)
-            cut_between(c, group(0), range(GROUP, c.servers))
-            cut_between(c, group(1), group(2))
-
-        spare_links(c, after_election, text("no shard has to move, and the groups can't reach each other or the controller",
-            "没有分片需要移动，各组之间以及各组与控制器之间都联系不到"), separate_groups, fresh_operations(c, "apart"))
-
-    spare_links(c, after_election, text("while shards move, one follower of each group can't reach its peers",
+        spare_links(c, groups, text("no shard has to move, and the groups can't reach each other or the controller",
+            "没有分片需要移动，各组之间以及各组与控制器之间都联系不到"), separate_groups, fresh_operations(c, "apart"), end)
+    spare_links(c, groups, text("while shards move, one follower of each group can't reach its peers",
         "分片移动期间，每个组都有一个跟随者联系不到同组的服务器"),
-        lambda: cut_off_followers(c, raft_groups(c)), [lambda: move(c)] + fresh_operations(c, "lonely"))
-
-    long_pauses(c, after_election, {i: c.pick(KEYS) for i in workers(c)}, PAUSES, [lambda: move(c)])
+        lambda: cut_off_followers(c, groups), [try_move] + fresh_operations(c, "lonely"), end)
+    if not controller["gave up"]:
+        long_pauses(c, {i: c.pick(KEYS) for i in workers(c)}, PAUSES, end, background = [try_move])

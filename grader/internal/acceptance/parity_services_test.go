@@ -102,6 +102,28 @@ func TestLoadReleasesHandlersThatWaitForTheirIndex(t *testing.T) {
 	}
 }
 
+// The general rounds depose leaders, and silence groups for longer than MIT's tests do.
+func TestGeneralRoundsAcceptWhatMITAccepts(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		files source
+		lab   string
+		seed  uint64
+	}{
+		"a handler waits for its index":   {fromProgram("bugs-kvraft/2025-Submit-waits-only-for-its-index"), "kvraft", 1},
+		"a controller gives up after 3 s": {design("shardkv-gives-up-late").with(`patience = .*`, "patience = 3 * time.Second"), "shardkv", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := setup{Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files()}.mustBuild(t)
+			result := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("/walk$"), Seed: c.seed, Seeds: 3})
+			if failure := firstFailure(result); failure != nil {
+				t.Error(failure.Message.En)
+			}
+		})
+	}
+}
+
 // At MIT, a call to a disconnected server of a service fails within 100 ms. A call to a frozen server just waits.
 func TestServiceMayStallWhileAServerIsFrozen(t *testing.T) {
 	t.Parallel()

@@ -123,7 +123,7 @@ func (b *builder) findMissingValue() *finding {
 	if last != nil && last.removes(value) && last.change.stored() != "" {
 		f.row = last // it overwrites the value
 	} else if code := b.findSnapshotCode(server, answer.call.answered, nil); last == holder && len(code) > 0 && code[0] > holder.at {
-		answer.code = code
+		// The restored state is the saved one, or else its row would have a mark. So this code is not quoted.
 		answer.details = append(answer.details, i18n.Sprintf("it restored a snapshot at %s", "它在 %s 恢复了快照", seconds(b.Time(code[0]))))
 	} else if len(code) == 0 && holder.change.group == b.groupOf(server) {
 		answer.details = append(answer.details, b.describeNoDelivery(answer.call)...)
