@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
+
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
