@@ -23,9 +23,9 @@ import {
   fromBlameAnswer,
   toBlameQuestion,
 } from './blame.ts';
+import type { CheckedPage, Layout } from './checkedPage.ts';
 import { type Exercise, isUnitTest } from './exercises.ts';
 import { isUntouched } from './folder.ts';
-import type { ExercisePageState, Layout } from './pageState.svelte.ts';
 
 /** The item and the code at the start of a check. */
 interface CheckedCode {
@@ -38,11 +38,11 @@ interface CheckedCode {
 }
 
 export class CheckRunner {
-  private readonly page: ExercisePageState;
+  private readonly page: CheckedPage;
   private readonly lang: Lang;
   private readonly layout: Layout;
 
-  constructor(page: ExercisePageState, lang: Lang, layout: Layout) {
+  constructor(page: CheckedPage, lang: Lang, layout: Layout) {
     this.page = page;
     this.lang = lang;
     this.layout = layout;

@@ -6,9 +6,9 @@ import type { Lang } from '../base/lang.ts';
 import type { Files, Result, Text } from '../grader/api.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { type FailedRun, failedRuns } from './blame.ts';
+import type { CheckedPage, Layout } from './checkedPage.ts';
 import type { Exercise } from './exercises.ts';
 import { isUntouched } from './folder.ts';
-import type { ExercisePageState, Layout } from './pageState.svelte.ts';
 import { emptied, findDiffering, findObstacle, findUnwritten, type Obstacle, takenOver } from './rewrite.ts';
 import { EXAM_SCENARIOS, IDLE_SCENARIO } from './scenarios.ts';
 import { findMethod, isRaftFile, lineAt } from './source.ts';
@@ -39,13 +39,13 @@ export class ExamState {
   /** The reason why the open exam shows the exercises' code although the learner wants the rewrite. */
   obstacle = $state.raw<Obstacle>();
 
-  private readonly page: ExercisePageState;
+  private readonly page: CheckedPage;
   private readonly lang: Lang;
   private readonly layout: Layout;
   /** Whether the learner asked for the rewrite or skipped it, by the exam's name. */
   private readonly choices = new Map<string, boolean>();
 
-  constructor(page: ExercisePageState, lang: Lang, layout: Layout) {
+  constructor(page: CheckedPage, lang: Lang, layout: Layout) {
     this.page = page;
     this.lang = lang;
     this.layout = layout;

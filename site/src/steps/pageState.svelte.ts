@@ -15,7 +15,7 @@ import { tick } from 'svelte';
 import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
 import { requestPersistentStorage } from '../base/persist.ts';
-import type { Edit, Files, Result } from '../grader/api.ts';
+import type { Edit, Files } from '../grader/api.ts';
 import {
   type CourseItem,
   finishedItems,
@@ -39,9 +39,9 @@ import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { versionMessages } from '../workbench/versionMessages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
-import type { Verdict } from '../workbench/workerPool.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
-import { type Blame, type FailedRun, findSuspects } from './blame.ts';
+import { type FailedRun, findSuspects } from './blame.ts';
+import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
@@ -59,27 +59,7 @@ import { exerciseMessages } from './messages.ts';
 import { recordingUrl } from './recordings.ts';
 import { EXAM_SCENARIOS, EXERCISE_SCENARIOS, FINALE_SCENARIO, IDLE_SCENARIO } from './scenarios.ts';
 
-/** The callbacks with which ExercisePageState brings parts of the page into view. */
-export interface Layout {
-  showPane(pane: 'text' | 'cluster'): void;
-  showResult(): void;
-}
-
-/** The result of a check. */
-interface CheckResult {
-  /** The files that were checked. */
-  files: Files;
-  /** The failure and the exercise that it is attributed to. It is absent if the check passed. */
-  blamed?: Blame;
-  /** The grading whose runs `blamed` refers to. */
-  verdict?: Verdict;
-  /** Whether the search for the failure's cause is still running. */
-  searching?: boolean;
-  /** The grader's result. It is set only when all of the check's tests have passed. */
-  result?: Result;
-}
-
-export class ExercisePageState {
+export class ExercisePageState implements CheckedPage {
   readonly drafts: Drafts;
   readonly exam: ExamState;
   readonly workbench: Workbench;
