@@ -8,10 +8,14 @@
   import { fetchRun, shortId, TRACE_TYPE } from '../cluster/short.ts';
   import { decodePayloads } from '../grader/grader.ts';
   import { fetchSizes } from '../grader/load.ts';
-  import { CancelledError } from '../grader/workerClient.ts';
-  import type { Decoded } from '../player/decodedRun.ts';
-  import { decodeTrace, traceIsIntact } from '../player/trace.ts';
-  import RunPlayer from './RunPlayer.svelte';
+  import { markSharedCause } from '../player/cause.ts';
+  import { type Decoded, DecodedRun, parseViolatingOperations } from '../player/decodedRun.ts';
+  import { playerMessages } from '../player/messages.ts';
+  import { Model } from '../player/model.ts';
+  import Replay from '../player/Replay.svelte';
+  import { reportMessages } from '../player/reportMessages.ts';
+  import { decodeTrace, Kind, traceIsIntact } from '../player/trace.ts';
+  import ViolatingOperations from '../player/ViolatingOperations.svelte';
 
   let { lang }: { lang: Lang } = $props();
   const m = $derived(
@@ -19,7 +23,6 @@
       en: {
         how: '“Share this run”, next to a failing test, gives a link that opens here, or saves a trace file.',
         open: 'Open a trace file…',
-        run: 'The run',
         seed: 'seed',
         loading: 'Loading the run…',
         hash: 'The trace is intact: hash',
@@ -34,7 +37,6 @@
       zh: {
         how: '失败的测试旁边的“分享这次运行”会给出一个可在此打开的链接，或保存一个轨迹文件。',
         open: '打开轨迹文件……',
-        run: '这次运行',
         seed: '种子',
         loading: '正在加载这次运行……',
         hash: '轨迹完整：哈希',
@@ -54,36 +56,51 @@
   /** The verified hash of the trace, or '' if the browser can't verify it. */
   let hash = $state('');
   let notice = $state('');
-  /**
-   * Whether the trace comes from a student's program. Only the grader can decode the messages in these traces, and the
-   * page downloads the grader only at the visitor's request.
-   */
-  let isStudentRun = $state(false);
+  /** The contents of a student's messages and disks. Decoding them needs the grader, so the visitor must ask for it. */
+  let decoded = $state.raw<Decoded>();
   /** The size of the grader's download, formatted like "4.2 MB", or '' if it is unknown. */
   let decoderSize = $state('');
-  let decodeRequested = $state(false);
+  let isDecoding = $state(false);
   let downloadStatus = $state('');
+  let replay: Replay | undefined = $state();
+  /** The playback position as the number of records played. */
+  let at = $state(0);
 
-  async function decodeWithProgress(bytes: Uint8Array): Promise<Decoded> {
+  const run = $derived.by(() => {
+    if (!trace) return undefined;
+
+    const { header, records } = decodeTrace(trace);
+    const history = parseViolatingOperations(header);
+    const contents = decoded && new DecodedRun(decoded, records);
+    const model = Model.fromTrace(header, records, contents, Boolean(header.test), history);
+    model.failureMessage = header.failure?.[lang] ?? '';
+    markSharedCause(model, header);
+    return { header, records, history, model };
+  });
+  /** The record of the test script's line that was running at the displayed time. */
+  const testLine = $derived(run?.records.findLast((r, i) => i < at && r.kind === Kind.Line));
+
+  async function decode(bytes: Uint8Array): Promise<void> {
+    isDecoding = true;
+    notice = '';
     try {
-      return await decodePayloads(bytes, (done, total) => {
+      const result = await decodePayloads(bytes, (done, total) => {
         downloadStatus = m.decoding(formatMegabytes(done), formatMegabytes(total));
       });
+      // The visitor may have opened another trace in the meantime.
+      if (bytes === trace) decoded = result;
     } catch (e) {
-      if (e instanceof LoadError) {
-        // Offer the button again, next to the error. For the player, the decoding is just cancelled.
-        decodeRequested = false;
-        notice = e.message;
-        throw new CancelledError('ended');
-      }
-      throw e;
+      const reason = e instanceof Error ? e.message : String(e);
+      notice = e instanceof LoadError ? reason : reportMessages(lang).notDecoded(reason);
     } finally {
+      isDecoding = false;
       downloadStatus = '';
     }
   }
 
   async function showTrace(bytes: Uint8Array): Promise<void> {
     trace = null;
+    decoded = undefined;
     hash = '';
     try {
       const parsed = decodeTrace(bytes);
@@ -96,8 +113,7 @@
       trace = bytes;
       notice = '';
 
-      isStudentRun = Boolean(header.module);
-      if (isStudentRun && !decoderSize)
+      if (header.module && !decoderSize)
         decoderSize = await fetchSizes().then(
           (sizes) => formatMegabytes(sizes.grader),
           () => {
@@ -152,54 +168,46 @@
   <p>{m.how}</p>
 {/if}
 <p>
-  <label class="open">{m.open} <input type="file" accept=".trace" onchange={openPickedFile}></label>
+  <label class="btn open">{m.open} <input type="file" accept=".trace" onchange={openPickedFile}></label>
 </p>
 {#if notice}
   <p class="notice" role="status">{notice}</p>
 {/if}
-{#if trace}
-  {#key trace}
-    <p class="about">
-      <strong>{heading}</strong>{#if hash}
-        <small title={m.hashTitle}>{m.hash} <code>{hash.slice(0, 16)}</code></small>
-      {/if}
-    </p>
-    {#if downloadStatus}
-      <p class="notice" role="status">{downloadStatus}</p>
-    {:else if isStudentRun && decoderSize && !decodeRequested}
-      <p>
-        <button
-          type="button"
-          onclick={() => {
-            decodeRequested = true;
-            notice = '';
-          }}
-        >
-          {m.decode(decoderSize)}
-        </button>
-      </p>
+{#if run}
+  {@const { header, history, model } = run}
+  <p class="about">
+    <strong>{heading}</strong>{#if hash}
+      <small title={m.hashTitle}>{m.hash} <code>{hash.slice(0, 16)}</code></small>
     {/if}
-    <RunPlayer {trace} {lang} label={m.run} decode={decodeRequested ? decodeWithProgress : undefined} />
-  {/key}
+  </p>
+  {#if downloadStatus}
+    <p class="notice" role="status">{downloadStatus}</p>
+  {:else if header.module && decoderSize && !isDecoding && !decoded}
+    <p><button type="button" class="btn" onclick={() => decode(trace!)}>{m.decode(decoderSize)}</button></p>
+  {/if}
+  <!-- Decoding replaces the model, and playback stays where it is. -->
+  <Replay bind:this={replay} bind:at {lang} {model} firstRecord={decoded && at - 1} />
+  {#if history.length > 0}
+    <ViolatingOperations m={playerMessages(lang)} {history} {model} ongo={(n) => replay?.goToRecord(n)} />
+  {/if}
+  {#if testLine}
+    <p class="test">
+      {reportMessages(lang).testLine}: <code>{testLine.name} {model.lines[testLine.name]}</code>
+    </p>
+  {/if}
 {/if}
 
 <style>
   p {
     margin-block: 0.6rem;
   }
-  button {
-    font: inherit;
-  }
-  button,
   .open {
     display: inline-block;
-    font-size: 0.9rem;
-    padding: 0.3rem 0.7rem;
-    border: 1px solid var(--sl-color-gray-5);
-    background: var(--sl-color-bg);
-    color: var(--sl-color-text);
-    border-radius: 0.25rem;
-    cursor: pointer;
+    align-content: center;
+  }
+  .test {
+    font-size: var(--s2);
+    overflow-wrap: anywhere;
   }
   /* The native file input is hidden, because its label uses the browser's language, not the page's language. */
   .open input {

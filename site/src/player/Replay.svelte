@@ -1,10 +1,11 @@
 <script lang="ts">
-  // A failure next to the player of its run, for the pages without an editor: the HTML replay and the checkout page.
-  // A lab page puts the same components into its panes. If the run passed, the player takes the whole width.
+  // A failure next to the player of its run, for the pages without an editor: the HTML replay, the checkout page and
+  // /run/. A lab page puts the same components into its panes. If the run passed, or is a shared trace without a
+  // report, the player takes the whole width.
   import { type Snippet, untrack } from 'svelte';
   import type { VariablesInfo } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
-  import { findCauseRecord, markCause } from './cause.ts';
+  import { findCauseRecord, findViolation, markCause } from './cause.ts';
   import type { Failure } from './decodedRun.ts';
   import FailureEvidence from './FailureEvidence.svelte';
   import FailureView from './FailureView.svelte';
@@ -15,11 +16,11 @@
 
   interface Props {
     lang: Lang;
-    failure: Failure | undefined;
+    failure?: Failure | undefined;
     /** The run's model. Until there is one, `placeholder` takes the place of the player. */
     model: Model | undefined;
     placeholder?: Snippet;
-    variables: VariablesInfo | undefined;
+    variables?: VariablesInfo | undefined;
     /** The record at which to open. The default is the cause of the failure, or else the violation. */
     firstRecord?: number | undefined;
     /** The playback position in virtual ns, and as the number of records played. */
@@ -55,18 +56,24 @@
   let view = $state<PanelTab>('logs');
   let selected = $state(-1);
   const decodedVariables = $derived(variables && new Variables(variables));
+  /** The cause that a shared trace names. Its caption doesn't name its server, so a label on the stage points to it. */
+  const sharedCause = $derived(failure ? undefined : model?.marks.find((k) => k.cause));
+  const labels = $derived(
+    sharedCause ? [{ time: sharedCause.t, node: sharedCause.node, lines: [sharedCause.cause!] }] : failure?.labels,
+  );
 
   function open(run: Model): void {
     run.failedAt = failure?.time;
     run.stuckOperation = failure?.stuckOperation;
-    const start = failure ? markCause(run, failure) : run.marks.find((k) => k.kind === 'broken')?.at;
+    const start = failure ? markCause(run, failure) : (sharedCause?.at ?? findViolation(run));
     const record = firstRecord ?? start ?? -1;
     time = run.record(record)?.t ?? 0;
     at = record + 1;
     const node = run.record(start ?? -1)?.node ?? -1;
+    const hasHistory = failure ? failure.history : run.marks.some((k) => k.kind === 'witness');
     // Selecting a client would hide the other clients' part of the history.
-    selected = failure?.history && node >= run.servers ? -1 : node;
-    if (firstRecord === undefined) view = failure?.history ? 'clients' : 'events';
+    selected = hasHistory && node >= run.servers ? -1 : node;
+    if (firstRecord === undefined) view = hasHistory ? 'clients' : 'events';
   }
   $effect.pre(() => {
     if (model) untrack(() => open(model));
@@ -106,7 +113,7 @@
           {model}
           run={model.run}
           variables={decodedVariables}
-          labels={failure?.labels}
+          {labels}
           {lang}
           bind:time
           bind:at

@@ -57,7 +57,8 @@ export function timelineOf(failure: Failure): TimelineRow[] {
   ];
 }
 
-const findViolation = (model: Model): number | undefined => model.marks.find((k) => k.kind === 'broken')?.at;
+export const findViolation = (model: Model): number | undefined =>
+  model.marks.find((k) => k.kind === 'broken')?.at;
 
 /** Returns the moment of a failure's cause. For a stall without one, it uses the timeline's last server event. */
 function momentOf(failure: Failure): Moment | undefined {
