@@ -3,9 +3,8 @@
   import type { Lang } from '../base/lang.ts';
   import BackupOffer from './BackupOffer.svelte';
   import { saveBackup } from './saveBackup.ts';
-  import { lessonState } from './state.svelte.ts';
 
   let { lang }: { lang: Lang } = $props();
 </script>
 
-<BackupOffer {lang} onsave={() => saveBackup(lang, { progress: lessonState.progressData })} />
+<BackupOffer {lang} onsave={() => saveBackup(lang)} />

@@ -5,7 +5,7 @@
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import type { Page } from './pages.ts';
-  import { lessonState } from './state.svelte.ts';
+  import { storedProgress } from './storedProgress.svelte.ts';
 
   let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
 
@@ -16,7 +16,7 @@
     ready = true;
   });
   const unfinishedPages = $derived(
-    pages.filter((p) => p.required.some((id) => !lessonState.isDone(lesson, id))),
+    pages.filter((p) => p.required.some((id) => !storedProgress.isDone(lesson, id))),
   );
 </script>
 

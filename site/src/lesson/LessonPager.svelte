@@ -12,6 +12,7 @@
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { lessonState } from './state.svelte.ts';
+  import { storedProgress } from './storedProgress.svelte.ts';
 
   interface Props {
     lang: Lang;
@@ -32,7 +33,7 @@
   /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
   let pagesRead = $state<boolean[]>([]);
   /** Returns the IDs of a page's required tasks and questions that the learner has solved. */
-  const solvedOn = (page: Page): string[] => page.required.filter((id) => lessonState.isDone(lesson, id));
+  const solvedOn = (page: Page): string[] => page.required.filter((id) => storedProgress.isDone(lesson, id));
   const requiredCount = $derived(pages.flatMap((s) => s.required).length);
   const doneCount = $derived(ready ? pages.flatMap(solvedOn).length : 0);
 
@@ -45,7 +46,7 @@
    */
   function isDone(i: number): boolean {
     if (!ready) return false;
-    const solved = (id: string): boolean => lessonState.isDone(lesson, id);
+    const solved = (id: string): boolean => storedProgress.isDone(lesson, id);
     const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
     return (
@@ -287,7 +288,7 @@
   }
 
   onMount(() => {
-    const stopWatching = lessonState.watchProgress();
+    const stopWatching = storedProgress.watchProgress();
     ready = true;
     openFromUrl();
     addEventListener('hashchange', followLink);

@@ -16,6 +16,7 @@
   import type { Task } from './scenarios.ts';
   import { defaultValueOf, hasControl, settingOf } from './settingScales.ts';
   import { lessonState } from './state.svelte.ts';
+  import { storedProgress } from './storedProgress.svelte.ts';
   import TaskControl from './TaskControl.svelte';
 
   interface Props {
@@ -35,7 +36,7 @@
 
   /** Whether the cluster view is set up for this task. */
   const active = $derived(ready && lessonState.task?.id === task.id);
-  const done = $derived(ready && lessonState.isDone(lesson, task.id));
+  const done = $derived(ready && storedProgress.isDone(lesson, task.id));
   /** Whether the learner has seen the outcome, by solving the task or by watching its solution. */
   const revealed = $derived(done || (ready && lessonState.watchedTasks.has(task.id)));
   const skipped = $derived(ready && lessonState.skippedTasks.has(task.id));
@@ -62,7 +63,7 @@
    * doesn't count, because it hides most controls. The ID of a solved task or question starts with its lesson's
    * number.
    */
-  const knowsControls = $derived([...lessonState.done].some((id) => Number.parseInt(id, 10) > 0));
+  const knowsControls = $derived([...storedProgress.done].some((id) => Number.parseInt(id, 10) > 0));
 
   const mistake = $derived(
     active && !lessonState.showingSolution && !lessonState.goalReached ? lessonState.mistake : null,
@@ -127,7 +128,7 @@
       onchoose={choose}
     />
   {/if}
-  <p class="sr" aria-live="polite" aria-atomic="true">{@html renderRichText(announcement)}</p>
+  <p class="sr-only" aria-live="polite" aria-atomic="true">{@html renderRichText(announcement)}</p>
   {#if unlocked}
     <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}
@@ -144,7 +145,7 @@
             >
             <span class="item">{@html renderRichText(s.say?.[lang] ?? '')}</span>
             {#if i < completed}
-              <span class="sr">({m.stepDone})</span>
+              <span class="sr-only">({m.stepDone})</span>
             {/if}
             {#if setting && active && lessonState.session}
               {@const { servers } = lessonState.session.model}

@@ -1,23 +1,23 @@
 // Decides which items of the website's course the learner has finished, and which item comes next. The curriculum is
-// the recommended order of lessons, coding exercises and exams; home/loadCurriculum.ts builds it.
+// the recommended order of the article, lessons, coding exercises and exams; home/loadCurriculum.ts builds it.
 //
 // The stored progress is a set of IDs, such as "steps/start". The finished items are derived from these IDs on every
 // read, so all pages agree on which exercises a pass finishes.
 //
-// An exam runs the tests of a part of the Raft lab. The learner can pass these tests with three kinds of code:
+// An exam runs tests of the Raft lab. The learner can pass them with three kinds of code, and each has its own ID:
 //
-// - The exercises' code. This stores the exam's ID, such as "code/election", and finishes the earlier exercises.
-// - A rewrite, which is a copy of that code. This stores only "rewrite/code/election", and finishes no exercise.
-// - Separate code on the lab's page. This stores the exam's ID too, so several functions below have to tell it apart.
+// - The exercises' code stores "exams/election", which also finishes the earlier exercises.
+// - A rewrite, which is a copy of that code, stores "rewrites/election". It finishes the exam, but no exercise.
+// - The code on the lab's page stores "code/election", which finishes only that part of the lab.
 import type { CompletedIds, ProgressData } from './progress.ts';
 
 /** A unit of work for the learner, such as a lesson or a coding exercise. */
 export interface CourseItem {
   /**
-   * Lessons, exercises ('step') and exams form the curriculum. The parts of the labs and the cases of the bug clinic
-   * are extra items outside it.
+   * The article, lessons, exercises ('step') and exams form the curriculum. The parts of the labs and the cases of the
+   * bug clinic are extra items outside it.
    */
-  kind: 'lesson' | 'step' | 'exam' | 'part' | 'case';
+  kind: 'article' | 'lesson' | 'step' | 'exam' | 'part' | 'case';
   name: string;
   /** A short name for display, such as "Lesson 3". */
   label: string;
@@ -29,67 +29,30 @@ export interface CourseItem {
   exerciseNumber?: number;
 }
 
+/** The ID that the article stores when the reader reaches its last section. */
+export const ARTICLE_ID = 'article/short';
+
 type TrackedItem = Pick<CourseItem, 'kind' | 'ids'>;
 
-/**
- * Returns the extra ID that marks a lab part as passed on the lab's page rather than in an exam. Both ways store the
- * same main ID, such as "code/election", but only the exam finishes the exercises before it.
- */
-export const passedInLabId = (id: string): string => `lab/${id}`;
+export const hasAllIds = (item: TrackedItem, done: CompletedIds): boolean =>
+  item.ids.every((id) => done.has(id));
 
-/** Returns the extra ID that marks a lab part as passed with the exercises' code, after it was passed in the lab. */
-const passedInBothId = (id: string): string => `both/${id}`;
-
-/** Returns the IDs to add to the progress when the learner passes an exam's rewrite. */
-export const idsForPassedRewrite = (exam: TrackedItem): CompletedIds =>
-  new Set(exam.ids.map((id) => `rewrite/${id}`));
-
-export const isPassedRewrite = (item: TrackedItem, done: CompletedIds): boolean =>
-  item.kind === 'exam' && [...idsForPassedRewrite(item)].every((id) => done.has(id));
-
-/** Reports whether the exercises' own code has passed an exam, and not only a rewrite or the lab page's code. */
-export const isPassedWithExercises = (exam: TrackedItem, done: CompletedIds): boolean =>
-  exam.ids.every((id) => done.has(id) && (!done.has(passedInLabId(id)) || done.has(passedInBothId(id))));
+/** Returns the ID to store when the learner passes an exam's rewrite. */
+export const rewriteId = (exam: TrackedItem): string => exam.ids[0]!.replace('exams/', 'rewrites/');
 
 /**
  * Returns the finished items. Passing an exercise, or an exam with the exercises' code, also finishes all earlier
  * exercises, because its tests run their code too.
- *
- * An exam shares its IDs with parts of the Raft lab. If no exercise is done, those IDs probably come from the lab, so
- * the exam doesn't count as finished.
  */
 export function finishedItems<T extends TrackedItem>(items: readonly T[], done: CompletedIds): Set<T> {
-  const hasAllIds = (item: T): boolean => item.ids.every((id) => done.has(id));
-  const anyExerciseDone = items.some((item) => item.kind === 'step' && hasAllIds(item));
-  const isPassed = (item: T): boolean => hasAllIds(item) && (item.kind !== 'exam' || anyExerciseDone);
-  const coversExercises = (item: T): boolean =>
-    item.kind === 'step' || (item.kind === 'exam' && isPassedWithExercises(item, done));
-
-  const furthest = items.findLastIndex((item) => coversExercises(item) && isPassed(item));
-  const isFinished = (item: T, i: number): boolean =>
-    item.kind === 'step' ? i <= furthest : isPassed(item) || isPassedRewrite(item, done);
+  const furthest = items.findLastIndex(
+    (item) => ['step', 'exam'].includes(item.kind) && hasAllIds(item, done),
+  );
+  const isFinished = (item: T, i: number): boolean => {
+    if (item.kind === 'step') return i <= furthest;
+    return hasAllIds(item, done) || (item.kind === 'exam' && done.has(rewriteId(item)));
+  };
   return new Set(items.filter(isFinished));
-}
-
-/** Returns the IDs to add to the progress when the learner passes a part of a lab. */
-export const idsForPassedPart = (id: string, done: CompletedIds): CompletedIds =>
-  new Set(done.has(id) ? [] : [id, passedInLabId(id)]);
-
-/** Returns the IDs to add to the progress when the learner passes the exercises and exams in `passed`. */
-export function idsForPassedItems(
-  passed: readonly TrackedItem[],
-  items: readonly TrackedItem[],
-  done: CompletedIds,
-): CompletedIds {
-  const storedIds = (kind: CourseItem['kind']): string[] =>
-    items.flatMap((item) => (item.kind === kind ? item.ids.filter((id) => done.has(id)) : []));
-
-  // Earlier releases didn't mark whether an exam's ID was earned in the lab. If no exercise is stored yet, the stored
-  // exam IDs must come from the lab. Mark them now: once an exercise is stored, they would look like passed exams.
-  const labPartIds = storedIds('step').length === 0 ? storedIds('exam') : [];
-  const passedIds = passed.flatMap((item) => item.ids);
-  const inBoth = passedIds.filter((id) => labPartIds.includes(id) || done.has(passedInLabId(id)));
-  return new Set([...passedIds, ...labPartIds.map(passedInLabId), ...inBoth.map(passedInBothId)]);
 }
 
 /**
@@ -100,7 +63,7 @@ export function idsForPassedItems(
 export function nextItem<T extends TrackedItem>(
   items: readonly T[],
   done: CompletedIds,
-  last = items.findLast((item) => item.kind !== 'exam' && item.ids.some((id) => done.has(id))),
+  last = items.findLast((item) => item.ids.some((id) => done.has(id))),
 ): T | undefined {
   const finished = finishedItems(items, done);
   const isUnfinished = (item: T): boolean => !finished.has(item);
@@ -135,39 +98,33 @@ function findLatestItem(items: CourseItem[], { done, answered }: ProgressData): 
 }
 
 /**
- * Returns the target of the home page's "Continue" link: an item, 'start' if the learner has done nothing yet, or
- * 'end' if the curriculum is finished.
+ * Returns the target of the home page's "Continue" link: an item, or 'end' if the curriculum is finished.
  *
  * `lastLocation` is the path of the page on which the learner last worked (home/lastLocation.ts). It is '' if the
  * progress was imported or stored by an older release. The dates in the progress then identify the latest work.
  */
 export function findContinueTarget(
-  curriculum: CourseItem[],
+  [article, ...curriculum]: CourseItem[],
   extraItems: CourseItem[],
   progress: ProgressData,
   lastLocation: string,
-): CourseItem | 'start' | 'end' {
-  // Find the item that the learner last worked on. When going by dates, ignore each ID that could come from either an
-  // exam or a lab.
-  const finished = finishedItems(curriculum, progress.done);
-  const anyExerciseDone = [...finished].some((item) => item.kind === 'step');
-  const examIds = curriculum.flatMap((item) => (anyExerciseDone && item.kind === 'exam' ? item.ids : []));
-  const unambiguous = [...extraItems, ...curriculum].filter(
-    (item) => item.kind !== 'exam' && !examIds.includes(item.ids[0]!),
-  );
+): CourseItem | 'end' {
+  const items = [...extraItems, ...curriculum];
   const last =
-    [...curriculum, ...extraItems].find((item) => item.href.endsWith(`/${lastLocation}`) && lastLocation) ??
-    findLatestItem(unambiguous, progress);
-  if (!last) return 'start';
+    items.find((item) => item.href.endsWith(`/${lastLocation}`) && lastLocation) ??
+    findLatestItem(items, progress);
+  // Learners also look things up in the article, so it is the target only until they begin other work.
+  if (!last)
+    return progress.done.has(ARTICLE_ID) ? curriculum.find((item) => item.kind === 'step')! : article!;
 
-  // If the learner last worked on a lab part, return to that part even if it looks finished. Its ID may have been
-  // stored by an exam rather than by the lab.
+  // A lab's parts share their code, and the page of a passed part links to the next one.
   if (last.kind === 'part') return last;
 
   if (last.kind !== 'case') {
     const next = nextItem(curriculum, progress.done, last);
     // A learner who just finished the last exercise or exam isn't sent back to the lessons that they skipped.
     const goesBack = next?.kind === 'lesson' && curriculum.indexOf(next) < curriculum.indexOf(last);
+    const finished = finishedItems(curriculum, progress.done);
     const codeIsComplete =
       last.kind !== 'lesson' && curriculum.every((item) => item.kind === 'lesson' || finished.has(item));
     return !next || (codeIsComplete && goesBack) ? 'end' : next;

@@ -3,6 +3,9 @@
 // Several releases of the website may share one browser's storage, because a tab can stay open for weeks. So a release
 // may only add fields to the format, and must preserve the fields that it doesn't know. Any other change needs a
 // higher VERSION, which makes older releases stop writing.
+import { readDrafts } from '../storage/draftStore.ts';
+import { isObject } from '../storage/files.ts';
+import { findPassedExams, isObsoleteId } from './sharedExamIds.ts';
 
 const KEY = 'raftlab-progress';
 /**
@@ -12,8 +15,8 @@ const KEY = 'raftlab-progress';
 const BACKUP_KEY = 'raftlab-progress-copy';
 /** The key under which unreadable progress is saved before it is overwritten. */
 const DAMAGED_KEY = 'raftlab-progress-broken';
-/** The format's version. backup.ts uses 2, so the next one here is 3. */
-const VERSION = 1;
+/** The format's version, which backups share. Version 2 was a backup with the progress of version 1. */
+const VERSION = 3;
 /** The maximum length of an imported file, in characters. */
 const MAX_FILE_LENGTH = 400_000;
 
@@ -88,8 +91,6 @@ const isId = (s: unknown): boolean => typeof s === 'string' && /^[\w.-]+(\/[\w.-
 const isDay = (s: unknown): boolean =>
   typeof s === 'string' && /^\d{4}-\d\d-\d\d$/.test(s) && !Number.isNaN(Date.parse(s));
 const isCount = (n: unknown): boolean => Number.isSafeInteger(n) && (n as number) >= 0;
-const isObject = (o: unknown): o is Record<string, unknown> =>
-  typeof o === 'object' && o !== null && !Array.isArray(o);
 const isReviewState = (a: unknown): boolean => Array.isArray(a) && isDay(a[0]) && isCount(a[1]);
 const isScore = (s: unknown): boolean =>
   isObject(s) &&
@@ -100,9 +101,9 @@ const isScore = (s: unknown): boolean =>
 
 /**
  * Parses progress and skips invalid entries. `intact` is false if anything was skipped. Throws a ProgressError if the
- * text as a whole is unusable.
+ * text as a whole is unusable. `drafts` helps to convert an earlier version.
  */
-function parseProgress(text: string): { progress: ProgressData; intact: boolean } {
+function parseProgress(text: string, drafts: string[] = []): { progress: ProgressData; intact: boolean } {
   let file: unknown;
   try {
     file = JSON.parse(text);
@@ -130,7 +131,20 @@ function parseProgress(text: string): { progress: ProgressData; intact: boolean 
     quiz: validEntries(quiz, (when, s) => (when !== 'before' && when !== 'after') || isScore(s)),
     more,
   } as ProgressData;
+  if (version < 3) convertExamIds(progress, drafts);
   return { progress, intact };
+}
+
+/** Gives the exams their own IDs. The lab parts keep theirs, because the learner may have passed them too. */
+function convertExamIds({ done, answered }: ProgressData, drafts: string[]): void {
+  for (const [id, oldId] of findPassedExams(done, drafts)) {
+    done.add(id);
+    if (answered[oldId]) answered[id] = answered[oldId];
+  }
+  for (const id of [...done].filter(isObsoleteId)) {
+    done.delete(id);
+    delete answered[id];
+  }
 }
 
 /** Parses an exported file. Throws a ProgressError unless the whole file is valid. */
@@ -235,7 +249,7 @@ export class ProgressStore {
 function recover(text: string, storage: KeyValueStorage): ProgressData {
   let progress = emptyProgress();
   try {
-    const found = parseProgress(text);
+    const found = parseProgress(text, [...readDrafts(storage).values()]);
     if (found.intact) return found.progress;
     progress = found.progress;
   } catch (e) {

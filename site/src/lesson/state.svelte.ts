@@ -195,7 +195,7 @@ class LessonState {
     this.currentPage = { page, atTask };
     if (!this.lesson) return;
 
-    const unsolved = page.tasks.find((id) => !this.isDone(this.name, id));
+    const unsolved = page.tasks.find((id) => !storedProgress.isDone(this.name, id));
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
     const story = this.createStory(task);
 
@@ -440,7 +440,11 @@ class LessonState {
    */
   isUnlocked(task: Task | null): boolean {
     if (!task?.expect) return true;
-    return this.predictions.has(task.id) || this.watchedTasks.has(task.id) || this.isDone(this.name, task.id);
+    return (
+      this.predictions.has(task.id) ||
+      this.watchedTasks.has(task.id) ||
+      storedProgress.isDone(this.name, task.id)
+    );
   }
 
   /** Handles "Show the next action": runs the cluster until the solution's next action is due, and suggests it. */
@@ -625,8 +629,8 @@ class LessonState {
     this.solutions = new Map([...this.solutions, [task.id, scoreLearnerSolution(task, lines, model, to)]]);
     // markDone also stores today's date, so that the review page can ask for the task's prediction again later. A
     // challenge has no prediction, so it is saved without a date.
-    if (task.challenge) this.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
-    else this.markDone(this.name, task.id);
+    if (task.challenge) storedProgress.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
+    else storedProgress.markDone(this.name, task.id);
   }
 
   /**
@@ -688,16 +692,6 @@ class LessonState {
       if (session === this.session) this.showingSolution = false;
     }
   }
-
-  // ---- Stored progress ----
-
-  readonly progressData = $derived(storedProgress.progressData);
-  readonly storageError = $derived(storedProgress.storageError);
-  readonly done = $derived(storedProgress.done);
-  readonly isDone = storedProgress.isDone.bind(storedProgress);
-  readonly watchProgress = storedProgress.watchProgress.bind(storedProgress);
-  readonly markDone = storedProgress.markDone.bind(storedProgress);
-  readonly mergeProgress = storedProgress.mergeProgress.bind(storedProgress);
 }
 
 export const lessonState = new LessonState();

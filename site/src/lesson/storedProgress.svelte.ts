@@ -1,10 +1,9 @@
-// The learner's progress as reactive state. A page without a lesson, such as a clinic case, imports this file instead of
-// state.svelte.ts, which would also load the lessons' engine.
+// The learner's progress as reactive state.
 import { requestPersistentStorage } from '../base/persist.ts';
 import { type CompletedIds, emptyProgress, type ProgressData, ProgressStore } from './progress.ts';
 
 class StoredProgress {
-  /** A reactive copy of the stored progress. It is empty until watchProgress is called or progress is added. */
+  /** A reactive copy of the stored progress. It is empty until progress is loaded or added. */
   progressData = $state.raw<ProgressData>(emptyProgress());
   /** The reason why progress is not being saved, or ''. */
   storageError = $state<ProgressStore['storageError']>('');
@@ -32,6 +31,11 @@ class StoredProgress {
     return this.done.has(`${lesson}/${id}`);
   }
 
+  load(): void {
+    this.getStore().load();
+    this.publishProgress();
+  }
+
   /**
    * Loads the stored progress, and follows changes from other tabs. Call it from onMount, because it needs a browser.
    * Returns a function that stops watching.
@@ -39,10 +43,7 @@ class StoredProgress {
   watchProgress(): () => void {
     this.publishProgress();
 
-    const load = (): void => {
-      this.getStore().load();
-      this.publishProgress();
-    };
+    const load = (): void => this.load();
     const onstorage = (e: StorageEvent): void => {
       if (ProgressStore.ownsKey(e.key)) load();
     };
@@ -58,7 +59,11 @@ class StoredProgress {
 
   /** Saves a task or question as completed today. */
   markDone(lesson: string, id: string): void {
-    this.getStore().add(new Set([`${lesson}/${id}`]));
+    this.add([`${lesson}/${id}`]);
+  }
+
+  add(ids: string[]): void {
+    this.getStore().add(new Set(ids));
     this.publishProgress();
     requestPersistentStorage();
   }

@@ -11,7 +11,7 @@
   import StorageWarning from '../lesson/StorageWarning.svelte';
   import type { Question } from '../lesson/scenarios.ts';
   import { shuffledIndexes } from '../lesson/shuffle.ts';
-  import { lessonState } from '../lesson/state.svelte.ts';
+  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { quizMessages } from './messages.ts';
 
   interface Props {
@@ -31,12 +31,12 @@
   let answering = $state(false);
   /** The index of the selected choice by question ID. -1 means "I don't know". */
   let picked = $state<Record<string, number>>({});
-  const quiz = $derived(lessonState.progressData.quiz);
+  const quiz = $derived(storedProgress.progressData.quiz);
   /** Whether the next score counts as the quiz before the lessons or as the quiz after them. */
   const phase = $derived(quiz.before ? 'after' : 'before');
 
   onMount(() => {
-    const stopWatching = lessonState.watchProgress();
+    const stopWatching = storedProgress.watchProgress();
     ready = true;
     answering = !quiz.before;
     return stopWatching;
@@ -63,7 +63,7 @@
     }
 
     const right = questions.filter((q) => q.choices[picked[q.id] ?? -1]?.correct).map((q) => q.id);
-    lessonState.mergeProgress({
+    storedProgress.mergeProgress({
       quiz: { [phase]: { day: today(), right, of: questions.length } satisfies QuizScore },
     });
 

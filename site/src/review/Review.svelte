@@ -10,7 +10,7 @@
   import { today } from '../lesson/progress.ts';
   import Question from '../lesson/Question.svelte';
   import StorageWarning from '../lesson/StorageWarning.svelte';
-  import { lessonState } from '../lesson/state.svelte.ts';
+  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import type { Card } from './deck.ts';
   import { reviewMessages } from './messages.ts';
   import { dueCards, nextReviewState } from './schedule.ts';
@@ -28,7 +28,7 @@
   let results = $state<boolean[]>([]);
   const id = $derived(queue?.[position]);
 
-  const dueNow = (): string[] => dueCards(lessonState.progressData, Object.keys(cards), today());
+  const dueNow = (): string[] => dueCards(storedProgress.progressData, Object.keys(cards), today());
   const stillDue = $derived(queue ? dueNow() : []);
 
   function startRound(): void {
@@ -38,7 +38,7 @@
   }
 
   onMount(() => {
-    const stopWatching = lessonState.watchProgress();
+    const stopWatching = storedProgress.watchProgress();
     startRound();
     return stopWatching;
   });
@@ -58,8 +58,8 @@
     if (results.length > position) return;
 
     results.push(correct);
-    lessonState.mergeProgress({
-      answered: { [id!]: nextReviewState(lessonState.progressData.answered[id!], correct, today()) },
+    storedProgress.mergeProgress({
+      answered: { [id!]: nextReviewState(storedProgress.progressData.answered[id!], correct, today()) },
     });
   }
 </script>
@@ -89,7 +89,7 @@
       <button type="button" class="btn main" onclick={() => advance(startRound)}>
         {m.more(stillDue.length)}
       </button>
-    {:else if lessonState.done.size === 0}
+    {:else if storedProgress.done.size === 0}
       <p>{m.begin}</p>
     {/if}
   {/if}

@@ -120,7 +120,6 @@
   }
 
   onMount(() => {
-    pageState.migrateLabProgress();
     // An exam's copy opens in an effect, so wait for that.
     void pageState
       .openFromUrl()

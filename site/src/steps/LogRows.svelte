@@ -52,7 +52,7 @@
               {:else if wrong}
                 <span class="cell wrong missing" aria-hidden="true"></span>
               {/if}
-              <span class="sr">{describe(value)}{wrong ? m.wrong : ''}</span>
+              <span class="sr-only">{describe(value)}{wrong ? m.wrong : ''}</span>
             </td>
           {/each}
           {#if omitsEntries}
@@ -126,12 +126,5 @@
   .missing {
     outline-style: dashed;
     outline-offset: -1px;
-  }
-  .sr {
-    position: absolute;
-    inline-size: 1px;
-    block-size: 1px;
-    overflow: hidden;
-    clip-path: inset(50%);
   }
 </style>

@@ -14,21 +14,11 @@
 import { tick } from 'svelte';
 import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
-import { requestPersistentStorage } from '../base/persist.ts';
 import type { Edit, Files } from '../grader/api.ts';
-import {
-  type CourseItem,
-  finishedItems,
-  idsForPassedItems,
-  idsForPassedRewrite,
-  isPassedRewrite,
-  isPassedWithExercises,
-  nextItem,
-  passedInLabId,
-} from '../lesson/curriculum.ts';
+import { type CourseItem, finishedItems, hasAllIds, nextItem, rewriteId } from '../lesson/curriculum.ts';
 import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
-import { ProgressStore } from '../lesson/progress.ts';
 import { saveBackup } from '../lesson/saveBackup.ts';
+import { storedProgress } from '../lesson/storedProgress.svelte.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';
 import { adoptCode } from '../storage/allCode.ts';
 import { readActiveIndex } from '../storage/draftStore.ts';
@@ -92,9 +82,8 @@ export class ExercisePageState implements CheckedPage {
   /** All lessons, exercises and exams, in order. */
   private readonly curriculum: CourseItem[];
   private readonly layout: Layout;
-  private readonly progress = new ProgressStore(() => localStorage);
-  /** A reactive copy of the completed IDs in the stored progress, such as "steps/vote". */
-  private doneIds = $state.raw(this.progress.all.done);
+  /** The completed IDs in the stored progress, such as "steps/vote". */
+  private readonly doneIds = $derived(storedProgress.done);
 
   constructor(lang: Lang, exerciseSet: ExerciseSet, curriculum: CourseItem[], layout: Layout) {
     this.lang = lang;
@@ -102,6 +91,7 @@ export class ExercisePageState implements CheckedPage {
     this.exerciseSet = exerciseSet;
     this.curriculum = curriculum;
     this.layout = layout;
+    storedProgress.load();
 
     this.items = curriculum.filter((s) => s.exerciseNumber);
     this.lastItem = this.items.at(-1)!;
@@ -182,13 +172,13 @@ export class ExercisePageState implements CheckedPage {
   readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
   /** The exams that the exercises' own code hasn't passed. A passed rewrite proves nothing about that code. */
   readonly unprovenExams = $derived.by(() =>
-    this.items.filter((s) => s.kind === 'exam' && !isPassedWithExercises(s, this.doneIds)),
+    this.items.filter((s) => s.kind === 'exam' && !hasAllIds(s, this.doneIds)),
   );
   /** Whether the finale is available: for a share link, after the last rewrite, or after the last exercise and exam. */
   readonly hasFinale = $derived.by(
     () =>
       this.drafts.sharedFiles !== undefined ||
-      isPassedRewrite(this.lastItem, this.doneIds) ||
+      this.doneIds.has(rewriteId(this.lastItem)) ||
       this.items.slice(-2).every((s) => this.isDone(s)),
   );
 
@@ -201,42 +191,15 @@ export class ExercisePageState implements CheckedPage {
    * tests. Passing the last exam also passes the earlier exams.
    */
   savePass(item: CourseItem): void {
-    const { items, progress } = this;
+    const { items } = this;
     const upTo = items.slice(0, items.indexOf(item) + 1);
     const covered = upTo.filter((s) => s.kind === 'step' || s === item || item === this.lastItem);
-
-    progress.load();
-    progress.add(idsForPassedItems(covered, items, progress.all.done));
-    this.doneIds = progress.all.done;
-    requestPersistentStorage();
+    storedProgress.add(covered.flatMap((s) => s.ids));
   }
 
   /** Records an exam's rewrite as passed. That finishes no exercise, because only the copy was tested. */
   saveRewritePass(item: CourseItem): void {
-    this.progress.add(idsForPassedRewrite(item));
-    this.doneIds = this.progress.all.done;
-    requestPersistentStorage();
-  }
-
-  /**
-   * Updates progress that an earlier release stored. An exam and a lab part share an ID, such as "code/election", and
-   * earlier releases didn't record which of the two was passed. If no draft contains the code that an exam needs, the
-   * learner must have passed the lab part instead, so this method marks the ID as passed in the lab.
-   */
-  migrateLabProgress(): void {
-    const isWritten = (s: Exercise): boolean =>
-      this.drafts.all.some((files) => findGap(s, files) && !isUntouched(s, files));
-
-    // If no draft contains any code, the progress may come from another browser, so the drafts prove nothing.
-    if (!this.exerciseSet.steps.some(isWritten)) return;
-
-    const ids = this.items
-      .filter((s) => s.kind === 'exam' && !isWritten(this.exerciseOf(s)))
-      .flatMap((s) => s.ids.filter((id) => this.doneIds.has(id) && !this.doneIds.has(passedInLabId(id))));
-    if (ids.length === 0) return;
-
-    this.progress.add(new Set(ids.map(passedInLabId)));
-    this.doneIds = this.progress.all.done;
+    storedProgress.add([rewriteId(item)]);
   }
 
   // The cluster
@@ -490,8 +453,7 @@ export class ExercisePageState implements CheckedPage {
 
   /** Picks up the code and the progress that other pages have stored, and retries a failed save. */
   syncStorage(): void {
-    this.progress.load();
-    this.doneIds = this.progress.all.done;
+    storedProgress.load();
     if (!this.drafts.sync()) return;
 
     this.readDraft();
@@ -544,7 +506,7 @@ export class ExercisePageState implements CheckedPage {
   async importFile(file: File, skeletonHashes: readonly number[]): Promise<void> {
     if (!isBackupFile(file)) return this.openZip(file);
 
-    const { text } = await openBackup(this.lang, file, async (code) => {
+    const { text } = await openBackup(this.lang, file, skeletonHashes, async (code) => {
       const replaced = await adoptCode(code, skeletonHashes);
       const draft = readActiveIndex();
       this.syncStorage();
@@ -574,7 +536,7 @@ export class ExercisePageState implements CheckedPage {
   saveBackup(): void {
     this.syncStorage();
     const { all, activeIndex } = this.drafts;
-    void saveBackup(this.lang, { progress: this.progress.all, drafts: all, activeDraft: activeIndex });
+    void saveBackup(this.lang, { drafts: all, activeDraft: activeIndex });
   }
 
   saveZip(): void {

@@ -6,12 +6,12 @@ import { isFiles } from './files.ts';
 const KEY = 'raftlab-steps';
 
 /** Returns the drafts' JSON, ordered by index. Indexes may be missing if the storage was cleared under an open tab. */
-export function readDrafts(): Map<number, string> {
-  const indexes = Object.keys(localStorage)
+export function readDrafts(storage: Pick<Storage, 'getItem'> = localStorage): Map<number, string> {
+  const indexes = Object.keys(storage)
     .flatMap((key) => /^raftlab-steps\/(0|[1-9]\d{0,3})$/.exec(key)?.[1] ?? [])
     .map(Number)
     .sort((a, b) => a - b);
-  return new Map(indexes.map((index) => [index, localStorage.getItem(`${KEY}/${index}`)!]));
+  return new Map(indexes.map((index) => [index, storage.getItem(`${KEY}/${index}`)!]));
 }
 
 /** Stores a draft, and returns its JSON. */

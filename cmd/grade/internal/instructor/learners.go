@@ -49,10 +49,10 @@ func (c *Commands) ProgressCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "progress FILE...",
 		Short: c.Tr("Show learners' progress on the website", "显示学习者在网站上的进度"),
-		Long: c.Tr(`Read the files that learners export from the website's Lessons page. For each file, show
+		Long: c.Tr(`Read the files that learners get from "Save a backup" on the website. For each file, show
 how many lesson tasks and questions, bug clinic cases, lab parts, exercises and exams are
 solved, and how many quiz answers were correct before and after the lessons.`,
-			`读取学习者在网站的“课程”页面导出的文件。对每个文件，显示完成了多少个课程任务和问题、
+			`读取学习者在网站上用“保存备份”得到的文件。对每个文件，显示完成了多少个课程任务和问题、
 故障诊所的病例、实验的部分、练习和各章的测验，以及学习前后的测验各答对几题。`),
 		Args: c.Args(1, -1),
 		RunE: func(_ *cobra.Command, args []string) error { return c.progress(args) },
@@ -72,8 +72,8 @@ func (c *Commands) progress(files []string) error {
 		}
 		l, ok := readLearner(data)
 		if !ok {
-			c.Note("grade: %s is not a progress file: learners export it from the website's Lessons page\n",
-				"grade：%s 不是进度文件。学习者可以在网站的“课程”页面导出\n", file)
+			c.Note("grade: %s is not a progress file: learners get one from \"Save a backup\" on the website\n",
+				"grade：%s 不是进度文件。学习者可以在网站上用“保存备份”得到它\n", file)
 			result = cli.ExitWith(cli.ExitUsage)
 			continue
 		}
@@ -117,6 +117,7 @@ func readLearner(data []byte) (l learner, ok bool) {
 	}
 	var file struct {
 		Raftlab string              `json:"raftlab"`
+		Version float64             `json:"version"`
 		Done    []string            `json:"done"`
 		Quiz    map[string]*answers `json:"quiz"`
 	}
@@ -124,12 +125,16 @@ func readLearner(data []byte) (l learner, ok bool) {
 		return l, false
 	}
 
+	if file.Version < 3 {
+		file.Done = convertExamIDs(file.Done)
+	}
+
 	for _, id := range file.Done {
 		switch section, name, _ := strings.Cut(id, "/"); {
 		case section == "code":
 			l.Labs++
-		case section == "steps": // see countExercises
-		case strings.HasPrefix(name, "code/"): // "lab/code/election", for example, records where a part was passed
+		case section == "steps", section == "exams", section == "rewrites": // see countExercises
+		case section == "article": // The article has no tasks or questions.
 		case section != "clinic":
 			l.Lessons++
 		case !strings.HasSuffix(name, "-property") && !strings.HasSuffix(name, "-moment"):
@@ -153,9 +158,6 @@ func readLearner(data []byte) (l learner, ok bool) {
 // and the rules are explained in site/src/lesson/curriculum.ts.
 func countExercises(done []string) (exercises, exams int) {
 	has := func(id string) bool { return slices.Contains(done, id) }
-	// An exam shares its IDs with parts of the Raft lab. Without any exercise, they come from the lab's page.
-	began := slices.ContainsFunc(steps.All(), func(e steps.Exercise) bool { return has("steps/" + e.Name) })
-
 	for _, e := range steps.All() {
 		// A pass also finishes all earlier exercises, because its tests run their code too.
 		if has("steps/" + e.Name) {
@@ -165,19 +167,41 @@ func countExercises(done []string) (exercises, exams int) {
 			continue
 		}
 
-		passed, rewritten, withExercises := began, true, true
-		for _, part := range e.Exam {
-			id := "code/" + part
-			passed = passed && has(id)
-			rewritten = rewritten && has("rewrite/"+id)
-			withExercises = withExercises && (!has("lab/"+id) || has("both/"+id))
-		}
-		if passed && withExercises {
+		passed := has("exams/" + e.Exam[0])
+		if passed {
 			exercises = e.Number
 		}
-		if passed || rewritten {
+		if passed || has("rewrites/"+e.Exam[0]) {
 			exams++
 		}
 	}
 	return exercises, exams
+}
+
+// convertExamIDs converts the IDs of versions 1 and 2, in which an exam stored the IDs of its lab parts. The old IDs
+// are explained in site/src/lesson/sharedExamIds.ts.
+func convertExamIDs(old []string) []string {
+	has := func(id string) bool { return slices.Contains(old, id) }
+	began := slices.ContainsFunc(old, func(id string) bool { return strings.HasPrefix(id, "steps/") })
+	done := slices.DeleteFunc(slices.Clone(old), func(id string) bool { return strings.Contains(id, "/code/") })
+
+	for _, e := range steps.All() {
+		if len(e.Exam) == 0 {
+			continue
+		}
+		passed, rewritten, inLab := began, true, false
+		for _, part := range e.Exam {
+			id := "code/" + part
+			passed = passed && has(id)
+			rewritten = rewritten && has("rewrite/"+id)
+			inLab = inLab || has("lab/"+id) && !has("both/"+id)
+		}
+		switch {
+		case passed && !inLab:
+			done = append(done, "exams/"+e.Exam[0])
+		case passed || rewritten:
+			done = append(done, "rewrites/"+e.Exam[0])
+		}
+	}
+	return done
 }
