@@ -1,5 +1,6 @@
 // Remembers the student's choice of tests and the folder's handle across reloads. No code is stored. If the browser
 // blocks its storage, the page only forgets both.
+import { writeSetting } from '../base/settings.ts';
 import { read, transact } from '../storage/database.ts';
 import type { Source } from './source.ts';
 
@@ -25,11 +26,7 @@ export function readChoice(): Choice {
 }
 
 export function writeChoice(choice: Choice): void {
-  try {
-    localStorage.setItem(NAME, JSON.stringify(choice));
-  } catch {
-    // The choice lasts until the page is closed.
-  }
+  writeSetting(NAME, JSON.stringify(choice));
 }
 
 export function readFolder(): Promise<FileSystemDirectoryHandle | undefined> {

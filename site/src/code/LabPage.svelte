@@ -13,12 +13,12 @@
   import { onMount } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
+  import { readSetting, writeSetting } from '../base/settings.ts';
   import type { Edit, Files, Lab, Opening } from '../grader/api.ts';
   import { backupMessages } from '../lesson/backupMessages.ts';
-  import { idsForPassedPart } from '../lesson/curriculum.ts';
   import { isBackupFile, openBackup } from '../lesson/openBackup.ts';
-  import { ProgressStore } from '../lesson/progress.ts';
   import { saveBackup } from '../lesson/saveBackup.ts';
+  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { type AllCode, adoptCode } from '../storage/allCode.ts';
   import { sameFiles } from '../storage/files.ts';
   import { changedLabs, importLabs, mixesModules, nestKvlock, resetLab } from '../storage/labBorders.ts';
@@ -165,11 +165,8 @@
 
   // Record the passed parts in the learner's progress, so that the home page shows their check marks.
   $effect(() => {
-    for (const name of LAB_PARTS[labName] ?? []) {
-      if (!grading.passedPart(partOfPage(name), lab)) continue;
-      const progress = new ProgressStore(() => localStorage);
-      progress.add(idsForPassedPart(`code/${name}`, progress.all.done));
-    }
+    for (const name of LAB_PARTS[labName] ?? [])
+      if (grading.passedPart(partOfPage(name), lab)) storedProgress.markDone('code', name);
   });
 
   // Reload the list of parts and tests when the graded lab changes. For example, if the learner removes a service's
@@ -273,20 +270,12 @@
   // Selecting the lab
 
   function savedRaft(): string {
-    try {
-      return localStorage.getItem(RAFT_STORAGE_KEY) === 'reference' ? 'reference' : 'submitted';
-    } catch {
-      return 'submitted';
-    }
+    return readSetting(RAFT_STORAGE_KEY) === 'reference' ? 'reference' : 'submitted';
   }
 
   function setRaft(name: string): void {
     raft = name;
-    try {
-      localStorage.setItem(RAFT_STORAGE_KEY, name);
-    } catch {
-      // Without storage, the choice lasts only until the page is closed.
-    }
+    writeSetting(RAFT_STORAGE_KEY, name);
     checker.schedule(0);
   }
 
@@ -512,7 +501,9 @@
 
     const single = picked.length === 1;
     if (single && isBackupFile(first)) {
-      notice = await openBackup(lang, first, adoptBackup);
+      // The backup is compared with the stored code.
+      await project.flush();
+      notice = await openBackup(lang, first, skeletonHashes, adoptBackup);
       return;
     }
 

@@ -8,7 +8,7 @@
   import { openBackup } from './openBackup.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { saveBackup } from './saveBackup.ts';
-  import { lessonState } from './state.svelte.ts';
+  import { storedProgress } from './storedProgress.svelte.ts';
 
   let { lang, skeletonHashes }: { lang: Lang; skeletonHashes: number[] } = $props();
 
@@ -21,7 +21,7 @@
   let input: HTMLInputElement;
   onMount(() => {
     ready = true;
-    return lessonState.watchProgress();
+    return storedProgress.watchProgress();
   });
 
   async function importFile(): Promise<void> {
@@ -30,7 +30,7 @@
 
     importMessage = '';
     resumePath = '';
-    const { text, bad } = await openBackup(lang, file, adopt);
+    const { text, bad } = await openBackup(lang, file, skeletonHashes, adopt);
     importMessage = text;
     importFailed = bad;
 
@@ -50,12 +50,7 @@
   <p>{m.keptHere}</p>
   <StorageWarning {lang} />
   <div class="row">
-    <button
-      type="button"
-      class="btn"
-      disabled={!ready}
-      onclick={() => saveBackup(lang, { progress: lessonState.progressData })}
-    >
+    <button type="button" class="btn" disabled={!ready} onclick={() => saveBackup(lang)}>
       {m.save}
     </button>
     <button type="button" class="btn" disabled={!ready} onclick={() => input.click()}>{m.open}</button>

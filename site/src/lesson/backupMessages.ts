@@ -12,6 +12,14 @@ const en = {
     n === 0
       ? 'The file was imported. It contains no new progress.'
       : `The file was imported. Newly completed: ${n}.`,
+  savedOn: (date: string) => `It was saved on ${date}.`,
+  mayBeOlder: 'The backup’s code may be older than the code in this browser.',
+  dates: (scope: string, inBackup: string, inBrowser: string) =>
+    `${scope.replace(/^labs$/, 'Labs').replace('clinic/', 'Bug clinic, case ')}\nIn the backup: ${inBackup}\nIn this browser: ${inBrowser}`,
+  noDate: 'date unknown',
+  replaceOrKeep:
+    'Replace this browser’s code? It stays under “Versions”. If you cancel, you keep it, and only the rest of the backup is added.',
+  keptOwn: 'You kept this browser’s code.',
   withCode: 'Its code is now your current code.',
   draftsStay: 'Any other drafts are in the steps’ menu ⋯.',
   replaced: 'The code that it replaced is under “Versions” in the labs and the clinic.',
@@ -35,6 +43,13 @@ const zh: typeof en = {
   open: '打开备份',
   incomplete: '无法读取浏览器的存储，所以这份备份可能缺少你在其他页面的进度和代码。',
   imported: (n) => (n === 0 ? '文件已导入，其中没有新的进度。' : `文件已导入，新增 ${n} 项。`),
+  savedOn: (date) => `它保存于 ${date}。`,
+  mayBeOlder: '备份里的代码可能比这个浏览器里的旧。',
+  dates: (scope, inBackup, inBrowser) =>
+    `${scope.replace(/^labs$/, '实验').replace('clinic/', '故障诊所，病例 ')}\n备份里：${inBackup}\n这个浏览器里：${inBrowser}`,
+  noDate: '日期不详',
+  replaceOrKeep: '要替换这个浏览器里的代码吗？它会留在“版本”里。如果取消，就保留它，只导入备份的其余内容。',
+  keptOwn: '已保留这个浏览器里的代码。',
   withCode: '其中的代码已成为你的当前代码。',
   draftsStay: '其他草稿在分步练习的菜单 ⋯ 里。',
   replaced: '被替换的代码在实验和故障诊所的“版本”里。',

@@ -1,19 +1,23 @@
 import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
 import { requestPersistentStorage } from '../base/persist.ts';
-import { type AllCode, collectCode } from '../storage/allCode.ts';
+import { type AllCode, collectCode, replacingSnapshots } from '../storage/allCode.ts';
+import { readEditTime } from '../storage/editTimes.ts';
 import { encodeBackup } from './backup.ts';
 import { backupMessages } from './backupMessages.ts';
-import { type ProgressData, ProgressStore, today } from './progress.ts';
+import { today } from './progress.ts';
+import { storedProgress } from './storedProgress.svelte.ts';
 
-/** Downloads a backup. A page passes its own progress and code, because the storage may have refused or lost them. */
-export async function saveBackup(
-  lang: Lang,
-  onPage: Partial<AllCode> & { progress?: ProgressData },
-): Promise<void> {
-  const { progress = new ProgressStore(() => localStorage).all, ...ownCode } = onPage;
-  const { code, isComplete } = await collectCode();
-  const text = encodeBackup({ progress, code: { ...code, ...ownCode } });
+/** Downloads a backup. A page passes its own code, because the storage may have refused or lost it. */
+export async function saveBackup(lang: Lang, ownCode: Partial<AllCode> = {}): Promise<void> {
+  storedProgress.load();
+  const { code: stored, isComplete } = await collectCode();
+  const code = { ...stored, ...ownCode };
+  const saved = Date.now();
+  const edited = Object.fromEntries(
+    replacingSnapshots(code).map(({ scope }) => [scope, readEditTime(scope) ?? saved]),
+  );
+  const text = encodeBackup({ progress: storedProgress.progressData, code, saved, edited });
   download(`raftlab-backup-${today()}.json`, text, 'application/json');
 
   requestPersistentStorage();

@@ -16,6 +16,7 @@
 // in `grade replay`. All times are virtual nanoseconds.
 
 import type { Lang } from '../base/lang.ts';
+import { writeSetting } from '../base/settings.ts';
 import { LiveSession, type TimedAction } from '../cluster/session.ts';
 import type { CompiledProgram, Failure, LiveScenario, Meaning, Outcome } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
@@ -260,11 +261,7 @@ export class ClusterController {
       ...this.variableAssignments,
       [meaning]: option,
     };
-    try {
-      localStorage.setItem(VARIABLES_STORAGE_KEY, JSON.stringify(this.variableAssignments));
-    } catch {
-      // Storage is full or blocked, so the learner will be asked again on the next visit.
-    }
+    writeSetting(VARIABLES_STORAGE_KEY, JSON.stringify(this.variableAssignments));
 
     return this.enqueueChange(async () => {
       const { program, test, model } = this.activeRun!;

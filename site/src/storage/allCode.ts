@@ -1,7 +1,7 @@
 // Collects all of the learner's code for a backup, and adds a backup's code to this browser's.
 import type { Files } from '../grader/api.ts';
 import { parseDraft, readActiveIndex, readDrafts, writeActiveIndex, writeDraft } from './draftStore.ts';
-import { isFiles, isObject, sameFiles } from './files.ts';
+import { filterFiles, isFiles, isObject, onlyAddsFiles, sameFiles } from './files.ts';
 import { importLabs } from './labBorders.ts';
 import { CHANNEL, ConflictError, labSnapshot, load, save } from './labFolder.ts';
 import { readRepairs, repairSnapshot, writeRepair } from './repairs.ts';
@@ -20,8 +20,8 @@ export interface AllCode {
   settings: Record<string, string>;
 }
 
-/** The keys for the last page, for the Raft that services run on, and for the meaning of the learner's variables. */
-const SETTINGS = ['raftlab-last', 'raftlab-raft', 'raftlab-variables'];
+/** The keys for the last page, the place in the article, the Raft that services run on, and the variables' meaning. */
+const SETTINGS = ['raftlab-last', 'raftlab-article', 'raftlab-raft', 'raftlab-variables'];
 
 export const noCode = (): AllCode => ({ labs: null, drafts: [], activeDraft: 0, repairs: {}, settings: {} });
 
@@ -62,6 +62,29 @@ export async function collectCode(): Promise<{ code: AllCode; isComplete: boolea
   }
   return { code, isComplete };
 }
+
+/** Returns the code that replaces other code when it is adopted. Drafts are only added. */
+export const replacingSnapshots = ({ labs, repairs }: AllCode): Snapshot[] => [
+  ...(labs ? [labSnapshot(labs)] : []),
+  ...Object.entries(repairs).map(([name, text]) => repairSnapshot(name, text)),
+];
+
+/** Returns the scopes in which adopting `code` would replace this browser's code. */
+export async function findReplaced(code: AllCode, skeletonHashes: readonly number[]): Promise<string[]> {
+  const { code: own } = await collectCode();
+  const labs = code.labs && importLabs(own.labs ?? {}, code.labs, skeletonHashes);
+  const adopted = new Map(replacingSnapshots({ ...code, labs }).map(({ scope, files }) => [scope, files]));
+  return replacingSnapshots(own)
+    .filter(({ scope, files }) => !onlyAddsFiles(files, adopted.get(scope) ?? files))
+    .map(({ scope }) => scope);
+}
+
+/** Returns `code` without the labs and repairs of the given scopes. */
+export const withoutScopes = (code: AllCode, scopes: string[]): AllCode => ({
+  ...code,
+  labs: scopes.includes('labs') ? null : code.labs,
+  repairs: filterFiles(code.repairs, (name) => !scopes.includes(`clinic/${name}`)),
+});
 
 /**
  * Makes a backup's code the current code, and reports whether it replaced any. Replaced code becomes a version first.

@@ -1,4 +1,5 @@
 // Remembers each coding page's open file and selection across a reload. Each browser tab has its own.
+import { writeSetting } from '../base/settings.ts';
 
 export interface Cursor {
   file: string;
@@ -11,13 +12,8 @@ export interface Cursor {
 /** The fragment names the exercise. It is cut off, because a share link's fragment contains a whole program. */
 const key = (): string => `raftlab-cursor${location.pathname}${location.hash.slice(0, 40)}`;
 
-export function writeCursor(cursor: Cursor): void {
-  try {
-    sessionStorage.setItem(key(), JSON.stringify(cursor));
-  } catch {
-    // Without storage, the page opens at its default place.
-  }
-}
+export const writeCursor = (cursor: Cursor): void =>
+  writeSetting(key(), JSON.stringify(cursor), 'sessionStorage');
 
 export function readCursor(): Cursor | undefined {
   try {

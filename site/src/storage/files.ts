@@ -15,6 +15,9 @@ export const changedFiles = (a: Files, b: Files): string[] =>
 
 export const sameFiles = (a: Files, b: Files): boolean => changedFiles(a, b).length === 0;
 
+export const onlyAddsFiles = (before: Files, after: Files): boolean =>
+  changedFiles(before, after).every((name) => !(name in before));
+
 export const filterFiles = (files: Files, keeps: (name: string) => boolean): Files =>
   Object.fromEntries(Object.entries(files).filter(([name]) => keeps(name)));
 

@@ -1,7 +1,8 @@
 // The rule that protects the learner's code: before much of it disappears, it becomes a version. The stores of the labs,
 // the exercises and the clinic apply it to their changes, so it doesn't matter which key or button deletes the code.
 import type { Files } from '../grader/api.ts';
-import { changedFiles, countLost, sameFiles, sizeOf } from './files.ts';
+import { recordEdit } from './editTimes.ts';
+import { changedFiles, countLost, onlyAddsFiles, sameFiles, sizeOf } from './files.ts';
 import { keepNow, type Snapshot, savePending } from './versions.ts';
 
 /** The number of deleted characters, without white space, that is worth a version: about four lines of Go. */
@@ -43,6 +44,8 @@ export class LossGuard {
 
   /** Reports a change in the editor. The editor's undo is enough for a small deletion, unless it is most of an answer. */
   edit(before: Snapshot, after: Files, answersIn: AnswerFinder = () => ({})): void {
+    recordEdit(before.scope);
+
     // The page has switched to other code, such as another draft.
     if (!sameFiles(this.latest, before.files)) this.longest = before.files;
     this.latest = after;
@@ -57,6 +60,8 @@ export class LossGuard {
 
   /** Reports a change that the editor can't undo. It needs a version however small it is, unless it only adds files. */
   replace(before: Snapshot, after: Files): void {
-    if (changedFiles(before.files, after).some((name) => name in before.files)) keepNow(before, 'edit');
+    if (onlyAddsFiles(before.files, after)) return;
+    recordEdit(before.scope);
+    keepNow(before, 'edit');
   }
 }

@@ -49,10 +49,6 @@ export function nextPage(page: string, done: ReadonlySet<string>): string | unde
 /** Returns the grader's name for the part on a page: "faults" for both "faults" and "kvsrv-faults". */
 export const partOfPage = (page: string): string => page.replace(/^\w+-/, '');
 
-/** Returns the name of the page for a lab's part, or undefined if the part has no page. */
-export const pageOfPart = (lab: string, part: string): string | undefined =>
-  LAB_PARTS[lab]?.find((page) => partOfPage(page) === part);
-
 /** Returns the lab whose handout and skeleton cover a lab. The lab kvlock includes its server, kvsrv. */
 export const handoutOf = (lab: string): string => (lab === 'kvsrv' ? 'kvlock' : lab);
 

@@ -1,4 +1,5 @@
 // The sizes of a coding page's panes. The browser remembers them separately for the labs, the steps and the clinic.
+import { writeSetting } from '../base/settings.ts';
 
 /**
  * With three columns, 'text' and 'cluster' are next to the editor. With two, the left column is 'side'. The 'editor'
@@ -62,10 +63,6 @@ export class Panes {
     if (name === 'editor' && change.collapsed) this.expand('result');
 
     this.panes = { ...this.panes, [name]: { ...this.panes[name], ...change } };
-    try {
-      localStorage.setItem(this.key, JSON.stringify(this.panes));
-    } catch {
-      // Without storage, the layout lasts until the page is closed.
-    }
+    writeSetting(this.key, JSON.stringify(this.panes));
   }
 }
