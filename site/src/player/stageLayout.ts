@@ -50,6 +50,10 @@ export const stageSizes = (radius: number): StageSizes => (radius < LARGE.radius
 const PADDING = 6;
 /** In a low view, the two rows of servers move this close together before the picture shrinks. */
 const TIGHT_SPAN = 56;
+/** The distance between the two rows at which five small servers look like a ring. */
+const RING_SPAN = 160;
+/** Below this zoom, labels are hard to read, so a flatter ring is better. */
+const MIN_RING_ZOOM = 0.72;
 const MIN_COLUMN_WIDTH = 76;
 const MIN_CLIENT_SPACING = 56;
 const MIN_ZOOM = 0.4;
@@ -70,6 +74,8 @@ export interface View {
   width: number;
   height: number;
   inset: number;
+  /** Whether a low view shrinks the whole picture, instead of flattening the ring. */
+  keepsRing?: boolean;
 }
 
 /** Computes the layout of a stage. `groupSize` is the number of servers in each Raft group, or 0 for a single group. */
@@ -97,13 +103,19 @@ export function computeStageLayout(
   const canTighten = servers <= 2 || servers === 5 || (servers === 3 && clients === 0);
   const tightSpan = sizes === SMALL && canTighten ? TIGHT_SPAN : sizes.minSpan;
   const roomySpan = servers > 5 ? LARGE.minSpan : sizes.minSpan;
-  const zoom = Math.max(zoomFor(roomySpan), Math.min(1, zoomFor(tightSpan)));
+  const flatZoom = Math.max(zoomFor(roomySpan), Math.min(1, zoomFor(tightSpan)));
+  const zoom = view.keepsRing ? Math.min(flatZoom, Math.max(MIN_RING_ZOOM, zoomFor(RING_SPAN))) : flatZoom;
   const { frame, serverArea, clientPositions } = layOutFrame(view, sizes, zoom, clients);
 
+  // A shrunken ring must get narrower too.
+  const width = Math.min(
+    serverArea.width - 2 * PADDING,
+    view.keepsRing ? Math.max(minWidth, view.width) : Infinity,
+  );
   const { positions, upper, logWidth } = placeServers(servers, radius, {
-    x: serverArea.x + PADDING,
+    x: serverArea.x + (serverArea.width - width) / 2,
     y: serverArea.y + above,
-    width: serverArea.width - 2 * PADDING,
+    width,
     height: serverArea.height - above - below,
   });
   positions.push(...clientPositions);

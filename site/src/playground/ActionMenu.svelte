@@ -288,11 +288,15 @@
             {m.propose}
           </button>
           <label
-            ><span class="sr">{m.value}</span><input class="short" bind:value={command} maxlength="40"></label
+            ><span class="sr-only">{m.value}</span><input
+              class="short"
+              bind:value={command}
+              maxlength="40"
+            ></label
           >
           <label>
             × <input class="short" type="number" min="1" max="1000" bind:value={commandCount}>
-            <span class="sr">{m.times}</span>
+            <span class="sr-only">{m.times}</span>
           </label>
         </span>
       {/if}
@@ -363,12 +367,5 @@
   }
   .short {
     inline-size: 3.6rem;
-  }
-  .sr {
-    position: absolute;
-    inline-size: 1px;
-    block-size: 1px;
-    overflow: hidden;
-    clip-path: inset(50%);
   }
 </style>
