@@ -186,10 +186,11 @@
       history.replaceState(history.state, '', `#${showsVariant ? ruleOffAnchor(text.id) : text.id}`);
   }
 
-  /** Turns the rule off if the page's address asks for that. The story then starts from its beginning. */
+  /** Turns the rule off if the page's address asks for that. It starts where the two stories part. */
   function followLink(): void {
-    if (!hasSwitch || showsVariant || location.hash !== `#${ruleOffAnchor(text.id)}`) return;
+    if (!hasSwitch || location.hash !== `#${ruleOffAnchor(text.id)}`) return;
     changeTelling(true);
+    goTo(figure.shared);
     if (!prefersReducedMotion()) mode = 'all';
   }
 

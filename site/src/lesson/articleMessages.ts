@@ -21,7 +21,16 @@ const en = {
   undoTask: 'Undo',
   beforeTask: 'Make a guess first.',
   duringTask: 'The answer comes after the last step.',
-  practise: (lesson: string) => `More tasks in the lesson “${lesson}”`,
+  /** A question that the article leaves open, for each lesson from which it takes a figure. */
+  questions: {
+    '01-one-decider': 'Why not simply give the master a spare?',
+    '02-split-brain': 'Would a longer timeout prevent split brain?',
+    '03-majority': 'Why is exactly half of the servers not enough?',
+    '04-replicated-log': 'Why doesn’t a restarted server run its log at once?',
+    '06-terms-and-elections': 'Why does Raft have a leader at all?',
+    '09-old-leader': 'What does a cut-off follower with a high term do to the leader?',
+    '10-divergence': 'Why does the last term count before the length of a log?',
+  } as Record<string, string>,
   yourCode: 'Your four lines go here.',
 };
 
@@ -45,7 +54,15 @@ const zh: typeof en = {
   undoTask: '还原',
   beforeTask: '先猜一猜。',
   duringTask: '答案在最后一步之后。',
-  practise: (lesson) => `更多任务见课程《${lesson}》`,
+  questions: {
+    '01-one-decider': '给主节点配一台备用机不就行了吗？',
+    '02-split-brain': '把超时设得更长，能避免脑裂吗？',
+    '03-majority': '为什么正好一半的服务器还不够？',
+    '04-replicated-log': '服务器重启后，为什么不马上执行日志？',
+    '06-terms-and-elections': 'Raft 为什么非要有领导者？',
+    '09-old-leader': '被隔离的跟随者带着高任期回来，领导者会怎样？',
+    '10-divergence': '比较日志时，为什么先看最后的任期，再看长度？',
+  },
   yourCode: '你的四行代码写在这里。',
 };
 

@@ -5,7 +5,7 @@ import { arrangeStage } from '../player/arrangements.ts';
 import { formatBytes, nodeName, noteText } from '../player/describe.ts';
 import { termColourIndex } from '../player/format.ts';
 import type { Point } from '../player/geometry.ts';
-import type { Layout } from '../player/layout.ts';
+import { COMPACT_WIDTH, type Layout } from '../player/layout.ts';
 import { playerMessages } from '../player/messages.ts';
 import type { ClusterState, Mark, Model } from '../player/model.ts';
 import { type Actor, ITEM_DISTANCE, type Scenery, tagAt } from '../player/scenery.ts';
@@ -14,7 +14,7 @@ import { alignedIndexes, commandText } from '../player/stageLog.ts';
 import { Kind, type LogEntry, Role, type TraceRecord } from '../player/trace.ts';
 import type { Texts } from './messageLabels.ts';
 import type { Scenario } from './schema.ts';
-import { stageMessages } from './stageMessages.ts';
+import { quoted, stageMessages } from './stageMessages.ts';
 import { drawWatch, WATCH_HEIGHT } from './watch.ts';
 
 /** The moment to draw. */
@@ -46,11 +46,12 @@ function layOutNodes(
   if (script[0] === 'kind decider') return arrangeStage('hub', servers, clients, cuts, view);
   if (script[0] === 'kind lock') return arrangeStage('facing', servers, clients, cuts, view);
   if (drawing === 'rows') return arrangeStage('rows', servers, clients, cuts, view);
-  if (drawing !== 'clients') return computeStageLayout(servers, clients, cuts, view, true);
+  const keepsRing = view.width < COMPACT_WIDTH;
+  if (drawing !== 'clients') return computeStageLayout(servers, clients, cuts, { ...view, keepsRing }, true);
 
   // In a laptop's window, the large ring has to shrink to make room for clients. A magnified small one reads better.
   const k = Math.max(1, Math.min(1.4, view.height / 370, view.width / 380));
-  const smaller = { width: view.width / k, height: view.height / k, inset: view.inset / k };
+  const smaller = { width: view.width / k, height: view.height / k, inset: view.inset / k, keepsRing };
   const layout = computeStageLayout(servers, clients, cuts, smaller, true);
   return { ...layout, zoom: k * layout.zoom };
 }
@@ -243,7 +244,7 @@ function majorityAt({ model, state, stage, player }: Frame, { at, kind, node }: 
   }
 
   const entry = log[commit - base - 1];
-  const command = entry ? commandText(player, entry.data, 4) : '…';
+  const command = entry ? quoted(commandText(player, entry.data, 4)) : '…';
   const who = isMajority(members) ? stage.majority : stage.minority(members.length, model.servers);
   const what = kind === 'elected' ? stage.elected(nodeName(model, node)) : stage.storedCommand(command);
   return { members, colour: termColourIndex(term), lines: [who, what] };

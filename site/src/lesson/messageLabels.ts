@@ -8,7 +8,7 @@ import type { LogSlot } from '../player/stage.ts';
 import { commandText } from '../player/stageLog.ts';
 import { toyMessageText } from '../player/toyMessage.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
-import type { StageMessages } from './stageMessages.ts';
+import { quoted, type StageMessages } from './stageMessages.ts';
 
 /** The texts in the learner's language. */
 export interface Texts {
@@ -58,12 +58,12 @@ const lastIndex = (n: NodeState): number => n.base + n.log.length;
 export const termAt = (n: NodeState, index: number): number | undefined =>
   index === n.base ? n.baseTerm : n.log[index - n.base - 1]?.term;
 
-/** Returns the commands from index `first` to `last` in a server's log, such as "b, d". A long list is counted. */
+/** Returns the commands from index `first` to `last` in a server's log, such as “b”, “d”. A long list is counted. */
 export function commandsText({ player, stage }: Texts, n: NodeState, first: number, last: number): string {
   const entries = n.log.slice(Math.max(0, first - n.base - 1), Math.max(0, last - n.base));
   const commands = entries.map((e) => commandText(player, e.data));
-  const all = stage.list(commands);
-  return commands.length > 1 && all.length > 16 ? stage.entries(commands.length) : all;
+  const isLong = commands.length > 1 && stage.list(commands).length > 16;
+  return isLong ? stage.entries(commands.length) : stage.list(commands.map(quoted));
 }
 
 /** Returns the label of a message. `state` is the cluster's state just after the message was sent. */

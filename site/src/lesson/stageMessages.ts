@@ -1,6 +1,9 @@
 // The texts that a lesson's stage adds to the player, in English and Chinese: the labels of messages and events,
-// some cards, and the drawings. `commands` is a list such as "b, d".
+// some cards, and the drawings. `commands` is a list of quoted commands.
 import type { Lang } from '../base/lang.ts';
+
+/** A label has no code style, and without quotes the command `a` would read as a word. */
+export const quoted = (command: string): string => `“${command}”`;
 
 const en = {
   list: (items: string[]) => items.join(', '),

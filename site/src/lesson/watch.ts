@@ -11,7 +11,7 @@ import { alignedIndexes } from '../player/stageLog.ts';
 import { Kind, type TraceRecord } from '../player/trace.ts';
 import { termAt } from './messageLabels.ts';
 import type { Scenario } from './schema.ts';
-import type { StageMessages } from './stageMessages.ts';
+import { quoted, type StageMessages } from './stageMessages.ts';
 
 /** The height of the line, in px. Unlike the cluster, it is never magnified. */
 export const WATCH_HEIGHT = 52;
@@ -108,14 +108,14 @@ function findProposal({ model, state }: Frame, command: string): Proposal | unde
 function describeWrongAnswer({ model, stage }: Frame, { command, term, copies, answer }: Proposal): string[] {
   if (2 * copies <= model.servers) return stage.answeredWithMinority(copies, model.servers);
   // Counting the copies of an entry from an earlier term is the mistake of Figure 8.
-  return answer!.term === term ? [] : stage.answeredLate(command, term, answer!.term);
+  return answer!.term === term ? [] : stage.answeredLate(quoted(command), term, answer!.term);
 }
 
 /** Returns the alarm for a command that was answered with "ok", although some servers have applied another one. */
 function alarmLines(frame: Frame, proposal: Proposal): string[] {
   const { model, state, stage } = frame;
-  const { command, index, term, answer, otherCommands } = proposal;
-  const [other = ''] = otherCommands.values();
+  const { index, term, answer, otherCommands } = proposal;
+  const [command = '', other = ''] = [proposal.command, ...otherCommands.values()].map(quoted);
 
   // The newest leader decides what the logs will contain. As long as it has the command, the command isn't lost.
   const [leader] = leadersOf(state, model.servers);
@@ -167,9 +167,9 @@ function drawClient(frame: Frame, command: string, { ghosts = [] }: Scenery): Dr
   };
   const bystander = { at: place(-188), actor };
 
-  let knowledge = stage.clientWillSend(command);
-  if (proposal) knowledge = proposal.answer ? stage.clientHasOk(command) : stage.clientWaits(command);
-  const tags = [sizedTagAt(fontSize, place(-50), knowledge, CLIENT_COLOUR)];
+  let knowledge = stage.clientWillSend;
+  if (proposal) knowledge = proposal.answer ? stage.clientHasOk : stage.clientWaits;
+  const tags = [sizedTagAt(fontSize, place(-50), knowledge(quoted(command)), CLIENT_COLOUR)];
   if (!proposal) return { bystander, tags };
 
   // An entry may also be overwritten while all rules are on. The line then says why that does no harm.
