@@ -2,7 +2,6 @@
 import type { Lang } from '../base/lang.ts';
 
 const en = {
-  question: 'Doing MIT’s 6.824 labs?',
   title: 'Test your 6.5840 code',
   description:
     'Open your checkout of MIT 6.5840 or 6.824, and pick a part. You get repeatable tests, and a report that explains a failure.',
@@ -19,7 +18,6 @@ const en = {
 };
 
 const zh: typeof en = {
-  question: '在做 MIT 6.824 的实验？',
   title: '测试你的 6.5840 代码',
   description: '打开你的 MIT 6.5840 或 6.824 代码，选择一个部分。测试可以重现，报告会解释失败的原因。',
   guide: '支持的范围，以及与 MIT 测试的区别',

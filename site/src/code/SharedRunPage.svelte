@@ -156,13 +156,10 @@
     if (file) await showTrace(new Uint8Array(await file.arrayBuffer()));
   }
 
-  onMount(() => {
-    void openFromUrl();
-    const onhash = (): void => void openFromUrl();
-    addEventListener('hashchange', onhash);
-    return () => removeEventListener('hashchange', onhash);
-  });
+  onMount(() => void openFromUrl());
 </script>
+
+<svelte:window onhashchange={openFromUrl} />
 
 {#if !trace}
   <p>{m.how}</p>

@@ -1,45 +1,43 @@
 <script module lang="ts">
-  /** The content of one card: a lesson, a part of a lab, or a case (a debugging puzzle) of the bug clinic. */
-  export interface Card {
-    href: string;
-    /** A short name for display, such as "Lesson 3". */
-    label: string;
-    title: string;
-    about: string;
+  import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
+
+  /** The content of one card. A card without a description takes a single line. */
+  export interface Card extends CourseItem {
+    about?: string;
     /** The estimated duration, such as "about 20 minutes". */
     time?: string;
-    /** The item is finished when the learner's stored progress contains all of these IDs. */
-    ids: string[];
   }
 </script>
 
 <script lang="ts">
-  // A grid of links for the lists of lessons, labs and clinic cases. A card shows a progress bar once the learner has
-  // started its item. The accent color is the CSS variable --t of the surrounding element.
+  // A grid of links for the lists of lessons, steps, labs and clinic cases. A card shows a progress bar once the learner
+  // has started its item. The accent color is the CSS variable --t of the surrounding element.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { lessonState } from '../lesson/state.svelte.ts';
+  import { storedProgress } from '../lesson/storedProgress.svelte.ts';
   import { curriculumMessages } from './messages.ts';
 
   let { lang, cards }: { lang: Lang; cards: Card[] } = $props();
 
   const m = $derived(curriculumMessages(lang));
   let ready = $state(false);
+  const finished = $derived(finishedItems(cards, storedProgress.done));
   onMount(() => {
     ready = true;
-    return lessonState.watchProgress();
+    return storedProgress.watchProgress();
   });
 </script>
 
 <ol class="cards" data-ready={ready || undefined}>
-  {#each cards as { href, label, title, about, time, ids } (href)}
-    {@const done = ready ? ids.filter((id) => lessonState.done.has(id)).length : 0}
+  {#each cards as card (card.href)}
+    {@const { href, label, title, about, time, ids } = card}
+    {@const done = ready ? ids.filter((id) => finished.has(card) || storedProgress.done.has(id)).length : 0}
     <li>
-      <a class="card" {href} data-done={ready ? done : undefined}>
+      <a class="card" class:brief={!about} {href} data-done={ready ? done : undefined}>
         <span class="top">
           <span class="label">{label}</span>
           {#if done === ids.length}
-            <b>✓ {m.finished}</b>
+            <b>✓ <span class:sr-only={!about}>{m.finished}</span></b>
           {:else if done > 0}
             <b>{m.count(done, ids.length)}</b>
           {:else}
@@ -47,7 +45,9 @@
           {/if}
         </span>
         <strong>{title}</strong>
-        <p>{about}</p>
+        {#if about}
+          <p>{about}</p>
+        {/if}
         {#if done > 0}
           <span class="progress" style:--done="{(100 * done) / ids.length}%"></span>
         {/if}
@@ -72,7 +72,22 @@
     position: relative;
     padding: 1rem 1.1rem 1.15rem;
   }
+  .cards:has(.brief) {
+    gap: 0.5rem;
+  }
+  .brief {
+    display: flex;
+    gap: 0.6rem;
+    align-items: center;
+    padding: 0.6rem 0.75rem;
+  }
+  .brief strong {
+    margin: 0;
+    font-size: var(--s2);
+  }
   .top {
+    flex: none;
+    gap: 0.4rem;
     display: flex;
     align-items: center;
     justify-content: space-between;
@@ -81,8 +96,8 @@
   }
   .label {
     padding: 0.1rem 0.5rem;
-    color: var(--on);
-    background: var(--t);
+    color: var(--on, var(--on-now));
+    background: var(--t, var(--now));
     border-radius: 6px;
     font-weight: 700;
   }
@@ -104,6 +119,6 @@
     position: absolute;
     inset: auto 0 0;
     block-size: 5px;
-    background: linear-gradient(to right, var(--t) var(--done), var(--line) 0);
+    background: linear-gradient(to right, var(--t, var(--now)) var(--done), var(--line) 0);
   }
 </style>

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // Shows the curriculum as a list of chapters, on the home page and on the list of lessons. Each chapter links to its
-  // first unfinished lesson and exercise, and shows the learner's progress.
+  // Shows the curriculum as the article and a list of chapters, on the home page and under "Learn". Each chapter links
+  // to its first unfinished lesson and exercise, and shows the learner's progress.
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import CardGrid, { type Card } from './CardGrid.svelte';
@@ -10,7 +10,7 @@
 
   interface Props {
     lang: Lang;
-    /** The lessons, exercises and exams, in their recommended order. */
+    /** The article, lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
     /**
      * The labs' parts and the bug clinic's cases. They aren't shown, but the learner's next item may be among them.
@@ -31,6 +31,7 @@
   const next = $derived(typeof learner.next === 'string' ? undefined : learner.next);
 </script>
 
+<CardGrid {lang} cards={[{ ...curriculum[0]!, about: m.aboutArticle }]} />
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
     {@const isCurrent = c.rows.some((row) => next && row.items.includes(next))}
@@ -70,7 +71,7 @@
 
 <style>
   .chapters {
-    margin: 0;
+    margin: 1.5rem 0 0;
     padding: 0;
     list-style: none;
   }

@@ -1,25 +1,22 @@
 <script lang="ts">
-  // The home page's main button. It leads a new visitor to the first lesson, and a returning learner to the item that
-  // they should work on next.
+  // The home page's main button, and the shortcuts below it. The button leads a new visitor to the article, and a
+  // returning learner to the item that they should work on next.
+  import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
+  import { introMessages } from '../checkout/introMessages.ts';
+  import { backupMessages } from '../lesson/backupMessages.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { useLearnerProgress } from './learnerProgress.svelte.ts';
   import { curriculumMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
-    /** The lessons, exercises and exams, in their recommended order. */
+    /** The article, lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
     /** The items outside the curriculum: the parts of the labs, and the cases of the bug clinic. */
     extraItems: CourseItem[];
-    /** The duration of the first lesson, as text for display. */
-    time: string;
-    /** The button's target once the curriculum is finished. */
-    endHref: string;
-    /** The URL of the page on which learners run and share their finished Raft. */
-    finaleHref: string;
   }
-  let { lang, curriculum, extraItems, time, endHref, finaleHref }: Props = $props();
+  let { lang, curriculum, extraItems }: Props = $props();
 
   const m = $derived(curriculumMessages(lang));
   const learner = useLearnerProgress(
@@ -27,23 +24,46 @@
     () => extraItems,
   );
   const target = $derived(learner.next);
+  const article = $derived(curriculum[0]!);
+  const firstStep = $derived(curriculum.find((item) => item.kind === 'step')!);
 </script>
 
 <div class="go" data-ready={learner.ready || undefined}>
-  {#if target === 'start'}
-    <a href={curriculum[0]!.href}>{m.start} →</a>
-    <small>{time}</small>
-  {:else if target === 'end'}
-    <a href={endHref}>{m.end} →</a>
-    <small>{m.built}<a href={finaleHref}>{m.finale}</a></small>
+  {#if target === 'end'}
+    <a href={href(lang, 'code/#labs')}>{m.end} →</a>
+    <small>{m.built}<a href={href(lang, 'steps/#finale')}>{m.finale}</a></small>
+  {:else if target.kind === 'article'}
+    <a href={target.href}>{learner.isReading ? m.readOn : target.title} →</a>
+    <small>{learner.isReading ? target.title : m.aboutArticle}</small>
   {:else}
     {@const left = target.ids.filter((id) => !learner.done.has(id)).length}
     <a href={target.href}>{m.go(target.label)} →</a>
     <small>{target.title}{target.kind === 'lesson' ? m.left(left, target.ids.length) : ''}</small>
   {/if}
 </div>
+<p class="shortcuts">
+  {#if target === article}
+    <a href={firstStep.href}>{m.firstGo}</a>
+  {:else}
+    <a href={article.href}>{article.title}</a>
+  {/if}
+  <a href={href(lang, 'checkout/')}>{introMessages(lang).title}</a>
+  <a href={href(lang, 'lessons/#keep-progress')}>{backupMessages(lang).open}</a>
+</p>
 
 <style>
+  .shortcuts {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0 1.25rem;
+    margin: 0.75rem 0 0;
+    font-size: var(--s2);
+  }
+  .shortcuts a {
+    padding-block: 0.4rem;
+    color: var(--ink);
+    text-underline-offset: 3px;
+  }
   .go {
     display: flex;
     flex-wrap: wrap;
@@ -65,10 +85,6 @@
   }
   a:hover {
     filter: brightness(1.08);
-  }
-  a:focus-visible {
-    outline: 3px solid var(--ink);
-    outline-offset: 3px;
   }
   small {
     max-inline-size: 14rem;

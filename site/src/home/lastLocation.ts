@@ -1,7 +1,9 @@
-// Remembers the page on which the learner last worked, for the home page's "Continue" link. A backup includes it
-// (storage/allCode.ts).
+// Remembers the page on which the learner last worked, for the home page's "Continue" link, and the section at which
+// they stopped reading the article. A backup includes both (storage/allCode.ts).
+import { readSetting, writeSetting } from '../base/settings.ts';
 
 const KEY = 'raftlab-last';
+const ARTICLE_KEY = 'raftlab-article';
 /** Using one of these controls counts as working on a page. Reading, scrolling and following links don't count. */
 const CONTROLS = 'main :is(button, input, [role=button], [contenteditable])';
 
@@ -13,6 +15,8 @@ function resumableLocation(path: string, hash: string): string {
   // All exercises share one page, and the fragment names the exercise. The closing screen (#finale) and links to
   // someone else's code are not exercises.
   if (path === 'steps/') return /^#(?!finale$)[\w-]{1,40}$/.test(hash) ? path + hash : '';
+  // Looking something up in the article doesn't end the learner's other work.
+  if (path === 'lessons/short/') return '';
   return /^(lessons|code|clinic)\/[^/]+\/$/.test(path) ? path : '';
 }
 
@@ -20,13 +24,7 @@ function resumableLocation(path: string, hash: string): string {
 export function trackLastLocation(path: string): void {
   const saveLocation = (e: Event): void => {
     const current = resumableLocation(path, location.hash);
-    if (!current || !(e.target instanceof Element) || !e.target.closest(CONTROLS)) return;
-
-    try {
-      localStorage.setItem(KEY, current);
-    } catch {
-      // The browser refuses storage. The page already shows a warning about that.
-    }
+    if (current && e.target instanceof Element && e.target.closest(CONTROLS)) writeSetting(KEY, current);
   };
 
   // Listen in the capture phase, because a button's handler may change the URL. 'pointerdown' is needed because the
@@ -35,10 +33,9 @@ export function trackLastLocation(path: string): void {
 }
 
 /** Returns the stored location, or '' if there is none. */
-export function loadLastLocation(): string {
-  try {
-    return localStorage.getItem(KEY) ?? '';
-  } catch {
-    return '';
-  }
-}
+export const loadLastLocation = (): string => readSetting(KEY) ?? '';
+
+/** Returns the ID of the section at which the reader left the article, or '' for its top. */
+export const loadArticlePlace = (): string => readSetting(ARTICLE_KEY) ?? '';
+
+export const saveArticlePlace = (section: string): void => writeSetting(ARTICLE_KEY, section);

@@ -2,8 +2,8 @@
 import { onMount } from 'svelte';
 import { type CourseItem, findContinueTarget } from '../lesson/curriculum.ts';
 import { emptyProgress } from '../lesson/progress.ts';
-import { lessonState } from '../lesson/state.svelte.ts';
-import { loadLastLocation } from './lastLocation.ts';
+import { storedProgress } from '../lesson/storedProgress.svelte.ts';
+import { loadArticlePlace, loadLastLocation } from './lastLocation.ts';
 
 /**
  * Returns a reactive object with the IDs of the learner's completed work (`done`) and the item to continue with
@@ -12,16 +12,18 @@ import { loadLastLocation } from './lastLocation.ts';
  */
 export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: () => CourseItem[]) {
   let lastLocation = $state<string>();
+  let isReading = $state(false);
   onMount(() => {
     const read = (): void => {
       lastLocation = loadLastLocation();
+      isReading = loadArticlePlace() !== '';
     };
     read();
 
     // The browser's back button can restore this page without mounting the component again.
     addEventListener('pageshow', read);
     addEventListener('storage', read);
-    const stopWatching = lessonState.watchProgress();
+    const stopWatching = storedProgress.watchProgress();
     return () => {
       removeEventListener('pageshow', read);
       removeEventListener('storage', read);
@@ -29,7 +31,7 @@ export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: (
     };
   });
 
-  const progress = $derived(lastLocation === undefined ? emptyProgress() : lessonState.progressData);
+  const progress = $derived(lastLocation === undefined ? emptyProgress() : storedProgress.progressData);
   const next = $derived(findContinueTarget(curriculum(), extraItems(), progress, lastLocation ?? ''));
   return {
     get ready() {
@@ -37,6 +39,10 @@ export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: (
     },
     get done() {
       return progress.done;
+    },
+    /** Whether the learner has stopped in the middle of the article. */
+    get isReading() {
+      return isReading;
     },
     get next() {
       return next;

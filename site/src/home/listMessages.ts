@@ -1,14 +1,21 @@
-// The texts of the pages that list the lessons, the labs and the clinic's cases.
+// The texts of the pages "Learn", "Build" and "Debug", which list the lessons, the steps, the labs and the clinic's cases.
 import type { Lang } from '../base/lang.ts';
 
 const en = {
-  lessonsIntro:
-    'Each lesson explains one idea next to a live cluster. You predict what will happen, and then you try it.',
-  chapters: (lessons: number, chapters: number) => `${lessons} lessons in ${chapters} chapters`,
+  learn: 'Learn',
+  learnIntro: 'Read the article first. Each lesson then goes deeper into one idea, next to a live cluster.',
+  chapters: (lessons: number, chapters: number) =>
+    `One article, and ${lessons} lessons in ${chapters} chapters`,
+  build: 'Build',
+  buildIntro:
+    'Write Raft in Go, first in small steps and then on your own. The compiler and the grader run in your browser.',
+  hours: (from: number, to: number) => `About ${from} to ${to} hours.`,
+  aboutSteps: (steps: number, exams: number) => `${steps} steps of a few lines each, and ${exams} exams.`,
+  debug: 'Debug',
+  debugIntro: 'Find the bug in your own Raft, or practise on ours.',
   labs: 'Labs',
   labsIntro:
-    'In the labs, you design the whole server yourself, in Go. The real compiler and the real grader run in your browser.',
-  newcomer: 'New to Raft or to Go?',
+    'Here you design the whole server yourself. All times are rough estimates, which we haven’t measured.',
   steps: 'Raft in steps',
   part: (n: number) => `Part ${n}`,
   readHandout: 'Read the handout',
@@ -53,11 +60,17 @@ const en = {
 };
 
 const zh: typeof en = {
-  lessonsIntro: '每节课讲一个概念，旁边就是运行中的集群。先预测会发生什么，再动手验证。',
-  chapters: (lessons, chapters) => `${chapters} 章，${lessons} 节课`,
+  learn: '学习',
+  learnIntro: '先读文章。之后每节课深入讲一个概念，旁边就是运行中的集群。',
+  chapters: (lessons, chapters) => `一篇文章，${chapters} 章共 ${lessons} 节课`,
+  build: '实现',
+  buildIntro: '用 Go 写 Raft：先跟着小步骤写，再独立完成。编译器和评分器就在你的浏览器里运行。',
+  hours: (from, to) => `约 ${from}–${to} 小时。`,
+  aboutSteps: (steps, exams) => `共 ${steps} 步，每步只写几行，另有 ${exams} 次测验。`,
+  debug: '调试',
+  debugIntro: '找出你自己的 Raft 里的错误，或者拿我们的练手。',
   labs: '实验',
-  labsIntro: '在实验里，整个服务器由你用 Go 自己设计。真正的编译器和评分器就在你的浏览器里运行。',
-  newcomer: '刚接触 Raft 或 Go？',
+  labsIntro: '在实验里，整个服务器由你自己设计。所有用时都是粗略估计，未经实测。',
   steps: '分步实现 Raft',
   part: (n) => `第 ${n} 部分`,
   readHandout: '阅读实验说明',

@@ -1,27 +1,37 @@
-// Builds the curriculum, which is the recommended order of all lessons, coding exercises and exams. It runs when the
-// site is built.
-import { getCollection } from 'astro:content';
+// Builds the curriculum, which is the recommended order of the article, the lessons, the exercises and the exams. It
+// runs when the site is built.
+import { getCollection, getEntry } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
 import { CASES } from '../clinic/loadCases.ts';
 import { clinicMessages } from '../clinic/messages.ts';
-import type { CourseItem } from '../lesson/curriculum.ts';
+import { ARTICLE_ID, type CourseItem } from '../lesson/curriculum.ts';
 import { requiredIds } from '../lesson/scenarios.ts';
 import { loadExercises } from '../steps/load.ts';
 import { LAB_PARTS, PART_TITLES } from '../workbench/labs.ts';
 import { curriculumMessages } from './messages.ts';
 
 /**
- * Returns the curriculum, which interleaves the lessons and the exercises without reordering either list. Each
- * exercise comes as early as possible after the lesson that explains its topic. If an exercise lists lab parts in its
- * field `exam`, an exam on those parts directly follows the exercise.
+ * Returns the curriculum. After the article, it interleaves the lessons and the exercises without reordering either
+ * list. Each exercise comes as early as possible after the lesson that explains its topic. If an exercise lists lab
+ * parts in its field `exam`, an exam on those parts directly follows the exercise.
  */
 export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
   const t = curriculumMessages(lang);
   const exercises = [...(await loadExercises(lang)).steps];
   const lessons = (await getCollection('lessons', (l) => l.data.lang === lang)).map((l) => l.data);
 
-  const curriculum: CourseItem[] = [];
+  const { title } = (await getEntry('article', `short/${lang}`))!.data;
+  const curriculum: CourseItem[] = [
+    {
+      kind: 'article',
+      name: 'short',
+      label: t.article,
+      title,
+      href: href(lang, 'lessons/short/'),
+      ids: [ARTICLE_ID],
+    },
+  ];
   for (const l of lessons.sort((a, b) => (a.name < b.name ? -1 : 1))) {
     curriculum.push({
       kind: 'lesson',
@@ -53,7 +63,7 @@ export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
           ...commonFields(`exam-${exam[0]}`),
           label: t.exam,
           title: PART_TITLES[exam[0]!]![lang],
-          ids: exam.map((part) => `code/${part}`),
+          ids: [`exams/${exam[0]}`],
         });
     }
   }

@@ -3,7 +3,6 @@
 import type { Lang } from '../base/lang.ts';
 
 const en = {
-  lessons: 'Lessons',
   lesson: (n: number) => `Lesson ${n}`,
   minutes: (n: number) => `about ${n} minutes`,
   lessonProgress: 'Progress in this lesson',
@@ -105,7 +104,7 @@ const en = {
   progress: 'Your progress and code',
   notKept: {
     refused:
-      'This browser blocks storage for this website, so your progress is lost when you leave. Under Lessons you can save a backup.',
+      'This browser blocks storage for this website, so your progress is lost when you leave. Under “Learn” you can save a backup.',
     newer:
       'Another tab has a newer version of this website, so this tab no longer saves your progress. Reload it to continue.',
   },
@@ -139,7 +138,6 @@ const en = {
 export type LessonMessages = typeof en;
 
 const zh: LessonMessages = {
-  lessons: '课程',
   lesson: (n) => `第 ${n} 课`,
   minutes: (n) => `约 ${n} 分钟`,
   lessonProgress: '本课进度',
@@ -235,7 +233,7 @@ const zh: LessonMessages = {
   pickAll: '选出所有正确的选项。',
   progress: '你的进度和代码',
   notKept: {
-    refused: '这个浏览器不允许本站保存数据，离开页面后进度就会丢失。可以在“课程”页保存备份。',
+    refused: '这个浏览器不允许本站保存数据，离开页面后进度就会丢失。可以在“学习”页保存备份。',
     newer: '另一个标签页打开了本站的新版本，所以这个标签页不再保存进度。请重新加载页面。',
   },
   figure: '图 16：集群有多久没有领导者',

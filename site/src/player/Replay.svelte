@@ -59,7 +59,9 @@
   /** The cause that a shared trace names. Its caption doesn't name its server, so a label on the stage points to it. */
   const sharedCause = $derived(failure ? undefined : model?.marks.find((k) => k.cause));
   const labels = $derived(
-    sharedCause ? [{ time: sharedCause.t, node: sharedCause.node, lines: [sharedCause.cause!] }] : failure?.labels,
+    sharedCause
+      ? [{ time: sharedCause.t, node: sharedCause.node, lines: [sharedCause.cause!] }]
+      : failure?.labels,
   );
 
   function open(run: Model): void {

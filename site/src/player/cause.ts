@@ -152,11 +152,8 @@ export function withSharedCause(trace: Uint8Array, failure: Failure): Uint8Array
   );
 }
 
-/**
- * Adds the cause in a shared trace's header to the events of its run. Returns the number of the record at which to
- * open, or -1. A trace is untrusted input, so a malformed cause is ignored.
- */
-export function markSharedCause(model: Model, header: TraceHeader): number {
+/** Adds the cause in a shared trace's header to its run's events. A trace is untrusted, so this ignores a bad cause. */
+export function markSharedCause(model: Model, header: TraceHeader): void {
   let cause: (Moment & { title?: Text }) | null = null;
   try {
     cause = JSON.parse(header.extra?.['cause'] ?? 'null');
@@ -168,7 +165,5 @@ export function markSharedCause(model: Model, header: TraceHeader): number {
   const hasTitle = typeof title?.en === 'string' && typeof title.zh === 'string';
   const at =
     hasTitle && [time, server].every(Number.isSafeInteger) ? findStepRecord(model, { time, server }) : -1;
-  if (at < 0) return findViolation(model) ?? -1;
-  model.addCause(at, title!);
-  return at;
+  if (at >= 0) model.addCause(at, title!);
 }

@@ -1,0 +1,28 @@
+// Keeps the reader's place in the article.
+import { ARTICLE_ID } from '../lesson/curriculum.ts';
+import { ProgressStore } from '../lesson/progress.ts';
+import { loadArticlePlace, saveArticlePlace } from './lastLocation.ts';
+
+/** Scrolls to the section at which the reader stopped, and from then on stores the section that they are reading. */
+export function keepReadingPlace(article: Element): void {
+  // After a reload or the Back button, the browser restores the exact position.
+  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  if (!location.hash && navigation?.type === 'navigate')
+    document.getElementById(loadArticlePlace())?.scrollIntoView();
+
+  const parts = [...article.querySelectorAll(':scope > :is(header, section, .exercise)')];
+  const onRead = (part: Element): void => {
+    // The last section only introduces the exercise. A reader who gets there starts at the top the next time.
+    const isLast = parts.slice(-2).includes(part);
+    saveArticlePlace(isLast ? '' : part.id);
+    if (isLast) new ProgressStore(() => localStorage).add(new Set([ARTICLE_ID]));
+  };
+  // The reader's eyes are on a line in the upper part of the window.
+  const observer = new IntersectionObserver(
+    (entries) => {
+      for (const { isIntersecting, target } of entries) if (isIntersecting) onRead(target);
+    },
+    { rootMargin: '-40% 0px -59%' },
+  );
+  for (const part of parts) observer.observe(part);
+}
