@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { openSite } from './browser/browser.ts';
 
 const ONLY_THE_PICTURE = `
-  .header, .go, .show :is(p, button) { display: none !important }
+  .header, .go, .shortcuts, .show :is(p, button) { display: none !important }
   .home > .hero { position: fixed; z-index: 9; inset: 0; padding-inline: 4rem 2rem }
   .hero .show { inline-size: 32rem }
   .hero .say::before { content: "raftlab"; font-size: 2rem; font-weight: 700; line-height: 2.5 }
