@@ -1,12 +1,12 @@
 // Tests the article "Raft in 30 minutes" in the browser. tests/unit/article.test.ts checks what its figures show.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { after, test } from 'node:test';
+import { after, afterEach, test } from 'node:test';
 import type { Locator, Page, Request } from 'playwright-core';
 import { cases } from '../cases.ts';
 import { ARTICLE_FOLDER, drawStills, findDifference } from '../stills.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
-import { openSite, serveSite } from './browser.ts';
+import { openEmpty, openSite, serveSite } from './browser.ts';
 import { PHONE } from './pages.ts';
 
 const ARTICLE = 'lessons/short/';
@@ -14,6 +14,12 @@ const LAPTOP = { width: 1366, height: 657 };
 const SMALL_PHONE = { width: 360, height: 640 };
 const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
 after(() => site.close());
+// The article would open where the previous test left it.
+afterEach(async () => {
+  for (const page of site.context.pages()) await page.close();
+  const { page } = await openEmpty(site);
+  await page.evaluate(() => localStorage.clear());
+});
 
 async function showFigure(page: Page, id: string): Promise<Locator> {
   const figure = page.locator(`#${id} figure`);
@@ -68,7 +74,7 @@ test('without WebAssembly, a figure shows the still for each position of its swi
   assert.ok((await still.boundingBox())!.height > 200, 'the still is too small to read');
 });
 
-test('reading it all on a phone downloads at most 1.6 MB, and moves no text', async (t) => {
+test('looking at it all on a phone downloads at most 1.6 MB, and using it moves no text', async (t) => {
   const server = await serveSite();
   const phone = await openSite({ viewport: PHONE, hasTouch: true, reducedMotion: 'reduce' }, server.url);
   t.after(() => phone.close().then(() => server.close()));
@@ -78,9 +84,18 @@ test('reading it all on a phone downloads at most 1.6 MB, and moves no text', as
   const { page, errors } = await phone.open(`zh/${ARTICLE}`);
   const height = await heightOf(page);
 
-  for (const id of await page
-    .locator('article > section:has(figure)')
-    .evaluateAll((all) => all.map((e) => e.id))) {
+  const ids = await page.locator('article > section:has(figure)').evaluateAll((all) => all.map((e) => e.id));
+  for (const id of ids) await showFigure(page, id);
+
+  // Other pages would have begun the offline copy by now.
+  await page.clock.runFor(15_000);
+  assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
+  const sizes = await Promise.all(requests.map((r) => r.sizes()));
+  const bytes = sizes.reduce((sum, s) => sum + s.responseBodySize, 0);
+  t.diagnostic(`${bytes} bytes`);
+  assert.ok(requests.some((r) => r.url().endsWith('.wasm')) && bytes <= 1_600_000);
+
+  for (const id of ids) {
     const figure = await showFigure(page, id);
     await figure.locator('.next').tap();
     await figure.locator('[data-step="2"][aria-current]').waitFor();
@@ -98,15 +113,7 @@ test('reading it all on a phone downloads at most 1.6 MB, and moves no text', as
     'distant figures keep their clusters',
   );
   assert.equal(await findOverflow(page), '');
-
-  // Other pages would have begun the offline copy by now.
-  await page.clock.runFor(15_000);
-  assert.equal(await page.evaluate(async () => (await navigator.serviceWorker.getRegistrations()).length), 0);
-  const sizes = await Promise.all(requests.map((r) => r.sizes()));
-  const bytes = sizes.reduce((sum, s) => sum + s.responseBodySize, 0);
-  t.diagnostic(`${bytes} bytes`);
   assert.ok(!requests.some((r) => r.url().includes('/stills/')), 'a still was downloaded');
-  assert.ok(requests.some((r) => r.url().endsWith('.wasm')) && bytes <= 1_600_000);
   assert.deepEqual(errors, []);
 });
 
@@ -187,6 +194,8 @@ for (const viewport of cases([LAPTOP, SMALL_PHONE], [PHONE])) {
       const { page } = await site.open(path);
       t.after(() => page.close());
       await page.setViewportSize(viewport);
+      // The second language opens where the reader left the first.
+      await page.evaluate(() => scrollTo(0, 0));
       assert.equal(
         await hiddenPixels(page.locator('article > header figure')),
         0,
@@ -212,7 +221,7 @@ test('the reader can crash the leader on the first screen', async (t) => {
   assert.deepEqual(errors, []);
 });
 
-test('a link opens a figure with its rule off, and the keyboard turns the rule on again', async (t) => {
+test('a link opens a figure where the two stories part, and the keyboard turns the rule on again', async (t) => {
   const { page, errors } = await site.open(`${ARTICLE}#figure-8-off`);
   t.after(() => page.close());
   const figure = page.locator('#figure-8 figure');
@@ -220,15 +229,16 @@ test('a link opens a figure with its rule off, and the keyboard turns the rule o
     name: 'A leader counts copies only for entries of its own term.',
   });
   await figure.getByRole('switch', { checked: false }).waitFor();
+  await figure.locator('.differs [data-step="6"][aria-current]').waitFor();
   await showEnding(figure);
-  await figure.getByText('But b is lost!').waitFor();
+  await figure.getByText('But “b” is lost!').waitFor();
   assert.match(await figure.locator('.remark').innerText(), /^Without the rule, S0 promises too early/);
   assert.deepEqual(await findAxeViolations(page, { where: '#figure-8', includeMinor: true }), []);
 
   // With reduced motion, the figure stays at its last sentence.
   await rule.press('Space');
-  await figure.getByText('answer for b').waitFor();
-  assert.equal(await figure.getByText('But b is lost!').count(), 0);
+  await figure.getByText('answer for “b”').waitFor();
+  assert.equal(await figure.getByText('But “b” is lost!').count(), 0);
   assert.equal(new URL(page.url()).hash, '#figure-8');
 
   await page.locator('#summary a[href="#figure-8-off"]').click();

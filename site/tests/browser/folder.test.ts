@@ -56,7 +56,7 @@ const waitForNoError = (page: Page): Promise<void> =>
 
 test('the list of lab parts links to their pages', async () => {
   const { page } = await site.open('zh/code/');
-  assert.equal(await page.locator('main ol a').count(), 18);
+  assert.equal(await page.locator('main .lab ol a').count(), 18);
   await page.locator('main ol a:visible').last().click();
   await page.locator('.cm-content').waitFor();
   assert.match(page.url(), /\/zh\/code\/challenges\/$/);

@@ -51,13 +51,14 @@ const chapterRows = async (page: Page): Promise<string[]> => {
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
-test('a new visitor sees one start link and the article, but no progress and no review', async () => {
+test('a new visitor sees the article and three shortcuts, but no progress and no review', async () => {
   const page = await openWithStorage({});
-  assert.equal(await continueHref(page), '/lessons/00-crash-the-leader/');
+  assert.equal(await continueHref(page), '/lessons/short/');
   assert.deepEqual(await page.locator('.hero a').allInnerTexts(), [
-    'Crash your first leader →',
     'Raft in 30 minutes →',
-    'Test your 6.5840 code →',
+    'Write your first Go',
+    'Test your 6.5840 code',
+    'Open a backup',
   ]);
   assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });
@@ -125,7 +126,7 @@ test('the cluster plays by itself, and its picture stays without WebAssembly', a
 
 test('the chapters count what is finished, and no lab is called done', async () => {
   const page = await openWithStorage(
-    progress('00-crash-the-leader/crash-the-leader', 'steps/confirm', 'code/election'),
+    progress('00-crash-the-leader/crash-the-leader', 'steps/confirm', 'exams/election'),
   );
   assert.equal(await continueHref(page), '/steps/#commit');
   assert.deepEqual(await chapterRows(page), [
@@ -210,31 +211,37 @@ test('lesson 0 ends by offering step 1, and the header leads to the steps and th
   await page.getByRole('link', { name: 'Start step 1' }).click();
   await page.waitForURL('**/steps/#candidate');
   const header = page.getByRole('navigation', { name: 'Site' });
-  assert.equal(await header.getByRole('link', { name: 'Raft in steps' }).getAttribute('href'), '/steps/');
-  await header.getByRole('link', { name: 'Labs' }).click();
-  await page.getByRole('link', { name: 'Elect a leader' }).click();
+  assert.deepEqual(await header.getByRole('link').allInnerTexts(), [
+    'Learn',
+    'Build',
+    'Debug',
+    'Playground',
+    'Manual',
+  ]);
+  await header.getByRole('link', { name: 'Build' }).and(page.locator('[aria-current]')).click();
+  await page.getByRole('link', { name: 'Part 1 Elect a leader' }).click();
   await page.waitForURL('**/code/election/');
 });
 
 test('released links to the sections for teachers and checkouts lead to their pages', async () => {
   const page = await openWithStorage({});
-  for (const [old, now] of [
-    ['#teach', 'manual/teach/'],
-    ['#checkout', 'checkout/'],
-    ['zh/lessons/#teach', 'zh/manual/teach/'],
-    ['zh/#accessibility', 'zh/manual/teach/#accessibility'],
-    ['lessons/#accessibility', 'manual/teach/#accessibility'],
+  for (const [old, now, section] of [
+    ['#teach', 'manual/teach/', '/manual/'],
+    ['#checkout', 'checkout/', '/clinic/'],
+    ['zh/lessons/#teach', 'zh/manual/teach/', '/zh/manual/'],
+    ['zh/#accessibility', 'zh/manual/teach/#accessibility', '/zh/manual/'],
+    ['lessons/#accessibility', 'manual/teach/#accessibility', '/manual/'],
   ] as const) {
     await page.goto(site.url + old, { waitUntil: 'commit' });
     await page.waitForURL(site.url + now);
-    assert.equal(await page.locator('.bar [aria-current]').getAttribute('href'), `/${now.split('#')[0]}`);
+    assert.equal(await page.locator('.bar [aria-current]').getAttribute('href'), section);
     assert.equal(await page.locator(':target').count(), now.includes('#') ? 1 : 0);
   }
 });
 
 test('the list of labs shows one order, and has every part once it is unfolded', async () => {
   const { page } = await site.open('code/');
-  assert.deepEqual(await page.locator('.lab h2:visible').allInnerTexts(), [
+  assert.deepEqual(await page.locator('.lab h3:visible').allInnerTexts(), [
     '1. Raft',
     '2. Key/value service',
     '3. Lock',

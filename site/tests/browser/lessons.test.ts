@@ -38,7 +38,7 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   const { page, errors } = await openEmpty(site);
   await page.evaluate(() => localStorage.clear());
   await page.setViewportSize({ width: 1366, height: 768 });
-  await page.goto(site.url);
+  await page.goto(`${site.url}lessons/`);
 
   let clicks = 0;
   const click = async (what: Locator): Promise<void> => {
@@ -50,7 +50,7 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   };
 
   const begin = Date.now();
-  await click(page.getByRole('link', { name: 'Crash your first leader' }));
+  await click(page.getByRole('link', { name: 'Crash the leader' }));
   await page.waitForSelector('.scenes[data-ready]');
   await click(page.locator('.lesson-scene.open .choice', { hasText: 'choose another' }));
   await click(page.locator('.node.leader'));

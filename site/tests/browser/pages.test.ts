@@ -47,7 +47,7 @@ for (const [path, theme, device] of [
 test('the 404 page links to the rest of the website', async () => {
   const { page } = await site.open('zh/nothing/');
   assert.equal(await page.getByRole('link', { name: '中文' }).getAttribute('href'), '/zh/');
-  await page.locator('main').getByRole('link', { name: '课程' }).click();
+  await page.locator('main').getByRole('link', { name: '学习' }).click();
   await page.waitForURL('**/zh/lessons/');
   await page.close();
 });

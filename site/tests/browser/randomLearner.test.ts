@@ -244,7 +244,9 @@ class Learner {
     importZip: (page) => importFiles(page, this.workElsewhere()),
     openBackup: async (page) => {
       const code = { ...noCode(), labs: this.workElsewhere() };
-      const buffer = Buffer.from(encodeBackup({ progress: emptyProgress(), code }));
+      const buffer = Buffer.from(
+        encodeBackup({ progress: emptyProgress(), code, saved: Date.now() + 60_000 }),
+      );
       await page.goto(`${this.url}lessons/`);
       await page
         .locator('[data-keep][data-ready] input')

@@ -403,7 +403,10 @@ test('a later format is never overwritten', async () => {
   await page.reload();
   await page.locator('.told.bad', { hasText: 'newer version of this website' }).waitFor();
   assert.deepEqual(await readFolders(page), later);
-  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['raftlab-last']);
+  assert.deepEqual(await page.evaluate(() => Object.keys(localStorage).sort()), [
+    'raftlab-edited/labs',
+    'raftlab-last',
+  ]);
 });
 
 test('a damaged folder is backed up, and an unreadable unload backup is left alone', async () => {

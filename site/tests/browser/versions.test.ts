@@ -173,6 +173,7 @@ test('a backup from a chapter’s end continues in another browser, and keeps th
   await typeLine(lab, '// in the library');
   await waitForSave(lab);
   const { page: other, errors } = await library.open('lessons/');
+  other.once('dialog', (question) => question.accept());
   await other
     .locator('[data-keep][data-ready] input')
     .setInputFiles({ name, mimeType: 'application/json', buffer: bytes });
@@ -208,6 +209,7 @@ for (const path of ['code/election/', 'steps/'])
     await typeLine(other, '// in the library');
     await open(Buffer.from('{}'));
     await other.getByText('is not a raftlab backup').waitFor();
+    other.once('dialog', (question) => question.accept());
     await open(bytes);
     await other.getByText('Its code is now your current code').waitFor();
     await editorShows(other, 'at home');

@@ -43,7 +43,18 @@ export const draftsOf = (r: Released): Files[] =>
     .filter((key) => key.startsWith('raftlab-steps/'))
     .map((_, i) => JSON.parse(r.localStorage[`raftlab-steps/${i}`]!) as Files);
 
-/** Returns the stored progress, without using the code under test. */
+/** The IDs that a release's exams have today, each with the stored ID that it comes from. */
+const EXAM_IDS: Record<string, Record<string, string>> = {
+  '47a1d1d5': {
+    'exams/election': 'code/election',
+    'exams/agreement': 'code/agreement',
+    'exams/compaction': 'code/compaction',
+  },
+  '40a43ab2': { 'exams/agreement': 'code/agreement', 'exams/compaction': 'code/compaction' },
+  '79a04838': { 'rewrites/election': 'rewrite/code/election' },
+};
+
+/** Returns the stored progress with today's IDs, without using the code under test. */
 export function progressOf(r: Released): {
   done: Set<string>;
   answered: Record<string, unknown>;
@@ -54,7 +65,17 @@ export function progressOf(r: Released): {
     answered: Record<string, unknown>;
     quiz: unknown;
   };
-  return { done: new Set(done), answered, quiz };
+  const ids = new Set(done);
+  const [release] = RELEASED.find(([, other]) => other === r)!;
+  for (const [id, old] of Object.entries(EXAM_IDS[release] ?? {})) {
+    ids.add(id);
+    answered[id] = answered[old];
+    // A lab part keeps its ID.
+    if (old.startsWith('code/')) continue;
+    ids.delete(old);
+    delete answered[old];
+  }
+  return { done: ids, answered, quiz };
 }
 
 /** Returns the files in a saved zip, without using the code under test. */

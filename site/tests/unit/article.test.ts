@@ -30,16 +30,21 @@ const figureTexts = texts.map((text) =>
 const FIGURES: [id: string, setting?: string, ...disaster: string[]][] = [
   ['single-point-of-failure'],
   ['split-brain'],
-  ['majorities', 'majority', 'no server is in both groups', 'But a is lost! S3 was elected without it'],
+  ['majorities', 'majority', 'no server is in both groups', 'But “a” is lost! S3 was elected without it'],
   ['log'],
   ['elections'],
   ['one-vote', 'oneVote', '2 leaders in term 1!'],
   ['saved-vote', 'persistence', '2 leaders in term 1!'],
   ['split-votes', 'randomTimeouts', '6 elections, and no leader!'],
-  ['old-leader', 'majority', 'But a is lost! b took its place', 'said “ok” with 2 of 5'],
-  ['diverging-logs', 'logCheck', 'But S1 ran c instead of d!'],
-  ['election-restriction', 'electionRestriction', 'But b is lost! S2 was elected without it'],
-  ['figure-8', 'commitRule', 'But b is lost! c took its place', 'said “ok” in term 3 for b from term 1'],
+  ['old-leader', 'majority', 'But “a” is lost! “b” took its place', 'said “ok” with 2 of 5'],
+  ['diverging-logs', 'logCheck', 'But S1 ran “c” instead of “d”!'],
+  ['election-restriction', 'electionRestriction', 'But “b” is lost! S2 was elected without it'],
+  [
+    'figure-8',
+    'commitRule',
+    'But “b” is lost! “c” took its place',
+    'said “ok” in term 3 for “b” from term 1',
+  ],
   ['commit-rule'],
 ];
 
@@ -220,7 +225,12 @@ test('two majorities are drawn with the server that they share', async () => {
   const { tags, areas } = (await sceneriesOf('majorities')).at(-1)!;
   assert.deepEqual(
     tags!.map((t) => t.lines.join(' ')),
-    ['majority stored a', 'majority elected S2', 'S2: in both majorities', 'The client has an “ok” for a'],
+    [
+      'majority stored “a”',
+      'majority elected S2',
+      'S2: in both majorities',
+      'The client has an “ok” for “a”',
+    ],
   );
   assert.deepEqual(
     areas!.map((a) => a.corners.length),
@@ -232,9 +242,9 @@ test('without the rule, the three servers that stored a face the two that electe
   const { sceneries } = await play(figureOf('majorities').variant);
   const coloured = ({ tags = [] }: Scenery): string[] =>
     tags.filter((t) => t.colour !== undefined).map((t) => t.lines.join(' '));
-  const client = 'The client has an “ok” for a';
-  assert.deepEqual(coloured(sceneries[0]!), ['majority stored a', client]);
-  assert.deepEqual(coloured(sceneries.at(-1)!), ['majority stored a', 'only 2 of 5 elected S3', client]);
+  const client = 'The client has an “ok” for “a”';
+  assert.deepEqual(coloured(sceneries[0]!), ['majority stored “a”', client]);
+  assert.deepEqual(coloured(sceneries.at(-1)!), ['majority stored “a”', 'only 2 of 5 elected S3', client]);
   assert.deepEqual(
     sceneries.at(-1)!.areas!.map((a) => a.corners.length),
     [3, 2],

@@ -78,7 +78,7 @@ test('an unusable backup is refused with the right reason, even if it is large',
   const text = encodeBackup({ progress: emptyProgress(), code });
   assert.deepEqual(decodeBackup(text).code, code);
   assert.throws(() => decodeBackup(text.slice(0, -9)), { code: 'damaged' });
-  assert.throws(() => decodeBackup(text.replace('"version": 2', '"version": 3')), { code: 'newer' });
+  assert.throws(() => decodeBackup(text.replace('"version": 3', '"version": 4')), { code: 'newer' });
   assert.throws(() => decodeBackup('{"version":2}'), { code: 'foreign' });
 
   for (const field of Object.keys(code))

@@ -166,11 +166,11 @@ test('a shared trace opens at the cause, and keeps its hash and the rest of its 
   assert.ok(!text.includes(what.en), 'the sentence may quote code');
 
   const model = runWith([Receive, Send], failure);
-  assert.equal(markSharedCause(model, decodeTrace(shared).header), 1);
+  markSharedCause(model, decodeTrace(shared).header);
   assert.deepEqual(model.markAt(1)?.cause, title);
 });
 
-test('a shared trace with a missing or malformed cause opens at the violation', () => {
+test('a shared trace with a missing or malformed cause marks none', () => {
   const title = JSON.stringify(what);
   for (const cause of [
     undefined,
@@ -182,6 +182,8 @@ test('a shared trace with a missing or malformed cause opens at the violation', 
     `{"time":5,"server":99,"title":${title}}`,
   ]) {
     const header = { extra: { cause } } as unknown as TraceHeader;
-    assert.equal(markSharedCause(runWith([Send], failureAt(9)), header), 2, cause);
+    const model = runWith([Send], failureAt(9));
+    markSharedCause(model, header);
+    assert.ok(!model.marks.some((k) => k.cause), cause);
   }
 });

@@ -5,9 +5,9 @@ import { test } from 'node:test';
 import { setTimeout as nextTask } from 'node:timers/promises';
 import type { Files } from '../../src/grader/api.ts';
 import { CancelledError } from '../../src/grader/workerClient.ts';
+import type { CheckedPage } from '../../src/steps/checkedPage.ts';
 import { addCodeUpTo, padEmptyGaps, solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
-import type { ExercisePageState } from '../../src/steps/pageState.svelte.ts';
 import type { TestSelection, Verdict } from '../../src/workbench/workerPool.ts';
 
 const { BackgroundTests, selectTests } = await import('../../src/steps/backgroundTests.svelte.ts');
@@ -49,7 +49,7 @@ function fakePage(files = solvedFolder(exerciseSet, 7)) {
     drafts: { files, whole: files },
     suspects: [],
     keepRun: () => ignore,
-    lastCheck: undefined as ExercisePageState['lastCheck'],
+    lastCheck: undefined as CheckedPage['lastCheck'],
     savePass: ({ kind }: { kind: string }) => passes.push(kind),
     workbench: {
       grading,
@@ -63,7 +63,7 @@ function fakePage(files = solvedFolder(exerciseSet, 7)) {
   };
 
   const layout = { showPane: ignore, showResult: ignore };
-  const runner = new CheckRunner(page as unknown as ExercisePageState, 'en', layout);
+  const runner = new CheckRunner(page as unknown as CheckedPage, 'en', layout);
   const check = (): Promise<void> => {
     void runner.run();
     return nextTask();

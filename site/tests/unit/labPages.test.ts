@@ -27,7 +27,6 @@ import {
   MAIN_LABS,
   nextPage,
   PART_TITLES,
-  pageOfPart,
   readPackages,
 } from '../../src/workbench/labs.ts';
 import { parseTxtar } from '../../src/workbench/txtar.ts';
@@ -42,7 +41,6 @@ test('each lab with a handout has pages, and each page has a unique name and its
     if (files.en.startsWith('labs/')) assert.ok(labs.includes(name), name);
 
   assert.equal(new Set(pages).size, pages.length);
-  assert.deepEqual([pageOfPart('kv', 'faults'), pageOfPart('kvsrv', 'faults')], ['faults', 'kvsrv-faults']);
   for (const page of pages)
     assert.ok(
       PART_TITLES[page] && listMessages('en').aboutPart[page] && listMessages('zh').aboutPart[page],

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addedCode } from '../../src/storage/files.ts';
 import { type AnswerFinder, LARGE_DELETION, LossGuard } from '../../src/storage/lossGuard.ts';
+import { readPending } from '../../src/storage/pendingVersions.ts';
 import { REPAIR_FILE, repairSnapshot } from '../../src/storage/repairs.ts';
 import {
   listVersions,
@@ -87,12 +88,12 @@ test('a version waits in localStorage until IndexedDB has it', async () => {
   const browser = fakeBrowser();
   browser.quota = 0;
   edit([WORK, 'c']);
-  assert.equal(browser.texts.size, 1, 'the page may close right after the edit');
+  assert.equal(readPending().length, 1, 'the page may close right after the edit');
   assert.deepEqual(await keptTexts(), [WORK]);
 
   browser.quota = Infinity;
   await savePending();
-  assert.equal(browser.texts.size, 0);
+  assert.equal(readPending().length, 0);
   assert.deepEqual(await keptTexts(), [WORK]);
 });
 

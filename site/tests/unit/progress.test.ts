@@ -45,7 +45,7 @@ const bad: [string, string, ProgressError['code']][] = [
     'damaged',
   ],
   ['ours, with a strange quiz', '{"raftlab":"progress","version":1,"done":[],"quiz":{"after":7}}', 'damaged'],
-  ['a newer one', '{"raftlab":"progress","version":2,"done":{}}', 'newer'],
+  ['a newer one', '{"raftlab":"progress","version":4,"done":{}}', 'newer'],
 ];
 for (const [name, text, code] of bad) {
   test(`refused: ${name}`, () => {
@@ -61,6 +61,7 @@ for (const [name, text, code] of bad) {
 const KEY = 'raftlab-progress';
 const COPY = 'raftlab-progress-copy';
 const BROKEN = 'raftlab-progress-broken';
+
 const score = (day: string) => ({ day, right: ['terms'], of: 12 });
 
 test('two tabs don’t overwrite each other’s progress', () => {
@@ -107,7 +108,7 @@ test('the quiz and the reviews are restored after a tab of the first release dro
 test('fields of a later release stay, also in a file', () => {
   const later = {
     raftlab: 'progress',
-    version: 1,
+    version: 3,
     done: [...ids, '15-later/task/step'],
     answered: { [ids[0]!]: ['2026-12-01', 2, { ease: 2.5 }] },
     quiz: { before: { ...score('2026-12-01'), seconds: 90 }, midterm: [1, 2] },
@@ -120,13 +121,13 @@ test('fields of a later release stay, also in a file', () => {
     const { done: d, answered, ...rest } = JSON.parse(text) as typeof later;
     assert.deepEqual(d, ['01-one-decider/why-one', ...ids, '15-later/task/step']);
     assert.deepEqual(answered[ids[0]!], later.answered[ids[0]!]);
-    assert.deepEqual(rest, { raftlab: 'progress', version: 1, quiz: later.quiz, badges: later.badges });
+    assert.deepEqual(rest, { raftlab: 'progress', version: 3, quiz: later.quiz, badges: later.badges });
   }
 });
 
 for (const key of [KEY, COPY]) {
   test(`a later format in ${key} is never overwritten`, () => {
-    const text = '{"raftlab":"progress","version":2,"done":{}}';
+    const text = '{"raftlab":"progress","version":4,"done":{}}';
     const storage = memoryStorage({ [key]: text });
     const store = new ProgressStore(() => storage);
     assert.equal(store.add(new Set(ids)), 2);

@@ -116,7 +116,7 @@ test('on a full disk, each reload opens the latest edit, without copies of earli
     await project.flush();
     project.close();
   }
-  assert.equal(browser.texts.size, 0);
+  assert.deepEqual([...browser.texts.keys()], ['raftlab-edited/labs']);
 });
 
 test('a tab that recovered another tab’s backup doesn’t delete that tab’s newer backup', async (t) => {

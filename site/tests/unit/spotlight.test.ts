@@ -92,7 +92,7 @@ const storyOf = (id: string): Frame[] => frames.filter((f) => f.lang === 'en' &&
 test('labels say what their sentences say', () => {
   const labels = ({ model, spotlight }: Frame): string[] => describeMessages(model, spotlight);
   assert.deepEqual(labels(frameOf('frees the lock on both')), ['S1>C1 unlock → yes']);
-  assert.deepEqual(labels(storyOf('repair')[4]!), ['S1>S2 ok, I have d']);
+  assert.deepEqual(labels(storyOf('repair')[4]!), ['S1>S2 ok, I have “d”']);
   assert.ok(labels(storyOf('read-index')[1]!).includes('S2>S0 Am I still your leader?'));
   assert.ok(labels(storyOf('read-index')[2]!).includes('S0>S2 yes, you are'));
 });
@@ -209,7 +209,7 @@ for (const [actions, from, until, expected, slots] of [
   [OUTDATED_CANDIDATE, 1225, 1400, 'S1>S2 no: my log is newer', ['S1 2', 'S2 1']],
   [NEW_LEADER, 1301, 1325, 'S1>S2 Do you have index 2, term 1?', ['S1 2', 'S2 2']],
   [NEW_LEADER, 1325, 1375, 'S2>S1 no: I have no index 2', ['S2 2', 'S1 2']],
-  [NEW_LEADER, 1375, 1425, 'S1>S2 store b / after index 1, term 1?', ['S1 1', 'S2 1']],
+  [NEW_LEADER, 1375, 1425, 'S1>S2 store “b” / after index 1, term 1?', ['S1 1', 'S2 1']],
 ] as const) {
   test(`a message says: ${expected}`, async () => {
     const { model } = await recordScenario(engine, {
