@@ -264,6 +264,40 @@ test('a switch and a task play by themselves up to their closing sentence', asyn
   assert.deepEqual(errors, []);
 });
 
+test('a reader returns to the section where they stopped, and then goes on to step 1', async () => {
+  const { page } = await site.open(ARTICLE);
+  const placeIs = (id: string) =>
+    page.waitForFunction((want) => localStorage.getItem('raftlab-article') === want, id);
+  await showFigure(page, 'old-leader');
+  await placeIs('old-leader');
+  await page.goto(site.url);
+  await page.getByRole('link', { name: 'Continue reading' }).click();
+  await page.waitForFunction(
+    () => Math.abs(document.querySelector('#old-leader')?.getBoundingClientRect().top ?? 999) < 150,
+  );
+
+  await page.locator('#write-it').evaluate((e) => e.scrollIntoView());
+  await placeIs('');
+  await page.goto(site.url);
+  assert.equal(await page.getAttribute('.go[data-ready] > a', 'href'), '/steps/#candidate');
+});
+
+test('using a figure keeps a lab as the place to continue, and makes the article work offline', async (t) => {
+  const server = await serveSite({ quick: true });
+  const reader = await openSite({ reducedMotion: 'reduce' }, server.url);
+  t.after(() => reader.close().then(() => server.close()));
+  const { page } = await reader.open(ARTICLE);
+  await page.evaluate(() => localStorage.setItem('raftlab-last', 'code/agreement/'));
+  await (await showFigure(page, 'one-vote')).getByRole('switch').click();
+  await page.waitForFunction(() => navigator.serviceWorker.controller);
+
+  server.close();
+  await page.reload();
+  await showFigure(page, 'figure-8');
+  await page.goto(server.url);
+  assert.equal(await page.getAttribute('.go[data-ready] > a', 'href'), '/code/agreement/');
+});
+
 test('a still is stale if a text, a colour or a shape differs, but not if it has only moved', () => {
   const saved = '<g><text x="1">S0</text><rect x="2" fill="#102030"/></g>';
   const compare = (from: string, to: string): string | undefined =>

@@ -251,3 +251,39 @@ test('the list of labs shows one order, and has every part once it is unfolded',
   for (const part of Object.values(LAB_PARTS).flat())
     assert.ok(await page.isVisible(`.card[href="/code/${part}/"]`), part);
 });
+
+for (const viewport of [
+  { width: 1366, height: 657 },
+  { width: 390, height: 664 },
+])
+  test(`the first screen at ${viewport.width}×${viewport.height} has each errand, and each list’s first item`, async () => {
+    const page = await openWithStorage({});
+    await page.setViewportSize(viewport);
+    for (const [path, ...targets] of [
+      ['', 'lessons/short/', 'steps/#candidate', 'checkout/', 'lessons/#keep-progress'],
+      ['lessons/', 'lessons/short/'],
+      ['code/', 'steps/#candidate'],
+      ['clinic/', 'checkout/'],
+    ])
+      for (const lang of ['', 'zh/']) {
+        await page.goto(site.url + lang + path);
+        for (const target of targets) {
+          const box = await page.locator(`main a[href="/${lang}${target}"]`).first().boundingBox();
+          assert.ok(box && box.y + box.height <= viewport.height, `${target} on /${lang}${path}`);
+        }
+      }
+  });
+
+test('“Build” marks an exam and its lab part separately', async () => {
+  const page = await openWithStorage(progress('exams/election', 'code/agreement'));
+  await page.goto(`${site.url}code/`);
+  const doneAt = (href: string) => page.getAttribute(`.cards[data-ready] a[href="/${href}"]`, 'data-done');
+  const cards = [
+    'steps/#vote',
+    'steps/#exam-election',
+    'code/election/',
+    'steps/#exam-agreement',
+    'code/agreement/',
+  ];
+  assert.deepEqual(await Promise.all(cards.map(doneAt)), ['1', '1', '0', '0', '1']);
+});

@@ -108,6 +108,21 @@ test('a search for shardkv leads to its handout, and the handout to the lab', as
   }
 });
 
+test('a search finds the article’s sections and the steps', async () => {
+  for (const [lang, word, target] of [
+    ['', 'Byzantine', 'lessons/short/#summary-heading'],
+    ['zh/', '拜占庭', 'lessons/short/#summary-heading'],
+    ['', 'Track each follower', 'steps/#confirm'],
+    ['zh/', '成为候选人', 'steps/#candidate'],
+  ] as const) {
+    const { page } = await site.open(`${lang}manual/`);
+    await page.click('[data-open-modal]');
+    await page.fill('dialog input', word);
+    await page.locator(`dialog a[href="/${lang}${target}"]`).waitFor();
+    await page.close();
+  }
+});
+
 test('a search finds the guides for teachers', async () => {
   for (const [lang, word, name] of [
     ['', 'lecture', 'lectures'],

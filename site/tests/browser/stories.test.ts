@@ -88,6 +88,27 @@ test('the arrow keys move through a story, which is announced, and names light u
   assert.deepEqual(await lit(), ['S4']);
 });
 
+test('on a small phone, five servers form a ring, and a story shows one sentence once', async (t) => {
+  for (const [path, sentences] of [
+    ['00-crash-the-leader/', 0],
+    ['09-old-leader/', 3],
+  ] as const) {
+    const page = await open(t, path);
+    await page.setViewportSize({ width: 390, height: 664 });
+    for (let sentence = 1; sentence <= Math.max(1, sentences); sentence++) {
+      while (sentences > 0 && !(await page.locator(`.open [data-heard="${sentence}"]`).count()))
+        await page.click('.scenes .next');
+      await page.waitForFunction(() => {
+        const tops = [...document.querySelectorAll('.node[data-name^=S] .name')].map(
+          (e) => e.getBoundingClientRect().top,
+        );
+        return innerWidth === 390 && Math.max(...tops) - Math.min(...tops) >= 120;
+      });
+      assert.equal(await page.locator(':is(.sentence, .subtitle p):visible').count(), Math.min(1, sentences));
+    }
+  }
+});
+
 test('on a phone, the last sentence and the prediction are in view, and “Next” stops there', async (t) => {
   const page = await open(t, FIGURE_8);
   await page.setViewportSize(PHONE);

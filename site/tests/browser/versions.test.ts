@@ -219,3 +219,29 @@ for (const path of ['code/election/', 'steps/'])
     await editorShows(other, 'in the library');
     assert.deepEqual(errors, []);
   });
+
+test('an older backup shows both dates, and replaces no code if the learner declines', async (t) => {
+  const site = await openProfile(t, { timezoneId: 'UTC' });
+  await site.context.clock.setFixedTime('2027-01-04T10:00Z');
+  const { page } = await site.open('code/election/');
+  await typeLine(page, '// on Monday');
+  const { name, bytes } = await captureDownload(page, () => clickMenuItem(page, 'Save a backup'));
+  await site.context.clock.setFixedTime('2027-01-06T10:00Z');
+  await typeLine(page, '// on Wednesday');
+  await waitForSave(page);
+
+  await page.goto(site.url);
+  await page.getByRole('link', { name: 'Open a backup' }).click();
+  let question = '';
+  page.once('dialog', (dialog) => {
+    question = dialog.message();
+    void dialog.dismiss();
+  });
+  await page
+    .locator('[data-keep][data-ready] input')
+    .setInputFiles({ name, mimeType: 'application/json', buffer: bytes });
+  await page.getByText('You kept this browser’s code').waitFor();
+  assert.match(question, /In the backup: Jan 4, 2027.*\nIn this browser: Jan 6, 2027/);
+  await page.goto(`${site.url}code/election/`);
+  await editorShows(page, 'on Wednesday');
+});

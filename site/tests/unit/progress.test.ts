@@ -9,6 +9,7 @@ import {
   ProgressError,
   ProgressStore,
 } from '../../src/lesson/progress.ts';
+import { fakeBrowser } from './fakeBrowser.ts';
 import { memoryStorage } from './memoryStorage.ts';
 
 const ids = ['03-majority/two-of-five', '03-majority/why-odd'];
@@ -61,6 +62,57 @@ for (const [name, text, code] of bad) {
 const KEY = 'raftlab-progress';
 const COPY = 'raftlab-progress-copy';
 const BROKEN = 'raftlab-progress-broken';
+
+// Versions 1 and 2 stored an exam under the IDs of its lab parts. Each case has the old IDs and the IDs that they gain.
+for (const [what, old, gained] of [
+  ['an exam', 'steps/timer code/election', 'exams/election'],
+  ['a lab part before any exercise', 'code/election', ''],
+  ['a lab part after an exercise', 'steps/timer code/election lab/code/election', 'rewrites/election'],
+  ['both', 'steps/timer code/election lab/code/election both/code/election', 'exams/election'],
+  ['a rewrite', 'rewrite/code/persistence rewrite/code/partition', 'rewrites/persistence'],
+  ['half of an exam', 'steps/timer code/persistence rewrite/code/partition', ''],
+  [
+    'an exam with one part from the lab',
+    'steps/timer code/persistence code/partition lab/code/partition',
+    'rewrites/persistence',
+  ],
+] as const) {
+  test(`version 1 is converted: ${what}`, () => {
+    const oldIds = old.split(' ');
+    const answered = Object.fromEntries(oldIds.map((id) => [id, ['2026-12-28', 0]]));
+    const text = JSON.stringify({ raftlab: 'progress', version: 1, done: oldIds, answered });
+    const want = [...oldIds.filter((id) => /^(steps|code)\//.test(id)), ...(gained ? [gained] : [])];
+
+    const storage = memoryStorage({ [KEY]: text });
+    for (const found of [
+      decodeProgress(text),
+      new ProgressStore(() => storage).all,
+      new ProgressStore(() => storage).all,
+    ]) {
+      assert.deepEqual(found.done, new Set(want));
+      assert.deepEqual(found.answered, Object.fromEntries(want.map((id) => [id, ['2026-12-28', 0]])));
+    }
+  });
+}
+
+test('an unmarked lab part of version 1 finishes no exercise that the drafts haven’t reached', () => {
+  const { texts } = fakeBrowser();
+  texts.set(
+    KEY,
+    '{"raftlab":"progress","version":1,"done":["steps/timer","code/election","code/compaction"]}',
+  );
+  texts.set('raftlab-steps/0', JSON.stringify({ 'raft/raft.go': '// STEP 9: follow' }));
+  const converted = [...new ProgressStore(() => localStorage).all.done].filter(
+    (id) => !/^(steps|code)/.test(id),
+  );
+  assert.deepEqual(converted, ['exams/election', 'rewrites/compaction']);
+});
+
+test('in version 3, a lab part is never taken for an exam', () => {
+  const storage = memoryStorage();
+  new ProgressStore(() => storage).add(new Set(['steps/timer', 'code/election']));
+  assert.deepEqual(new ProgressStore(() => storage).all.done, new Set(['steps/timer', 'code/election']));
+});
 
 const score = (day: string) => ({ day, right: ['terms'], of: 12 });
 
