@@ -1,4 +1,4 @@
-// The texts of the pages "Learn", "Build" and "Debug", which list the lessons, the steps, the labs and the clinic's cases.
+// The texts of the pages "Learn", "Build" and "Debug", which list the lessons, steps, labs and clinic cases.
 import type { Lang } from '../base/lang.ts';
 
 const en = {

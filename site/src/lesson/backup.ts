@@ -1,4 +1,4 @@
-// The format of a backup: a progress file with the learner's code and its dates. `grade progress` reads both kinds of file.
+// The format of a backup: a progress file with the learner's code and its dates. `grade progress` reads both.
 import { type AllCode, findReplaced, isAllCode, noCode } from '../storage/allCode.ts';
 import { readEditTime } from '../storage/editTimes.ts';
 import { isObject } from '../storage/files.ts';
