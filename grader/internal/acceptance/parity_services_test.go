@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"

@@ -51,13 +51,14 @@ const chapterRows = async (page: Page): Promise<string[]> => {
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
-test('a new visitor sees one start link and the article, but no progress and no review', async () => {
+test('a new visitor sees the article and three shortcuts, but no progress and no review', async () => {
   const page = await openWithStorage({});
-  assert.equal(await continueHref(page), '/lessons/00-crash-the-leader/');
+  assert.equal(await continueHref(page), '/lessons/short/');
   assert.deepEqual(await page.locator('.hero a').allInnerTexts(), [
-    'Crash your first leader →',
     'Raft in 30 minutes →',
-    'Test your 6.5840 code →',
+    'Write your first Go',
+    'Test your 6.5840 code',
+    'Open a backup',
   ]);
   assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });
@@ -125,7 +126,7 @@ test('the cluster plays by itself, and its picture stays without WebAssembly', a
 
 test('the chapters count what is finished, and no lab is called done', async () => {
   const page = await openWithStorage(
-    progress('00-crash-the-leader/crash-the-leader', 'steps/confirm', 'code/election'),
+    progress('00-crash-the-leader/crash-the-leader', 'steps/confirm', 'exams/election'),
   );
   assert.equal(await continueHref(page), '/steps/#commit');
   assert.deepEqual(await chapterRows(page), [
@@ -210,31 +211,37 @@ test('lesson 0 ends by offering step 1, and the header leads to the steps and th
   await page.getByRole('link', { name: 'Start step 1' }).click();
   await page.waitForURL('**/steps/#candidate');
   const header = page.getByRole('navigation', { name: 'Site' });
-  assert.equal(await header.getByRole('link', { name: 'Raft in steps' }).getAttribute('href'), '/steps/');
-  await header.getByRole('link', { name: 'Labs' }).click();
-  await page.getByRole('link', { name: 'Elect a leader' }).click();
+  assert.deepEqual(await header.getByRole('link').allInnerTexts(), [
+    'Learn',
+    'Build',
+    'Debug',
+    'Playground',
+    'Manual',
+  ]);
+  await header.getByRole('link', { name: 'Build' }).and(page.locator('[aria-current]')).click();
+  await page.getByRole('link', { name: 'Part 1 Elect a leader' }).click();
   await page.waitForURL('**/code/election/');
 });
 
 test('released links to the sections for teachers and checkouts lead to their pages', async () => {
   const page = await openWithStorage({});
-  for (const [old, now] of [
-    ['#teach', 'manual/teach/'],
-    ['#checkout', 'checkout/'],
-    ['zh/lessons/#teach', 'zh/manual/teach/'],
-    ['zh/#accessibility', 'zh/manual/teach/#accessibility'],
-    ['lessons/#accessibility', 'manual/teach/#accessibility'],
+  for (const [old, now, section] of [
+    ['#teach', 'manual/teach/', '/manual/'],
+    ['#checkout', 'checkout/', '/clinic/'],
+    ['zh/lessons/#teach', 'zh/manual/teach/', '/zh/manual/'],
+    ['zh/#accessibility', 'zh/manual/teach/#accessibility', '/zh/manual/'],
+    ['lessons/#accessibility', 'manual/teach/#accessibility', '/manual/'],
   ] as const) {
     await page.goto(site.url + old, { waitUntil: 'commit' });
     await page.waitForURL(site.url + now);
-    assert.equal(await page.locator('.bar [aria-current]').getAttribute('href'), `/${now.split('#')[0]}`);
+    assert.equal(await page.locator('.bar [aria-current]').getAttribute('href'), section);
     assert.equal(await page.locator(':target').count(), now.includes('#') ? 1 : 0);
   }
 });
 
 test('the list of labs shows one order, and has every part once it is unfolded', async () => {
   const { page } = await site.open('code/');
-  assert.deepEqual(await page.locator('.lab h2:visible').allInnerTexts(), [
+  assert.deepEqual(await page.locator('.lab h3:visible').allInnerTexts(), [
     '1. Raft',
     '2. Key/value service',
     '3. Lock',
@@ -243,4 +250,40 @@ test('the list of labs shows one order, and has every part once it is unfolded',
   await page.getByText('No Raft yet?').click();
   for (const part of Object.values(LAB_PARTS).flat())
     assert.ok(await page.isVisible(`.card[href="/code/${part}/"]`), part);
+});
+
+for (const viewport of [
+  { width: 1366, height: 657 },
+  { width: 390, height: 664 },
+])
+  test(`the first screen at ${viewport.width}×${viewport.height} has each errand, and each list’s first item`, async () => {
+    const page = await openWithStorage({});
+    await page.setViewportSize(viewport);
+    for (const [path, ...targets] of [
+      ['', 'lessons/short/', 'steps/#candidate', 'checkout/', 'lessons/#keep-progress'],
+      ['lessons/', 'lessons/short/'],
+      ['code/', 'steps/#candidate'],
+      ['clinic/', 'checkout/'],
+    ])
+      for (const lang of ['', 'zh/']) {
+        await page.goto(site.url + lang + path);
+        for (const target of targets) {
+          const box = await page.locator(`main a[href="/${lang}${target}"]`).first().boundingBox();
+          assert.ok(box && box.y + box.height <= viewport.height, `${target} on /${lang}${path}`);
+        }
+      }
+  });
+
+test('“Build” marks an exam and its lab part separately', async () => {
+  const page = await openWithStorage(progress('exams/election', 'code/agreement'));
+  await page.goto(`${site.url}code/`);
+  const doneAt = (href: string) => page.getAttribute(`.cards[data-ready] a[href="/${href}"]`, 'data-done');
+  const cards = [
+    'steps/#vote',
+    'steps/#exam-election',
+    'code/election/',
+    'steps/#exam-agreement',
+    'code/agreement/',
+  ];
+  assert.deepEqual(await Promise.all(cards.map(doneAt)), ['1', '1', '0', '0', '1']);
 });

@@ -47,7 +47,7 @@ for (const [path, theme, device] of [
 test('the 404 page links to the rest of the website', async () => {
   const { page } = await site.open('zh/nothing/');
   assert.equal(await page.getByRole('link', { name: '中文' }).getAttribute('href'), '/zh/');
-  await page.locator('main').getByRole('link', { name: '课程' }).click();
+  await page.locator('main').getByRole('link', { name: '学习' }).click();
   await page.waitForURL('**/zh/lessons/');
   await page.close();
 });
@@ -104,6 +104,21 @@ test('a search for shardkv leads to its handout, and the handout to the lab', as
     await page.fill('dialog input', 'shardkv');
     await page.locator(`dialog a[href="/${lang}manual/shardkv/"]`).first().click();
     await page.waitForSelector(`.manual a[href="/${lang}code/shards/"]`);
+    await page.close();
+  }
+});
+
+test('a search finds the article’s sections and the steps', async () => {
+  for (const [lang, word, target] of [
+    ['', 'Byzantine', 'lessons/short/#summary-heading'],
+    ['zh/', '拜占庭', 'lessons/short/#summary-heading'],
+    ['', 'Track each follower', 'steps/#confirm'],
+    ['zh/', '成为候选人', 'steps/#candidate'],
+  ] as const) {
+    const { page } = await site.open(`${lang}manual/`);
+    await page.click('[data-open-modal]');
+    await page.fill('dialog input', word);
+    await page.locator(`dialog a[href="/${lang}${target}"]`).waitFor();
     await page.close();
   }
 });

@@ -173,6 +173,7 @@ test('a backup from a chapter’s end continues in another browser, and keeps th
   await typeLine(lab, '// in the library');
   await waitForSave(lab);
   const { page: other, errors } = await library.open('lessons/');
+  other.once('dialog', (question) => question.accept());
   await other
     .locator('[data-keep][data-ready] input')
     .setInputFiles({ name, mimeType: 'application/json', buffer: bytes });
@@ -208,6 +209,7 @@ for (const path of ['code/election/', 'steps/'])
     await typeLine(other, '// in the library');
     await open(Buffer.from('{}'));
     await other.getByText('is not a raftlab backup').waitFor();
+    other.once('dialog', (question) => question.accept());
     await open(bytes);
     await other.getByText('Its code is now your current code').waitFor();
     await editorShows(other, 'at home');
@@ -217,3 +219,29 @@ for (const path of ['code/election/', 'steps/'])
     await editorShows(other, 'in the library');
     assert.deepEqual(errors, []);
   });
+
+test('an older backup shows both dates, and replaces no code if the learner declines', async (t) => {
+  const site = await openProfile(t, { timezoneId: 'UTC' });
+  await site.context.clock.setFixedTime('2027-01-04T10:00Z');
+  const { page } = await site.open('code/election/');
+  await typeLine(page, '// on Monday');
+  const { name, bytes } = await captureDownload(page, () => clickMenuItem(page, 'Save a backup'));
+  await site.context.clock.setFixedTime('2027-01-06T10:00Z');
+  await typeLine(page, '// on Wednesday');
+  await waitForSave(page);
+
+  await page.goto(site.url);
+  await page.getByRole('link', { name: 'Open a backup' }).click();
+  let question = '';
+  page.once('dialog', (dialog) => {
+    question = dialog.message();
+    void dialog.dismiss();
+  });
+  await page
+    .locator('[data-keep][data-ready] input')
+    .setInputFiles({ name, mimeType: 'application/json', buffer: bytes });
+  await page.getByText('You kept this browser’s code').waitFor();
+  assert.match(question, /In the backup: Jan 4, 2027.*\nIn this browser: Jan 6, 2027/);
+  await page.goto(`${site.url}code/election/`);
+  await editorShows(page, 'on Wednesday');
+});
