@@ -139,23 +139,28 @@ func describeOthers(tests []*grader.TestResult) i18n.Text {
 	}
 
 	var phrases []i18n.Text
-	add := func(n int, en, zh string) {
-		switch {
-		case n == 1:
-			phrases = append(phrases, i18n.Sprintf(en+" test", zh, n))
-		case n > 1:
-			phrases = append(phrases, i18n.Sprintf(en+" tests", zh, n))
-		}
+	if unwritten > 0 {
+		phrases = append(phrases, i18n.Sprintf("unfinished parts fail %v", "未完成的部分%v失败", moreTests(unwritten)))
 	}
-	add(unwritten, "unfinished parts fail %d more", "未完成的部分另有 %d 项测试失败")
-	add(sameStep, "same step in %d more", "另有 %d 项测试出现同样的步骤")
-	add(sameCheck, "same check fails in %d more", "另有 %d 项测试未通过同一项检查")
+	if sameStep > 0 {
+		phrases = append(phrases, i18n.Sprintf("same step in %v", "%v出现同样的步骤", moreTests(sameStep)))
+	}
+	if sameCheck > 0 {
+		phrases = append(phrases, i18n.Sprintf("same check fails in %v", "%v未通过同一项检查", moreTests(sameCheck)))
+	}
 
 	text := i18n.Join(phrases, i18n.New("; ", "；"))
 	if i := slices.IndexFunc(tests, IsInCourse); i > 0 {
 		return i18n.Sprintf("%v, including %s", "%v，包括 %s", text, shortName(tests[i]))
 	}
 	return text
+}
+
+func moreTests(n int) i18n.Text {
+	if n == 1 {
+		return i18n.New("1 more test", "另有 1 项测试")
+	}
+	return i18n.Sprintf("%d more tests", "另有 %d 项测试", n)
 }
 
 // RaceProblem returns the problem of a data race.
