@@ -2,17 +2,16 @@
 //
 // Several releases of the website may share one browser's storage, because a tab can stay open for weeks. So a release
 // may only add fields to the format, and must preserve the fields that it doesn't know. Any other change needs a
-// higher VERSION, which makes older releases stop writing.
+// higher VERSION and a new KEY, because older releases stop writing when they find a higher version.
 import { readDrafts } from '../storage/draftStore.ts';
 import { isObject } from '../storage/files.ts';
 import { findPassedExams, isObsoleteId } from './sharedExamIds.ts';
 
-const KEY = 'raftlab-progress';
-/**
- * The key of a second copy of the progress. The earliest releases drop unknown fields when they write to KEY. They
- * never touch this copy, so the fields can be restored from it.
- */
-const BACKUP_KEY = 'raftlab-progress-copy';
+const KEY = 'raftlab-progress-3';
+/** The keys of version 1. They are only read, so that an open tab of an earlier release can still save its progress. */
+const OLD_KEYS = ['raftlab-progress', 'raftlab-progress-copy'];
+/** The key of the old keys' texts at their last conversion. Converting them again with later drafts could add exams. */
+const CONVERTED_KEY = 'raftlab-progress-converted';
 /** The key under which unreadable progress is saved before it is overwritten. */
 const DAMAGED_KEY = 'raftlab-progress-broken';
 /** The format's version, which backups share. Version 2 was a backup with the progress of version 1. */
@@ -103,7 +102,7 @@ const isScore = (s: unknown): boolean =>
  * Parses progress and skips invalid entries. `intact` is false if anything was skipped. Throws a ProgressError if the
  * text as a whole is unusable. `drafts` helps to convert an earlier version.
  */
-function parseProgress(text: string, drafts: string[] = []): { progress: ProgressData; intact: boolean } {
+function parseProgress(text: string, drafts: string[]): { progress: ProgressData; intact: boolean } {
   let file: unknown;
   try {
     file = JSON.parse(text);
@@ -148,8 +147,8 @@ function convertExamIds({ done, answered }: ProgressData, drafts: string[]): voi
 }
 
 /** Parses an exported file. Throws a ProgressError unless the whole file is valid. */
-export function decodeProgress(text: string): ProgressData {
-  const { progress, intact } = parseProgress(text);
+export function decodeProgress(text: string, drafts: string[] = []): ProgressData {
+  const { progress, intact } = parseProgress(text, drafts);
   if (text.length > MAX_FILE_LENGTH) throw new ProgressError('foreign');
   if (!intact) throw new ProgressError('damaged');
   return progress;
@@ -197,7 +196,7 @@ export class ProgressStore {
     this.load();
   }
 
-  /** Reads the stored progress. If an older release dropped some fields, they are restored from BACKUP_KEY. */
+  /** Reads the stored progress, including any that a tab of an earlier release has added. */
   load(): void {
     this.merge(emptyProgress());
   }
@@ -220,14 +219,17 @@ export class ProgressStore {
 
     try {
       const storage = this.getStorage();
-      const texts = [KEY, BACKUP_KEY].map((key) => storage.getItem(key));
-      for (const text of texts) if (text !== null) before = mergeData(before, recover(text, storage));
+      const stored = storage.getItem(KEY);
+      const oldTexts = OLD_KEYS.flatMap((key) => storage.getItem(key) ?? []);
+      const isConverted = stored !== null && oldTexts.join('') === (storage.getItem(CONVERTED_KEY) ?? '');
+      for (const text of isConverted ? [stored] : [...oldTexts, stored])
+        if (text !== null) before = mergeData(before, recover(text, storage));
       this.all = mergeData(before, update);
 
       const text = encodeProgress(this.all);
       if (text === encodeProgress(emptyProgress())) return 0;
-      if (texts[0] !== text) storage.setItem(KEY, text);
-      if (texts[1] !== text) storage.setItem(BACKUP_KEY, text);
+      if (stored !== text) storage.setItem(KEY, text);
+      if (!isConverted && oldTexts.length > 0) storage.setItem(CONVERTED_KEY, oldTexts.join(''));
     } catch (e) {
       this.all = mergeData(before, update);
       this.storageError = e instanceof ProgressError ? 'newer' : 'refused';
@@ -238,12 +240,12 @@ export class ProgressStore {
 
   /** Reports whether a storage event with this key affects the progress. Null means that the storage was cleared. */
   static ownsKey(key: string | null): boolean {
-    return key === null || key === KEY || key === BACKUP_KEY;
+    return key === null || key === KEY || OLD_KEYS.includes(key);
   }
 }
 
 /**
- * Returns the valid parts of a stored text. The caller is about to overwrite the text, so a damaged text is preserved
+ * Returns the valid parts of a stored text. The caller may overwrite the text, so a damaged text is preserved
  * under DAMAGED_KEY. Throws a ProgressError if the text has a higher format version.
  */
 function recover(text: string, storage: KeyValueStorage): ProgressData {

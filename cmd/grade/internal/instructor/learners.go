@@ -199,7 +199,7 @@ func convertExamIDs(old []string) []string {
 		switch {
 		case passed && !inLab:
 			done = append(done, "exams/"+e.Exam[0])
-		case passed || rewritten:
+		case rewritten:
 			done = append(done, "rewrites/"+e.Exam[0])
 		}
 	}
