@@ -8,18 +8,16 @@ const en = {
   save: 'Save a backup',
   open: 'Open a backup',
   incomplete: 'The browser’s storage could not be read, so this backup may lack your work from other pages.',
-  imported: (n: number): string =>
-    n === 0
-      ? 'The file was imported. It contains no new progress.'
-      : `The file was imported. Newly completed: ${n}.`,
-  savedOn: (date: string) => `It was saved on ${date}.`,
-  mayBeOlder: 'The backup’s code may be older than the code in this browser.',
-  dates: (scope: string, inBackup: string, inBrowser: string) =>
-    `${scope.replace(/^labs$/, 'Labs').replace('clinic/', 'Bug clinic, case ')}\nIn the backup: ${inBackup}\nIn this browser: ${inBrowser}`,
+  newProgress: 'The file was imported, and its progress was added to yours.',
+  noNewProgress: 'The file was imported. It contains no new progress.',
+  savedOn: (date: string) => `The backup is from ${date}.`,
+  scope: (scope: string) => scope.replace(/^labs$/, 'Labs').replace(/^clinic\/0*(\d+).*/, 'Clinic case $1'),
+  lastEdit: (name: string, date: string) => `${name} (last edit in this browser: ${date})`,
   noDate: 'date unknown',
-  replaceOrKeep:
-    'Replace this browser’s code? It stays under “Versions”. If you cancel, you keep it, and only the rest of the backup is added.',
-  keptOwn: 'You kept this browser’s code.',
+  replaceOrKeep: (date: string, edits: string) =>
+    `Replace your code with the backup’s (saved: ${date})? They differ in:\n\n${edits}\n\nOK: use the backup’s code. Yours moves to “Versions”.\nCancel: keep your code and settings, and import only the rest.`,
+  keptOwn: (names: string[]) =>
+    `You kept this browser’s code and settings. Not imported: ${names.join(', ')}.`,
   withCode: 'Its code is now your current code.',
   draftsStay: 'Any other drafts are in the steps’ menu ⋯.',
   replaced: 'The code that it replaced is under “Versions” in the labs and the clinic.',
@@ -42,14 +40,15 @@ const zh: typeof en = {
   save: '保存备份',
   open: '打开备份',
   incomplete: '无法读取浏览器的存储，所以这份备份可能缺少你在其他页面的进度和代码。',
-  imported: (n) => (n === 0 ? '文件已导入，其中没有新的进度。' : `文件已导入，新增 ${n} 项。`),
-  savedOn: (date) => `它保存于 ${date}。`,
-  mayBeOlder: '备份里的代码可能比这个浏览器里的旧。',
-  dates: (scope, inBackup, inBrowser) =>
-    `${scope.replace(/^labs$/, '实验').replace('clinic/', '故障诊所，病例 ')}\n备份里：${inBackup}\n这个浏览器里：${inBrowser}`,
+  newProgress: '文件已导入，其中的进度已与你的合并。',
+  noNewProgress: '文件已导入，其中没有新的进度。',
+  savedOn: (date) => `这份备份保存于 ${date}。`,
+  scope: (scope) => scope.replace(/^labs$/, '实验').replace(/^clinic\/0*(\d+).*/, '故障诊所病例 $1'),
+  lastEdit: (name, date) => `${name}（在这个浏览器里的最后修改：${date}）`,
   noDate: '日期不详',
-  replaceOrKeep: '要替换这个浏览器里的代码吗？它会留在“版本”里。如果取消，就保留它，只导入备份的其余内容。',
-  keptOwn: '已保留这个浏览器里的代码。',
+  replaceOrKeep: (date, edits) =>
+    `要用备份（保存时间：${date}）里的代码替换你的代码吗？两者在这些地方不同：\n\n${edits}\n\n确定：改用备份里的代码，你的代码移到“版本”里。\n取消：保留你的代码和设置，只导入其余内容。`,
+  keptOwn: (names) => `已保留这个浏览器里的代码和设置。未导入：${names.join('、')}。`,
   withCode: '其中的代码已成为你的当前代码。',
   draftsStay: '其他草稿在分步练习的菜单 ⋯ 里。',
   replaced: '被替换的代码在实验和故障诊所的“版本”里。',

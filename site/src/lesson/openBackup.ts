@@ -1,7 +1,7 @@
 import type { Lang } from '../base/lang.ts';
-import { type AllCode, replacingSnapshots, withoutScopes } from '../storage/allCode.ts';
-import { recordEdit } from '../storage/editTimes.ts';
-import { type Backup, decodeBackup, findConflicts, MAX_BACKUP_SIZE } from './backup.ts';
+import { type AllCode, findReplaced, replacingSnapshots, withoutScopes } from '../storage/allCode.ts';
+import { readEditTime, recordEdit } from '../storage/editTimes.ts';
+import { type Backup, decodeBackup, MAX_BACKUP_SIZE } from './backup.ts';
 import { backupMessages } from './backupMessages.ts';
 import { ProgressError } from './progress.ts';
 import { storedProgress } from './storedProgress.svelte.ts';
@@ -11,7 +11,7 @@ export const isBackupFile = (file: File): boolean => /\.json$/i.test(file.name);
 
 /**
  * Adds a backup's progress to this browser's, passes its code to `adopt`, and returns a notice for the learner. If
- * the browser has newer code, the learner may keep it, and `adopt` gets the rest.
+ * that would replace any code, the learner may keep it, and `adopt` gets the rest.
  * Like adoptCode, `adopt` reports whether it replaced any code, and throws if the storage is unusable.
  */
 export async function openBackup(
@@ -31,26 +31,21 @@ export async function openBackup(
 
   const clock = new Intl.DateTimeFormat(lang, { dateStyle: 'medium', timeStyle: 'medium' });
   const dateOf = (time: number | undefined): string => (time === undefined ? m.noDate : clock.format(time));
-  const conflicts = await findConflicts(backup, skeletonHashes);
-  const dates = conflicts.map((c) => m.dates(c.scope, dateOf(c.inBackup), dateOf(c.inBrowser)));
-  const keepsOwn = conflicts.length > 0 && !confirm([m.mayBeOlder, ...dates, m.replaceOrKeep].join('\n\n'));
-  const code = keepsOwn
-    ? withoutScopes(
-        backup.code,
-        conflicts.map((c) => c.scope),
-      )
-    : backup.code;
+  const scopes = await findReplaced(backup.code, skeletonHashes);
+  const edits = scopes.map((scope) => m.lastEdit(m.scope(scope), dateOf(readEditTime(scope))));
+  const keepsOwn = scopes.length > 0 && !confirm(m.replaceOrKeep(dateOf(backup.saved), edits.join('\n')));
+  const code = keepsOwn ? withoutScopes(backup.code, scopes) : backup.code;
 
-  const sentences = [m.imported(storedProgress.mergeProgress(backup.progress))];
+  const sentences = [storedProgress.mergeProgress(backup.progress) > 0 ? m.newProgress : m.noNewProgress];
   if (backup.saved !== undefined) sentences.push(m.savedOn(dateOf(backup.saved)));
-  if (keepsOwn) sentences.push(m.keptOwn);
+  if (keepsOwn) sentences.push(m.keptOwn(scopes.map(m.scope)));
   else if (replacingSnapshots(code).length > 0 || code.drafts.length > 0) sentences.push(m.withCode);
   if (code.drafts.length > 0) sentences.push(m.draftsStay);
   try {
-    if (await adopt(code)) sentences.push(m.replaced);
+    if ((await adopt(code)) && !keepsOwn) sentences.push(m.replaced);
   } catch {
     return { text: m.notStored(file.name), bad: true };
   }
-  for (const { scope } of replacingSnapshots(code)) recordEdit(scope, backup.edited?.[scope] ?? 0);
+  if (!keepsOwn) for (const scope of scopes) recordEdit(scope, 0);
   return { text: sentences.join(lang === 'zh' ? '' : ' '), bad: false };
 }

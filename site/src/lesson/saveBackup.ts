@@ -1,8 +1,7 @@
 import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
 import { requestPersistentStorage } from '../base/persist.ts';
-import { type AllCode, collectCode, replacingSnapshots } from '../storage/allCode.ts';
-import { readEditTime } from '../storage/editTimes.ts';
+import { type AllCode, collectCode } from '../storage/allCode.ts';
 import { encodeBackup } from './backup.ts';
 import { backupMessages } from './backupMessages.ts';
 import { today } from './progress.ts';
@@ -13,11 +12,7 @@ export async function saveBackup(lang: Lang, ownCode: Partial<AllCode> = {}): Pr
   storedProgress.load();
   const { code: stored, isComplete } = await collectCode();
   const code = { ...stored, ...ownCode };
-  const saved = Date.now();
-  const edited = Object.fromEntries(
-    replacingSnapshots(code).map(({ scope }) => [scope, readEditTime(scope) ?? saved]),
-  );
-  const text = encodeBackup({ progress: storedProgress.progressData, code, saved, edited });
+  const text = encodeBackup({ progress: storedProgress.progressData, code, saved: Date.now() });
   download(`raftlab-backup-${today()}.json`, text, 'application/json');
 
   requestPersistentStorage();

@@ -79,9 +79,11 @@ export async function findReplaced(code: AllCode, skeletonHashes: readonly numbe
     .map(({ scope }) => scope);
 }
 
-/** Returns `code` without the labs and repairs of the given scopes. */
+/** Returns `code` without the given scopes. Its settings and its choice of a draft go too, so the browser's stay. */
 export const withoutScopes = (code: AllCode, scopes: string[]): AllCode => ({
   ...code,
+  settings: {},
+  activeDraft: -1,
   labs: scopes.includes('labs') ? null : code.labs,
   repairs: filterFiles(code.repairs, (name) => !scopes.includes(`clinic/${name}`)),
 });

@@ -1,5 +1,5 @@
-// Records when the learner last changed the code of each scope (see Snapshot.scope), in milliseconds since 1970. A
-// backup carries these times, so that opening it doesn't replace newer code without a question.
+// Records when the learner last changed the code of each scope (see Snapshot.scope), in milliseconds since 1970. The
+// times are only shown, never compared, because a tab of an earlier release doesn't record its changes.
 import { readSetting, writeSetting } from '../base/settings.ts';
 
 const PREFIX = 'raftlab-edited/';
@@ -8,7 +8,7 @@ const PREFIX = 'raftlab-edited/';
 export const readEditTime = (scope: string): number | undefined =>
   Number(readSetting(PREFIX + scope)) || undefined;
 
-/** Records a change. The time never goes back, because an older backup may replace only some of the labs. */
+/** Records a change. The time 0 means that the code's age is unknown. */
 export function recordEdit(scope: string, time = Date.now()): void {
-  writeSetting(PREFIX + scope, String(Math.max(time, readEditTime(scope) ?? 0)));
+  writeSetting(PREFIX + scope, String(time));
 }
