@@ -12,15 +12,21 @@ export function keepReadingPlace(article: Element): void {
 
   const parts = [...article.querySelectorAll(':scope > :is(header, section, .exercise)')];
   const onRead = (part: Element): void => {
-    // The last section only introduces the exercise. A reader who gets there starts at the top the next time.
+    // The last section only introduces the exercise. A reader who gets there starts at the top the next time. A jump
+    // to it, such as with the End key, doesn't count.
     const isLast = parts.slice(-2).includes(part);
+    if (isLast && loadArticlePlace() !== parts.at(-3)!.id) return;
     saveArticlePlace(isLast ? '' : part.id);
     if (isLast) new ProgressStore(() => localStorage).add(new Set([ARTICLE_ID]));
   };
-  // The reader's eyes are on a line in the upper part of the window.
+  // The reader's eyes are on a line in the upper part of the window. The delay skips the sections that a jump passes.
+  let timer: ReturnType<typeof setTimeout>;
   const observer = new IntersectionObserver(
     (entries) => {
-      for (const { isIntersecting, target } of entries) if (isIntersecting) onRead(target);
+      const entry = entries.findLast((e) => e.isIntersecting);
+      if (!entry) return;
+      clearTimeout(timer);
+      timer = setTimeout(onRead, 300, entry.target);
     },
     { rootMargin: '-40% 0px -59%' },
   );
