@@ -103,7 +103,8 @@
     await tick();
     block.tabIndex = -1;
     block.focus({ preventScroll: true });
-    block.scrollIntoView({ block: 'nearest' });
+    // On a phone, there is only room for a prediction's question and choices.
+    (block.querySelector('.prediction fieldset') ?? block).scrollIntoView({ block: 'nearest' });
   }
 
   /**
