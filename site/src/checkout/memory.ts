@@ -1,6 +1,6 @@
 // Remembers the student's choice of tests and the folder's handle across reloads. No code is stored. If the browser
 // blocks its storage, the page only forgets both.
-import { writeSetting } from '../base/settings.ts';
+import { readSetting, writeSetting } from '../base/settings.ts';
 import { read, transact } from '../storage/database.ts';
 import type { Source } from './source.ts';
 
@@ -18,7 +18,7 @@ export interface Choice {
 
 export function readChoice(): Choice {
   try {
-    const { lab, part, onReference } = JSON.parse(localStorage.getItem(NAME)!) as Choice;
+    const { lab, part, onReference } = JSON.parse(readSetting(NAME)!) as Choice;
     return { lab: String(lab), part: String(part), onReference: onReference === true };
   } catch {
     return { lab: '', part: '', onReference: false };

@@ -16,7 +16,7 @@
 // in `grade replay`. All times are virtual nanoseconds.
 
 import type { Lang } from '../base/lang.ts';
-import { writeSetting } from '../base/settings.ts';
+import { readSetting, writeSetting } from '../base/settings.ts';
 import { LiveSession, type TimedAction } from '../cluster/session.ts';
 import type { CompiledProgram, Failure, LiveScenario, Meaning, Outcome } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
@@ -484,7 +484,7 @@ const isSameLab = (a: CompiledProgram, b: CompiledProgram): boolean => labOf(a) 
 
 function loadVariableAssignments(): Record<string, string> {
   try {
-    const all = Object.entries(JSON.parse(localStorage.getItem(VARIABLES_STORAGE_KEY) ?? '{}') as object);
+    const all = Object.entries(JSON.parse(readSetting(VARIABLES_STORAGE_KEY) ?? '{}') as object);
     return Object.fromEntries(all.filter(([, option]) => typeof option === 'string'));
   } catch {
     return {};

@@ -71,7 +71,7 @@
         <tr>
           <th scope="col">{m.server}</th>
           {#each indexes as index (index)}
-            <th scope="col"><span class="sr">{m.index} </span>{index}</th>
+            <th scope="col"><span class="sr-only">{m.index} </span>{index}</th>
           {/each}
           <th scope="col" class="match" title={m.matchTitle}>{m.match}</th>
         </tr>
@@ -238,12 +238,5 @@
   }
   .none {
     color: var(--rl-quiet-text);
-  }
-  .sr {
-    position: absolute;
-    width: 1px;
-    height: 1px;
-    overflow: hidden;
-    clip-path: inset(50%);
   }
 </style>

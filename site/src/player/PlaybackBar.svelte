@@ -267,7 +267,7 @@
   <details class="more" bind:open={menuOpen}>
     <summary title={m.more}>
       <span class="clock">{formatMilliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
-      ><span class="sr">{m.more}</span>
+      ><span class="sr-only">{m.more}</span>
     </summary>
     {#if menuOpen}
       <div class="menu">

@@ -1,5 +1,5 @@
 // The sizes of a coding page's panes. The browser remembers them separately for the labs, the steps and the clinic.
-import { writeSetting } from '../base/settings.ts';
+import { readSetting, writeSetting } from '../base/settings.ts';
 
 /**
  * With three columns, 'text' and 'cluster' are next to the editor. With two, the left column is 'side'. The 'editor'
@@ -26,7 +26,7 @@ export class Panes {
   load(): void {
     this.countColumns();
     try {
-      this.panes = { ...JSON.parse(localStorage.getItem(this.key) ?? '{}') };
+      this.panes = { ...JSON.parse(readSetting(this.key) ?? '{}') };
     } catch {
       // The default layout stays.
     }
