@@ -276,6 +276,8 @@ test('a reader returns to the section where they stopped, and then goes on to st
     () => Math.abs(document.querySelector('#old-leader')?.getBoundingClientRect().top ?? 999) < 150,
   );
 
+  await page.locator('#summary').evaluate((e) => e.scrollIntoView());
+  await placeIs('summary');
   await page.locator('#write-it').evaluate((e) => e.scrollIntoView());
   await placeIs('');
   await page.goto(site.url);

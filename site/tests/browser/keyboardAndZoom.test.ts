@@ -26,7 +26,7 @@ const boundsOf = (element: Locator): Promise<DOMRect> =>
 
 test('arrow keys submit no answer, Enter and Space do, and the focus follows the review', async () => {
   const page = await openWithProgress('review/', ['03-majority/why-odd', '02-split-brain/go-on-alone']);
-  const stored = () => page.evaluate(() => localStorage.getItem('raftlab-progress'));
+  const stored = () => page.evaluate(() => localStorage.getItem('raftlab-progress-3'));
 
   for (const [key, focused] of [
     ['Enter', 'h2'],

@@ -349,7 +349,7 @@ test('progress can be exported and imported, and invalid files are refused witho
     [
       'add.json',
       '{"raftlab":"progress","version":1,"done":["03-majority/two-of-five"]}',
-      /Newly completed: 1/,
+      /its progress was added/,
     ],
     ['add.json', '{"raftlab":"progress","version":1,"done":["03-majority/two-of-five"]}', /no new progress/],
   ];

@@ -8,7 +8,7 @@
 // SEEDS=1-50 runs more seeds, and SEEDS=21 only one. tests/unit/storage.test.ts covers two tabs and a failing storage.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import type { Locator, Page } from 'playwright-core';
+import type { Dialog, Locator, Page } from 'playwright-core';
 import { readSkeleton } from '../../src/code/handoutLoader.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { encodeBackup } from '../../src/lesson/backup.ts';
@@ -244,14 +244,15 @@ class Learner {
     importZip: (page) => importFiles(page, this.workElsewhere()),
     openBackup: async (page) => {
       const code = { ...noCode(), labs: this.workElsewhere() };
-      const buffer = Buffer.from(
-        encodeBackup({ progress: emptyProgress(), code, saved: Date.now() + 60_000 }),
-      );
+      const buffer = Buffer.from(encodeBackup({ progress: emptyProgress(), code }));
+      const accept = (question: Dialog) => question.accept();
       await page.goto(`${this.url}lessons/`);
+      page.on('dialog', accept);
       await page
         .locator('[data-keep][data-ready] input')
         .setInputFiles({ name: 'backup.json', mimeType: 'application/json', buffer });
       await page.getByText('The file was imported').waitFor();
+      page.off('dialog', accept);
       await this.open(this.lab);
     },
   };

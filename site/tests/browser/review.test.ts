@@ -56,7 +56,7 @@ test('a learner takes the quiz twice, and the file with the progress has both re
   await page.getByRole('button', { name: 'Finish' }).click();
   await page.getByText('Before: 0 of 12. After: 12 of 12.').waitFor();
 
-  const kept = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress')))!);
+  const kept = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress-3')))!);
   assert.equal(kept.quiz.after!.right.length, 12);
   assert.deepEqual(errors, []);
   await page.close();

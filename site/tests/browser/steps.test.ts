@@ -340,7 +340,7 @@ describe('a learner on a laptop', () => {
     });
     assert.match(String(clicked), /lessons\/08.* true$/);
     await page.waitForURL(/lessons\/08/);
-    assert.match(await page.evaluate(() => localStorage.getItem('raftlab-progress')!), /count/);
+    assert.match(await page.evaluate(() => localStorage.getItem('raftlab-progress-3')!), /count/);
   });
 
   test('a wrong log is drawn in three rows', async () => {
@@ -349,7 +349,7 @@ describe('a learner on a laptop', () => {
     await steps.write('if index <= rf.lastIndex() {\nrf.deleteFrom(index)\n}');
     await steps.check();
     const rows = await page.locator('.failed .log-rows tbody tr').all();
-    assert.deepEqual(await Promise.all(rows.map((row) => row.locator('th, .sr').allTextContents())), [
+    assert.deepEqual(await Promise.all(rows.map((row) => row.locator('th, .sr-only').allTextContents())), [
       ['Before', 'term 1', 'term 2', 'term 2'],
       ['Expected', 'term 1', 'term 2', 'term 2'],
       ['Yours', 'term 1', 'no entry, wrong', 'no entry, wrong'],

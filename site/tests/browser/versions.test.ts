@@ -241,7 +241,7 @@ test('an older backup shows both dates, and replaces no code if the learner decl
     .locator('[data-keep][data-ready] input')
     .setInputFiles({ name, mimeType: 'application/json', buffer: bytes });
   await page.getByText('You kept this browser’s code').waitFor();
-  assert.match(question, /In the backup: Jan 4, 2027.*\nIn this browser: Jan 6, 2027/);
+  assert.match(question, /saved: Jan 4, 2027.*\nLabs \(last edit in this browser: Jan 6, 2027/s);
   await page.goto(`${site.url}code/election/`);
   await editorShows(page, 'on Wednesday');
 });

@@ -114,7 +114,7 @@ for (const what of cases(['part'], ['all']))
       comparableResult(cli.json(cli.folder(correct), ...selection)),
     );
 
-    const progress = await page.evaluate(() => localStorage.getItem('raftlab-progress')!);
+    const progress = await page.evaluate(() => localStorage.getItem('raftlab-progress-3')!);
     const { done } = decodeProgress(progress);
     const finished = what === 'all' ? LAB_PARTS['raft']! : selection;
     for (const part of finished) assert.ok(done.has(`code/${part}`), `${part} is finished`);

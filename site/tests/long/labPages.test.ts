@@ -82,7 +82,7 @@ test('a correct solution finishes the part of its page, and no part of another l
     await waitForCompiler(page);
     assert.match(await runTests(page), /^PASSED/);
   }
-  const { done } = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress')))!);
+  const { done } = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress-3')))!);
   assert.deepEqual(
     [...done].filter((id) => id.startsWith('code/')).sort(),
     names.map((name) => `code/${name}`),

@@ -3,10 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { openDB } from 'idb';
-import { type Backup, decodeBackup, encodeBackup, findConflicts } from '../../src/lesson/backup.ts';
+import { decodeBackup, encodeBackup } from '../../src/lesson/backup.ts';
 import { emptyProgress, ProgressStore } from '../../src/lesson/progress.ts';
-import { type AllCode, adoptCode, collectCode, noCode, withoutScopes } from '../../src/storage/allCode.ts';
-import { recordEdit } from '../../src/storage/editTimes.ts';
+import { type AllCode, adoptCode, collectCode, noCode } from '../../src/storage/allCode.ts';
 import { load, save } from '../../src/storage/labFolder.ts';
 import { REPAIR_FILE, writeRepair } from '../../src/storage/repairs.ts';
 import { listVersions, readVersion, type Version } from '../../src/storage/versions.ts';
@@ -89,46 +88,13 @@ test('an unusable backup is refused with the right reason, even if it is large',
     }
 });
 
-test('a backup keeps its dates, and a wrong one is refused', () => {
-  const backup = { progress: emptyProgress(), code: noCode(), saved: 2000, edited: { labs: 1000 } };
+test('a backup keeps its date, and a wrong one is refused', () => {
+  const backup = { progress: emptyProgress(), code: noCode(), saved: 2000 };
   assert.deepEqual(decodeBackup(encodeBackup(backup)), backup);
-  for (const wrong of [{ saved: 'today' }, { saved: 1e300 }, { edited: [] }, { edited: { labs: null } }]) {
+  for (const wrong of [{ saved: 'today' }, { saved: 1e300 }]) {
     const text = JSON.stringify({ ...JSON.parse(encodeBackup(backup)), ...wrong });
     assert.throws(() => decodeBackup(text), { code: 'damaged' }, text);
   }
-});
-
-test('a backup conflicts only with different code that is newer, or that may be newer', async () => {
-  const repair = 'clinic/04-forgotten-vote';
-  const scopesOf = async (backup: Partial<Backup>): Promise<string[]> =>
-    (await findConflicts({ progress: emptyProgress(), code: codeOf('theirs'), ...backup }, [])).map(
-      (c) => c.scope,
-    );
-  fakeBrowser();
-  assert.deepEqual(await scopesOf({}), [], 'the browser has no code');
-  await adoptCode(codeOf('mine'));
-  assert.deepEqual(await scopesOf({ saved: 9 }), ['labs', repair], 'the browser’s code has no date');
-
-  recordEdit('labs', 5);
-  recordEdit(repair, 3);
-  assert.deepEqual(await scopesOf({ saved: 9 }), []);
-  assert.deepEqual(await scopesOf({ saved: 4 }), ['labs']);
-  assert.deepEqual(
-    await scopesOf({ saved: 9, edited: { [repair]: 2 } }),
-    [repair],
-    'a new file has old code',
-  );
-  assert.deepEqual(await scopesOf({}), ['labs', repair], 'the file has no date');
-  assert.deepEqual(await scopesOf({ code: codeOf('mine') }), [], 'the code is the same');
-  assert.deepEqual(
-    await scopesOf({ code: { ...noCode(), labs: { 'kv/server.go': '' } } }),
-    [],
-    'a lab is only added',
-  );
-
-  await adoptCode(withoutScopes(codeOf('theirs'), ['labs', repair]));
-  const { labs, repairs, drafts } = (await collectCode()).code;
-  assert.deepEqual([labs, repairs, drafts.length], [codeOf('mine').labs, codeOf('mine').repairs, 3]);
 });
 
 test('a backup with a path outside its folder is refused', () => {

@@ -59,7 +59,8 @@ for (const [name, text, code] of bad) {
 
 // The localStorage keys of the progress, of a second copy, and of the backup of damaged progress. The copy exists
 // because the earliest releases drop unknown fields when they write to KEY.
-const KEY = 'raftlab-progress';
+const KEY = 'raftlab-progress-3';
+const OLD_KEY = 'raftlab-progress';
 const COPY = 'raftlab-progress-copy';
 const BROKEN = 'raftlab-progress-broken';
 
@@ -67,14 +68,14 @@ const BROKEN = 'raftlab-progress-broken';
 for (const [what, old, gained] of [
   ['an exam', 'steps/timer code/election', 'exams/election'],
   ['a lab part before any exercise', 'code/election', ''],
-  ['a lab part after an exercise', 'steps/timer code/election lab/code/election', 'rewrites/election'],
+  ['a lab part after an exercise', 'steps/timer code/election lab/code/election', ''],
   ['both', 'steps/timer code/election lab/code/election both/code/election', 'exams/election'],
   ['a rewrite', 'rewrite/code/persistence rewrite/code/partition', 'rewrites/persistence'],
   ['half of an exam', 'steps/timer code/persistence rewrite/code/partition', ''],
   [
     'an exam with one part from the lab',
     'steps/timer code/persistence code/partition lab/code/partition',
-    'rewrites/persistence',
+    '',
   ],
 ] as const) {
   test(`version 1 is converted: ${what}`, () => {
@@ -83,7 +84,7 @@ for (const [what, old, gained] of [
     const text = JSON.stringify({ raftlab: 'progress', version: 1, done: oldIds, answered });
     const want = [...oldIds.filter((id) => /^(steps|code)\//.test(id)), ...(gained ? [gained] : [])];
 
-    const storage = memoryStorage({ [KEY]: text });
+    const storage = memoryStorage({ [OLD_KEY]: text });
     for (const found of [
       decodeProgress(text),
       new ProgressStore(() => storage).all,
@@ -98,14 +99,14 @@ for (const [what, old, gained] of [
 test('an unmarked lab part of version 1 finishes no exercise that the drafts haven’t reached', () => {
   const { texts } = fakeBrowser();
   texts.set(
-    KEY,
+    OLD_KEY,
     '{"raftlab":"progress","version":1,"done":["steps/timer","code/election","code/compaction"]}',
   );
   texts.set('raftlab-steps/0', JSON.stringify({ 'raft/raft.go': '// STEP 9: follow' }));
   const converted = [...new ProgressStore(() => localStorage).all.done].filter(
     (id) => !/^(steps|code)/.test(id),
   );
-  assert.deepEqual(converted, ['exams/election', 'rewrites/compaction']);
+  assert.deepEqual(converted, ['exams/election']);
 });
 
 test('in version 3, a lab part is never taken for an exam', () => {
@@ -150,7 +151,7 @@ test('the quiz and the reviews are restored after a tab of the first release dro
   const storage = memoryStorage();
   const all = { ...done, answered: { [ids[0]!]: ['2026-12-01', 2] }, quiz: { before: score('2026-12-01') } };
   new ProgressStore(() => storage).merge(all as ProgressData);
-  storage.setItem(KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
+  storage.setItem(OLD_KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
   const now = new ProgressStore(() => storage).all;
   assert.deepEqual(now.done, new Set([...ids, '01-one-decider/why-one']));
   assert.deepEqual([now.answered, now.quiz], [all.answered, all.quiz]);
@@ -177,7 +178,7 @@ test('fields of a later release stay, also in a file', () => {
   }
 });
 
-for (const key of [KEY, COPY]) {
+for (const key of [KEY, OLD_KEY, COPY]) {
   test(`a later format in ${key} is never overwritten`, () => {
     const text = '{"raftlab":"progress","version":4,"done":{}}';
     const storage = memoryStorage({ [key]: text });
