@@ -169,3 +169,10 @@ test('b3066cee: the stored code, its versions and its backup open whole', async 
   assert.deepEqual((await collectCode()).code, saved.code);
   assert.deepEqual(progress.done, new Set(saved.done));
 });
+
+test('the drafts in a backup of version 2 tell an exam from a lab pass', () => {
+  const done = ['steps/candidate', 'code/election', 'code/agreement'];
+  const code = { ...noCode(), drafts: [{ 'raft/raft.go': '// STEP 9: follow' }] };
+  const { progress } = decodeBackup(JSON.stringify({ raftlab: 'progress', version: 2, done, code }));
+  assert.deepEqual(progress.done, new Set([...done, 'exams/election']));
+});

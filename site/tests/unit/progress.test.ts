@@ -243,3 +243,27 @@ test('merging keeps the later answer, the first "before" quiz, and the last "aft
   assert.equal(s.all.quiz.before!.day, '2026-12-01');
   assert.equal(s.all.quiz.after!.day, '2026-12-20');
 });
+
+test('a tab of an earlier release can still save its progress, which is then merged', () => {
+  const old = (...list: string[]): string => JSON.stringify({ raftlab: 'progress', version: 1, done: list });
+  const storage = memoryStorage({ [OLD_KEY]: old('steps/timer'), [COPY]: old('steps/timer') });
+  const store = new ProgressStore(() => storage);
+  store.add(new Set(ids));
+  for (const key of [OLD_KEY, COPY]) assert.equal(storage.getItem(key), old('steps/timer'));
+
+  storage.setItem(OLD_KEY, old('steps/timer', 'code/election'));
+  store.load();
+  assert.deepEqual(store.all.done, new Set([...ids, 'steps/timer', 'code/election', 'exams/election']));
+});
+
+test('an old lab pass doesn’t become an exam when a draft reaches its exercise later', () => {
+  const { texts } = fakeBrowser();
+  texts.set(OLD_KEY, '{"raftlab":"progress","version":1,"done":["steps/timer","code/election"]}');
+  for (const draft of ['// STEP 2:', '// STEP 9:']) {
+    texts.set('raftlab-steps/0', JSON.stringify({ 'raft/raft.go': draft }));
+    assert.deepEqual(
+      new ProgressStore(() => localStorage).all.done,
+      new Set(['steps/timer', 'code/election']),
+    );
+  }
+});
