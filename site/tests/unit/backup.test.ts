@@ -170,9 +170,9 @@ test('b3066cee: the stored code, its versions and its backup open whole', async 
   assert.deepEqual(progress.done, new Set(saved.done));
 });
 
-test('the drafts in a backup of version 2 tell an exam from a lab pass', () => {
+test('the drafts in a backup of version 2 decide which exercises are finished, as in a profile', () => {
   const done = ['steps/candidate', 'code/election', 'code/agreement'];
   const code = { ...noCode(), drafts: [{ 'raft/raft.go': '// STEP 9: follow' }] };
   const { progress } = decodeBackup(JSON.stringify({ raftlab: 'progress', version: 2, done, code }));
-  assert.deepEqual(progress.done, new Set([...done, 'exams/election']));
+  assert.deepEqual(progress.done, new Set([...done, 'exams/election', 'rewrites/agreement']));
 });

@@ -106,7 +106,7 @@ test('an unmarked lab part of version 1 finishes no exercise that the drafts hav
   const converted = [...new ProgressStore(() => localStorage).all.done].filter(
     (id) => !/^(steps|code)/.test(id),
   );
-  assert.deepEqual(converted, ['exams/election']);
+  assert.deepEqual(converted, ['exams/election', 'rewrites/compaction']);
 });
 
 test('in version 3, a lab part is never taken for an exam', () => {
@@ -256,14 +256,14 @@ test('a tab of an earlier release can still save its progress, which is then mer
   assert.deepEqual(store.all.done, new Set([...ids, 'steps/timer', 'code/election', 'exams/election']));
 });
 
-test('an old lab pass doesn’t become an exam when a draft reaches its exercise later', () => {
+test('an old lab pass finishes no exercise when a draft reaches its exercise later', () => {
   const { texts } = fakeBrowser();
   texts.set(OLD_KEY, '{"raftlab":"progress","version":1,"done":["steps/timer","code/election"]}');
   for (const draft of ['// STEP 2:', '// STEP 9:']) {
     texts.set('raftlab-steps/0', JSON.stringify({ 'raft/raft.go': draft }));
     assert.deepEqual(
       new ProgressStore(() => localStorage).all.done,
-      new Set(['steps/timer', 'code/election']),
+      new Set(['steps/timer', 'code/election', 'rewrites/election']),
     );
   }
 });
