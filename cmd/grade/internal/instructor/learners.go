@@ -194,7 +194,7 @@ func convertExamIDs(old []string) []string {
 			id := "code/" + part
 			passed = passed && has(id)
 			rewritten = rewritten && has("rewrite/"+id)
-			inLab = inLab || has("lab/"+id) && !has("both/"+id)
+			inLab = inLab || (has("lab/"+id) && !has("both/"+id))
 		}
 		switch {
 		case passed && !inLab:
