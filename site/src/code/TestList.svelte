@@ -42,19 +42,8 @@
     /** Moves the cluster's player to just after the trace record with the given index. */
     onmoment: (record: number) => void;
   }
-  let {
-    lang,
-    grading,
-    lab,
-    problems,
-    stale,
-    expanded,
-    oncause,
-    ongo,
-    onrun,
-    controller,
-    onmoment,
-  }: Props = $props();
+  let { lang, grading, lab, problems, stale, expanded, oncause, ongo, onrun, controller, onmoment }: Props =
+    $props();
   const { runs, outcomes, traces, verdict, earlyCause, earlyRun } = $derived(grading);
   /** The titles of the lab's tests, by full name ("part/test"). */
   const titles = $derived(
@@ -170,15 +159,7 @@
     {/key}
   {/if}
 </div>
-<ProblemList
-  {lang}
-  {problems}
-  shownTest={shownName}
-  busy={!grading.races}
-  {ongo}
-  onshow={choose}
-  {onrun}
-/>
+<ProblemList {lang} {problems} shownTest={shownName} busy={!grading.races} {ongo} onshow={choose} {onrun} />
 
 <style>
   .explained {

@@ -43,7 +43,9 @@
       <summary>{texts.waits(name)}</summary>
       {#each a.waits as wait (wait)}
         <p title={wait.at.text}>
-          {#if wait.count > 0}<b>{wait.count}×</b>{/if}
+          {#if wait.count > 0}
+            <b>{wait.count}×</b>
+          {/if}
           {wait.function}
           <SourcePlace file={wait.at.file} line={wait.at.line} {ongo} />
           {wait.state[lang]}

@@ -25,7 +25,8 @@ const en = {
   moreHints: (n: number) => `(more: --hints ${n})`,
   evidence: 'Also seen',
   stack: 'Stack',
-  paths: (node: string, s: string) => `What ${node} does from ${s} s on (values, where known, are the latest)`,
+  paths: (node: string, s: string) =>
+    `What ${node} does from ${s} s on (values, where known, are the latest)`,
   morePaths: (n: number, node: string) =>
     `Paths not shown: ${n}. To see them, run grade debug with --do "paths ${node} all"`,
   moreRows: 'More details',

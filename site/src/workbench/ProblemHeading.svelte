@@ -20,7 +20,9 @@
 {#if row && test}
   <p class="problem-heading">
     {#if row.tests[0] === test}
-      <b>{m.failureLabel(row.name ?? test)}</b>{row.note && !row.isNoteRepeated ? m.problemTitle(row.note[lang]) : ''}
+      <b>{m.failureLabel(row.name ?? test)}</b>{row.note && !row.isNoteRepeated
+        ? m.problemTitle(row.note[lang])
+        : ''}
       {row.effect ? m.problemEffect(row.effect[lang]) : ''}
     {:else}
       <!-- The row's sentence is about another test. -->
