@@ -80,13 +80,13 @@ function assertSameReport(shown: string, dir: string, ...args: string[]): void {
   const closing = report.slice(report.search(/^(PASSED|FAILED) /m));
   const [verdictLine, verdict] = /^ +((?:PASSED|FAILED).*?)(?: {2}[\d.]+ s)?$/m.exec(shown)!;
   assert.ok(closing.replace(/\s+/g, ' ').includes(verdict!.replace(/\s+/g, ' ')), closing);
-  if (verdict!.startsWith('FAILED')) assert.match(shown.trimStart(), /^(\S+ \([^]*?\)\s+failed:|──)\s/);
+  if (verdict!.startsWith('FAILED')) assert.match(shown.trimStart(), /^(\S+ \([\s\S]*?\)\s+failed:|──)\s/);
 
   // A test's name is in a heading or in a label. Only the page names the lab without -v.
   const wordsOf = (text: string) =>
     text
       .replace(/^(── | {2}Lab \w+ of | {2}Graded on the reference Raft).*/gm, '')
-      .replace(/^\S+ \(([^]*?)\)\s+failed:/m, '$1')
+      .replace(/^\S+ \(([\s\S]*?)\)\s+failed:/m, '$1')
       .replace(/^ *(More details|Reproduce|Run it|Next): /gm, '')
       .match(/\S+/g)!
       .sort();
