@@ -61,7 +61,7 @@ func formatWrites(s *grader.Step, writes []grader.Write, events int) string {
 			continue
 		}
 		text := fmt.Sprintf("%s: %s → %s", w.Field, w.Before, w.After)
-		if w.After == "" { // a pointer on the way to the field has changed, and has a row of its own
+		if w.After == "" { // a pointer on the way to the field has changed, and has a separate row
 			continue
 		}
 		if w.Before == "" { // the server has just started, or a pointer has changed

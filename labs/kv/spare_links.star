@@ -50,7 +50,7 @@ def spare_links(c, groups, description, cut, operations, end):
         tasks = [start_task(c, operation) for operation in operations]
         returned = c.wait_until(lambda: all([task.done() for task in tasks]), within = wait)
 
-        # A Raft may hold an election for reasons of its own, and a request may then wait.
+        # A Raft may hold an election without a fault, and a request may then wait.
         undisturbed = all([c.leader(among = [i]) == i and c.term(i) == term for i, term in zip(leaders, terms)])
         c.expect(returned or not undisturbed, "Client Progress", harm = False, message = text(
             "an operation has not returned after %d s, although the test cut only links that it doesn't need: %s",
