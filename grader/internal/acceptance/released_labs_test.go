@@ -51,7 +51,9 @@ func TestCopiesOfReleasedLabsStillCatchBugs(t *testing.T) {
 				if failure == nil {
 					t.Fatalf("%s passes %s, want a violation of %s", c.bug, c.test, c.want)
 				}
-				if failure.Property != string(c.want) {
+				// A lost update is a special case of this violation. Which of them shows first depends on the timing.
+				isGeneralForm := c.want == check.LostUpdate && failure.Property == string(check.Linearizability)
+				if failure.Property != string(c.want) && !isGeneralForm {
 					t.Errorf("%s violates %s, want %s", c.bug, failure.Property, c.want)
 				}
 			})
