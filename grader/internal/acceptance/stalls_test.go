@@ -138,9 +138,8 @@ func TestDebuggerShowsAService(t *testing.T) {
 
 func TestDebuggerNamesTheTestsPauses(t *testing.T) {
 	t.Parallel()
-	const program = "bugs-kvraft/2024-the-applier-sends-on-a-channel-that-the-handler-has-closed"
-	_, do := openDebugger(t, program, "kvraft", "service", "walk")
-	do("back 20")
+	_, do := openDebugger(t, "correct/kvraft-2024", "kvraft", "service", "walk")
+	do("jump 25s") // in the middle of the long pauses
 	checkText(t, do("goroutines S0")+do("goroutines S1")+do("goroutines S2"), `\[paused by the test\]: \S+\(\*\w+\)`)
 	checkText(t, do("state S1"), `commitIndex`, `!rf.commitIndex`)
 }
