@@ -409,13 +409,15 @@ func (r *replay) findInHandler(c *call, ok filter) int {
 	}
 }
 
-// findAnswer returns the statement that decided whether the handler accepted or refused request c, or -1.
+// findAnswer returns the statement that decided whether the handler accepted or refused request c, or else the
+// handler's last statement.
 func (r *replay) findAnswer(c *call) int {
 	answers := r.settingField(c.Reply().AnswerName)
 	if sets := r.findInHandler(c, answers); c.Accepted() && sets >= 0 {
 		return sets
 	}
-	return r.findBlockingTestIn(c, answers)
+	inHandler := func(s *statement) bool { return inFunction(c.Method)(s) && r.isWork(s) }
+	return firstFound(r.findBlockingTestIn(c, answers), r.findInHandler(c, inHandler))
 }
 
 // findRequest returns the statement that built request c, or else the one that sent it.
