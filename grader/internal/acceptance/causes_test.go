@@ -95,7 +95,7 @@ func TestWrongStepIsInTheTermWithTwoLeaders(t *testing.T) {
 	if m == nil {
 		t.Fatalf("want two leaders:\n%s", text)
 	}
-	checkText(t, text, fmt.Sprintf(`─ \S+ s Server [%s%s] gets .* in term %s\. It then`, m[2], m[3], m[1]))
+	checkText(t, text, fmt.Sprintf(`At \S+ s: Server [%s%s] gets .* in term %s\. It then`, m[2], m[3], m[1]))
 }
 
 // A correct key/value service runs on a Raft that stops making progress. The report must blame Raft, and must not

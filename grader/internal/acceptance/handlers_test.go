@@ -41,7 +41,7 @@ func TestARaftThatAppliesNothingIsBlamed(t *testing.T) {
 	files := checkout("kvraft2025").with(`rf\.applyCh <- msg`, "if msg.CommandIndex < 0 { $0 }")
 	for _, test := range []string{"rsm/basic", "service/basic"} {
 		failed := diagnosisCase{run: "kvraft " + test, wantText: "Raft delivers nothing", files: files}.check(t)
-		checkText(t, briefReport(failed, "en"), `check your Raft first`, `─ 0\.\d+ s `)
+		checkText(t, briefReport(failed, "en"), `check your Raft first`, `since 0\.\d+ s`)
 	}
 }
 
