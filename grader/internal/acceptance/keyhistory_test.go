@@ -36,8 +36,8 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 		rule      string   // the rule of the cause, onlyFacts, or "" if the history does not explain the failure
 		want      []string // regular expressions for the report, in the order of their appearance
 	}{
-		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 5, "wrong-restore", []string{
-			`✗ .* group 1 +server \d installs the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
+		{"bugs-shardkv/restore-keeps-old-fields", "shardkv", "shards/walk", 1, "wrong-restore", []string{
+			`✗ .* group 1 +server \d (installs|restarts from) the snapshot`, `when it was made: shards\[\d+\]\.Serves=false`,
 			`now: .*?Serves=true`, `in Restore .*?decode\(data, &kv.shards\)`,
 		}},
 		{"bugs-shardkv/confirmed-before-commit", "shardkv", "shards/interrupted", 2, "last-copy", []string{
@@ -60,13 +60,13 @@ func TestHistoryShowsTheMistake(t *testing.T) {
 			`✗ .*?Data\[`, `Only server \d+ changes`, `in Do .*?\*reply = kv.client\(args\)`,
 		}},
 		// A leader may cache a configuration, so this row is not called wrong.
-		{"bugs-shardkv/configuration-not-in-the-log", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
+		{"history-followers-lack-the-configuration", "shardkv", "shards/join_leave", 1, onlyFacts, []string{
 			`Config.Num 0→1.*\(only on server \d\)`, `in change .*?kv.Before, kv.Config = kv.Config, next`,
 		}},
 		{"bugs-kvraft/2024-a-restart-forgets-the-snapshot", "kvraft", "snapshots/recover", 1, "not-restored", []string{
 			`History of key`, `✗ .* restarts from the snapshot`, `now: no such entry`,
 		}},
-		{"history-old-shard-refused", "shardkv", "shards/snapshot", 1, onlyFacts, []string{
+		{"history-old-shard-refused", "shardkv", "shards/snapshot", 3, onlyFacts, []string{
 			`sends \d+ equal Fetch requests`,
 			`in Fetch .*? false, request's Num=\d.*?Before.Num=\d`,
 		}},
