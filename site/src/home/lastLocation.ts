@@ -4,8 +4,8 @@ import { readSetting, writeSetting } from '../base/settings.ts';
 
 const KEY = 'raftlab-last';
 const ARTICLE_KEY = 'raftlab-article';
-/** Using one of these controls counts as working on a page. Reading, scrolling and other links don't count. */
-const CONTROLS = 'main :is(button, input, [role=button], [contenteditable], .scenes .next)';
+/** Using one of these controls counts as working on a page. Reading, scrolling and following links don't count. */
+const CONTROLS = 'main :is(button, input, [role=button], [contenteditable])';
 
 /**
  * Returns the location to store for a URL, such as "lessons/03-majority/" or "steps/#start". The location is a suffix
