@@ -41,6 +41,7 @@ const groups = [
     name: 'base',
     test: /svelte\/src\/internal\/(client|disclose-version)|src\/base\/(clipboard|download|i18n|persist)\.ts/,
   },
+  { name: 'settings', test: /src\/(base\/(lang|settings)|storage\/editTimes)\.ts$/ },
   { name: 'stage', test: /src\/player\/(layout|stage|stageLayout|stageLog|trace)\.ts$/ },
 ];
 

@@ -159,6 +159,8 @@ export class WorkerPool {
   private readonly assets: EditorAssets;
   /** The worker for quick requests, such as type checks, completion and formatting. */
   private readonly editorWorker: GraderWorker;
+  /** The download of the standard library's documentation, which the first editor query starts. */
+  private docs: Promise<void> | undefined;
   /** The workers that run tests. They are created on demand. */
   private readonly graders: GraderWorker[] = [];
   /**
@@ -194,12 +196,7 @@ export class WorkerPool {
 
   /** Downloads the grader and creates a pool. The compiler is downloaded separately, by `loadCompiler`. */
   static async open(progress: ProgressCallback): Promise<WorkerPool> {
-    const workerPool = new WorkerPool(await loadEditorAssets(progress));
-    // The editor works without the standard library's documentation, so load it in the background.
-    void loadDocs(workerPool.assets)
-      .then((text) => workerPool.editorWorker.provide('docs', text))
-      .catch(() => globalThis.pageLoading?.report('failed'));
-    return workerPool;
+    return new WorkerPool(await loadEditorAssets(progress));
   }
 
   get goVersion(): string {
@@ -236,13 +233,17 @@ export class WorkerPool {
    * Answers an editor query, such as 'hover', about a place in a file. The parameter `at` is a byte offset, and `name`
    * is the new name for a 'rename' query.
    */
-  query<Q extends keyof EditorResponses>(
+  async query<Q extends keyof EditorResponses>(
     op: Q,
     files: Files,
     file: string,
     at: number,
     name?: string,
   ): Promise<EditorResponses[Q]> {
+    this.docs ??= loadDocs(this.assets)
+      .then((text) => this.editorWorker.provide('docs', text))
+      .catch(() => globalThis.pageLoading?.report('failed'));
+    if (op === 'hover') await this.docs; // the other queries are useful without it
     return this.editorWorker.callJson<EditorResponses[Q]>(
       'ask',
       JSON.stringify({ op, files, file, at, name }),

@@ -250,8 +250,10 @@ test('the page lists the terminal’s problems, explains each, and marks only a 
   const report = String(spawnSync(GRADE, args, { cwd: cli.folder(files) }).stdout).replace(/\s+/g, ' ');
   const [, explained] = /^(\S+) failed$/.exec(await heading.locator('b').innerText())!;
   assert.match(report, new RegExp(`${explained} \\([^)]*\\) failed: `));
+  // The page shows a row's place in a separate paragraph.
+  const withoutPlaces = report.replace(/ \(raft\/\w+\.go:\d+, in \w+\)/g, '');
   for (const row of await page.locator('.listed.fails p').allInnerTexts())
-    assert.ok(report.includes(row), `${row} in ${report}`);
+    assert.ok(report.includes(row) || withoutPlaces.includes(row), `${row} in ${report}`);
 
   for (const [hasText, line, errors] of [
     ['acts as leader', 'votes++', 0],
