@@ -135,14 +135,14 @@ test('after an edit the scenario replays, and a click on the difference opens th
 });
 
 for (const [fault, says] of [
-  ['for {}', /busy loop/i],
+  ['for {}', /without (sleeping or )?waiting/],
   ['panic("no")', /[Ss]erver 2 panic/],
 ] as const) {
   test(`${fault} stops one server and shows its line; grade replay agrees`, async () => {
     const code = PART_1.replace(VOTE, `if rf.me == 2 { ${fault} }\n${VOTE}`);
     await replaceCode(page, code);
     await page.locator('.raftlab-player').press('Home');
-    await stepTo(page, /^S2 (fails|is stuck)/);
+    await stepTo(page, /^S2 (fails|keeps running)/);
     // The other servers keep running and must elect a leader. With the busy loop, they already did so before the loop
     // was detected.
     if ((await leader().count()) === 0) await stepTo(page, /leader/);
