@@ -176,13 +176,16 @@ test('the editor works without Go’s documentation, and a reload fetches it', a
   const { page } = await site.open('steps/');
   await exercisePage(page).write('nowhere()');
   await page.locator('.write .list', { hasText: 'nowhere' }).waitFor();
+  await page.keyboard.press('Control+Space'); // the first query starts the download
   await notice(page, 'could not be downloaded').waitFor();
 
   host.faults.shift();
   const docs = page.waitForResponse(/docs\.json/);
   await reloadAfter(page, 'could not be downloaded');
-  await docs;
   await page.locator('.write .list', { hasText: 'nowhere' }).waitFor();
+  await page.locator('.cm-content').press('Control+Space');
+  await (await docs).finished();
+  await page.keyboard.press('Escape');
   await exercisePage(page).write('time.Slee');
   await page.keyboard.press('Control+Space');
   await page.locator('.cm-completionInfo', { hasText: 'pauses' }).waitFor();
