@@ -168,7 +168,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 
 // endWithWarning explains the first warning of a grading without failures.
 func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing) {
-	// The rule separates this code from that of the other warnings.
+	// Without a heading, this code would seem to belong to the previous warning.
 	if p.Race != nil {
 		r.writeSection(p.Tests[0], "")
 		r.writeRace(*p.Race)

@@ -113,7 +113,7 @@ export function findContinueTarget(
   const last =
     items.find((item) => item.href.endsWith(`/${lastLocation}`) && lastLocation) ??
     findLatestItem(items, progress);
-  // Learners also look things up in the article, so it is the target only until they begin other work.
+  // Learners also look things up in the article, so "Continue" leads there only until they begin other work.
   if (!last)
     return progress.done.has(ARTICLE_ID) ? curriculum.find((item) => item.kind === 'step')! : article!;
 

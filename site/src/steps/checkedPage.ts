@@ -1,4 +1,4 @@
-// The exercise page as its checks see it. pageState.svelte.ts implements CheckedPage and documents its members.
+// CheckedPage is the part of the exercise page that the checks use. pageState.svelte.ts implements and documents it.
 import type { Files, Result } from '../grader/api.ts';
 import type { CourseItem } from '../lesson/curriculum.ts';
 import type { ScenarioRequest } from '../livecluster/controller.svelte.ts';

@@ -184,7 +184,7 @@ func (o *Observer) checkDropped(n int, old *disk) {
 			return
 		}
 		if committed {
-			// The server may only obey a leader that lacks the entry. The mistake is then an earlier vote or commit.
+			// A correct follower does this too if its leader lacks the entry. The mistake is then an earlier vote or commit.
 			o.addPendingRisk(n, e)
 			o.report(EntryDropped, n, e, Evidence{Index: e.index, isConsequence: true}, i18n.Sprintf(
 				"Server %d removes entry %d from its saved log, although a server has already applied that entry.",

@@ -264,7 +264,7 @@ type blockContent struct {
 	hasBarrier   bool // it calls the garbage collector's write barrier, which precedes the store of a pointer
 	addsMapEntry bool // it asks the runtime for the address of a map's entry, which is zero until a later block fills it
 
-	// beginsWithWrite is set if it stores through a pointer before any jump. Saving a register on the stack is no write.
+	// beginsWithWrite is set if the code stores through a pointer before any jump. Spilling a register doesn't count.
 	beginsWithWrite bool
 }
 
