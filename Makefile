@@ -23,8 +23,8 @@ help: ## list the targets
 TESTING = test check test-all hostile soak golden verdicts
 build release lint site $(TESTING): bin/wazero/go.work
 build release lint site $(TESTING): export GOWORK = $(CURDIR)/bin/wazero/go.work
-bin/wazero/go.work: go.mod $(shell find grader/internal/sandbox/host/fastwazero -type f)
-	GOWORK=off $(GO) run ./grader/internal/sandbox/host/fastwazero $(@D)
+bin/wazero/go.work: go.mod $(shell find internal/sandbox/host/fastwazero -type f)
+	GOWORK=off $(GO) run ./internal/sandbox/host/fastwazero $(@D)
 
 # Go's tools and our tests spend much of their time on garbage collection, so let their heaps grow further. The soft
 # limit keeps the few large processes small: without it, the test of a 256 MiB snapshot needs 4 GB instead of 2 GB.
@@ -68,14 +68,14 @@ release: ## build an archive of grade for each of SYSTEMS, in bin/release
 # The tests compile several hundred servers, so they get a larger cache that is separate from the user's.
 export TEST_CACHE := $(or $(TEST_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests)
 $(TESTING): export XDG_CACHE_HOME = $(TEST_CACHE)
-SANDBOX = github.com/raftlab/raftlab/grader/internal/sandbox
+SANDBOX = github.com/raftlab/raftlab/internal/sandbox
 BIG_CACHE = -X=$(SANDBOX)/cache.megabytes=3000
 
 # -count=1 disables Go's test cache, which doesn't track the files that a test passes to another program. go vet is
 # off because `make lint` runs it.
 GO_TEST = $(GO) test -count=1 -vet=off -timeout 0 -ldflags=$(BIG_CACHE)
 # TABLE checks grader/testdata/verdicts.txt. It caches machine code only per function, as whole modules take 11 GB.
-TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" ./grader/internal/acceptance -run ^TestVerdicts$$
+TABLE = $(GO_TEST) -ldflags="$(BIG_CACHE) -X=$(SANDBOX)/host.onlyFunctions=yes" ./internal/dev/acceptance -run ^TestVerdicts$$
 
 # These targets run all cases of each test (see internal/dev/tier).
 test-all hostile soak verdicts: export RAFTLAB_TEST_ALL = 1
@@ -99,10 +99,10 @@ STEP_lint = $(MAKE) -j2 -k lint typecheck
 STEP_command = $(WITH_CPU) ./cmd/grade
 STEP_packages = $(WITH_CPU) $$($(GO) list -e ./... | grep -v -e /cmd/grade$$ -e /acceptance$$)
 STEP_verdicts = $(TABLE) -json
-STEP_acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip ^TestVerdicts$$
-STEP_renamed = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RENAMED_TEST)$$
-STEP_races = $(WITH_CPU) ./grader/internal/acceptance -run ^$(RACES_TEST)$$
-STEP_other-acceptance = $(WITH_CPU) ./grader/internal/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
+STEP_acceptance = $(WITH_CPU) ./internal/dev/acceptance -skip ^TestVerdicts$$
+STEP_renamed = $(WITH_CPU) ./internal/dev/acceptance -run ^$(RENAMED_TEST)$$
+STEP_races = $(WITH_CPU) ./internal/dev/acceptance -run ^$(RACES_TEST)$$
+STEP_other-acceptance = $(WITH_CPU) ./internal/dev/acceptance -skip "^(TestVerdicts|$(RENAMED_TEST)|$(RACES_TEST))$$"
 STEP_site-quick = $(SITE_TEST) tests/unit/*.test.ts tests/edge/*.test.ts tests/browser/tour.test.ts
 STEP_site-long = $(SITE_TEST) tests/browser/*.test.ts tests/long/*.test.ts
 STEP_next-go = sh .ci/other-go --short
@@ -161,7 +161,7 @@ fmt: site/node_modules ## format all files
 cross: ## compile and vet the command for other systems
 	@for t in windows/amd64 darwin/arm64 linux/arm64; do \
 		echo $$t; GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) build -o /dev/null ./cmd/grade || exit 1; \
-		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./cmd/grade/internal/cli ./cmd/grade/internal/student ./cmd/grade/internal/instructor \
+		GOOS=$${t%/*} GOARCH=$${t#*/} $(GO) vet ./cmd/grade ./internal/command/cli ./internal/command/student ./internal/command/instructor \
 			./grader/batch ./grader/build ./grader/submission || exit 1; done
 
 ## The website
@@ -178,7 +178,7 @@ site/node_modules: site/package-lock.json | node
 # The website is built again if a setting has changed, or a source is newer than the start of the last build.
 SITE_SETTINGS = $$($(GO) version) $(QUALITY) $(SITE_BASE) $(SITE_ORIGIN) $(SITE_SOLUTIONS) \
 	$(if $(filter -buildvcs=false,$(GOFLAGS)),,$$(git describe --always --dirty 2>/dev/null))
-SITE_SOURCES = go.* cmd/grade/internal/steps docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
+SITE_SOURCES = go.* docs/students docs/instructors grader internal labs raft wasm site/*.* site/scripts site/src site/public
 NOT_SITE_SOURCES = -name testdata -o -name '*_test.go' -o -path site/public/wasm -o -path site/public/toolchain
 
 site: site/node_modules ## build site/dist, unless it is up to date
@@ -207,7 +207,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 
 golden: ## rewrite the expected outputs in testdata
 	$(GO_TEST) ./raft ./grader/submission ./grader/report ./cmd/grade -update
-	$(GO_TEST) ./grader/internal/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
+	$(GO_TEST) ./internal/dev/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 
 # $(value TESTS) keeps make from expanding a $ in the regular expression.
 verdicts: ## regenerate grader/testdata/verdicts.txt; BUGS=words selects rows by name, and TESTS=regexp bugs by test

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
 // An advisedRun pairs a passing run with one remark about it (advice), such as an unsaved vote. FindCauses repeats the

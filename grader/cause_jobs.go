@@ -13,12 +13,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
-	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain/activity"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/internal/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/explain/roles"
 )
 
 // A traceJob describes a run to repeat with line-by-line tracing, in order to explain a failure, or a remark about a

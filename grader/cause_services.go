@@ -8,12 +8,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
-	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
-	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
+	"github.com/raftlab/raftlab/internal/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/explain/keyhistory"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
 // tracedStall is how much of a sharded service's stall is traced. The cause is before the stall or at its beginning,

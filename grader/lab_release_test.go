@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 	"github.com/raftlab/raftlab/labs"
 )
 

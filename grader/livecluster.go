@@ -4,10 +4,10 @@ import (
 	"context"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
-	"github.com/raftlab/raftlab/grader/internal/explore/livecluster"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/learn/livecluster"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // LoadStage is like [Load], but also returns a live cluster: an interactive simulation of the program, in which a

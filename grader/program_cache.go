@@ -12,10 +12,10 @@ import (
 	"path/filepath"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/gocheck"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/cache"
+	"github.com/raftlab/raftlab/internal/sandbox/gocheck"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -3,8 +3,8 @@ package grader
 import (
 	"context"
 
-	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/explain/exectrace"
 )
 
 // VariablesWithLogs is like [Recording.Variables], but also fills in Variables.Logs if it can identify the Raft log.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 
 // scenarioFile1 is the name of the scenario file inside a saved failure in the old format 1.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/source/globals"
+	"github.com/raftlab/raftlab/internal/checkout/globals"
 )
 
 // blameUnshared checks whether a service's wrong answer may be due to a limitation of the simulator. If not, it

@@ -13,8 +13,8 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/sandbox/cache"
 )
 
 // passedRuns caches the outcomes of passed runs, keyed by passedKey. With the same grader, lab and module, repeating

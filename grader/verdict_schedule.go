@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/facts/fuel"
+	"github.com/raftlab/raftlab/internal/sandbox/fuel"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay

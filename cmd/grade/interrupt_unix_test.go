@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/internal/command/cli"
 )
 
 // Ctrl-C must stop a grading immediately, and the command must print how far the grading got.

@@ -2,9 +2,9 @@
 //
 // This package only assembles the command tree and the help. The work happens in these packages:
 //
-//   - internal/student implements the commands that work on one folder of code.
-//   - internal/instructor implements the commands that work on a whole class.
-//   - internal/cli contains the flags, output functions and exit codes that all commands share.
+//   - internal/command/student implements the commands that work on one folder of code.
+//   - internal/command/instructor implements the commands that work on a whole class.
+//   - internal/command/cli contains the flags, output functions and exit codes that all commands share.
 //
 // The commands call package grader to run the tests, and package grader/report to display the results.
 package main
@@ -16,7 +16,7 @@ import (
 	"os/signal"
 
 	_ "github.com/raftlab/raftlab/cmd/grade/addrspace"
-	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/internal/command/cli"
 )
 
 func main() { os.Exit(run(os.Args[1:], os.Stdout, os.Stderr)) }

@@ -6,10 +6,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
-	"github.com/raftlab/raftlab/cmd/grade/internal/instructor"
-	"github.com/raftlab/raftlab/cmd/grade/internal/student"
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/command/instructor"
+	"github.com/raftlab/raftlab/internal/command/student"
 )
 
 // commands builds the cobra commands for one invocation of grade.

@@ -22,7 +22,7 @@ import (
 const (
 	module     = "github.com/raftlab/raftlab"
 	grade      = module + "/cmd/grade"
-	fastwazero = module + "/grader/internal/sandbox/host/fastwazero"
+	fastwazero = module + "/internal/sandbox/host/fastwazero"
 )
 
 func main() {

@@ -3,10 +3,10 @@ package batch
 import (
 	"context"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/confine"
-	"github.com/raftlab/raftlab/grader/batch/internal/intake"
-	"github.com/raftlab/raftlab/grader/batch/internal/similar"
-	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
+	"github.com/raftlab/raftlab/internal/class/confine"
+	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/similar"
+	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
 // These aliases export types of the internal packages.

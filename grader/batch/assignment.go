@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 )
 
 // An assignment describes what a class is graded on: the lab, the course year, the meaning of the course file's names,

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/confine"
+	"github.com/raftlab/raftlab/internal/class/confine"
 )
 
 var benchCommands = flag.String("commands", "", "compare these grade commands on a large folder: OLD,NEW")

@@ -18,8 +18,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/disk"
 	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/internal/class/disk"
 )
 
 // writeVariants writes n distinct submissions. Half of them are variants of the correct server, and half contain a

@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/courselabs"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // This file applies the class's course year to the grades. A part that the year lacks, such as snapshots in 2020, is

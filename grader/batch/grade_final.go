@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/policy"
-	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/policy"
+	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // A deadlineGroup is a set of lab parts that a student must submit by the same deadline. All of them are graded from

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/score"
+	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
 // A mistake that shows up in several tests costs points only once. In each case, the tests p/a, p/b and p/c show the

@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
+	"github.com/raftlab/raftlab/internal/dev/acceptance/verdicts"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/intake"
+	"github.com/raftlab/raftlab/internal/class/intake"
 )
 
 func TestContentsDecideTheFormat(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
 // With the setting hide_lines, students see the description of a failure's cause, but not its source lines. The stored

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roster"
+	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // writeLists writes attempts.csv, inputs.csv and unresolved.txt. The instructor uses these files to find mistakes in

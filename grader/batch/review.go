@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/coursefile"
-	"github.com/raftlab/raftlab/internal/semester"
+	"github.com/raftlab/raftlab/internal/class/coursefile"
+	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // A review collects warnings ("notes") that a grade may be wrong, during one call of Report. Each note is shown again

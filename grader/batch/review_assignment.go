@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/courselabs"
+	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 )
 
 // checkLab lists the students whose code may be for another lab, unless the instructor has named the lab.

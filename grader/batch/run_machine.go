@@ -20,8 +20,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // Attempt grades a job in a new process. The given command must start a program that calls Serve. If the grading fails

@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // This file chooses the tests and settings for new gradings. A results folder keeps the tests and settings of its

@@ -26,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/semester"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // gradeCourse imitates "grade batch COURSE --out OUT". The callbacks may change the options and the request.

@@ -28,10 +28,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/disk"
-	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/semester"
+	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // storedFiles returns the files of the lab's stored gradings, as in "records/KEY.json". It skips other files, such as

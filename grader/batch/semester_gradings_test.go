@@ -11,7 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/raftlab/raftlab/internal/semester"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // storedGradings returns the paths of the stored files of one kind in a lab, relative to the course.

@@ -18,7 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/semester"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // A testCourse is a course folder with the students Ada and Bob. Bob is two days late in lab1, and one day in lab2.

@@ -21,8 +21,8 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 

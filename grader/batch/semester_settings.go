@@ -6,9 +6,9 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/semester"
+	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // readSettingsFile calls decodeCourse for a file. The values can't be checked yet, because they may depend on the other

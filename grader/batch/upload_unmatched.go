@@ -7,9 +7,9 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // A bookRow is a student in the exported grade book of an LMS.

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/score"
+	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
 // Verification is the comparison of a stored result with a new grading of the same submission.

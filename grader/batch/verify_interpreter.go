@@ -16,9 +16,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/gocheck"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/gocheck"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // An InterpretedRun is a failing run that was repeated with wazero's interpreter.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/internal/sandbox/meter"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/meter"
 )
 
 // A compiler that dies is blamed on the code only if there is evidence against the code.

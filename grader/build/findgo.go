@@ -17,8 +17,8 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/facts/goenv"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/goenv"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // installAdvice tells the user to install Go. It names a release that works for every command of grade, although some

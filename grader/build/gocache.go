@@ -15,8 +15,8 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/cache"
 )
 
 // errDamaged is the cause of the error for a build that read a damaged package from the cache.

@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 )
 
 // Native is a student's server, compiled to an executable for this machine instead of WebAssembly.

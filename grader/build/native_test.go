@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 )
 
 var goFlag = flag.String("go", "", "also check the Go releases in these `FOLDERS`, separated by commas")

@@ -19,7 +19,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // prepare calls submission.Prepare for the release of tc. A syntax error that this release doesn't confirm becomes an

@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 func TestANewerGoMustConfirmASyntaxError(t *testing.T) {

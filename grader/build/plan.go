@@ -16,8 +16,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 )
 
 // Library describes a Go release for [Commands], which can't ask the go command. Package wasm/toolchain collects this

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 )
 
 var raceMemoryAdvice = i18n.New(

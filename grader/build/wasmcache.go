@@ -10,8 +10,8 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/sandbox/cache"
 )
 
 // moduleFile returns the path in dir under which the module for t is cached. The file name is a hash of the build's

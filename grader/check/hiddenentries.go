@@ -3,8 +3,8 @@ package check
 import (
 	"bytes"
 
-	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/request"
 )
 
 // hiddenEntries detects leaders that append log entries without a call of Start.

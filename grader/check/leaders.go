@@ -2,8 +2,8 @@ package check
 
 import (
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/tester"
 )
 
 // This file checks the terms and roles that servers report, and that each term has at most one leader.

@@ -4,9 +4,9 @@ import (
 	"fmt"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
-	"github.com/raftlab/raftlab/grader/internal/wronglog"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/tester"
+	"github.com/raftlab/raftlab/internal/protocol/wronglog"
 )
 
 // Property is the name of a property that a cluster must have. Reports show it.

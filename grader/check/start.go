@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/tester"
 )
 
 // This file tracks the calls of Raft's method Start, and checks the indexes and terms that they return.

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/protocol/request"
-	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/request"
+	"github.com/raftlab/raftlab/internal/protocol/tester"
 )
 
 // restart stands for a restart of the server in a list of applied indexes.

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // A condition is the argument of the command "until". It compares a variable with a value, or tests whether the

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // quoted is the regular expression for a string in double quotes.

@@ -3,7 +3,7 @@ package debug
 import (
 	"testing"
 
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // A semicolon separates the debugger's commands, unless it is part of a string value. The variable `name` is a string,

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // A variable is a field of a server, or a value inside a field, such as S1.commitIndex or S1.log[2].Term.

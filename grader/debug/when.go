@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // when implements the command "when". It moves back to the most recent step that changed a variable or assigned to it,

@@ -2,6 +2,6 @@
 // implements the command "grade race". The package serves raftlab itself and is not meant for use by other modules.
 //
 // Start with [Run]. Its [Result] lists the races both by pair of lines and by variable. Failed tests are listed too,
-// but nothing is graded. The detector itself is in grader/internal/analysis/racedetector, whose package comment
+// but nothing is graded. The detector itself is in internal/explain/racedetector, whose package comment
 // explains what it finds and what it can miss.
 package race

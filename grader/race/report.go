@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
+	"github.com/raftlab/raftlab/internal/explain/racedetector"
 )
 
 // Place is a line in the student's code.

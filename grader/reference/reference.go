@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/request"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 	"github.com/raftlab/raftlab/raft"
 )

@@ -8,9 +8,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/activity"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
 // These tests cover the report of a run that stops making progress. Such a report shows paths (the statements that a

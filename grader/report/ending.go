@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
-	"github.com/raftlab/raftlab/internal/facts/propertyname"
+	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
 
 // writingTo returns a copy of the Report that writes to w.

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
 // exposedSteps and exposedProperties list the mistakes that MIT's tests can expose. Others, such as an unsaved vote,

@@ -11,10 +11,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/linerole"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
-	"github.com/raftlab/raftlab/internal/facts/linerole"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
 // withTests is like withCauses, but puts the tests into one part and names them test0, test1 and so on. The message

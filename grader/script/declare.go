@@ -16,7 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // constants returns the names that are predefined in every file.

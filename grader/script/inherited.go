@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/replaced"
+	"github.com/raftlab/raftlab/internal/lab/replaced"
 )
 
 // inheritedFrom returns the built-in lab whose file declares t, or "" if t is one of the lab's own tests.

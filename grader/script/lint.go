@@ -17,7 +17,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // Lint returns notes for the lab's author: the output of print while the lab was loaded, and a warning for each

@@ -15,7 +15,7 @@ import (
 
 	"go.starlark.net/syntax"
 
-	"github.com/raftlab/raftlab/grader/internal/replaced"
+	"github.com/raftlab/raftlab/internal/lab/replaced"
 )
 
 // dialect is the dialect of Starlark in which labs are written.

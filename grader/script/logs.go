@@ -5,7 +5,7 @@ import (
 
 	"go.starlark.net/starlark"
 
-	"github.com/raftlab/raftlab/grader/internal/wronglog"
+	"github.com/raftlab/raftlab/internal/protocol/wronglog"
 )
 
 // logsValue is the argument "logs" of c.fail: None, or a tuple (event, before, expected, found).

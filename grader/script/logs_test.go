@@ -8,7 +8,7 @@ import (
 	"go.starlark.net/syntax"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/wronglog"
+	"github.com/raftlab/raftlab/internal/protocol/wronglog"
 )
 
 func TestLogsArgument(t *testing.T) {

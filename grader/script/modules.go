@@ -13,7 +13,7 @@ import (
 	"go.starlark.net/starlark"
 	"go.starlark.net/syntax"
 
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // A module is the cached result of executing a Starlark file.

@@ -7,7 +7,7 @@ import (
 	"cmp"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/history"
+	"github.com/raftlab/raftlab/internal/protocol/history"
 )
 
 // A clerk is an instance of the student's client library.

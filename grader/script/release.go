@@ -13,7 +13,7 @@ import (
 	"go.starlark.net/starlark"
 	"go.starlark.net/syntax"
 
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // readRelease sets ld.release. It reads the syntax of lab.star, because the file's load statements run before its call

@@ -20,12 +20,12 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/history"
-	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
-	"github.com/raftlab/raftlab/grader/internal/protocol/request"
-	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
-	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/history"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
+	"github.com/raftlab/raftlab/internal/protocol/request"
+	"github.com/raftlab/raftlab/internal/protocol/schema"
+	"github.com/raftlab/raftlab/internal/protocol/tester"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 

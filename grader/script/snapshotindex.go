@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/protocol/history"
-	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/history"
+	"github.com/raftlab/raftlab/internal/protocol/tester"
 )
 
 // A machineID identifies the state machine of a server between two restarts.

@@ -15,7 +15,7 @@ import (
 	"go.starlark.net/starlarkstruct"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
 // A Strike is a plan to inject a fault right after a server does something that Raft forbids. For example, it restarts

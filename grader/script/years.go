@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // A yearRange holds the years in test(since = ..., until = ...). Both are inclusive, and 0 means no limit.

@@ -3,7 +3,7 @@ package sim
 import (
 	"fmt"
 
-	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/internal/protocol/request"
 )
 
 // This file contains the simulator's event loop. In a "step", one node handles one event, such as a message or a

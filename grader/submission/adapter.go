@@ -27,7 +27,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // Lab describes the packages that a submission must contain, and how the grader calls them.

@@ -16,7 +16,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // kitName returns the name of the package in labs/kit that replaces an imported package, such as "tester" for

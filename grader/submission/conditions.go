@@ -11,7 +11,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 var (

@@ -14,7 +14,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/datafile"
+	"github.com/raftlab/raftlab/internal/checkout/datafile"
 )
 
 // An embedReader returns the file that a //go:embed names, or sentences that explain why it can't be embedded.

@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 func importPathOf(spec *ast.ImportSpec) string { return unquote(spec.Path.Value) }

@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // Edition describes the course year and the module that were detected in a student's folder.

@@ -24,9 +24,9 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/goenv"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
-	"github.com/raftlab/raftlab/internal/facts/thirdparty"
+	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
+	"github.com/raftlab/raftlab/internal/sandbox/goenv"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // moduleResolver finds the packages of other modules.

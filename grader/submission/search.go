@@ -15,7 +15,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // usualDirs returns the relative paths at which a package is expected, such as raft, raft1, src/raft1 and src/raft.

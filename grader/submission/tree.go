@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/datafile"
+	"github.com/raftlab/raftlab/internal/checkout/datafile"
 )
 
 // Tree is the complete input of the compiler. It is a module that contains the student's packages, a generated package

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/source/outline"
+	"github.com/raftlab/raftlab/internal/checkout/outline"
 )
 
 // TypeChecker finds type errors without running the compiler, for use in an editor. Between checks, it caches the

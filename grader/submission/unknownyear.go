@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // findTester returns the path under which the code imports MIT's tester, or "". It ignores a folder named just

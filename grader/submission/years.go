@@ -17,7 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
 // A courseYear is a row of the table of course years.

@@ -13,7 +13,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftlab/raftlab/grader/internal/source/outline"
+	"github.com/raftlab/raftlab/internal/checkout/outline"
 )
 
 // Library is a types.Importer that loads the standard library from its source code, without the go command. It caches

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/facts/fuel"
+	"github.com/raftlab/raftlab/internal/sandbox/fuel"
 )
 
 // IsRunaway reports whether the failing run of t used more fuel than any correct program does (see [fuel.IsRunaway]).

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/grader/vet"
-	"github.com/raftlab/raftlab/internal/facts/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // This file runs the static checks of package vet, and adds a finding that matches a failure to the failure's

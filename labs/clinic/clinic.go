@@ -4,12 +4,12 @@
 // Each file in the folder cases describes a [Case], which plants one bug in a correct server. The learner sees only
 // the function with the bug and a list of the server's names, so that nobody sees a finished lab by accident. The rest
 // of the server is still compiled from source, because precompiling it would need a custom linker. Package
-// internal/repair decides whether a repair is correct.
+// internal/learn/repair decides whether a repair is correct.
 //
 // The folder runs contains a recording of each case's failing run, so that the website can open a case without the
 // compiler. To record the runs again:
 //
-//	go test -run TestClinicRuns ./grader/internal/acceptance -update
+//	go test -run TestClinicRuns ./internal/dev/acceptance -update
 package clinic
 
 import (

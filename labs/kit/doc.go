@@ -16,7 +16,7 @@
 // Package coreraft provides a correct Raft, for grading a service without the student's Raft.
 //
 // The kit does not build or run modules. grader/submission copies it next to the student's code, grader/build compiles
-// the module, and grader/internal/sandbox/host runs it.
+// the module, and internal/sandbox/host runs it.
 //
 // # Changing the kit
 //

@@ -8,7 +8,7 @@
 //   - exams.txt, with one line per exam: the exercise before it, and the methods that the learner writes again in a
 //     copy of the code. They must have no results, because the copy has them with empty bodies. A method with a
 //     leading "-" is a helper that only those methods call, and the copy lacks it. The scripts that check an exam's
-//     rules are in internal/repair/scripts.
+//     rules are in internal/learn/repair/scripts.
 //   - callers.txt, with one line per exercise whose task refers to a caller: the exercise, and the calling method.
 //   - suspects.txt, with one line per property. The line lists the exercises in which a mistake can violate the
 //     property, the likeliest first. The report of a failed exam names them.
@@ -44,7 +44,7 @@
 //
 //  1. Mark its solution in the program, add its line to order.txt, and write its instructions in en.md and zh.md.
 //  2. Write its unit test in checks/own.star, and a test with a whole cluster in checks/steps.star.
-//  3. Run "go test ./cmd/grade/internal/steps". That test mutates your solution, and lists the mistakes that your
+//  3. Run "go test ./internal/learn/steps". That test mutates your solution, and lists the mistakes that your
 //     unit test misses. Run it after any other change to this folder too.
 //  4. Add the exercise's scenario to site/src/steps/scenarios.ts. In suspects.txt, add the exercise to each property
 //     that a wrong solution can violate.

@@ -15,7 +15,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/editor"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/facts/thirdparty"
+	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
 	"github.com/raftlab/raftlab/labs"
 )
 

@@ -13,9 +13,9 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/blame"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/progress"
+	"github.com/raftlab/raftlab/internal/explain/progress"
+	"github.com/raftlab/raftlab/internal/learn/blame"
 )
 
 // mayStopEarly reports whether the grading may skip its last tests. As in the terminal, it may not if the learner asked

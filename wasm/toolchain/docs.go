@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/editor"
-	"github.com/raftlab/raftlab/internal/facts/thirdparty"
+	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
 )
 
 // writeDocs writes docs.json for the website's editor. The file maps exported names, such as "sync.Mutex.Lock", to

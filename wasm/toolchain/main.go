@@ -22,7 +22,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/facts/thirdparty"
+	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
 )
 
 // Manifest is the content of manifest.json, the index of the collected files. site/src/grader reads it too.

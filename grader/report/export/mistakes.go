@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
 // A topic describes a failure in terms that are the same for all programs with the same mistake. It is the zero value

@@ -23,17 +23,17 @@ import (
 
 	"golang.org/x/tools/txtar"
 
-	"github.com/raftlab/raftlab/internal/frozen"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 const (
-	archiveFile  = "internal/frozen/labs.txtar.gz"
-	releasesFile = "internal/frozen/releases.txt"
+	archiveFile  = "internal/lab/frozen/labs.txtar.gz"
+	releasesFile = "internal/lab/frozen/releases.txt"
 )
 
 // otherDeclarations are the files besides labs/*/lab.star that declare the current release.
 var otherDeclarations = []string{
-	"labs/steps/checks/lab.star", "internal/repair/scripts/lab.star", "docs/lab-authors/write-a-test.md",
+	"labs/steps/checks/lab.star", "internal/learn/repair/scripts/lab.star", "docs/lab-authors/write-a-test.md",
 }
 
 var releasePattern = regexp.MustCompile(`^\d+\.\d+$`)

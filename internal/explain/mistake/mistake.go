@@ -5,8 +5,8 @@ package mistake
 import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/explain/linerole"
 	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/facts/linerole"
 )
 
 // Key identifies the mistake behind f by its rule and its function, or by the place and the caller of a panic or an

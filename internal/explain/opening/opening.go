@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/wording"
-	"github.com/raftlab/raftlab/internal/facts/propertyname"
+	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
 
 // An Opening is the beginning of a failure's explanation, in reading order. Only Message is always present.

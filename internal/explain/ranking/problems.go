@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/explain/mistake"
 	"github.com/raftlab/raftlab/internal/explain/opening"
-	"github.com/raftlab/raftlab/internal/facts/propertyname"
+	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
 
 // A Kind classifies a problem.

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/facts/propertyname"
+	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
 
 // CitesPaper reports whether a section of the Raft paper helps with f. It doesn't for a fault such as a panic or a

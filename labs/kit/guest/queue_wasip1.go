@@ -21,7 +21,7 @@ var (
 )
 
 // raftlabTurn moves a random number of goroutines from the front of the run queue to its end. p is the runtime's
-// processor (P). grader/internal/sandbox/host/instrument inserts a call of raftlabTurn before each runqget.
+// processor (P). internal/sandbox/host/instrument inserts a call of raftlabTurn before each runqget.
 func raftlabTurn(p unsafe.Pointer) {
 	if turning {
 		return

@@ -8,7 +8,7 @@ import _ "unsafe" // for linkname
 // turns holds the scheduling decisions that Go's runtime makes while a server handles one event. A patched runtime
 // records them in the sandbox, and follows them in the native debugger.
 //
-// grader/internal/sandbox/goruntime/patches/turns.txtar declares the same struct, so the two layouts must match.
+// internal/sandbox/goruntime/patches/turns.txtar declares the same struct, so the two layouts must match.
 type turns struct {
 	follow  bool     // if true, the runtime replays the decisions instead of recording them
 	created uint32   // the number of goroutines created since the server started

@@ -65,7 +65,7 @@ export interface EditorResponses {
 
 /**
  * Lists the causes of failures that are new or fixed since an earlier grading. This type mirrors Summary in the Go
- * package internal/progress.
+ * package internal/explain/progress.
  */
 export interface ChangeSummary {
   head: string;
@@ -94,7 +94,7 @@ type FailureSummary = { [K in 'message' | 'code' | 'cause']: Failure[K] };
 
 /**
  * The input from which the grader decides which exercise contains a mistake. It mirrors Question in package
- * internal/blame.
+ * internal/learn/blame.
  */
 export interface BlameQuestion {
   files: Files;
@@ -108,7 +108,7 @@ export interface BlameQuestion {
   explained?: FailureSummary;
 }
 
-/** The grader's response to a BlameQuestion. It mirrors Answer in package internal/blame. */
+/** The grader's response to a BlameQuestion. It mirrors Answer in package internal/learn/blame. */
 export interface BlameAnswer {
   /** The number of the exercise with the mistake, or 0 if the grader is not sure. */
   step: number;

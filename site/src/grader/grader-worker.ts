@@ -1,6 +1,6 @@
 // The web worker that runs one instance of the grader (wasm/grader). Its client is GraderWorker in grader.ts.
 
-import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
+import { engine } from '../../../internal/sandbox/host/engine_js.mjs';
 // Go's loader defines the global class Go.
 import '../../public/wasm/wasm_exec.js';
 

@@ -15,7 +15,7 @@ import { findMethod, isRaftFile, lineAt } from './source.ts';
 
 /**
  * Reports whether the cluster pane can replay a run. The judge changes the requests of one script (see shortRequest in
- * internal/repair), and a replay would deliver them unchanged, so it wouldn't show the failure.
+ * internal/learn/repair), and a replay would deliver them unchanged, so it wouldn't show the failure.
  */
 export const canReplay = ({ test }: FailedRun): boolean => test !== 'rules_agreement/short_request';
 

@@ -1,4 +1,4 @@
-// The types of the exercise data, which cmd/grade/internal/steps/sitedata prints as JSON. In each exercise, the
+// The types of the exercise data, which internal/learn/steps/sitedata prints as JSON. In each exercise, the
 // learner fills in a gap: the lines between the comments "// STEP n:" and "// END n" in a provided Raft program.
 import type { Files } from '../grader/api.ts';
 

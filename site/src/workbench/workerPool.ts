@@ -136,7 +136,7 @@ interface LoadedProgram extends BuiltProgram {
   runs: Run[];
 }
 
-/** An exam's result after a broken rule or a data race has failed it. The Go package internal/repair decides that. */
+/** An exam's result after a broken rule or a data race has failed it. The Go package internal/learn/repair decides that. */
 interface BrokenRule {
   headline: Text;
   result: Result;

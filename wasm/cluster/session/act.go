@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/action"
+	"github.com/raftlab/raftlab/internal/learn/action"
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 

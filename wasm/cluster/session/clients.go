@@ -9,7 +9,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/action"
+	"github.com/raftlab/raftlab/internal/learn/action"
 )
 
 // FreshReads is the property that a get never returns a value that was already overwritten when the get started. It is

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/raftlab/raftlab/internal/action"
+	"github.com/raftlab/raftlab/internal/learn/action"
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 

@@ -1,0 +1,256 @@
+package acceptance
+
+// This file tests the bug clinic (labs/clinic), a set of debugging puzzles called cases. Each case shows a learner a
+// failing run of a buggy server, and offers several fixes to choose from.
+
+import (
+	"bytes"
+	"compress/gzip"
+	"errors"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/corpus"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/learn/repair"
+	"github.com/raftlab/raftlab/labs/clinic"
+)
+
+// The buggy server of each clinic case must violate the expected property, and the failure's explanation must contain
+// an event that matches Case.Clue. If the lab's report names a first wrong step, that step must be a correct answer.
+// With -update, this test also records the runs that the website shows.
+func TestClinicRuns(t *testing.T) {
+	t.Parallel()
+	for _, c := range clinicCases(t) {
+		t.Run(c.Name, func(t *testing.T) {
+			code, err := c.Code()
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			o := clinicSetup(t, c, code)
+			o.Seed = c.Seed
+			o.Seeds = 1
+			program := o.mustBuild(t)
+			res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			test := &res.Parts[0].Tests[0]
+			if test.Failure == nil {
+				t.Fatalf("%s passes, expected a failure", c.Test)
+			}
+
+			if err := repair.AddWrongStep(t.Context(), program, test, c.Event); err != nil {
+				t.Fatal(err)
+			}
+			var steps []string
+			for _, s := range test.Failure.Steps {
+				steps = append(steps, s.What.En)
+			}
+			if test.Failure.Property != c.Property || len(c.Clue.Find(steps)) == 0 {
+				t.Errorf("%s breaks %s, expected %s, with a step that matches %+v:\n%s",
+					c.Test, test.Failure.Property, c.Property, c.Clue, strings.Join(steps, "\n"))
+			}
+
+			if *update {
+				recordFailure(t, "../labs/clinic/runs/"+c.Name+".run", program, test)
+			}
+
+			events := slices.Clone(test.Failure.Steps)
+			if err := grader.FindCauses(t.Context(), program, res); err != nil {
+				t.Fatal(err)
+			}
+			cause := test.Failure.Cause
+			isCause := func(i int) bool { return events[i].Time == cause.Time && events[i].Server == cause.Server }
+			if cause == nil || (cause.Kind == "wrong" && !slices.ContainsFunc(c.Clue.Find(steps), isCause)) {
+				t.Errorf("no correct answer is the cause %+v:\n%s", cause, strings.Join(steps, "\n"))
+			}
+		})
+	}
+}
+
+// The clinic must accept the correct fix of each case, and the wrong fixes must fail the case's own test.
+func TestClinicFixes(t *testing.T) {
+	t.Parallel()
+	// Cases that break the same function have the same repaired code, which needs to run the whole lab only once.
+	judged := map[string]bool{}
+	for i, c := range clinicCases(t) {
+		t.Run(c.Name, func(t *testing.T) {
+			for _, f := range c.Fixes {
+				fixed := editCase(t, c, c.Broken+"\n", f.Code+"\n")
+				if !f.Correct && failureOf(t, clinicSetup(t, c, fixed)) == nil {
+					t.Errorf("%s passes with the wrong fix\n%s", c.Test, f.Code)
+				}
+				if f.Correct && !judged[fixed] && (i == 0 || tier.All()) {
+					judged[fixed] = true
+					checkRepair(t, c, fixed, repaired)
+				}
+			}
+		})
+	}
+}
+
+// Each case must accept a correct repair that it doesn't offer, and refuse repairs that only satisfy its own test.
+func TestClinicRepairs(t *testing.T) {
+	t.Parallel()
+	archive, err := txtar.ParseFile("../labs/clinic/testdata/repairs.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// Each repair takes a whole grading, so "make check" tries only the first one for each kind of verdict.
+	untried := map[string]bool{repaired: true, "Race Freedom": true, "Election Safety": true, "term-unsaved": true}
+	for _, c := range clinicCases(t) {
+		hasCorrect := false
+		for _, f := range archive.Files {
+			if !strings.HasPrefix(f.Name, c.Name[:2]+"/") {
+				continue
+			}
+			want := path.Base(f.Name)
+			hasCorrect = hasCorrect || want == repaired
+			if !untried[want] && !tier.All() {
+				continue
+			}
+			delete(untried, want)
+
+			old, replacement, ok := strings.Cut(string(f.Data), "=>\n")
+			if !ok {
+				old, replacement = c.Broken+"\n", string(f.Data)
+			}
+			t.Run(path.Dir(f.Name), func(t *testing.T) { checkRepair(t, c, editCase(t, c, old, replacement), want) })
+		}
+		if !hasCorrect {
+			t.Errorf("repairs.txtar has no correct repair for %s", c.Name)
+		}
+	}
+	for verdict := range untried {
+		t.Errorf("repairs.txtar has no repair with the verdict %s", verdict)
+	}
+}
+
+// repaired is the expectation that the clinic accepts a repair.
+const repaired = "repaired"
+
+// checkRepair checks the clinic's verdict on code. `want` is the constant repaired, or the property that must fail.
+func checkRepair(t *testing.T, c clinic.Case, code, want string) {
+	t.Helper()
+	program := clinicSetup(t, c, code).mustBuild(t)
+	res, err := grader.Grade(t.Context(), program, grader.Spec{}, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	own := res.Only(func(test *grader.TestResult) bool { return test.Part+"/"+test.Name == c.Test })
+	if f := firstFailure(own); f != nil {
+		t.Fatalf("the case's own test fails: %s", f.Message.En)
+	}
+
+	file := "raft/" + c.Name + ".go"
+	v, err := repair.Judge(t.Context(), program, res, file, grader.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if v.Failed == nil {
+		if want != repaired || v.Result.Status != grader.Passed {
+			t.Errorf("the repair is accepted with the status %s, expected %s", v.Result.Status, want)
+		}
+		return
+	}
+
+	f := v.Failed.Failure
+	if f.Property != want || v.Result.Status != grader.Failed {
+		t.Errorf("%s breaks %s with the status %s, expected %s: %s",
+			v.Failed.Name, f.Property, v.Result.Status, want, f.Message.En)
+	}
+	for _, line := range quotedLines(f.Cause) {
+		if line.File != file {
+			t.Errorf("the cause quotes the hidden line %s", line.Place())
+		}
+	}
+}
+
+// editCase returns the learner's file of a case after one replacement.
+func editCase(t *testing.T, c clinic.Case, old, replacement string) string {
+	t.Helper()
+	code, err := c.Code()
+	if err != nil || !strings.Contains(code, old) {
+		t.Fatalf("the code of %s lacks %q (%v)", c.Name, old, err)
+	}
+	return strings.Replace(code, old, replacement, 1)
+}
+
+func clinicCases(t *testing.T) []clinic.Case {
+	t.Helper()
+	cases, err := clinic.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return cases
+}
+
+// clinicSetup returns a setup that runs the case's test on a server with the given code.
+func clinicSetup(t *testing.T, c clinic.Case, code string) setup {
+	t.Helper()
+	files, err := c.Server(code)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return setup{Dir: ".", Files: files, Match: regexp.MustCompile("^" + c.Test + "$")}
+}
+
+// recordFailure writes the failed run of a test to a file that the website can play.
+func recordFailure(t *testing.T, file string, program *grader.Program, test *grader.TestResult) {
+	t.Helper()
+	rec, err := program.Record(t.Context(), grader.Run{Part: test.Part, Test: test.Name, Seed: test.Failure.Seed}, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	trace, err := rec.Outcome.Trace.Encode()
+	if err != nil {
+		t.Fatal(err)
+	}
+	variables, err := rec.VariablesWithLogs(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	page := report.ReplayPage{Test: test, Run: &rec.Outcome.Run, Trace: trace, Variables: variables}
+	var b bytes.Buffer
+	z := gzip.NewWriter(&b)
+	if err := errors.Join(page.WriteJSON(z), z.Close(), os.WriteFile(file, b.Bytes(), 0o666)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// bugsIn returns the planted bugs in a folder of testdata.
+func bugsIn(t *testing.T, folder string) []corpus.Bug {
+	t.Helper()
+	bugs, err := corpus.Load(os.DirFS("testdata/" + folder))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return bugs
+}
+
+// bugNamed returns the planted bug testdata/bugs/NAME.txtar.
+func bugNamed(t *testing.T, name string) corpus.Bug {
+	t.Helper()
+	data, err := os.ReadFile("testdata/bugs/" + name + ".txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	b, err := corpus.Parse(name, data)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return b
+}
