@@ -24,7 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/lab/replaced"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -185,7 +185,7 @@ func (r *Reproducer) Lab() (*Lab, error) {
 	}
 
 	// An earlier release may have run a test that the lab now drops under the name of its predecessor.
-	files, err = replaced.WithLegacyRule(files)
+	files, err = frozen.WithLegacyRule(files)
 	if err != nil {
 		return nil, err
 	}

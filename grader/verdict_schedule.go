@@ -13,7 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/sandbox/fuel"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay
@@ -319,7 +319,7 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 		for _, out := range decisive {
 			used[len(used)-1] += out.Run.Fuel
 			failed = failed || out.hasViolation()
-			if fuel.IsRunaway(out.Run.Fuel, pl.spec.runFuel(t.Test)) {
+			if limits.IsRunaway(out.Run.Fuel, pl.spec.runFuel(t.Test)) {
 				work += out.Run.Fuel
 			}
 			if out.stalled() {

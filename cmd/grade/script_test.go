@@ -20,7 +20,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
-	"github.com/raftlab/raftlab/internal/dev/derived"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -136,7 +136,7 @@ func fixture(ts *testscript.TestScript, name string) fs.FS {
 	path := filepath.Join(repository, "grader", "testdata", name)
 	switch {
 	case name == "mit2025":
-		return derived.MIT2025(ts, fixture(ts, "correct"))
+		return testkit.MIT2025(ts, fixture(ts, "correct"))
 	case filepath.Ext(name) == ".txtar":
 		archive, err := txtar.ParseFile(path)
 		ts.Check(err)

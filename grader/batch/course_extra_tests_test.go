@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/explain"
 )
@@ -201,7 +201,7 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 		t.Fatal(err)
 	}
 	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: os.DirFS("../testdata/example-bug")},
-		build.Options{ModuleDir: testcache.Modules(t)})
+		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
-	"github.com/raftlab/raftlab/internal/lab/replaced"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
@@ -360,7 +360,7 @@ func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	}
 
 	// A lab that names a replaced test had other points, and another hash, in earlier releases.
-	files, err = replaced.WithLegacyRule(files)
+	files, err = frozen.WithLegacyRule(files)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

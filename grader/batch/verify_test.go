@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -46,7 +46,7 @@ func grade(t *testing.T, lab *grader.Lab, files fs.FS, spec grader.Spec) *grader
 	t.Helper()
 	tier.Long(t)
 	program, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: files},
-		build.Options{ModuleDir: testcache.Modules(t)})
+		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

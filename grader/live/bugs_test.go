@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/acceptance/verdicts"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -109,7 +109,7 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	}
 
 	src := submission.Source{Dir: ".", Files: files}
-	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testcache.Modules(t)})
+	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 			continue
 		}
 
-		graded, err := runWithCause(t.Context(), lab, src, r, build.Options{ModuleDir: testcache.Modules(t)})
+		graded, err := runWithCause(t.Context(), lab, src, r, build.Options{ModuleDir: testkit.ModuleCache(t)})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -22,7 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -71,7 +71,7 @@ func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *S
 	}
 
 	s, err := Prepare(t.Context(), lab, submission.Source{Dir: dir}, r,
-		build.Options{GoCmd: goCmd, ModuleDir: testcache.Modules(t)})
+		build.Options{GoCmd: goCmd, ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -22,7 +22,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 		t.Fatal(err)
 	}
 	src := submission.Source{Dir: "../testdata/correct", Lab: lab.Submission()}
-	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testcache.Modules(t)})
+	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true, ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,6 +1,6 @@
 package report
 
-// This file orders a report for a terminal, which keeps only the last rows on the screen (see package ending). The
+// This file orders a report for a terminal, which keeps only the last rows on the screen (see wording.Ending). The
 // points and the other rows of the list come first. The first row follows, with its words last.
 
 import (

@@ -10,13 +10,12 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/explain/activity"
-	"github.com/raftlab/raftlab/internal/explain/ending"
 	"github.com/raftlab/raftlab/internal/explain/keyhistory"
 	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // renderForTerminal returns the output of write, with a note of the command between the report and its ending.
-func renderForTerminal(o report.Options, e ending.Ending, write func(*report.Report)) string {
+func renderForTerminal(o report.Options, e wording.Ending, write func(*report.Report)) string {
 	var out, last strings.Builder
 	e.Writer, e.Out, e.Command = &out, &last, "grade 'my lab'"
 	o.Replay = func(t *grader.TestResult) string {
@@ -27,7 +26,7 @@ func renderForTerminal(o report.Options, e ending.Ending, write func(*report.Rep
 }
 
 func renderResultForTerminal(o report.Options, res *grader.Result) string {
-	return renderForTerminal(o, ending.Ending{}, func(r *report.Report) { r.Result(res) })
+	return renderForTerminal(o, wording.Ending{}, func(r *report.Report) { r.Result(res) })
 }
 
 // closingBlock returns the last paragraph of out.
@@ -143,7 +142,7 @@ func TestTheVerdictSaysHowFarItHolds(t *testing.T) {
 	res := withTests(7)
 	pass(res)
 	res.Raft, res.Seeds = grader.ReferenceRaft, 1
-	out := renderForTerminal(report.Options{}, ending.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
+	out := renderForTerminal(report.Options{}, wording.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
 	checkReport(t, oneLine(closingBlock(out)),
 		`PASSED 10 of 30 points, hidden tests not counted: 5, on the reference Raft`)
 }
@@ -198,7 +197,7 @@ func TestTheMarkedFunctionIsTheLastCode(t *testing.T) {
 func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
 	const rows = 15
 	write := func(r *report.Report) { r.Result(withMarkedLine()) }
-	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, ending.Ending{Rows: rows}, write), "\n")
+	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, wording.Ending{Rows: rows}, write), "\n")
 	checkReport(t, oneLine(strings.Join(lines[len(lines)-rows:], " ")), `▶ 12 │ .* symptom 0 .* Hint 1 .* FAILED`)
 	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \(also ran: 1\d, .* 10 │`)
 }
@@ -246,7 +245,7 @@ func TestAVerboseReportExplainsEachRowOnce(t *testing.T) {
 }
 
 func TestTheFirstBuildErrorComesLast(t *testing.T) {
-	out := renderForTerminal(report.Options{}, ending.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
+	out := renderForTerminal(report.Options{}, wording.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
 	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) `+
 		`FAILED the code doesn't build, other errors above$`)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/explain/linerole"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
@@ -143,7 +143,7 @@ func stepsOf(c *grader.Cause) []grader.WrongStep {
 
 func TestOnlyAStackFrameIsACaller(t *testing.T) {
 	for role, want := range map[i18n.Text]string{
-		linerole.Caller:                 `part0/test1 failed: .*raft/a.go:18, called from raft/b.go:38`,
+		diagnosis.CallerRole:            `part0/test1 failed: .*raft/a.go:18, called from raft/b.go:38`,
 		i18n.Verbatim("sets baseIndex"): `!called from raft`,
 	} {
 		res := withTests(1, 18)
@@ -162,7 +162,7 @@ func TestExitsThroughOneHelperDifferByTheirCallers(t *testing.T) {
 		f.Kind, f.Property, f.Code = check.Fault, string(check.NoExit), "raft/a.go:18"
 		f.Cause.Rule, f.Cause.Kind, f.Cause.What = "stopped", "stop", i18n.Text{}
 		f.Cause.Lines[0].Function = "must"
-		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, linerole.Caller
+		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, diagnosis.CallerRole
 	}
 	checkReport(t, renderUnwrapped(report.Options{}, res),
 		`symptom 0 .*\(same check fails in 1 more test\)`, `test2 failed: symptom 2 .* in must, called from raft/b.go:52`)

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // Options control how a report looks.
@@ -60,8 +60,8 @@ type Report struct {
 	style palette
 	glyph glyphs
 
-	// end is set if the Report was created for a terminal, which gets the first problem last (see package ending).
-	end *ending.Ending
+	// end is set if the Report was created for a terminal, which gets the first problem last (see wording.Ending).
+	end *wording.Ending
 
 	// brief is set during [Report.Brief], which omits unhelpful stacks, events and waits even if opts.Verbose is set.
 	brief bool
@@ -96,7 +96,7 @@ func New(w io.Writer, o Options) *Report {
 	if o.ASCII {
 		g = asciiGlyphs
 	}
-	end, _ := w.(*ending.Ending)
+	end, _ := w.(*wording.Ending)
 	return &Report{w: w, opts: o, msg: messagesIn(o.Lang), style: newPalette(o.Color), glyph: g, end: end}
 }
 

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/lab/replaced"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // inheritedFrom returns the built-in lab whose file declares t, or "" if t is one of the lab's own tests.
@@ -70,7 +70,7 @@ func (ld *loader) resolveReplacedNames(existing map[string]*Test) {
 					if ld.isDropped(old) {
 						setting = "lab.star: drop"
 					}
-					ld.lab.nameNotes = append(ld.lab.nameNotes, replaced.Note(setting, old, t.Names()[0]))
+					ld.lab.nameNotes = append(ld.lab.nameNotes, frozen.ReplacedNote(setting, old, t.Names()[0]))
 					ld.differsFromLegacy = true
 				}
 			}
@@ -83,11 +83,11 @@ func (ld *loader) override(t *Test, existing map[string]*Test) (points float64, 
 	if ld.legacy {
 		return ld.legacyOverride(t, existing)
 	}
-	points, set = replaced.Points(ld.points, t.Names(), t.Replaces)
+	points, set = frozen.ReplacedPoints(ld.points, t.Names(), t.Replaces)
 	return points, set, slices.ContainsFunc(slices.Concat(t.Names(), t.Replaces), ld.isDropped)
 }
 
-// legacyOverride is like override, but follows the rule that replaced.LegacyFile describes.
+// legacyOverride is like override, but follows the rule that frozen.LegacyFile describes.
 func (ld *loader) legacyOverride(t *Test, existing map[string]*Test) (points float64, set, dropped bool) {
 	names := t.Names()
 	added := 0.0
@@ -99,7 +99,7 @@ func (ld *loader) legacyOverride(t *Test, existing map[string]*Test) (points flo
 		}
 	}
 
-	points, set = replaced.Points(ld.points, names, nil)
+	points, set = frozen.ReplacedPoints(ld.points, names, nil)
 	if !set {
 		points = t.Points
 	}

@@ -15,7 +15,7 @@ import (
 
 	"go.starlark.net/syntax"
 
-	"github.com/raftlab/raftlab/internal/lab/replaced"
+	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // dialect is the dialect of Starlark in which labs are written.
@@ -58,7 +58,7 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 		return nil, err
 	}
 
-	_, err = fs.Stat(fsys, replaced.LegacyFile)
+	_, err = fs.Stat(fsys, frozen.LegacyFile)
 	ld.legacy = err == nil
 
 	l := ld.lab
@@ -316,6 +316,6 @@ type loader struct {
 	part      *Part // the most recently declared part, to which new tests are added
 	scenario  bool  // loading a scenario file instead of a lab
 
-	legacy            bool // the lab's folder contains replaced.LegacyFile
+	legacy            bool // the lab's folder contains frozen.LegacyFile
 	differsFromLegacy bool // the lab may have other tests or points than it would have with that file
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -102,7 +102,7 @@ func labNamed(t testing.TB, name string) submission.Lab {
 func moduleCacheDir(t *testing.T) string {
 	t.Helper()
 	tier.Long(t)
-	return testcache.Modules(t)
+	return testkit.ModuleCache(t)
 }
 
 // runCase extracts the archive to a temporary folder, and follows the archive's setup instructions. It then prepares

@@ -24,9 +24,9 @@ import (
 	"golang.org/x/mod/semver"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // moduleResolver finds the packages of other modules.
@@ -520,7 +520,7 @@ func (c *checker) omitIfUnavailable(f *file) bool {
 func unavailableImport(f *ast.File, except string) string {
 	for _, spec := range f.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
-		available := allowedPackages[imp] || thirdparty.IsExtraPackage(imp)
+		available := allowedPackages[imp] || limits.IsExtraPackage(imp)
 		if isStandard(imp) && !available && imp != except {
 			return imp
 		}

@@ -7,10 +7,10 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/sandbox/fuel"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
-// IsRunaway reports whether the failing run of t used more fuel than any correct program does (see [fuel.IsRunaway]).
+// IsRunaway reports whether the failing run of t used more fuel than any correct program does (see [limits.IsRunaway]).
 // An example is a service that retries a refused request without a pause.
 func IsRunaway(lab *grader.Lab, t *grader.TestResult) bool {
 	for _, part := range lab.Parts {
@@ -20,7 +20,7 @@ func IsRunaway(lab *grader.Lab, t *grader.TestResult) bool {
 			}
 			limit := test.WorkLimit(grader.DefaultFuel / 10)
 			return slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool {
-				return r.Seed == t.Failure.Seed && fuel.IsRunaway(r.Fuel, limit)
+				return r.Seed == t.Failure.Seed && limits.IsRunaway(r.Fuel, limit)
 			})
 		}
 	}

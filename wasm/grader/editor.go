@@ -15,14 +15,14 @@ import (
 
 	"github.com/raftlab/raftlab/grader/editor"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/labs"
 )
 
 // newWorkspace returns an editor workspace that knows the standard library and the starter code (skeleton) of every
 // lab. If a learner's folder lacks a framework package such as labrpc, the editor takes it from the starter code.
 func newWorkspace(m *manifest, lib *importer) (*editor.Workspace, error) {
-	importable := slices.DeleteFunc(slices.Sorted(maps.Keys(m.Export)), thirdparty.IsExtraPackage)
+	importable := slices.DeleteFunc(slices.Sorted(maps.Keys(m.Export)), limits.IsExtraPackage)
 	w := &editor.Workspace{Library: lib, Importable: importable, Stubs: make(editor.Files)}
 	for _, name := range labs.Names {
 		lab, _ := labs.Named(name)

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/editor"
-	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // writeDocs writes docs.json for the website's editor. The file maps exported names, such as "sync.Mutex.Lock", to
@@ -20,7 +20,7 @@ import (
 func (c *collector) writeDocs() error {
 	out, err := c.runGo("", append([]string{"list", "-f",
 		`{{$d := .}}{{range .GoFiles}}{{$d.ImportPath}}{{"\t"}}{{$d.Dir}}{{"\t"}}{{.}}{{"\n"}}{{end}}`},
-		slices.DeleteFunc(slices.Sorted(maps.Keys(c.manifest.Export)), thirdparty.IsExtraPackage)...)...)
+		slices.DeleteFunc(slices.Sorted(maps.Keys(c.manifest.Export)), limits.IsExtraPackage)...)...)
 	if err != nil {
 		return err
 	}

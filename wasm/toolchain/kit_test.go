@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/derived"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -58,7 +58,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 		o    submission.Source
 	}{
 		{"the correct server", "", submission.Source{Dir: "../../grader/testdata/correct"}},
-		{"a checkout of the course", "", submission.Source{Files: derived.MIT2025(t, os.DirFS("../../grader/testdata/correct")), Dir: "."}},
+		{"a checkout of the course", "", submission.Source{Files: testkit.MIT2025(t, os.DirFS("../../grader/testdata/correct")), Dir: "."}},
 		{"a service on the core", "kv", submission.Source{Dir: "../../grader/testdata/correct-kv",
 			OnReference: true}},
 		{"a lock on the core", "lock", submission.Source{Dir: "../../grader/testdata/correct-kv", OnReference: true}},

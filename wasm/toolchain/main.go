@@ -22,7 +22,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/checkout/thirdparty"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // Manifest is the content of manifest.json, the index of the collected files. site/src/grader reads it too.
@@ -92,7 +92,7 @@ func collect(dir string) error {
 	}
 	c.allowed = slices.DeleteFunc(strings.Fields(string(std)), func(p string) bool {
 		ok, _, _ := submission.Allowed(p)
-		return !(ok || thirdparty.IsExtraPackage(p)) || p == "unsafe"
+		return !(ok || limits.IsExtraPackage(p)) || p == "unsafe"
 	})
 	c.bundled, err = findBundledModule()
 	if err != nil {

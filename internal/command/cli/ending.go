@@ -7,11 +7,11 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // FinalReport returns the Report with which a command ends. It sets the fields of e that depend on the session.
-func (c *Session) FinalReport(o report.Options, e ending.Ending) *report.Report {
+func (c *Session) FinalReport(o report.Options, e wording.Ending) *report.Report {
 	e.Writer, e.Out, e.Command = c.HumanOutput(), &c.ending, c.CommandLine()
 	e.Rows = terminalHeight(e.Writer)
 	return report.New(&e, c.WithStyle(e.Writer, o))

@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // Exit codes. `grade help exit-codes` explains them.
@@ -59,7 +59,7 @@ func (c *Session) ExitCode(err error) int {
 		if c.JSON {
 			c.Stdout.Write(report.ErrorJSON(err))
 		} else {
-			end := &ending.Ending{Writer: c.Stderr, Out: c.Stderr, Command: c.CommandLine()}
+			end := &wording.Ending{Writer: c.Stderr, Out: c.Stderr, Command: c.CommandLine()}
 			report.New(end, c.WithStyle(c.Stderr, report.Options{})).Error(err)
 		}
 

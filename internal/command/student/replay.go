@@ -23,7 +23,7 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
-	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // replayFlags are the flags of grade replay.
@@ -434,7 +434,7 @@ func (c *Commands) reportReplay(
 	}
 
 	out := c.HumanOutput()
-	rep := c.FinalReport(f.show, ending.Ending{Summary: p.conclusion().In(c.Lang)})
+	rep := c.FinalReport(f.show, wording.Ending{Summary: p.conclusion().In(c.Lang)})
 	if p.savedServer {
 		code, err := r.Code()
 		if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/command/screen"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/ending"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // findWarnings adds data races to res. If all visible tests passed, it also adds the findings of grade vet.
@@ -63,7 +63,7 @@ func (c *Commands) showResult(
 
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
-	end := ending.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
+	end := wording.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
 	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
 		return nil, 0, cli.NoVerdict(err)

@@ -11,9 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/command/screen"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/ending"
 	"github.com/raftlab/raftlab/internal/explain/progress"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // A labWatch grades and displays a lab's tests for grade watch. It implements watchSubject for all folders except
@@ -103,7 +103,7 @@ func (s *labWatch) text() string { return s.formatReport(fromEnd) }
 // formatReport returns the report of the last result.
 func (s *labWatch) formatReport(order reportOrder) string {
 	var b, last strings.Builder
-	end := &ending.Ending{
+	end := &wording.Ending{
 		Writer: &b, Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
 	}
 	r := report.New(&b, s.options())

@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/live"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -43,7 +43,7 @@ test(freezes)`)},
 func checkNativeRun(t *testing.T, lab *grader.Lab, dir string, run grader.Run) {
 	t.Helper()
 	s, err := live.Prepare(t.Context(), lab, submission.Source{Dir: dir}, run,
-		build.Options{ModuleDir: testcache.Modules(t)})
+		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

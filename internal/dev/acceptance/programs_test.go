@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/internal/dev/derived"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -57,7 +57,7 @@ func checkout(base string) source {
 
 // mit2025 returns the correct Raft in the layout of MIT's course of 2025.
 func mit2025(t *testing.T) fs.FS {
-	return derived.MIT2025(t, os.DirFS("testdata/correct"))
+	return testkit.MIT2025(t, os.DirFS("testdata/correct"))
 }
 
 // correctKV returns the correct Raft together with the correct key/value service and lock.

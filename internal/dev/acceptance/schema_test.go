@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/acceptance/rename"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 
@@ -164,7 +164,7 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	for _, hash := range []string{r.Hash, byNames.Run.Hash} {
 		r.Grader = "an earlier one"
 		r.Hash = hash
-		saved, err := r.Program(t.Context(), testcache.Modules(t))
+		saved, err := r.Program(t.Context(), testkit.ModuleCache(t))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -85,7 +85,7 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 	tier.Long(t)
 	lab := s.lab(t)
 	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
-		build.Options{ModuleDir: testcache.Modules(t)})
+		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err == nil {
 		open := p
 		t.Cleanup(func() {

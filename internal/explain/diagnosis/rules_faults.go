@@ -18,7 +18,6 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/explain/activity"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
-	"github.com/raftlab/raftlab/internal/explain/linerole"
 	"github.com/raftlab/raftlab/internal/explain/roles"
 )
 
@@ -62,7 +61,7 @@ func stackLines(code *exectrace.Code, stack string, role i18n.Text, server int, 
 func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cause {
 	for goroutine := range strings.SplitSeq(stack, "\n\n") {
 		callers, _, _ := strings.Cut(goroutine, "\ncreated by ")
-		if lines := stackLines(code, callers, linerole.Caller, server, time); lines != nil {
+		if lines := stackLines(code, callers, CallerRole, server, time); lines != nil {
 			lines[0].Role = i18n.New("stops here", "在这里停止")
 			c := newCause(stopped, kindStop, time, server)
 			c.addLines(lines)
@@ -94,7 +93,7 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	for g := range strings.SplitSeq(goroutines, "\n\n") {
 		callers, _, _ := strings.Cut(g, "\ncreated by ")
 		if strings.Contains(callers, " [chan send") && strings.Contains(callers, "\n"+holder[1]+"(") {
-			senders = append(senders, stackLines(code, callers, linerole.Caller, server, time))
+			senders = append(senders, stackLines(code, callers, CallerRole, server, time))
 		}
 	}
 	if len(senders) != 1 || senders[0] == nil {

@@ -20,7 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/sandbox/host"
 	"github.com/raftlab/raftlab/labs"
@@ -87,7 +87,7 @@ func compile(t *testing.T, src submission.Source) testProgram {
 // withModule returns a copy of s that runs the given WebAssembly module. `races` is set if the module is
 // instrumented for the race detector, because the machine code of such modules is cached separately.
 func (s testProgram) withModule(wasm []byte, races bool) testProgram {
-	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{CacheDir: testcache.Modules(s.t), Races: races}))
+	s.module = must(host.Compile(s.t.Context(), wasm, host.Options{CacheDir: testkit.ModuleCache(s.t), Races: races}))
 	s.t.Cleanup(func() { s.module.Close() })
 	return s
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
-	"github.com/raftlab/raftlab/internal/explain/mistake"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 )
 
 // FixFirst returns the failing test that a report explains in detail, or nil if no test failed.
@@ -74,7 +74,7 @@ func (r ranking) joins(t, example *grader.TestResult) bool {
 	case f.Cause.IsProven():
 		// The analysis has no budget for the source lines of every failure, so a step may have only its rule.
 		isSameRule := g.Cause.IsProven() && f.Cause.Requirement() == g.Cause.Requirement()
-		return isSameRule && (!HasLines(f) || mistake.Key(f) == mistake.Key(g))
+		return isSameRule && (!HasLines(f) || opening.MistakeKey(f) == opening.MistakeKey(g))
 	case slices.ContainsFunc(r.failing, lacksCode) && !isPanic(f):
 		return g.Unfinished
 	}
@@ -90,7 +90,7 @@ func failedCheck(f *grader.Failure) string {
 	case check.ExactlyOnce, check.LostUpdate, check.StaleRead:
 		return string(check.Linearizability) // they are its special cases
 	case check.NoPanic, check.NoExit:
-		return f.Property + " " + f.Code + " " + mistake.Caller(f)
+		return f.Property + " " + f.Code + " " + opening.Caller(f)
 	case check.ClientProgress:
 		// One check waits for an operation, and another one measures the speed of those that have returned.
 		return f.Property + " " + strconv.FormatBool(f.StuckOperation != 0)
@@ -135,7 +135,7 @@ func Reason(f *grader.Failure) string {
 	if f.Unfinished {
 		return string(Unwritten)
 	}
-	return cmp.Or(mistake.Key(f), symptom(f))
+	return cmp.Or(opening.MistakeKey(f), symptom(f))
 }
 
 func isPanic(f *grader.Failure) bool { return f.Property == string(check.NoPanic) }

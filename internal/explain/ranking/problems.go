@@ -11,7 +11,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/advice"
-	"github.com/raftlab/raftlab/internal/explain/mistake"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
@@ -96,7 +95,7 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 	f, o := tests[0].Failure, opening.Of(tests[0].Failure)
 	p := Problem{Kind: Failure, Name: shortName(tests[0]), Title: f.Message, Effect: describeOthers(tests), Example: tests[0]}
 	p.setLine(o.Line)
-	if caller := mistake.Caller(f); caller != "" {
+	if caller := opening.Caller(f); caller != "" {
 		p.Where = i18n.Sprintf("%v, called from %s", "%v，调用自 %s", p.Where, caller)
 	}
 

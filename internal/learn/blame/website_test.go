@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/explain/linerole"
+	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
 const file = "raft/election.go"
@@ -41,7 +41,7 @@ func causeAt(t *testing.T, lines []int) (failure *grader.Failure) {
 func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
 	f := folder("x\ny,,")
 	failure := causeAt(t, []int{20, 2, 3})
-	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), linerole.Caller, linerole.Caller} {
+	for i, role := range []i18n.Text{i18n.Verbatim("stops here"), diagnosis.CallerRole, diagnosis.CallerRole} {
 		failure.Cause.Lines[i].Role = role
 	}
 	lines := f.linesIn(1, failure)

@@ -20,7 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/dev/testcache"
+	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/learn/livecluster"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -82,7 +82,7 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 
 // buildCluster compiles a program, and returns it with its live cluster. Both are closed when the test ends.
 func buildCluster(t *testing.T, lab *grader.Lab, src submission.Source) (*grader.Program, *livecluster.Cluster) {
-	ctx := livecluster.WithCacheDir(t.Context(), testcache.Modules(t))
+	ctx := livecluster.WithCacheDir(t.Context(), testkit.ModuleCache(t))
 	p, s, err := grader.LoadStage(ctx, lab, must(build.Build(ctx, src, build.Options{})))
 	check(err)
 	t.Cleanup(func() {

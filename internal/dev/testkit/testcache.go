@@ -1,5 +1,4 @@
-// Package testcache lets the tests of all packages share their compiled servers.
-package testcache
+package testkit
 
 import (
 	"os"
@@ -7,9 +6,9 @@ import (
 	"testing"
 )
 
-// Modules returns the folder in which the grade command caches modules and their machine code. The cache also speeds
+// ModuleCache returns the folder in which the grade command caches modules and their machine code. The cache also speeds
 // up a server's first build, because all servers share the machine code of Go's runtime.
-func Modules(t testing.TB) string {
+func ModuleCache(t testing.TB) string {
 	t.Helper()
 	dir, err := os.UserCacheDir()
 	if err != nil {

@@ -1,7 +1,8 @@
-// Package replaced defines the meaning of a replaced test's name, which is the same in labs and in course files: the
-// name stands for the test's successor. For example, leases/sweep replaces leases/walk, so dropping leases/walk drops
-// the sweep.
-package replaced
+package frozen
+
+// This file defines the meaning of a replaced test's name, which is the same in labs and in course files: the name
+// stands for the test's successor. For example, leases/sweep replaces leases/walk, so dropping leases/walk drops the
+// sweep.
 
 import (
 	"io/fs"
@@ -12,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Points returns the points that an instructor's overrides give to a test, and whether they name the test at all.
-// Points under one of the test's own names take precedence. Otherwise the points of the replaced tests are added up.
-func Points(overrides map[string]float64, own, replaced []string) (points float64, ok bool) {
+// ReplacedPoints returns the points that an instructor's overrides give to a test, and whether they name the test at
+// all. Points under one of the test's own names take precedence. Otherwise the replaced tests' points are added up.
+func ReplacedPoints(overrides map[string]float64, own, replaced []string) (points float64, ok bool) {
 	for _, name := range own {
 		if n, set := overrides[name]; set {
 			return n, true
@@ -29,8 +30,8 @@ func Points(overrides map[string]float64, own, replaced []string) (points float6
 	return points, ok
 }
 
-// Note tells an instructor that a setting, such as "tests.drop", names the replaced test `old`.
-func Note(setting, old, successor string) i18n.Text {
+// ReplacedNote tells an instructor that a setting, such as "tests.drop", names the replaced test `old`.
+func ReplacedNote(setting, old, successor string) i18n.Text {
 	note := i18n.Sprintf("%s: %s was replaced by %s, and now stands for that test",
 		"%s：%s 已被 %s 取代，现在指后者", setting, old, successor)
 	if strings.HasSuffix(setting, "points") || strings.HasSuffix(setting, "drop") {

@@ -1,5 +1,6 @@
-// Package derived makes fixtures for tests out of other fixtures, so that the repository needs no copies.
-package derived
+// Package testkit has what the tests of several packages share: a cache of compiled servers, and fixtures that are made
+// out of other fixtures, so that the repository needs no copies.
+package testkit
 
 import (
 	"io/fs"

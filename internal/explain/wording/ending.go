@@ -1,4 +1,6 @@
-// Package ending describes how a command wants its report to end.
+package wording
+
+// This file describes how a command wants its report to end.
 //
 // A file is read from the top, but a terminal keeps only the last rows on the screen. So the grade command gives
 // package report an [Ending] as its writer. The report then ends with the first failure's code, and these words:
@@ -8,7 +10,6 @@
 //	  Hint 1  Save the term, the vote and the log after each change.
 //	Run it: grade persistence/crash_points --seed 2
 //	FAILED  94.39 of 100 points, other failures above
-package ending
 
 import (
 	"io"
