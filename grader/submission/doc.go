@@ -22,13 +22,8 @@
 //
 // # Phases
 //
-// Prepare has five phases. This table lists the files of each phase, without the suffix .go:
-//
-//	read       folder, given
-//	recognize  layout, search, years, unknownyear, testnames, gomod, workspace, adapter, conditions
-//	check      check, rules, imports, syntax, braces, harness, raftapi, modules, port, embed
-//	adapt      adapt, signatures, persister, tester, additions
-//	lay out    tree, kit, kvtest, core, loops, counters, datafiles
+// Prepare reads the files, recognizes their layout and course year, checks them against the rules, adapts them to the
+// kit, and lays out the tree.
 //
 // # Finding the code
 //

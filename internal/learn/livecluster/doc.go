@@ -9,15 +9,6 @@
 // package reads the program's variables after each event and generates the same records from them. That lets one
 // component of the website draw both. Probes in the compiled program report which lines ran.
 //
-//	cluster.go   the methods that the website calls
-//	scenario.go  translates actions into Starlark, and a test's calls into actions
-//	run.go       pauses and resumes a simulation
-//	source.go    finds the fields of the server's struct in the source code
-//	layout.go    decides which field is the log, the vote and so on
-//	reader.go    reads the fields after each event, and generates the records
-//	view.go      parses the values of the fields
-//	lines.go     finds the source lines that handled an event
-//
 // # Limits
 //
 //   - A variable is drawn only if it has a conventional name, such as votedFor, or if the learner identifies it (see
