@@ -4,7 +4,6 @@ package report
 // sections it has depends on what is known about the failure, and never on their length.
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -39,7 +38,7 @@ func (r *Report) writeBrief(t *grader.TestResult) {
 	r.printf("\n")
 	r.writeHints(f)
 	r.writeProperty(f)
-	r.writeCommand(r.msg.moreDetails, r.replayCommand(t))
+	r.writeCommand(r.localize(moreDetailsLabel), r.replayCommand(t))
 }
 
 // openBrief returns a copy of t's failure without the details that a short explanation omits. It also returns the
@@ -155,7 +154,8 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 		f.KeyHistory = nil
 	}
 
-	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
+	r.writeText("", r.tr("%s fails. The full report follows.",
+		"%s 未通过。完整的报告稍后给出。", fullName(t)), r.style.bad)
 	r.writeWords("", ranking.FailureProblem(t))
 	r.quote("  ", opening.CauseLines(f.Cause))
 	if f.KeyHistory != nil {
@@ -170,7 +170,7 @@ func (r *Report) writeCausePrints(f *grader.Failure) bool {
 	if c == nil || len(c.Prints) == 0 {
 		return false
 	}
-	r.writeOutputHeading(fmt.Sprintf(r.msg.printedBy, r.nodeName(c.Server, f.Servers)))
+	r.writeOutputHeading(r.tr("Output of %s up to that step", "%s 到这一步为止的输出", r.nodeName(c.Server, f.Servers)))
 	r.writeBlock(strings.Join(c.Prints, "\n"), len(c.Prints), true)
 	return true
 }

@@ -6,12 +6,12 @@ package report
 //	FAILED  94.39 of 100 points, other failures above  5.1 s
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // A closing is the content of those rows. Its texts are safe to print.
@@ -52,12 +52,12 @@ const durationWidth = 9
 
 func (r *Report) formatClosingVerdict(c closing, room int) []string {
 	text := c.summary
-	switch more := strings.Join(c.additions, r.msg.comma); {
+	switch more := r.join(c.additions); {
 	case more == "":
 	case strings.HasSuffix(text, ".") || strings.HasSuffix(text, "。"): // the summary is a whole sentence
-		text += fmt.Sprintf(r.msg.inParentheses, more)
+		text += r.localize(inParentheses(more))
 	default:
-		text += r.msg.comma + more
+		text += r.localize(wording.Comma) + more
 	}
 	if c.took != "" {
 		room -= durationWidth
@@ -90,6 +90,6 @@ func (r *Report) writeWithheldNames(failures []*grader.Failure) {
 	if names != nil {
 		r.writeSentence(i18n.Sprintf(
 			"The sandbox differs from go test for %s, which may have caused a failure. See above.",
-			"沙箱对 %s 的处理与 go test 不同，失败可能由此造成。见上文。", strings.Join(names, r.msg.comma)), r.style.liveness)
+			"沙箱对 %s 的处理与 go test 不同，失败可能由此造成。见上文。", r.join(names)), r.style.liveness)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/opening"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // gutterWidth is the number of columns before quoted code: a mark, the line number, and a bar between spaces.
@@ -44,7 +45,8 @@ func (r *Report) writeCode(f *grader.Failure, quotes []opening.Quote) {
 		}
 	}
 	if others != nil {
-		r.writeText("  ", sanitize(fmt.Sprintf(r.msg.sameStep, strings.Join(others, r.msg.comma))), r.style.plain)
+		r.writeText("  ", sanitize(r.tr("The same mistake also occurs at %s.",
+			"这次运行在 %s 也有这样的步骤。", r.join(others))), r.style.plain)
 	}
 }
 
@@ -123,9 +125,9 @@ func (r *Report) formatCuts(lines []opening.Line, room int) string {
 	}
 
 	for n := len(cuts); n > 0; n-- {
-		list := strings.Join(cuts[:n], r.msg.comma)
+		list := r.join(cuts[:n])
 		if n < len(cuts) {
-			list += fmt.Sprintf("%s+%d", r.msg.comma, len(cuts)-n)
+			list += fmt.Sprintf("%s+%d", r.localize(wording.Comma), len(cuts)-n)
 		}
 		if text := r.localize(i18n.Sprintf(" (also ran: %s)", "（还执行了：%s）", sanitize(list))); r.width(text) <= room {
 			return r.style.dim(text)

@@ -76,12 +76,12 @@ func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 
 	kinds := ""
 	if serverLanes > 0 {
-		kinds = pad(r.msg.server+" ", serverLanes*laneWidth)
+		kinds = pad(r.localize(serverWord)+" ", serverLanes*laneWidth)
 	}
 	// If there is only one server lane, the word "server" is wider than the lane and extends to the left.
 	kinds = padLeft(kinds, left+serverLanes*laneWidth)
 	if serverLanes < len(nodes) {
-		kinds += r.msg.client
+		kinds += r.localize(clientWord)
 	}
 	r.printf("%s\n%s\n", r.style.dim(strings.TrimRight(kinds, " ")), r.style.dim(strings.TrimRight(numbers, " ")))
 }

@@ -130,7 +130,7 @@ func (r *Report) closingFor(res *grader.Result) closing {
 func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing) {
 	t := p.Example
 	f, o := r.openBrief(t)
-	c.label, c.command = r.msg.runIt, r.replayCommand(t)
+	c.label, c.command = r.localize(runItLabel), r.replayCommand(t)
 	if r.isDetailed(res) {
 		f = r.withRelevantEvents(t.Failure)
 		o.Code = opening.Code(f, true)
@@ -139,7 +139,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 		// no Command, and only seems to have one test.
 		isRepeat := hasOneTest(res) && r.end.Command != "" && f.Property != propertyname.RaceFreedom
 		if next := r.debugCommand(t); next != "" || isRepeat {
-			c.label, c.command = r.msg.next, next
+			c.label, c.command = r.localize(nextLabel), next
 		}
 	}
 
@@ -183,7 +183,7 @@ func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing
 		r.writeSentence(p.Advice.Detail, r.style.plain)
 	}
 	if p.Race != nil || !hasOneTest(res) { // grade race adds the stacks
-		c.label, c.command = r.msg.runIt, r.commandFor(p)
+		c.label, c.command = r.localize(runItLabel), r.commandFor(p)
 	}
 	r.writeRemark()
 	r.writeClosing(c)
@@ -202,7 +202,7 @@ func (r *Report) closeWithBuildError(e *submission.Error, c closing) {
 	}
 
 	r.printf("\n")
-	r.writeLabeled("", r.msg.fixFirst, text, r.style.bad)
+	r.writeLabeled("", r.localize(fixFirstLabel), text, r.style.bad)
 	r.writeRemark()
 	r.writeClosing(c)
 }
@@ -213,7 +213,7 @@ func (r *Report) endWithBuildError(e *submission.Error) {
 	end.writeBuildError(e, true)
 
 	summary := r.localize(i18n.New("the code doesn't build", "代码无法构建"))
-	end.closeWithBuildError(e, closing{verdict: verdict{r.msg.someFailed, summary, r.style.bad}})
+	end.closeWithBuildError(e, closing{verdict: verdict{r.localize(failedVerdict), summary, r.style.bad}})
 }
 
 // endWithRaces implements Races for a terminal.
@@ -227,9 +227,9 @@ func (r *Report) endWithRaces(list []grader.Race) {
 
 		p := ranking.RaceProblem(list[0])
 		end.printf("\n")
-		end.writeLabeled("", r.msg.fixFirst, r.describeWarning(p), r.style.bad)
-		c.word, c.style = r.msg.someFailed, r.style.bad
-		c.label, c.command = r.msg.runIt, r.commandFor(p)
+		end.writeLabeled("", r.localize(fixFirstLabel), r.describeWarning(p), r.style.bad)
+		c.word, c.style = r.localize(failedVerdict), r.style.bad
+		c.label, c.command = r.localize(runItLabel), r.commandFor(p)
 	}
 	end.writeClosing(c)
 }

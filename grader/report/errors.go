@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -50,23 +49,23 @@ func (r *Report) Error(err error) {
 	var se *script.Error
 	switch {
 	case errors.Is(err, context.Canceled):
-		r.writeHeadline(r.msg.cancelled)
+		r.writeHeadline(r.tr("Interrupted", "已中断"))
 	case errors.As(err, &be) && CauseOf(err) == Build && r.end != nil:
 		r.endWithBuildError(be)
 	case errors.As(err, &be):
 		r.writeBuildError(be, false)
 	case errors.As(err, &se) && CauseOf(err) == Usage:
-		r.writeHeadline(r.msg.labBroken)
+		r.writeHeadline(r.tr("The lab has an error", "实验文件有错误"))
 		r.printf("\n  %s\n", r.style.accent(sanitize(se.Pos)))
 		r.writeText("    ", sanitize(se.Msg), r.style.plain)
 	case errors.Is(err, grader.ErrNoTests):
-		r.writeHeadline(r.msg.noTests)
+		r.writeHeadline(r.tr("No tests to run", "没有可运行的测试"))
 		r.writeText("  ", sanitize(strings.TrimPrefix(err.Error(), grader.ErrNoTests.Error()+": ")), r.style.plain)
 	default:
-		r.writeHeadline(r.msg.engineFailed)
+		r.writeHeadline(r.tr("The grader failed", "评分器出错"))
 		r.writeText("  ", strings.TrimPrefix(r.localize(i18n.Message(err)), grader.ErrEngine.Error()+": "), r.style.plain)
 		r.printf("\n")
-		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
+		r.writeText("  ", r.localize(engineAdvice), r.style.plain)
 	}
 }
 
@@ -74,13 +73,13 @@ func (r *Report) writeHeadline(s string) { r.printf("%s\n", r.style.bad(s)) }
 
 func (r *Report) buildHeadline(e *submission.Error) string {
 	return map[submission.Kind]string{
-		submission.Usage:     r.msg.buildUsage,
-		submission.Refused:   r.msg.buildRefused,
-		submission.Compile:   r.msg.buildCompile,
-		submission.TooSlow:   r.msg.buildSlow,
-		submission.Toolchain: r.msg.buildToolchain,
-		submission.Detector:  r.msg.buildDetector,
-		submission.Internal:  r.msg.buildInternal,
+		submission.Usage:     r.tr("Nothing to grade", "没有可评分的内容"),
+		submission.Refused:   r.tr("Refused: the code breaks a rule of the lab", "已拒绝：代码违反了实验的规则"),
+		submission.Compile:   r.tr("Does not build", "无法构建"),
+		submission.TooSlow:   r.tr("Compiling took too long", "编译超时"),
+		submission.Toolchain: r.tr("Go does not work on this machine", "这台机器上的 Go 无法使用"),
+		submission.Detector:  r.tr("The race detector does not work here", "竞争检测器在这里无法使用"),
+		submission.Internal:  r.tr("The grader failed while building", "评分器在构建时出错"),
 
 		submission.Unsupported: r.localize(i18n.New("Not graded", "未评分")),
 	}[e.Kind]
@@ -97,12 +96,12 @@ func (r *Report) writeBuildError(e *submission.Error, firstIsLast bool) {
 
 	r.writeBuildProblems(groups)
 	if e.More > 0 {
-		r.printf("\n  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreProblems, e.More)))
+		r.printf("\n  %s\n", r.style.dim(r.tr("and %d more", "还有 %d 处", e.More)))
 	}
 	r.writeBuildProblems(last)
 	if e.Kind == submission.Internal {
 		r.printf("\n")
-		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
+		r.writeText("  ", r.localize(engineAdvice), r.style.plain)
 	}
 }
 
@@ -144,7 +143,7 @@ func (r *Report) writeRepetitions(indent string, others []submission.Problem) {
 		places = append(places, sanitize(p.Pos()))
 	}
 	if places != nil {
-		r.writeText(indent, fmt.Sprintf(r.msg.sameProblem, strings.Join(places, r.msg.comma)), r.style.plain)
+		r.writeText(indent, r.tr("Also at %s", "同样的错误还在：%s", r.join(places)), r.style.plain)
 	}
 }
 
@@ -193,3 +192,8 @@ func encodeJSON(v any) []byte {
 	}
 	return append(out, '\n')
 }
+
+var engineAdvice = i18n.New(
+	"This is not your fault, and you lose no points. Try again. "+
+		"If it happens again, report it with your command and this message.",
+	"这不是你的问题，也不会扣分。请重试；如果再次出现，请把命令和这条信息一起报告给我们。")

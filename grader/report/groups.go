@@ -3,11 +3,11 @@ package report
 // This file groups failing tests by cause.
 
 import (
-	"fmt"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/explain/wording"
@@ -38,13 +38,13 @@ func FixFirst(res *grader.Result) *grader.TestResult {
 }
 
 // TestNames joins up to three test names and counts the rest, as in "a, b, c and 2 more".
-func TestNames(names []string, lang string) string { return messagesIn(lang).joinAtMost(3, names) }
+func TestNames(names []string, lang string) string { return joinAtMost(3, names, lang) }
 
 // joinAtMost lists names up to a limit, followed by the number of names that it left out.
-func (m *messages) joinAtMost(most int, names []string) string {
-	s := strings.Join(names[:min(most, len(names))], m.comma)
+func joinAtMost(most int, names []string, lang string) string {
+	s := strings.Join(names[:min(most, len(names))], wording.Comma.In(lang))
 	if more := len(names) - most; more > 0 {
-		s = fmt.Sprintf(m.andMore, s, more)
+		s = i18n.Sprintf("%s and %d more", "%s，另有 %d 项", s, more).In(lang)
 	}
 	return s
 }

@@ -43,7 +43,7 @@ func (r *Report) writeWholeKeyHistory(h *grader.KeyHistory, withPlaces bool) {
 	const indent = "        "
 	for i, row := range h.Rows {
 		if row.Omitted > 0 {
-			r.printf("%s%s\n", indent, r.style.dim(fmt.Sprintf(r.msg.omittedRows, row.Omitted)))
+			r.printf("%s%s\n", indent, r.style.dim(r.tr("… rows left out: %d", "…… 省略 %d 条记录", row.Omitted)))
 		}
 		r.writeHistoryRow(row, timeWidth, whoWidth, withPlaces)
 		if !row.Mark.IsZero() {

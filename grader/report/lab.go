@@ -1,8 +1,6 @@
 package report
 
 import (
-	"fmt"
-
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
@@ -10,7 +8,8 @@ import (
 // Lab writes a lab's parts and tests with their points.
 func (r *Report) Lab(lab *grader.Lab) {
 	tests, points := labTotals(lab)
-	r.printf("%s\n", r.style.bold(fmt.Sprintf(r.msg.listHead, lab.Name, len(lab.Parts), tests, formatNumber(points))))
+	r.printf("%s\n", r.style.bold(r.tr("Lab %s (parts: %d, tests: %d, points: %s)",
+		"实验 %s：%d 个部分，%d 项测试，共 %s 分", lab.Name, len(lab.Parts), tests, formatNumber(points))))
 
 	for _, p := range lab.Parts {
 		also := ""

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // This file gives nodes consistent names in a report. The sentences in a result say "server 1" or "client 0", but some
@@ -40,9 +41,9 @@ func (r *Report) expandNodeNames(text string) string {
 			return found // the match is a quoted string, or its number is too large
 		}
 
-		name := r.msg.server
+		name := r.localize(serverWord)
 		if letter == "C" {
-			name = r.msg.client
+			name = r.localize(clientWord)
 		}
 		name += " " + strconv.Itoa(n)
 
@@ -53,6 +54,12 @@ func (r *Report) expandNodeNames(text string) string {
 			return variable
 		}
 		owner = name
-		return name + r.msg.possessive + variable
+		return name + r.tr("'s ", " 的 ") + variable
 	})
 }
+
+// The words before a node's number, as in "server 1".
+var (
+	serverWord = i18n.New("server", "服务器")
+	clientWord = i18n.New("client", "客户端")
+)

@@ -9,7 +9,6 @@ package report
 //	Warning: Advice that costs no points. Add -v to read it.
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -21,6 +20,12 @@ import (
 
 // maxWarnings limits the data races that a passing report lists one by one, and also its advice.
 const maxWarnings = 3
+
+// The labels of a warning, and of the first build error or data race.
+var (
+	warningLabel  = i18n.New("Warning: ", "警告：")
+	fixFirstLabel = i18n.New("Fix first: ", "先修复：")
+)
 
 // isComplete reports whether the report of res lists everything, including the bookkeeping. A student can't ask for a
 // verbose version of a batch's feedback, and needs it all for an appeal.
@@ -84,7 +89,7 @@ func (r *Report) writeProblemRow(res *grader.Result, p ranking.Problem) {
 		r.writeRacesCommand(res.Races())
 	case p.Advice != nil && p.Advice.Detail.IsZero() && p.Advice.Code == nil: // the row has all that is known
 	case !r.isDetailed(res):
-		r.writeCommand(r.msg.moreDetails, r.commandFor(p))
+		r.writeCommand(r.localize(moreDetailsLabel), r.commandFor(p))
 	}
 }
 
@@ -167,7 +172,7 @@ func (r *Report) writeFolded(res *grader.Result, problems []ranking.Problem) {
 		}
 		text = i18n.Sprintf("Data races on %s", "%s 上的数据竞争", r.formatRaceVariables(races))
 	}
-	r.writeLabeled("", r.msg.warning, r.localize(text), r.style.liveness)
+	r.writeLabeled("", r.localize(warningLabel), r.localize(text), r.style.liveness)
 	if problems[0].Race != nil {
 		r.writeRacesCommand(res.Races())
 	}
@@ -215,12 +220,12 @@ func (r *Report) writeOtherTests(res *grader.Result, p ranking.Problem) {
 		r.writeSentence(i18n.Sprintf("(%v)", "（%v）", p.Effect), r.style.plain)
 	}
 	if r.isComplete(res) && len(p.Tests) > 1 {
-		r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", strings.Join(p.Tests, r.msg.comma)), r.style.dim)
+		r.writeSentence(i18n.Sprintf("Tests: %s", "测试：%s", r.join(p.Tests)), r.style.dim)
 	}
 }
 
 func (r *Report) writeWarning(p ranking.Problem) {
-	r.writeLabeled("", r.msg.warning, r.describeWarning(p), r.style.liveness)
+	r.writeLabeled("", r.localize(warningLabel), r.describeWarning(p), r.style.liveness)
 }
 
 // describeWarning returns the title of a data race or a piece of advice, with its place and its test.
@@ -237,7 +242,7 @@ func (r *Report) withRemark(sentence string, remark i18n.Text) string {
 	if remark.IsZero() {
 		return sentence
 	}
-	return strings.TrimRight(sentence, ".。") + fmt.Sprintf(r.msg.inParentheses, r.localize(remark))
+	return strings.TrimRight(sentence, ".。") + r.localize(inParentheses(r.localize(remark)))
 }
 
 // writeFailureWords writes the words of a failure that has no heading. Their label names and describes the test.
@@ -262,7 +267,7 @@ func (r *Report) explainProblem(res *grader.Result, p ranking.Problem) {
 		r.writeQuotes(p.Advice.Code)
 	}
 	if p.Race != nil || !hasOneTest(res) {
-		r.writeCommand(r.msg.reproduce, r.commandFor(p))
+		r.writeCommand(r.localize(reproduceLabel), r.commandFor(p))
 	}
 }
 

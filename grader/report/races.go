@@ -39,14 +39,14 @@ func (r *Report) listRaces(list []grader.Race) {
 	for _, race := range list[:shown] {
 		r.writeSection(r.localize(race.Title()), "")
 		r.writeRace(race)
-		r.writeCommand(r.msg.reproduce, r.commandFor(ranking.RaceProblem(race)))
+		r.writeCommand(r.localize(reproduceLabel), r.commandFor(ranking.RaceProblem(race)))
 	}
 
 	if rest := list[shown:]; len(rest) > 0 {
 		r.printf("\n")
 		text := i18n.Sprintf("More data races: %s.", "其他数据竞争：%s。", r.formatRaceVariables(rest))
 		r.writeText("  ", r.localize(text), r.style.plain)
-		r.writeCommand(r.msg.moreDetails, r.withFlags("grade race"))
+		r.writeCommand(r.localize(moreDetailsLabel), r.withFlags("grade race"))
 	}
 }
 
@@ -127,7 +127,7 @@ func (r *Report) writeRacesCommand(list []grader.Race) {
 	if !r.opts.HideSeeds && !seenInSeveralTests(list) {
 		command = list[0].Command()
 	}
-	r.writeCommand(r.msg.moreDetails, r.withFlags(command))
+	r.writeCommand(r.localize(moreDetailsLabel), r.withFlags(command))
 }
 
 func seenInSeveralTests(list []grader.Race) bool {

@@ -56,7 +56,6 @@ type Options struct {
 type Report struct {
 	w     io.Writer
 	opts  Options
-	msg   *messages
 	style palette
 	glyph glyphs
 
@@ -85,6 +84,14 @@ func (r *Report) localize(t i18n.Text) string {
 	return strings.ReplaceAll(sanitize(t.In(r.opts.Lang)), "×", r.glyph.times)
 }
 
+// tr formats a message in the report's language. Unlike localize, it keeps the styles of its arguments.
+func (r *Report) tr(en, zh string, args ...any) string {
+	return i18n.Sprintf(en, zh, args...).In(r.opts.Lang)
+}
+
+// join separates the items of a list with commas.
+func (r *Report) join(items []string) string { return strings.Join(items, r.localize(wording.Comma)) }
+
 // New returns a Report that writes to w.
 func New(w io.Writer, o Options) *Report {
 	if o.Width <= 0 {
@@ -97,7 +104,7 @@ func New(w io.Writer, o Options) *Report {
 		g = asciiGlyphs
 	}
 	end, _ := w.(*wording.Ending)
-	return &Report{w: w, opts: o, msg: messagesIn(o.Lang), style: newPalette(o.Color), glyph: g, end: end}
+	return &Report{w: w, opts: o, style: newPalette(o.Color), glyph: g, end: end}
 }
 
 func (r *Report) printf(format string, args ...any) {
@@ -141,6 +148,14 @@ func (r *Report) writeCommand(label, command string) {
 		r.printf("  %s %s\n", r.style.dim(label), r.style.command(sanitize(command)))
 	}
 }
+
+// The labels of suggested commands.
+var (
+	runItLabel       = i18n.New("Run it:", "重现：")
+	nextLabel        = i18n.New("Next:", "下一步：")
+	reproduceLabel   = i18n.New("Reproduce:", "重现：")
+	moreDetailsLabel = i18n.New("More details:", "查看详情：")
+)
 
 // A palette has a function for each text style. Colors only add emphasis, so a report is complete without them.
 type palette struct {
@@ -201,28 +216,30 @@ var (
 func (r *Report) describeKind(k check.Kind) (word string, style func(...any) string) {
 	switch k {
 	case check.Safety:
-		return r.msg.safety, r.style.safety
+		return r.tr("safety", "安全性"), r.style.safety
 	case check.Liveness:
-		return r.msg.liveness, r.style.liveness
+		return r.tr("liveness", "活性"), r.style.liveness
 	case check.Budget:
-		return r.msg.budget, r.style.budget
+		return r.tr("budget", "限额"), r.style.budget
 	case check.Fault:
-		return r.msg.fault, r.style.fault
+		return r.tr("fault", "故障"), r.style.fault
 	}
-	return r.msg.engine, r.style.engine
+	return r.tr("grader", "评分器"), r.style.engine
 }
+
+var failedStatus = i18n.New("FAIL", "失败")
 
 // Test writes a line with the status, name and points of a finished test. If the test failed, the failure's
 // message follows.
 func (r *Report) Test(t *grader.TestResult) {
-	word, style := r.msg.ok, r.style.good
+	word, style := r.tr("ok", "通过"), r.style.good
 	switch t.Status {
 	case grader.Failed:
-		word, style = r.msg.fail, r.style.bad
+		word, style = r.localize(failedStatus), r.style.bad
 	case grader.Skipped:
-		word, style = r.msg.skip, r.style.dim
+		word, style = r.tr("skip", "跳过"), r.style.dim
 	case grader.NotGraded:
-		word = r.msg.ungraded
+		word = r.tr("?", "未评")
 		style = r.style.engine
 	}
 

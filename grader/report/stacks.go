@@ -19,13 +19,14 @@ func (r *Report) writeStack(f *grader.Failure, shown []opening.Quote) {
 	if f.Property == string(check.NoPanic) {
 		lines = maxFullStackLines
 	}
-	r.writeStackSection(r.msg.stack, f.Stack, lines, shown)
+	r.writeStackSection(r.tr("Stack", "调用栈"), f.Stack, lines, shown)
 }
 
 // writeLockHolder writes the stack of the goroutine that holds the lock in a deadlock.
 func (r *Report) writeLockHolder(f *grader.Failure, shown []opening.Quote) {
 	if f.Cause != nil {
-		r.writeStackSection(r.msg.lockHolder, f.Cause.Stack, maxFullStackLines, shown)
+		r.writeStackSection(r.tr("The goroutine that holds the lock",
+			"持有锁的 goroutine"), f.Cause.Stack, maxFullStackLines, shown)
 	}
 }
 

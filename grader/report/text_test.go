@@ -1,47 +1,11 @@
 package report
 
 import (
-	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"testing/quick"
 )
-
-// Every message exists in both languages, and takes the same format arguments in each.
-func TestMessagesAreComplete(t *testing.T) {
-	en := reflect.ValueOf(english)
-	zh := reflect.ValueOf(chinese)
-	for i := range en.NumField() {
-		name := en.Type().Field(i).Name
-		if en.Field(i).IsZero() || zh.Field(i).IsZero() {
-			t.Errorf("%s is missing in one language", name)
-			continue
-		}
-		if a, b := formatVerbs(en.Field(i).String()), formatVerbs(zh.Field(i).String()); !slices.Equal(a, b) {
-			t.Errorf("%s takes %v in English, %v in Chinese", name, a, b)
-		}
-	}
-}
-
-var verb = regexp.MustCompile(`%(?:\[(\d+)\])?([a-z])`)
-
-// formatVerbs returns the verbs of a format in the order of its arguments.
-func formatVerbs(format string) []string {
-	var out []string
-	for i, m := range verb.FindAllStringSubmatch(format, -1) {
-		n := i
-		if m[1] != "" {
-			n = int(m[1][0] - '1')
-		}
-		for len(out) <= n {
-			out = append(out, "")
-		}
-		out[n] = m[2]
-	}
-	return out
-}
 
 func TestWidth(t *testing.T) {
 	for s, want := range map[string]int{"": 0, "abc": 3, "领导者": 6, "é": 1, "e\u0301": 1, "●─▶": 3} {

@@ -1,8 +1,6 @@
 package report
 
 import (
-	"strings"
-
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -36,5 +34,5 @@ func (r *Report) writeUnbuilt(res *grader.Result, e *submission.Error, firstIsLa
 	r.printf("\n")
 	r.writeSentence(i18n.Sprintf(
 		"These tests need that code, so they didn't run and earn no points: %s.",
-		"以下测试需要这些代码，所以没有运行，也不得分：%s。", strings.Join(names, r.msg.comma)), r.style.plain)
+		"以下测试需要这些代码，所以没有运行，也不得分：%s。", r.join(names)), r.style.plain)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // describeUnmatched returns the line of [Tally] that names res.UnmatchedTests, or nil if there are none.
@@ -13,7 +14,7 @@ func describeUnmatched(res *grader.Result, lang string) []string {
 		return nil
 	}
 
-	names := sanitize(strings.Join(res.UnmatchedTests, messagesIn(lang).comma))
+	names := sanitize(strings.Join(res.UnmatchedTests, wording.Comma.In(lang)))
 	line := i18n.Sprintf(
 		"%s has no counterpart here. Run it with go test.",
 		"%s 在这里没有对应的测试，请用 go test 运行它。", names)

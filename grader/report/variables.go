@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -42,7 +41,7 @@ func (r *Report) writeVariables(f *grader.Failure) {
 		return
 	}
 
-	r.writeSection(r.msg.variables, "")
+	r.writeSection(r.tr("Your variables", "你的变量"), "")
 	if len(table) > 1 {
 		r.writeVariableTable(table)
 	}
@@ -50,7 +49,8 @@ func (r *Report) writeVariables(f *grader.Failure) {
 		r.writeWideVariable(row)
 	}
 	if f.Ended { // the failing server exited, for example with a panic
-		r.writeText("    ", fmt.Sprintf(r.msg.ended, r.nodeName(f.Server, len(head)-1)), r.style.dim)
+		r.writeText("    ", r.tr("%s as it was before its last step, because its program has ended",
+			"%s 的程序已结束，这里显示的是它最后一步之前的值", r.nodeName(f.Server, len(head)-1)), r.style.dim)
 	}
 }
 

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/base64"
 	"encoding/json"
-	"fmt"
 	"io"
 
 	"github.com/raftlab/raftlab/grader"
@@ -35,7 +34,6 @@ type (
 // one point, because some versions of the reporter count passed tests and others add up scores. Hidden tests count but
 // show no details.
 func WriteClassroom(w io.Writer, s *Sheet) error {
-	m := messagesIn(s.Lang)
 	c := classroom{Version: 1, Status: "pass", MaxScore: len(s.Tests), Tests: []classroomTest{}}
 	if s.State != Graded {
 		c.Status = "error"
@@ -76,7 +74,7 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 		}
 		if t.Hidden && s.Secret {
 			hidden++
-			x.Name = fmt.Sprintf(m.hiddenTest, hidden)
+			x.Name = s.tr("hidden test %d", "隐藏的测试 %d", hidden)
 			x.Message = ""
 			x.TestCode = ""
 			x.Filename = ""

@@ -11,10 +11,8 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
-	"maps"
 	"math"
 	"os/exec"
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -529,8 +527,8 @@ func TestSummaryIsBounded(t *testing.T) {
 	if least := MaxSummary * 9 / 10; b.Len() < least || b.Len() > MaxSummary {
 		t.Errorf("got %d bytes, want %d to %d", b.Len(), least, MaxSummary)
 	}
-	if !strings.Contains(b.String(), english.tooLong) {
-		t.Errorf("want %q in the summary", english.tooLong)
+	if !strings.Contains(b.String(), tooLong.En) {
+		t.Errorf("want %q in the summary", tooLong.En)
 	}
 }
 
@@ -570,23 +568,6 @@ func TestBuildErrorsAreAnnotated(t *testing.T) {
 	}
 }
 
-// Every message exists in both languages, and takes the same format arguments in each.
-func TestMessagesAreComplete(t *testing.T) {
-	en := fields(english)
-	zh := fields(chinese)
-	if len(en) < 20 {
-		t.Fatalf("found %d messages", len(en))
-	}
-	for _, k := range slices.Sorted(maps.Keys(en)) {
-		if en[k] == "" || zh[k] == "" {
-			t.Errorf("%s: got %q and %q, want a text in both languages", k, en[k], zh[k])
-		}
-		if strings.Count(en[k], "%") != strings.Count(zh[k], "%") {
-			t.Errorf("%s: got %q and %q, want the same number of verbs", k, en[k], zh[k])
-		}
-	}
-}
-
 // If xmllint is installed, it validates the JUnit output too, as a cross-check of the validator in schema_test.go.
 func TestJUnitByXmllint(t *testing.T) {
 	lint, err := exec.LookPath("xmllint")
@@ -604,15 +585,6 @@ func TestJUnitByXmllint(t *testing.T) {
 			t.Errorf("%.50q: %v\n%s", s, err, out)
 		}
 	}
-}
-
-func fields(m messages) map[string]string {
-	out := make(map[string]string)
-	v := reflect.ValueOf(m)
-	for i := range v.NumField() {
-		out[v.Type().Field(i).Name] = v.Field(i).String()
-	}
-	return out
 }
 
 // A student's Markdown feedback has fewer than 100 lines, however many tests fail. It explains the first failure, and

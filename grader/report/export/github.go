@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // maxAnnotations is the number of annotations that GitHub shows for one workflow step. It applies separately to
@@ -44,7 +45,8 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 			}
 		}
 		if n := len(ofLevel); n > maxAnnotations {
-			more := fmt.Sprintf(messagesIn(sheets[0].Lang).annotationsMore, n-maxAnnotations+1)
+			more := sheets[0].tr("%d more. See the log or the job's summary.",
+				"还有 %d 项，见日志或任务摘要。", n-maxAnnotations+1)
 			ofLevel = append(ofLevel[:maxAnnotations-1:maxAnnotations-1], annotation{level: level, message: more})
 		}
 		for _, a := range ofLevel {
@@ -98,7 +100,7 @@ func (s *Sheet) annotations(dir string) []annotation {
 	}
 
 	for _, advice := range s.Further {
-		list = append(list, annotation{level: "warning", title: messagesIn(s.Lang).extraHead, message: advice})
+		list = append(list, annotation{level: "warning", title: extraHeading.In(s.Lang), message: advice})
 	}
 
 	heading, _, _ := strings.Cut(s.heading(), "\n")
@@ -156,9 +158,9 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 		return sheets[0].writeMarkdown(w, room)
 	}
 
-	m := messagesIn(c.Lang)
-	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
-	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + fmt.Sprintf(m.students, len(sheets)) + "\n\n")
+	p := &limitedPage{maxBytes: room, truncationNote: "\n" + tooLong.In(c.Lang) + "\n"}
+	count := i18n.Sprintf("%d submissions", "%d 份提交", len(sheets)).In(c.Lang)
+	p.put("# " + escapeMarkdown(c.Title) + "\n\n" + count + "\n\n")
 	t := classTextsIn(c.Lang)
 	if len(c.Unresolved) > 0 {
 		p.put("## " + t.Unresolved + "\n\n" + t.UnresolvedWhy + "\n\n")
@@ -169,7 +171,8 @@ func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	}
 	p.put(c.overview() + "\n## " + t.All + "\n\n")
 
-	p.put(tableRow(m.student, m.verdict, m.pointsHead, m.result) + tableRow(":--", ":--", "--:", ":--"))
+	verdict, result := i18n.New("Verdict", "结果").In(c.Lang), i18n.New("Result", "说明").In(c.Lang)
+	p.put(tableRow(t.Student, verdict, t.Points, result) + tableRow(":--", ":--", "--:", ":--"))
 	for _, s := range sheets {
 		points := formatPoints(s.Final) + " / " + formatPoints(s.Max)
 		if s.State == Ungraded {

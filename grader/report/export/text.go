@@ -7,6 +7,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // The lengths in bytes at which texts are truncated.
@@ -57,3 +59,31 @@ func formatPoints(f float64) string { return strconv.FormatFloat(math.Round(f*10
 
 // round rounds points to four decimals, which removes the floating-point errors of sums.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
+
+// The texts that several formats share.
+var (
+	notBuilt      = i18n.New("does not build", "无法编译")
+	notGraded     = i18n.New("not graded", "未评分")
+	extraHeading  = i18n.New("Advice from extra tests (costs no points)", "来自额外测试的建议（不扣分）")
+	pointsHeading = i18n.New("Points", "分数")
+	testsHeading  = i18n.New("Tests", "测试")
+	tooLong       = i18n.New("The rest is left out, because GitHub accepts only 1 MiB. The results folder has everything.",
+		"其余内容从略，因为 GitHub 最多接受 1 MiB。完整内容在结果文件夹里。")
+)
+
+// tr formats a message in the sheet's language.
+func (s *Sheet) tr(en, zh string, args ...any) string {
+	return i18n.Sprintf(en, zh, args...).In(s.Lang)
+}
+
+func (s *Sheet) formatScore() string {
+	return s.tr("%s / %s points", "%s / %s 分", formatPoints(s.Final), formatPoints(s.Max))
+}
+
+// describeHidden returns a sentence that says that n tests are hidden.
+func (s *Sheet) describeHidden(n int) string {
+	if n == 1 {
+		return s.tr("1 test is hidden until the deadline.", "有 1 项测试在截止时间之后才显示。")
+	}
+	return s.tr("%d tests are hidden until the deadline.", "有 %d 项测试在截止时间之后才显示。", n)
+}

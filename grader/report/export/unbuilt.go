@@ -13,8 +13,8 @@ import (
 func (t *Test) failToBuild(e *submission.Error, o report.Options) {
 	first := e.Problems[0]
 	t.Status = grader.Failed
-	t.Property = messagesIn("en").notBuilt
-	t.localProperty = messagesIn(o.Lang).notBuilt
+	t.Property = notBuilt.En
+	t.localProperty = notBuilt.In(o.Lang)
 	t.Cause = t.Property
 	t.Message = t.localProperty + ": " + first.Reason.In(o.Lang)
 	t.File, t.Line = first.File, first.Line
@@ -30,7 +30,7 @@ func (s *Sheet) hasUnlistedBuildError() bool { return s.State == Graded && len(s
 // errorTitle returns the title of the problems in s.Why and s.Where.
 func (s *Sheet) errorTitle() string {
 	if s.hasUnlistedBuildError() {
-		return messagesIn(s.Lang).notBuilt
+		return notBuilt.In(s.Lang)
 	}
 	return s.Verdict
 }

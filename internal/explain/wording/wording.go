@@ -14,6 +14,9 @@ import (
 	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
 
+// Comma separates the items of a list.
+var Comma = i18n.Text{En: ", ", Zh: "，"}
+
 // CitesPaper reports whether a section of the Raft paper helps with f. It doesn't for a fault such as a panic or a
 // deadlock, or for a service with a single server, which has no Raft.
 func CitesPaper(f *grader.Failure) bool {
