@@ -132,8 +132,6 @@ type dialect interface {
 	inexactPointsKey(a *assignment, p *script.Part) string
 	// sharesPoints reports whether two parts that have the same key in Course.Points divide its points between them.
 	sharesPoints(key string, p, q *script.Part) bool
-	// checkNames adds notes to r about the names that the dialect misreads, and returns these names.
-	checkNames(r *review) (misread []string)
 }
 
 // namesByYear is the dialect of this release. Each of MIT's names selects the parts that it has in the class's year.
@@ -154,8 +152,6 @@ func (namesByYear) inexactPointsKey(a *assignment, p *script.Part) (key string) 
 }
 
 func (namesByYear) sharesPoints(string, *script.Part, *script.Part) bool { return true }
-
-func (namesByYear) checkNames(*review) []string { return nil }
 
 // readsNamesByYear returns the value for ledger.Results.NamesByYear, which records the class's dialect.
 func (a *assignment) readsNamesByYear() bool { return a.dialect == namesByYear{} }

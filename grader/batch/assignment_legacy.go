@@ -54,8 +54,12 @@ func (legacyNames) sharesPoints(key string, p, q *script.Part) bool {
 	return slices.Equal(p.Editions[key], q.Editions[key])
 }
 
-// checkNames lists the students whose grades differ if the course file's names are read as in a new class.
-func (legacyNames) checkNames(r *review) (misread []string) {
+// checkLegacyNames lists the students whose grades differ if the course file's names are read as in a new class.
+func (r *review) checkLegacyNames() (misread []string) {
+	if r.folder.assignment.readsNamesByYear() {
+		return nil
+	}
+
 	stored := r.folder.assignment
 	lab := stored.lab
 	course := *stored.course

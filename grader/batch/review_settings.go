@@ -39,7 +39,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 		}
 	}
 	r.checkRules()
-	misread := a.dialect.checkNames(r)
+	misread := r.checkLegacyNames()
 
 	graded := slices.DeleteFunc(slices.Clone(a.lab.Parts), func(p *script.Part) bool { return !a.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
