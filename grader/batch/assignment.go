@@ -6,11 +6,14 @@ package batch
 import (
 	"cmp"
 	"maps"
+	"os"
 	"slices"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
 // An assignment describes what a class is graded on: the lab, the course year, the meaning of the course file's names,
@@ -49,30 +52,6 @@ func assignmentWithNames(d dialect, c *Course, lab *grader.Lab, year classYear, 
 	counted := withoutParts(lab.ForEdition(year.ofTests), courselabs.AbsentParts(lab, year.ofTests))
 	a.points = a.computePoints(counted, a.coursePoints)
 	return a
-}
-
-// openAssignment builds f.assignment, unless the folder already has one. m is the folder's manifest. The assignment
-// has the lab that the class is graded with. If the folder has no copy of that lab, it has the current version.
-func (f *folder) openAssignment(current *grader.Lab, m *Manifest) {
-	if f.assignment != nil {
-		return
-	}
-
-	lab := current
-	if current.Hash != f.spec.Hash {
-		if stored, err := f.store.Lab(f.spec.Hash); err == nil {
-			lab = stored
-		}
-	}
-	records := make(map[string]*Record)
-	for _, e := range m.Entries {
-		if r := f.store.Record(e.Key); r != nil {
-			records[e.Key] = r
-		}
-	}
-
-	f.assignment = f.keptAssignment(f.course, lab, decideYear(f.course, f.spec, records))
-	f.course = f.assignment.course
 }
 
 // A classYear is the course year of a class, such as "6.5840-2024". A field is "" if the year is unknown.
@@ -155,3 +134,87 @@ func (namesByYear) sharesPoints(string, *script.Part, *script.Part) bool { retur
 
 // readsNamesByYear returns the value for ledger.Results.NamesByYear, which records the class's dialect.
 func (a *assignment) readsNamesByYear() bool { return a.dialect == namesByYear{} }
+
+// gradesPart reports whether the course grades a part.
+func (a *assignment) gradesPart(p *script.Part) bool {
+	parts := a.course.Parts
+	return len(parts) == 0 || slices.ContainsFunc(parts, func(name string) bool { return a.namesPart(name, p) })
+}
+
+// timeForPart looks up p in a map from part names to times, first by its name and then by its aliases. It returns the
+// zero time if the part is missing.
+func (a *assignment) timeForPart(times map[string]time.Time, p *script.Part) time.Time {
+	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
+		if t, ok := times[name]; ok && a.namesPart(name, p) {
+			return t
+		}
+	}
+	return time.Time{}
+}
+
+// deadline returns a part's deadline without extensions, or zero if it has none.
+func (a *assignment) deadline(p *script.Part) time.Time {
+	return cmp.Or(a.timeForPart(a.course.deadlines, p), a.course.Due.Time)
+}
+
+// withoutParts returns the lab without the named parts. It does not modify lab.
+func withoutParts(lab *grader.Lab, parts []string) *grader.Lab {
+	if len(parts) == 0 {
+		return lab
+	}
+	l := *lab
+	s := *lab.Lab
+	s.Parts = slices.DeleteFunc(slices.Clone(s.Parts), func(p *script.Part) bool { return slices.Contains(parts, p.Name) })
+	l.Lab = &s
+	return &l
+}
+
+// wantedSpec is like NewSpec, but can reuse the secret seed of the results folder. The parameter `old` is the folder's
+// current Spec, or nil.
+func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
+	c := a.course
+	lab := a.lab
+	lim, err := c.limits()
+	if err != nil {
+		return Spec{}, err
+	}
+	if err := a.names.ambiguous; err != nil {
+		return Spec{}, err
+	}
+
+	s := Spec{
+		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
+		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
+	}
+	if c.Profile == "" {
+		s.Year = a.year.ofNames
+	}
+	if c.Raft.IsReference() {
+		s.Raft = c.Raft
+	}
+
+	// The secret seed normally comes from an environment variable. If the course file is the results folder's stored
+	// copy, or belongs to a course, that variable may be unset, because the gradings also store the seed.
+	seeds := c.Seeds
+	secretUnset := seeds.FirstEnv != "" && os.Getenv(seeds.FirstEnv) == ""
+	if (c.stored != nil || c.ofSemester) && old != nil && secretUnset {
+		seeds = SeedRules{First: old.Seed}
+	}
+	s.Seed, err = seeds.FirstSeed(os.Getenv)
+	if err != nil {
+		return Spec{}, err
+	}
+
+	// Use the lab's names and order of parts, so that equivalent course files yield the same Spec.Key.
+	for _, p := range lab.Parts {
+		if len(c.Parts) > 0 && a.gradesPart(p) {
+			s.Parts = append(s.Parts, p.Name)
+		}
+	}
+	return s, nil
+}
+
+// evidence returns the settings that tell the lab and the year.
+func (c *Course) evidence() courselabs.Class {
+	return courselabs.Class{Edition: c.Profile, Parts: c.Parts, Names: c.PartNames()}
+}

@@ -2,7 +2,6 @@ package batch
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
@@ -26,7 +25,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
@@ -146,14 +144,6 @@ func (r *SeedRules) FirstSeed(getenv func(string) string) (uint64, error) {
 
 	sum := sha256.Sum256([]byte("raftlab first seed 1\n" + text))
 	return max(1, binary.BigEndian.Uint64(sum[:])>>11), nil
-}
-
-// LimitRules limit the resources for grading one submission. A zero field means the default.
-type LimitRules struct {
-	Work   float64  `toml:"work"`   // millions of loop iterations for 10 runs; one run may use a tenth
-	CPU    Duration `toml:"cpu"`    // CPU time of the grading
-	Time   Duration `toml:"time"`   // wall time
-	Memory string   `toml:"memory"` // memory per process, such as "2GiB"
 }
 
 // LateRules are the penalties for late submissions.
@@ -508,115 +498,16 @@ func isOutOfRange(x *float64, least, most float64) bool {
 	return x != nil && !(*x >= least && *x <= most)
 }
 
-// gradesPart reports whether the course grades a part.
-func (a *assignment) gradesPart(p *script.Part) bool {
-	parts := a.course.Parts
-	return len(parts) == 0 || slices.ContainsFunc(parts, func(name string) bool { return a.namesPart(name, p) })
-}
+// The values of TestRules.Further.
+const (
+	extraCount  = "count"
+	extraAdvice = "advice"
+)
 
-// limits returns the course's limits, or the defaults.
-func (c *Course) limits() (Limits, error) {
-	l := DefaultLimits()
-	if c.Limits.Work > 0 {
-		l.Work = int64(c.Limits.Work * 1e6)
+// absolutePath is like filepath.Abs, but returns name unchanged on failure.
+func absolutePath(name string) string {
+	if abs, err := filepath.Abs(name); err == nil {
+		return abs
 	}
-	if d := c.Limits.CPU.Duration; d > 0 {
-		l.CPU = int(max(1, math.Ceil(d.Seconds())))
-	}
-	if d := c.Limits.Time.Duration; d > 0 {
-		l.Time = int(max(1, math.Ceil(d.Seconds())))
-	}
-	if s := c.Limits.Memory; s != "" {
-		n, err := parseBytes(s)
-		if err != nil || n < 512<<20 {
-			return l, &CourseError{Key: "limits.memory", Msg: i18n.Sprintf(
-				"expected a size of at least 512MiB, such as 2GiB, found %q",
-				"应为至少 512MiB 的大小，例如 2GiB，实为 %q", s)}
-		}
-		l.Memory = n
-	}
-	return l, nil
-}
-
-func parseBytes(s string) (int64, error) {
-	for unit, n := range map[string]float64{"MiB": 1 << 20, "GiB": 1 << 30, "MB": 1e6, "GB": 1e9} {
-		if digits, ok := strings.CutSuffix(s, unit); ok {
-			f, err := strconv.ParseFloat(strings.TrimSpace(digits), 64)
-			if err != nil || isOutOfRange(&f, 0, (1<<50)/n) {
-				return 0, errors.New("not a size")
-			}
-			return int64(f * n), nil
-		}
-	}
-	return 0, errors.New("not a size")
-}
-
-// Validate checks that the parts and tests that the course file names exist in the lab, and that no name depends on an
-// unknown course year. name is the course file's name, for error messages.
-func (c *Course) Validate(name string, lab *grader.Lab) error {
-	a := c.assignmentFor(lab)
-	if err := a.validateNames(name); err != nil {
-		return err
-	}
-
-	for _, note := range a.names.notes {
-		if !slices.Contains(c.Renamed, note) {
-			c.Renamed = append(slices.Clip(c.Renamed), note)
-		}
-	}
-	return nil
-}
-
-// validateNames implements Course.Validate.
-func (a *assignment) validateNames(name string) error {
-	lab := a.lab
-	if err := a.names.ambiguous; err != nil {
-		return &CourseError{File: name, Key: err.Key, Msg: err.Msg}
-	}
-
-	known := func(n string) bool {
-		for _, p := range lab.Parts {
-			if a.namesPart(n, p) {
-				return true
-			}
-			for _, t := range p.Tests {
-				if a.namesTest(n, t) {
-					return true
-				}
-			}
-		}
-		return false
-	}
-
-	for _, n := range a.course.Parts {
-		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return a.namesPart(n, p) }) {
-			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf(
-				"the lab %s has no part %q",
-				"实验 %s 没有部分 %q", lab.Name, n)}
-		}
-	}
-	if err := cmp.Or(
-		a.validateDeadlines(name),
-		a.validatePatterns(name, "feedback.hidden", a.course.Feedback.Hidden),
-		a.validatePatterns(name, "tests.drop", a.course.Tests.Drop),
-		a.validatePatterns(name, "tests.full_marks", a.course.Tests.FullMarks),
-		a.validatePatterns(name, "tests.enforce_advice", a.course.Tests.EnforceAdvice),
-	); err != nil {
-		return err
-	}
-
-	// Service.Model is "" in a lab that tests Raft itself, instead of a service on top of Raft.
-	if a.course.Raft.IsReference() && lab.Service.Model == "" {
-		return &CourseError{File: name, Key: "raft", Msg: i18n.Sprintf(
-			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",
-			"实验 %s 评的就是 Raft 本身。只有建立在 Raft 之上的实验（例如 kv）才能使用参考 Raft", lab.Name)}
-	}
-	for _, n := range slices.Sorted(maps.Keys(a.course.Points)) {
-		if !known(n) {
-			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf(
-				"the lab %s has no part or test %q. Write a test as part/test",
-				"实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
-		}
-	}
-	return a.validateExtraTests(name)
+	return name
 }

@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"time"
-	_ "time/tzdata" // Windows and small containers have no time zones
 
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/policy"
 )
@@ -59,33 +57,6 @@ func (c *Course) readTime(when any) (time.Time, error) {
 	return parseTime(text)
 }
 
-// validateDeadlines checks the part names in the course file's settings "deadlines" and "attempts": each must be a
-// part of the lab. If any part has a separate deadline, it also checks that every graded part has a deadline.
-func (a *assignment) validateDeadlines(file string) error {
-	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(a.course.deadlines))}
-	for id, s := range a.course.Students {
-		tables["students."+id+".deadlines"] = slices.Sorted(maps.Keys(s.deadlines))
-		tables["students."+id+".attempts"] = slices.Sorted(maps.Keys(s.Attempts))
-	}
-	for _, key := range slices.Sorted(maps.Keys(tables)) {
-		for _, name := range tables[key] {
-			if !slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool { return a.namesPart(name, p) }) {
-				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
-					"the lab %s has no part %q",
-					"实验 %s 没有部分 %q", a.lab.Name, name)}
-			}
-		}
-	}
-
-	for _, p := range withoutParts(a.lab, courselabs.AbsentParts(a.lab, a.year.ofNames)).Parts {
-		if len(a.course.deadlines) > 0 && a.deadline(p).IsZero() && a.gradesPart(p) {
-			return &CourseError{File: file, Key: "deadlines", Msg: i18n.Sprintf(
-				"the part %s has no deadline. Add one, or set due", "部分 %s 没有截止时间。请加上，或设置 due", p.Name)}
-		}
-	}
-	return nil
-}
-
 // allDeadlines returns the course's deadlines without extensions, the earliest first.
 func (c *Course) allDeadlines() []time.Time {
 	all := append(slices.Collect(maps.Values(c.deadlines)), c.Due.Time)
@@ -100,22 +71,6 @@ func (c *Course) hasLatePenalty() bool { return c.Late.PerDay != 0 || c.Late.Max
 // needsTimes reports whether submission times can affect grades. If parts have separate deadlines, the times matter
 // even without a late penalty, because they decide which attempt counts for a part.
 func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadlines) > 0 }
-
-// timeForPart looks up p in a map from part names to times, first by its name and then by its aliases. It returns the
-// zero time if the part is missing.
-func (a *assignment) timeForPart(times map[string]time.Time, p *script.Part) time.Time {
-	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
-		if t, ok := times[name]; ok && a.namesPart(name, p) {
-			return t
-		}
-	}
-	return time.Time{}
-}
-
-// deadline returns a part's deadline without extensions, or zero if it has none.
-func (a *assignment) deadline(p *script.Part) time.Time {
-	return cmp.Or(a.timeForPart(a.course.deadlines, p), a.course.Due.Time)
-}
 
 func laterTime(a, b time.Time) time.Time {
 	if b.After(a) {
@@ -183,4 +138,22 @@ func (c *Course) hidesTestsAt(now time.Time, extensions ...time.Time) bool {
 		all = append(slices.AppendSeq(all, maps.Values(s.deadlines)), s.due)
 	}
 	return c.hasDeadline() && now.Before(c.latePolicy().End(slices.MaxFunc(all, time.Time.Compare), c.Late.FreeDays))
+}
+
+const (
+	lateDaysFile        = "late-days.csv"
+	freeDaysColumn      = "free days left"
+	totalFreeDaysColumn = "free days in all"
+	freeDaysKey         = "late.free_days"
+	maxFreeDays         = 60
+)
+
+// parseFreeDays parses a cell of freeDaysColumn or totalFreeDaysColumn.
+func parseFreeDays(cell string) (*int, error) {
+	days, ok := table.Number(cell)
+	if !ok || days != math.Trunc(days) || days < 0 || days > maxFreeDays {
+		return nil, i18n.Errorf("expected a whole number of free days from 0 to %d, found %q",
+			"免罚天数应为 0 到 %d 的整数，实为 %q", maxFreeDays, cell)
+	}
+	return new(int(days)), nil
 }

@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -9,8 +8,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // TestRules change how tests count for the whole class. The lists contain patterns for parts and tests, such as
@@ -104,108 +101,3 @@ func (c *Course) readExceptions() error {
 	}
 	return nil
 }
-
-// validatePatterns checks that each pattern matches a test. Otherwise a typo would reveal a test that should be
-// hidden, or count a test that should be dropped.
-func (a *assignment) validatePatterns(file, key string, patterns []string) error {
-	for _, pattern := range patterns {
-		if !slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool {
-			return slices.ContainsFunc(p.Tests,
-				func(t *script.Test) bool { return a.matchesTest([]string{pattern}, t) })
-		}) {
-			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
-				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
-				"实验 %s 没有部分或测试 %q。部分请写 grade list 里的名称，测试请写成“部分/测试”", a.lab.Name, pattern)}
-		}
-	}
-	return nil
-}
-
-// findExceptions fills f.exceptions by finding the student for each section [students.NAME] of the course file. It
-// also applies the instructor's corrections to submissions, such as changed submission times.
-func (f *folder) findExceptions() {
-	f.exceptions = make(map[*roster.Student]*StudentRules)
-	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
-		r := f.course.Students[name]
-		s, err := f.ownerOfException(name)
-		switch {
-		case err != nil:
-		case s == nil:
-			f.unknownNames = append(f.unknownNames, name)
-		case f.exceptions[s] != nil:
-			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
-		default:
-			f.exceptions[s] = r
-		}
-		f.addSettingError("students."+name, err)
-	}
-	f.applyCorrections()
-}
-
-// ownerOfException returns the student whom [students.NAME] names, or nil. In a course, the exceptions of a student
-// who has left still count, because an extension or a corrected time also applies to the teammates.
-func (f *folder) ownerOfException(name string) (*roster.Student, error) {
-	if f.course.ofSemester {
-		return f.findAnyone(name)
-	}
-	s, err := f.Find(name)
-	if s != nil && s.Removed {
-		return nil, nil
-	}
-	return s, err
-}
-
-// findAnyone is like Find, but also finds a removed student by any of their names.
-func (f *folder) findAnyone(name string) (*roster.Student, error) {
-	if s, err := f.Find(name); s != nil || err != nil {
-		return s, err
-	}
-	return f.FindRemoved(name)
-}
-
-// addSettingError records err as a mistake in the setting with the given key. It appends to f.Questions, the list of
-// problems that make the command fail. It does nothing if err is nil.
-func (f *folder) addSettingError(key string, err error) {
-	if err != nil {
-		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())
-	}
-}
-
-// applyExceptions applies the student's settings "points" and "adjust" to g.Final, and describes all of the student's
-// exceptions in g.Exceptions.
-func (f *folder) applyExceptions(g *Grade) {
-	r := f.exceptions[g.student]
-	if r == nil {
-		return
-	}
-
-	note := func(t i18n.Text) { g.Exceptions = append(g.Exceptions, i18n.Sprintf("%s: %s", "%s：%s", t, r.Reason)) }
-	for _, due := range append(slices.SortedFunc(maps.Values(r.deadlines), time.Time.Compare), r.due) {
-		if !due.IsZero() {
-			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.formatTime(due)))
-		}
-	}
-	if r.Attempt != "" {
-		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
-	}
-	for _, t := range r.describeCorrections(f.course) {
-		note(t)
-	}
-
-	var step i18n.Text
-	switch before := g.Final; {
-	case r.Points != nil:
-		g.Final = *r.Points
-		step = i18n.Sprintf("%s points instead of %s", "%s 分，而不是 %s 分", twoDecimals(g.Final), twoDecimals(before))
-	case r.Adjust != 0:
-		g.Final = max(0, round(before+r.Adjust))
-		step = formatChange(i18n.Sprintf("adjusted by %s", "调整 %s 分", fmt.Sprintf("%+g", r.Adjust)), before, g.Final)
-	default:
-		return
-	}
-	g.Steps = append(g.Steps, step)
-	note(step)
-}
-
-// hasPersonalPoints reports whether the instructor set or adjusted this student's points.
-func (g *Grade) hasPersonalPoints() bool { return len(g.Steps) > g.teamSteps }

@@ -7,9 +7,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io/fs"
-	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -190,23 +188,6 @@ func withdrawnFiles(log ledger.Log) map[string]bool {
 		all[g.ID()] = g.Status == ledger.Withdrawn && (others || !known)
 	}
 	return all
-}
-
-// differingKeys returns the settings, such as "late.per_day", that differ between two decoded course files. It
-// descends one level into TOML tables, and prefix is "" at the top level.
-func differingKeys(prefix string, a, b map[string]any) (keys []string) {
-	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	slices.Sort(all)
-	for _, key := range slices.Compact(all) {
-		x, isTable := a[key].(map[string]any)
-		y, isTableToo := b[key].(map[string]any)
-		if prefix == "" && (isTable || isTableToo) {
-			keys = append(keys, differingKeys(key+".", x, y)...)
-		} else if fmt.Sprint(a[key]) != fmt.Sprint(b[key]) {
-			keys = append(keys, prefix+key)
-		}
-	}
-	return keys
 }
 
 // copyFiles copies stored files from another results folder. These files are named by a hash. It copies all labs, and

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // Remove removes the named students from the given class and from the results of earlier batches, and returns their
@@ -54,44 +52,4 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 		return nil, err
 	}
 	return ids, f.save()
-}
-
-// studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the
-// input files of the last command. It fails if a name is unknown or if no student would remain.
-func studentsToRemove(r *roster.Roster, names []string, onlyThese bool) (gone []*roster.Student, err error) {
-	named := make(map[*roster.Student]bool)
-	for _, name := range names {
-		s, err := findStudent(r, name)
-		if err != nil {
-			return nil, err
-		}
-		named[s] = true
-	}
-
-	anyoneStays := false
-	for _, s := range r.Students {
-		leftOut := onlyThese && !s.InLast && !s.Removed
-		if named[s] || leftOut {
-			gone = append(gone, s)
-		} else if !s.Removed || s.InLast {
-			anyoneStays = true
-		}
-	}
-	if !anyoneStays && gone != nil {
-		return nil, i18n.Errorf("no student is left", "没有剩下任何学生")
-	}
-	return gone, nil
-}
-
-// findStudent is like r.Find, but returns an error for an unknown name.
-func findStudent(r *roster.Roster, name string) (*roster.Student, error) {
-	s, err := r.Find(name)
-	if s == nil && err == nil {
-		err = errUnknownStudent(name)
-	}
-	return s, err
-}
-
-func errUnknownStudent(name string) error {
-	return i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)
 }

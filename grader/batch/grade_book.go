@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/csv"
+	"errors"
 	"io"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,8 +14,10 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -218,7 +222,38 @@ func (b *GradeBook) CSV() []byte {
 	return buf.Bytes()
 }
 
-func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64) }
+// writeOrRemove writes a file of the results folder if `want` is true, and removes the file otherwise. It also removes
+// the file if the callback returns export.ErrUngraded. The file's path is the pattern with the student's ID
+// substituted for the *.
+func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
+	name := filepath.Join(s.dir, filepath.FromSlash(strings.Replace(pattern, "*", student, 1)))
+	var data bytes.Buffer
+	if want {
+		err := write(&data)
+		if err != nil && !errors.Is(err, export.ErrUngraded) {
+			return err
+		}
+		want = err == nil
+	}
 
-// safeCell escapes untrusted text so that a spreadsheet does not evaluate it as a formula.
-func safeCell(s string) string { return table.Safe(s) }
+	if !want {
+		return disk.Remove(name)
+	}
+	b.listFile(pattern)
+	return disk.Write(name, data.Bytes())
+}
+
+// Upload is a file with grades for an LMS, together with the changes that uploading it will make.
+type Upload struct {
+	File   string     `json:"file"`
+	System lms.System `json:"system"`
+	lms.Upload
+	Students []StudentChange `json:"students"`
+}
+
+// StudentChange describes the effect of an upload on one student's grade.
+type StudentChange struct {
+	ID string `json:"id"`
+	lms.Change
+	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0
+}

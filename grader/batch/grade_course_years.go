@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
@@ -119,16 +118,4 @@ func useNamesOfYear(res *grader.Result, lab *grader.Lab, year string) {
 			}
 		}
 	}
-}
-
-// withoutParts returns the lab without the named parts. It does not modify lab.
-func withoutParts(lab *grader.Lab, parts []string) *grader.Lab {
-	if len(parts) == 0 {
-		return lab
-	}
-	l := *lab
-	s := *lab.Lab
-	s.Parts = slices.DeleteFunc(slices.Clone(s.Parts), func(p *script.Part) bool { return slices.Contains(parts, p.Name) })
-	l.Lab = &s
-	return &l
 }

@@ -5,11 +5,15 @@ package batch
 // each deadline. Each adjustment adds a line of explanation to Grade.Steps.
 
 import (
+	"cmp"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/policy"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
@@ -319,4 +323,53 @@ func (c *Course) cappedTotal(tests []TestGrade, points, maxPoints float64) (floa
 	left := round(maxPoints * *limit / 100)
 	why := i18n.Sprintf("a safety violation caps the total at %g%%", "违反安全性，总分最多得 %g%%", *limit)
 	return left, []i18n.Text{formatChange(why, points, left)}
+}
+
+// applyExceptions applies the student's settings "points" and "adjust" to g.Final, and describes all of the student's
+// exceptions in g.Exceptions.
+func (f *folder) applyExceptions(g *Grade) {
+	r := f.exceptions[g.student]
+	if r == nil {
+		return
+	}
+
+	note := func(t i18n.Text) { g.Exceptions = append(g.Exceptions, i18n.Sprintf("%s: %s", "%s：%s", t, r.Reason)) }
+	for _, due := range append(slices.SortedFunc(maps.Values(r.deadlines), time.Time.Compare), r.due) {
+		if !due.IsZero() {
+			note(i18n.Sprintf("extension until %s", "延期至 %s", f.course.formatTime(due)))
+		}
+	}
+	if r.Attempt != "" {
+		note(i18n.Sprintf("submission %s", "提交 %s", r.Attempt))
+	}
+	for _, t := range r.describeCorrections(f.course) {
+		note(t)
+	}
+
+	var step i18n.Text
+	switch before := g.Final; {
+	case r.Points != nil:
+		g.Final = *r.Points
+		step = i18n.Sprintf("%s points instead of %s", "%s 分，而不是 %s 分", twoDecimals(g.Final), twoDecimals(before))
+	case r.Adjust != 0:
+		g.Final = max(0, round(before+r.Adjust))
+		step = formatChange(i18n.Sprintf("adjusted by %s", "调整 %s 分", fmt.Sprintf("%+g", r.Adjust)), before, g.Final)
+	default:
+		return
+	}
+	g.Steps = append(g.Steps, step)
+	note(step)
+}
+
+// hasPersonalPoints reports whether the instructor set or adjusted this student's points.
+func (g *Grade) hasPersonalPoints() bool { return len(g.Steps) > g.teamSteps }
+
+// chosenAttemptForPart returns the attempt that the instructor chose for one part of a student's grade, or nil.
+func (f *folder) chosenAttemptForPart(s *roster.Student, p *script.Part) *roster.Attempt {
+	isForPart := func(c partChoice) bool { return f.assignment.namesPart(c.part, p) }
+	if i := slices.IndexFunc(f.partChoices[s], isForPart); i >= 0 {
+		return f.partChoices[s][i].attempt
+	}
+	isTeammate := func(m *roster.Student) bool { return f.assignment.areTeammatesFor(s, m, p) }
+	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, isTeammate))
 }

@@ -7,36 +7,16 @@ import (
 	"bytes"
 	"encoding/csv"
 	"maps"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
-
-const (
-	lateDaysFile        = "late-days.csv"
-	freeDaysColumn      = "free days left"
-	totalFreeDaysColumn = "free days in all"
-	freeDaysKey         = "late.free_days"
-	maxFreeDays         = 60
-)
-
-// parseFreeDays parses a cell of freeDaysColumn or totalFreeDaysColumn.
-func parseFreeDays(cell string) (*int, error) {
-	days, ok := table.Number(cell)
-	if !ok || days != math.Trunc(days) || days < 0 || days > maxFreeDays {
-		return nil, i18n.Errorf("expected a whole number of free days from 0 to %d, found %q",
-			"免罚天数应为 0 到 %d 的整数，实为 %q", maxFreeDays, cell)
-	}
-	return new(int(days)), nil
-}
 
 // freeDays returns the number of free late days with which a student starts this lab.
 func (c *Course) freeDays(s *roster.Student) int { return c.startingBalance(s).Left }
@@ -137,27 +117,4 @@ func (b *GradeBook) lateDaysRows() [][]string {
 			[]string{safeCell(s.ID), safeCell(s.Name), safeCell(s.Email), safeCell(canvas), left[s], total[s]})
 	}
 	return rows
-}
-
-// noteFixedFreeDays tells an instructor that late.free_days can't change the days in a table without totals.
-func (b *GradeBook) noteFixedFreeDays(past *pastBook) {
-	c := b.folder.course
-	lacksTotal := func(g *Grade) bool { return c.startingBalance(g.student).Total == nil }
-	if c.setsFreeDays() && slices.ContainsFunc(b.Students, lacksTotal) {
-		b.noteOnce(i18n.Sprintf(
-			"A table of late days lacks %q, so its days apply instead of late.free_days. "+
-				"If you have changed that setting, run the earlier labs' batches again, and pass the new %s",
-			"免罚迟交天数的表格里没有 %q，所以按表格里的天数计算，而不是 late.free_days。"+
-				"如果你改过这项设置，请重新运行之前各实验的批次，并给出新的 %s", totalFreeDaysColumn, lateDaysFile), past)
-	}
-}
-
-// noteFreshFreeDays reminds an instructor who may have forgotten the previous lab's table.
-func (b *GradeBook) noteFreshFreeDays(past *pastBook) {
-	usesDays := func(g *Grade) bool { return g.freeDaysUsed > 0 }
-	if !b.folder.HasFreeDays && slices.ContainsFunc(b.Students, usesDays) {
-		b.noteOnce(i18n.Sprintf(
-			"Everyone started this lab with all free late days. If an earlier lab shares them, pass its %s",
-			"所有人在本实验开始时都有全部的免罚迟交天数。如果与之前的实验共用，请给出那个实验的 %s", lateDaysFile), past)
-	}
 }

@@ -39,14 +39,3 @@ func (g *Grade) withholdIfIncomplete() {
 func (g *Grade) isIncomplete() bool {
 	return g.Verdict == Ungraded && g.record != nil && g.record.Result != nil
 }
-
-// checkIncomplete lists the students who have no grade because a test has no verdict.
-func (r *review) checkIncomplete() {
-	r.noteStudents(i18n.New("Not graded, because a built-in test has a bug", "内置测试有缺陷，所以没有评分"), incompleteRemedy,
-		func(g *Grade) string {
-			if !g.isIncomplete() {
-				return ""
-			}
-			return g.Reason.In(r.folder.course.Feedback.Lang)
-		})
-}

@@ -9,6 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -222,4 +224,78 @@ func (g *Grade) visibleTest(t TestGrade, hideTests bool) TestGrade {
 		t.floorPoints = 0
 	}
 	return t
+}
+
+// visibleExtraTests returns the results of the extra tests, which cost no points because MIT's lab doesn't have them.
+// If hideTests is set, it omits the hidden tests. It returns nil only if the course file counts extra tests like all
+// others.
+func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
+	if g.extraTests == nil {
+		return nil
+	}
+
+	tests := []grader.TestResult{}
+	for _, t := range g.extraTests {
+		if t.result != nil && !(hideTests && t.Hidden) {
+			res := *withoutWaiver(t.result)
+			res.FloorPoints = 0
+			res.Points = 0
+			res.Max = 0
+			res.InCourse = new(false)
+			tests = append(tests, res)
+		}
+	}
+	return tests
+}
+
+// moveLegacyFailures handles the failures that an earlier release waived, because another test had failed for the same
+// mistake. If that test costs no points in this course, the next test with the mistake fails instead.
+//
+// The map `results` is keyed by "part/test". Its entries are replaced with copies, so the stored results stay intact.
+func (a *assignment) moveLegacyFailures(lab *grader.Lab, results map[string]*grader.TestResult) {
+	movedTo := make(map[string]string) // from the test that failed in the stored result to the one that fails now
+	for _, p := range lab.Parts {
+		for _, t := range p.Tests {
+			name := p.Name + "/" + t.Name
+			res := results[name]
+			if res == nil || res.Mistake != "" {
+				continue
+			}
+
+			costsPoints := a.gradesPart(p) && a.unscaledPoints(lab, t, a.legacyCoursePoints) > 0 &&
+				!a.matchesTest(a.course.Tests.FullMarks, t)
+			switch {
+			case res.Waived == nil && costsPoints:
+				movedTo[name] = name
+			case res.Waived == nil:
+			case movedTo[res.SameMistakeAs] == "" && costsPoints:
+				movedTo[res.SameMistakeAs] = name
+				results[name] = asFailed(res)
+			case movedTo[res.SameMistakeAs] == "":
+				results[name] = withoutWaiver(res)
+			default:
+				results[name] = new(*res)
+				results[name].SameMistakeAs = movedTo[res.SameMistakeAs]
+			}
+		}
+	}
+}
+
+// buildError returns the error that kept some of g's tests from running, or nil.
+func (g *Grade) buildError() *submission.Error {
+	for _, t := range g.Tests {
+		if t.buildError != nil {
+			return t.buildError
+		}
+	}
+	return nil
+}
+
+// unlistedBuildError returns g's build error if no test in shown has it, because those tests are hidden or have full
+// marks. The error itself is no secret.
+func (g *Grade) unlistedBuildError(shown *grader.Result) *submission.Error {
+	if advice.BuildError(shown) != nil {
+		return nil
+	}
+	return g.buildError()
 }

@@ -2,10 +2,14 @@ package batch
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -179,4 +183,47 @@ func (c *Class) setStudents(r *roster.Roster) {
 		c.Students = append(c.Students, studentOf(s, last))
 	}
 	c.originalStudents = slices.Clone(c.Students)
+}
+
+// Entry is a student with the hash of their submission, and the key of the grading result in records/.
+type Entry struct {
+	Student
+	Key        string `json:"key"`
+	Submission string `json:"submission"`
+}
+
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. `unusable` is
+// folder.isUnusable. It only affects the times and the order of repacked copies, and may be nil if these don't matter.
+func (c *Course) buildRoster(log ledger.Log, unusable func(submission string) bool) *roster.Roster {
+	var same [][2]string
+	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
+		if other := c.Students[name].SameAs; other != "" {
+			same = append(same, [2]string{name, other})
+		}
+	}
+
+	resolve := func(s ledger.Stamp) time.Time {
+		at, _ := c.resolveTime(s)
+		return at
+	}
+	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: resolve, Unusable: unusable})
+}
+
+// enrolledStudents returns the students who were not removed.
+func enrolledStudents(r *roster.Roster) []*roster.Student {
+	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
+}
+
+// wasNotRead reports whether the student's code couldn't be read, through no fault of the student. That includes the
+// verdict `Nothing`, which older versions of raftlab recorded for a wrong path.
+func (e *Entry) wasNotRead() bool {
+	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
+}
+
+// rejectionHash returns a stand-in for Record.Submission if a student's submission is missing or unreadable, so that
+// there are no files to hash. The hash doesn't depend on the error message. The stored message stays up to date
+// anyway, because each batch that sees the submission overwrites its Record.
+func rejectionHash(student string, v Verdict) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
+	return hex.EncodeToString(sum[:])
 }

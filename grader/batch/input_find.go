@@ -365,3 +365,7 @@ func (c *Class) addGradeBook(book *lms.GradeBook, cells *table.Table, source str
 			"有 %d 个提交时间无法读取，例如 %q。请把系统切换成英文，再重新下载文件", len(unknown), unknown[0]))
 	}
 }
+
+func namesCommits(t ledger.Table) bool {
+	return slices.ContainsFunc(t.Rows, func(r ledger.Row) bool { return r.Commits != nil })
+}

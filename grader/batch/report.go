@@ -15,7 +15,6 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. The time
@@ -67,23 +66,6 @@ func (f *folder) saveWithCourse(c *Course) error {
 	}
 	f.log = f.log.Add(ledger.Entry{Home: absolutePath(f.store.dir), Course: course}, time.Now())
 	return f.save()
-}
-
-// studentView returns what the students may see at the given time.
-func (f *folder) studentView(now time.Time) view { return f.course.studentView(now, f.lastDeadline()) }
-
-// lastDeadline returns the latest deadline of any student, including students who have no grade yet. Free late days
-// beyond those of the course file count as an extension.
-func (f *folder) lastDeadline() (last time.Time) {
-	c := f.course
-	extraDays := 0
-	for _, s := range enrolledStudents(f.Roster) {
-		extraDays = max(extraDays, c.freeDays(s)-c.Late.FreeDays)
-		for _, p := range f.assignment.lab.Parts {
-			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
-		}
-	}
-	return c.latePolicy().End(last, extraDays)
 }
 
 // writeFiles writes all reports other than the upload files.
@@ -203,4 +185,59 @@ func (b *GradeBook) setPrevious(past *pastBook) {
 			g.previousFinal = &was.Final
 		}
 	}
+}
+
+// run writes the upload files, and adds a warning to r.Unresolved for each grade that may be wrong. Afterwards,
+// r.states has what the next command must remember. `lab` is the lab that a regrade would use, and `past` is the
+// previous grade book, or nil.
+func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
+	for _, g := range r.Students {
+		g.partsNotDue = r.folder.partsNotDue(g, now)
+	}
+	r.Notes = append(r.Notes, r.Class.Notes...)
+	uploads, err := r.writeUploads(past, now)
+	if err != nil {
+		return err
+	}
+	r.noteGrades(past)
+	if r.courseLab == "" {
+		r.noteFreshFreeDays(past)
+	}
+	r.noteFixedFreeDays(past)
+
+	if err := r.checkLab(); err != nil {
+		return err
+	}
+	r.checkYear()
+	r.checkLoweredGrades(past)
+	r.checkUploads(uploads)
+	r.checkUnmatched(uploads)
+	r.checkSettings(lab, now)
+	r.checkTables()
+	r.checkFreeDays()
+	if r.checkCourse != nil {
+		r.checkCourse(r)
+	}
+	r.checkPeople()
+	r.checkMissingCode()
+	r.checkUnreadable()
+	r.checkUnsupported()
+	r.checkImports()
+	r.checkWithheld()
+	r.checkReferenceRaft()
+	r.checkMachine()
+	r.checkIncomplete()
+	r.checkAttempts()
+	r.checkEarlierAttempts()
+	r.checkTimes()
+	r.checkClones()
+	r.checkParts()
+	r.keepNotesOfUngraded()
+	return nil
+}
+
+func isSameFile(a, b string) bool {
+	infoA, errA := os.Stat(a)
+	infoB, errB := os.Stat(b)
+	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
 }

@@ -6,47 +6,14 @@ package batch
 import (
 	"bytes"
 	"cmp"
-	"errors"
 	"io"
 	"path/filepath"
 	"slices"
-	"strings"
-	"time"
 
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
 )
-
-// A view determines how much of a result a reader may see, and in which language.
-type view struct {
-	lang      string
-	hints     int  // the number of hint levels to show
-	hideTests bool // whether to withhold the tests listed in the setting feedback.hidden
-	showSeeds bool
-}
-
-// studentView returns what students may see at the given time. `extensions` are the extended deadlines from rosters
-// and grade books. Hidden tests stay hidden until these deadlines pass too.
-func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
-	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
-	pastDeadline := c.hasDeadline() && !v.hideTests
-	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
-	if c.Feedback.Lang != "" {
-		v.lang = c.Feedback.Lang
-	}
-	if c.Feedback.Hints != nil {
-		v.hints = *c.Feedback.Hints
-	}
-	return v
-}
-
-// forInstructor returns a copy of v that shows all tests and seeds.
-func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
-
-func (v view) options() report.Options {
-	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
-}
 
 // sheet converts a grade to the input of package export.
 func (g *Grade) sheet(title string, v view) *export.Sheet {
@@ -261,27 +228,6 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 		}
 	}
 	return nil
-}
-
-// writeOrRemove writes a file of the results folder if `want` is true, and removes the file otherwise. It also removes
-// the file if the callback returns export.ErrUngraded. The file's path is the pattern with the student's ID
-// substituted for the *.
-func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
-	name := filepath.Join(s.dir, filepath.FromSlash(strings.Replace(pattern, "*", student, 1)))
-	var data bytes.Buffer
-	if want {
-		err := write(&data)
-		if err != nil && !errors.Is(err, export.ErrUngraded) {
-			return err
-		}
-		want = err == nil
-	}
-
-	if !want {
-		return disk.Remove(name)
-	}
-	b.listFile(pattern)
-	return disk.Write(name, data.Bytes())
 }
 
 // dropRecords clears g's references to test results, so that they can be garbage collected.

@@ -20,16 +20,6 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// Interview contains one run of a submission and questions about that run. The student's ID determines which of the
-// questions are asked, so students who submitted the same code can get different questions.
-type Interview struct {
-	Test      string             `json:"test"` // part/test
-	Result    *grader.TestResult `json:"result"`
-	Questions []grader.Question  `json:"questions"`
-	Trace     []byte             `json:"trace"`
-	Variables *grader.Variables  `json:"variables,omitempty"`
-}
-
 // A run for an interview must have enough events to ask about, and be short enough to repeat quickly.
 const (
 	minSteps  = 200

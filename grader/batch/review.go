@@ -9,9 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
@@ -33,55 +31,6 @@ type review struct {
 
 // wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
 const wholeClass = ""
-
-// run writes the upload files, and adds a warning to r.Unresolved for each grade that may be wrong. Afterwards,
-// r.states has what the next command must remember. `lab` is the lab that a regrade would use, and `past` is the
-// previous grade book, or nil.
-func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
-	for _, g := range r.Students {
-		g.partsNotDue = r.folder.partsNotDue(g, now)
-	}
-	r.Notes = append(r.Notes, r.Class.Notes...)
-	uploads, err := r.writeUploads(past, now)
-	if err != nil {
-		return err
-	}
-	r.noteGrades(past)
-	if r.courseLab == "" {
-		r.noteFreshFreeDays(past)
-	}
-	r.noteFixedFreeDays(past)
-
-	if err := r.checkLab(); err != nil {
-		return err
-	}
-	r.checkYear()
-	r.checkLoweredGrades(past)
-	r.checkUploads(uploads)
-	r.checkUnmatched(uploads)
-	r.checkSettings(lab, now)
-	r.checkTables()
-	r.checkFreeDays()
-	if r.checkCourse != nil {
-		r.checkCourse(r)
-	}
-	r.checkPeople()
-	r.checkMissingCode()
-	r.checkUnreadable()
-	r.checkUnsupported()
-	r.checkImports()
-	r.checkWithheld()
-	r.checkReferenceRaft()
-	r.checkMachine()
-	r.checkIncomplete()
-	r.checkAttempts()
-	r.checkEarlierAttempts()
-	r.checkTimes()
-	r.checkClones()
-	r.checkParts()
-	r.keepNotesOfUngraded()
-	return nil
-}
 
 // newReview starts a review with the stored confirmations, and those of this command.
 func (b *GradeBook) newReview(stored map[string]reviewState) *review {
@@ -278,4 +227,9 @@ func (b *GradeBook) noteOnce(note i18n.Text, past *pastBook) {
 	if past != nil && slices.Contains(past.notes, note) {
 		b.Repeated = append(b.Repeated, note)
 	}
+}
+
+func hasKey[V any](all map[string]V, key string) bool {
+	_, ok := all[key]
+	return ok
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/roster"
@@ -508,4 +509,59 @@ func (r *review) checkParts() {
 // setsPoints reports whether the course file replaces the student's final points.
 func (f *folder) setsPoints(g *Grade) bool {
 	return f.exceptions[g.student] != nil && f.exceptions[g.student].Points != nil
+}
+
+// findDropouts returns the students who seem to have left the course, because they are in an older export of the grade
+// book but not in a newer one. It maps each student to the LMS of the older export.
+//
+// An export may cover only some sections of the class. A missing student is therefore listed only if newer exports
+// contain at least half of the student's section. If the grade book has no sections, an export that was merged in from
+// another results folder doesn't count, because it may cover only one teaching assistant's students.
+func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
+	gone := make(map[*roster.Student]lms.System)
+	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
+	for _, b := range r.Books {
+		sections := sectionsOf(b.Book)
+		sectionOf := make(map[*roster.Student]string)
+		for k, s := range b.Students {
+			if s != nil && !s.Removed {
+				sectionOf[s] = sections[b.Rows[k].Number]
+			}
+		}
+
+		size := make(map[string]int)
+		exported := make(map[string]int)
+		for s, section := range sectionOf {
+			size[section]++
+			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
+				exported[section]++
+			}
+		}
+
+		for s, section := range sectionOf {
+			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
+				gone[s] = b.Book.System
+			}
+			seen[s] = cmp.Or(seen[s], b)
+		}
+	}
+	return gone
+}
+
+// sectionsOf maps the user IDs in a grade book to the students' sections. It returns nil if the column "ID" or
+// "Section" is missing.
+func sectionsOf(b *lms.GradeBook) map[string]string {
+	id := slices.Index(b.Rows[0], "ID")
+	section := slices.Index(b.Rows[0], "Section")
+	if id < 0 || section < 0 {
+		return nil
+	}
+
+	all := make(map[string]string)
+	for _, row := range b.Rows[1:] {
+		if len(row) > max(id, section) {
+			all[table.ID(row[id])] = row[section]
+		}
+	}
+	return all
 }

@@ -204,3 +204,26 @@ func (f *folder) studentsWithOtherBalance(t *ledger.Table) (all []*roster.Studen
 	}
 	return all
 }
+
+// noteFixedFreeDays tells an instructor that late.free_days can't change the days in a table without totals.
+func (b *GradeBook) noteFixedFreeDays(past *pastBook) {
+	c := b.folder.course
+	lacksTotal := func(g *Grade) bool { return c.startingBalance(g.student).Total == nil }
+	if c.setsFreeDays() && slices.ContainsFunc(b.Students, lacksTotal) {
+		b.noteOnce(i18n.Sprintf(
+			"A table of late days lacks %q, so its days apply instead of late.free_days. "+
+				"If you have changed that setting, run the earlier labs' batches again, and pass the new %s",
+			"免罚迟交天数的表格里没有 %q，所以按表格里的天数计算，而不是 late.free_days。"+
+				"如果你改过这项设置，请重新运行之前各实验的批次，并给出新的 %s", totalFreeDaysColumn, lateDaysFile), past)
+	}
+}
+
+// noteFreshFreeDays reminds an instructor who may have forgotten the previous lab's table.
+func (b *GradeBook) noteFreshFreeDays(past *pastBook) {
+	usesDays := func(g *Grade) bool { return g.freeDaysUsed > 0 }
+	if !b.folder.HasFreeDays && slices.ContainsFunc(b.Students, usesDays) {
+		b.noteOnce(i18n.Sprintf(
+			"Everyone started this lab with all free late days. If an earlier lab shares them, pass its %s",
+			"所有人在本实验开始时都有全部的免罚迟交天数。如果与之前的实验共用，请给出那个实验的 %s", lateDaysFile), past)
+	}
+}

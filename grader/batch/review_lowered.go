@@ -5,61 +5,12 @@ package batch
 // here changes any points.
 
 import (
-	"encoding/json"
-	"errors"
-	"io/fs"
 	"maps"
-	"os"
-	"path/filepath"
+	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/disk"
 )
-
-// The constant `everyone` can be given instead of student names, as in --confirm all.
-const everyone = "all"
-
-// A reviewState is what "grade batch" remembers about a student between commands, for example to notice a lowered
-// grade. It is stored in the file highest.json.
-type reviewState struct {
-	// Final is the student's best grade since the instructor last confirmed a lower one.
-	Final float64 `json:"final"`
-
-	// Parts contains the best points of each part. It is set only if the parts have separate deadlines, because the
-	// total can then hide a loss: if part A drops from 20 to 0 in the week in which part B adds 25, the total still
-	// rises.
-	Parts map[string]partPoints `json:"parts,omitempty"`
-
-	// Notes has a key for each current warning about the student, as made by the function noteKey. The value is true
-	// if the instructor acknowledged the warning with --confirm.
-	Notes map[string]bool `json:"notes,omitempty"`
-
-	// Uploads contains the grades that were exported for this student so far, for upload to a system such as Canvas.
-	Uploads uploadHistory `json:"uploads,omitempty"`
-}
-
-func (s *Store) reviewStatesFile() string { return filepath.Join(s.dir, "highest.json") }
-
-// readReviewStates returns the contents of highest.json by student ID, or nil if the file does not exist.
-func (s *Store) readReviewStates() (all map[string]reviewState, err error) {
-	data, err := os.ReadFile(s.reviewStatesFile())
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err == nil && json.Unmarshal(data, &all) != nil {
-		err = i18n.Errorf("%s is damaged. Restore it from a backup, or delete it to forget which grades were lowered",
-			"%s 已损坏。请从备份中恢复；删除它也可以，但会丢失哪些成绩下调过的记录", s.reviewStatesFile())
-	}
-	return all, err
-}
-
-func (s *Store) writeReviewStates(all map[string]reviewState) error {
-	data, err := json.Marshal(all)
-	if err != nil {
-		return err
-	}
-	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
-}
 
 // checkLoweredGrades warns about each student whose grade is lower than after an earlier command, and updates the
 // highest grades so far. The parameter `past` is the previous grade book, or nil.
@@ -109,32 +60,6 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 }
 
-// acceptRequestedReductions prevents warnings about grades that the instructor lowered on purpose: by accepting a
-// regrade, or by setting "points" or "adjust" for a student in the course file. It subtracts the lost points from each
-// student's stored highest grade. A grade that is lower for another reason still gets a warning.
-func (b *batchRun) acceptRequestedReductions() error {
-	regraded := b.o.Regrade == AcceptRegrade
-	if b.old.spec == nil || (!regraded && b.entry.Course == nil) {
-		return nil
-	}
-	states, err := b.o.Store.readReviewStates()
-	if err != nil || states == nil {
-		return err
-	}
-
-	before := make(map[string]*recordedGrade)
-	old := b.old.gradeBook(b.o.Lab)
-	for _, g := range old.Students {
-		before[g.ID] = old.recordOf(g)
-	}
-	for _, g := range b.updated.gradeBook(b.o.Lab).Students {
-		if state, ok := states[g.ID]; ok && before[g.ID] != nil && g.Verdict != Ungraded {
-			states[g.ID] = state.acceptReduction(before[g.ID], g, regraded)
-		}
-	}
-	return b.o.Store.writeReviewStates(states)
-}
-
 // acceptReduction implements acceptRequestedReductions for a student whose grade has changed from `was` to g.
 func (state reviewState) acceptReduction(was *recordedGrade, g *Grade, regraded bool) reviewState {
 	switch {
@@ -176,4 +101,60 @@ func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, dr
 		next.Parts[part.name] = now
 	}
 	return next, drops
+}
+
+// A recordedGrade has the parts of a Grade that are needed to explain a later change.
+type recordedGrade struct {
+	Final    float64 `json:"final"`
+	Points   float64 `json:"points"`
+	Max      float64 `json:"max"`
+	Verdict  Verdict `json:"verdict"`
+	Personal float64 `json:"personal,omitempty"` // the share of Final that comes from "points" or "adjust"
+	// Parts has the points of each part, if the parts have separate deadlines.
+	Parts      map[string]partPoints `json:"parts,omitempty"`
+	Submitted  time.Time             `json:"submitted,omitzero"`
+	LateDays   int                   `json:"lateDays,omitempty"`
+	FreeDays   int                   `json:"freeDays,omitempty"` // the free late days at the start of the lab
+	UsedDays   int                   `json:"usedDays,omitempty"` // the free late days that the lab uses
+	Times      map[string]time.Time  `json:"times,omitempty"`    // the time of each attempt, by its label
+	Steps      []i18n.Text           `json:"steps,omitempty"`
+	Teammates  string                `json:"teammates,omitempty"`
+	Submission string                `json:"submission"`
+	Key        string                `json:"key,omitempty"` // "" if there was no code to grade
+}
+
+// recordOf returns the record of one of b's grades.
+func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
+	c := b.folder.course
+	r := &recordedGrade{
+		Final: g.Final, Points: g.Points, Max: g.Max, Verdict: g.Verdict, Personal: round(g.Final - g.teamFinal),
+		Submitted: g.Submitted.UTC(), LateDays: g.LateDays, FreeDays: c.freeDays(g.student), Steps: g.Steps,
+		Teammates: teammatesOf(g), Submission: g.Submission, UsedDays: g.freeDaysUsed, Times: make(map[string]time.Time),
+	}
+	if b.folder.store.hasSubmission(g.Submission) {
+		r.Key = g.Key
+	}
+	for _, a := range g.student.Attempts {
+		if at, ok := c.resolveTime(a.When(), g.deadlines...); ok {
+			r.Times[a.Label] = at.UTC()
+		}
+	}
+	if len(c.deadlines) > 0 {
+		r.Parts = make(map[string]partPoints)
+		for _, part := range g.countedParts {
+			r.Parts[part.name] = part.points
+		}
+	}
+	return r
+}
+
+// teammatesOf returns the IDs of the other members of a student's team, as one text.
+func teammatesOf(g *Grade) string {
+	var ids []string
+	for _, mate := range g.student.Mates {
+		if mate != g.student {
+			ids = append(ids, mate.ID)
+		}
+	}
+	return strings.Join(ids, ", ")
 }

@@ -22,7 +22,6 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
 // Options configures Run.
@@ -259,51 +258,6 @@ func Prepare(ctx context.Context, command []string, goCache string, grade bool) 
 // NewSpec returns the Spec for grading a lab with a course's settings and this version of the grader.
 func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	return c.assignmentFor(lab).wantedSpec(goRelease, nil)
-}
-
-// wantedSpec is like NewSpec, but can reuse the secret seed of the results folder. The parameter `old` is the folder's
-// current Spec, or nil.
-func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
-	c := a.course
-	lab := a.lab
-	lim, err := c.limits()
-	if err != nil {
-		return Spec{}, err
-	}
-	if err := a.names.ambiguous; err != nil {
-		return Spec{}, err
-	}
-
-	s := Spec{
-		Grader: Version(), Go: goRelease, Lab: lab.Name, Hash: lab.Hash, Profile: c.Profile,
-		Modules: c.Modules, Seeds: c.Seeds.Count, Limits: lim, Folder: c.Folder, Rules: score.Rules,
-	}
-	if c.Profile == "" {
-		s.Year = a.year.ofNames
-	}
-	if c.Raft.IsReference() {
-		s.Raft = c.Raft
-	}
-
-	// The secret seed normally comes from an environment variable. If the course file is the results folder's stored
-	// copy, or belongs to a course, that variable may be unset, because the gradings also store the seed.
-	seeds := c.Seeds
-	secretUnset := seeds.FirstEnv != "" && os.Getenv(seeds.FirstEnv) == ""
-	if (c.stored != nil || c.ofSemester) && old != nil && secretUnset {
-		seeds = SeedRules{First: old.Seed}
-	}
-	s.Seed, err = seeds.FirstSeed(os.Getenv)
-	if err != nil {
-		return Spec{}, err
-	}
-
-	// Use the lab's names and order of parts, so that equivalent course files yield the same Spec.Key.
-	for _, p := range lab.Parts {
-		if len(c.Parts) > 0 && a.gradesPart(p) {
-			s.Parts = append(s.Parts, p.Name)
-		}
-	}
-	return s, nil
 }
 
 // neededGradings lists the submissions that must have a result, including those that already have one. This batch's

@@ -128,21 +128,6 @@ func (b *batchRun) checkInput() error {
 	return err
 }
 
-// ambiguityError returns an *InputError if a name, a group or an exception is ambiguous, or if --confirm or
-// --replace-grades names an unknown student. Otherwise it returns nil.
-func (f *folder) ambiguityError() error {
-	if len(f.Questions) > 0 {
-		return &InputError{i18n.Join(f.Questions[:min(5, len(f.Questions))], i18n.Verbatim("\n"))}
-	}
-
-	for _, name := range slices.Concat(f.course.ReplaceOnly, f.course.Confirm) {
-		if _, err := findStudent(f.Roster, name); err != nil && name != everyone {
-			return &InputError{i18n.Message(err)}
-		}
-	}
-	return nil
-}
-
 // readAttempt reads and stores the code of an attempt, and sets a.Submission to its hash. Unreadable code is recorded
 // as a rejection and is not an error.
 func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
@@ -236,4 +221,31 @@ func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 	notify(i18n.Sprintf(
 		"Earlier attempts now have other teams: %s. If these teams began later, --withdraw the roster, and pass it together with their first download",
 		"之前的提交换了小组：%s。如果新的分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出", joinFirstTen(names)))
+}
+
+// studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the
+// input files of the last command. It fails if a name is unknown or if no student would remain.
+func studentsToRemove(r *roster.Roster, names []string, onlyThese bool) (gone []*roster.Student, err error) {
+	named := make(map[*roster.Student]bool)
+	for _, name := range names {
+		s, err := findStudent(r, name)
+		if err != nil {
+			return nil, err
+		}
+		named[s] = true
+	}
+
+	anyoneStays := false
+	for _, s := range r.Students {
+		leftOut := onlyThese && !s.InLast && !s.Removed
+		if named[s] || leftOut {
+			gone = append(gone, s)
+		} else if !s.Removed || s.InLast {
+			anyoneStays = true
+		}
+	}
+	if !anyoneStays && gone != nil {
+		return nil, i18n.Errorf("no student is left", "没有剩下任何学生")
+	}
+	return gone, nil
 }

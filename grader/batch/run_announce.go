@@ -8,6 +8,8 @@ package batch
 
 import (
 	"cmp"
+	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"time"
@@ -15,11 +17,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
-)
-
-var (
-	comma     = i18n.New(", ", "、")
-	semicolon = i18n.New("; ", "；")
 )
 
 // announceFiles tells the instructor how each input file was interpreted. The list `overruled` contains the paths of
@@ -159,4 +156,21 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 			"之前的名单仍然有效，除非用 --withdraw 撤回：%s", joinFirstTen(others)))
 	}
 	return what, replaces
+}
+
+// differingKeys returns the settings, such as "late.per_day", that differ between two decoded course files. It
+// descends one level into TOML tables, and prefix is "" at the top level.
+func differingKeys(prefix string, a, b map[string]any) (keys []string) {
+	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(all)
+	for _, key := range slices.Compact(all) {
+		x, isTable := a[key].(map[string]any)
+		y, isTableToo := b[key].(map[string]any)
+		if prefix == "" && (isTable || isTableToo) {
+			keys = append(keys, differingKeys(key+".", x, y)...)
+		} else if fmt.Sprint(a[key]) != fmt.Sprint(b[key]) {
+			keys = append(keys, prefix+key)
+		}
+	}
+	return keys
 }

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"io/fs"
 	"maps"
 	"os"
 	"slices"
@@ -62,5 +61,3 @@ func packLab(lab *grader.Lab) ([]byte, error) {
 	}
 	return buf.Bytes(), nil
 }
-
-func zipFS(b []byte) (fs.FS, error) { return zip.NewReader(bytes.NewReader(b), int64(len(b))) }

@@ -15,6 +15,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"regexp"
 	"runtime"
 	"time"
 
@@ -27,6 +28,8 @@ import (
 	"github.com/raftlab/raftlab/internal/class/confine"
 	"github.com/raftlab/raftlab/internal/class/similar"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/sandbox/gocheck"
+	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // Job asks a separate process, on this machine or another, to grade one submission.
@@ -52,19 +55,6 @@ type Job struct {
 type request struct {
 	*Job
 	Interpret string `json:"interpret,omitempty"`
-}
-
-// Reply is the answer of the grading process: the Record as JSON, the resources used, and the data for replays.
-type Reply struct {
-	Record []byte        `json:"record"`
-	Usage  ResourceUsage `json:"cost"`
-	// Trace is the trace of the failing run that the student should look at first. TraceTest and TraceSeed identify
-	// the run.
-	Trace     []byte            `json:"trace,omitempty"`
-	TraceTest string            `json:"traceTest,omitempty"`
-	TraceSeed uint64            `json:"traceSeed,omitempty"`
-	Variables *grader.Variables `json:"variables,omitempty"`
-	Interview *Interview        `json:"interview,omitempty"`
 }
 
 // maxFrame limits the messages between the two processes, in bytes.
@@ -252,9 +242,6 @@ func (r *Reply) keepTrace(t *grader.TestResult, rec *grader.Recording) (kept boo
 	return true, err
 }
 
-// maxTrace is the maximum size of a trace for an HTML replay, in bytes.
-const maxTrace = 16 << 20
-
 // exitGracePeriod is how long the parent waits for the child to exit after its time is up.
 const exitGracePeriod = 5 * time.Second
 
@@ -379,4 +366,22 @@ func (j *Job) lab() (*grader.Lab, error) {
 		return nil, fmt.Errorf("the job's lab: %w", err)
 	}
 	return grader.ReadLab(files)
+}
+
+// gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
+func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
+	test string) (*grader.Result, error) {
+	// The self-test of the Go release needs machine code, because it exceeds the interpreter's limit on nested calls.
+	o.SelfTest = func(_ context.Context, wasm []byte) error { return gocheck.Using(o.ModuleDir)(ctx, wasm) }
+	program, err := grader.Build(host.WithInterpreter(ctx), lab, src, o)
+	if err != nil {
+		return nil, err
+	}
+	defer program.Close()
+
+	spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$")
+	if err != nil {
+		return nil, err
+	}
+	return grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
 }

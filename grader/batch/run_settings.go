@@ -3,7 +3,6 @@ package batch
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -241,42 +240,33 @@ func (b *batchRun) movedTests() []string {
 	return moved
 }
 
-// settings returns only the fields of s that the instructor chooses. It clears the versions of the grader and of Go.
-func (s Spec) settings() Spec {
-	s.Grader, s.Go = "", ""
-	s.Raft = currentRaft(s.Raft)
-	return s
+// correctsNames reports whether this batch moves the class to the current dialect, which the ledger must then record.
+func (b *batchRun) correctsNames() bool {
+	return b.assignment.readsNamesByYear() && b.old.log.HasLegacyNames()
 }
 
-// changes describes the differences between two Specs. It omits the values of seeds, which may be secret.
-func (s *Spec) changes(now *Spec) []i18n.Text {
-	a := s.settings()
-	b := now.settings()
-	var list []i18n.Text
-	for _, c := range []struct {
-		en, zh   string
-		was, now any
-	}{
-		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
-		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
-		{"the course year", "课程年份", [2]string{a.Profile, a.Year}, [2]string{b.Profile, b.Year}},
-		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
-		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
-		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},
-		{"the seeds", "种子", [2]any{a.Seed, a.Seeds}, [2]any{b.Seed, b.Seeds}},
-		{"the limits", "限额", a.Limits, b.Limits},
-		{"the rules for points", "计分规则", a.Rules, b.Rules},
-	} {
-		if c.was != c.now {
-			list = append(list, i18n.New(c.en, c.zh))
-		}
+// acceptRequestedReductions prevents warnings about grades that the instructor lowered on purpose: by accepting a
+// regrade, or by setting "points" or "adjust" for a student in the course file. It subtracts the lost points from each
+// student's stored highest grade. A grade that is lower for another reason still gets a warning.
+func (b *batchRun) acceptRequestedReductions() error {
+	regraded := b.o.Regrade == AcceptRegrade
+	if b.old.spec == nil || (!regraded && b.entry.Course == nil) {
+		return nil
+	}
+	states, err := b.o.Store.readReviewStates()
+	if err != nil || states == nil {
+		return err
 	}
 
-	if s.Grader != now.Grader {
-		list = append(list, i18n.Sprintf("grade (%s, now %s)", "grade（原为 %s，现为 %s）", s.Grader, now.Grader))
+	before := make(map[string]*recordedGrade)
+	old := b.old.gradeBook(b.o.Lab)
+	for _, g := range old.Students {
+		before[g.ID] = old.recordOf(g)
 	}
-	if s.Go != now.Go {
-		list = append(list, i18n.Sprintf("Go (%s, now %s)", "Go（原为 %s，现为 %s）", s.Go, now.Go))
+	for _, g := range b.updated.gradeBook(b.o.Lab).Students {
+		if state, ok := states[g.ID]; ok && before[g.ID] != nil && g.Verdict != Ungraded {
+			states[g.ID] = state.acceptReduction(before[g.ID], g, regraded)
+		}
 	}
-	return list
+	return b.o.Store.writeReviewStates(states)
 }

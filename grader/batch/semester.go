@@ -317,12 +317,6 @@ func (s *semesterRun) removeOutdatedLabs() error {
 	return err
 }
 
-func isSameFile(a, b string) bool {
-	infoA, errA := os.Stat(a)
-	infoB, errB := os.Stat(b)
-	return errA == nil && errB == nil && os.SameFile(infoA, infoB)
-}
-
 // removeDerivedFiles deletes everything that a batch wrote into a lab's results folder, except for the gradings.
 func removeDerivedFiles(dir string) error {
 	others := []string{"facts", "students", "gradescope", "interviews", "batch.json", "highest.json", "grades.json",

@@ -43,51 +43,6 @@ type studentHistory struct {
 	Review reviewState    `json:"review,omitzero"`
 }
 
-// A recordedGrade has the parts of a Grade that are needed to explain a later change.
-type recordedGrade struct {
-	Final    float64 `json:"final"`
-	Points   float64 `json:"points"`
-	Max      float64 `json:"max"`
-	Verdict  Verdict `json:"verdict"`
-	Personal float64 `json:"personal,omitempty"` // the share of Final that comes from "points" or "adjust"
-	// Parts has the points of each part, if the parts have separate deadlines.
-	Parts      map[string]partPoints `json:"parts,omitempty"`
-	Submitted  time.Time             `json:"submitted,omitzero"`
-	LateDays   int                   `json:"lateDays,omitempty"`
-	FreeDays   int                   `json:"freeDays,omitempty"` // the free late days at the start of the lab
-	UsedDays   int                   `json:"usedDays,omitempty"` // the free late days that the lab uses
-	Times      map[string]time.Time  `json:"times,omitempty"`    // the time of each attempt, by its label
-	Steps      []i18n.Text           `json:"steps,omitempty"`
-	Teammates  string                `json:"teammates,omitempty"`
-	Submission string                `json:"submission"`
-	Key        string                `json:"key,omitempty"` // "" if there was no code to grade
-}
-
-// recordOf returns the record of one of b's grades.
-func (b *GradeBook) recordOf(g *Grade) *recordedGrade {
-	c := b.folder.course
-	r := &recordedGrade{
-		Final: g.Final, Points: g.Points, Max: g.Max, Verdict: g.Verdict, Personal: round(g.Final - g.teamFinal),
-		Submitted: g.Submitted.UTC(), LateDays: g.LateDays, FreeDays: c.freeDays(g.student), Steps: g.Steps,
-		Teammates: teammatesOf(g), Submission: g.Submission, UsedDays: g.freeDaysUsed, Times: make(map[string]time.Time),
-	}
-	if b.folder.store.hasSubmission(g.Submission) {
-		r.Key = g.Key
-	}
-	for _, a := range g.student.Attempts {
-		if at, ok := c.resolveTime(a.When(), g.deadlines...); ok {
-			r.Times[a.Label] = at.UTC()
-		}
-	}
-	if len(c.deadlines) > 0 {
-		r.Parts = make(map[string]partPoints)
-		for _, part := range g.countedParts {
-			r.Parts[part.name] = part.points
-		}
-	}
-	return r
-}
-
 // readHistory reads a lab's history, however an editor or Git has saved it. If there is none yet, it returns an empty
 // one whose Format is 0.
 func readHistory(path string) (*history, error) {
@@ -149,11 +104,6 @@ func (h *history) followRenames(class *roster.Roster) {
 		moved[id] = entry
 	}
 	h.Students = moved
-}
-
-func hasKey[V any](all map[string]V, key string) bool {
-	_, ok := all[key]
-	return ok
 }
 
 // pastBook returns the recorded grades, or nil if the lab has no history.

@@ -144,17 +144,6 @@ func (l *labRun) checkNewTeams(r *review) {
 		})
 }
 
-// teammatesOf returns the IDs of the other members of a student's team, as one text.
-func teammatesOf(g *Grade) string {
-	var ids []string
-	for _, mate := range g.student.Mates {
-		if mate != g.student {
-			ids = append(ids, mate.ID)
-		}
-	}
-	return strings.Join(ids, ", ")
-}
-
 // checkUnspentDays lists the students who use free late days that an earlier lab may take once it has their grade.
 func (c *courseRoster) checkUnspentDays(r *review) {
 	earlier := make(map[string]string) // by student ID

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"archive/zip"
 	"bufio"
 	"bytes"
 	"encoding/json"
@@ -388,13 +389,6 @@ type Manifest struct {
 	Derived bool `json:"derived,omitempty"`
 }
 
-// Entry is a student with the hash of their submission, and the key of the grading result in records/.
-type Entry struct {
-	Student
-	Key        string `json:"key"`
-	Submission string `json:"submission"`
-}
-
 // Manifest reads batch.json in the current or an earlier format. The error is fs.ErrNotExist if the file doesn't
 // exist.
 func (s *Store) Manifest() (*Manifest, error) {
@@ -419,3 +413,5 @@ func (s *Store) Manifest() (*Manifest, error) {
 	}
 	return &m, nil
 }
+
+func zipFS(b []byte) (fs.FS, error) { return zip.NewReader(bytes.NewReader(b), int64(len(b))) }

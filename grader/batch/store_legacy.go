@@ -134,12 +134,6 @@ func (s *Store) hadDeadlineOrException() bool {
 // hasReceivedTime reports whether the ledger knows when an input file was passed. An imported batch.json has no time.
 func hasReceivedTime(g *ledger.Given) bool { return g.Received.Year() > 1 }
 
-// wasNotRead reports whether the student's code couldn't be read, through no fault of the student. That includes the
-// verdict `Nothing`, which older versions of raftlab recorded for a wrong path.
-func (e *Entry) wasNotRead() bool {
-	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
-}
-
 // replacesOtherTables reports whether a deadline extension cancels the student's extensions from other input tables.
 // That is true if it was stored by an old version of raftlab, which used only the last table.
 func replacesOtherTables(e roster.Extension) bool { return e.Legacy }
@@ -213,30 +207,6 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 		if now.System == lms.Plain && a.ID == roster.SafeID(now.ID) {
 			a.Person = old.Person
 			a.Late = old.Late
-		}
-	}
-}
-
-// importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`
-// is that command's grade book, or nil. Older versions of raftlab kept no histories, so their last two grade books are
-// the only source.
-func importUploads(histories map[string]uploadHistory, past *pastBook) {
-	if past == nil {
-		return
-	}
-
-	for _, u := range past.uploads {
-		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
-		for _, s := range u.Students {
-			h := histories[s.ID]
-			if h == nil {
-				continue
-			}
-			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
-			if s.Outcome == lms.Changed {
-				h.add(b, "", lms.Change{New: s.Old})
-			}
-			h.add(b, "", s.Change)
 		}
 	}
 }

@@ -74,11 +74,6 @@ type Spec struct {
 	Rules int `json:"rules,omitempty"`
 }
 
-// DefaultLimits returns generous limits, which no legitimate submission is known to reach.
-func DefaultLimits() Limits {
-	return Limits{Work: grader.DefaultFuel, CPU: 300, Time: 1800, Memory: 2 << 30}
-}
-
 // buildLimits returns the limits for compiling. Each compiler process gets a tenth of the grading's CPU time. The
 // limit on wall time is much higher, because the machine may be busy.
 func buildLimits(l Limits) build.Limits {
@@ -102,14 +97,6 @@ func (s *Spec) Key(submission string) string {
 // newRecord returns an empty record for a submission.
 func newRecord(spec *Spec, submission string) *Record {
 	return &Record{Format: RecordFormat, Key: spec.Key(submission), Submission: submission, Spec: *spec}
-}
-
-// rejectionHash returns a stand-in for Record.Submission if a student's submission is missing or unreadable, so that
-// there are no files to hash. The hash doesn't depend on the error message. The stored message stays up to date
-// anyway, because each batch that sees the submission overwrites its Record.
-func rejectionHash(student string, v Verdict) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
-	return hex.EncodeToString(sum[:])
 }
 
 func (r *Record) reject(u *Rejection) *Record {
@@ -238,4 +225,90 @@ func withoutIndentation(text []byte) []byte {
 		out = append(out, bytes.TrimLeft(line, " ")...)
 	}
 	return out
+}
+
+// Interview contains one run of a submission and questions about that run. The student's ID determines which of the
+// questions are asked, so students who submitted the same code can get different questions.
+type Interview struct {
+	Test      string             `json:"test"` // part/test
+	Result    *grader.TestResult `json:"result"`
+	Questions []grader.Question  `json:"questions"`
+	Trace     []byte             `json:"trace"`
+	Variables *grader.Variables  `json:"variables,omitempty"`
+}
+
+// A certainty ranks the results of one grading. A result never replaces a more certain one.
+type certainty int
+
+const (
+	noVerdict      certainty = iota // the result is missing or Ungraded
+	onThisMachine                   // another machine may reach another verdict
+	onEveryMachine                  // the grading was completed
+)
+
+// certainty returns the rank of r, which may be nil.
+func (r *Record) certainty() certainty {
+	switch {
+	case r == nil || !r.Verdict.Final():
+		return noVerdict
+	case r.MachineDependent || r.wasMachineDependent():
+		return onThisMachine
+	}
+	return onEveryMachine
+}
+
+// Reply is the answer of the grading process: the Record as JSON, the resources used, and the data for replays.
+type Reply struct {
+	Record []byte        `json:"record"`
+	Usage  ResourceUsage `json:"cost"`
+	// Trace is the trace of the failing run that the student should look at first. TraceTest and TraceSeed identify
+	// the run.
+	Trace     []byte            `json:"trace,omitempty"`
+	TraceTest string            `json:"traceTest,omitempty"`
+	TraceSeed uint64            `json:"traceSeed,omitempty"`
+	Variables *grader.Variables `json:"variables,omitempty"`
+	Interview *Interview        `json:"interview,omitempty"`
+}
+
+// maxTrace is the maximum size of a trace for an HTML replay, in bytes.
+const maxTrace = 16 << 20
+
+// settings returns only the fields of s that the instructor chooses. It clears the versions of the grader and of Go.
+func (s Spec) settings() Spec {
+	s.Grader, s.Go = "", ""
+	s.Raft = currentRaft(s.Raft)
+	return s
+}
+
+// changes describes the differences between two Specs. It omits the values of seeds, which may be secret.
+func (s *Spec) changes(now *Spec) []i18n.Text {
+	a := s.settings()
+	b := now.settings()
+	var list []i18n.Text
+	for _, c := range []struct {
+		en, zh   string
+		was, now any
+	}{
+		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
+		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
+		{"the course year", "课程年份", [2]string{a.Profile, a.Year}, [2]string{b.Profile, b.Year}},
+		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
+		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
+		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},
+		{"the seeds", "种子", [2]any{a.Seed, a.Seeds}, [2]any{b.Seed, b.Seeds}},
+		{"the limits", "限额", a.Limits, b.Limits},
+		{"the rules for points", "计分规则", a.Rules, b.Rules},
+	} {
+		if c.was != c.now {
+			list = append(list, i18n.New(c.en, c.zh))
+		}
+	}
+
+	if s.Grader != now.Grader {
+		list = append(list, i18n.Sprintf("grade (%s, now %s)", "grade（原为 %s，现为 %s）", s.Grader, now.Grader))
+	}
+	if s.Go != now.Go {
+		list = append(list, i18n.Sprintf("Go (%s, now %s)", "Go（原为 %s，现为 %s）", s.Go, now.Go))
+	}
+	return list
 }

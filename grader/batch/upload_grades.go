@@ -25,21 +25,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
-// Upload is a file with grades for an LMS, together with the changes that uploading it will make.
-type Upload struct {
-	File   string     `json:"file"`
-	System lms.System `json:"system"`
-	lms.Upload
-	Students []StudentChange `json:"students"`
-}
-
-// StudentChange describes the effect of an upload on one student's grade.
-type StudentChange struct {
-	ID string `json:"id"`
-	lms.Change
-	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0
-}
-
 // Count returns the number of students with the outcome o.
 func (u *Upload) Count(o lms.Outcome) (n int) {
 	for _, s := range u.Students {
@@ -49,9 +34,6 @@ func (u *Upload) Count(o lms.Outcome) (n int) {
 	}
 	return n
 }
-
-// uploadSystems are the systems that can import grades from a file.
-var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
 
 // CheckUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
 // get no points. Call it before grading, which can take hours. It returns only a warning if it can't tell which column
@@ -105,105 +87,6 @@ func (c *Course) namesColumn(column, lab string) bool {
 	}
 	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
 	return slices.Contains(defaults, name)
-}
-
-// An lmsBook is a grade book of an LMS whose rows are matched to students.
-type lmsBook struct {
-	*lms.GradeBook
-	students    []*roster.Student // the student for each element of People(); nil if the row matches nobody
-	inLastInput bool              // whether the instructor passed this book with the latest input files
-	exportID    string            // a hash of the export; "" for a newly created grade book
-}
-
-// filter returns a copy of b with only the students who satisfy a predicate.
-func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
-	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
-	if len(students) > 0 && len(students) < len(b.students) {
-		b.GradeBook = b.Only(func(i int) bool { return keep(b.students[i]) })
-	}
-	b.students = students
-	return b
-}
-
-// booksOf returns the exported grade books of an LMS, from newest to oldest. An older book keeps only the students who
-// are missing from the newer books, such as the students of another section.
-func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
-	seen := make(map[*roster.Student]bool)
-	for _, export := range r.Books {
-		if export.Book.System != system {
-			continue
-		}
-		whole := lmsBook{
-			GradeBook: export.Book, students: export.Students, inLastInput: export.InLast, exportID: export.Hash()[:12],
-		}
-		b := whole.filter(func(s *roster.Student) bool {
-			isNewest := all == nil
-			missingSoFar := s != nil && !s.Removed && !seen[s]
-			return isNewest || missingSoFar
-		})
-		for _, s := range b.students {
-			seen[s] = true
-		}
-		if len(b.students) > 0 {
-			all = append(all, b)
-		}
-	}
-	return all
-}
-
-// findDropouts returns the students who seem to have left the course, because they are in an older export of the grade
-// book but not in a newer one. It maps each student to the LMS of the older export.
-//
-// An export may cover only some sections of the class. A missing student is therefore listed only if newer exports
-// contain at least half of the student's section. If the grade book has no sections, an export that was merged in from
-// another results folder doesn't count, because it may cover only one teaching assistant's students.
-func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
-	gone := make(map[*roster.Student]lms.System)
-	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
-	for _, b := range r.Books {
-		sections := sectionsOf(b.Book)
-		sectionOf := make(map[*roster.Student]string)
-		for k, s := range b.Students {
-			if s != nil && !s.Removed {
-				sectionOf[s] = sections[b.Rows[k].Number]
-			}
-		}
-
-		size := make(map[string]int)
-		exported := make(map[string]int)
-		for s, section := range sectionOf {
-			size[section]++
-			if newer := seen[s]; newer != nil && (!newer.Merged || sections != nil) {
-				exported[section]++
-			}
-		}
-
-		for s, section := range sectionOf {
-			if seen[s] == nil && !b.InLast && 2*exported[section] >= size[section] {
-				gone[s] = b.Book.System
-			}
-			seen[s] = cmp.Or(seen[s], b)
-		}
-	}
-	return gone
-}
-
-// sectionsOf maps the user IDs in a grade book to the students' sections. It returns nil if the column "ID" or
-// "Section" is missing.
-func sectionsOf(b *lms.GradeBook) map[string]string {
-	id := slices.Index(b.Rows[0], "ID")
-	section := slices.Index(b.Rows[0], "Section")
-	if id < 0 || section < 0 {
-		return nil
-	}
-
-	all := make(map[string]string)
-	for _, row := range b.Rows[1:] {
-		if len(row) > max(id, section) {
-			all[table.ID(row[id])] = row[section]
-		}
-	}
-	return all
 }
 
 // An uploader builds the CSV files with grades for an LMS. It lives for one call of the function Report.
@@ -626,13 +509,4 @@ func (b *GradeBook) notePoints(file *Upload, exported bool) {
 			"Canvas will create a new assignment %q from %s. To fill an existing one, add the exported grade book",
 			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请添加导出的成绩册", file.Assignment, "grades-canvas.csv"))
 	}
-}
-
-// joinFirstTen joins names with commas, and replaces all names after the tenth with an ellipsis.
-func joinFirstTen(names []string) string {
-	const most = 10
-	if len(names) > most {
-		names = append(slices.Clone(names[:most]), "…")
-	}
-	return strings.Join(names, ", ")
 }

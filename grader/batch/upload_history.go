@@ -20,15 +20,6 @@ import (
 // another value, someone probably edited the grade. This is not certain, because the instructor may not have uploaded
 // every file.
 
-// A writtenGrade is a grade that the grader wrote into a file for upload to Canvas or Moodle.
-type writtenGrade struct {
-	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
-	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
-	Export string `json:"export,omitempty"`
-	// Assignment is the result of assignmentKey. It is "" in the histories of earlier releases.
-	Assignment string `json:"assignment,omitempty"`
-}
-
 // assignmentKey identifies the assignment that receives a student's grade. In Canvas, it is the column's header. Moodle's
 // header is always the same, but a student has another participant number in each assignment.
 func assignmentKey(system lms.System, column string, s *roster.Student) string {
@@ -61,9 +52,6 @@ func (w writtenGrade) isFor(assignment string) bool {
 func (w writtenGrade) mayBeFor(assignment string) bool {
 	return w.Assignment == "" || w.isFor(assignment)
 }
-
-// An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.
-type uploadHistory map[lms.System][]writtenGrade
 
 // A provenance is the likely origin of a grade in an exported grade book.
 type provenance int
@@ -322,4 +310,28 @@ func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
 			"%s 的下载文件里没有这些学生的用户编号，所以上传文件里没有他们的成绩", system),
 		i18n.New("Add the exported grade book", "请添加导出的成绩册"),
 		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.System == system && !uploaded[g.ID] }))
+}
+
+// importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`
+// is that command's grade book, or nil. Older versions of raftlab kept no histories, so their last two grade books are
+// the only source.
+func importUploads(histories map[string]uploadHistory, past *pastBook) {
+	if past == nil {
+		return
+	}
+
+	for _, u := range past.uploads {
+		b := lmsBook{GradeBook: &lms.GradeBook{System: u.System}, exportID: "unknown"}
+		for _, s := range u.Students {
+			h := histories[s.ID]
+			if h == nil {
+				continue
+			}
+			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
+			if s.Outcome == lms.Changed {
+				h.add(b, "", lms.Change{New: s.Old})
+			}
+			h.add(b, "", s.Change)
+		}
+	}
 }

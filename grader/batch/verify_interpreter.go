@@ -8,17 +8,12 @@ package batch
 import (
 	"cmp"
 	"context"
-	"regexp"
 	"runtime"
 	"slices"
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/sandbox/gocheck"
-	"github.com/raftlab/raftlab/internal/sandbox/host"
 )
 
 // An InterpretedRun is a failing run that was repeated with wazero's interpreter.
@@ -131,22 +126,4 @@ func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
 		}
 	}
 	return nil
-}
-
-// gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
-func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
-	test string) (*grader.Result, error) {
-	// The self-test of the Go release needs machine code, because it exceeds the interpreter's limit on nested calls.
-	o.SelfTest = func(_ context.Context, wasm []byte) error { return gocheck.Using(o.ModuleDir)(ctx, wasm) }
-	program, err := grader.Build(host.WithInterpreter(ctx), lab, src, o)
-	if err != nil {
-		return nil, err
-	}
-	defer program.Close()
-
-	spec.Match, err = regexp.Compile("^" + regexp.QuoteMeta(test) + "$")
-	if err != nil {
-		return nil, err
-	}
-	return grader.Grade(ctx, program, spec, grader.Options{Workers: 1})
 }

@@ -14,5 +14,5 @@
 //
 // Add the system's name and the pattern of its file names to download.go, and its columns to tables.go. Read its grade
 // book in gradebook.go, and fill in the grades in upload.go. If the system imports grades from a file, also add it to
-// uploadSystems in grader/batch/upload_grades.go.
+// uploadSystems in grader/batch/folder.go.
 package lms

@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
-	"math"
 	"path"
 	"path/filepath"
 	"slices"
@@ -362,5 +361,49 @@ func (s *Store) writeReplayPage(file string, g *Grade, kept *storedTrace, v view
 	return false, nil
 }
 
-// twoDecimals formats points for messages and feedback. grades.csv and grades.json keep four decimals.
-func twoDecimals(f float64) string { return formatNumber(math.Round(f*100) / 100) }
+// studentView returns what the students may see at the given time.
+func (f *folder) studentView(now time.Time) view { return f.course.studentView(now, f.lastDeadline()) }
+
+// lastDeadline returns the latest deadline of any student, including students who have no grade yet. Free late days
+// beyond those of the course file count as an extension.
+func (f *folder) lastDeadline() (last time.Time) {
+	c := f.course
+	extraDays := 0
+	for _, s := range enrolledStudents(f.Roster) {
+		extraDays = max(extraDays, c.freeDays(s)-c.Late.FreeDays)
+		for _, p := range f.assignment.lab.Parts {
+			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
+		}
+	}
+	return c.latePolicy().End(last, extraDays)
+}
+
+// A view determines how much of a result a reader may see, and in which language.
+type view struct {
+	lang      string
+	hints     int  // the number of hint levels to show
+	hideTests bool // whether to withhold the tests listed in the setting feedback.hidden
+	showSeeds bool
+}
+
+// studentView returns what students may see at the given time. `extensions` are the extended deadlines from rosters
+// and grade books. Hidden tests stay hidden until these deadlines pass too.
+func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
+	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
+	pastDeadline := c.hasDeadline() && !v.hideTests
+	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
+	if c.Feedback.Lang != "" {
+		v.lang = c.Feedback.Lang
+	}
+	if c.Feedback.Hints != nil {
+		v.hints = *c.Feedback.Hints
+	}
+	return v
+}
+
+// forInstructor returns a copy of v that shows all tests and seeds.
+func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
+
+func (v view) options() report.Options {
+	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
+}

@@ -6,7 +6,11 @@ package batch
 import (
 	"cmp"
 	"crypto/sha256"
+	"encoding/json"
 	"maps"
+	"os"
+	"path/filepath"
+	"runtime"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -113,4 +117,54 @@ func (b *GradeBook) classStep() step {
 		}
 	}
 	return step{name: "class", inputs: inputs, outputs: append(slices.Sorted(maps.Values(classFiles)), "report.html")}
+}
+
+// readStamps returns the stamps of a results folder, or nil if the folder doesn't belong to a course.
+func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
+	if s.courseLab == "" {
+		return nil
+	}
+	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s.dir)}
+	all.hasher.addSettings(f, v, formats)
+	all.settings = all.hasher.sum()
+
+	// A missing or damaged file only costs time.
+	data, _ := os.ReadFile(filepath.Join(s.dir, stampsFile))
+	json.Unmarshal(data, &all.previous)
+	return all
+}
+
+// runStep calls `write`, unless the step's files are up to date.
+func (b *GradeBook) runStep(s step, write func() (stepResult, error)) (stepResult, error) {
+	if b.stamps == nil {
+		return write()
+	}
+	h := b.stamps.hasher
+	h.add(Version(), runtime.Version()) // another release of Go may compress the same page differently
+	s.inputs(h)
+	inputs := h.sum()
+	stampOf := func(r stepResult) stamp {
+		h.add(inputs, r)
+		h.addFiles(s.outputs...)
+		return stamp{h.sum(), r}
+	}
+
+	done, known := b.stamps.previous[s.name]
+	if !known || stampOf(done.stepResult).Hash != done.Hash {
+		// Start with an empty list, to record also the patterns that another student's step has already listed.
+		listed := b.Files
+		b.Files = nil
+		result, err := write()
+		result.Listed, b.Files = b.Files, listed
+		if err != nil {
+			return stepResult{}, err
+		}
+		done = stampOf(result)
+	}
+
+	for _, name := range done.Listed {
+		b.listFile(name)
+	}
+	b.stamps.current[s.name] = done
+	return done.stepResult, h.err
 }

@@ -5,7 +5,6 @@ package batch
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -105,14 +104,6 @@ func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, err
 		return nil, nil
 	}
 	return &version, nil
-}
-
-// absolutePath is like filepath.Abs, but returns name unchanged on failure.
-func absolutePath(name string) string {
-	if abs, err := filepath.Abs(name); err == nil {
-		return abs
-	}
-	return name
 }
 
 // courseOrEmpty is like Store.Course, but returns an empty course instead of an error. The result may lack the real

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -190,16 +189,6 @@ func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt)
 	return len(f.course.deadlines) == 0 || f.ownChoice(s) != nil || !slices.ContainsFunc(s.Attempts, otherTeam)
 }
 
-// chosenAttemptForPart returns the attempt that the instructor chose for one part of a student's grade, or nil.
-func (f *folder) chosenAttemptForPart(s *roster.Student, p *script.Part) *roster.Attempt {
-	isForPart := func(c partChoice) bool { return f.assignment.namesPart(c.part, p) }
-	if i := slices.IndexFunc(f.partChoices[s], isForPart); i >= 0 {
-		return f.partChoices[s][i].attempt
-	}
-	isTeammate := func(m *roster.Student) bool { return f.assignment.areTeammatesFor(s, m, p) }
-	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, isTeammate))
-}
-
 // describeCorrections describes the corrections for the grade book.
 func (r *StudentRules) describeCorrections(c *Course) (all []i18n.Text) {
 	for _, part := range slices.Sorted(maps.Keys(r.Attempts)) {
@@ -215,4 +204,54 @@ func (r *StudentRules) describeCorrections(c *Course) (all []i18n.Text) {
 		all = append(all, i18n.Sprintf("same student as %s", "与 %s 是同一名学生", r.SameAs))
 	}
 	return all
+}
+
+// findExceptions fills f.exceptions by finding the student for each section [students.NAME] of the course file. It
+// also applies the instructor's corrections to submissions, such as changed submission times.
+func (f *folder) findExceptions() {
+	f.exceptions = make(map[*roster.Student]*StudentRules)
+	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {
+		r := f.course.Students[name]
+		s, err := f.ownerOfException(name)
+		switch {
+		case err != nil:
+		case s == nil:
+			f.unknownNames = append(f.unknownNames, name)
+		case f.exceptions[s] != nil:
+			err = i18n.Errorf("%s also has exceptions under another name. Combine them", "%s 在另一个名称下也有例外。请合并", s.ID)
+		default:
+			f.exceptions[s] = r
+		}
+		f.addSettingError("students."+name, err)
+	}
+	f.applyCorrections()
+}
+
+// ownerOfException returns the student whom [students.NAME] names, or nil. In a course, the exceptions of a student
+// who has left still count, because an extension or a corrected time also applies to the teammates.
+func (f *folder) ownerOfException(name string) (*roster.Student, error) {
+	if f.course.ofSemester {
+		return f.findAnyone(name)
+	}
+	s, err := f.Find(name)
+	if s != nil && s.Removed {
+		return nil, nil
+	}
+	return s, err
+}
+
+// findAnyone is like Find, but also finds a removed student by any of their names.
+func (f *folder) findAnyone(name string) (*roster.Student, error) {
+	if s, err := f.Find(name); s != nil || err != nil {
+		return s, err
+	}
+	return f.FindRemoved(name)
+}
+
+// addSettingError records err as a mistake in the setting with the given key. It appends to f.Questions, the list of
+// problems that make the command fail. It does nothing if err is nil.
+func (f *folder) addSettingError(key string, err error) {
+	if err != nil {
+		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())
+	}
 }

@@ -7,7 +7,7 @@ package batch
 // that it wrote. A step is skipped only if today's inputs and files give the same stamp again. So a stamp never has to be
 // invalidated: after an interruption, or after someone has edited or deleted a file, it just doesn't match.
 //
-// semester_steps.go lists the inputs of each step.
+// report_steps.go lists the inputs of each step.
 
 import (
 	"cmp"
@@ -19,10 +19,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
 )
 
@@ -61,61 +59,11 @@ type stamps struct {
 	settings          string // the hash of addSettings, computed once for all students
 }
 
-// readStamps returns the stamps of a results folder, or nil if the folder doesn't belong to a course.
-func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
-	if s.courseLab == "" {
-		return nil
-	}
-	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s.dir)}
-	all.hasher.addSettings(f, v, formats)
-	all.settings = all.hasher.sum()
-
-	// A missing or damaged file only costs time.
-	data, _ := os.ReadFile(filepath.Join(s.dir, stampsFile))
-	json.Unmarshal(data, &all.previous)
-	return all
-}
-
 func (s *Store) writeStamps(all *stamps) error {
 	if all == nil {
 		return nil
 	}
 	return disk.Write(filepath.Join(s.dir, stampsFile), indentedJSON(all.current))
-}
-
-// runStep calls `write`, unless the step's files are up to date.
-func (b *GradeBook) runStep(s step, write func() (stepResult, error)) (stepResult, error) {
-	if b.stamps == nil {
-		return write()
-	}
-	h := b.stamps.hasher
-	h.add(Version(), runtime.Version()) // another release of Go may compress the same page differently
-	s.inputs(h)
-	inputs := h.sum()
-	stampOf := func(r stepResult) stamp {
-		h.add(inputs, r)
-		h.addFiles(s.outputs...)
-		return stamp{h.sum(), r}
-	}
-
-	done, known := b.stamps.previous[s.name]
-	if !known || stampOf(done.stepResult).Hash != done.Hash {
-		// Start with an empty list, to record also the patterns that another student's step has already listed.
-		listed := b.Files
-		b.Files = nil
-		result, err := write()
-		result.Listed, b.Files = b.Files, listed
-		if err != nil {
-			return stepResult{}, err
-		}
-		done = stampOf(result)
-	}
-
-	for _, name := range done.Listed {
-		b.listFile(name)
-	}
-	b.stamps.current[s.name] = done
-	return done.stepResult, h.err
 }
 
 // A hasher hashes values, and the files of a results folder. The hashes stay the same if that folder moves.

@@ -1,12 +1,10 @@
 package batch
 
-// This file explains grades to the instructor: why a grade changed since the previous command, and how one student's
-// grade was calculated (--explain).
+// This file tells the instructor why a grade has changed since the previous command.
 
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,7 +12,6 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -196,31 +193,6 @@ func describeOrigin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	return i18n.Verbatim(source)
 }
 
-// formatStudents returns a sorted list of student IDs for a message. A numeric ID is shown with the student's name, as
-// in "Ada Lovelace [812]".
-func formatStudents(all ...*roster.Student) string {
-	var names []string
-	for _, s := range all {
-		name := s.ID
-		if s.Name != "" && strings.Trim(s.ID, "0123456789") == "" {
-			name = roster.SafeID(s.Name) + " [" + s.ID + "]"
-		}
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return strings.Join(names, ", ")
-}
-
-// joinIDs returns the students' IDs, sorted and separated by commas. Equal teams yield equal strings.
-func joinIDs(all []*roster.Student) string {
-	var names []string
-	for _, s := range all {
-		names = append(names, s.ID)
-	}
-	slices.Sort(names)
-	return strings.Join(names, ", ")
-}
-
 // formatAttemptTime formats the submission time of one of g's attempts. It returns "" if the time is unknown.
 func (b *GradeBook) formatAttemptTime(g *Grade, a *roster.Attempt) string {
 	switch at, ok := b.folder.course.resolveTime(a.When(), g.deadlines...); {
@@ -231,99 +203,4 @@ func (b *GradeBook) formatAttemptTime(g *Grade, a *roster.Attempt) string {
 	default:
 		return b.folder.course.formatTime(at)
 	}
-}
-
-// Explain returns lines of text for the instructor that list a student's attempts and show the calculation from the
-// test points to the final grade. b must come from MakeGradeBook or Report.
-func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
-	s, err := findStudent(b.folder.Roster, name)
-	if err != nil {
-		return nil, err
-	}
-
-	lines := []i18n.Text{i18n.Verbatim(formatStudents(s))}
-	if len(s.Mates) > 1 {
-		lines = append(lines, i18n.Sprintf("Team %s: %s", "小组 %s：%s", s.Team, formatStudents(s.Mates...)))
-	}
-
-	g := &Grade{Verdict: Ungraded}
-	if i := slices.IndexFunc(b.Students, func(g *Grade) bool { return g.student == s }); i >= 0 {
-		g = b.Students[i]
-	}
-
-	lines = append(lines, i18n.Sprintf("Attempts: %d (* counts)", "提交次数：%d（* 表示计分）", len(s.Attempts)))
-	for i, a := range s.Attempts {
-		mark := " "
-		when := i18n.New("time unknown", "时间未知")
-		worth := Ungraded.Text()
-		if g.partsOf(a) != nil {
-			mark = "*"
-		}
-		if text := b.formatAttemptTime(g, a); text != "" {
-			when = i18n.Verbatim(text)
-		}
-		if x := b.score(s, a); x != nil && x.Verdict == Graded {
-			worth = i18n.Sprintf("%s points", "%s 分", twoDecimals(x.Points))
-		} else if x != nil {
-			worth = x.Verdict.Text()
-		}
-
-		cells := []i18n.Text{i18n.Verbatim(fmt.Sprintf("%s %d  %s", mark, i+1, a.Label)), when, worth, describeOrigin(s, a)}
-		if len(a.Team) > 1 {
-			cells = append(cells, i18n.Sprintf("team: %s", "小组：%s", formatStudents(a.Team...)))
-		}
-		lines = append(lines, i18n.Join(cells, i18n.Verbatim("  ")))
-	}
-
-	switch {
-	case s.Removed:
-		return append(lines, i18n.New("Removed from the results.", "已从结果中删除。")), nil
-	case b.folder.needsRepacking(g):
-		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, repackRemedy)), nil
-	case g.isIncomplete():
-		return append(lines, i18n.Sprintf("There is no grade: %v. %v.", "没有成绩：%v。%v。", g.Reason, incompleteRemedy)), nil
-	case g.isUnsupported():
-		return append(lines, i18n.Sprintf("There is no grade: %v", "没有成绩：%v", g.Reason)), nil
-	case g.Verdict == Ungraded && g.record != nil && g.record.Unrecognized:
-		return append(lines, i18n.Sprintf(
-			"There is no grade, because it is unclear which code to grade: %v",
-			"无法确定该评哪些代码，所以没有成绩：%v", g.Reason)), nil
-	case g.Verdict == Ungraded:
-		return append(lines, i18n.New("There is no grade yet. Run the batch again.", "还没有成绩。请重新运行批次。")), nil
-	}
-
-	lines = append(lines, i18n.Sprintf(
-		"Tests: %s of %s points",
-		"测试：%s 分（满分 %s）", twoDecimals(g.Points), twoDecimals(g.Max)))
-	if g.record.Result != nil {
-		shown, _ := g.visibleResult(false)
-		notes := shown.PointNotes
-		shown.PointNotes = nil // each note gets a separate line
-		tallyIn := func(lang string) string { return strings.ReplaceAll(report.Tally(shown, lang), "\n", "\n  ") }
-		if tally := i18n.New(tallyIn("en"), tallyIn("zh")); tally.En != "" {
-			lines = append(lines, i18n.Verbatim("  ").Add(tally))
-		}
-		for _, note := range notes {
-			lines = append(lines, i18n.Verbatim("  ").Add(note))
-		}
-		if g.extraTests != nil {
-			lines = append(lines, i18n.New("  Extra tests cost no points.", "  额外测试不计分。"))
-		}
-	}
-	for _, step := range g.Steps {
-		lines = append(lines, i18n.Verbatim("  ").Add(step))
-	}
-	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
-
-	// Show why the instructor made an exception, such as an extension. Include current and former teammates, because
-	// their exceptions can affect this grade too.
-	for _, m := range b.folder.Students {
-		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
-		if r := b.folder.exceptions[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {
-			lines = append(lines, i18n.Sprintf(
-				"Private reason for the exception of %s: %s",
-				"%s 的例外原因（不公开）：%s", formatStudents(m), r.Reason))
-		}
-	}
-	return lines, nil
 }

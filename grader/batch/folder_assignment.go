@@ -1,0 +1,99 @@
+package batch
+
+// This file tells which lab and course year a stored class has.
+
+import (
+	"slices"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/labs"
+)
+
+// openAssignment builds f.assignment, unless the folder already has one. m is the folder's manifest. The assignment
+// has the lab that the class is graded with. If the folder has no copy of that lab, it has the current version.
+func (f *folder) openAssignment(current *grader.Lab, m *Manifest) {
+	if f.assignment != nil {
+		return
+	}
+
+	lab := current
+	if current.Hash != f.spec.Hash {
+		if stored, err := f.store.Lab(f.spec.Hash); err == nil {
+			lab = stored
+		}
+	}
+	records := make(map[string]*Record)
+	for _, e := range m.Entries {
+		if r := f.store.Record(e.Key); r != nil {
+			records[e.Key] = r
+		}
+	}
+
+	f.assignment = f.keptAssignment(f.course, lab, decideYear(f.course, f.spec, records))
+	f.course = f.assignment.course
+}
+
+// keptAssignment builds the assignment for a folder that keeps its results, in the dialect that they were graded with.
+func (f *folder) keptAssignment(c *Course, lab *grader.Lab, year classYear) *assignment {
+	if f.log.HasLegacyNames() {
+		return newLegacyAssignment(c, lab, year)
+	}
+	return newAssignment(c, lab, year)
+}
+
+// checkMisreadParts returns an error if f may have other parts than a newer folder only because its names were misread.
+func (f *folder) checkMisreadParts(other *folder) error {
+	if slices.Equal(f.spec.Parts, other.spec.Parts) || !f.log.HasLegacyNames() || other.log.HasLegacyNames() {
+		return nil
+	}
+	return i18n.Errorf(
+		"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %[1]s --regrade=accept",
+		"%s 评分的部分与 %s 不同，当初的版本可能误解了这些部分的名称。请先重新评分：grade batch --out %[1]s --regrade=accept",
+		f.store.dir, other.store.dir)
+}
+
+// evidence returns the course's evidence, together with each student's latest attempt that can count.
+func (f *folder) evidence() courselabs.Class {
+	c := f.course
+	class := c.evidence()
+	class.Submissions = func(yield func(string, submission.Source) bool) {
+		for _, s := range enrolledStudents(f.Roster) {
+			attempts := f.candidates(s)
+			last := attempts[len(attempts)-1]
+			if last == nil {
+				continue
+			}
+			files, err := f.store.Submission(last.Submission)
+			if err != nil {
+				continue // the student's verdict explains why there is no code
+			}
+			src := submission.Source{Dir: ".", Files: files.FS(), Folder: c.Folder, OnReference: c.Raft.IsReference()}
+			if !yield(s.ID, src) {
+				return
+			}
+		}
+	}
+	return class
+}
+
+// hasDefaultLab reports whether the class is graded with the Raft lab, although the instructor never asked for it.
+func (f *folder) hasDefaultLab() bool {
+	return f.spec.Lab == labs.Names[0] && f.course.Lab == "" && !f.log.HasNamedLab()
+}
+
+// testsByYear compares the graded parts of lab across the years.
+func (s *Spec) testsByYear(lab *grader.Lab) courselabs.TestsByYear {
+	return courselabs.Class{Parts: s.Parts}.TestsByYear(lab)
+}
+
+// suitsYear reports whether the folder's results also suit a class whose Spec.Year is the given one.
+func (f *folder) suitsYear(year string) bool {
+	if f.spec.Year == year {
+		return true
+	}
+	lab, err := f.store.Lab(f.spec.Hash)
+	return err == nil && f.spec.testsByYear(lab).Same(f.spec.Year, year)
+}

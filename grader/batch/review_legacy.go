@@ -1,0 +1,124 @@
+package batch
+
+// This file lists the grades that would change in a regrade, because an earlier release read names or gave points
+// differently.
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/lab/score"
+)
+
+// checkLegacyNames lists the students whose grades differ if the course file's names are read as in a new class.
+func (r *review) checkLegacyNames() (misread []string) {
+	if r.folder.assignment.readsNamesByYear() {
+		return nil
+	}
+
+	stored := r.folder.assignment
+	lab := stored.lab
+	course := *stored.course
+	year := stored.year
+	names := namesByYear{}.resolve(&course, lab, year.ofNames)
+	remedy := i18n.New("Preview the corrected grades with --regrade, and use them with --regrade=accept",
+		"请用 --regrade 预览更正后的成绩，用 --regrade=accept 采用")
+	if names.ambiguous != nil {
+		// Propose the year of the stored results as the setting "edition", and read the names again with it.
+		course.Profile = cmp.Or(course.Profile, year.ofTests)
+		year = decideYear(&course, r.folder.spec, nil)
+		names = namesByYear{}.resolve(&course, lab, year.ofNames)
+		remedy = i18n.Sprintf("Add edition = %q to the course file, and pass it with --course. %v",
+			"请在课程文件里加上 edition = %q，并用 --course 给出。%v", course.Profile, remedy)
+	}
+	if err := names.ambiguous; err != nil {
+		r.addUnresolved(i18n.Sprintf("All grades may be wrong: %v, and add --regrade",
+			"所有成绩都可能有误：%v，并加上 --regrade", err.Message()))
+		return nil
+	}
+
+	affectsLaterWork := false
+	resolver := nameResolver{course: &course, lab: lab, year: year.ofNames}
+	for _, use := range course.nameUses() {
+		if slices.Equal(partsInAnyYear(lab, use), resolver.resolvePart(use)) {
+			// A pattern may now match a replaced test too, but that doesn't make the earlier grades wrong.
+			names.own[use.name] = stored.ownNames(use.name)
+			continue
+		}
+		misread = append(misread, use.name)
+		affectsLaterWork = affectsLaterWork || use.setting != "parts"
+	}
+	if misread == nil {
+		return nil
+	}
+	slices.Sort(misread)
+	misread = slices.Compact(misread)
+
+	// The note can't be confirmed, or a "--confirm all" for another note would hide it.
+	cause := i18n.Sprintf("the release that graded this class took %s in the course file for the parts of several years",
+		"当初评分的版本把课程文件里的 %s 同时当成了多个年份的部分", strings.Join(misread, ", "))
+	corrected := r.withAssignment(assignmentWithNames(namesByYear{}, &course, lab, year, names))
+	notes := len(r.Unresolved)
+	r.noteStudents(i18n.Sprintf("Wrong grades, because %v", "这些成绩有误，因为%v", cause), remedy, func(g *Grade) string {
+		right := corrected.gradeOf(g.student)
+		if g.Verdict == Ungraded || (right.Final == g.Final && right.Max == g.Max) {
+			return ""
+		}
+		format := func(g *Grade) string { return twoDecimals(g.Final) + "/" + twoDecimals(g.Max) }
+		return format(g) + " → " + format(right)
+	})
+	if len(r.Unresolved) == notes && affectsLaterWork {
+		r.addUnresolved(i18n.Sprintf("Later submissions may get wrong grades, because %v. %v",
+			"之后的提交可能得到错误的成绩，因为%v。%v", cause, remedy))
+	}
+	return misread
+}
+
+// withAssignment returns a grade book without students that scores b's results with another assignment. Unlike an edit
+// of the course file, it also leaves out the parts that only b's assignment selects.
+func (b *GradeBook) withAssignment(a *assignment) *GradeBook {
+	var surplus []string
+	for _, p := range a.lab.Parts {
+		if b.folder.assignment.gradesPart(p) && !a.gradesPart(p) {
+			surplus = append(surplus, p.Name)
+		}
+	}
+
+	f := *b.folder
+	f.course = a.course
+	f.assignment = a
+	return &GradeBook{folder: &f, labOf: func(r *Record) *grader.Lab { return withoutParts(b.labOf(r), surplus) }}
+}
+
+// checkRules warns if the class has results under both the earlier and the current rules. That happens if a
+// submission is added after an upgrade, or if results folders are merged.
+func (r *review) checkRules() {
+	oldestSpec, oldestResult := score.Rules, score.Rules
+	for _, g := range r.Students {
+		for _, t := range g.Tests {
+			if t.record.Result != nil {
+				oldestSpec = min(oldestSpec, t.record.Spec.Rules)
+				oldestResult = min(oldestResult, t.record.Result.Rules)
+			}
+		}
+	}
+
+	// Code that passes all tests earns all points under any rules.
+	mayDiffer := func(t TestGrade) bool {
+		return t.Status == grader.Failed && (t.record.Spec.Rules > oldestSpec || t.record.Result.Rules > oldestResult)
+	}
+	r.noteAssumption("mixed-rules",
+		i18n.New("Graded under newer rules for points than others in the class, so the same code may get different points",
+			"这些学生的计分规则比班里其他人的新，所以相同的代码可能得到不同的分数"),
+		i18n.New("Preview the same rules for everyone with --regrade, and use them with --regrade=accept",
+			"请用 --regrade 预览对所有人使用同一规则的结果，用 --regrade=accept 采用"),
+		func(g *Grade) string {
+			if slices.ContainsFunc(g.Tests, mayDiffer) {
+				return twoDecimals(g.Points)
+			}
+			return ""
+		})
+}

@@ -1,0 +1,78 @@
+package batch
+
+// This file reads and writes highest.json, with each student's best grade, confirmations and uploaded grades.
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
+)
+
+// partPoints are the points of a part after the late penalty.
+type partPoints struct {
+	Final           float64 `json:"final"`
+	WithoutFreeDays float64 `json:"unfree"` // the points if the course granted no free late days
+}
+
+// The constant `everyone` can be given instead of student names, as in --confirm all.
+const everyone = "all"
+
+// A reviewState is what "grade batch" remembers about a student between commands, for example to notice a lowered
+// grade. It is stored in the file highest.json.
+type reviewState struct {
+	// Final is the student's best grade since the instructor last confirmed a lower one.
+	Final float64 `json:"final"`
+
+	// Parts contains the best points of each part. It is set only if the parts have separate deadlines, because the
+	// total can then hide a loss: if part A drops from 20 to 0 in the week in which part B adds 25, the total still
+	// rises.
+	Parts map[string]partPoints `json:"parts,omitempty"`
+
+	// Notes has a key for each current warning about the student, as made by the function noteKey. The value is true
+	// if the instructor acknowledged the warning with --confirm.
+	Notes map[string]bool `json:"notes,omitempty"`
+
+	// Uploads contains the grades that were exported for this student so far, for upload to a system such as Canvas.
+	Uploads uploadHistory `json:"uploads,omitempty"`
+}
+
+func (s *Store) reviewStatesFile() string { return filepath.Join(s.dir, "highest.json") }
+
+// readReviewStates returns the contents of highest.json by student ID, or nil if the file does not exist.
+func (s *Store) readReviewStates() (all map[string]reviewState, err error) {
+	data, err := os.ReadFile(s.reviewStatesFile())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err == nil && json.Unmarshal(data, &all) != nil {
+		err = i18n.Errorf("%s is damaged. Restore it from a backup, or delete it to forget which grades were lowered",
+			"%s 已损坏。请从备份中恢复；删除它也可以，但会丢失哪些成绩下调过的记录", s.reviewStatesFile())
+	}
+	return all, err
+}
+
+func (s *Store) writeReviewStates(all map[string]reviewState) error {
+	data, err := json.Marshal(all)
+	if err != nil {
+		return err
+	}
+	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
+}
+
+// A writtenGrade is a grade that the grader wrote into a file for upload to Canvas or Moodle.
+type writtenGrade struct {
+	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
+	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
+	Export string `json:"export,omitempty"`
+	// Assignment is the result of assignmentKey. It is "" in the histories of earlier releases.
+	Assignment string `json:"assignment,omitempty"`
+}
+
+// An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.
+type uploadHistory map[lms.System][]writtenGrade
