@@ -53,8 +53,26 @@ type GradeBook struct {
 	folder    *folder                   // nil in a grade book that was read from JSON
 	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
-	heading   string                    // the heading of the class report, if it differs from that of the feedback
-	stamps    *stamps                   // nil unless Report is writing the files of a course's lab
+	options   reportOptions
+	stamps    *stamps // nil unless Report is writing the files with options.skipsUnchanged
+}
+
+// reportOptions change how a grade book is reviewed and written. The zero value is for a results folder whose input
+// comes from a series of commands.
+type reportOptions struct {
+	heading string // the heading of the class report, if it differs from that of the feedback
+	// confirmScope is the name that selects this lab in --confirm, if that flag is shared with other labs.
+	confirmScope string
+	// ownsFolder deletes every outdated report and upload, so that the folder has the same files as a new one.
+	ownsFolder bool
+	// omitsCopiedRows leaves a row out of an upload if its grade only comes from the export. If the same export is
+	// filled again and again, such a row would put an old grade back.
+	omitsCopiedRows bool
+	// skipsUnchanged skips the steps whose files are up to date (see stamps).
+	skipsUnchanged bool
+
+	// The caller can take over two jobs, and the review then doesn't ask the instructor to do them.
+	passesFreeDaysOn, comparesSettings bool
 }
 
 // listFile adds a name to b.Files, unless it is already there.

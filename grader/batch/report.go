@@ -82,7 +82,9 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 		return err
 	}
 
-	b.stamps = s.readStamps(b.folder, v, formats)
+	if b.options.skipsUnchanged {
+		b.stamps = s.readStamps(b.folder, v, formats)
+	}
 	compared, err := b.runStep(b.comparisonStep(lab), func() (stepResult, error) {
 		err := s.detectCopies(b, b.folder.course, lab)
 		return stepResult{Notes: b.copyNotes}, err
@@ -101,7 +103,7 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 			current[strings.ToLower(table.Clean(name))] = name
 		}
 	}
-	if err := s.removeOutdated(current); err != nil {
+	if err := s.removeOutdated(current, b.options.ownsFolder); err != nil {
 		return err
 	}
 
@@ -137,11 +139,10 @@ func (s *Store) writeStudentFiles(b *GradeBook, g *Grade, v view, formats []expo
 
 // removeOutdated deletes the per-student files that this call of Report did not produce, such as the feedback of
 // removed students. `current` has the paths to keep, by their lowercase form.
-func (s *Store) removeOutdated(current map[string]string) error {
+func (s *Store) removeOutdated(current map[string]string, ownsFolder bool) error {
 	feedback := "students/*/feedback.txt"
-	inCourse := s.courseLab != ""
-	if inCourse {
-		feedback = "students/*" // a course owns its results, so the folder goes even if someone has deleted that file
+	if ownsFolder {
+		feedback = "students/*" // the folder goes even if someone has deleted that file
 	}
 	for _, pattern := range []string{feedback, "gradescope/*.json", "interviews/*.html"} {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
@@ -149,7 +150,7 @@ func (s *Store) removeOutdated(current map[string]string) error {
 			name = strings.TrimSuffix(name, "/feedback.txt")
 			// After a course's roster has changed "ada" to "Ada", the file system decides whether that is another folder.
 			kept, ok := current[strings.ToLower(table.Clean(name))]
-			if ok && (!inCourse || kept == name || isSameFile(filepath.Join(s.dir, kept), filepath.Join(s.dir, name))) {
+			if ok && (!ownsFolder || kept == name || isSameFile(filepath.Join(s.dir, kept), filepath.Join(s.dir, name))) {
 				continue
 			}
 			if err := os.RemoveAll(filepath.Join(s.dir, name)); err != nil {
@@ -200,7 +201,7 @@ func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
 		return err
 	}
 	r.noteGrades(past)
-	if r.courseLab == "" {
+	if !r.options.passesFreeDaysOn {
 		r.noteFreshFreeDays(past)
 	}
 	r.noteFixedFreeDays(past)

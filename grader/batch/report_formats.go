@@ -187,7 +187,7 @@ func (g *Grade) isOnTrack() bool {
 // exportClass writes the class report, and the sheets of all students in the given formats.
 func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title string, all []*export.Sheet) error {
 	sheets, names := b.classReportSheets(all)
-	class := export.ClassOf(cmp.Or(b.heading, title), sheets)
+	class := export.ClassOf(cmp.Or(b.options.heading, title), sheets)
 	onTrack := make(map[string]bool)
 	for _, g := range b.Students {
 		onTrack[names[g.ID]] = g.isOnTrack()

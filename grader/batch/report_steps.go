@@ -111,7 +111,7 @@ func (b *GradeBook) archiveStep(name string, parcels []feedbackParcel) step {
 // classStep describes exportClass.
 func (b *GradeBook) classStep() step {
 	inputs := func(h *hasher) {
-		h.add(b.stamps.settings, b.heading, b.Scope(), b.Notes, b.Unresolved)
+		h.add(b.stamps.settings, b.options.heading, b.Scope(), b.Notes, b.Unresolved)
 		for _, g := range b.Students {
 			h.add(b.stampOf(g), g.previousFinal)
 		}
@@ -119,11 +119,8 @@ func (b *GradeBook) classStep() step {
 	return step{name: "class", inputs: inputs, outputs: append(slices.Sorted(maps.Values(classFiles)), "report.html")}
 }
 
-// readStamps returns the stamps of a results folder, or nil if the folder doesn't belong to a course.
+// readStamps returns the stamps of a results folder.
 func (s *Store) readStamps(f *folder, v view, formats []export.Format) *stamps {
-	if s.courseLab == "" {
-		return nil
-	}
 	all := &stamps{current: make(map[string]stamp), hasher: newHasher(s.dir)}
 	all.hasher.addSettings(f, v, formats)
 	all.settings = all.hasher.sum()

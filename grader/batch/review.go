@@ -24,9 +24,7 @@ type review struct {
 	storedStates, states map[string]reviewState // by student ID, before and after this command
 	confirmedIDs         map[string]bool        // the IDs of the students named with --confirm
 
-	// In a course, courseLab is the name of the lab's folder, and checkCourse asks the questions that arise only there.
-	courseLab   string
-	checkCourse func(*review)
+	checkCourse func(*review) // asks the questions that arise only in a course; may be nil
 }
 
 // wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
@@ -92,8 +90,8 @@ func noteKey(noteID, subject string) string {
 
 // confirmFlag returns the flag that closes a question about the students with the given IDs, or about the whole class.
 func (r *review) confirmFlag(ids ...string) string {
-	if r.courseLab != "" {
-		return "--confirm " + semester.ScopedNames(r.courseLab, ids)
+	if scope := r.options.confirmScope; scope != "" {
+		return "--confirm " + semester.ScopedNames(scope, ids)
 	}
 	return "--confirm " + everyone
 }

@@ -27,7 +27,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	for _, s := range r.folder.Students {
 		switch state, ok := r.storedStates[s.ID]; {
-		case r.confirms(s.ID) && (shown[s.ID] || r.courseLab == ""):
+		case r.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""):
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
 		case ok:
 			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}

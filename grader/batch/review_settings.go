@@ -31,7 +31,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			"%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
-	if r.courseLab == "" { // a course asks with the command for a single one of its labs
+	if !r.options.comparesSettings {
 		if changes := f.spec.changes(f.unappliedSpec(current)); changes != nil {
 			r.addUnresolved(i18n.Sprintf(
 				"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",

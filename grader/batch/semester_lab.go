@@ -142,7 +142,7 @@ func (l *labRun) openResults() (err error) {
 	}
 	// The store counts as locked, because the run holds the lock of the course's results. Its only message would be to
 	// pass late-days.csv on, so it gets no callback.
-	l.store = &Store{dir: dir, records: new(sync.Map), courseLab: l.files.Name}
+	l.store = &Store{dir: dir, records: new(sync.Map)}
 	if err := l.store.createFolders(); err != nil {
 		return err
 	}
@@ -445,9 +445,14 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 		return err
 	}
 
+	book.options = reportOptions{
+		heading:      strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · "),
+		confirmScope: l.files.Name,
+		ownsFolder:   true, omitsCopiedRows: true, skipsUnchanged: true, passesFreeDaysOn: true, comparesSettings: true,
+	}
 	f.confirmedVanished = l.vanished
 	r := book.newReview(l.history.reviewStates(book, l.renewed))
-	r.courseLab, r.checkCourse = l.files.Name, l.review
+	r.checkCourse = l.review
 	if err := r.run(l.batch.o.Lab, past, request.Now); err != nil {
 		return err
 	}
@@ -457,6 +462,5 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 	if len(book.Changes) > 0 {
 		book.setPrevious(past)
 	}
-	book.heading = strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · ")
 	return l.store.writeFiles(book, l.batch.o.Lab, request.Now, request.Formats)
 }

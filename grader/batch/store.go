@@ -45,8 +45,6 @@ type Store struct {
 	dir     string
 	records *sync.Map       // caches the results in records/ by key; nil in a Store that isn't locked
 	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
-	// courseLab is the name of the lab's folder if RunSemester is rebuilding this folder as its results, and "" otherwise.
-	courseLab string
 }
 
 // isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.

@@ -162,8 +162,7 @@ func (r *review) writeUploads(past *pastBook, now time.Time) (*uploader, error) 
 }
 
 // removeOutdatedUploads deletes the upload files that this command didn't write. If a file for an LMS could not be
-// built, the earlier files for that LMS stay, and a warning names them. That doesn't apply to a course, whose results
-// must be the same in a new clone.
+// built, the earlier files for that LMS stay, and a warning names them.
 func (s *Store) removeOutdatedUploads(u *uploader) error {
 	entries, err := os.ReadDir(s.dir)
 	var kept []string
@@ -171,7 +170,7 @@ func (s *Store) removeOutdatedUploads(u *uploader) error {
 		failed := func(system lms.System) bool { return strings.HasPrefix(e.Name(), uploadStem(system)) }
 		switch {
 		case !isUpload(e.Name()) || slices.Contains(u.Files, e.Name()):
-		case slices.ContainsFunc(u.failed, failed) && s.courseLab == "":
+		case slices.ContainsFunc(u.failed, failed) && !u.options.ownsFolder:
 			kept = append(kept, e.Name())
 		default:
 			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
@@ -340,8 +339,7 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	}
 
 	file := &Upload{System: b.System, Upload: *out}
-	if u.folder.store.courseLab != "" {
-		// A course fills the same export again and again. A row that is only copied from it would put an old grade back.
+	if u.options.omitsCopiedRows {
 		isCalculated := func(i int) bool { return grades[i] != nil && out.Changes[i].Outcome != lms.Kept }
 		var calculated []*lms.Grade
 		for i, grade := range grades {
