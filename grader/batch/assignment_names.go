@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
@@ -58,10 +59,9 @@ func (c *Course) nameUses() (all []nameUse) {
 	add("parts", c.Parts)
 	add("points", slices.Sorted(maps.Keys(c.Points)))
 	add("deadlines", slices.Sorted(maps.Keys(c.deadlines)))
-	add("feedback.hidden", c.Feedback.Hidden)
-	add("tests.drop", c.Tests.Drop)
-	add("tests.full_marks", c.Tests.FullMarks)
-	add("tests.enforce_advice", c.Tests.EnforceAdvice)
+	for _, list := range coursefile.TestLists(c) {
+		add(list.Key, *list.Patterns)
+	}
 	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
 		add("students."+id+".deadlines", slices.Sorted(maps.Keys(c.Students[id].deadlines)))
 		add("students."+id+".attempts", slices.Sorted(maps.Keys(c.Students[id].Attempts)))

@@ -3,7 +3,6 @@ package batch
 // This file checks the names in a course file against the lab's parts and tests.
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/internal/class/coursefile"
 )
 
 // Validate checks that the parts and tests that the course file names exist in the lab, and that no name depends on an
@@ -58,14 +58,13 @@ func (a *assignment) validateNames(name string) error {
 				"实验 %s 没有部分 %q", lab.Name, n)}
 		}
 	}
-	if err := cmp.Or(
-		a.validateDeadlines(name),
-		a.validatePatterns(name, "feedback.hidden", a.course.Feedback.Hidden),
-		a.validatePatterns(name, "tests.drop", a.course.Tests.Drop),
-		a.validatePatterns(name, "tests.full_marks", a.course.Tests.FullMarks),
-		a.validatePatterns(name, "tests.enforce_advice", a.course.Tests.EnforceAdvice),
-	); err != nil {
+	if err := a.validateDeadlines(name); err != nil {
 		return err
+	}
+	for _, list := range coursefile.TestLists(a.course) {
+		if err := a.validatePatterns(name, list.Key, *list.Patterns); err != nil {
+			return err
+		}
 	}
 
 	// Service.Model is "" in a lab that tests Raft itself, instead of a service on top of Raft.

@@ -35,7 +35,7 @@ import (
 )
 
 // Course contains the settings of the instructor's course file, grade.toml. docs/instructors/course-file.md explains
-// them.
+// them. A field's tag is the only declaration of its setting (see coursefile.TestLists), and Course.check has the ranges.
 type Course struct {
 	Title string `toml:"title"`
 	// Assignment names the column that receives the grades, if an exported grade book has several assignments.
@@ -173,7 +173,7 @@ type FeedbackRules struct {
 	Hints *int   `toml:"hints"` // the number of hint levels that students see; nil means 1
 	// Hidden lists parts and tests that students see only after the deadline. A name may contain the wildcard *. The
 	// points of hidden tests count even before the deadline.
-	Hidden []string `toml:"hidden"`
+	Hidden []string `toml:"hidden" kind:"tests"`
 	// HideSeeds hides seeds, and everything that reveals them, until the deadline. Without
 	// a deadline, they stay hidden.
 	HideSeeds bool `toml:"hide_seeds"`
@@ -345,7 +345,8 @@ func courseError(name, text string, target reflect.Type, err error) error {
 		line, _ := e.Position()
 		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf(
 			"unknown setting %s; expected one of %s",
-			"没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."), siblingKeys(e.Key()))}
+			"没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."),
+			coursefile.SiblingKeys(reflect.TypeFor[Course](), e.Key()))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
 		if settings, err := coursefile.Decode(text); err == nil { // the syntax is right, so a value must be wrong
@@ -361,27 +362,6 @@ func courseError(name, text string, target reflect.Type, err error) error {
 		return &CourseError{File: name, Line: line, Msg: i18n.Verbatim(strings.TrimPrefix(decode.Error(), "toml: "))}
 	}
 	return &CourseError{File: name, Msg: i18n.Verbatim(strings.TrimPrefix(err.Error(), "toml: "))}
-}
-
-// siblingKeys lists the valid settings of the TOML table that contains key. key is a path such as {"late", "grace"}.
-func siblingKeys(key []string) string {
-	tables := map[string]string{
-		"": "title, assignment, lab, parts, edition, raft, modules, given, folder, due, time_zone, attempts, groups, " +
-			"[deadlines], [seeds], [points], [limits], [late], [safety], [feedback], [tests], [students.NAME]",
-		"safety":   "part_cap, total_cap",
-		"seeds":    "first, first_env, count",
-		"limits":   "work, cpu, time, memory",
-		"late":     "grace, per_day, max_days, free_days",
-		"feedback": "lang, hints, hidden, hide_seeds, hide_lines",
-		"tests":    "drop, full_marks, enforce_advice, further",
-		"students": "due, deadlines, attempt, attempts, submitted, team, same_as, points, adjust, reason",
-	}
-	if len(key) > 1 {
-		if s := tables[key[0]]; s != "" {
-			return s
-		}
-	}
-	return tables[""]
 }
 
 // lineOf returns the line number of a setting such as "late.per_day" in the course file b, or 0 if it is not found.

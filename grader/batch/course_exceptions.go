@@ -13,10 +13,10 @@ import (
 // TestRules change how tests count for the whole class. The lists contain patterns for parts and tests, such as
 // "election" or "election/two_*".
 type TestRules struct {
-	Drop      []string `toml:"drop"`       // tests that neither count nor appear in feedback
-	FullMarks []string `toml:"full_marks"` // tests whose points every graded submission gets
+	Drop      []string `toml:"drop" kind:"tests"`       // tests that neither count nor appear in feedback
+	FullMarks []string `toml:"full_marks" kind:"tests"` // tests whose points every graded submission gets
 	// EnforceAdvice lists tests that fail if they produce advice, which is a remark that normally costs no points.
-	EnforceAdvice []string `toml:"enforce_advice"`
+	EnforceAdvice []string `toml:"enforce_advice" kind:"tests"`
 	// Further controls the extra tests: the ones that MIT's lab doesn't have in the year that Course.Profile names.
 	// With the value "advice", they cost no points. With "count", the default, they count like all other tests.
 	Further string `toml:"further"`

@@ -149,24 +149,33 @@ func (a *assignment) ineffectiveSettings(graded []*script.Part, now time.Time) (
 		keys = append(keys, "late.max_days")
 	}
 
-	patterns := func(key string, all []string, applies func(*script.Test) bool) {
-		for _, pattern := range all {
-			check(key+" ("+pattern+")", func(p *script.Part) bool {
+	for _, list := range coursefile.TestLists(a.course) {
+		for _, pattern := range *list.Patterns {
+			check(list.Key+" ("+pattern+")", func(p *script.Part) bool {
 				return slices.ContainsFunc(p.Tests, func(t *script.Test) bool {
-					return a.matchesTest([]string{pattern}, t) && applies(t)
+					return a.matchesTest([]string{pattern}, t) && a.canAffect(list.Patterns, t)
 				})
 			})
 		}
 	}
-	shown := func(t *script.Test) bool { return !a.matchesTest(a.course.Tests.Drop, t) }
-	counts := func(t *script.Test) bool { return shown(t) && !a.isAdvisory(lab, t) }
-	patterns("tests.drop", a.course.Tests.Drop, func(*script.Test) bool { return true })
-	patterns("feedback.hidden", a.course.Feedback.Hidden, shown)
-	patterns("tests.full_marks", a.course.Tests.FullMarks, counts)
-	patterns("tests.enforce_advice", a.course.Tests.EnforceAdvice, func(t *script.Test) bool {
-		return counts(t) && !a.matchesTest(a.course.Tests.FullMarks, t)
-	})
 	return keys
+}
+
+// canAffect reports whether it matters that t is in one of the course's lists of tests. Most lists affect only the tests
+// that count.
+func (a *assignment) canAffect(list *[]string, t *script.Test) bool {
+	c := a.course
+	switch {
+	case list == &c.Tests.Drop:
+		return true
+	case a.matchesTest(c.Tests.Drop, t):
+		return false
+	case list == &c.Feedback.Hidden:
+		return true
+	case list == &c.Tests.EnforceAdvice && a.matchesTest(c.Tests.FullMarks, t):
+		return false
+	}
+	return !a.isAdvisory(a.lab, t)
 }
 
 // ineffectiveGroups handles a class in which no student was ever in a team, and returns the inputs that nevertheless

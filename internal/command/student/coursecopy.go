@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/internal/class/coursefile"
 )
 
 // validateCourse checks the names in a course file. If a course's own lab lacks a hidden test, it only warns.
@@ -43,10 +44,9 @@ func withoutRemovedTests(course *batch.Course, lab *grader.Lab) (rest batch.Cour
 	present := func(names []string) []string { return slices.DeleteFunc(slices.Clone(names), removed) }
 
 	rest = *course
-	rest.Feedback.Hidden = present(course.Feedback.Hidden)
-	rest.Tests.Drop = present(course.Tests.Drop)
-	rest.Tests.FullMarks = present(course.Tests.FullMarks)
-	rest.Tests.EnforceAdvice = present(course.Tests.EnforceAdvice)
+	for _, list := range coursefile.TestLists(&rest) {
+		*list.Patterns = present(*list.Patterns)
+	}
 	rest.Points = maps.Clone(course.Points)
 	maps.DeleteFunc(rest.Points, func(name string, _ float64) bool { return removed(name) })
 	// An empty list would select all parts. So if the lab has none of the listed parts, leave the list as it is, and
