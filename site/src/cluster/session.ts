@@ -348,14 +348,6 @@ export class LiveSession {
     });
   }
 
-  /** Discards the part of the run after time t. Does nothing if that part contains an action. */
-  rewindTo(t: number): Promise<void> {
-    return this.enqueue(async () => {
-      if (t < this.model.end && (this.actions.at(-1)?.at ?? 0) <= t)
-        this.truncateTo(t, await this.engine.rewind(t, this.actions.length));
-    });
-  }
-
   /** Returns the script that repeats all actions, and runs at least up to time t. */
   scriptUntil(t: number): string {
     return this.formatScript({

@@ -651,12 +651,6 @@ export class Model {
     this.version++;
   }
 
-  /** Removes the records after time t, so that the run can continue differently from there. */
-  truncateAfter(t: number): void {
-    const keep = this.countAt(t);
-    this.truncate(keep, t);
-  }
-
   /** Removes all but the first `keep` records, and sets the run's end time. */
   truncate(keep: number, end: number): void {
     const state = this.stateAfter(keep);
@@ -768,12 +762,6 @@ export class Model {
     const mark = this.ensureMark(at, 'cause');
     mark.cause = caption;
     this.causedAt = mark.t;
-  }
-
-  /** Returns the nearest mark of one of the given kinds after (`step` 1) or before (`step` -1) record `at`. */
-  nextMark(at: number, step: 1 | -1, kinds: ReadonlySet<MarkKind>): Mark | undefined {
-    if (step > 0) return this.marks.find((m) => m.at > at && kinds.has(m.kind));
-    return this.marks.findLast((m) => m.at < at && kinds.has(m.kind));
   }
 
   /**

@@ -169,7 +169,7 @@ test('a snapshot that a restart loads is not a compaction', () => {
 test('an entry is not committed again after a restart and a rewind', () => {
   const model = new Model(1, 0);
   model.append([bootAt(0, 0), statusAt(1, 0, { commit: 2 }), bootAt(2, 0, 2), statusAt(2, 0, {})]);
-  model.truncateAfter(2);
+  model.truncate(model.countAt(2), 2);
   model.append([statusAt(3, 0, { commit: 2 }), statusAt(4, 0, { commit: 3 })]);
   assert.deepEqual(
     model.marks.filter((k) => k.kind === 'committed').map((k) => k.t),
