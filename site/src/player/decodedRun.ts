@@ -4,6 +4,7 @@
 // - A struct lists its fields in `f`.
 // - A map lists its key/value pairs in `m`.
 // - A list has its length in `n`, and its last elements in `e`.
+
 import type {
   ClientOperation,
   Decoded,
@@ -13,6 +14,7 @@ import type {
   RunInfo,
   ShardStep,
 } from '../base/go.d.ts';
+import { countBefore } from './binarySearch.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
 export type { ClientOperation, Decoded, Failure, Plain, RunInfo } from '../base/go.d.ts';
@@ -87,14 +89,7 @@ function formatUntruncated(v: Plain, maxLength: number): string {
 
 /** Searches a sorted list for the last element below the value `at`. Returns that element's index, or -1. */
 export function lastIndexBefore(list: readonly number[], at: number): number {
-  let lo = 0;
-  let hi = list.length;
-  while (lo < hi) {
-    const mid = (lo + hi) >> 1;
-    if (list[mid]! < at) lo = mid + 1;
-    else hi = mid;
-  }
-  return lo - 1;
+  return countBefore(list, (value) => value < at) - 1;
 }
 
 const utf8 = new TextDecoder();

@@ -9,6 +9,7 @@
 // Times are in virtual nanoseconds. Records are numbered from 0. So are nodes: first the servers, then the clients.
 
 import type { LogChange, Text } from '../base/go.d.ts';
+import { countBefore } from './binarySearch.ts';
 import type { ClientOperation, DecodedRun } from './decodedRun.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
@@ -681,14 +682,7 @@ export class Model {
 
   /** Returns the number of records up to and including time t. */
   countAt(t: number): number {
-    let lo = 0;
-    let hi = this.records.length;
-    while (lo < hi) {
-      const mid = (lo + hi) >> 1;
-      if (this.records[mid]!.t <= t) lo = mid + 1;
-      else hi = mid;
-    }
-    return this.first + lo;
+    return this.first + countBefore(this.records, (r) => r.t <= t);
   }
 
   /**
@@ -717,14 +711,7 @@ export class Model {
 
   /** Returns the latest keyframe that includes at most n records. */
   private findKeyframe(n: number): ClusterState {
-    let lo = 0;
-    let hi = this.keyframes.length - 1;
-    while (lo < hi) {
-      const mid = (lo + hi + 1) >> 1;
-      if (this.keyframes[mid]!.at <= n) lo = mid;
-      else hi = mid - 1;
-    }
-    return this.keyframes[lo]!;
+    return this.keyframes[countBefore(this.keyframes, (frame) => frame.at <= n) - 1]!;
   }
 
   /** Returns the first arrival or loss of message `id` after time t, or null if none is known yet. */
@@ -737,14 +724,8 @@ export class Model {
 
   /** Returns the mark of record number `at`, if it has one. */
   markAt(at: number): Mark | undefined {
-    let lo = 0;
-    let hi = this.marks.length;
-    while (lo < hi) {
-      const mid = (lo + hi) >> 1;
-      if (this.marks[mid]!.at < at) lo = mid + 1;
-      else hi = mid;
-    }
-    return this.marks[lo]?.at === at ? this.marks[lo] : undefined;
+    const mark = this.marks[countBefore(this.marks, (k) => k.at < at)];
+    return mark?.at === at ? mark : undefined;
   }
 
   /** Returns the mark of record number `at`, for the caller to change. If there is none, it adds one. */

@@ -8,6 +8,7 @@
 // Values named "ms" are real time. All other times are virtual ns. A parameter `at` is the number of records played so
 // far.
 
+import { countBefore } from './binarySearch.ts';
 import type { Proposal } from './decodedRun.ts';
 import { describeRecord, formatEntry, nodeName, violationText } from './describe.ts';
 import { findPartitions } from './layout.ts';
@@ -75,14 +76,7 @@ function isSameEvent(model: Model, first: Mark, second: Mark): boolean {
  * parameter `at` is the number of records played.
  */
 export function nextEventIndex(keyEvents: readonly Mark[], at: number): number {
-  let lo = 0;
-  let hi = keyEvents.length;
-  while (lo < hi) {
-    const mid = (lo + hi) >> 1;
-    if (keyEvents[mid]!.at < at) lo = mid + 1;
-    else hi = mid;
-  }
-  return lo;
+  return countBefore(keyEvents, (k) => k.at < at);
 }
 
 /** Returns the caption of a key event: a description (`what`), and an explanation (`why`) that may be empty. */
