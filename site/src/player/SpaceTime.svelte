@@ -5,9 +5,9 @@
   import { formatMilliseconds, localOperationText, nodeName, resultText } from './describe.ts';
   import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
-  import type { Model } from './model.ts';
+  import { type Model, sentMessage } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
-  import { isReply, Kind, MsgKind, Role } from './trace.ts';
+  import { Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
     /** The player's texts in the user's language. */
@@ -95,19 +95,7 @@
     const sampleInterval = Math.max(1, Math.ceil((last - first) / (MAX_MESSAGES * 6)));
     const start = model.stateAfter(first);
     const rows = start.nodes.map((n) => ({ up: n.up, role: n.role, term: n.term, since: windowStart }));
-    const sentMessages = new Map<
-      number,
-      { from: number; sent: number; method: string; body: Uint8Array; reply: boolean; term: number }
-    >();
-    for (const f of start.flights.values())
-      sentMessages.set(f.id, {
-        from: f.from,
-        sent: f.sent,
-        method: f.method,
-        body: f.body,
-        reply: f.kind === MsgKind.Reply,
-        term: model.run?.termOf(f.record) ?? 0,
-      });
+    const sentMessages = new Map(start.flights);
 
     /** Draws a node's line up to time `end`. The colour shows the term, and the thickness shows the role. */
     const extendNodeLine = (node: number, end: number) => {
@@ -134,7 +122,7 @@
       const body = decodeRaftMessage(f.method, f.body);
       const carriesFollowedEntry =
         follow && body && body.entryTerms[follow.index - body.index - 1] === follow.term;
-      const term = body?.term ?? f.term;
+      const term = body?.term ?? model.run?.termOf(f.record) ?? 0;
       const highlighted = carriesFollowedEntry || (followTerm > 0 && term === followTerm);
       const dim =
         (follow !== null && !carriesFollowedEntry) ||
@@ -144,7 +132,7 @@
       c.globalAlpha = dim ? 0.15 : 1;
       c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termColourIndex(term)}`) : ink;
       c.lineWidth = highlighted ? 3 : 1.2;
-      c.setLineDash(f.reply || f.method.endsWith('Reply') ? [4, 3] : []);
+      c.setLineDash(f.kind === MsgKind.Reply || f.method.endsWith('Reply') ? [4, 3] : []);
 
       let x1 = x(at);
       let y1 = y(to);
@@ -223,15 +211,7 @@
       const r = model.record(at)!;
       switch (r.kind) {
         case Kind.Send:
-          if (at % sampleInterval === 0)
-            sentMessages.set(r.id, {
-              from: r.node,
-              sent: r.t,
-              method: r.name,
-              body: r.data,
-              reply: isReply(r),
-              term: model.run?.termOf(at) ?? 0,
-            });
+          if (at % sampleInterval === 0) sentMessages.set(r.id, sentMessage(r, at));
           break;
         case Kind.Receive:
           if (drawn < MAX_MESSAGES) drawMessage(r.id, r.node, r.t, false);

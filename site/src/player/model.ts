@@ -280,6 +280,30 @@ function applyReply(s: ClusterState, f: InFlightMessage): void {
   else s.match[i] = Math.max(s.match[i]!, body.index);
 }
 
+/** Returns the message that a Send record puts in flight. `at` is the record's number. */
+export const sentMessage = (r: TraceRecord, at: number): InFlightMessage => ({
+  id: r.id,
+  from: r.node,
+  to: r.peer,
+  kind: msgKind(r),
+  method: r.name,
+  body: r.data,
+  sent: r.t,
+  record: at,
+  copies: 1,
+});
+
+/** Returns the operation that an Invoke record begins. */
+const invokedOperation = (r: TraceRecord): Operation => ({
+  id: r.id,
+  client: r.peer,
+  name: r.name,
+  argument: r.data,
+  result: null,
+  invoked: r.t,
+  returned: Infinity,
+});
+
 /** Applies the next record to the state. */
 export function applyRecord(s: ClusterState, r: TraceRecord): void {
   s.at++;
@@ -364,17 +388,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       s.cut[r.node * s.nodes.length + r.peer] = r.kind === Kind.Cut ? 1 : 0;
       break;
     case Kind.Send:
-      s.flights.set(r.id, {
-        id: r.id,
-        from: r.node,
-        to: r.peer,
-        kind: msgKind(r),
-        method: r.name,
-        body: r.data,
-        sent: r.t,
-        record: s.at - 1,
-        copies: 1,
-      });
+      s.flights.set(r.id, sentMessage(r, s.at - 1));
       break;
     case Kind.Dup: {
       const f = s.flights.get(r.id);
@@ -391,15 +405,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
     }
     case Kind.Invoke:
       for (const [id, o] of s.operations) if (o.client === r.peer && o.result) s.operations.delete(id);
-      s.operations.set(r.id, {
-        id: r.id,
-        client: r.peer,
-        name: r.name,
-        argument: r.data,
-        result: null,
-        invoked: r.t,
-        returned: Infinity,
-      });
+      s.operations.set(r.id, invokedOperation(r));
       break;
     case Kind.Return: {
       const o = s.operations.get(r.id);
@@ -858,17 +864,7 @@ export class Model {
     if (r.kind === Kind.Request && r.name === 'start') this.startCallIds.add(r.id);
 
     if (r.kind === Kind.Invoke) {
-      this.history.push({
-        id: r.id,
-        client: r.peer,
-        name: r.name,
-        argument: r.data,
-        result: null,
-        invoked: r.t,
-        returned: Infinity,
-        from: this.count,
-        to: Infinity,
-      });
+      this.history.push({ ...invokedOperation(r), from: this.count, to: Infinity });
     } else if (r.kind === Kind.Return) {
       const o = this.history.findLast((p) => p.id === r.id);
       if (o) Object.assign(o, { result: r.data, returned: r.t, to: this.count });
