@@ -164,7 +164,7 @@
   }
   li {
     margin: 0;
-    border-bottom: 1px solid var(--rl-line);
+    border-bottom: 1px solid var(--line);
   }
   button {
     display: grid;
@@ -175,17 +175,17 @@
     padding: 0.25rem 0.3rem;
     border: 0;
     background: none;
-    color: var(--rl-ink);
+    color: var(--ink);
     font: inherit;
     text-align: start;
     cursor: pointer;
   }
   button:hover {
-    background: var(--rl-sunk);
+    background: var(--sunk);
   }
   .hidden {
     padding: 0.15rem 0.3rem;
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   .witness {
     border-inline-start: 4px solid var(--rl-witness);
@@ -200,7 +200,7 @@
     background: repeating-linear-gradient(90deg, var(--rl-witness) 0 5px, transparent 5px 8px);
   }
   .quiet button {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   .quiet :is(.who, b) {
     font-weight: 400;
@@ -218,7 +218,7 @@
   }
   time {
     grid-area: time;
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
     font-variant-numeric: tabular-nums;
     white-space: nowrap;
   }
@@ -226,7 +226,7 @@
     grid-area: bar;
     position: relative;
     height: 7px;
-    background: var(--rl-sunk);
+    background: var(--sunk);
     border-radius: 3px;
     overflow: hidden;
   }
@@ -234,11 +234,11 @@
     position: absolute;
     top: 0;
     bottom: 0;
-    background: var(--rl-accent);
+    background: var(--ink);
     border-radius: 3px;
   }
   .bar i.open {
-    background: repeating-linear-gradient(90deg, var(--rl-accent) 0 5px, transparent 5px 8px);
+    background: repeating-linear-gradient(90deg, var(--ink) 0 5px, transparent 5px 8px);
   }
   @container (max-width: 30rem) {
     button {
@@ -250,10 +250,10 @@
   }
   .broken .what,
   .broken b {
-    color: var(--rl-bad);
+    color: var(--broken);
     font-weight: 700;
   }
   .broken .bar i {
-    background: var(--rl-bad);
+    background: var(--broken);
   }
 </style>

@@ -180,28 +180,28 @@
     border: 0;
     border-inline-start: 4px solid transparent;
     background: none;
-    color: var(--rl-ink);
+    color: var(--ink);
     font: inherit;
     text-align: start;
     cursor: pointer;
   }
   button:hover {
-    background: var(--rl-sunk);
+    background: var(--sunk);
   }
   button[aria-current] {
-    background: var(--rl-sunk);
-    border-inline-start-color: var(--rl-accent);
+    background: var(--sunk);
+    border-inline-start-color: var(--ink);
   }
   time {
     font-variant-numeric: tabular-nums;
     text-align: end;
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   span {
     overflow-wrap: anywhere;
   }
   .future button {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   .elected,
   .committed,
@@ -217,7 +217,7 @@
   .is-cause,
   .broken {
     font-weight: 700;
-    color: var(--rl-bad);
+    color: var(--broken);
   }
   .witness span {
     color: var(--rl-witness);

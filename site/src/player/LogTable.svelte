@@ -216,14 +216,14 @@
   }
   td button.open {
     background: var(--plate);
-    color: var(--rl-ink);
+    color: var(--ink);
   }
   td button.followed {
     outline: 3px solid var(--now);
     outline-offset: 1px;
   }
   .gone {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   .down th {
     text-decoration: line-through;
@@ -237,6 +237,6 @@
     margin: 0.3rem 0 0;
   }
   .none {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
 </style>

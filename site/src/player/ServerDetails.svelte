@@ -124,10 +124,10 @@
   }
   .servers p {
     margin: 0.1rem 0;
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   .card {
-    border-top: 1px solid var(--rl-line);
+    border-top: 1px solid var(--line);
     padding: 0.3rem 0;
   }
   h3 {
@@ -137,14 +137,14 @@
   h3 small,
   h4 small {
     font-weight: 400;
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   h4 {
     font-size: 0.85rem;
     margin: 0.3rem 0 0.1rem;
   }
   pre {
-    background: var(--rl-sunk);
+    background: var(--sunk);
     border-radius: 6px;
     padding: 0.5rem;
     overflow-x: auto;

@@ -63,10 +63,9 @@
 
   function draw(c: CanvasRenderingContext2D, css: CSSStyleDeclaration): void {
     const colour = (name: string) => css.getPropertyValue(name).trim();
-    const ink = colour('--rl-ink');
-    const bad = colour('--rl-bad');
-    const accent = colour('--rl-accent');
-    const ground = colour('--rl-ground');
+    const ink = colour('--ink');
+    const bad = colour('--broken');
+    const ground = colour('--plate');
     const windowEnd = windowStart + windowNs;
 
     c.clearRect(0, 0, canvasWidth, height);
@@ -78,8 +77,8 @@
       [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000].find(
         (s) => (s * 1e6 * (canvasWidth - LEFT)) / windowNs > 70,
       ) ?? 50000;
-    c.strokeStyle = colour('--rl-line');
-    c.fillStyle = colour('--rl-quiet-text');
+    c.strokeStyle = colour('--line');
+    c.fillStyle = colour('--quiet');
     c.textAlign = 'center';
     for (let ms = Math.ceil(windowStart / 1e6 / gridMs) * gridMs; ms * 1e6 <= windowEnd; ms += gridMs) {
       c.beginPath();
@@ -173,8 +172,8 @@
       const unrelatedToViolation = model.violatingOperations.size > 0 && !violating;
       c.globalAlpha = otherSelected || unrelatedToViolation ? 0.35 : 1;
 
-      c.fillStyle = colour('--rl-sunk');
-      c.strokeStyle = violating ? colour('--rl-witness') : accent;
+      c.fillStyle = colour('--sunk');
+      c.strokeStyle = violating ? colour('--rl-witness') : ink;
       c.lineWidth = violating ? 3 : 1;
       c.setLineDash(o.returned > model.end ? [4, 3] : []);
       c.fillRect(x0, row + 5, w, 16);
@@ -276,7 +275,7 @@
     }
 
     // Draw the playback position and the nodes' names.
-    c.strokeStyle = accent;
+    c.strokeStyle = ink;
     c.lineWidth = 2;
     c.beginPath();
     c.moveTo(x(t), TOP - 8);
@@ -286,10 +285,8 @@
     c.fillRect(0, 0, LEFT - 2, height);
     c.textAlign = 'start';
     c.font = 'bold 13px sans-serif';
-    for (let i = 0; i < model.nodes; i++) {
-      c.fillStyle = i === selected ? accent : ink;
-      c.fillText(nodeName(model, i), 4, y(i));
-    }
+    c.fillStyle = ink;
+    for (let i = 0; i < model.nodes; i++) c.fillText(nodeName(model, i), 4, y(i));
   }
 
   $effect(() => {

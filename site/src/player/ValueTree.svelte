@@ -71,7 +71,7 @@
   }
   .in {
     margin-inline-start: 1rem;
-    border-inline-start: 1px solid var(--rl-line);
+    border-inline-start: 1px solid var(--line);
     padding-inline-start: 0.5rem;
   }
   .list {
@@ -83,7 +83,7 @@
     margin-inline-end: 0.3rem;
   }
   i {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
     font-style: normal;
   }
   span {

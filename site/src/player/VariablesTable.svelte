@@ -116,7 +116,7 @@
   th,
   td {
     padding: 0.2rem 0.25rem;
-    border-block-end: 1px solid var(--rl-line);
+    border-block-end: 1px solid var(--line);
     text-align: start;
     vertical-align: baseline;
   }
@@ -152,12 +152,12 @@
     font-weight: 700;
   }
   s {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   em {
     font-style: normal;
   }
   .unsaved {
-    color: var(--rl-bad);
+    color: var(--broken);
   }
 </style>

@@ -204,10 +204,10 @@
   input[type="number"] {
     width: 6rem;
     padding: 0.3rem;
-    border: 1px solid var(--rl-line);
+    border: 1px solid var(--line);
     border-radius: 5px;
-    background: var(--rl-ground);
-    color: var(--rl-ink);
+    background: var(--plate);
+    color: var(--ink);
   }
   @container (max-width: 40rem) {
     .setting {
