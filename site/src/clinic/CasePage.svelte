@@ -97,7 +97,7 @@
     const run = new DecodedRun(info, records);
     const model = Model.fromTrace(trace.header, records, run, true, info.failure?.history);
     model.failureMessage = propertyAnswered ? message : '';
-    return { model, run };
+    return model;
   });
   const variables = $derived(info?.variables && new Variables(info.variables, ENUM_NAMES));
 
@@ -128,7 +128,7 @@
 
   /** Moves the playhead to the first point at which all servers have started. */
   function seekToStart(): void {
-    const { model } = failingRun!;
+    const model = failingRun!;
     const allStartedAfter = (n: number): boolean =>
       model
         .stateAfter(n)
@@ -156,7 +156,7 @@
     await tick();
 
     const s = events[i]!;
-    const record = failingRun?.model.findRecordAt(s.time, s.server) ?? -1;
+    const record = failingRun?.findRecordAt(s.time, s.server) ?? -1;
     if (record >= 0) player?.goToRecord(record);
   }
 
@@ -272,8 +272,7 @@
     {:else if failingRun}
       <StudentPlayer
         bind:this={player}
-        model={failingRun.model}
-        run={failingRun.run}
+        model={failingRun}
         {variables}
         {lang}
         fill

@@ -360,7 +360,6 @@
   {/if}
   <ServerDetails
     {model}
-    run={model.run}
     variables={model.variables}
     {lang}
     {state}

@@ -113,7 +113,6 @@
         <StudentPlayer
           bind:this={player}
           {model}
-          run={model.run}
           variables={decodedVariables}
           {labels}
           {lang}

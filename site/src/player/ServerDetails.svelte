@@ -2,7 +2,6 @@
   // The "Servers" tab of the details panel for a run of a student's code. It shows the selected message or the
   // servers' variables, followed by each node's saved state and recent output at the playback position.
   import type { Lang } from '../base/lang.ts';
-  import type { DecodedRun } from './decodedRun.ts';
   import { formatBytes, formatMilliseconds, nodeName } from './describe.ts';
   import type { ClusterState, Model } from './model.ts';
   import { reportMessages } from './reportMessages.ts';
@@ -12,8 +11,8 @@
   import type { Variables } from './variables.ts';
 
   interface Props {
+    /** A model whose payloads are decoded, so that it has a `run`. */
     model: Model;
-    run: DecodedRun;
     lang: Lang;
     state: ClusterState;
     /** The number of trace records (simulator events) played so far. */
@@ -26,7 +25,8 @@
     /** Moves the player to just after a record. `field` is the variable's name if the user clicked a variable. */
     ongo: (record: number, field?: string) => void;
   }
-  let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
+  let { model, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
+  const run = $derived(model.run!);
   const texts = $derived(reportMessages(lang));
 
   /** Returns the number of the Send record of message `id`, or -1 if the playback has not reached that record. */

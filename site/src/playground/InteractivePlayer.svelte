@@ -5,14 +5,12 @@
   //
   // An action is a line of text such as "crash S1". It takes effect at the playhead, the virtual time on display.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
-  import type { FailureLabel } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import { ActionError, PanicError } from '../cluster/api.ts';
   import type { LiveSession, TimedAction } from '../cluster/session.ts';
   import { nodeName } from '../player/describe.ts';
   import Player from '../player/Player.svelte';
   import { getStage } from '../player/stage.ts';
-  import type { PanelTab, PickedItem } from '../player/view.ts';
   import ActionMenu from './ActionMenu.svelte';
   import ClusterMenu from './ClusterMenu.svelte';
   import { divideFurther } from './divide.ts';
@@ -21,78 +19,66 @@
   import PanicNotice from './PanicNotice.svelte';
   import { resolveRoles, targetNodeOf } from './suggestedAction.ts';
 
-  interface Props {
+  /** The props that go to the Player unchanged. */
+  type PlayerProps = Pick<
+    ComponentProps<typeof Player>,
+    | 'details'
+    | 'pauseWhenIdle'
+    | 'panel'
+    | 'view'
+    | 'onpick'
+    | 'until'
+    | 'fastForward'
+    | 'customCaption'
+    | 'labels'
+  >;
+
+  interface Props extends PlayerProps {
     session: LiveSession;
     lang: Lang;
     playing?: boolean;
     /** The initial playhead in virtual nanoseconds. The default is the session's current time. */
     startTime?: number | undefined;
-    /** Whether the details panel with the logs and events is shown. */
-    details?: boolean;
-    /** Whether playback pauses when the cluster becomes idle. The next action resumes it. */
-    pauseWhenIdle?: boolean;
     /** Whether actions are disabled. The toolbar then shows only `leadingTools`. */
     locked?: boolean;
     /** Whether to hide the toolbar and reduce a server's actions to crashing and restarting. */
     minimalControls?: boolean;
     /** Whether the toolbar includes Undo and Redo. */
     showUndo?: boolean;
-    /** Custom content that replaces the logs in the details panel. */
-    panel?: ComponentProps<typeof Player>['panel'];
-    /** The tab of the details panel that is open initially. */
-    view?: PanelTab;
     /** The ID of the selected node, or -1. */
     selected?: number;
     /** The ID of the selected message, or 0. */
     selectedMessage?: number;
-    /** Called when an event or a message is selected in the player. */
-    onpick?: ((picked: PickedItem) => void) | undefined;
     /** Called after each successful action of the user. */
     onact?: (() => void) | undefined;
-    /** The time at which playback stops, in virtual nanoseconds. */
-    until?: number;
-    /** Whether to play without pausing at each event, up to the time in the prop `until`. */
-    fastForward?: boolean;
     /** The action that the learner should perform next, such as "crash leader". It gets a highlighted button. */
     suggestedAction?: string;
     /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
     quickActions?: readonly string[];
-    /** Replaces the caption that describes the current event. */
-    customCaption?: Snippet | undefined;
     /** Extra content for the start of the toolbar. */
     leadingTools?: Snippet | undefined;
     /** Extra content for the top of the cluster menu. */
     menuItems?: Snippet | undefined;
     /** Called when the playhead moves, and after an action. `at` is the number of records up to the playhead. */
     onplayhead?: ((at: number, time: number) => void) | undefined;
-    /** The grader's labels for the nodes that a failure is about. */
-    labels?: readonly FailureLabel[] | undefined;
   }
   let {
     session,
     lang,
     playing = $bindable(false),
     startTime,
-    details = true,
-    pauseWhenIdle = false,
     locked = false,
     minimalControls = false,
     showUndo = true,
-    panel,
-    view = 'logs',
     selected = $bindable(-1),
     selectedMessage = $bindable(0),
-    onpick,
     onact,
-    until = Infinity,
-    fastForward = false,
     suggestedAction = '',
     quickActions = [],
-    customCaption,
     leadingTools,
     menuItems,
     onplayhead,
-    labels,
+    ...playerProps
   }: Props = $props();
 
   const m = $derived(playgroundMessages(lang));
@@ -362,13 +348,7 @@
     {lang}
     live={session}
     fill
-    {details}
-    {pauseWhenIdle}
-    {panel}
-    {view}
-    {onpick}
-    {until}
-    {fastForward}
+    {...playerProps}
     bind:playing
     bind:time
     bind:at
@@ -382,8 +362,6 @@
     }}
     onpartition={minimalControls ? undefined : partition}
     actions={locked ? undefined : actions}
-    {customCaption}
-    {labels}
     tools={minimalControls ? undefined : locked ? lockedTools : tools}
   />
 </div>
