@@ -3,28 +3,23 @@
   // problems. "Full report" adds the list of tests, the failure's details and a button to save a submission.
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
-  import type { Finding, Lab, Opening, Review } from '../grader/api.ts';
+  import type { Finding, Lab, Review } from '../grader/api.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import { ProgressStore } from '../lesson/progress.ts';
-  import type { ClusterController } from '../livecluster/controller.svelte.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
   import CauseChanges from './CauseChanges.svelte';
-  import PointNotes from './PointNotes.svelte';
   import { encodeSubmission } from './submission.ts';
+  import type { FailureActions } from './TestFailure.svelte';
   import TestList from './TestList.svelte';
   import { countTestChanges } from './testChanges.ts';
 
-  interface Props {
+  interface Props extends FailureActions {
     m: CodeMessages;
     lang: Lang;
     grading: Grading;
-    /** The live cluster's controller. Undefined while the cluster is hidden or not loaded. */
-    controller: ClusterController | undefined;
-    /** Moves the cluster's player to just after the trace record with the given index. */
-    onmoment: (record: number) => void;
     /** The description of the lab that is selected for grading. */
     lab: Lab | undefined;
     /** The name of the lab that the page belongs to. */
@@ -34,33 +29,12 @@
     version: number;
     /** The warnings of `grade vet` for the current files. */
     findings: readonly Finding[];
-    /** Opens a line in the editor. */
-    ongo: (file: string, line: number) => void;
-    /** Highlights the code that the displayed failure quotes. */
-    oncause: (opening: Opening) => void;
-    /** Reruns one test with one seed. */
-    onrun: (test: string, seed: number) => void;
     /** Runs the tests that the grading skipped. */
     onrest: () => void;
     onbackup: () => void;
   }
-  let {
-    m,
-    lang,
-    grading,
-    controller,
-    onmoment,
-    lab,
-    pageLab,
-    part,
-    version,
-    findings,
-    ongo,
-    oncause,
-    onrun,
-    onrest,
-    onbackup,
-  }: Props = $props();
+  let { m, lang, grading, lab, pageLab, part, version, findings, onrest, onbackup, ...actions }: Props =
+    $props();
 
   const { runs, verdict, graded, huntResult, races } = $derived(grading);
 
@@ -176,7 +150,10 @@
       {#if expanded && stopped}
         <p>{m.stoppedWhy}</p>
       {:else if expanded}
-        <PointNotes {lang} {result} />
+        <!-- These sentences explain the points, as in the terminal. Most results need none. -->
+        {#each result.pointNotes ?? [] as note (note.en)}
+          <p class="point-note">{note[lang]}</p>
+        {/each}
       {/if}
       {#if passedPart && nextPart}
         <p><a class="btn now" href="../{nextPart}/">{m.nextPart}</a></p>
@@ -188,22 +165,10 @@
   {/if}
 </div>
 {#if runs.length}
-  <TestList
-    {lang}
-    {grading}
-    {lab}
-    {problems}
-    {stale}
-    {expanded}
-    {ongo}
-    {oncause}
-    {onrun}
-    {controller}
-    {onmoment}
-  />
+  <TestList {lang} {grading} {lab} {problems} {stale} {expanded} {...actions} />
 {/if}
 {#if verdict && expanded}
-  <CauseChanges change={review?.change} busy={review === undefined} {ongo} />
+  <CauseChanges change={review?.change} busy={review === undefined} ongo={actions.ongo} />
 {/if}
 {#if expanded && races?.unchecked}
   <p><small>{races.unchecked[lang]}</small></p>
@@ -255,6 +220,11 @@
     min-block-size: 24px;
     font-size: var(--s1);
     text-decoration: none;
+  }
+  .point-note {
+    margin: 0.4rem 0 0;
+    font-size: var(--s1);
+    overflow-wrap: break-word;
   }
   .actions {
     display: flex;

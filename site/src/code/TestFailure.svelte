@@ -1,3 +1,19 @@
+<script module lang="ts">
+  /** The ways in which a displayed failure acts on the rest of the lab page. */
+  export interface FailureActions {
+    /** Opens a line in the editor. */
+    ongo: (file: string, line: number) => void;
+    /** Highlights the code that the displayed failure quotes. */
+    oncause: (opening: Opening) => void;
+    /** Reruns one test with one seed. */
+    onrun: (test: string, seed: number) => void;
+    /** The live cluster's controller. Undefined while the cluster is hidden or not loaded. */
+    controller: ClusterController | undefined;
+    /** Moves the cluster's player to just after the trace record with the given index. */
+    onmoment: (record: number) => void;
+  }
+</script>
+
 <script lang="ts">
   // Shows one failed run on a lab page: the opening, the hints and, in the full report, a timeline of events.
   // Clicking an event moves the cluster's player to that event.
@@ -12,7 +28,7 @@
   import { codeMessages } from '../workbench/messages.ts';
   import ShareRunButton from './ShareRunButton.svelte';
 
-  interface Props {
+  interface Props extends FailureActions {
     lang: Lang;
     /** The test's name. */
     name: string;
@@ -24,15 +40,6 @@
     /** Whether to show the timeline and all evidence, in addition to the opening and the hints. */
     expanded: boolean;
     trace: Uint8Array | undefined;
-    /** Opens a line in the editor. */
-    ongo: (file: string, line: number) => void;
-    /** Reruns one test with one seed. */
-    onrun: (test: string, seed: number) => void;
-    controller: ClusterController | undefined;
-    /** Moves the cluster's player to just after the trace record with the given index. */
-    onmoment: (record: number) => void;
-    /** Highlights the code that the displayed failure quotes. */
-    oncause: (opening: Opening) => void;
     /** Loads this run into the cluster pane again. */
     onwatch: () => void;
   }

@@ -3,8 +3,7 @@
   // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import type { Lab, Opening, ReportProblem } from '../grader/api.ts';
-  import type { ClusterController } from '../livecluster/controller.svelte.ts';
+  import type { Lab, ReportProblem } from '../grader/api.ts';
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
@@ -19,9 +18,9 @@
     stoppedEarly,
     testRows,
   } from '../workbench/testRows.ts';
-  import TestFailure from './TestFailure.svelte';
+  import TestFailure, { type FailureActions } from './TestFailure.svelte';
 
-  interface Props {
+  interface Props extends FailureActions {
     lang: Lang;
     grading: Grading;
     lab: Lab | undefined;
@@ -32,15 +31,6 @@
      * Whether to show the list and the failure's details. Otherwise, only the failure's cause and hints are shown.
      */
     expanded: boolean;
-    /** Highlights the code that the displayed failure quotes. */
-    oncause: (opening: Opening) => void;
-    /** Opens a line in the editor. */
-    ongo: (file: string, line: number) => void;
-    /** Reruns one test with one seed. */
-    onrun: (test: string, seed: number) => void;
-    controller: ClusterController | undefined;
-    /** Moves the cluster's player to just after the trace record with the given index. */
-    onmoment: (record: number) => void;
   }
   let { lang, grading, lab, problems, stale, expanded, oncause, ongo, onrun, controller, onmoment }: Props =
     $props();
