@@ -134,14 +134,7 @@ async function transformBytes(
     if (size > MAX_PAYLOAD_BYTES) throw new Error('too long');
     parts.push(value);
   }
-
-  const all = new Uint8Array(size);
-  let at = 0;
-  for (const p of parts) {
-    all.set(p, at);
-    at += p.length;
-  }
-  return all;
+  return new Uint8Array(await new Blob(parts as BlobPart[]).arrayBuffer());
 }
 
 /** Encodes `b` as base64url without padding. */

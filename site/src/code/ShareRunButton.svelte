@@ -7,6 +7,7 @@
   //
   // SharedRunPage opens all three forms.
   import { copyText } from '../base/clipboard.ts';
+  import { download } from '../base/download.ts';
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
   import { encodeTraceLink } from '../cluster/share.ts';
@@ -14,21 +15,13 @@
 
   let { trace, name, lang }: { trace: Uint8Array; name: string; lang: Lang } = $props();
 
-  interface Texts {
-    share: string;
-    what: string;
-    link: (copied: boolean, until: string) => string;
-    whole: (copied: boolean) => string;
-    theLink: string;
-    file: string;
-    page: string;
-  }
-  const texts: Record<Lang, Texts> = {
+  const texts = {
     en: {
       share: 'Share this run',
       what: 'This shares the messages, the output and the test’s lines, but not your code.',
-      link: (copied, until) => `${copied ? 'In the clipboard. Valid' : 'Valid'} until ${until}.`,
-      whole: (copied) =>
+      link: (copied: boolean, until: string) =>
+        `${copied ? 'In the clipboard. Valid' : 'Valid'} until ${until}.`,
+      whole: (copied: boolean) =>
         `${copied ? 'is in the clipboard, and ' : ''}contains the whole run. Nothing is stored on a server.`,
       theLink: 'The link',
       file: 'The run does not fit into a link, so it was saved as a trace file. Open it on',
@@ -37,8 +30,8 @@
     zh: {
       share: '分享这次运行',
       what: '分享的是消息、打印输出和测试的行，不包括你的代码。',
-      link: (copied, until) => `${copied ? '已在剪贴板中，' : ''}有效期至 ${until}。`,
-      whole: (copied) => `${copied ? '已在剪贴板中，' : ''}包含整次运行，服务器上不保存任何内容。`,
+      link: (copied: boolean, until: string) => `${copied ? '已在剪贴板中，' : ''}有效期至 ${until}。`,
+      whole: (copied: boolean) => `${copied ? '已在剪贴板中，' : ''}包含整次运行，服务器上不保存任何内容。`,
       theLink: '链接',
       file: '这次运行放不进一个链接，已存为轨迹文件。可在此打开：',
       page: '回放页面',
@@ -80,12 +73,7 @@
       return;
     }
 
-    const url = URL.createObjectURL(new Blob([trace as BlobPart], { type: TRACE_TYPE }));
-    const a = document.createElement('a');
-    a.href = url;
-    a.download = `${name.replace(/[^\w.-]+/g, '-')}.trace`;
-    a.click();
-    setTimeout(() => URL.revokeObjectURL(url), 10_000);
+    download(`${name.replace(/[^\w.-]+/g, '-')}.trace`, trace as Uint8Array<ArrayBuffer>, TRACE_TYPE);
     savedAsFile = true;
   }
 </script>

@@ -144,10 +144,7 @@
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
 
-      if (e.code === 'newer') notice = m.newer;
-      else if (e.code === 'gone') notice = m.gone;
-      else if (e.code === 'offline') notice = m.offline;
-      else notice = m.broken;
+      notice = m[e.code];
     }
   }
 
