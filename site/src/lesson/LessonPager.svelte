@@ -292,15 +292,11 @@
     const stopWatching = storedProgress.watchProgress();
     ready = true;
     openFromUrl();
-    addEventListener('hashchange', followLink);
-    return () => {
-      removeEventListener('hashchange', followLink);
-      stopWatching();
-    };
+    return stopWatching;
   });
 </script>
 
-<svelte:window onkeydown={onKey} />
+<svelte:window onkeydown={onKey} onhashchange={followLink} />
 
 <nav
   class="scenes not-content"

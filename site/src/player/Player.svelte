@@ -16,7 +16,8 @@
   //
   // This folder may import only from ../base. Both folders are also bundled into grader/report/player/player.html.
   // That file is committed, so run `make player` after changing either folder.
-  import { onMount, type Snippet, untrack } from 'svelte';
+  import { type Snippet, untrack } from 'svelte';
+  import { MediaQuery } from 'svelte/reactivity';
   import type { FailureLabel } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import ClusterView from './ClusterView.svelte';
@@ -139,7 +140,7 @@
   let follow = $state<{ index: number; term: number } | null>(null);
   /** The term that the views highlight, or 0. */
   let followTerm = $state(0);
-  let reducedMotion = $state(false);
+  const reducedMotion = new MediaQuery('(prefers-reduced-motion: reduce)');
   /**
    * The playback speed. 'slow', 'normal' and 'fast' pause at each key event. A number, such as '0.1', selects a
    * constant speed in virtual seconds per real second.
@@ -376,14 +377,6 @@
     if (playing) statusText = '';
   }
 
-  onMount(() => {
-    const query = matchMedia('(prefers-reduced-motion: reduce)');
-    const onchange = () => (reducedMotion = query.matches);
-    onchange();
-    query.addEventListener('change', onchange);
-    return () => query.removeEventListener('change', onchange);
-  });
-
   $effect(() => {
     if (!playing) return;
     let last = performance.now();
@@ -538,7 +531,7 @@
         state={cluster}
         t={time}
         lostMessageNs={4e7}
-        {reducedMotion}
+        reducedMotion={reducedMotion.current}
         paused={!playing}
         {selected}
         {selectedMessage}

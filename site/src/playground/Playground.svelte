@@ -232,18 +232,13 @@
       const opened = (await openFromUrl()) || (await resume());
       if (!opened) await openPreset(-1);
     })();
-    const onhash = () => void openFromUrl();
-    addEventListener('hashchange', onhash);
-    return () => {
-      removeEventListener('hashchange', onhash);
-      session?.close();
-    };
+    return () => session?.close();
   });
 </script>
 
 <!-- Save as soon as the tab is hidden, because a phone may discard a hidden tab without another event. -->
 <svelte:document onvisibilitychange={save} />
-<svelte:window onpagehide={save} />
+<svelte:window onpagehide={save} onhashchange={openFromUrl} />
 
 {#snippet instruction()}
   <p class="instruction">

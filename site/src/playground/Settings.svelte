@@ -51,6 +51,17 @@
 <!-- A drag that ends where it began fires no change event. -->
 <svelte:window onpointerup={endDrag} onpointercancel={endDrag} />
 
+{#snippet choice(name: string, values: string[])}
+  <label class="setting">
+    <span>{m.set[name]}</span>
+    <select value={textOf(name)} onchange={(e) => onset(`set ${name} ${e.currentTarget.value}`)}>
+      {#each values as value (value)}
+        <option {value}>{m.choices[value]}</option>
+      {/each}
+    </select>
+  </label>
+{/snippet}
+
 <div class="settings" onchange={endDrag}>
   {#each RANGES as r (r.name)}
     {#if kind === 'raft' || !r.raftOnly}
@@ -131,14 +142,7 @@
       </label>
     {/if}
     {#if clients > 0}
-      <label class="setting">
-        <span>{m.set['reads']}</span>
-        <select value={textOf('reads')} onchange={(e) => onset(`set reads ${e.currentTarget.value}`)}>
-          {#each ['log', 'index', 'leader', 'any'] as c (c)}
-            <option value={c}>{m.choices[c]}</option>
-          {/each}
-        </select>
-      </label>
+      {@render choice('reads', ['log', 'index', 'leader', 'any'])}
     {/if}
     <div class="switches">
       {#each SWITCHES as name (name)}
@@ -153,14 +157,7 @@
       {/each}
     </div>
   {:else if kind === 'lock'}
-    <label class="setting">
-      <span>{m.set['policy']}</span>
-      <select value={textOf('policy')} onchange={(e) => onset(`set policy ${e.currentTarget.value}`)}>
-        {#each ['waitForBoth', 'goOnAlone'] as c (c)}
-          <option value={c}>{m.choices[c]}</option>
-        {/each}
-      </select>
-    </label>
+    {@render choice('policy', ['waitForBoth', 'goOnAlone'])}
   {/if}
 </div>
 

@@ -38,6 +38,7 @@ import {
   EditorView,
   highlightActiveLine,
   highlightActiveLineGutter,
+  type KeyBinding,
   keymap,
   lineNumbers,
   ViewPlugin,
@@ -239,6 +240,15 @@ function changesTo(state: EditorState, text: string): ChangeSet {
   );
 }
 
+/** Binds a key to an action that always consumes the key press. */
+function bindKey(key: string, action: () => void): KeyBinding {
+  const run = (): boolean => {
+    action();
+    return true;
+  };
+  return { key, run };
+}
+
 /** Returns the quick fixes that apply to a problem. */
 export const fixesOf = (p: Problem, fixes: readonly Fix[]): Fix[] =>
   fixes.filter((f) => f.file === p.file && f.line === p.line && f.col === p.col);
@@ -310,27 +320,9 @@ export class Editor {
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
-        {
-          key: 'Mod-Enter',
-          run: () => {
-            this.hooks.run();
-            return true;
-          },
-        },
-        {
-          key: 'Mod-s',
-          run: () => {
-            this.hooks.format();
-            return true;
-          },
-        },
-        {
-          key: 'Shift-Alt-f',
-          run: () => {
-            this.hooks.format();
-            return true;
-          },
-        },
+        bindKey('Mod-Enter', () => this.hooks.run()),
+        bindKey('Mod-s', () => this.hooks.format()),
+        bindKey('Shift-Alt-f', () => this.hooks.format()),
         ...closeBracketsKeymap,
         ...defaultKeymap,
         ...searchKeymap,
