@@ -2,14 +2,13 @@
   // Shows a checkout's year and parts, lets the student choose tests and seeds, and shows the progress.
   import { tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
-  import { codeMessages } from '../workbench/messages.ts';
   import { checkoutMessages } from './messages.ts';
   import Results from './Results.svelte';
   import { CheckoutSession, MAX_SEED, MAX_SEEDS } from './session.svelte.ts';
   import type { Source } from './source.ts';
 
   let { lang, source }: { lang: Lang; source: Source } = $props();
-  const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
+  const m = $derived(checkoutMessages(lang));
 
   // svelte-ignore state_referenced_locally
   const session = new CheckoutSession(lang);

@@ -7,13 +7,12 @@
   import type { Lang } from '../base/lang.ts';
   import type { CompiledProgram, Run } from '../grader/api.ts';
   import { mountReader } from '../workbench/editor.ts';
-  import { codeMessages } from '../workbench/messages.ts';
   import type { WorkerPool } from '../workbench/workerPool.ts';
   import { checkoutMessages } from './messages.ts';
 
   let { lang, pool, program, run }: { lang: Lang; pool: WorkerPool; program: CompiledProgram; run: Run } =
     $props();
-  const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
+  const m = $derived(checkoutMessages(lang));
 
   let output = $state.raw<{ text: string; omittedLines: number }>();
   let error = $state('');

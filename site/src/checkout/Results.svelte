@@ -1,7 +1,6 @@
 <script lang="ts">
   // Shows a grading of a checkout: the verdict, and tabs for the tests, the problems, one run and the text report.
   import type { Lang } from '../base/lang.ts';
-  import { codeMessages } from '../workbench/messages.ts';
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
   import ProblemList from '../workbench/ProblemList.svelte';
   import TestReplay from '../workbench/TestReplay.svelte';
@@ -15,7 +14,7 @@
   import TextReport from './TextReport.svelte';
 
   let { lang, session }: { lang: Lang; session: CheckoutSession } = $props();
-  const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
+  const m = $derived(checkoutMessages(lang));
   const { grading, rows, analysis, report, races, files } = $derived(session);
   const { verdict, outcomes, earlyRun } = $derived(grading);
   const problems = $derived(races?.problems ?? analysis?.problems ?? []);

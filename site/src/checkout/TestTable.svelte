@@ -1,7 +1,6 @@
 <script lang="ts">
   // Lists the tests of the chosen part under MIT's names, with their results. Each test can run alone.
   import type { Lang } from '../base/lang.ts';
-  import { codeMessages } from '../workbench/messages.ts';
   import { hasOutcome, statusLabel } from '../workbench/testRows.ts';
   import { checkoutMessages } from './messages.ts';
   import type { CheckoutSession } from './session.svelte.ts';
@@ -13,7 +12,7 @@
     onrun(test: string): void;
   }
   let { lang, session, onshow, onrun }: Props = $props();
-  const m = $derived({ ...codeMessages(lang), ...checkoutMessages(lang) });
+  const m = $derived(checkoutMessages(lang));
 </script>
 
 <ul>

@@ -1,6 +1,7 @@
-// The texts for an opened checkout, in English and Chinese.
+// The texts for an opened checkout, in English and Chinese. They extend the texts of the coding pages.
 import type { Lang } from '../base/lang.ts';
 import type { FolderErrorCode } from '../workbench/folder.ts';
+import { codeMessages } from '../workbench/messages.ts';
 import { MAX_ARCHIVE_MIB, MAX_SOURCE_MIB } from './read.ts';
 
 const en = {
@@ -102,4 +103,4 @@ const zh: typeof en = {
   },
 };
 
-export const checkoutMessages = (lang: Lang): typeof en => (lang === 'zh' ? zh : en);
+export const checkoutMessages = (lang: Lang) => ({ ...codeMessages(lang), ...(lang === 'zh' ? zh : en) });

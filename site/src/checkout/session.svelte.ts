@@ -18,7 +18,6 @@ import { CancelledError } from '../grader/workerClient.ts';
 import { sameFiles } from '../storage/files.ts';
 import { FolderError } from '../workbench/folder.ts';
 import { Grading } from '../workbench/grading.svelte.ts';
-import { codeMessages } from '../workbench/messages.ts';
 import { hasOutcome, type TestRow, testRows } from '../workbench/testRows.ts';
 import { type TestSelection, type Verdict, WorkerPool } from '../workbench/workerPool.ts';
 import { type Choice, readChoice, writeChoice } from './memory.ts';
@@ -114,7 +113,7 @@ export class CheckoutSession {
   }
 
   private get m() {
-    return { ...codeMessages(this.lang), ...checkoutMessages(this.lang) };
+    return checkoutMessages(this.lang);
   }
 
   /** Reads a checkout and lists its labs. An unusable folder is rejected before anything is downloaded. */
