@@ -213,7 +213,6 @@
   input,
   progress {
     flex: none;
-    accent-color: var(--ink);
   }
   .results {
     /* The stage gets the screen below the controls, the verdict and the tabs. */

@@ -116,7 +116,6 @@
     display: flex;
     flex-wrap: wrap;
     gap: 0.5rem 1.5rem;
-    accent-color: var(--ink);
   }
   /* Like a terminal, the report is dark in both themes. */
   pre {

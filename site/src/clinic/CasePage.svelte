@@ -338,10 +338,6 @@
     margin-block-end: 0.7rem;
   }
   pre {
-    margin: 0;
-    padding: 0;
-    background: none;
-    border: 0;
     font-family: var(--mono);
     font-size: var(--s1);
     line-height: 1.4;

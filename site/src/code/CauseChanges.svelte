@@ -36,7 +36,6 @@
 <style>
   .change,
   p {
-    margin: 0;
     font-size: var(--s1);
   }
   .change:has(strong) {

@@ -172,7 +172,6 @@
     display: flex;
     gap: 0.75rem;
     align-items: baseline;
-    margin: 0;
     padding: 0.15rem 0;
     border-block-start: 1px solid var(--line);
   }

@@ -111,7 +111,6 @@
     line-height: 1.25;
   }
   p {
-    margin: 0;
     color: var(--quiet);
     font-size: var(--s2);
   }

@@ -77,7 +77,6 @@
   }
   li {
     position: relative;
-    margin: 0;
     padding: 0 0 1.4rem 3.75rem;
   }
   /* The chapters look like the entries of a log, with a line from each to the next. */
@@ -106,7 +105,6 @@
     align-items: center;
   }
   h3 {
-    margin: 0;
     color: var(--ink);
     font-size: var(--s4);
     line-height: 1.2;

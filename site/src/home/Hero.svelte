@@ -128,7 +128,6 @@
 <style>
   figure,
   p {
-    margin: 0;
     text-align: center;
   }
   .caption {

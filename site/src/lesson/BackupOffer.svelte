@@ -20,7 +20,6 @@
     color: inherit;
     background: none;
     border: 0;
-    font: inherit;
     font-weight: 650;
     text-decoration: underline;
     cursor: pointer;

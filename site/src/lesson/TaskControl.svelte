@@ -79,8 +79,6 @@
   input {
     inline-size: 24px;
     block-size: 24px;
-    margin: 0;
-    accent-color: var(--ink);
     cursor: pointer;
   }
   .slider input {

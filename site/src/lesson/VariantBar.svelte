@@ -71,7 +71,6 @@
     color: var(--ink);
     background: none;
     border: 0;
-    font: inherit;
     text-align: start;
   }
   button {

@@ -483,7 +483,6 @@
     line-height: 1.4;
   }
   .notes > * {
-    margin: 0;
     padding: 0.25rem 0.75rem;
     overflow-wrap: anywhere;
   }
@@ -515,7 +514,6 @@
     flex-wrap: wrap;
     gap: 0.3rem 0.6rem;
     align-items: center;
-    margin: 0;
   }
   input {
     inline-size: 4rem;
@@ -525,7 +523,6 @@
     font-weight: 600;
   }
   .test {
-    margin: 0;
     font-size: var(--s1);
   }
   .program-stage :global(.tools .menu .sheet) {

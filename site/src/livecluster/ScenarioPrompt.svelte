@@ -50,12 +50,8 @@
     line-height: 1.3;
   }
   h2 {
-    margin: 0;
     font-size: var(--s4);
     line-height: 1.25;
-  }
-  p {
-    margin: 0;
   }
   .buttons {
     display: flex;

@@ -163,7 +163,6 @@
     font-size: 0.82rem;
   }
   li {
-    margin: 0;
     border-bottom: 1px solid var(--line);
   }
   button {

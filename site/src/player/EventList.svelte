@@ -167,9 +167,6 @@
       max-height: none;
     }
   }
-  li {
-    margin: 0;
-  }
   button {
     display: grid;
     grid-template-columns: 5.2rem 1fr;

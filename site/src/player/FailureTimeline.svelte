@@ -46,9 +46,6 @@
     padding: 0;
     list-style: none;
   }
-  .chain li {
-    margin: 0;
-  }
   .chain button {
     display: flex;
     gap: 0.8rem;

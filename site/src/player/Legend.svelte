@@ -95,7 +95,6 @@
     display: flex;
     align-items: center;
     gap: 0.4rem;
-    margin: 0;
   }
   .long {
     flex-basis: 100%;

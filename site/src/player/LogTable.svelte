@@ -168,14 +168,10 @@
     border-collapse: separate;
     border-spacing: 3px;
     font-size: 0.8rem;
-    display: table;
-    width: auto;
-    margin: 0;
   }
   th,
   td {
     padding: 0;
-    border: 0;
     text-align: center;
     font-weight: 600;
   }

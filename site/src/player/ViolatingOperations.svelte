@@ -112,7 +112,6 @@
     grid-template: "who what time" "who bar bar" / max-content minmax(0, 1fr) max-content;
     gap: 0.1rem 0.6rem;
     align-items: baseline;
-    margin: 0;
     padding: 0.2rem 0;
     border-bottom: 1px solid var(--rule);
   }

@@ -343,11 +343,6 @@
       overflow-y: auto;
     }
   }
-  .actions .now {
-    color: var(--on-now);
-    background: var(--now);
-    border-color: var(--now);
-  }
   .hint {
     padding-inline: 0.4rem;
     color: var(--quiet);

@@ -213,9 +213,6 @@
     padding: 0;
     list-style: none;
   }
-  li {
-    margin: 0;
-  }
   .bad {
     color: var(--broken);
     font-weight: 700;

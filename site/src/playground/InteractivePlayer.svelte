@@ -381,12 +381,7 @@
   .tools > :not(p) {
     flex: none;
   }
-  .now {
-    color: var(--on-now);
-    background: var(--now);
-  }
   p {
-    margin: 0;
     font-size: var(--s1);
   }
   .fork {

@@ -39,7 +39,6 @@
   }
   p {
     flex-basis: 100%;
-    margin: 0;
     overflow-wrap: anywhere;
   }
   button {

@@ -320,7 +320,6 @@
   /* The hint is as tall as the caption that later replaces it, so the cluster does not move. */
   .instruction {
     grid-column: 1 / -1;
-    margin: 0;
     font-size: var(--s3);
     font-weight: 700;
     line-height: 1.4;
@@ -366,7 +365,6 @@
   }
   .opening {
     grid-row: 2;
-    margin: 0;
     padding: 2rem;
     display: grid;
     place-content: center;
@@ -381,7 +379,6 @@
     }
   }
   .notice {
-    margin: 0;
     padding: 0.5rem 1.25rem;
     background: var(--now-soft);
   }

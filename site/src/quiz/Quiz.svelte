@@ -161,7 +161,6 @@
   }
   fieldset {
     min-inline-size: 0;
-    margin: 0;
     padding: 0;
     border: 0;
   }

@@ -54,7 +54,6 @@
     order: -2;
   }
   h3 {
-    margin: 0;
     padding: 0.4rem 0.75rem;
     font-size: var(--s1);
     font-weight: 400;

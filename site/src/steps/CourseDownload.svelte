@@ -62,7 +62,6 @@
     background: var(--plate);
     border: 1px solid var(--edge);
     border-radius: 8px;
-    font: inherit;
   }
   .how {
     font-size: var(--s1);

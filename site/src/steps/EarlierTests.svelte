@@ -73,6 +73,5 @@
   progress {
     flex: none;
     inline-size: 4rem;
-    accent-color: var(--ink);
   }
 </style>

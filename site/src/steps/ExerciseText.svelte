@@ -82,11 +82,9 @@
     border-inline-start: 3px solid var(--now);
   }
   h3 {
-    margin: 0;
     font-size: var(--s2);
   }
   pre {
-    margin: 0;
     font-family: var(--mono);
     font-size: 0.75rem;
     white-space: pre-wrap;

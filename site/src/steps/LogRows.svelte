@@ -82,16 +82,12 @@
     color: var(--quiet);
   }
   table {
-    display: table;
-    inline-size: auto;
-    margin: 0;
     border-collapse: collapse;
   }
   th,
   td {
     position: relative;
     padding: 3px;
-    border: 0;
     line-height: 1.2;
     text-align: center;
   }

@@ -61,7 +61,6 @@
     flex: none;
   }
   h2 {
-    margin: 0;
     font-size: var(--s4);
   }
   dialog :global(.legend) {

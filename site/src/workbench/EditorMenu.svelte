@@ -65,7 +65,6 @@
     background: none;
     border: 0;
     border-radius: 8px;
-    font: inherit;
     text-align: start;
     cursor: pointer;
   }

@@ -119,7 +119,6 @@
     color: var(--quiet);
     background: none;
     border: 0;
-    font: inherit;
     white-space: nowrap;
     cursor: pointer;
   }

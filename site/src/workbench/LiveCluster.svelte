@@ -257,13 +257,9 @@
     gap: 0.5rem;
     place-content: center;
     block-size: 100%;
-    margin: 0;
     padding: 1rem;
     justify-items: center;
     text-align: center;
-  }
-  .empty p {
-    margin: 0;
   }
   .preview {
     display: flex;
@@ -281,9 +277,6 @@
     color: var(--on-ink);
     background: var(--ink);
     border-radius: 1rem;
-  }
-  progress {
-    accent-color: var(--ink);
   }
   .ghosts {
     display: flex;
@@ -305,7 +298,6 @@
     position: absolute;
     inset: 3.6rem 1.6rem auto auto;
     max-inline-size: 90%;
-    margin: 0;
     padding: 0.1rem 0.6rem;
     color: var(--on-ink);
     background: var(--ink);

@@ -33,7 +33,6 @@
 
 <style>
   p {
-    margin: 0;
     overflow-wrap: anywhere;
   }
 </style>

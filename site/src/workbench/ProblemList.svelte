@@ -95,9 +95,6 @@
   .fails {
     border-color: var(--broken);
   }
-  .listed :global(p) {
-    margin: 0;
-  }
   .listed :global(button) {
     min-block-size: 24px;
   }
@@ -106,7 +103,6 @@
     color: inherit;
     background: none;
     border: 0;
-    font: inherit;
     font-weight: 700;
     text-decoration: underline;
     cursor: pointer;
