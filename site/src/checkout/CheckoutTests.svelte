@@ -206,8 +206,7 @@
       background: var(--now-soft);
     }
   }
-  label,
-  summary {
+  label {
     cursor: pointer;
   }
   input,

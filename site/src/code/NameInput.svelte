@@ -44,7 +44,7 @@
   onpointerdown={(e) => !form.contains(e.target as Node) && onclose()}
 />
 
-<form bind:this={form} onsubmit={submit}>
+<form class="floating" bind:this={form} onsubmit={submit}>
   <label>
     {request.label}
     <input
@@ -62,16 +62,11 @@
 
 <style>
   form {
-    position: absolute;
     z-index: 300;
     inset: calc(100% + 6px) 0.75rem auto;
     max-inline-size: 26rem;
     margin-inline: auto;
     padding: 0.6rem 0.75rem;
-    background: var(--plate);
-    border: 1px solid var(--edge);
-    border-radius: 11px;
-    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
   }
   input {
     --ring-offset: -1px;

@@ -274,7 +274,7 @@
 {#snippet sourceLink(step: number)}
   {@const main = model.highlightAt(step)?.main}
   {#if main}
-    <button type="button" class="link" onclick={() => goToRecord(step, '', true)}>
+    <button type="button" class="link mono-link" onclick={() => goToRecord(step, '', true)}>
       {main.file}:{main.from}
     </button>
   {/if}
@@ -392,7 +392,7 @@
         {#if step >= 0}
           {@render sourceLink(step)}
         {:else}
-          <button type="button" class="link" onclick={() => goToRecord(model.countAt(t) - 1)}>
+          <button type="button" class="link mono-link" onclick={() => goToRecord(model.countAt(t) - 1)}>
             {m.showIt}
           </button>
         {/if}
@@ -500,15 +500,6 @@
     display: block;
     color: var(--ink);
   }
-  .link {
-    padding: 0;
-    color: var(--ink);
-    background: none;
-    border: 0;
-    font-family: var(--mono);
-    text-decoration: underline;
-    cursor: pointer;
-  }
   .row {
     display: flex;
     flex-wrap: wrap;
@@ -519,7 +510,6 @@
     inline-size: 4rem;
   }
   summary {
-    cursor: pointer;
     font-weight: 600;
   }
   .test {

@@ -469,7 +469,7 @@
     {#if actions && popoverPosition}
       <DeferredRender>
         <div
-          class="pop"
+          class="pop floating"
           style:left="{popoverPosition.x}px"
           style:top="{popoverPosition.y}px"
           bind:borderBoxSize={popoverSize}
@@ -576,15 +576,10 @@
     stroke-dasharray: 8 6;
   }
   .pop {
-    position: absolute;
     z-index: 2;
     inline-size: max-content;
     max-inline-size: min(24rem, 96%);
     transform: translate(-50%, -50%);
     padding: 5px;
-    background: var(--plate);
-    border: 1px solid var(--edge);
-    border-radius: 11px;
-    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
   }
 </style>

@@ -83,7 +83,7 @@
       {#if cause?.what}
         <p class="finding">
           {#if onmoment && !failure.unfinished}
-            <button type="button" class="link" title={texts.showMoment} onclick={onmoment}>
+            <button type="button" class="link mono-link" title={texts.showMoment} onclick={onmoment}>
               {formatSeconds(cause.time)} s
             </button>
           {/if}
@@ -186,15 +186,6 @@
   }
   .quiet {
     color: var(--quiet);
-  }
-  .link {
-    padding: 0;
-    color: var(--ink);
-    background: none;
-    border: 0;
-    font-family: var(--mono);
-    text-decoration: underline;
-    cursor: pointer;
   }
   .hint {
     padding: 0.35rem 0.6rem;

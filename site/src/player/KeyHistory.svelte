@@ -33,7 +33,12 @@
       {/if}
       <li class="row" class:marked={row.mark} hidden={row.minor && !showsAll}>
         {#if onmoment}
-          <button type="button" title={texts.showMoment} onclick={() => onmoment(row.time, row.server)}>
+          <button
+            type="button"
+            class="mono-link"
+            title={texts.showMoment}
+            onclick={() => onmoment(row.time, row.server)}
+          >
             {time}
           </button>
         {:else}
@@ -59,7 +64,12 @@
     {/each}
   </ol>
   {#if hasMore}
-    <button type="button" class="more" aria-expanded={showsAll} onclick={() => (showsAll = !showsAll)}>
+    <button
+      type="button"
+      class="more mono-link"
+      aria-expanded={showsAll}
+      onclick={() => (showsAll = !showsAll)}
+    >
       {texts.moreRows}
     </button>
   {/if}
@@ -104,16 +114,9 @@
     color: var(--broken);
   }
   button {
-    padding: 0;
-    color: var(--ink);
-    background: none;
-    border: 0;
-    font-family: var(--mono);
     font-size: inherit;
     text-align: start;
     white-space: nowrap;
-    text-decoration: underline;
-    cursor: pointer;
   }
   .more {
     padding-block: 0.3rem;

@@ -270,7 +270,7 @@
       ><span class="sr-only">{m.more}</span>
     </summary>
     {#if menuOpen}
-      <div class="menu">
+      <div class="menu floating">
         <label>
           {m.speed}
           <select class="pace" value={pace} onchange={(e) => onpace(e.currentTarget.value)}>
@@ -455,7 +455,6 @@
     display: none;
   }
   .menu {
-    position: absolute;
     z-index: 3;
     inset-block-end: 100%;
     inset-inline-end: 0;
@@ -466,10 +465,6 @@
     gap: 0.5rem;
     align-items: center;
     padding: 0.7rem;
-    background: var(--plate);
-    border: 1px solid var(--edge);
-    border-radius: 11px;
-    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
   }
   .help {
     flex-basis: 100%;

@@ -9,21 +9,14 @@
 </script>
 
 {#if ongo}
-  <button type="button" class="link place" onclick={() => ongo(file, line)}>{file}:{line}</button>
+  <button type="button" class="link mono-link place" onclick={() => ongo(file, line)}>{file}:{line}</button>
 {:else}
   <code class="place">{file}:{line}</code>
 {/if}
 
 <style>
   button {
-    padding: 0;
-    color: var(--ink);
-    background: none;
-    border: 0;
-    font-family: var(--mono);
     font-size: inherit;
     text-align: start;
-    text-decoration: underline;
-    cursor: pointer;
   }
 </style>

@@ -7,6 +7,7 @@ import { Model } from './model.ts';
 import Report from './Report.svelte';
 import { reportMessages } from './reportMessages.ts';
 import { decodeTrace, TraceError } from './trace.ts';
+import './controls.css';
 
 /** Returns the decompressed data of the element with the given ID, which contains gzip data in base64. */
 async function readEmbeddedData(id: string): Promise<Uint8Array> {

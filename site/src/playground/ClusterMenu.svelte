@@ -193,7 +193,6 @@
     box-shadow: 0 12px 36px rgb(12 24 29 / 0.2);
   }
   summary {
-    cursor: pointer;
     font-weight: 600;
   }
   .row {

@@ -194,11 +194,6 @@
     flex-wrap: wrap;
     gap: 0.6rem;
   }
-  .row a {
-    display: grid;
-    place-items: center;
-    text-decoration: none;
-  }
   td a {
     color: inherit;
   }

@@ -23,7 +23,7 @@
 
 <details class="files" bind:this={menu}>
   <summary class="btn" aria-label={label} title={label}>⋯</summary>
-  <div>{@render children()}</div>
+  <div class="floating">{@render children()}</div>
 </details>
 
 <style>
@@ -39,7 +39,6 @@
     display: none;
   }
   div {
-    position: absolute;
     z-index: 300;
     inset: calc(100% + 6px) 0 auto auto;
     display: grid;
@@ -49,10 +48,6 @@
     max-block-size: 75dvh;
     overflow: auto;
     padding: 0.4rem;
-    background: var(--plate);
-    border: 1px solid var(--edge);
-    border-radius: 11px;
-    box-shadow: 0 6px 20px rgb(12 24 29 / 0.16);
   }
   div > :global(:is(button, label, a)) {
     display: flex;

@@ -44,7 +44,6 @@
     padding: 0.5rem 0.75rem;
     background: var(--sunk);
     outline-offset: -2px;
-    cursor: pointer;
   }
   button {
     margin: 0.5rem;

@@ -34,7 +34,7 @@
       <li>
         {@render origin?.(p)}
         {#if p.file && p.line}
-          <button class="link" onclick={() => ongo(p.file!, p.line!)}>{p.file}:{p.line}</button>
+          <button class="link mono-link" onclick={() => ongo(p.file!, p.line!)}>{p.file}:{p.line}</button>
         {:else if p.file}
           {p.file}:
         {/if}
@@ -42,7 +42,7 @@
           <br><small>{p.advice[lang]}</small>
         {/if}
         {#each fixesOf(p, fixes) as f, j (j)}
-          <button class="link" onclick={() => onfix(f)}>{f.title[lang]}</button>
+          <button class="link mono-link" onclick={() => onfix(f)}>{f.title[lang]}</button>
         {/each}
       </li>
     {/each}
@@ -53,7 +53,7 @@
   <ul class="list findings">
     {#each findings as f, i (i)}
       <li>
-        <button class="link" onclick={() => ongo(f.file, f.line)}>{f.file}:{f.line}</button>
+        <button class="link mono-link" onclick={() => ongo(f.file, f.line)}>{f.file}:{f.line}</button>
         {f.message[lang]} <small>(grade vet: {f.check})</small>
       </li>
     {/each}
@@ -77,13 +77,5 @@
   }
   .link {
     min-block-size: 24px;
-    padding: 0;
-    color: var(--ink);
-    background: none;
-    border: 0;
-    font-family: var(--mono);
-    font-size: var(--s1);
-    text-decoration: underline;
-    cursor: pointer;
   }
 </style>

@@ -195,7 +195,6 @@
   }
   .others > summary {
     padding-block: 0.25rem;
-    cursor: pointer;
   }
   .others > .btn {
     margin: 0.75rem 0.5rem 0 0;
