@@ -181,6 +181,47 @@ export interface Print {
   text: string;
 }
 
+export interface StoredFailure {
+  kind: 'safety' | 'liveness' | 'budget' | 'fault' | 'engine';
+  property: string;
+  section: string;
+  seed: number;
+  time: number;
+  server: number;
+  servers?: number;
+  message: Text;
+  withheld?: Withheld[];
+  round?: number;
+  expected?: Text;
+  found?: Text;
+  logs?: LogComparison;
+  history?: ClientOperation[];
+  test?: string;
+  source?: string;
+  cause?: Cause;
+  activity?: Activity[];
+  code?: string;
+  stack?: string;
+  events?: TimelineEvent[];
+  steps?: TimelineEvent[];
+  keyHistory?: KeyHistory;
+  conclusion?: Text;
+  state?: StateRow[];
+  ended?: boolean;
+  pointOfNoReturn?: PointOfNoReturn;
+  prints?: Print[];
+  hints?: Text[];
+  generalHints?: boolean;
+  replay?: string;
+  evidence?: Text[];
+  keyEvidence?: Text[];
+  evidenceWithLines?: Text[];
+  unfinished?: boolean;
+  unread?: Text[];
+  stuckOperation?: number;
+  stuckSince?: number;
+}
+
 export interface OpeningLine {
   file: string;
   line: number;
@@ -221,45 +262,7 @@ export interface FailureLabel {
   lines: Text[];
 }
 
-export interface Failure {
-  kind: 'safety' | 'liveness' | 'budget' | 'fault' | 'engine';
-  property: string;
-  section: string;
-  seed: number;
-  time: number;
-  server: number;
-  servers?: number;
-  message: Text;
-  withheld?: Withheld[];
-  round?: number;
-  expected?: Text;
-  found?: Text;
-  logs?: LogComparison;
-  history?: ClientOperation[];
-  test?: string;
-  source?: string;
-  cause?: Cause;
-  activity?: Activity[];
-  code?: string;
-  stack?: string;
-  events?: TimelineEvent[];
-  steps?: TimelineEvent[];
-  keyHistory?: KeyHistory;
-  conclusion?: Text;
-  state?: StateRow[];
-  ended?: boolean;
-  pointOfNoReturn?: PointOfNoReturn;
-  prints?: Print[];
-  hints?: Text[];
-  generalHints?: boolean;
-  replay?: string;
-  evidence?: Text[];
-  keyEvidence?: Text[];
-  evidenceWithLines?: Text[];
-  unfinished?: boolean;
-  unread?: Text[];
-  stuckOperation?: number;
-  stuckSince?: number;
+export interface Failure extends StoredFailure {
   opening: Opening;
   moreEvidence?: Text[];
   historyCode?: Quote[];
@@ -384,47 +387,6 @@ export interface RunResult {
   onlyRound?: number;
   killAt?: number;
   causes?: Cause[];
-}
-
-export interface StoredFailure {
-  kind: 'safety' | 'liveness' | 'budget' | 'fault' | 'engine';
-  property: string;
-  section: string;
-  seed: number;
-  time: number;
-  server: number;
-  servers?: number;
-  message: Text;
-  withheld?: Withheld[];
-  round?: number;
-  expected?: Text;
-  found?: Text;
-  logs?: LogComparison;
-  history?: ClientOperation[];
-  test?: string;
-  source?: string;
-  cause?: Cause;
-  activity?: Activity[];
-  code?: string;
-  stack?: string;
-  events?: TimelineEvent[];
-  steps?: TimelineEvent[];
-  keyHistory?: KeyHistory;
-  conclusion?: Text;
-  state?: StateRow[];
-  ended?: boolean;
-  pointOfNoReturn?: PointOfNoReturn;
-  prints?: Print[];
-  hints?: Text[];
-  generalHints?: boolean;
-  replay?: string;
-  evidence?: Text[];
-  keyEvidence?: Text[];
-  evidenceWithLines?: Text[];
-  unfinished?: boolean;
-  unread?: Text[];
-  stuckOperation?: number;
-  stuckSince?: number;
 }
 
 export interface Edition {
