@@ -274,7 +274,7 @@
 {#snippet sourceLink(step: number)}
   {@const main = model.highlightAt(step)?.main}
   {#if main}
-    <button type="button" class="link" onclick={() => goToRecord(step, '', true)}>
+    <button type="button" class="link mono-link" onclick={() => goToRecord(step, '', true)}>
       {main.file}:{main.from}
     </button>
   {/if}
@@ -360,7 +360,6 @@
   {/if}
   <ServerDetails
     {model}
-    run={model.run}
     variables={model.variables}
     {lang}
     {state}
@@ -393,7 +392,7 @@
         {#if step >= 0}
           {@render sourceLink(step)}
         {:else}
-          <button type="button" class="link" onclick={() => goToRecord(model.countAt(t) - 1)}>
+          <button type="button" class="link mono-link" onclick={() => goToRecord(model.countAt(t) - 1)}>
             {m.showIt}
           </button>
         {/if}
@@ -484,7 +483,6 @@
     line-height: 1.4;
   }
   .notes > * {
-    margin: 0;
     padding: 0.25rem 0.75rem;
     overflow-wrap: anywhere;
   }
@@ -502,31 +500,19 @@
     display: block;
     color: var(--ink);
   }
-  .link {
-    padding: 0;
-    color: var(--ink);
-    background: none;
-    border: 0;
-    font-family: var(--mono);
-    text-decoration: underline;
-    cursor: pointer;
-  }
   .row {
     display: flex;
     flex-wrap: wrap;
     gap: 0.3rem 0.6rem;
     align-items: center;
-    margin: 0;
   }
   input {
     inline-size: 4rem;
   }
   summary {
-    cursor: pointer;
     font-weight: 600;
   }
   .test {
-    margin: 0;
     font-size: var(--s1);
   }
   .program-stage :global(.tools .menu .sheet) {

@@ -168,14 +168,10 @@
     border-collapse: separate;
     border-spacing: 3px;
     font-size: 0.8rem;
-    display: table;
-    width: auto;
-    margin: 0;
   }
   th,
   td {
     padding: 0;
-    border: 0;
     text-align: center;
     font-weight: 600;
   }
@@ -216,14 +212,14 @@
   }
   td button.open {
     background: var(--plate);
-    color: var(--rl-ink);
+    color: var(--ink);
   }
   td button.followed {
     outline: 3px solid var(--now);
     outline-offset: 1px;
   }
   .gone {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
   .down th {
     text-decoration: line-through;
@@ -237,6 +233,6 @@
     margin: 0.3rem 0 0;
   }
   .none {
-    color: var(--rl-quiet-text);
+    color: var(--quiet);
   }
 </style>

@@ -5,9 +5,9 @@
   import { formatMilliseconds, localOperationText, nodeName, resultText } from './describe.ts';
   import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
-  import type { Model } from './model.ts';
+  import { type Model, sentMessage } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
-  import { isReply, Kind, MsgKind, Role } from './trace.ts';
+  import { Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
     /** The player's texts in the user's language. */
@@ -63,10 +63,9 @@
 
   function draw(c: CanvasRenderingContext2D, css: CSSStyleDeclaration): void {
     const colour = (name: string) => css.getPropertyValue(name).trim();
-    const ink = colour('--rl-ink');
-    const bad = colour('--rl-bad');
-    const accent = colour('--rl-accent');
-    const ground = colour('--rl-ground');
+    const ink = colour('--ink');
+    const bad = colour('--broken');
+    const ground = colour('--plate');
     const windowEnd = windowStart + windowNs;
 
     c.clearRect(0, 0, canvasWidth, height);
@@ -78,8 +77,8 @@
       [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000, 20000].find(
         (s) => (s * 1e6 * (canvasWidth - LEFT)) / windowNs > 70,
       ) ?? 50000;
-    c.strokeStyle = colour('--rl-line');
-    c.fillStyle = colour('--rl-quiet-text');
+    c.strokeStyle = colour('--line');
+    c.fillStyle = colour('--quiet');
     c.textAlign = 'center';
     for (let ms = Math.ceil(windowStart / 1e6 / gridMs) * gridMs; ms * 1e6 <= windowEnd; ms += gridMs) {
       c.beginPath();
@@ -95,19 +94,7 @@
     const sampleInterval = Math.max(1, Math.ceil((last - first) / (MAX_MESSAGES * 6)));
     const start = model.stateAfter(first);
     const rows = start.nodes.map((n) => ({ up: n.up, role: n.role, term: n.term, since: windowStart }));
-    const sentMessages = new Map<
-      number,
-      { from: number; sent: number; method: string; body: Uint8Array; reply: boolean; term: number }
-    >();
-    for (const f of start.flights.values())
-      sentMessages.set(f.id, {
-        from: f.from,
-        sent: f.sent,
-        method: f.method,
-        body: f.body,
-        reply: f.kind === MsgKind.Reply,
-        term: model.run?.termOf(f.record) ?? 0,
-      });
+    const sentMessages = new Map(start.flights);
 
     /** Draws a node's line up to time `end`. The colour shows the term, and the thickness shows the role. */
     const extendNodeLine = (node: number, end: number) => {
@@ -134,7 +121,7 @@
       const body = decodeRaftMessage(f.method, f.body);
       const carriesFollowedEntry =
         follow && body && body.entryTerms[follow.index - body.index - 1] === follow.term;
-      const term = body?.term ?? f.term;
+      const term = body?.term ?? model.run?.termOf(f.record) ?? 0;
       const highlighted = carriesFollowedEntry || (followTerm > 0 && term === followTerm);
       const dim =
         (follow !== null && !carriesFollowedEntry) ||
@@ -144,7 +131,7 @@
       c.globalAlpha = dim ? 0.15 : 1;
       c.strokeStyle = lost ? bad : term > 0 ? colour(`--t${termColourIndex(term)}`) : ink;
       c.lineWidth = highlighted ? 3 : 1.2;
-      c.setLineDash(f.reply || f.method.endsWith('Reply') ? [4, 3] : []);
+      c.setLineDash(f.kind === MsgKind.Reply || f.method.endsWith('Reply') ? [4, 3] : []);
 
       let x1 = x(at);
       let y1 = y(to);
@@ -185,8 +172,8 @@
       const unrelatedToViolation = model.violatingOperations.size > 0 && !violating;
       c.globalAlpha = otherSelected || unrelatedToViolation ? 0.35 : 1;
 
-      c.fillStyle = colour('--rl-sunk');
-      c.strokeStyle = violating ? colour('--rl-witness') : accent;
+      c.fillStyle = colour('--sunk');
+      c.strokeStyle = violating ? colour('--rl-witness') : ink;
       c.lineWidth = violating ? 3 : 1;
       c.setLineDash(o.returned > model.end ? [4, 3] : []);
       c.fillRect(x0, row + 5, w, 16);
@@ -223,15 +210,7 @@
       const r = model.record(at)!;
       switch (r.kind) {
         case Kind.Send:
-          if (at % sampleInterval === 0)
-            sentMessages.set(r.id, {
-              from: r.node,
-              sent: r.t,
-              method: r.name,
-              body: r.data,
-              reply: isReply(r),
-              term: model.run?.termOf(at) ?? 0,
-            });
+          if (at % sampleInterval === 0) sentMessages.set(r.id, sentMessage(r, at));
           break;
         case Kind.Receive:
           if (drawn < MAX_MESSAGES) drawMessage(r.id, r.node, r.t, false);
@@ -296,7 +275,7 @@
     }
 
     // Draw the playback position and the nodes' names.
-    c.strokeStyle = accent;
+    c.strokeStyle = ink;
     c.lineWidth = 2;
     c.beginPath();
     c.moveTo(x(t), TOP - 8);
@@ -306,10 +285,8 @@
     c.fillRect(0, 0, LEFT - 2, height);
     c.textAlign = 'start';
     c.font = 'bold 13px sans-serif';
-    for (let i = 0; i < model.nodes; i++) {
-      c.fillStyle = i === selected ? accent : ink;
-      c.fillText(nodeName(model, i), 4, y(i));
-    }
+    c.fillStyle = ink;
+    for (let i = 0; i < model.nodes; i++) c.fillText(nodeName(model, i), 4, y(i));
   }
 
   $effect(() => {

@@ -9,6 +9,7 @@
 // Times are in virtual nanoseconds. Records are numbered from 0. So are nodes: first the servers, then the clients.
 
 import type { LogChange, Text } from '../base/go.d.ts';
+import { countBefore } from './binarySearch.ts';
 import type { ClientOperation, DecodedRun } from './decodedRun.ts';
 import { decodeRaftMessage } from './raftMessage.ts';
 import { Kind, type LogEntry, msgKind, Role, type TraceHeader, type TraceRecord } from './trace.ts';
@@ -279,6 +280,30 @@ function applyReply(s: ClusterState, f: InFlightMessage): void {
   else s.match[i] = Math.max(s.match[i]!, body.index);
 }
 
+/** Returns the message that a Send record puts in flight. `at` is the record's number. */
+export const sentMessage = (r: TraceRecord, at: number): InFlightMessage => ({
+  id: r.id,
+  from: r.node,
+  to: r.peer,
+  kind: msgKind(r),
+  method: r.name,
+  body: r.data,
+  sent: r.t,
+  record: at,
+  copies: 1,
+});
+
+/** Returns the operation that an Invoke record begins. */
+const invokedOperation = (r: TraceRecord): Operation => ({
+  id: r.id,
+  client: r.peer,
+  name: r.name,
+  argument: r.data,
+  result: null,
+  invoked: r.t,
+  returned: Infinity,
+});
+
 /** Applies the next record to the state. */
 export function applyRecord(s: ClusterState, r: TraceRecord): void {
   s.at++;
@@ -363,17 +388,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       s.cut[r.node * s.nodes.length + r.peer] = r.kind === Kind.Cut ? 1 : 0;
       break;
     case Kind.Send:
-      s.flights.set(r.id, {
-        id: r.id,
-        from: r.node,
-        to: r.peer,
-        kind: msgKind(r),
-        method: r.name,
-        body: r.data,
-        sent: r.t,
-        record: s.at - 1,
-        copies: 1,
-      });
+      s.flights.set(r.id, sentMessage(r, s.at - 1));
       break;
     case Kind.Dup: {
       const f = s.flights.get(r.id);
@@ -390,15 +405,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
     }
     case Kind.Invoke:
       for (const [id, o] of s.operations) if (o.client === r.peer && o.result) s.operations.delete(id);
-      s.operations.set(r.id, {
-        id: r.id,
-        client: r.peer,
-        name: r.name,
-        argument: r.data,
-        result: null,
-        invoked: r.t,
-        returned: Infinity,
-      });
+      s.operations.set(r.id, invokedOperation(r));
       break;
     case Kind.Return: {
       const o = s.operations.get(r.id);
@@ -651,12 +658,6 @@ export class Model {
     this.version++;
   }
 
-  /** Removes the records after time t, so that the run can continue differently from there. */
-  truncateAfter(t: number): void {
-    const keep = this.countAt(t);
-    this.truncate(keep, t);
-  }
-
   /** Removes all but the first `keep` records, and sets the run's end time. */
   truncate(keep: number, end: number): void {
     const state = this.stateAfter(keep);
@@ -687,14 +688,7 @@ export class Model {
 
   /** Returns the number of records up to and including time t. */
   countAt(t: number): number {
-    let lo = 0;
-    let hi = this.records.length;
-    while (lo < hi) {
-      const mid = (lo + hi) >> 1;
-      if (this.records[mid]!.t <= t) lo = mid + 1;
-      else hi = mid;
-    }
-    return this.first + lo;
+    return this.first + countBefore(this.records, (r) => r.t <= t);
   }
 
   /**
@@ -723,14 +717,7 @@ export class Model {
 
   /** Returns the latest keyframe that includes at most n records. */
   private findKeyframe(n: number): ClusterState {
-    let lo = 0;
-    let hi = this.keyframes.length - 1;
-    while (lo < hi) {
-      const mid = (lo + hi + 1) >> 1;
-      if (this.keyframes[mid]!.at <= n) lo = mid;
-      else hi = mid - 1;
-    }
-    return this.keyframes[lo]!;
+    return this.keyframes[countBefore(this.keyframes, (frame) => frame.at <= n) - 1]!;
   }
 
   /** Returns the first arrival or loss of message `id` after time t, or null if none is known yet. */
@@ -743,14 +730,8 @@ export class Model {
 
   /** Returns the mark of record number `at`, if it has one. */
   markAt(at: number): Mark | undefined {
-    let lo = 0;
-    let hi = this.marks.length;
-    while (lo < hi) {
-      const mid = (lo + hi) >> 1;
-      if (this.marks[mid]!.at < at) lo = mid + 1;
-      else hi = mid;
-    }
-    return this.marks[lo]?.at === at ? this.marks[lo] : undefined;
+    const mark = this.marks[countBefore(this.marks, (k) => k.at < at)];
+    return mark?.at === at ? mark : undefined;
   }
 
   /** Returns the mark of record number `at`, for the caller to change. If there is none, it adds one. */
@@ -768,12 +749,6 @@ export class Model {
     const mark = this.ensureMark(at, 'cause');
     mark.cause = caption;
     this.causedAt = mark.t;
-  }
-
-  /** Returns the nearest mark of one of the given kinds after (`step` 1) or before (`step` -1) record `at`. */
-  nextMark(at: number, step: 1 | -1, kinds: ReadonlySet<MarkKind>): Mark | undefined {
-    if (step > 0) return this.marks.find((m) => m.at > at && kinds.has(m.kind));
-    return this.marks.findLast((m) => m.at < at && kinds.has(m.kind));
   }
 
   /**
@@ -889,17 +864,7 @@ export class Model {
     if (r.kind === Kind.Request && r.name === 'start') this.startCallIds.add(r.id);
 
     if (r.kind === Kind.Invoke) {
-      this.history.push({
-        id: r.id,
-        client: r.peer,
-        name: r.name,
-        argument: r.data,
-        result: null,
-        invoked: r.t,
-        returned: Infinity,
-        from: this.count,
-        to: Infinity,
-      });
+      this.history.push({ ...invokedOperation(r), from: this.count, to: Infinity });
     } else if (r.kind === Kind.Return) {
       const o = this.history.findLast((p) => p.id === r.id);
       if (o) Object.assign(o, { result: r.data, returned: r.t, to: this.count });

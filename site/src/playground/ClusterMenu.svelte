@@ -193,7 +193,6 @@
     box-shadow: 0 12px 36px rgb(12 24 29 / 0.2);
   }
   summary {
-    cursor: pointer;
     font-weight: 600;
   }
   .row {
@@ -212,9 +211,6 @@
     margin: 0.3rem 0 0;
     padding: 0;
     list-style: none;
-  }
-  li {
-    margin: 0;
   }
   .bad {
     color: var(--broken);

@@ -232,18 +232,13 @@
       const opened = (await openFromUrl()) || (await resume());
       if (!opened) await openPreset(-1);
     })();
-    const onhash = () => void openFromUrl();
-    addEventListener('hashchange', onhash);
-    return () => {
-      removeEventListener('hashchange', onhash);
-      session?.close();
-    };
+    return () => session?.close();
   });
 </script>
 
 <!-- Save as soon as the tab is hidden, because a phone may discard a hidden tab without another event. -->
 <svelte:document onvisibilitychange={save} />
-<svelte:window onpagehide={save} />
+<svelte:window onpagehide={save} onhashchange={openFromUrl} />
 
 {#snippet instruction()}
   <p class="instruction">
@@ -325,7 +320,6 @@
   /* The hint is as tall as the caption that later replaces it, so the cluster does not move. */
   .instruction {
     grid-column: 1 / -1;
-    margin: 0;
     font-size: var(--s3);
     font-weight: 700;
     line-height: 1.4;
@@ -371,7 +365,6 @@
   }
   .opening {
     grid-row: 2;
-    margin: 0;
     padding: 2rem;
     display: grid;
     place-content: center;
@@ -386,7 +379,6 @@
     }
   }
   .notice {
-    margin: 0;
     padding: 0.5rem 1.25rem;
     background: var(--now-soft);
   }

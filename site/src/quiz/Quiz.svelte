@@ -161,7 +161,6 @@
   }
   fieldset {
     min-inline-size: 0;
-    margin: 0;
     padding: 0;
     border: 0;
   }
@@ -194,11 +193,6 @@
     display: flex;
     flex-wrap: wrap;
     gap: 0.6rem;
-  }
-  .row a {
-    display: grid;
-    place-items: center;
-    text-decoration: none;
   }
   td a {
     color: inherit;
