@@ -38,7 +38,7 @@ func FindConstants(code *exectrace.Code) Constants {
 	enums := findEnums(code)
 	found := Constants{}
 	link := func(field string, value ast.Expr) {
-		for _, k := range enums[lastName(value)] {
+		for _, k := range enums[exectrace.LastName(value)] {
 			if len(found[field]) < maxEnumSize && !slices.Contains(found[field], k) {
 				found[field] = append(found[field], k)
 			}
@@ -54,14 +54,14 @@ func FindConstants(code *exectrace.Code) Constants {
 		}
 		s.Inspect(func(n ast.Node) {
 			if e, ok := n.(*ast.BinaryExpr); ok && (e.Op == token.EQL || e.Op == token.NEQ) {
-				link(lastName(e.X), e.Y)
-				link(lastName(e.Y), e.X)
+				link(exectrace.LastName(e.X), e.Y)
+				link(exectrace.LastName(e.Y), e.X)
 			}
 		})
 		if n, ok := s.Node.(*ast.SwitchStmt); ok {
 			for _, clause := range n.Body.List {
 				for _, value := range clause.(*ast.CaseClause).List {
-					link(lastName(n.Tag), value)
+					link(exectrace.LastName(n.Tag), value)
 				}
 			}
 		}

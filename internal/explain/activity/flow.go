@@ -84,10 +84,10 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt, stack []
 	previousAt, loopsFrom := 0, 0 // the head of an inner loop may run just before a pass's first statement
 	for _, p := range seg.positions {
 		s := r.Statement(p)
-		if isLoop(s) && s.Node.End() == body.End() {
+		if exectrace.IsLoop(s.Node) && s.Node.End() == body.End() {
 			previous = nil // the body may have only one statement
 		}
-		if !contains(body, s) || r.importance[s] == hidden || s == seg.waitedAt || isLoop(s) {
+		if !contains(body, s) || r.importance[s] == hidden || s == seg.waitedAt || exectrace.IsLoop(s.Node) {
 			continue
 		}
 		switch {
@@ -110,7 +110,7 @@ func (r *reader) keepOnePass(seg *segment, at int, body *ast.BlockStmt, stack []
 		if isOnStack(s, stack) {
 			inBody = contains(body, s)
 		}
-		inPass := p < to && (p >= from || (p >= loopsFrom && isLoop(s) && contains(body, s)))
+		inPass := p < to && (p >= from || (p >= loopsFrom && exectrace.IsLoop(s.Node) && contains(body, s)))
 		if inPass || !inBody {
 			kept = append(kept, p)
 		}
@@ -130,7 +130,7 @@ func contains(n ast.Node, s *exectrace.Statement) bool {
 // ranInBranch reports whether a row's statement, which the trace may list without cause, certainly ran.
 func (r *reader) ranInBranch(seg *segment, row row) bool {
 	s := row.statement
-	if IsBoilerplate(s) || s.Parent == nil || isLoop(s) || is[*ast.DeclStmt](s) {
+	if IsBoilerplate(s) || s.Parent == nil || exectrace.IsLoop(s.Node) || is[*ast.DeclStmt](s) {
 		return false
 	}
 	n, inIf := s.Parent.Node.(*ast.IfStmt)
@@ -253,7 +253,7 @@ func (r *reader) skipsBody(seg *segment, s *exectrace.Statement, next []int) boo
 
 // startsOverAt reports whether a loop's next iteration begins at a position, directly after the condition s.
 func (r *reader) startsOverAt(s *exectrace.Statement, at int) bool {
-	if s.Parent == nil || !isLoop(s.Parent) || r.Statement(at-1) != s || r.Marks[at].InBlock {
+	if s.Parent == nil || !exectrace.IsLoop(s.Parent.Node) || r.Statement(at-1) != s || r.Marks[at].InBlock {
 		return false
 	}
 	// The jump at the end of the body may have the condition's line too.

@@ -218,7 +218,7 @@ func (e *excerpt) includePart(c *candidate, pos token.Pos) {
 // mattersInHelper reports whether s decides something or changes the state. Plain functions such as min don't count.
 func (r *reader) mattersInHelper(s *exectrace.Statement) bool {
 	decides := (s.Tests && s.Function.Recv != nil && s.Call("Encode") == nil) || (inLongMethod(s) && r.computesResult(s))
-	return decides || writesField(s) || usesChannel(s) || is[*ast.GoStmt](s) || s.Call("Reset", "Signal", "Broadcast") != nil
+	return decides || s.WritesField() || usesChannel(s) || is[*ast.GoStmt](s) || s.Call("Reset", "Signal", "Broadcast") != nil
 }
 
 // computesResult reports whether s computes a result of its function. For "return n", that is the assignment to n.

@@ -103,7 +103,7 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
 	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
-		if isLoop(loop) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
+		if exectrace.IsLoop(loop.Node) && loop.Parent == s.Statement(at).Parent && isInside(inside, loop) {
 			return true
 		}
 	}

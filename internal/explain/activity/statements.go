@@ -23,19 +23,13 @@ func isInside(s, outer *exectrace.Statement) bool {
 	return s.Parent != nil && (s.Parent == outer || isInside(s.Parent, outer))
 }
 
-func isLoop(s *exectrace.Statement) bool { return is[*ast.ForStmt](s) || is[*ast.RangeStmt](s) }
-
 func usesChannel(s *exectrace.Statement) bool {
 	return s.Sends() || s.Receives() || is[*ast.SelectStmt](s)
 }
 
-func writesField(s *exectrace.Statement) bool {
-	return slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
-}
-
 // isPlainWrite reports whether a statement assigns to a field without calling a function or using a channel.
 func isPlainWrite(s *exectrace.Statement) bool {
-	return is[*ast.AssignStmt](s) && writesField(s) && s.Calls == nil && !usesChannel(s)
+	return is[*ast.AssignStmt](s) && s.WritesField() && s.Calls == nil && !usesChannel(s)
 }
 
 // mayWait reports whether a statement can block. Reports split a goroutine's execution into Paths at such statements.
@@ -43,8 +37,8 @@ func isPlainWrite(s *exectrace.Statement) bool {
 // places.
 func mayWait(code *exectrace.Code, s *exectrace.Statement) bool {
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
-		_, isChannel := code.Channels[lastName(loop.X)]
-		return isChannel || lastName(loop.X) == "C" // C is the channel of a time.Ticker
+		_, isChannel := code.Channels[exectrace.LastName(loop.X)]
+		return isChannel || exectrace.LastName(loop.X) == "C" // C is the channel of a time.Ticker
 	}
 	return usesChannel(s) || s.Call("Sleep", "Wait", "Call") != nil
 }
@@ -58,15 +52,6 @@ func sendsRPC(s *exectrace.Statement) bool { return s.Call("Call") != nil }
 // callsAny reports whether s calls a function whose name is in the set.
 func callsAny(s *exectrace.Statement, functions map[string]bool) bool {
 	return slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return functions[exectrace.Callee(c)] })
-}
-
-// lastName returns "role" for role, rf.role and rf.role[i].
-func lastName(e ast.Expr) string {
-	name := exectrace.Name(e)
-	if name != "" && name[0] == '.' {
-		return name[1:]
-	}
-	return name
 }
 
 // The importance of a statement determines whether a report shows it among the code that a goroutine executed.
@@ -121,7 +106,7 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 		return hidden
 	case s.Tests, s.HasCases(), s.IsCase(), defersLock(s):
 		return major
-	case writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
+	case s.WritesField(), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
 		return major
 	}
 

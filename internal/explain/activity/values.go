@@ -92,7 +92,7 @@ func (r *reader) earliestRead(seg *segment, at int) int {
 			continue
 		}
 		// An assignment can have several basic blocks, and a statement without code of its own is listed with a later one.
-		if (other == s && writesField(s)) || r.leadsTo(s, other) {
+		if (other == s && s.WritesField()) || r.leadsTo(s, other) {
 			return earlier
 		}
 		isFirstInFunction = false
@@ -110,7 +110,7 @@ func (r *reader) annotate(seg *segment, row row) string {
 	// A statement such as "rf.log = append(...)" has several basic blocks, and only a later one changes the field.
 	reads := row.reads
 	for _, at := range seg.positions {
-		if r.Statement(at) == row.statement && writesField(row.statement) && r.Marks[r.BlockEnd(at)].Kind == exectrace.Wrote {
+		if r.Statement(at) == row.statement && row.statement.WritesField() && r.Marks[r.BlockEnd(at)].Kind == exectrace.Wrote {
 			reads = []read{{row.statement, at}}
 			break
 		}

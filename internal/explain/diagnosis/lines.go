@@ -155,7 +155,7 @@ func (r *replay) showAction(positions ...int) (lines []Line) {
 
 func (r *replay) describe(s *statement) i18n.Text {
 	// Only one case of a select runs, so its assignments may not have happened.
-	if isBranch(s) || isLoop(s.Node) || is[*ast.SelectStmt](s) {
+	if isBranch(s) || exectrace.IsLoop(s.Node) || is[*ast.SelectStmt](s) {
 		return roleCondition
 	}
 	if i := slices.IndexFunc(s.Names, func(name string) bool { return name != "_" && s.Assigns(name) != nil }); i >= 0 {
@@ -303,25 +303,7 @@ func (r *replay) skipHelpers(at int) int {
 func inSmallHelper(s *statement) bool {
 	const maxStatements = 5 // the size of a typical becomeFollower
 	body := s.Function.Body.List
-	return s.Parent == nil && len(body) <= maxStatements && !slices.ContainsFunc(body, isLoop)
-}
-
-// inLoop reports whether s is inside a loop, even if there is a function literal in between.
-func inLoop(s *statement) bool {
-	for p := s.Parent; p != nil; p = p.Parent {
-		if isLoop(p.Node) {
-			return true
-		}
-	}
-	return false
-}
-
-func isLoop(s ast.Stmt) bool {
-	switch s.(type) {
-	case *ast.ForStmt, *ast.RangeStmt:
-		return true
-	}
-	return false
+	return s.Parent == nil && len(body) <= maxStatements && !slices.ContainsFunc(body, exectrace.IsLoop)
 }
 
 // findGuard returns the trace position of the condition that allowed a statement to run. That is the innermost

@@ -5,7 +5,6 @@ package diagnosis
 
 import (
 	"go/ast"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
@@ -17,7 +16,7 @@ func (r *replay) isApply(s *statement) bool {
 		return false
 	}
 	return exectrace.Has(s, func(send *ast.SendStmt) bool {
-		return r.Channels[strings.TrimPrefix(exectrace.Name(send.Chan), ".")] == "ApplyMsg"
+		return r.Channels[exectrace.LastName(send.Chan)] == "ApplyMsg"
 	})
 }
 

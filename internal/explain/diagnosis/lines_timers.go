@@ -16,9 +16,7 @@ var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|upd
 
 // setsTimer reports whether a statement resets a timer, or stores the current time in a field.
 func setsTimer(s *statement) bool {
-	// In s.Names, the name of a field begins with ".".
-	toField := slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && s.Assigns(n) != nil })
-	return (toField && s.Call("Now") != nil) ||
+	return (s.WritesField() && s.Call("Now") != nil) ||
 		slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return timerFunction.MatchString(exectrace.Callee(c)) })
 }
 
@@ -53,7 +51,8 @@ func (r *replay) withConstant(lines []Line) []Line {
 
 // showBlockingCall returns the line of a loop that sends RPC c synchronously, and so has to wait for the reply.
 func (r *replay) showBlockingCall(c *call) []Line {
-	return r.showAction(firstFound(r.findInGoroutine(r.findSend(c), inLoop), r.GoroutineAt(c.Sent).Started, r.findSend(c)))
+	send := r.findSend(c)
+	return r.showAction(firstFound(r.findInGoroutine(send, (*statement).InLoop), r.GoroutineAt(c.Sent).Started, send))
 }
 
 // blameEarlyTimeout is for a follower that sent vote request c too soon after a heartbeat. It returns a function that

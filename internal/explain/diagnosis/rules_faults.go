@@ -211,7 +211,7 @@ func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	if r.Statement(last) != lock || deferred < lockedAt || lock.Parent == nil {
 		return -1
 	}
-	if !isLoop(lock.Parent.Node) {
+	if !exectrace.IsLoop(lock.Parent.Node) {
 		return -1
 	}
 	return deferred

@@ -231,7 +231,7 @@ func (r *serviceRun) blocksApplier(s *statement) bool {
 // showExit returns the lines with which an applier leaves its loop. `last` is its last statement.
 func (r *serviceRun) showExit(d *exectrace.Delivery, last int) []Line {
 	loop := r.Statement(r.findLatest(d.At, d.At)).Function
-	inLoopBody := func(s *statement) bool { return s.Function == loop && inLoop(s) }
+	inLoopBody := func(s *statement) bool { return s.Function == loop && s.InLoop() }
 	if !inLoopBody(r.Statement(last)) {
 		last = r.findInGoroutine(last, inLoopBody)
 	}

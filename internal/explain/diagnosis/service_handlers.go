@@ -101,13 +101,13 @@ func (r *serviceRun) isInFirstWait(start int) bool {
 	// One loop may wait in several statements, such as a select and a Sleep.
 	whole := wait.Node
 	for s := wait; s != nil; s = s.Parent {
-		if isLoop(s.Node) {
+		if exectrace.IsLoop(s.Node) {
 			whole = s.Node
 			break
 		}
 	}
 	isOtherWait := func(s *statement) bool {
-		waits := receivesData(s) || s.Call("Wait") != nil || (s.Call("Sleep") != nil && inLoop(s))
+		waits := receivesData(s) || s.Call("Wait") != nil || (s.Call("Sleep") != nil && s.InLoop())
 		return s.Call("Call") != nil || (waits && (s.Node.Pos() < whole.Pos() || s.Node.Pos() >= whole.End()))
 	}
 	isOnlyPause := wait.Call("Wait") == nil && !receivesData(wait) && whole == wait.Node

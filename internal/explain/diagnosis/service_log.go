@@ -225,8 +225,8 @@ func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery
 // appliesInBatches reports whether a server takes messages from applyCh at several statements, as when it drains the
 // channel before it applies them. A result may then belong to any of those messages.
 func (r *serviceRun) appliesInBatches(server int) bool {
-	last := r.Statement(r.Last(server, 0, len(r.Marks), r.isApplyReceive))
+	last := r.Statement(r.Last(server, 0, len(r.Marks), r.ReceivesApplyMsg))
 	return last != nil && slices.ContainsFunc(r.Statements, func(s *statement) bool {
-		return s != last && s.Function == last.Function && r.isApplyReceive(s)
+		return s != last && s.Function == last.Function && r.ReceivesApplyMsg(s)
 	})
 }

@@ -123,7 +123,7 @@ func (r *serviceRun) skipsSnapshot(server, boot int) bool {
 		return false
 	}
 
-	done := r.findNext(server, command+1, func(s *statement) bool { return r.isApplyReceive(s) || s.Call("DoOp") != nil })
+	done := r.findNext(server, command+1, func(s *statement) bool { return r.ReceivesApplyMsg(s) || s.Call("DoOp") != nil })
 	if done < 0 || r.bootOf(done) > boot {
 		return false
 	}

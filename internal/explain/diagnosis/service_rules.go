@@ -309,7 +309,7 @@ var handlerLoops = &rule{
 // findCallInLoop walks up the call stack from the statement at a trace position. It returns the first statement that is
 // inside a loop, or -1.
 func (r *serviceRun) findCallInLoop(at int) int {
-	for at >= 0 && !inLoop(r.Statement(at)) {
+	for at >= 0 && !r.Statement(at).InLoop() {
 		at = r.findCaller(at)
 	}
 	return at

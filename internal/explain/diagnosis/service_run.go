@@ -269,12 +269,9 @@ func (r *serviceRun) stuckOperation() *clientOp {
 	return r.operations[i]
 }
 
-// isApplyReceive reports whether s receives from a channel of ApplyMsg.
-func (r *serviceRun) isApplyReceive(s *statement) bool { return r.ReceivesFrom(s, "ApplyMsg") }
-
 // isApplierIdle reports whether a server's service waits on applyCh during the whole range [from, to] of the trace.
 func (r *serviceRun) isApplierIdle(server, from, to int) bool {
-	waits := r.Last(server, 0, to, r.isApplyReceive)
+	waits := r.Last(server, 0, to, r.ReceivesApplyMsg)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
 	duringWait := func(at int) bool { return waits < at && at <= to }
 	return waitsThroughout && !slices.ContainsFunc(r.servers[server].crashes, duringWait)

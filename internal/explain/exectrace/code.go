@@ -139,7 +139,7 @@ func (c *Code) addChannels(fields *ast.FieldList) {
 	for _, field := range fields.List {
 		if t, ok := field.Type.(*ast.ChanType); ok {
 			for _, name := range field.Names {
-				c.Channels[name.Name] = strings.TrimPrefix(Name(t.Value), ".")
+				c.Channels[name.Name] = LastName(t.Value)
 			}
 		}
 	}

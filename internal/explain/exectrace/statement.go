@@ -146,6 +146,20 @@ func (s *Statement) analyzeNode(n ast.Node) {
 // Next returns the following statement within the same braces or case, or nil.
 func (s *Statement) Next() *Statement { return s.next }
 
+// IsLoop reports whether n is a for statement, with or without a range clause.
+func IsLoop(n ast.Stmt) bool {
+	switch n.(type) {
+	case *ast.ForStmt, *ast.RangeStmt:
+		return true
+	}
+	return false
+}
+
+// InLoop reports whether s is inside a loop, even if there is a function literal in between.
+func (s *Statement) InLoop() bool {
+	return s.Parent != nil && (IsLoop(s.Parent.Node) || s.Parent.InLoop())
+}
+
 // InPrinter reports whether the statement is in a function for debugging output, such as DPrintf.
 func (s *Statement) InPrinter() bool { return printFuncName.MatchString(s.Function.Name.Name) }
 
@@ -223,8 +237,11 @@ func Name(e ast.Expr) string {
 	return ""
 }
 
+// LastName is like Name, but without the dot: it returns "role" for role, rf.role and rf.role[i].
+func LastName(e ast.Expr) string { return strings.TrimPrefix(Name(e), ".") }
+
 // Callee returns the name of the function or method that is called.
-func Callee(c *ast.CallExpr) string { return strings.TrimPrefix(Name(c.Fun), ".") }
+func Callee(c *ast.CallExpr) string { return LastName(c.Fun) }
 
 // Call returns the statement's first call of a function with one of these names, or nil.
 func (s *Statement) Call(names ...string) *ast.CallExpr {
@@ -236,9 +253,9 @@ func (s *Statement) Call(names ...string) *ast.CallExpr {
 	return nil
 }
 
-// ReceivesFrom reports whether s receives from a channel whose element type has the given name.
-func (c *Code) ReceivesFrom(s *Statement, element string) bool {
-	matches := func(e ast.Expr) bool { return c.Channels[strings.TrimPrefix(Name(e), ".")] == element }
+// ReceivesApplyMsg reports whether s receives from a channel of ApplyMsg.
+func (c *Code) ReceivesApplyMsg(s *Statement) bool {
+	matches := func(e ast.Expr) bool { return c.Channels[LastName(e)] == "ApplyMsg" }
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
 		return matches(loop.X)
 	}
@@ -279,6 +296,11 @@ func (s *Statement) Receives() bool {
 // Uses reports whether the statement mentions one of these fields.
 func (s *Statement) Uses(fields ...string) bool {
 	return slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && slices.Contains(fields, n[1:]) })
+}
+
+// WritesField reports whether the statement assigns to a field.
+func (s *Statement) WritesField() bool {
+	return slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' && s.Assigns(name) != nil })
 }
 
 // Assigns returns the expression that the statement assigns to the named variable, or nil. name has the form that Name

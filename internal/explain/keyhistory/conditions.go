@@ -164,8 +164,8 @@ func (s *scope) describeOperands(at int, c *call) (parts []i18n.Text) {
 		return nil
 	}
 	for outer := st.Parent; outer != nil; outer = outer.Parent {
-		isLoop := is[*ast.RangeStmt](outer) || is[*ast.ForStmt](outer)
-		if isLoop && slices.ContainsFunc(st.Names, func(name string) bool { return outer.Assigns(name) != nil }) {
+		isAssigned := func(name string) bool { return outer.Assigns(name) != nil }
+		if exectrace.IsLoop(outer.Node) && slices.ContainsFunc(st.Names, isAssigned) {
 			return nil // this iteration may have been about another shard
 		}
 	}

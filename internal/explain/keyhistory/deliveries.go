@@ -103,7 +103,7 @@ func (s *scope) applicationOf(d *delivery, to int) *delivery {
 // when the loop around the takeover starts again, or when the goroutine ends.
 func (r *run) findEndOf(t *exectrace.Takeover) int {
 	inLoop := t.At
-	for inLoop >= 0 && !isInLoop(r.Statement(inLoop)) {
+	for inLoop >= 0 && !r.Statement(inLoop).InLoop() {
 		inLoop = r.findCaller(inLoop)
 	}
 
@@ -118,15 +118,6 @@ func (r *run) findEndOf(t *exectrace.Takeover) int {
 		return ran[len(ran)-1]
 	}
 	return -1
-}
-
-func isInLoop(s *statement) bool {
-	for s = s.Parent; s != nil; s = s.Parent {
-		if is[*ast.ForStmt](s) || is[*ast.RangeStmt](s) {
-			return true
-		}
-	}
-	return false
 }
 
 // onlyPassesOn reports whether the goroutine of d may only have given the message to another one by the position `to`.

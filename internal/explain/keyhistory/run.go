@@ -265,7 +265,7 @@ type statementRole struct{ startsTurn, command, snapshot, decodes bool }
 
 func (r *run) roleOf(s *exectrace.Statement) statementRole {
 	return statementRole{
-		startsTurn: s.Uses("CommandValid", "SnapshotValid") || s.Call("DoOp") != nil || r.ReceivesFrom(s, "ApplyMsg"),
+		startsTurn: s.Uses("CommandValid", "SnapshotValid") || s.Call("DoOp") != nil || r.ReceivesApplyMsg(s),
 		command:    s.Uses("Command") || s.Call("DoOp") != nil,
 		snapshot:   s.Call("Restore", "ReadSnapshot") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil),
 		decodes:    decodes(s),
