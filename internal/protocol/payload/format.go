@@ -11,51 +11,27 @@ import (
 // String formats the value on one line in a Go-like syntax. It skips the fields that were not sent because they are
 // zero.
 func (v Value) String() string {
-	var b strings.Builder
-	v.write(&b)
-	return b.String()
-}
-
-func (v Value) write(b *strings.Builder) {
+	var parts []string
 	switch v.Kind {
 	case "struct":
-		b.WriteString(v.Type + "{")
-		first := true
 		for _, f := range v.Fields {
-			if f.Value.Omitted {
-				continue
+			if !f.Value.Omitted {
+				parts = append(parts, f.Name+":"+f.Value.String())
 			}
-			if !first {
-				b.WriteByte(' ')
-			}
-			first = false
-			b.WriteString(f.Name + ":")
-			f.Value.write(b)
 		}
-		b.WriteByte('}')
+		return v.Type + "{" + strings.Join(parts, " ") + "}"
 	case "slice", "array":
-		b.WriteByte('[')
-		for i, e := range v.Elems {
-			if i > 0 {
-				b.WriteByte(' ')
-			}
-			e.write(b)
+		for _, e := range v.Elems {
+			parts = append(parts, e.String())
 		}
-		b.WriteByte(']')
+		return "[" + strings.Join(parts, " ") + "]"
 	case "map":
-		b.WriteString("map[")
-		for i, e := range v.Entries {
-			if i > 0 {
-				b.WriteByte(' ')
-			}
-			e.Key.write(b)
-			b.WriteByte(':')
-			e.Value.write(b)
+		for _, e := range v.Entries {
+			parts = append(parts, e.Key.String()+":"+e.Value.String())
 		}
-		b.WriteByte(']')
-	default:
-		b.WriteString(v.Text)
+		return "map[" + strings.Join(parts, " ") + "]"
 	}
+	return v.Text
 }
 
 // Brief formats the value on one line of at most maxLen characters, such as "Term:3 Entries:[12×] Commit:0". It
