@@ -52,7 +52,7 @@ type Entry struct {
 type Types struct {
 	types   []goType
 	byName  map[string]int // index in types, by the name under which a type is sent in an interface
-	byShape map[string]int // index in types, by the result of Types.shape; unknownType if several types have that shape
+	byShape map[string]int // index in types, by wireType.shape; unknownType if several types have that shape
 }
 
 // A goType is one type in the JSON of labgob.Describe. Type, Key and Elem are indexes in Types.types.
@@ -92,8 +92,8 @@ func Parse(description []byte) (*Types, error) {
 	for _, c := range d.Concrete {
 		t.byName[c.Name] = c.Type
 	}
-	for i := range t.types {
-		shape := t.shape(i, shapeDepth)
+	for i, w := range t.wireTypes() {
+		shape := w.shape(shapeDepth)
 		if _, taken := t.byShape[shape]; taken {
 			t.byShape[shape] = unknownType
 		} else {
@@ -118,33 +118,23 @@ func (t *Types) typeAt(i int) *goType {
 	return &t.types[i]
 }
 
-// shape describes the structure of t.types[i] down to the given depth, such as "struct{Term int;OK bool;}". Encoded
-// data mostly lacks type names, so its types are recognized by comparing these descriptions.
-func (t *Types) shape(i, depth int) string {
-	d := t.typeAt(i)
-	if depth == 0 {
-		return d.Kind
+// wireTypes returns t.types as the encoded data would describe them.
+func (t *Types) wireTypes() []wireType {
+	wires := make([]wireType, len(t.types))
+	wireAt := func(i int) *wireType {
+		if i < 0 || i >= len(wires) {
+			return new(wireType)
+		}
+		return &wires[i]
 	}
 
-	switch d.Kind {
-	case "struct":
-		var b strings.Builder
-		b.WriteString("struct{")
-		for i, f := range d.Fields {
-			if i == shapeFields {
-				break
-			}
-			b.WriteString(f.Name + " " + t.shape(f.Type, depth-1) + ";")
+	for i, d := range t.types {
+		wires[i] = wireType{kind: d.Kind, key: wireAt(d.Key), elem: wireAt(d.Elem), length: d.Length}
+		for _, f := range d.Fields {
+			wires[i].fields = append(wires[i].fields, wireField{f.Name, wireAt(f.Type)})
 		}
-		return b.String() + "}"
-	case "slice":
-		return "[]" + t.shape(d.Elem, depth-1)
-	case "array":
-		return "[" + strconv.Itoa(d.Length) + "]" + t.shape(d.Elem, depth-1)
-	case "map":
-		return "map[" + t.shape(d.Key, depth-1) + "]" + t.shape(d.Elem, depth-1)
 	}
-	return d.Kind
+	return wires
 }
 
 // find returns the index of the Go type that has the same structure as w. It returns unknownType if there is no such
@@ -184,7 +174,8 @@ func (w *wireType) isBasic() bool {
 	return w.kind != "struct" && w.kind != "slice" && w.kind != "array" && w.kind != "map"
 }
 
-// shape describes the structure of w in the same format as Types.shape.
+// shape describes the structure of w down to the given depth, such as "struct{Term int;OK bool;}". Encoded data mostly
+// lacks type names, so its types are recognized by comparing these descriptions.
 func (w *wireType) shape(depth int) string {
 	if depth == 0 {
 		return w.kind
