@@ -43,12 +43,7 @@ func (r *serviceRun) scalarsIn(message *sim.Record) []payload.Field {
 
 // scalarIn returns a field of a message in Go's syntax, or "".
 func (r *serviceRun) scalarIn(message *sim.Record, name string) string {
-	for _, f := range r.scalarsIn(message) {
-		if f.Name == name {
-			return f.Value.Text
-		}
-	}
-	return ""
+	return payload.FieldNamed(r.scalarsIn(message), name).Text
 }
 
 // repeats reports whether two RPCs ask for the same thing. It ignores maps, which gob encodes in any order.

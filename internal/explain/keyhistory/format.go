@@ -181,12 +181,7 @@ func (r *run) fieldsIn(message *sim.Record) []payload.Field {
 
 // fieldText returns a field of a message in Go's syntax, or "".
 func (r *run) fieldText(message *sim.Record, name string) string {
-	for _, f := range r.fieldsIn(message) {
-		if f.Name == name {
-			return f.Value.Text
-		}
-	}
-	return ""
+	return payload.FieldNamed(r.fieldsIn(message), name).Text
 }
 
 // isEmpty reports whether all fields of a message are zero.

@@ -1,10 +1,6 @@
 package timeline
 
-import (
-	"slices"
-
-	"github.com/raftlab/raftlab/internal/protocol/payload"
-)
+import "github.com/raftlab/raftlab/internal/protocol/payload"
 
 // Messages decodes a program's RPC messages for display. It doesn't interpret them; package schema does that. A nil
 // *Messages is valid and decodes nothing. Callers pass nil for the grader's reference Raft, which has a different
@@ -60,7 +56,5 @@ func (m *Messages) Fields(body []byte) string {
 // omits reports whether the encoder left the named field out of a message because the field's value is zero.
 func (m *Messages) omits(e *event, name string) bool {
 	v := m.decode(e)
-	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool {
-		return f.Name == name && f.Value.Omitted
-	})
+	return v != nil && payload.FieldNamed(v.Fields, name).Omitted
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/protocol/payload"
 	"github.com/raftlab/raftlab/internal/protocol/request"
 )
 
@@ -83,11 +84,7 @@ func (t *Try) Err() string { return strings.Trim(t.Field("Err"), `"`) }
 // may be shortened.
 func (t *Try) Field(name string) string {
 	if v := t.messages.decode(t.reply); v != nil {
-		for _, f := range v.Fields {
-			if f.Name == name {
-				return f.Value.Text
-			}
-		}
+		return payload.FieldNamed(v.Fields, name).Text
 	}
 	return ""
 }

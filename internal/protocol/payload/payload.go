@@ -15,6 +15,7 @@ package payload
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -39,6 +40,14 @@ type Value struct {
 type Field struct {
 	Name  string `json:"name"`
 	Value Value  `json:"value"`
+}
+
+// FieldNamed returns the value of the first field with the given name, or the zero Value.
+func FieldNamed(fields []Field, name string) Value {
+	if i := slices.IndexFunc(fields, func(f Field) bool { return f.Name == name }); i >= 0 {
+		return fields[i].Value
+	}
+	return Value{}
 }
 
 // Entry is an entry of a map.
