@@ -25,6 +25,7 @@ type incarnation struct {
 	leaderSeenAt  sim.Time    // when the server last booted, led, or got a request that may be from a leader
 	higher        *higherTerm // a term that the server must adopt, or nil
 	ballot        ballot
+	timer         timer
 
 	unsaved  position // the newest entry that may be only in memory, or the zero value
 	mayBeCut bool     // the server has found a conflict since its last save, and may have truncated its log in memory

@@ -19,7 +19,6 @@ const heartbeatInterval = 100 * sim.Millisecond
 
 // timers collects the evidence about the election timers of all servers in a run.
 type timers struct {
-	servers map[int]*timer
 	// shortestWait is the shortest time that any server waited between accepting a leader's request and starting an
 	// election. It estimates the minimum election timeout, and is 0 until such an election happens.
 	shortestWait sim.Time
@@ -44,17 +43,14 @@ type grant struct {
 	askedAt, givenAt, electionAt sim.Time
 }
 
-// watchTimers handles a simulator event in which a server boots, sends or receives. It updates what is known about
-// that server's election timer.
+// watchTimers handles a simulator event in which a server sends or receives. It updates what is known about that
+// server's election timer.
 func (o *Observer) watchTimers(r *sim.Record) {
-	if r.Kind == sim.RecBoot {
-		delete(o.timers.servers, r.Node)
-	}
 	if r.Kind != sim.RecSend && r.Kind != sim.RecReceive {
 		return
 	}
 
-	t := o.timers.forServer(r.Node)
+	t := &o.servers[r.Node].timer
 	c := o.calls.Of(r.ID)
 	aboutVote := c != nil && c.Request().Kind == schema.Vote
 	isReply := c != nil && c.Answered > 0
@@ -81,16 +77,6 @@ func (o *Observer) watchTimers(r *sim.Record) {
 		// The server rejects a candidate with a newer term, and may react by becoming a candidate itself.
 		t.grant = nil
 	}
-}
-
-func (all *timers) forServer(n int) *timer {
-	if all.servers == nil {
-		all.servers = map[int]*timer{}
-	}
-	if all.servers[n] == nil {
-		all.servers[n] = new(timer)
-	}
-	return all.servers[n]
 }
 
 // recordElection records that the server with timer t starts an election.
