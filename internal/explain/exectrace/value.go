@@ -113,14 +113,7 @@ func (v *Value) String() string {
 }
 
 // Field returns a struct's field, or nil. v may be nil.
-func (v *Value) Field(name string) *Value {
-	for _, p := range v.parts() {
-		if p.Step == (Step{Field, name}) {
-			return p.Value
-		}
-	}
-	return nil
-}
+func (v *Value) Field(name string) *Value { return v.At(Path{{Field, name}}) }
 
 // EachScalar calls f for each scalar in v. v may be nil.
 func (v *Value) EachScalar(f func(*Value)) {

@@ -2,6 +2,7 @@ package history
 
 import (
 	"cmp"
+	"maps"
 	"math"
 	"slices"
 	"sort"
@@ -175,19 +176,14 @@ func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 // lists a minimal set of contradicting operations. The second result lists the keys for which the search gave up.
 func (h *History) Linearize() (v *check.Violation, undecided []string) {
 	byKey := map[string][]*Operation{}
-	var keys []string
 	for _, o := range h.ops {
 		if o.Op == "acquire" || o.Op == "release" || o.Op == "ask" {
 			continue
 		}
-		if byKey[o.Key] == nil {
-			keys = append(keys, o.Key)
-		}
 		byKey[o.Key] = append(byKey[o.Key], o)
 	}
-	slices.Sort(keys)
 
-	for _, k := range keys {
+	for _, k := range slices.Sorted(maps.Keys(byKey)) {
 		ok, sure := linearizable(byKey[k], maxTries)
 		if !sure {
 			undecided = append(undecided, k)
