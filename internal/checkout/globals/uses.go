@@ -9,6 +9,8 @@ import (
 	"go/types"
 	"regexp"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/checkout/callgraph"
 )
 
 // A use is a bit set of the ways in which the code uses a variable or a field.
@@ -103,11 +105,11 @@ func returnsValue(t types.Type) bool {
 
 // hasFixedSeed reports whether a call has the form rand.New(rand.NewSource(42)).
 func hasFixedSeed(call *ast.CallExpr) bool {
-	if nameOf(call.Fun) != "New" || len(call.Args) != 1 {
+	if callgraph.Name(call.Fun) != "New" || len(call.Args) != 1 {
 		return false
 	}
 	source, ok := call.Args[0].(*ast.CallExpr)
-	return ok && nameOf(source.Fun) == "NewSource" && len(source.Args) == 1 && isLiteral(source.Args[0])
+	return ok && callgraph.Name(source.Fun) == "NewSource" && len(source.Args) == 1 && isLiteral(source.Args[0])
 }
 
 // logFunction matches the names of functions that write a log, such as DPrintf.
@@ -152,7 +154,7 @@ func (c *collector) visitAssignment(s *ast.AssignStmt) {
 }
 
 func (c *collector) visitCall(call *ast.CallExpr) {
-	name := nameOf(call.Fun)
+	name := callgraph.Name(call.Fun)
 	if target := atomicTarget(call); target != nil {
 		c.visitAtomicCall(call, target)
 	}
@@ -175,7 +177,7 @@ func (c *collector) visitCall(call *ast.CallExpr) {
 
 // visitAtomicCall records an atomic operation on target, such as atomic.AddInt64(&x, 1) or x.Load().
 func (c *collector) visitAtomicCall(call *ast.CallExpr, target ast.Expr) {
-	if name := nameOf(call.Fun); !strings.HasPrefix(name, "Load") || strings.HasPrefix(name, "LoadOr") {
+	if name := callgraph.Name(call.Fun); !strings.HasPrefix(name, "Load") || strings.HasPrefix(name, "LoadOr") {
 		last := call.Args[len(call.Args)-1]
 		adds := strings.HasPrefix(name, "Add") && !isNegative(last)
 		swapsForSum := strings.HasPrefix(name, "CompareAndSwap") && isSum(last)
@@ -310,17 +312,6 @@ func (c *collector) variable(e ast.Expr) *types.Var {
 		return c.variable(e.Sel)
 	}
 	return nil
-}
-
-// nameOf returns the name of a function without its package or receiver, or "".
-func nameOf(function ast.Expr) string {
-	switch f := function.(type) {
-	case *ast.Ident:
-		return f.Name
-	case *ast.SelectorExpr:
-		return f.Sel.Name
-	}
-	return ""
 }
 
 func isLiteral(e ast.Expr) bool {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/checkout/callgraph"
 )
 
 // RPCLines maps RPC names to source lines such as "raft/raft.go:42". The key "Raft.RequestVote" gives the line of the
@@ -34,7 +35,7 @@ func RPCLines(files []submission.SourceFile) map[string]string {
 			switch n := n.(type) {
 			case *ast.FuncDecl:
 				if n.Recv != nil && len(n.Recv.List) == 1 && n.Name.IsExported() {
-					note(receiverTypeName(n.Recv.List[0].Type)+"."+n.Name.Name, f, fset, n.Name.Pos())
+					note(callgraph.Name(n.Recv.List[0].Type)+"."+n.Name.Name, f, fset, n.Name.Pos())
 				}
 			case *ast.CallExpr:
 				for _, a := range n.Args {
@@ -49,15 +50,4 @@ func RPCLines(files []submission.SourceFile) map[string]string {
 		})
 	}
 	return lines
-}
-
-// receiverTypeName returns the name of a method's receiver type, such as "Raft" for *Raft.
-func receiverTypeName(t ast.Expr) string {
-	switch t := t.(type) {
-	case *ast.StarExpr:
-		return receiverTypeName(t.X)
-	case *ast.Ident:
-		return t.Name
-	}
-	return ""
 }
