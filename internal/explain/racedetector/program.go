@@ -10,16 +10,10 @@ import (
 	"sync"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/sandbox/goruntime"
 	"github.com/raftlab/raftlab/internal/sandbox/host/instrument"
 )
-
-// A File is one of the student's files.
-type File struct {
-	Path     string // the path within the student's folder
-	Compiled string // the name that stack traces use
-	Data     []byte
-}
 
 // A Program is a WebAssembly module that is instrumented for the race detector. It can check several runs
 // concurrently.
@@ -27,10 +21,12 @@ type Program struct {
 	Wasm []byte
 
 	symbols *instrument.Symbols
-	roles   []role          // indexed like symbols.Functions
-	sites   []site          // indexed by probe number
-	files   map[string]File // keyed by File.Compiled
-	source  func() *source  // parses the files on first use, because only the description of a race needs them
+	roles   []role                           // indexed like symbols.Functions
+	sites   []site                           // indexed by probe number
+	files   map[string]submission.SourceFile // keyed by SourceFile.Module
+
+	// source parses the files on first use, because only the description of a race needs them.
+	source func() *source
 }
 
 // A site is a place at which the instrumented code calls the race detector. Such a call is a "probe".
@@ -132,7 +128,7 @@ const maxSites = 60_000
 
 // Prepare instruments a WebAssembly module for the race detector. It fails if race detection would be unreliable, as
 // with an unknown Go release.
-func Prepare(wasm []byte, files []File) (*Program, error) {
+func Prepare(wasm []byte, files []submission.SourceFile) (*Program, error) {
 	symbols, err := instrument.ReadSymbols(wasm)
 	if err != nil {
 		return nil, err
@@ -143,11 +139,11 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 
 	p := &Program{
 		symbols: symbols,
-		files:   map[string]File{},
+		files:   map[string]submission.SourceFile{},
 		source:  sync.OnceValue(func() *source { return parse(files) }),
 	}
 	for _, f := range files {
-		p.files[f.Compiled] = f
+		p.files[f.Module] = f
 	}
 	for i := range symbols.Functions {
 		p.roles = append(p.roles, p.roleOf(&symbols.Functions[i]))

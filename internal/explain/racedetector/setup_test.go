@@ -76,11 +76,7 @@ type testProgram struct {
 func compile(t *testing.T, src submission.Source) testProgram {
 	tier.Long(t)
 	s := testProgram{t: t, built: must(build.Build(t.Context(), src, build.Options{}))}
-	var files []File
-	for _, f := range s.built.Sources {
-		files = append(files, File{f.Path, f.Module, f.Data})
-	}
-	s.Program = must(Prepare(s.built.Wasm, files))
+	s.Program = must(Prepare(s.built.Wasm, s.built.Sources))
 	return s.withModule(s.Wasm, true)
 }
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/sandbox/host/instrument"
 )
 
@@ -17,7 +18,7 @@ import (
 type source struct {
 	fset  *token.FileSet
 	info  types.Info
-	files map[string]*sourceFile // keyed by File.Compiled
+	files map[string]*sourceFile // keyed by SourceFile.Module
 	// structs has a key for each declared struct: its field names, such as "Term,Command". The value is the receiver
 	// name in the struct's methods, such as "rf", or "" if there is none.
 	structs map[string]string
@@ -35,7 +36,7 @@ type sourceFile struct {
 const maxNesting = 200
 
 // parse parses and type-checks the files. It does not load their imports, so imported types stay unknown.
-func parse(files []File) *source {
+func parse(files []submission.SourceFile) *source {
 	s := &source{
 		fset:    token.NewFileSet(),
 		files:   map[string]*sourceFile{},
@@ -51,16 +52,16 @@ func parse(files []File) *source {
 	packages := map[string][]*ast.File{}
 	for _, f := range files {
 		// The error can be ignored: the file already compiled, and ParseFile returns a tree even after an error.
-		syntax, _ := parser.ParseFile(s.fset, f.Compiled, string(f.Data), parser.SkipObjectResolution)
-		s.files[f.Compiled] = &sourceFile{syntax: syntax, lines: strings.Split(string(f.Data), "\n")}
-		packages[path.Dir(f.Compiled)] = append(packages[path.Dir(f.Compiled)], syntax)
+		syntax, _ := parser.ParseFile(s.fset, f.Module, string(f.Data), parser.SkipObjectResolution)
+		s.files[f.Module] = &sourceFile{syntax: syntax, lines: strings.Split(string(f.Data), "\n")}
+		packages[path.Dir(f.Module)] = append(packages[path.Dir(f.Module)], syntax)
 	}
 	for dir, syntax := range packages {
 		(&types.Config{Error: func(error) {}}).Check(dir, s.fset, syntax, &s.info)
 	}
 
 	for _, f := range files {
-		file := s.files[f.Compiled]
+		file := s.files[f.Module]
 		ast.PreorderStack(file.syntax, nil, func(n ast.Node, outer []ast.Node) bool {
 			if len(outer) > maxNesting {
 				return false
