@@ -133,7 +133,8 @@ func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exect
 	simplest := first.test.Part.Tests[0]
 	for i, test := range []*script.Test{first.test, simplest, simplest, first.test} {
 		if !known.Complete() {
-			trace, _ := t.record(ctx, test, first.run.Seed+uint64(i)+1, sim.Never, sampleCost)
+			run := &RunResult{Seed: first.run.Seed + uint64(i) + 1}
+			trace, _ := t.recordRun(ctx, test, run, traceExtent{until: sim.Never, limit: sampleCost})
 			traces = append(traces, trace)
 			known = roles.Infer(traces, t.program.messageSchema())
 		}
@@ -165,7 +166,7 @@ func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 				if t.service {
 					t.explainService(result, test, trace)
 				} else {
-					t.program.fillFailure(f, nil, t.causeOf(f, test, trace))
+					t.program.fillFailure(f, nil, t.causeOf(f, trace))
 				}
 				f.Steps = diagnosis.AddCode(trace, f.Steps)
 				if t.traceEnd(f, test) == f.Time && !t.showsShard(result) {
@@ -188,7 +189,7 @@ func (t *tracer) quote(c *Cause, test *script.Test, trace *exectrace.Trace) {
 
 // causeOf returns the cause of f that the execution trace of Raft shows. It returns nil if it finds none, or if f is already
 // explained.
-func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) *Cause {
+func (t *tracer) causeOf(f *Failure, trace *exectrace.Trace) *Cause {
 	broken := check.Property(f.Property)
 	switch {
 	case f.isExplained() && !f.hasBadIndex():

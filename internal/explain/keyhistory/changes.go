@@ -100,7 +100,7 @@ func (s *scope) changesOn(server int) (list []*change) {
 
 // followsDecode reports whether a goroutine other than the applier made a version by restoring a snapshot.
 func (s *scope) followsDecode(v *version) bool {
-	ran := s.statementsBefore(v.at, 0, maxCallerDistance)
+	ran := s.statementsBefore(v.at, maxCallerDistance)
 	return s.find(ran, decodes) >= 0 && s.find(ran, func(st *exectrace.Statement) bool { return s.roleOf(st).snapshot }) >= 0
 }
 

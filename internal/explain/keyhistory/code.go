@@ -33,9 +33,9 @@ func (r *run) statementsBetween(goroutine int32, from, to int) []int {
 	return r.lastStatements(goroutine, from, to, limit)
 }
 
-// statementsBefore returns the last n statements that led to the event at a position, but none before `from`.
-func (r *run) statementsBefore(at, from, n int) []int {
-	return r.lastStatements(r.Marks[at].Goroutine, from, at-1, n)
+// statementsBefore returns the last n statements that led to the event at a position.
+func (r *run) statementsBefore(at, n int) []int {
+	return r.lastStatements(r.Marks[at].Goroutine, 0, at-1, n)
 }
 
 func (r *run) lastStatements(goroutine int32, from, to, n int) (ran []int) {
@@ -74,7 +74,7 @@ func (r *run) fileOf(s *statement) string {
 // findCaller returns the position of the call of the function that runs at a position, or -1.
 func (r *run) findCaller(at int) int {
 	function := r.Statement(at).Function
-	return r.find(r.statementsBefore(at, 0, maxCallerDistance), func(s *statement) bool {
+	return r.find(r.statementsBefore(at, maxCallerDistance), func(s *statement) bool {
 		return s.Function != function && s.Call(function.Name.Name) != nil
 	})
 }
@@ -99,7 +99,7 @@ func (s *scope) findWrite(v *version) int {
 	}
 
 	const closeBy, maxDistance = 4, 14 // in statements
-	ran := s.statementsBefore(v.at, 0, maxDistance)
+	ran := s.statementsBefore(v.at, maxDistance)
 	names := func(st *statement) bool { return st.MayChangeState() && st.Uses(fields...) }
 	if at := s.find(ran[:min(closeBy, len(ran))], names); at >= 0 {
 		return at
@@ -150,7 +150,7 @@ func (s *scope) findOrigin(c *change) []int {
 
 // findSender returns the statement that sent a request, outside of the helpers through which all requests go.
 func (s *scope) findSender(c *call) []int {
-	ran := s.statementsBefore(c.sent, 0, maxCallerDistance)
+	ran := s.statementsBefore(c.sent, maxCallerDistance)
 	if o := c.operation; o != nil {
 		// A controller calls clerks, which have their own files.
 		if first := s.firstStatementOf(o); first != nil {
@@ -284,7 +284,7 @@ func (s *scope) findPolling(server int) []int {
 	if last < 0 {
 		return nil
 	}
-	return s.lastDecision(s.statementsBefore(last, 0, maxCallerDistance))
+	return s.lastDecision(s.statementsBefore(last, maxCallerDistance))
 }
 
 // findDecision returns the statement with which a server chose its reply to a request, in the handler or the applier.
@@ -336,7 +336,7 @@ func (s *scope) findClientDecisions(o *operation, from, to int) (lines []int) {
 
 	files := []string{s.fileOf(first)}
 	for _, c := range slices.Backward(o.calls) {
-		if ran := s.statementsBefore(c.sent, 0, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 && from <= c.sent && c.sent < to {
+		if ran := s.statementsBefore(c.sent, 1); s.storesKeys(c.request.Peer) && len(ran) > 0 && from <= c.sent && c.sent < to {
 			files = slices.Compact(append(files, s.fileOf(s.Statement(ran[0]))))
 			break
 		}

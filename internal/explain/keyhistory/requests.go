@@ -35,7 +35,8 @@ func (r *run) indexMessages() {
 	for _, q := range r.Requests {
 		switch {
 		case q.From < 0 && r.groupOf(q.To) < 0:
-			operations[q] = r.addOperation(q)
+			operations[q] = r.newOperation(q)
+			r.operations = append(r.operations, operations[q])
 		case q.From >= 0 && r.groupOf(q.From) != r.groupOf(q.To):
 			r.addCall(&call{
 				request: r.Record(q.Sent), reply: r.Record(q.Answered), fate: q.Fate,
@@ -44,13 +45,6 @@ func (r *run) indexMessages() {
 			})
 		}
 	}
-}
-
-func (r *run) addOperation(q *exectrace.Request) *operation {
-	o := newOperation(r.Record(q.Sent), q.Sent)
-	o.end, o.crash = q.Answered, q.Crash
-	r.operations = append(r.operations, o)
-	return o
 }
 
 func (r *run) addCall(c *call) {

@@ -177,8 +177,9 @@ func (r *run) isQuery(c *call) bool {
 	return r.groupOf(c.request.Peer) == 0 && (o == nil || o.hasKey || o.method() == "Query")
 }
 
-func newOperation(request *sim.Record, at int) *operation {
-	o := &operation{node: request.Node, begin: at, end: -1, crash: -1}
+func (r *run) newOperation(q *exectrace.Request) *operation {
+	request := r.Record(q.Sent)
+	o := &operation{node: request.Node, begin: q.Sent, end: q.Answered, crash: q.Crash}
 	texts, _ := wire.ParseTexts(request.Data)
 	o.isWrite = slices.Contains([]string{"put", "append", "testandset"}, request.Name)
 	if len(texts) > 0 && (o.isWrite || request.Name == "get") {

@@ -167,20 +167,13 @@ func (x *explainer) addSummary(node int, en, zh string, args ...any) {
 	x.rows = append(x.rows, row{entry, len(x.events)})
 }
 
-// conclusionInfo holds the values of Explanation.Method, Caller and Advice that accompany a conclusion.
-type conclusionInfo struct {
-	method string
-	caller bool
-	advice []i18n.Text
-}
-
-// conclude sets the conclusion, unless there is one already.
-func (x *explainer) conclude(info conclusionInfo, en, zh string, args ...any) {
+// conclude sets a conclusion about the code that calls an RPC method, unless there is a conclusion already.
+func (x *explainer) conclude(method string, advice []i18n.Text, en, zh string, args ...any) {
 	if x.out.Conclusion.IsZero() {
 		x.out.Conclusion = i18n.Sprintf(en, zh, args...)
-		x.out.Method = info.method
-		x.out.Caller = info.caller
-		x.out.Advice = info.advice
+		x.out.Method = method
+		x.out.Caller = true
+		x.out.Advice = advice
 	}
 }
 

@@ -84,7 +84,7 @@ func (x *explainer) checkSinglePeer() {
 
 	for _, c := range all {
 		if c.repeats && !c.others {
-			x.conclude(conclusionInfo{method: c.method, caller: true, advice: adviceOnePeer},
+			x.conclude(c.method, adviceOnePeer,
 				"So %v sent all its %d calls of %s to %v, and none to the others.",
 				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
 			return
@@ -116,7 +116,7 @@ func (x *explainer) checkIgnoredReplies() {
 			continue
 		}
 
-		x.conclude(conclusionInfo{method: reply.name, caller: true, advice: adviceIgnoredReply},
+		x.conclude(reply.name, adviceIgnoredReply,
 			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
 			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
 			x.node(reply.node), replies[reply.node], x.node(client), reply.name, x.messageText(reply),
@@ -189,7 +189,7 @@ func (x *explainer) checkSlowOperations() {
 	if x.OnReference || timers <= n/2 || idle < total/2 {
 		return
 	}
-	x.conclude(conclusionInfo{method: method, caller: true, advice: adviceLateSend},
+	x.conclude(method, adviceLateSend,
 		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
 			"servers until a timer fired.",
 		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
