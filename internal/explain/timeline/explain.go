@@ -462,11 +462,8 @@ func (x *explainer) addLastApplies() {
 	}
 }
 
-// Messages of Go's runtime for mistakes that have their own hints.
-var (
-	outOfRange = regexp.MustCompile("out of range")
-	nilAccess  = regexp.MustCompile("nil map|nil pointer")
-)
+// nilAccess matches the messages of Go's runtime about a nil value, which have their own hints.
+var nilAccess = regexp.MustCompile("nil map|nil pointer")
 
 // usedVariableWarning matches labgob's warning about a field that already held a value.
 var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
@@ -503,7 +500,7 @@ func (x *explainer) explainFault() {
 	switch printed := x.violation.Found.En; {
 	case x.events[i].name == sim.FaultProtocol:
 		x.out.Advice = []i18n.Text{} // the failure's message already explains the mistake
-	case x.events[i].name != sim.FaultPanic || outOfRange.MatchString(printed):
+	case x.events[i].name != sim.FaultPanic || IsBadIndex(printed):
 		// Keep the property's general hints.
 	case nilAccess.MatchString(printed):
 		x.out.Advice = adviceNil
@@ -513,4 +510,4 @@ func (x *explainer) explainFault() {
 }
 
 // IsBadIndex reports whether a message of Go's runtime is about an index or a slice that is out of range.
-func IsBadIndex(message string) bool { return outOfRange.MatchString(message) }
+func IsBadIndex(message string) bool { return strings.Contains(message, "out of range") }
