@@ -25,8 +25,7 @@ func (r *serviceRun) findRedeliveries() (list []redelivery) {
 	for _, e := range r.entries {
 		for _, d := range e.deliveries[1:] {
 			// Only the leader's copy of a command has the fields that aren't encoded.
-			differences := slices.DeleteFunc(exectrace.Differences(e.deliveries[0].Command, d.Command),
-				func(d exectrace.Difference) bool { return !d.Path.IsExported() })
+			differences := exectrace.EncodedDifferences(e.deliveries[0].Command, d.Command)
 			if len(differences) > 0 && d.At < r.failedAt() {
 				list = append(list, redelivery{d, e, differences})
 			}

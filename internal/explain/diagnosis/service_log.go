@@ -41,10 +41,8 @@ type logEntry struct {
 // contentOf returns a text that is equal for commands that are equal after encoding.
 func contentOf(command *exectrace.Value) string {
 	var b strings.Builder
-	for _, d := range exectrace.Differences(nil, command) {
-		if d.Path.IsExported() {
-			fmt.Fprintf(&b, "%v=%v\n", d.Path, d.After)
-		}
+	for _, d := range exectrace.EncodedDifferences(nil, command) {
+		fmt.Fprintf(&b, "%v=%v\n", d.Path, d.After)
 	}
 	return b.String()
 }

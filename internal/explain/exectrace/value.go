@@ -200,6 +200,11 @@ func Differences(before, after *Value) (list []Difference) {
 	return list
 }
 
+// EncodedDifferences is like Differences, but lists only the scalars that an encoder sees.
+func EncodedDifferences(before, after *Value) []Difference {
+	return slices.DeleteFunc(Differences(before, after), func(d Difference) bool { return !d.Path.IsExported() })
+}
+
 // IsExported reports whether all fields in the path are exported, so that an encoder sees the value.
 func (p Path) IsExported() bool {
 	return !slices.ContainsFunc(p, func(s Step) bool {

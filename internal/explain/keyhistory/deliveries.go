@@ -63,12 +63,7 @@ func (s *scope) findProposal(at int) *exectrace.Start {
 
 // isSameCommand reports whether two commands are readable, and equal after encoding.
 func isSameCommand(a, b *exectrace.Value) bool {
-	for _, d := range exectrace.Differences(a, b) {
-		if d.Path.IsExported() {
-			return false
-		}
-	}
-	return a != nil && b != nil
+	return a != nil && b != nil && len(exectrace.EncodedDifferences(a, b)) == 0
 }
 
 // statementsAfter returns the statements that a delivery's goroutine ran until it was done, or until the position `to`.
