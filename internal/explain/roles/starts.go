@@ -9,7 +9,7 @@ import (
 )
 
 // A Start describes one call of Raft's Start method.
-type Start struct { // Called and Returned are indexes into exectrace.Trace.Marks
+type Start struct {
 	Server, Called, Returned int   // Called and Returned are positions in the execution trace
 	Command                  int64 // encoded by CommandNumber
 	Index, Term              int64 // the results, if the command was accepted
