@@ -25,8 +25,7 @@ func (r *serviceRun) findRedeliveries() (list []redelivery) {
 	for _, e := range r.entries {
 		for _, d := range e.deliveries[1:] {
 			// Only the leader's copy of a command has the fields that aren't encoded.
-			differences := slices.DeleteFunc(exectrace.Differences(e.deliveries[0].Command, d.Command),
-				func(d exectrace.Difference) bool { return !d.Path.IsExported() })
+			differences := exectrace.EncodedDifferences(e.deliveries[0].Command, d.Command)
 			if len(differences) > 0 && d.At < r.failedAt() {
 				list = append(list, redelivery{d, e, differences})
 			}
@@ -231,7 +230,7 @@ func (r *serviceRun) blocksApplier(s *statement) bool {
 // showExit returns the lines with which an applier leaves its loop. `last` is its last statement.
 func (r *serviceRun) showExit(d *exectrace.Delivery, last int) []Line {
 	loop := r.Statement(r.findLatest(d.At, d.At)).Function
-	inLoopBody := func(s *statement) bool { return s.Function == loop && inLoop(s) }
+	inLoopBody := func(s *statement) bool { return s.Function == loop && s.InLoop() }
 	if !inLoopBody(r.Statement(last)) {
 		last = r.findInGoroutine(last, inLoopBody)
 	}

@@ -41,10 +41,8 @@ type logEntry struct {
 // contentOf returns a text that is equal for commands that are equal after encoding.
 func contentOf(command *exectrace.Value) string {
 	var b strings.Builder
-	for _, d := range exectrace.Differences(nil, command) {
-		if d.Path.IsExported() {
-			fmt.Fprintf(&b, "%v=%v\n", d.Path, d.After)
-		}
+	for _, d := range exectrace.EncodedDifferences(nil, command) {
+		fmt.Fprintf(&b, "%v=%v\n", d.Path, d.After)
 	}
 	return b.String()
 }
@@ -225,8 +223,8 @@ func (r *serviceRun) findWakeup(p *proposal) (at int, source *exectrace.Delivery
 // appliesInBatches reports whether a server takes messages from applyCh at several statements, as when it drains the
 // channel before it applies them. A result may then belong to any of those messages.
 func (r *serviceRun) appliesInBatches(server int) bool {
-	last := r.Statement(r.Last(server, 0, len(r.Marks), r.isApplyReceive))
+	last := r.Statement(r.Last(server, 0, len(r.Marks), r.ReceivesApplyMsg))
 	return last != nil && slices.ContainsFunc(r.Statements, func(s *statement) bool {
-		return s != last && s.Function == last.Function && r.isApplyReceive(s)
+		return s != last && s.Function == last.Function && r.ReceivesApplyMsg(s)
 	})
 }

@@ -113,14 +113,7 @@ func (v *Value) String() string {
 }
 
 // Field returns a struct's field, or nil. v may be nil.
-func (v *Value) Field(name string) *Value {
-	for _, p := range v.parts() {
-		if p.Step == (Step{Field, name}) {
-			return p.Value
-		}
-	}
-	return nil
-}
+func (v *Value) Field(name string) *Value { return v.At(Path{{Field, name}}) }
 
 // EachScalar calls f for each scalar in v. v may be nil.
 func (v *Value) EachScalar(f func(*Value)) {
@@ -205,6 +198,11 @@ func Differences(before, after *Value) (list []Difference) {
 		return slices.CompareFunc(a.Path, b.Path, func(x, y Step) int { return strings.Compare(x.Name, y.Name) })
 	})
 	return list
+}
+
+// EncodedDifferences is like Differences, but lists only the scalars that an encoder sees.
+func EncodedDifferences(before, after *Value) []Difference {
+	return slices.DeleteFunc(Differences(before, after), func(d Difference) bool { return !d.Path.IsExported() })
 }
 
 // IsExported reports whether all fields in the path are exported, so that an encoder sees the value.

@@ -177,8 +177,9 @@ func (r *run) isQuery(c *call) bool {
 	return r.groupOf(c.request.Peer) == 0 && (o == nil || o.hasKey || o.method() == "Query")
 }
 
-func newOperation(request *sim.Record, at int) *operation {
-	o := &operation{node: request.Node, begin: at, end: -1, crash: -1}
+func (r *run) newOperation(q *exectrace.Request) *operation {
+	request := r.Record(q.Sent)
+	o := &operation{node: request.Node, begin: q.Sent, end: q.Answered, crash: q.Crash}
 	texts, _ := wire.ParseTexts(request.Data)
 	o.isWrite = slices.Contains([]string{"put", "append", "testandset"}, request.Name)
 	if len(texts) > 0 && (o.isWrite || request.Name == "get") {
@@ -265,7 +266,7 @@ type statementRole struct{ startsTurn, command, snapshot, decodes bool }
 
 func (r *run) roleOf(s *exectrace.Statement) statementRole {
 	return statementRole{
-		startsTurn: s.Uses("CommandValid", "SnapshotValid") || s.Call("DoOp") != nil || r.ReceivesFrom(s, "ApplyMsg"),
+		startsTurn: s.Uses("CommandValid", "SnapshotValid") || s.Call("DoOp") != nil || r.ReceivesApplyMsg(s),
 		command:    s.Uses("Command") || s.Call("DoOp") != nil,
 		snapshot:   s.Call("Restore", "ReadSnapshot") != nil || (s.Uses("Snapshot") && s.Call("Snapshot") == nil),
 		decodes:    decodes(s),
