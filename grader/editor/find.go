@@ -98,7 +98,7 @@ func (f *folder) resolveAt(name string, at int) (*file, *pkg, *ast.Ident, token.
 	if id == nil {
 		return x, p, nil, token.NoPos
 	}
-	return x, p, id, f.declarationPos(p, id, parents)
+	return x, p, id, f.declarationPos(p, id, parents[0])
 }
 
 // place converts pos to a file name and line. It returns nil if pos is not in one of the student's files.
@@ -111,11 +111,11 @@ func (f *folder) place(pos token.Pos) *Place {
 }
 
 // declarationPos returns the position of id's declaration. The result is token.NoPos if the declaration is outside of
-// the student's files and Workspace.Stubs. parents are the nodes that enclose id, innermost first.
+// the student's files and Workspace.Stubs. parent is the node that contains id.
 //
 // Callers compare these positions to decide whether two identifiers mean the same thing. Comparing objects would fail
 // for the variable of a type switch, for which go/types creates a separate object in each case clause.
-func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token.Pos {
+func (f *folder) declarationPos(p *pkg, id *ast.Ident, parent ast.Node) token.Pos {
 	if o := p.info.ObjectOf(id); o != nil {
 		if f.findPackage(o.Pkg()) == nil {
 			return token.NoPos
@@ -124,8 +124,8 @@ func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token
 	}
 
 	// The x in "switch x := v.(type)" is a definition without an object.
-	if _, isSwitch := p.info.Defs[id]; isSwitch && len(parents) > 0 {
-		if _, ok := parents[0].(*ast.AssignStmt); ok {
+	if _, isSwitch := p.info.Defs[id]; isSwitch {
+		if _, ok := parent.(*ast.AssignStmt); ok {
 			return id.Pos()
 		}
 	}
@@ -151,19 +151,14 @@ func findLeaf[T interface {
 	ast.Node
 }](x *file, at int) (T, []ast.Node) {
 	var found T
-	var parents, stack []ast.Node
+	var parents []ast.Node
 	pos := x.pos(at)
-	ast.Inspect(x.ast, func(n ast.Node) bool {
-		if n == nil {
-			stack = stack[:len(stack)-1]
-			return true
-		}
+	ast.PreorderStack(x.ast, nil, func(n ast.Node, stack []ast.Node) bool {
 		if t, ok := n.(T); ok && t.Pos() <= pos && pos <= t.End() && parents == nil {
 			found = t
 			parents = slices.Clone(stack)
 			slices.Reverse(parents)
 		}
-		stack = append(stack, n)
 		return true
 	})
 	return found, parents

@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Rename returns the edits that rename an identifier in all of the student's files. The identifier is in the file
@@ -91,16 +92,11 @@ func (f *folder) findUses(decl token.Pos) []Edit {
 	var uses []Edit
 	for _, p := range f.loadAll() {
 		for _, file := range p.files {
-			var parents []ast.Node
-			ast.Inspect(file.ast, func(n ast.Node) bool {
-				if n == nil {
-					parents = parents[1:]
-					return true
-				}
-				if id, ok := n.(*ast.Ident); ok && decl.IsValid() && f.declarationPos(p, id, parents) == decl {
+			ast.PreorderStack(file.ast, nil, func(n ast.Node, stack []ast.Node) bool {
+				id, ok := n.(*ast.Ident)
+				if ok && decl.IsValid() && f.declarationPos(p, id, stack[len(stack)-1]) == decl {
 					uses = append(uses, file.edit(id.Pos(), id.End(), ""))
 				}
-				parents = append([]ast.Node{n}, parents...)
 				return true
 			})
 		}
@@ -114,12 +110,11 @@ func (f *folder) replaceLiterals(old, new string) []Edit {
 	var edits []Edit
 	for _, p := range f.loadAll() {
 		for _, file := range p.files {
-			ast.Inspect(file.ast, func(n ast.Node) bool {
-				if lit, ok := n.(*ast.BasicLit); ok && lit.Value == old {
+			for lit := range nodes.Of[*ast.BasicLit](file.ast) {
+				if lit.Value == old {
 					edits = append(edits, file.edit(lit.Pos(), lit.End(), new))
 				}
-				return true
-			})
+			}
 		}
 	}
 	return edits

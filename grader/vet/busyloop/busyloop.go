@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"maps"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
@@ -14,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/lock"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports a for loop that can repeat forever without waiting.
@@ -48,13 +50,8 @@ func run(pass *analysis.Pass) (any, error) {
 		assignments:    make(map[*types.Func]variables),
 		nonBlockingOps: make(map[token.Pos]bool),
 	}
-	for _, f := range pass.Files {
-		ast.Inspect(f, func(n ast.Node) bool {
-			if sel, ok := n.(*ast.SelectStmt); ok {
-				c.findNonBlockingOps(sel)
-			}
-			return true
-		})
+	for sel := range nodes.Of[*ast.SelectStmt](pass.Files...) {
+		c.findNonBlockingOps(sel)
 	}
 
 	funcs := pass.ResultOf[lock.Analyzer].(*lock.Result).Funcs
@@ -110,11 +107,8 @@ func (c *checker) summarize(funcs []*lock.Func) {
 
 // findNonBlockingOps adds the sends and receives of sel to c.nonBlockingOps if sel has a default case.
 func (c *checker) findNonBlockingOps(sel *ast.SelectStmt) {
-	hasDefault := false
-	for _, s := range sel.Body.List {
-		hasDefault = hasDefault || s.(*ast.CommClause).Comm == nil
-	}
-	if !hasDefault {
+	isDefault := func(s ast.Stmt) bool { return s.(*ast.CommClause).Comm == nil }
+	if !slices.ContainsFunc(sel.Body.List, isDefault) {
 		return
 	}
 
@@ -242,12 +236,9 @@ func (c *checker) addVariables(to variables, e ast.Expr) {
 	if e == nil {
 		return
 	}
-	ast.Inspect(e, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok {
-			if v, ok := c.pass.TypesInfo.ObjectOf(id).(*types.Var); ok {
-				to[v] = true
-			}
+	for id := range nodes.Of[*ast.Ident](e) {
+		if v, ok := c.pass.TypesInfo.ObjectOf(id).(*types.Var); ok {
+			to[v] = true
 		}
-		return true
-	})
+	}
 }

@@ -7,10 +7,12 @@ package busyloop
 import (
 	"go/ast"
 	"go/token"
+	"slices"
 
 	"golang.org/x/tools/go/cfg"
 
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // canEndItself reports whether the loop can end without help from another goroutine: it changes a variable in one of
@@ -59,12 +61,7 @@ func (c *checker) exitConditions(loop *ast.ForStmt) (exits variables, always boo
 	exits = make(variables)
 	c.addVariables(exits, loop.Cond)
 
-	var parents []ast.Node
-	ast.Inspect(loop.Body, func(n ast.Node) bool {
-		if n == nil {
-			parents = parents[:len(parents)-1]
-			return true
-		}
+	ast.PreorderStack(loop.Body, nil, func(n ast.Node, parents []ast.Node) bool {
 		if _, ok := n.(*ast.FuncLit); ok {
 			return false
 		}
@@ -74,7 +71,6 @@ func (c *checker) exitConditions(loop *ast.ForStmt) (exits variables, always boo
 				always = true
 			}
 		}
-		parents = append(parents, n)
 		return true
 	})
 	return exits, always
@@ -191,12 +187,9 @@ func (l *loop) findWaitGuards() {
 		if !ok || (!l.mayWait(s.Body) && (s.Else == nil || !l.mayWait(s.Else))) {
 			return
 		}
-		ast.Inspect(s.Cond, func(n ast.Node) bool {
-			if id, ok := n.(*ast.Ident); ok && assigned[l.pass.TypesInfo.ObjectOf(id)] {
-				l.waitGuards[s.Cond] = true
-			}
-			return true
-		})
+		if nodes.Any(s.Cond, func(id *ast.Ident) bool { return assigned[l.pass.TypesInfo.ObjectOf(id)] }) {
+			l.waitGuards[s.Cond] = true
+		}
 	})
 }
 
@@ -271,10 +264,8 @@ func (l *loop) waitsOrProgresses(n ast.Node) bool {
 // blockWaitsOrProgresses reports whether a basic block may wait, or changes a variable that the loop's conditions
 // test. The body of an inner loop is assumed to run at least once.
 func (l *loop) blockWaitsOrProgresses(b *cfg.Block) bool {
-	for _, n := range b.Nodes {
-		if l.waitsOrProgresses(n) {
-			return true
-		}
+	if slices.ContainsFunc(b.Nodes, l.waitsOrProgresses) {
+		return true
 	}
 	if n := len(b.Nodes); n > 0 && l.waitGuards[b.Nodes[n-1]] {
 		return true

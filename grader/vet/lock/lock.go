@@ -13,6 +13,8 @@ import (
 	"golang.org/x/tools/go/analysis/passes/ctrlflow"
 	"golang.org/x/tools/go/cfg"
 	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer collects the functions of a package, and prepares them for [Result.Walk]. Its result is a *Result.
@@ -87,17 +89,7 @@ func run(pass *analysis.Pass) (any, error) {
 
 	for _, f := range r.Funcs {
 		f.Releases = make(map[string]bool)
-		// The search includes function literals, because a deferred literal may unlock.
-		ast.Inspect(f.Body, func(n ast.Node) bool {
-			if call, ok := n.(*ast.CallExpr); ok {
-				for _, e := range r.lockOperations(call) {
-					if e.op == opUnlock {
-						f.Releases[e.path] = true
-					}
-				}
-			}
-			return true
-		})
+		r.addUnlocked(f.Releases, f.Body)
 	}
 	return r, nil
 }
@@ -223,6 +215,18 @@ func (r *Result) lockOperations(call *ast.CallExpr) []effect {
 		effects = append(effects, effect{e.op, types.ExprString(sel.X) + e.path})
 	}
 	return effects
+}
+
+// addUnlocked adds the mutexes that the code in n unlocks to a set. The search includes function literals, because a
+// deferred literal may unlock.
+func (r *Result) addUnlocked(set map[string]bool, n ast.Node) {
+	for call := range nodes.Of[*ast.CallExpr](n) {
+		for _, e := range r.lockOperations(call) {
+			if e.op == opUnlock {
+				set[e.path] = true
+			}
+		}
+	}
 }
 
 // HasMutex reports whether s has a field that is a mutex or a pointer to a mutex. The checks assume that a struct with

@@ -177,7 +177,7 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 	}
 	for _, n := range b.Nodes {
 		if d, ok := n.(*ast.DeferStmt); ok {
-			r.walkDefer(d, s)
+			r.addUnlocked(s.Deferred, d.Call)
 			continue
 		}
 
@@ -207,20 +207,6 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 			visit(ret, s)
 		}
 	}
-}
-
-// walkDefer adds the mutexes that a defer statement unlocks to s.Deferred.
-func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
-	ast.Inspect(d.Call, func(n ast.Node) bool {
-		if call, ok := n.(*ast.CallExpr); ok {
-			for _, e := range r.lockOperations(call) {
-				if e.op == opUnlock {
-					s.Deferred[e.path] = true
-				}
-			}
-		}
-		return true
-	})
 }
 
 // applyCall updates s if call locks or unlocks a mutex.

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/lock"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports an RPC or a send on a channel that can block while a mutex is held.
@@ -60,15 +61,12 @@ func run(pass *analysis.Pass) (any, error) {
 	c.findBufferedParameters()
 	c.findWaitingFuncs()
 
-	for _, f := range pass.Files {
-		ast.Inspect(f, func(n ast.Node) bool {
-			if sel, ok := n.(*ast.SelectStmt); ok && len(sel.Body.List) > 1 {
-				for _, clause := range sel.Body.List {
-					c.optionalSends[clause.(*ast.CommClause).Comm] = true
-				}
+	for sel := range nodes.Of[*ast.SelectStmt](pass.Files...) {
+		if len(sel.Body.List) > 1 {
+			for _, clause := range sel.Body.List {
+				c.optionalSends[clause.(*ast.CommClause).Comm] = true
 			}
-			return true
-		})
+		}
 	}
 
 	for _, f := range c.locks.Funcs {
@@ -247,17 +245,14 @@ func (c *checker) findBufferedParameters() {
 	// arguments maps each parameter to the variables that are passed for it. A nil element stands for any other
 	// expression, such as the result of a call.
 	arguments := make(map[types.Object][]types.Object)
-	for _, f := range c.pass.Files {
-		for n := range ast.Preorder(f) {
-			call, ok := n.(*ast.CallExpr)
-			if !ok || c.callee(call) == nil {
-				continue
-			}
-			params := c.callee(call).Signature().Params()
-			for i, arg := range call.Args[:min(len(call.Args), params.Len())] {
-				if from := channelVariable(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
-					arguments[params.At(i)] = append(arguments[params.At(i)], from)
-				}
+	for call := range nodes.Of[*ast.CallExpr](c.pass.Files...) {
+		if c.callee(call) == nil {
+			continue
+		}
+		params := c.callee(call).Signature().Params()
+		for i, arg := range call.Args[:min(len(call.Args), params.Len())] {
+			if from := channelVariable(info, arg); from != params.At(i) && !info.Types[arg].IsNil() {
+				arguments[params.At(i)] = append(arguments[params.At(i)], from)
 			}
 		}
 	}

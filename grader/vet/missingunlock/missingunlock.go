@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/lock"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports a return statement that may leave a mutex locked.
@@ -64,23 +65,11 @@ func isAfterKill(body *ast.BlockStmt, ret *ast.ReturnStmt) bool {
 		return ok && loop.Cond != nil && mentionsKilled(loop.Cond)
 	}
 
-	found := false
-	ast.Inspect(body, func(n ast.Node) bool {
-		if s, ok := n.(*ast.IfStmt); ok && s.Body.Pos() <= ret.Pos() && ret.End() <= s.Body.End() {
-			found = found || mentionsKilled(s.Cond)
-		}
-		return true
+	return nodes.Any(body, func(s *ast.IfStmt) bool {
+		return s.Body.Pos() <= ret.Pos() && ret.End() <= s.Body.End() && mentionsKilled(s.Cond)
 	})
-	return found
 }
 
 func mentionsKilled(e ast.Expr) bool {
-	found := false
-	ast.Inspect(e, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && killedName.MatchString(id.Name) {
-			found = true
-		}
-		return true
-	})
-	return found
+	return nodes.Any(e, func(id *ast.Ident) bool { return killedName.MatchString(id.Name) })
 }

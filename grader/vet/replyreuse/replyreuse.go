@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports an RPC in a loop whose iterations share one reply variable.
@@ -25,18 +26,12 @@ var Analyzer = &analysis.Analyzer{
 func run(pass *analysis.Pass) (any, error) {
 	calls := pass.ResultOf[rpc.Analyzer].(*rpc.Calls)
 	for _, f := range pass.Files {
-		var parents []ast.Node
-		ast.Inspect(f, func(n ast.Node) bool {
-			if n == nil {
-				parents = parents[:len(parents)-1]
-				return true
-			}
+		ast.PreorderStack(f, nil, func(n ast.Node, parents []ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok {
 				if site, ok := calls.Sites[call]; ok {
 					check(pass, call, site, parents)
 				}
 			}
-			parents = append(parents, n)
 			return true
 		})
 	}
@@ -53,8 +48,7 @@ func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast
 
 	// async is true if the call is in a function literal, so it may run in parallel with later iterations.
 	async := false
-	for i := len(parents) - 1; i >= 0; i-- {
-		n := parents[i]
+	for _, n := range slices.Backward(parents) {
 		if n.Pos() <= reply.Pos() && reply.Pos() < n.End() {
 			return // no loop lies between the reply's declaration and the call
 		}
@@ -103,22 +97,18 @@ func localVariable(pass *analysis.Pass, e ast.Expr) *types.Var {
 
 // isAssigned reports whether body contains an assignment to v or *v.
 func isAssigned(info *types.Info, body *ast.BlockStmt, v *types.Var) bool {
-	found := false
-	ast.Inspect(body, func(n ast.Node) bool {
-		if as, ok := n.(*ast.AssignStmt); ok {
-			for _, l := range as.Lhs {
-				l = ast.Unparen(l)
-				if star, ok := l.(*ast.StarExpr); ok {
-					l = ast.Unparen(star.X)
-				}
-				if id, ok := l.(*ast.Ident); ok && info.ObjectOf(id) == v {
-					found = true
-				}
+	for as := range nodes.Of[*ast.AssignStmt](body) {
+		for _, l := range as.Lhs {
+			l = ast.Unparen(l)
+			if star, ok := l.(*ast.StarExpr); ok {
+				l = ast.Unparen(star.X)
+			}
+			if id, ok := l.(*ast.Ident); ok && info.ObjectOf(id) == v {
+				return true
 			}
 		}
-		return !found
-	})
-	return found
+	}
+	return false
 }
 
 // retriesUntilSuccess reports whether the loop ends as soon as the RPC returns true. Such a loop may reuse its reply,

@@ -7,6 +7,8 @@ import (
 
 	"golang.org/x/tools/go/analysis"
 	"golang.org/x/tools/go/types/typeutil"
+
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer finds the RPCs in a package. Its result is a *Calls.
@@ -54,47 +56,19 @@ func IsCall(fn *types.Func) bool {
 		isBasic(sig.Results().At(0).Type(), types.Bool)
 }
 
-// function is a declared function with a body.
-type function struct {
-	obj  *types.Func
-	decl *ast.FuncDecl
-}
-
 func run(pass *analysis.Pass) (any, error) {
 	c := &Calls{
 		Sites:    make(map[*ast.CallExpr]Site),
 		Wrappers: make(map[*types.Func]bool),
 	}
 
-	var functions []function
-	for _, f := range pass.Files {
-		for _, d := range f.Decls {
-			if fd, ok := d.(*ast.FuncDecl); ok && fd.Body != nil {
-				if fn, ok := pass.TypesInfo.Defs[fd.Name].(*types.Func); ok {
-					functions = append(functions, function{fn, fd})
-				}
-			}
-		}
-	}
-
-	eachCall(pass, func(call *ast.CallExpr) {
+	for call := range nodes.Of[*ast.CallExpr](pass.Files...) {
 		if len(call.Args) == 3 && IsCall(callee(pass, call)) {
 			c.Sites[call] = Site{Args: call.Args[1], Reply: call.Args[2], Direct: true}
 		}
-	})
-	c.findWrappers(pass, functions)
-	return c, nil
-}
-
-func eachCall(pass *analysis.Pass, f func(*ast.CallExpr)) {
-	for _, file := range pass.Files {
-		ast.Inspect(file, func(n ast.Node) bool {
-			if call, ok := n.(*ast.CallExpr); ok {
-				f(call)
-			}
-			return true
-		})
 	}
+	c.findWrappers(pass)
+	return c, nil
 }
 
 func callee(pass *analysis.Pass, call *ast.CallExpr) *types.Func {
@@ -104,48 +78,41 @@ func callee(pass *analysis.Pass, call *ast.CallExpr) *types.Func {
 
 // findWrappers fills c.Wrappers, and adds the calls of wrappers to c.Sites. A wrapper may call another wrapper, so the
 // search repeats until it finds no new one.
-func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
+func (c *Calls) findWrappers(pass *analysis.Pass) {
 	// params maps each wrapper to the indexes of its args parameter and its reply parameter.
 	params := make(map[*types.Func][2]int)
 	for again := true; again; {
 		again = false
-		for _, f := range functions {
-			if !c.Wrappers[f.obj] {
-				if indexes, ok := c.findForwardedParams(pass, f.decl); ok {
-					c.Wrappers[f.obj] = true
-					params[f.obj] = indexes
+		for _, fd := range nodes.Funcs(pass.Files...) {
+			if fn, ok := pass.TypesInfo.Defs[fd.Name].(*types.Func); ok && fd.Body != nil && !c.Wrappers[fn] {
+				if indexes, ok := c.findForwardedParams(pass, fn, fd.Body); ok {
+					c.Wrappers[fn] = true
+					params[fn] = indexes
 					again = true
 				}
 			}
 		}
 
-		eachCall(pass, func(call *ast.CallExpr) {
+		for call := range nodes.Of[*ast.CallExpr](pass.Files...) {
 			fn := callee(pass, call)
-			if fn == nil || !c.Wrappers[fn] {
-				return
+			if !c.Wrappers[fn] {
+				continue
 			}
 			args := params[fn][0]
 			reply := params[fn][1]
 			if _, known := c.Sites[call]; !known && max(args, reply) < len(call.Args) {
 				c.Sites[call] = Site{Args: call.Args[args], Reply: call.Args[reply], Direct: false}
 			}
-		})
+		}
 	}
 }
 
-// findForwardedParams checks whether the function fd passes two of its own parameters to an RPC, as the args and the
+// findForwardedParams checks whether the function fn passes two of its own parameters to an RPC, as the args and the
 // reply. If so, it returns the indexes of these parameters and true.
-func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]int, ok bool) {
+func (c *Calls) findForwardedParams(pass *analysis.Pass, fn *types.Func, body ast.Node) (indexes [2]int, ok bool) {
 	params := make(map[types.Object]int)
-	n := 0
-	for _, f := range fd.Type.Params.List {
-		for _, name := range f.Names {
-			params[pass.TypesInfo.Defs[name]] = n
-			n++
-		}
-		if len(f.Names) == 0 {
-			n++
-		}
+	for i := range fn.Signature().Params().Len() {
+		params[fn.Signature().Params().At(i)] = i
 	}
 
 	indexOf := func(e ast.Expr) (int, bool) {
@@ -160,7 +127,7 @@ func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (inde
 		return i, found
 	}
 
-	InspectImmediate(fd.Body, func(n ast.Node) {
+	InspectImmediate(body, func(n ast.Node) {
 		call, isCall := n.(*ast.CallExpr)
 		if !isCall || ok {
 			return

@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports unexported fields of types that are sent in an RPC or encoded with gob.
@@ -31,20 +32,13 @@ type checker struct {
 func run(pass *analysis.Pass) (any, error) {
 	calls := pass.ResultOf[rpc.Analyzer].(*rpc.Calls)
 	c := &checker{pass: pass, reported: make(map[types.Object]bool), checked: make(map[types.Type]bool)}
-	for _, f := range pass.Files {
-		ast.Inspect(f, func(n ast.Node) bool {
-			call, ok := n.(*ast.CallExpr)
-			if !ok {
-				return true
-			}
-			if s, ok := calls.Sites[call]; ok {
-				c.checkValue(call, s.Args, i18n.New("is sent", "会被发送"))
-				c.checkValue(call, s.Reply, i18n.New("is sent", "会被发送"))
-			} else {
-				c.checkEncoding(call)
-			}
-			return true
-		})
+	for call := range nodes.Of[*ast.CallExpr](pass.Files...) {
+		if s, ok := calls.Sites[call]; ok {
+			c.checkValue(call, s.Args, i18n.New("is sent", "会被发送"))
+			c.checkValue(call, s.Reply, i18n.New("is sent", "会被发送"))
+		} else {
+			c.checkEncoding(call)
+		}
 	}
 	return nil, nil
 }

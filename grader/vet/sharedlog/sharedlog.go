@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/lock"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports a field of an RPC message that is set to one of the server's slices instead of a copy.
@@ -41,13 +42,11 @@ func run(pass *analysis.Pass) (any, error) {
 		}
 	}
 
-	for _, f := range pass.Files {
-		for _, d := range f.Decls {
-			if fd, ok := d.(*ast.FuncDecl); ok && fd.Body != nil {
-				c := &checker{pass: pass, messageTypes: messageTypes, aliases: make(map[types.Object]ast.Expr)}
-				c.findAliases(fd.Body)
-				c.checkMessages(fd.Body)
-			}
+	for _, fd := range nodes.Funcs(pass.Files...) {
+		if fd.Body != nil {
+			c := &checker{pass: pass, messageTypes: messageTypes, aliases: make(map[types.Object]ast.Expr)}
+			c.findAliases(fd.Body)
+			c.checkMessages(fd.Body)
 		}
 	}
 	return nil, nil
@@ -57,10 +56,9 @@ func run(pass *analysis.Pass) (any, error) {
 // time of the RPC is unknown.
 func (c *checker) findAliases(body *ast.BlockStmt) {
 	assignments := make(map[types.Object]int)
-	ast.Inspect(body, func(n ast.Node) bool {
-		as, ok := n.(*ast.AssignStmt)
-		if !ok || len(as.Lhs) != len(as.Rhs) {
-			return true
+	for as := range nodes.Of[*ast.AssignStmt](body) {
+		if len(as.Lhs) != len(as.Rhs) {
+			continue
 		}
 		for i, l := range as.Lhs {
 			if id, ok := l.(*ast.Ident); ok {
@@ -71,8 +69,7 @@ func (c *checker) findAliases(body *ast.BlockStmt) {
 				}
 			}
 		}
-		return true
-	})
+	}
 
 	for o, n := range assignments {
 		if n > 1 {

@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/vet/lock"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // comparesTerms reports whether the code in body compares two Raft terms, directly or in a function that it calls. It
@@ -102,14 +103,9 @@ func (s *search) needsNoTermCheck(n ast.Node) bool {
 
 // usesReplyTerm reports whether a condition compares the reply's term with something.
 func (c *checker) usesReplyTerm(cond ast.Expr, reply types.Object) bool {
-	found := false
-	ast.Inspect(cond, func(n ast.Node) bool {
-		if b, ok := n.(*ast.BinaryExpr); ok {
-			found = found || c.isReplyTerm(b.X, reply) || c.isReplyTerm(b.Y, reply)
-		}
-		return true
+	return nodes.Any(cond, func(b *ast.BinaryExpr) bool {
+		return c.isReplyTerm(b.X, reply) || c.isReplyTerm(b.Y, reply)
 	})
-	return found
 }
 
 // holdsUnlessNewerTerm reports whether cond has a form such as reply.Term <= rf.currentTerm, alone or as an operand of
@@ -174,39 +170,26 @@ func (c *checker) isReachabilityFlag(body ast.Node, e ast.Expr) bool {
 		return false
 	}
 
-	found := false
-	ast.Inspect(body, func(n ast.Node) bool {
-		s, ok := n.(*ast.IfStmt)
-		if !ok || !c.testsForNoReply(s.Cond) {
-			return true
-		}
-		ast.Inspect(s.Body, func(n ast.Node) bool {
-			if as, ok := n.(*ast.AssignStmt); ok {
-				found = found || slices.ContainsFunc(as.Lhs, func(l ast.Expr) bool { return c.stateField(l) == name })
-			}
-			return true
-		})
-		return true
+	assignsField := func(as *ast.AssignStmt) bool {
+		return slices.ContainsFunc(as.Lhs, func(l ast.Expr) bool { return c.stateField(l) == name })
+	}
+	return nodes.Any(body, func(s *ast.IfStmt) bool {
+		return c.testsForNoReply(s.Cond) && nodes.Any(s.Body, assignsField)
 	})
-	return found
 }
 
 // testsForNoReply reports whether cond contains the negated result of an RPC, such as !ok or !peer.Call(...).
 func (c *checker) testsForNoReply(cond ast.Expr) bool {
-	found := false
-	ast.Inspect(cond, func(n ast.Node) bool {
-		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.NOT {
-			switch x := ast.Unparen(u.X).(type) {
-			case *ast.CallExpr:
-				_, isRPC := c.calls.Sites[x]
-				found = found || isRPC
-			case *ast.Ident:
-				found = found || c.okVariables[c.pass.TypesInfo.ObjectOf(x)]
-			}
+	return nodes.Any(cond, func(u *ast.UnaryExpr) bool {
+		isResult := false
+		switch x := ast.Unparen(u.X).(type) {
+		case *ast.CallExpr:
+			_, isResult = c.calls.Sites[x]
+		case *ast.Ident:
+			isResult = c.okVariables[c.pass.TypesInfo.ObjectOf(x)]
 		}
-		return true
+		return u.Op == token.NOT && isResult
 	})
-	return found
 }
 
 // stateField returns the source text of the server's field that e refers to, such as "rf.matchIndex" for

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/finding"
 	"github.com/raftlab/raftlab/grader/vet/lock"
 	"github.com/raftlab/raftlab/grader/vet/rpc"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports a function that changes the server's state after an RPC, without first checking that the term is
@@ -45,17 +46,12 @@ func run(pass *analysis.Pass) (any, error) {
 		okVariables: make(map[types.Object]bool),
 		termCopies:  make(map[types.Object]bool),
 	}
-	for _, f := range pass.Files {
-		ast.Inspect(f, func(n ast.Node) bool {
-			if as, ok := n.(*ast.AssignStmt); ok && len(as.Lhs) == 1 && len(as.Rhs) == 1 {
-				if call, ok := as.Rhs[0].(*ast.CallExpr); ok {
-					if _, isRPC := c.calls.Sites[call]; isRPC {
-						c.okVariables[c.rootVariable(as.Lhs[0])] = true
-					}
-				}
+	for as := range nodes.Of[*ast.AssignStmt](pass.Files...) {
+		if call, ok := as.Rhs[0].(*ast.CallExpr); ok && len(as.Lhs) == 1 && len(as.Rhs) == 1 {
+			if _, isRPC := c.calls.Sites[call]; isRPC {
+				c.okVariables[c.rootVariable(as.Lhs[0])] = true
 			}
-			return true
-		})
+		}
 	}
 
 	funcs := pass.ResultOf[lock.Analyzer].(*lock.Result).Funcs
@@ -119,15 +115,12 @@ type search struct {
 // `start`. The result is nil if there is no change, or if the code compares Raft terms before the change.
 func (c *checker) findChange(body ast.Node, start token.Pos, reply types.Object, depth int) *change {
 	s := &search{checker: c, body: body, start: start, reply: reply, depth: depth}
-	ast.Inspect(body, s.visit)
+	ast.PreorderStack(body, nil, s.visit)
 	return s.found
 }
 
-func (s *search) visit(n ast.Node) bool {
-	if n == nil {
-		s.parents = s.parents[:len(s.parents)-1]
-		return true
-	}
+func (s *search) visit(n ast.Node, parents []ast.Node) bool {
+	s.parents = parents
 	if s.termChecked || s.found != nil {
 		return false
 	}
@@ -149,7 +142,6 @@ func (s *search) visit(n ast.Node) bool {
 			s.visitCall(n)
 		}
 	}
-	s.parents = append(s.parents, n)
 	return true
 }
 
@@ -185,13 +177,10 @@ func (s *search) visitCall(call *ast.CallExpr) {
 	}
 
 	var reply types.Object // the callee's parameter that receives the reply or one of its fields
-	i := 0
-	for _, p := range decl.Type.Params.List {
-		for _, name := range p.Names {
-			if i < len(call.Args) && s.reply != nil && s.rootVariable(call.Args[i]) == s.reply {
-				reply = s.pass.TypesInfo.Defs[name]
-			}
-			i++
+	params := fn.Signature().Params()
+	for i := range min(params.Len(), len(call.Args)) {
+		if s.reply != nil && s.rootVariable(call.Args[i]) == s.reply {
+			reply = params.At(i)
 		}
 	}
 

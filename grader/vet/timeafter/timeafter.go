@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/vet/finding"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // Analyzer reports a time.After in a loop if the timer can never fire, or lasts less than a millisecond.
@@ -121,14 +122,12 @@ func checkSelect(pass *analysis.Pass, sel *ast.SelectStmt) {
 
 // findReceive returns the first receive operation in s, or nil.
 func findReceive(s ast.Stmt) *ast.UnaryExpr {
-	var found *ast.UnaryExpr
-	ast.Inspect(s, func(n ast.Node) bool {
-		if u, ok := n.(*ast.UnaryExpr); ok && u.Op == token.ARROW && found == nil {
-			found = u
+	for u := range nodes.Of[*ast.UnaryExpr](s) {
+		if u.Op == token.ARROW {
+			return u
 		}
-		return true
-	})
-	return found
+	}
+	return nil
 }
 
 // shortestDuration returns the shortest constant duration of the timers, or false if no duration is constant.
