@@ -12,6 +12,8 @@ import (
 	"path"
 	"slices"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // findAdditions returns reduced copies of the student's files in labgob, labrpc and tester. The copies contain only
@@ -23,24 +25,12 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
 		imp := c.kitPaths[name]
-		if !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
-			continue
-		}
-		d := c.folder.list(c.packageDir(imp))
-		if d == nil {
+		p := c.parseStudentCopy(imp)
+		if p == nil {
 			continue
 		}
 
-		p := &pkg{dir: d.path, importPath: imp}
-		for _, s := range d.sources {
-			fset := token.NewFileSet()
-			if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.readError == "" {
-				displayPath := c.folder.displayPath(path.Join(d.path, s.name))
-				p.files = append(p.files, &file{displayPath: displayPath, src: s.src, ast: parsed, fset: fset})
-			}
-		}
-
-		compiled := c.kitNames(name)
+		compiled := namesIn(kitDir(name))
 		if disk != nil && name == "tester" {
 			addNames(compiled, disk.file.ast)
 		}
@@ -54,6 +44,32 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 		}
 	}
 	return found
+}
+
+// studentCopy returns the folder of the student's version of a support package, such as labrpc, or nil.
+func (c *checker) studentCopy(importPath string) *dir {
+	if !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
+		return nil
+	}
+	return c.folder.list(c.packageDir(importPath))
+}
+
+// parseStudentCopy is like studentCopy, but parses the package. It leaves out the files with errors.
+func (c *checker) parseStudentCopy(importPath string) *pkg {
+	d := c.studentCopy(importPath)
+	if d == nil {
+		return nil
+	}
+
+	p := &pkg{dir: d.path, importPath: importPath}
+	for _, s := range d.sources {
+		fset := token.NewFileSet()
+		if parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments); err == nil && s.readError == "" {
+			displayPath := c.folder.displayPath(path.Join(d.path, s.name))
+			p.files = append(p.files, &file{displayPath: displayPath, src: s.src, ast: parsed, fset: fset})
+		}
+	}
+	return p
 }
 
 // namesAddedToTester returns the set of names that the student added to MIT's package tester, such as DPrintf. A name
@@ -70,7 +86,7 @@ func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 		return nil
 	}
 
-	kit := c.kitNames("tester")
+	kit := namesIn(kitDir("tester"))
 	needsMore := func(spec *ast.ImportSpec) bool {
 		ok, _, _ := Allowed(unquote(spec.Path.Value))
 		return !ok || unquote(spec.Path.Value) == "testing"
@@ -179,15 +195,12 @@ func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 // receiverSelections returns the names of the receiver's fields and methods that fn uses.
 func receiverSelections(fn *ast.FuncDecl) []string {
 	var names []string
-	ast.Inspect(fn, func(n ast.Node) bool {
-		if sel, ok := n.(*ast.SelectorExpr); ok {
-			id, ok := sel.X.(*ast.Ident)
-			if ok && id.Obj != nil && id.Obj.Decl == fn.Recv.List[0] {
-				names = append(names, sel.Sel.Name)
-			}
+	for sel := range nodes.Of[*ast.SelectorExpr](fn) {
+		id, ok := sel.X.(*ast.Ident)
+		if ok && id.Obj != nil && id.Obj.Decl == fn.Recv.List[0] {
+			names = append(names, sel.Sel.Name)
 		}
-		return true
-	})
+	}
 	return names
 }
 
@@ -195,29 +208,20 @@ func receiverSelections(fn *ast.FuncDecl) []string {
 // the key ".Name". If x is the package with the given import path, such as labrpc, it also adds the key "Name".
 func (c *checker) selectedNames(importPath string) map[string]bool {
 	names := make(map[string]bool)
-	for _, p := range c.pkgs {
-		for _, f := range p.files {
-			if p.module != nil {
-				continue
+	for _, f := range c.ownSyntax() {
+		local := ""
+		for _, spec := range f.Imports {
+			kit := kitName(strings.Trim(spec.Path.Value, "`\""))
+			if kit != "" && c.kitPaths[kit] == importPath {
+				local = importName(spec)
 			}
+		}
 
-			local := ""
-			for _, spec := range f.ast.Imports {
-				kit := kitName(strings.Trim(spec.Path.Value, "`\""))
-				if kit != "" && c.kitPaths[kit] == importPath {
-					local = importName(spec)
-				}
+		for sel := range nodes.Of[*ast.SelectorExpr](f) {
+			names["."+sel.Sel.Name] = true
+			if local != "" && isIdent(sel.X, local) {
+				names[sel.Sel.Name] = true
 			}
-
-			ast.Inspect(f.ast, func(n ast.Node) bool {
-				if sel, ok := n.(*ast.SelectorExpr); ok {
-					names["."+sel.Sel.Name] = true
-					if local != "" && isIdent(sel.X, local) {
-						names[sel.Sel.Name] = true
-					}
-				}
-				return true
-			})
 		}
 	}
 	return names

@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // kitName returns the name of the package in labs/kit that replaces an imported package, such as "tester" for
@@ -326,16 +327,15 @@ func (c *checker) checkStackLimit(f *file) {
 		return
 	}
 
-	ast.Inspect(f.ast, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && id.Name == "SetMaxStack" {
+	for id := range nodes.Of[*ast.Ident](f.ast) {
+		if id.Name == "SetMaxStack" {
 			c.refusals.add(f.problem(id.Pos(), i18n.New(
 				"debug.SetMaxStack is not allowed: the grader sets the stack limit",
 				"不允许 debug.SetMaxStack：栈的上限由评分器设置"), i18n.New(
 				"Remove it, and replace very deep recursion with a loop.",
 				"请删去，并把很深的递归改写成循环。")))
 		}
-		return true
-	})
+	}
 }
 
 // checkPackageName reports a file whose package name differs from that of the other files in its folder.

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 var (
@@ -58,17 +59,8 @@ func (l *layout) packageImports(f *folder, from, to string) bool {
 func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 	first, others := false, false
 	for _, s := range f.list(l.findPackage(f, pkgName)).sources {
-		file := parseQuietly(s)
-		if file == nil {
-			continue
-		}
-
-		for n := range ast.Preorder(file) {
-			call, ok := n.(*ast.CallExpr)
-			if !ok || len(call.Args) != 2 {
-				continue
-			}
-			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "ServerName" {
+		for call := range nodes.Of[*ast.CallExpr](parseQuietly(s)) {
+			if sel, ok := call.Fun.(*ast.SelectorExpr); ok && sel.Sel.Name == "ServerName" && len(call.Args) == 2 {
 				lit, ok := call.Args[1].(*ast.BasicLit)
 				zero := ok && lit.Value == "0"
 				first = first || zero
@@ -168,7 +160,7 @@ func mayBringMethods(t ast.Expr, plain map[string]bool) bool {
 	case *ast.Ident:
 		return !plain[t.Name] && gotypes.Universe.Lookup(t.Name) == nil
 	case *ast.StructType:
-		return slices.ContainsFunc(t.Fields.List, func(f *ast.Field) bool { return f.Names == nil })
+		return hasEmbeddedField(t)
 	}
 	return true
 }

@@ -44,10 +44,7 @@ func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 			"请去掉 --raft reference，或选择建立在 Raft 之上的实验：--lab kv。要在参考 Raft 上运行 Raft 实验的测试，请用：grade lab check"))
 	}
 
-	all, err := l.lab.adapters()
-	if err != nil {
-		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
-	}
+	all, _ := l.lab.adapters() // the function recognize reports this error
 
 	// If the lab has only one version of its package main (adapter), the course year doesn't matter, and finding the
 	// service is enough. Other labs need the student's package raft to detect the year.

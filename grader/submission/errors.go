@@ -129,10 +129,8 @@ type problems struct {
 }
 
 func (ps *problems) add(p Problem) {
-	for _, q := range ps.list {
-		if p == q {
-			return
-		}
+	if slices.Contains(ps.list, p) {
+		return
 	}
 	if len(ps.list) >= ps.max {
 		ps.more++

@@ -184,10 +184,7 @@ func (t *Tree) addAdvice(p Problem) Problem {
 			"The grader replaces package %s with its own version. Keep your additions in another package.",
 			"评分器会把包 %s 换成自己的版本。请把你添加的内容放在别的包里。", name)
 	}
-	p.Advice = cmp.Or(t.code.folder.replacedAdvice(p), p.Advice)
-	if advice := t.referenceAdvice(msg); !advice.IsZero() {
-		p.Advice = advice
-	}
+	p.Advice = cmp.Or(t.referenceAdvice(msg), t.code.folder.replacedAdvice(p), p.Advice)
 	if m := needsGo.FindStringSubmatch(msg); m != nil {
 		p.Advice = i18n.Sprintf(
 			"go.mod says go %s. To use this feature, change it to: go 1.%s",

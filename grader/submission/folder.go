@@ -2,6 +2,7 @@ package submission
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"go/build"
@@ -79,10 +80,7 @@ func openFolder(src *Source) (*folder, error) {
 		return f, nil
 	}
 
-	name := src.Dir
-	if name == "" {
-		name = "."
-	}
+	name := cmp.Or(src.Dir, ".")
 	abs, err := filepath.Abs(name)
 	if err != nil {
 		return nil, fail(Internal, err, i18n.Verbatim(err.Error()), i18n.Text{})
@@ -161,12 +159,7 @@ func (f *folder) close() {
 }
 
 // searchRoot returns the folder to search for packages.
-func (f *folder) searchRoot() string {
-	if f.searchDir != "" {
-		return f.searchDir
-	}
-	return f.base
-}
+func (f *folder) searchRoot() string { return cmp.Or(f.searchDir, f.base) }
 
 // displayPath converts a path in fsys to the form used in messages, which is relative to the student's folder.
 func (f *folder) displayPath(p string) string {
@@ -313,7 +306,7 @@ func (f *folder) addSource(d *dir, name string) {
 func (s *source) packageClause() (name string, line int) {
 	fset := token.NewFileSet()
 	file, _ := parser.ParseFile(fset, s.name, s.src, parser.PackageClauseOnly)
-	if file == nil || file.Name == nil || file.Name.Name == "_" {
+	if file.Name == nil || file.Name.Name == "_" {
 		return "", 0
 	}
 	return file.Name.Name, fset.PositionFor(file.Name.Pos(), false).Line

@@ -132,9 +132,6 @@ func (f *folder) replacedAdvice(p Problem) i18n.Text {
 
 	for _, s := range f.replaced {
 		file := parseQuietly(s)
-		if file == nil {
-			continue
-		}
 		name, isQualified := strings.CutPrefix(missing, file.Name.Name+".")
 		inScope := isQualified || path.Dir(p.File) == path.Dir(s.name)
 		declared := make(map[string]string)

@@ -138,7 +138,7 @@ func (b *testBuild) checkDir(dir string) *gotypes.Package {
 		}
 	}
 
-	importPath := path.Join(b.layout.edition.Module, relativeTo(b.layout.root, dir))
+	importPath := b.layout.importPath(dir)
 	b.importers = append(b.importers, dir)
 	b.checked[dir] = b.checkFiles(dir, importPath, own)
 	b.importers = b.importers[:len(b.importers)-1]

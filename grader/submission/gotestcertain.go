@@ -10,6 +10,8 @@ import (
 	gotypes "go/types"
 	"iter"
 	"slices"
+
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // uncertainCode returns the declarations in f whose errors may be due to a package that was not loaded.
@@ -36,22 +38,17 @@ func uncertainCode(f *ast.File, p Typed, imported loadedPackages) []ast.Node {
 // usesUndefinedName reports whether decl has a name that go/types couldn't resolve. In a file that imports a package
 // which was not loaded, every such name may belong to that package.
 func usesUndefinedName(decl ast.Decl, info *gotypes.Info) bool {
-	for n := range ast.Preorder(decl) {
-		if id, ok := n.(*ast.Ident); ok && id.Name != "_" && info.Uses[id] == nil {
-			if _, declares := info.Defs[id]; !declares {
-				return true
-			}
-		}
-	}
-	return false
+	return nodes.Any(decl, func(id *ast.Ident) bool {
+		_, declares := info.Defs[id]
+		return id.Name != "_" && info.Uses[id] == nil && !declares
+	})
 }
 
 // usesUnknownType reports whether decl uses a name whose type is not fully known. The names that decl itself declares
 // don't count: if their type is invalid although all other types are known, decl has a real error.
 func usesUnknownType(decl ast.Decl, p Typed) bool {
 	seen := make(typeSet)
-	for n := range ast.Preorder(decl) {
-		id, _ := n.(*ast.Ident)
+	for id := range nodes.Of[*ast.Ident](decl) {
 		switch obj := p.Info.Uses[id].(type) {
 		case *gotypes.Var, *gotypes.Const, *gotypes.Func, *gotypes.TypeName:
 			declaredHere := obj.Pkg() == p.Pkg && encloses(decl, obj.Pos())

@@ -111,8 +111,7 @@ func (b *testBuild) mayBeVendored(imp string) bool {
 	// A batch, which lists the allowed modules, doesn't store the vendor folder. So any path that looks like a module's
 	// may have been in it.
 	if b.src.Modules != nil {
-		first, _, _ := strings.Cut(imp, "/")
-		return strings.Contains(first, ".")
+		return !isStandard(imp)
 	}
 	return b.folder.list(path.Join(b.layout.root, "vendor")) != nil
 }

@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // dropHarness removes the files of MIT's test harness from p. A file belongs to the harness if it imports package
@@ -144,24 +145,17 @@ func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 			return i18n.New("it imports testing", "它导入了 testing")
 		}
 		if kitName(imp) == "tester" && !c.layout.isNumberedHelper(c.folder, imp) {
-			tester = "tester"
+			tester = importName(spec)
 			testerPath = imp
-			if spec.Name != nil {
-				tester = spec.Name.Name
-			}
 		}
 	}
 
-	var why i18n.Text
-	ast.Inspect(f.ast, func(n ast.Node) bool {
-		if sel, ok := n.(*ast.SelectorExpr); ok && tester != "" && why.IsZero() {
-			if isIdent(sel.X, tester) && !c.isForServers(sel.Sel.Name) && !c.namesAddedToTester(testerPath)[sel.Sel.Name] {
-				why = i18n.Sprintf("it uses tester.%s", "它用了 tester.%s", sel.Sel.Name)
-			}
+	for sel := range nodes.Of[*ast.SelectorExpr](f.ast) {
+		if isIdent(sel.X, tester) && !c.isForServers(sel.Sel.Name) && !c.namesAddedToTester(testerPath)[sel.Sel.Name] {
+			return i18n.Sprintf("it uses tester.%s", "它用了 tester.%s", sel.Sel.Name)
 		}
-		return why.IsZero()
-	})
-	return why
+	}
+	return i18n.Text{}
 }
 
 // isForServers reports whether the student's servers or clients may use the given name of package tester. All other
@@ -380,14 +374,11 @@ func (c *checker) helperClosure(
 		for name := range h.f.usedNames(h.decl) {
 			need(declared[name])
 		}
-		ast.Inspect(h.decl, func(n ast.Node) bool {
-			if sel, ok := n.(*ast.SelectorExpr); ok {
-				for _, m := range kitTypeMethods[sel.Sel.Name] {
-					need(m)
-				}
+		for sel := range nodes.Of[*ast.SelectorExpr](h.decl) {
+			for _, m := range kitTypeMethods[sel.Sel.Name] {
+				need(m)
 			}
-			return true
-		})
+		}
 	}
 	return all, true
 }

@@ -139,7 +139,7 @@ func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
 // importClause returns the text that replaces the path in spec, which is the new path in quotes. A plain import of
 // "sync" also gets an explicit name, as in: sync "6.5840/raftlabkit/sync".
 func importClause(spec *ast.ImportSpec, path string) string {
-	if old, _ := strconv.Unquote(spec.Path.Value); old == "sync" && spec.Name == nil {
+	if importPathOf(spec) == "sync" && spec.Name == nil {
 		return "sync " + strconv.Quote(path)
 	}
 	return strconv.Quote(path)

@@ -12,6 +12,7 @@ import (
 	"go/token"
 	"io/fs"
 	"path"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -47,11 +48,8 @@ func (t *Tree) addKit() error {
 			// Package guest recognizes the tester's functions in a stack by the name of their folder.
 			src = bytes.ReplaceAll(src, []byte(`"tester1."`), []byte(strconv.Quote(folder+".")))
 		}
-		if name == "raftapi" {
-			src, err = t.code.adaptRaftAPI(p, src)
-			if err != nil {
-				return err
-			}
+		if name == "raftapi" && t.code.layout.year.NoKill {
+			src = withoutKill(src)
 		}
 
 		to := strings.TrimPrefix(t.code.kitPath(name), t.Module+"/") + "/" + rest
@@ -105,10 +103,7 @@ func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 
 	var edits []edit
 	for _, spec := range file.Imports {
-		imp, err := strconv.Unquote(spec.Path.Value)
-		if err != nil {
-			return nil, err
-		}
+		imp := importPathOf(spec)
 		rel, ok := strings.CutPrefix(imp, kit.Import+"/")
 		if imp == graderModule+"/raft" {
 			rel, ok = "raft", true
@@ -143,37 +138,26 @@ func (c *checker) kitPath(name string) string {
 	return c.layout.edition.Module + "/" + KitFolder + "/" + name
 }
 
-// kitNames returns the declarations in one of the grader's support packages, such as "raftapi". The keys are names
-// such as "Raft" and "Raft.Start". For a struct field or an interface method, the value is its type. For all other
-// declarations, the value is "".
-func (c *checker) kitNames(name string) map[string]string {
-	names := make(map[string]string)
+// kitDir returns the files of one of the grader's support packages, such as "raftapi".
+func kitDir(name string) *dir {
+	d := new(dir)
 	files, _ := fs.Glob(kit.FS, name+"/*.go") // the pattern is well-formed
 	for _, file := range files {
 		if src, err := fs.ReadFile(kit.FS, file); err == nil && !strings.HasSuffix(file, "_test.go") {
-			addNames(names, parseQuietly(source{name: file, src: src}))
+			d.sources = append(d.sources, source{name: file, src: src})
 		}
 	}
-	return names
+	return d
 }
 
-// adaptRaftAPI adapts a file of the grader's package raftapi to the student's year of the MIT course. If that year's
-// Raft has no method Kill, the method is removed from the interface Raft.
-func (c *checker) adaptRaftAPI(name string, src []byte) ([]byte, error) {
-	fset := token.NewFileSet()
-	file, err := parser.ParseFile(fset, name, src, parser.SkipObjectResolution)
-	if err != nil {
-		return nil, err
+// withoutKill removes the method Kill from the interface Raft in a file of the grader's package raftapi. That is
+// needed for the years of the MIT course whose Raft has no such method.
+func withoutKill(src []byte) []byte {
+	file := parseQuietly(source{src: src})
+	it := findTypeExpr[*ast.InterfaceType](file, "Raft")
+	if it == nil {
+		return src
 	}
-
-	offset := func(p token.Pos) int { return fset.PositionFor(p, false).Offset }
-	var edits []edit
-	if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil && c.layout.year.NoKill {
-		for _, m := range it.Methods.List {
-			if len(m.Names) == 1 && m.Names[0].Name == "Kill" {
-				edits = append(edits, edit{from: offset(m.Pos()), to: offset(m.End())})
-			}
-		}
-	}
-	return splice(src, edits), nil
+	kill := findField(it.Methods, "Kill")
+	return slices.Concat(src[:kill.Pos()-file.FileStart], src[kill.End()-file.FileStart:])
 }

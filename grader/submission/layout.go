@@ -4,6 +4,7 @@ package submission
 // belong to, and the year of MIT's course for which they were written.
 
 import (
+	"cmp"
 	"os"
 	"path"
 	"path/filepath"
@@ -106,10 +107,7 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	edition := &l.edition
 	edition.Dir = f.displayPath(l.main.dir)
 	edition.OnReference = l.onReference
-	edition.Import = edition.Module
-	if rel := relativeTo(l.root, l.main.dir); rel != "." {
-		edition.Import += "/" + rel
-	}
+	edition.Import = l.importPath(l.main.dir)
 
 	// Generated code must be able to import the package. That fails if the import path is invalid, is "main", or
 	// collides with a standard package, as in a module named "sort". Choose a different path in these cases.
@@ -255,11 +253,8 @@ func (l *layout) useModule(f *folder, root string) error {
 	}
 
 	l.root = root
-	l.goLine = m.goLine
+	l.goLine = cmp.Or(m.goLine, "1.16") // the go command assumes this version if there is no go line
 	l.mod = m
-	if l.goLine == "" {
-		l.goLine = "1.16" // the go command assumes this version if there is no go line
-	}
 	if needsNewerGo(l.goLine, f.goVersion) {
 		return unsupportedError(Problem{
 			File: f.displayPath(p), Line: m.line,
@@ -275,13 +270,15 @@ func (l *layout) useModule(f *folder, root string) error {
 	return nil
 }
 
+// importPath returns the import path of a folder in the student's module.
+func (l *layout) importPath(dir string) string {
+	return path.Join(l.edition.Module, relativeTo(l.root, dir))
+}
+
 // relativeTo returns the path p relative to root, which must be p or an ancestor of p. Both are paths in an fs.FS.
 func relativeTo(root, p string) string {
-	if root == "." || root == p {
-		if root == p {
-			return "."
-		}
-		return p
+	if root == p {
+		return "."
 	}
 	return strings.TrimPrefix(p, root+"/")
 }

@@ -16,6 +16,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // loopVarPrefix is the name prefix of the variables that instrumentLoops adds.
@@ -93,19 +95,11 @@ func isCountingLoop(loop *ast.ForStmt) bool {
 		}
 	}
 
-	found := false
-	ast.Inspect(loop.Cond, func(n ast.Node) bool {
-		if e, ok := n.(ast.Expr); ok && changed[gotypes.ExprString(e)] {
-			found = true
-		}
-		return !found
-	})
-	return found
+	return nodes.Any(loop.Cond, func(e ast.Expr) bool { return changed[gotypes.ExprString(e)] })
 }
 
 // insert arranges for text to be inserted at the source position `before`. Only the copy of f that is compiled
 // changes.
 func (f *file) insert(before token.Pos, text string) {
-	at := f.fset.PositionFor(before, false)
-	f.edits = append(f.edits, edit{from: at.Offset, to: at.Offset, line: at.Line, col: at.Column, text: text})
+	f.edits = append(f.edits, f.replacement(before, before, text))
 }

@@ -18,6 +18,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // persisterInfo describes the student's type Persister.
@@ -53,24 +54,18 @@ func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 		persister   = &persisterInfo{}
 	)
 	for _, f := range files {
-		for _, dl := range f.ast.Decls {
-			switch dl := dl.(type) {
-			case *ast.FuncDecl:
-				if dl.Recv != nil && receiverType(dl) == persisterType && dl.Body != nil {
-					methods[dl.Name.Name] = dl
-					methodFiles[dl.Name.Name] = f
-				}
-				isConstructor := dl.Recv == nil && dl.Name.Name == "MakePersister"
-				if isConstructor && dl.Type.Params.NumFields() == 0 && dl.Type.Results.NumFields() == 1 {
-					persister.hasConstructor = true
-				}
-			case *ast.GenDecl:
-				for _, spec := range dl.Specs {
-					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == persisterType {
-						decl, at = t, f
-					}
-				}
+		for _, fn := range nodes.Funcs(f.ast) {
+			if receiverType(fn) == persisterType && fn.Body != nil {
+				methods[fn.Name.Name] = fn
+				methodFiles[fn.Name.Name] = f
 			}
+			isConstructor := fn.Recv == nil && fn.Name.Name == "MakePersister"
+			if isConstructor && fn.Type.Params.NumFields() == 0 && fn.Type.Results.NumFields() == 1 {
+				persister.hasConstructor = true
+			}
+		}
+		if t := findType(f.ast, persisterType); t != nil {
+			decl, at = t, f
 		}
 	}
 	if decl == nil {
@@ -115,24 +110,20 @@ func byteFields(t *ast.TypeSpec) map[string]bool {
 // fields in the set `fields` count, and the first one that fn accesses wins. If fn is nil or accesses none, the result
 // is the first of the fallback `names` that is in the set, or "".
 func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
-	found := ""
 	if self := pointerReceiverName(fn); self != "" {
-		ast.Inspect(fn.Body, func(n ast.Node) bool {
-			sel, ok := n.(*ast.SelectorExpr)
-			readsField := ok && isIdent(sel.X, self) && fields[sel.Sel.Name]
-			if readsField && found == "" {
-				found = sel.Sel.Name
+		for sel := range nodes.Of[*ast.SelectorExpr](fn.Body) {
+			if isIdent(sel.X, self) && fields[sel.Sel.Name] {
+				return sel.Sel.Name
 			}
-			return true
-		})
+		}
 	}
 
 	for _, n := range names {
-		if found == "" && fields[n] {
-			found = n
+		if fields[n] {
+			return n
 		}
 	}
-	return found
+	return ""
 }
 
 // pointerReceiverName returns the name of a pointer receiver, such as "ps" for (ps *Persister). It returns "" if fn is
@@ -182,12 +173,7 @@ func (c *checker) instrumentSaves(methods map[string]*ast.FuncDecl, methodFiles 
 
 	for name, fn := range methods {
 		if writes[name] && !calledUnderLock[name] {
-			f := methodFiles[name]
-			at := f.fset.PositionFor(fn.Body.Lbrace, false)
-			report := fmt.Sprintf(" defer %s(%s);", saveHook, pointerReceiverName(fn))
-			f.edits = append(f.edits, edit{
-				from: at.Offset + 1, to: at.Offset + 1, line: at.Line, col: at.Column + 1, text: report,
-			})
+			methodFiles[name].insert(fn.Body.Lbrace+1, fmt.Sprintf(" defer %s(%s);", saveHook, pointerReceiverName(fn)))
 		}
 	}
 }
@@ -240,29 +226,19 @@ func writesReceiver(fn *ast.FuncDecl) bool {
 
 // callsLock reports whether a method locks a mutex of its receiver, as in ps.mu.Lock().
 func callsLock(fn *ast.FuncDecl) bool {
-	found := false
-	ast.Inspect(fn.Body, func(n ast.Node) bool {
-		sel, ok := n.(*ast.SelectorExpr)
-		if ok && sel.Sel.Name == "Lock" && isIdent(rootOperand(sel.X), pointerReceiverName(fn)) {
-			found = true
-		}
-		return true
+	return nodes.Any(fn.Body, func(sel *ast.SelectorExpr) bool {
+		return sel.Sel.Name == "Lock" && isIdent(rootOperand(sel.X), pointerReceiverName(fn))
 	})
-	return found
 }
 
 // calledMethods returns the names of the methods that fn calls on its receiver.
 func calledMethods(fn *ast.FuncDecl) []string {
 	var names []string
-	ast.Inspect(fn.Body, func(n ast.Node) bool {
-		if call, ok := n.(*ast.CallExpr); ok {
-			sel, ok := call.Fun.(*ast.SelectorExpr)
-			if ok && pointerReceiverName(fn) != "" && isIdent(sel.X, pointerReceiverName(fn)) {
-				names = append(names, sel.Sel.Name)
-			}
+	for call := range nodes.Of[*ast.CallExpr](fn.Body) {
+		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && isIdent(sel.X, pointerReceiverName(fn)) {
+			names = append(names, sel.Sel.Name)
 		}
-		return true
-	})
+	}
 	return names
 }
 
@@ -270,37 +246,32 @@ func calledMethods(fn *ast.FuncDecl) []string {
 // Only the methods are instrumented, so the grader would miss that save.
 func (c *checker) rejectDirectWrites(persister *persisterInfo) {
 	persisterNames := make(map[string]bool) // names of parameters and fields of type *Persister
-	walk := func(f *file, visit func(n ast.Node, owner string)) {
-		for _, dl := range f.ast.Decls {
-			owner := ""
-			if fn, ok := dl.(*ast.FuncDecl); ok && fn.Recv != nil {
-				owner = receiverType(fn)
-			}
-			ast.Inspect(dl, func(n ast.Node) bool { visit(n, owner); return true })
-		}
-	}
-
-	for _, f := range c.pkgs[0].files {
-		walk(f, func(n ast.Node, owner string) {
-			if field, ok := n.(*ast.Field); ok && owner != persisterType {
-				if star, ok := field.Type.(*ast.StarExpr); ok && isIdent(star.X, persisterType) {
-					for _, id := range field.Names {
-						persisterNames[id.Name] = true
-					}
-				}
-			}
+	// outside returns a file's declarations except for the Persister's methods.
+	outside := func(f *file) []ast.Decl {
+		return slices.DeleteFunc(slices.Clone(f.ast.Decls), func(d ast.Decl) bool {
+			fn, ok := d.(*ast.FuncDecl)
+			return ok && receiverType(fn) == persisterType
 		})
 	}
 
 	for _, f := range c.pkgs[0].files {
-		walk(f, func(n ast.Node, owner string) {
-			as, ok := n.(*ast.AssignStmt)
-			if !ok || owner == persisterType || as.Tok == token.DEFINE {
-				return
+		for field := range nodes.Of[*ast.Field](outside(f)...) {
+			if star, ok := field.Type.(*ast.StarExpr); ok && isIdent(star.X, persisterType) {
+				for _, id := range field.Names {
+					persisterNames[id.Name] = true
+				}
+			}
+		}
+	}
+
+	for _, f := range c.pkgs[0].files {
+		for as := range nodes.Of[*ast.AssignStmt](outside(f)...) {
+			if as.Tok == token.DEFINE {
+				continue
 			}
 			for _, l := range as.Lhs {
 				sel, ok := l.(*ast.SelectorExpr)
-				if !ok || !persister.isDataField(sel.Sel.Name) {
+				if !ok || (sel.Sel.Name != persister.state && sel.Sel.Name != persister.snapshot) {
 					continue
 				}
 				operand := ""
@@ -319,14 +290,8 @@ func (c *checker) rejectDirectWrites(persister *persisterInfo) {
 							"请通过 Persister 的方法（例如 Save）设置这个字段。")))
 				}
 			}
-		})
+		}
 	}
-}
-
-// isDataField reports whether a field holds the Raft state or the snapshot.
-func (d *persisterInfo) isDataField(field string) bool {
-	isSnapshot := d.snapshot != "" && field == d.snapshot
-	return field == d.state || isSnapshot
 }
 
 // classicText is the template of the file that is generated in package raft for course years through 2024. Words in

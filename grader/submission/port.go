@@ -4,6 +4,7 @@ package submission
 // that platform, and students can't change them. The checks for forbidden code run on the ported files.
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/build"
@@ -19,6 +20,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // otherSystems lists the GOOS values to try for a package that doesn't support GOOS=wasip1. "js" comes first, because
@@ -83,10 +85,7 @@ func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) 
 	}
 
 	for f, local := range c.importers[p.importPath] {
-		if local == "" {
-			local = pkgName
-		}
-		maps.Copy(missing, f.selections()[local])
+		maps.Copy(missing, f.selections()[cmp.Or(local, pkgName)])
 	}
 	maps.DeleteFunc(missing, func(name string, _ bool) bool { return declared[name] })
 	return declared, missing
@@ -97,17 +96,14 @@ func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) 
 func (f *file) selections() map[string]map[string]bool {
 	if f.selectionCache == nil {
 		f.selectionCache = make(map[string]map[string]bool)
-		ast.Inspect(f.ast, func(n ast.Node) bool {
-			if sel, ok := n.(*ast.SelectorExpr); ok {
-				if id, ok := sel.X.(*ast.Ident); ok && id.Obj == nil {
-					if f.selectionCache[id.Name] == nil {
-						f.selectionCache[id.Name] = make(map[string]bool)
-					}
-					f.selectionCache[id.Name][sel.Sel.Name] = true
+		for sel := range nodes.Of[*ast.SelectorExpr](f.ast) {
+			if id, ok := sel.X.(*ast.Ident); ok && id.Obj == nil {
+				if f.selectionCache[id.Name] == nil {
+					f.selectionCache[id.Name] = make(map[string]bool)
 				}
+				f.selectionCache[id.Name][sel.Sel.Name] = true
 			}
-			return true
-		})
+		}
 	}
 	return f.selectionCache
 }

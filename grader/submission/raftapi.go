@@ -8,26 +8,17 @@ import (
 	"fmt"
 	"go/ast"
 	"maps"
-	"strings"
 )
 
 // usesStudentAPI reports whether to compile the student's package raftapi instead of the grader's version (the "kit").
 // The student's version is used if it declares every name in the grader's, and also adds a name or changes a type.
 func (c *checker) usesStudentAPI(importPath string) bool {
-	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.Classic
-	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
-		return false
-	}
-	d := c.folder.list(c.packageDir(importPath))
-	if d == nil {
+	if !c.layout.usesStudentRaft() || c.layout.year.Classic {
 		return false
 	}
 
-	studentNames := make(map[string]string)
-	kitNames := c.kitNames("raftapi")
-	for _, s := range d.sources {
-		addNames(studentNames, parseQuietly(s))
-	}
+	studentNames := namesIn(c.studentCopy(importPath))
+	kitNames := namesIn(kitDir("raftapi"))
 	if c.layout.year.NoKill {
 		delete(kitNames, "Raft.Kill")
 	}
@@ -43,13 +34,20 @@ func (c *checker) usesStudentAPI(importPath string) bool {
 	return !same
 }
 
+// namesIn returns the declarations in a folder, in the form that addNames describes. d may be nil.
+func namesIn(d *dir) map[string]string {
+	names := make(map[string]string)
+	if d != nil {
+		for _, s := range d.sources {
+			addNames(names, parseQuietly(s))
+		}
+	}
+	return names
+}
+
 // addNames adds a file's declarations to the given map, with keys such as "Raft", "Raft.Start" and "ApplyMsg.Command".
 // For a struct field or an interface method, the value is its type. For all other declarations, the value is "".
 func addNames(names map[string]string, file *ast.File) {
-	if file == nil {
-		return
-	}
-
 	for _, d := range file.Decls {
 		switch d := d.(type) {
 		case *ast.FuncDecl:

@@ -17,20 +17,40 @@ func Allowed(path string) (ok bool, reason, advice i18n.Text) {
 	if r, known := refusedPackages[path]; known {
 		return false, r.reason, r.advice
 	}
-	for _, r := range refusedPrefixes {
-		if strings.HasPrefix(path, r.prefix) {
-			return false, r.reason, r.advice
-		}
+	first, _, isBelow := strings.Cut(path, "/")
+	if r, known := refusedBelow[first]; known && isBelow {
+		return false, r.reason, r.advice
 	}
 	return false, i18n.New("graded servers can't use this package", "被评分的服务器不能使用这个包"),
 		i18n.New("Use another standard package, or write the code yourself.", "请使用别的标准库包，或自己编写所需代码。")
 }
 
 // A refusal explains why an import is not allowed.
-type refusal struct {
-	prefix         string // set only in refusedPrefixes
-	reason, advice i18n.Text
-}
+type refusal struct{ reason, advice i18n.Text }
+
+// These refusals apply to several packages.
+var (
+	needsCgo = refusal{reason: i18n.New(
+		"cgo is not available: the server runs as WebAssembly",
+		"不能用 cgo：服务器以 WebAssembly 运行"), advice: i18n.New(
+		"Write it in Go.",
+		"请用 Go 来写。")}
+	onlyForTests = refusal{reason: i18n.New(
+		"it is only for test files",
+		"它只能用于测试文件"), advice: i18n.New(
+		"Move the code that needs it to a file whose name ends in _test.go. The grader ignores those files.",
+		"请把需要它的代码移到以 _test.go 结尾的文件。评分器忽略这些文件。")}
+	logsToNetwork = refusal{reason: i18n.New(
+		"it needs the network",
+		"它需要网络"), advice: i18n.New(
+		"Print with log or fmt. The report shows the output with virtual time stamps.",
+		"请用 log 或 fmt 打印。报告会显示带虚拟时间的输出。")}
+	usesNetwork = refusal{reason: i18n.New(
+		"a graded server can't use the network directly",
+		"被评分的服务器不能直接使用网络"), advice: i18n.New(
+		`Use labrpc to reach the other servers: peers[i].Call("Raft.Method", &args, &reply).`,
+		`请用 labrpc 联系其他服务器：peers[i].Call("Raft.Method", &args, &reply)。`)}
+)
 
 // allowedPackages holds the standard packages that work in the sandbox and are safe there. It includes os, because
 // students use os.Getenv and os.Exit. The sandbox exposes only the program's data files, and nothing of the machine.
@@ -74,11 +94,12 @@ func (f *folder) allowed(path string) (ok bool, reason, advice i18n.Text) {
 
 // refusedPackages holds specific explanations for forbidden packages, by import path.
 var refusedPackages = map[string]refusal{
-	"C": {reason: i18n.New(
-		"cgo is not available: the server runs as WebAssembly",
-		"不能用 cgo：服务器以 WebAssembly 运行"), advice: i18n.New(
-		"Write it in Go.",
-		"请用 Go 来写。")},
+	"C":           needsCgo,
+	"runtime/cgo": needsCgo,
+	"testing":     onlyForTests,
+	"expvar":      logsToNetwork,
+	"log/syslog":  logsToNetwork,
+	"net":         usesNetwork,
 	"syscall": {reason: i18n.New(
 		"a graded server runs without an operating system",
 		"被评分的服务器在没有操作系统的环境中运行"), advice: i18n.New(
@@ -94,11 +115,6 @@ var refusedPackages = map[string]refusal{
 		"被评分的服务器不能使用 embed.FS"), advice: i18n.New(
 		`Write import _ "embed", and embed each file in a string or a []byte.`,
 		`请写成 import _ "embed"，并把每个文件嵌入一个 string 或 []byte。`)},
-	"testing": {reason: i18n.New(
-		"it is only for test files",
-		"它只能用于测试文件"), advice: i18n.New(
-		"Move the code that needs it to a file whose name ends in _test.go. The grader ignores those files.",
-		"请把需要它的代码移到以 _test.go 结尾的文件。评分器忽略这些文件。")},
 	"os/exec": {reason: i18n.New(
 		"a graded server can't start programs",
 		"被评分的服务器不能启动程序"), advice: i18n.New(
@@ -109,26 +125,11 @@ var refusedPackages = map[string]refusal{
 		"被评分的服务器收不到信号"), advice: i18n.New(
 		"Remove it. The grader stops a server by crashing it.",
 		"请删去。评分器通过崩溃来停止服务器。")},
-	"expvar": {reason: i18n.New(
-		"it needs the network",
-		"它需要网络"), advice: i18n.New(
-		"Print with log or fmt. The report shows the output with virtual time stamps.",
-		"请用 log 或 fmt 打印。报告会显示带虚拟时间的输出。")},
-	"log/syslog": {reason: i18n.New(
-		"it needs the network",
-		"它需要网络"), advice: i18n.New(
-		"Print with log or fmt. The report shows the output with virtual time stamps.",
-		"请用 log 或 fmt 打印。报告会显示带虚拟时间的输出。")},
 	"runtime/trace": {reason: i18n.New(
 		"a graded server can't write files",
 		"被评分的服务器不能写文件"), advice: i18n.New(
 		"The grader records traces itself.",
 		"评分器自己会记录跟踪。")},
-	"runtime/cgo": {reason: i18n.New(
-		"cgo is not available: the server runs as WebAssembly",
-		"不能用 cgo：服务器以 WebAssembly 运行"), advice: i18n.New(
-		"Write it in Go.",
-		"请用 Go 来写。")},
 	"runtime/race": {reason: i18n.New(
 		"the race detector is not available in WebAssembly",
 		"WebAssembly 里没有竞态检测器"), advice: i18n.New(
@@ -139,31 +140,18 @@ var refusedPackages = map[string]refusal{
 		"它会加入半兆字节的时区数据"), advice: i18n.New(
 		"Use UTC.",
 		"请用 UTC。")},
-	"net": {reason: i18n.New(
-		"a graded server can't use the network directly",
-		"被评分的服务器不能直接使用网络"), advice: i18n.New(
-		`Use labrpc to reach the other servers: peers[i].Call("Raft.Method", &args, &reply).`,
-		`请用 labrpc 联系其他服务器：peers[i].Call("Raft.Method", &args, &reply)。`)},
 }
 
-// refusedPrefixes holds the explanations for groups of forbidden packages. allowedPackages takes precedence.
-var refusedPrefixes = []refusal{
-	{"net/", i18n.New(
-		"a graded server can't use the network directly",
-		"被评分的服务器不能直接使用网络"), i18n.New(
-		`Use labrpc to reach the other servers: peers[i].Call("Raft.Method", &args, &reply).`,
-		`请用 labrpc 联系其他服务器：peers[i].Call("Raft.Method", &args, &reply)。`)},
-	{"testing/", i18n.New(
-		"it is only for test files",
-		"它只能用于测试文件"), i18n.New(
-		"Move the code that needs it to a file whose name ends in _test.go. The grader ignores those files.",
-		"请把需要它的代码移到以 _test.go 结尾的文件。评分器忽略这些文件。")},
-	{"internal/", i18n.New(
+// refusedBelow holds the explanations for all packages below a folder, such as net. allowedPackages takes precedence.
+var refusedBelow = map[string]refusal{
+	"net":     usesNetwork,
+	"testing": onlyForTests,
+	"internal": {i18n.New(
 		"it is internal to the standard library",
 		"它是标准库的内部包"), i18n.New(
 		"Use the public packages.",
 		"请用公开的包。")},
-	{"crypto/", i18n.New(
+	"crypto": {i18n.New(
 		"a graded server doesn't need it",
 		"被评分的服务器不需要它"), i18n.New(
 		"You can use crypto/rand, crypto/md5 and crypto/sha256.",

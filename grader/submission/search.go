@@ -337,7 +337,7 @@ func hasPackage(d *dir, name string) bool {
 func declaresFunc(d *dir, name string) bool {
 	for _, s := range d.sources {
 		file, err := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
-		declares := file != nil && findFunc(file, name) != nil
+		declares := findFunc(file, "", name) != nil
 		seemsTo := err != nil && bytes.Contains(s.src, []byte("\nfunc "+name+"("))
 		if declares || seemsTo {
 			return true

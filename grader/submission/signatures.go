@@ -5,18 +5,13 @@ package submission
 // signatureError translates these into problems in the student's files.
 
 import (
-	"fmt"
 	"go/ast"
-	"go/parser"
-	"go/token"
 	gotypes "go/types"
-	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/labs/kit"
 )
 
 // makeSignature returns the signature of raft.Make in this course year.
@@ -34,24 +29,12 @@ func (g courseYear) makeSignature() string {
 
 // describeRaft fills p with the API that this course year requires of package raft: the function Make, the type Raft
 // and its methods. The methods are read from the interface Raft in labs/kit/raftapi.
-func (g courseYear) describeRaft(p *labPackage) error {
+func (g courseYear) describeRaft(p *labPackage) {
 	p.types = []string{"Raft"}
 	p.functions = []function{{"Make", "", g.makeSignature()}}
 
-	names, err := fs.Glob(kit.FS, "raftapi/*.go")
-	if err != nil {
-		return err
-	}
-	for _, name := range names {
-		src, err := fs.ReadFile(kit.FS, name)
-		if err != nil {
-			return err
-		}
-		file, err := parser.ParseFile(token.NewFileSet(), name, src, parser.SkipObjectResolution)
-		if err != nil {
-			return err
-		}
-
+	for _, s := range kitDir("raftapi").sources {
+		file := parseQuietly(s)
 		it := findTypeExpr[*ast.InterfaceType](file, "Raft")
 		if it == nil {
 			continue
@@ -59,16 +42,11 @@ func (g courseYear) describeRaft(p *labPackage) error {
 		for _, m := range it.Methods.List {
 			name := m.Names[0].Name
 			if g.calls(name) {
-				text := string(src[m.Type.Pos()-file.FileStart : m.Type.End()-file.FileStart])
+				text := string(s.src[m.Type.Pos()-file.FileStart : m.Type.End()-file.FileStart])
 				p.functions = append(p.functions, function{name, "Raft", "func (rf *Raft) " + name + text})
 			}
 		}
 	}
-
-	if len(p.functions) == 1 {
-		return fmt.Errorf("the kit's raftapi declares no interface Raft")
-	}
-	return nil
 }
 
 // The method `calls` reports whether MIT's lab of this year requires Raft to have the named method.
@@ -149,16 +127,8 @@ func (c *checker) pkg(importPath string) *pkg {
 // a plain function.
 func (p *pkg) findFunc(receiver, name string) (*ast.FuncDecl, *file) {
 	for _, f := range p.files {
-		for _, d := range f.ast.Decls {
-			fn, ok := d.(*ast.FuncDecl)
-			if !ok || fn.Name.Name != name {
-				continue
-			}
-			wantedFunc := receiver == "" && fn.Recv == nil
-			wantedMethod := receiver != "" && fn.Recv != nil && receiverType(fn) == receiver
-			if wantedFunc || wantedMethod {
-				return fn, f
-			}
+		if fn := findFunc(f.ast, receiver, name); fn != nil {
+			return fn, f
 		}
 	}
 	return nil, nil
@@ -167,10 +137,8 @@ func (p *pkg) findFunc(receiver, name string) (*ast.FuncDecl, *file) {
 // findMethodIgnoringCase returns the name of a method of the receiver type that equals name apart from case, or "".
 func (p *pkg) findMethodIgnoringCase(receiver, name string) string {
 	for _, f := range p.files {
-		for _, d := range f.ast.Decls {
-			fn, ok := d.(*ast.FuncDecl)
-			isMethod := ok && fn.Recv != nil && receiverType(fn) == receiver
-			if isMethod && strings.EqualFold(fn.Name.Name, name) {
+		for _, fn := range methodsOf(f.ast, receiver) {
+			if strings.EqualFold(fn.Name.Name, name) {
 				return fn.Name.Name
 			}
 		}
@@ -181,14 +149,8 @@ func (p *pkg) findMethodIgnoringCase(receiver, name string) string {
 // findType returns the declaration of a type, and its file.
 func (p *pkg) findType(name string) (*ast.TypeSpec, *file) {
 	for _, f := range p.files {
-		for _, d := range f.ast.Decls {
-			if g, ok := d.(*ast.GenDecl); ok {
-				for _, spec := range g.Specs {
-					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == name {
-						return t, f
-					}
-				}
-			}
+		if t := findType(f.ast, name); t != nil {
+			return t, f
 		}
 	}
 	return nil, nil
@@ -285,7 +247,7 @@ func (t *Tree) formatCallError(labPkg labPackage, msg string) i18n.Text {
 // and results.
 func (f function) matches(fn *ast.FuncDecl) bool {
 	file := parseQuietly(source{src: []byte("package p\n" + f.signature)})
-	if file == nil || len(file.Decls) != 1 {
+	if len(file.Decls) != 1 {
 		return false
 	}
 	want, ok := file.Decls[0].(*ast.FuncDecl)
@@ -311,13 +273,5 @@ func formatSignature(fn *ast.FuncType) string {
 // embedded fields.
 func mayInheritMethods(t *ast.TypeSpec) bool {
 	st, ok := t.Type.(*ast.StructType)
-	if !ok {
-		return true
-	}
-	for _, field := range st.Fields.List {
-		if len(field.Names) == 0 {
-			return true
-		}
-	}
-	return false
+	return !ok || hasEmbeddedField(st)
 }

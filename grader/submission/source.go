@@ -1,6 +1,7 @@
 package submission
 
 import (
+	"cmp"
 	"io/fs"
 	"runtime"
 
@@ -60,19 +61,12 @@ type Limits struct {
 }
 
 func (s *Source) setDefaults() {
-	setDefault(&s.GoVersion, runtime.Version())
+	s.GoVersion = cmp.Or(s.GoVersion, runtime.Version())
 	l := &s.Limits
-	setDefault(&l.Files, 200)
-	setDefault(&l.FileSize, 1<<20)
-	setDefault(&l.SourceSize, 4<<20)
-	setDefault(&l.Problems, 10)
-}
-
-func setDefault[T comparable](p *T, v T) {
-	var zero T
-	if *p == zero {
-		*p = v
-	}
+	l.Files = cmp.Or(l.Files, 200)
+	l.FileSize = cmp.Or(l.FileSize, 1<<20)
+	l.SourceSize = cmp.Or(l.SourceSize, 4<<20)
+	l.Problems = cmp.Or(l.Problems, 10)
 }
 
 // open fills in the defaults, and opens the student's folder.

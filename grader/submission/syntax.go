@@ -10,6 +10,7 @@ import (
 	"go/parser"
 	"go/scanner"
 	"go/token"
+	"maps"
 	"path"
 	"slices"
 	"strconv"
@@ -17,6 +18,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // A file is a parsed Go file of the submission, with the edits to apply before it is compiled.
@@ -52,11 +54,8 @@ func (f *file) problem(pos token.Pos, reason, advice i18n.Text) Problem {
 
 // replaceImport changes the path of an import in the compiled copy.
 func (f *file) replaceImport(spec *ast.ImportSpec, path string) {
-	at := f.fset.PositionFor(spec.Path.Pos(), false)
-	end := at.Offset + len(spec.Path.Value)
-	f.edits = append(f.edits, edit{
-		from: at.Offset, to: end, line: at.Line, col: at.Column, text: importClause(spec, path),
-	})
+	at := spec.Path.Pos()
+	f.edits = append(f.edits, f.replacement(at, at+token.Pos(len(spec.Path.Value)), importClause(spec, path)))
 }
 
 // mentions reports whether f refers to a member of an imported package, such as rand.Seed. name is the package's
@@ -66,19 +65,10 @@ func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 		name = spec.Name.Name
 	}
 
-	found := false
-	ast.Inspect(f.ast, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.SelectorExpr:
-			qualified := n.Sel.Name == member && isIdent(n.X, name)
-			found = found || qualified
-		case *ast.Ident:
-			dotImported := name == "." && n.Name == member
-			found = found || dotImported
-		}
-		return !found
-	})
-	return found
+	if name == "." {
+		return nodes.Any(f.ast, func(id *ast.Ident) bool { return id.Name == member })
+	}
+	return nodes.Any(f.ast, func(sel *ast.SelectorExpr) bool { return isIdent(sel.X, name) && sel.Sel.Name == member })
 }
 
 // rewritten returns the source with all edits applied. Line numbers are unchanged.
@@ -146,9 +136,7 @@ func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 	uses := make(map[string]bool)
 	for _, d := range decls {
 		keep(d.Pos(), d.End())
-		for n := range f.usedNames(d) {
-			uses[n] = true
-		}
+		maps.Copy(uses, f.usedNames(d))
 	}
 
 	for _, d := range f.ast.Decls {
@@ -174,12 +162,11 @@ func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 // usedNames returns the non-local identifiers in d: package-level names, imported packages and predeclared names.
 func (f *file) usedNames(d ast.Decl) map[string]bool {
 	names := make(map[string]bool)
-	ast.Inspect(d, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && id.Obj != nil && id.Obj == f.ast.Scope.Objects[id.Name] {
+	for id := range nodes.Of[*ast.Ident](d) {
+		if id.Obj != nil && id.Obj == f.ast.Scope.Objects[id.Name] {
 			names[id.Name] = true
 		}
-		return true
-	})
+	}
 	for _, id := range f.ast.Unresolved {
 		if d.Pos() <= id.Pos() && id.Pos() < d.End() {
 			names[id.Name] = true
@@ -274,7 +261,7 @@ func lineCol(src []byte, offset int) linecol {
 	return linecol{1 + bytes.Count(before, []byte("\n")), len(before) - bytes.LastIndexByte(before, '\n')}
 }
 
-// parseQuietly parses s and ignores syntax errors. The result may be incomplete or nil.
+// parseQuietly parses s and ignores syntax errors. The result may be incomplete, but is never nil.
 func parseQuietly(s source) *ast.File {
 	file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
 	return file
@@ -301,9 +288,6 @@ func importsOf(d *dir) []string {
 	}
 	for _, s := range d.sources {
 		file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.ImportsOnly)
-		if file == nil {
-			continue
-		}
 		for _, spec := range file.Imports {
 			if p, err := strconv.Unquote(spec.Path.Value); err == nil {
 				seen[p] = true
@@ -311,18 +295,35 @@ func importsOf(d *dir) []string {
 		}
 	}
 
-	var list []string
-	for p := range seen {
-		list = append(list, p)
-	}
-	slices.Sort(list)
-	return list
+	return slices.Sorted(maps.Keys(seen))
 }
 
-func findFunc(file *ast.File, name string) *ast.FuncDecl {
-	for _, d := range file.Decls {
-		if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv == nil && fn.Name.Name == name {
+// findFunc returns the declaration of a method, or nil. If receiver is "", it looks for a plain function.
+func findFunc(file *ast.File, receiver, name string) *ast.FuncDecl {
+	for _, fn := range nodes.Funcs(file) {
+		if fn.Name.Name == name && receiverType(fn) == receiver && (fn.Recv == nil) == (receiver == "") {
 			return fn
+		}
+	}
+	return nil
+}
+
+// methodsOf returns the methods of the named type that a file declares.
+func methodsOf(file *ast.File, receiver string) []*ast.FuncDecl {
+	return slices.DeleteFunc(nodes.Funcs(file), func(fn *ast.FuncDecl) bool {
+		return fn.Recv == nil || receiverType(fn) != receiver
+	})
+}
+
+// findType returns the declaration of a type, or nil.
+func findType(file *ast.File, name string) *ast.TypeSpec {
+	for _, d := range file.Decls {
+		if g, ok := d.(*ast.GenDecl); ok {
+			for _, spec := range g.Specs {
+				if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == name {
+					return t
+				}
+			}
 		}
 	}
 	return nil
@@ -330,26 +331,26 @@ func findFunc(file *ast.File, name string) *ast.FuncDecl {
 
 // findTypeExpr returns the definition of the named type if that definition is a node of type T, such as
 // *ast.StructType. The result is nil if the type is of another kind, or is not declared in the file.
-func findTypeExpr[T ast.Expr](file *ast.File, name string) (none T) {
-	if file == nil {
-		return none
+func findTypeExpr[T ast.Expr](file *ast.File, name string) (found T) {
+	if t := findType(file, name); t != nil {
+		found, _ = t.Type.(T)
 	}
-	for _, d := range file.Decls {
-		if g, ok := d.(*ast.GenDecl); ok {
-			for _, spec := range g.Specs {
-				if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == name {
-					found, _ := t.Type.(T)
-					return found
-				}
-			}
-		}
-	}
-	return none
+	return found
 }
 
-// receiverType returns the name of a method's receiver type, such as "Raft" for (rf *Raft).
+// findField returns the named field of a struct or method of an interface, or nil.
+func findField(list *ast.FieldList, name string) *ast.Field {
+	for _, f := range list.List {
+		if slices.ContainsFunc(f.Names, func(id *ast.Ident) bool { return id.Name == name }) {
+			return f
+		}
+	}
+	return nil
+}
+
+// receiverType returns the name of a method's receiver type, such as "Raft" for (rf *Raft), or "" for a function.
 func receiverType(fn *ast.FuncDecl) string {
-	if len(fn.Recv.List) == 0 {
+	if fn.Recv.NumFields() == 0 {
 		return ""
 	}
 	t := fn.Recv.List[0].Type
@@ -451,13 +452,5 @@ const unknownType = "?"
 // typesDiffer reports whether two lists of type names are certainly different. A name in `got` that contains
 // unknownType, such as "*?", matches any type.
 func typesDiffer(got, want []string) bool {
-	if len(got) != len(want) {
-		return true
-	}
-	for i := range got {
-		if got[i] != want[i] && !strings.Contains(got[i], unknownType) {
-			return true
-		}
-	}
-	return false
+	return !slices.EqualFunc(got, want, func(g, w string) bool { return g == w || strings.Contains(g, unknownType) })
 }

@@ -13,16 +13,14 @@ import (
 	_ "embed" // for the generated file
 	"fmt"
 	"go/ast"
-	"go/parser"
 	"go/scanner"
 	"go/token"
 	"io/fs"
-	"maps"
-	"path"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
@@ -41,12 +39,11 @@ type testerPersister struct {
 // be used. If the student changed MIT's Persister in a way that the grader can't run, a note is added to Edition.Why.
 func (c *checker) findTesterPersister() *testerPersister {
 	imp := c.kitPaths["tester"]
-	if c.layout.year.Classic || c.layout.onReference || !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
+	if c.layout.year.Classic || c.layout.onReference {
 		return nil
 	}
-	dir := c.packageDir(imp)
-	d := c.folder.list(dir)
-	if d == nil {
+	p := c.parseStudentCopy(imp)
+	if p == nil {
 		return nil
 	}
 
@@ -54,25 +51,17 @@ func (c *checker) findTesterPersister() *testerPersister {
 	// keys such as ".Save" for methods of Persister.
 	elsewhere := make(map[string]bool)
 	var f *file
-	for _, s := range d.sources {
-		fset := token.NewFileSet()
-		parsed, err := parser.ParseFile(fset, s.name, s.src, parser.ParseComments)
-		if err != nil || s.readError != "" {
+	for _, other := range p.files {
+		if findTypeExpr[*ast.StructType](other.ast, persisterType) != nil {
+			f = other
+			f.path = strings.TrimPrefix(imp, c.layout.edition.Module+"/") + "/persister.go"
 			continue
 		}
-		if findTypeExpr[*ast.StructType](parsed, persisterType) != nil {
-			f = &file{
-				displayPath: c.folder.displayPath(path.Join(dir, s.name)),
-				path:        strings.TrimPrefix(imp, c.layout.edition.Module+"/") + "/persister.go",
-				src:         s.src, ast: parsed, fset: fset,
-			}
-			continue
-		}
-		for name := range parsed.Scope.Objects {
+		for name := range other.ast.Scope.Objects {
 			elsewhere[name] = true
 		}
-		for name := range persisterMethods(parsed) {
-			elsewhere["."+name] = true
+		for _, fn := range methodsOf(other.ast, persisterType) {
+			elsewhere["."+fn.Name.Name] = true
 		}
 	}
 	if f == nil {
@@ -86,7 +75,7 @@ func (c *checker) findTesterPersister() *testerPersister {
 
 	broken := c.compileErrors
 	refused := c.refusals
-	own := c.adoptPersister(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
+	own := c.adoptPersister(&pkg{dir: p.dir, importPath: imp, files: []*file{f}}, elsewhere)
 	rejected := len(c.compileErrors.list) > len(broken.list) || len(c.refusals.list) > len(refused.list)
 
 	// If the server needs the student's Persister, the student must fix any problems in it. Otherwise, the grader can
@@ -107,21 +96,11 @@ func (c *checker) findTesterPersister() *testerPersister {
 	return nil
 }
 
-// containsSelector reports whether match returns true for any selector expression in f.
-func containsSelector(f *file, match func(*ast.SelectorExpr) bool) bool {
-	for n := range ast.Preorder(f.ast) {
-		if sel, ok := n.(*ast.SelectorExpr); ok && match(sel) {
-			return true
-		}
-	}
-	return false
-}
-
 // usesFiles reports whether the code in f may store data in the file system. In the sandbox, that data would not
 // survive a crash.
 func usesFiles(f *file) bool {
 	harmless := []string{"Stdout", "Stderr", "Getenv", "Exit"}
-	return containsSelector(f, func(sel *ast.SelectorExpr) bool {
+	return nodes.Any(f.ast, func(sel *ast.SelectorExpr) bool {
 		fromOS := isIdent(sel.X, "os") || isIdent(sel.X, "ioutil")
 		return fromOS && !slices.Contains(harmless, sel.Sel.Name)
 	})
@@ -139,17 +118,17 @@ func usesFiles(f *file) bool {
 func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersister {
 	f := p.files[0]
 	if slices.ContainsFunc(f.ast.Unresolved, func(id *ast.Ident) bool { return elsewhere[id.Name] }) ||
-		containsSelector(f, func(sel *ast.SelectorExpr) bool { return elsewhere["."+sel.Sel.Name] }) {
+		nodes.Any(f.ast, func(sel *ast.SelectorExpr) bool { return elsewhere["."+sel.Sel.Name] }) {
 		return nil
 	}
 
-	kit := c.kitNames("tester")
+	kit := namesIn(kitDir("tester"))
 	for name := range f.ast.Scope.Objects {
 		if _, taken := kit[name]; taken && name != persisterType && courseBodyHashes[name] == "" {
 			return nil
 		}
 	}
-	if !slices.ContainsFunc(slices.Collect(maps.Values(persisterMethods(f.ast))), writesReceiver) {
+	if !slices.ContainsFunc(methodsOf(f.ast, persisterType), writesReceiver) {
 		return nil // the grader would never see a save
 	}
 
@@ -189,9 +168,8 @@ func differsFromCourse(f *file) bool {
 		return false
 	}
 
-	return slices.ContainsFunc(f.ast.Decls, func(d ast.Decl) bool {
-		fn, ok := d.(*ast.FuncDecl)
-		if !ok || fn.Body == nil || courseBodyHashes[fn.Name.Name] == "" {
+	return slices.ContainsFunc(nodes.Funcs(f.ast), func(fn *ast.FuncDecl) bool {
+		if fn.Body == nil || courseBodyHashes[fn.Name.Name] == "" {
 			return false
 		}
 
@@ -217,50 +195,24 @@ func joinTokens(src []byte) string {
 // callsExtraMethod reports whether the server calls a Persister method that the grader's own Persister lacks, or has
 // with a different signature. f declares the student's Persister. Calls are matched by name only.
 func (c *checker) callsExtraMethod(f *file) bool {
-	src, err := fs.ReadFile(kit.FS, "tester/persister.go")
-	if err != nil {
-		return false
-	}
-	kit, err := parser.ParseFile(token.NewFileSet(), "persister.go", src, parser.SkipObjectResolution)
-	if err != nil {
-		return false
-	}
-
-	kitMethods := persisterMethods(kit)
+	src, _ := fs.ReadFile(kit.FS, "tester/persister.go") // the file is embedded
+	kitFile := parseQuietly(source{src: src})
 	extra := make(map[string]bool)
-	for name, fn := range persisterMethods(f.ast) {
-		old := kitMethods[name]
+	for _, fn := range methodsOf(f.ast, persisterType) {
+		old := findFunc(kitFile, persisterType, fn.Name.Name)
 		if old == nil || typesDiffer(fieldTypeNames(fn.Type.Params, f), fieldTypeNames(old.Type.Params, nil)) ||
 			typesDiffer(fieldTypeNames(fn.Type.Results, f), fieldTypeNames(old.Type.Results, nil)) {
-			extra[name] = true
+			extra[fn.Name.Name] = true
 		}
 	}
 
-	used := false
-	for _, p := range c.pkgs {
-		for _, f := range p.files {
-			ast.Inspect(f.ast, func(n ast.Node) bool {
-				if call, ok := n.(*ast.CallExpr); ok {
-					if sel, ok := call.Fun.(*ast.SelectorExpr); ok && extra[sel.Sel.Name] {
-						used = true
-					}
-				}
-				return !used
-			})
-		}
+	callsExtra := func(call *ast.CallExpr) bool {
+		sel, ok := call.Fun.(*ast.SelectorExpr)
+		return ok && extra[sel.Sel.Name]
 	}
-	return used
-}
-
-// persisterMethods returns the methods of Persister that f declares, by name.
-func persisterMethods(f *ast.File) map[string]*ast.FuncDecl {
-	methods := make(map[string]*ast.FuncDecl)
-	for _, d := range f.Decls {
-		if fn, ok := d.(*ast.FuncDecl); ok && fn.Recv != nil && receiverType(fn) == persisterType {
-			methods[fn.Name.Name] = fn
-		}
-	}
-	return methods
+	return slices.ContainsFunc(c.pkgs, func(p *pkg) bool {
+		return slices.ContainsFunc(p.files, func(f *file) bool { return nodes.Any(f.ast, callsExtra) })
+	})
 }
 
 // source returns the generated file that connects the student's Persister to the simulated disk.

@@ -4,6 +4,8 @@ import (
 	"go/ast"
 	"path"
 	"strings"
+
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // listTests returns the value of Edition.TestsByFile. It reads at most about Limits.SourceSize bytes.
@@ -20,9 +22,7 @@ func (l *layout) listTests(f *folder) (byFile [][]string) {
 			if room < 0 {
 				return byFile
 			}
-			if file := parseQuietly(source{name: name, src: src}); file != nil {
-				byFile = append(byFile, testsIn(file))
-			}
+			byFile = append(byFile, testsIn(parseQuietly(source{name: name, src: src})))
 		}
 	}
 	return byFile
@@ -30,9 +30,8 @@ func (l *layout) listTests(f *folder) (byFile [][]string) {
 
 // testsIn returns the names of a file's test functions.
 func testsIn(file *ast.File) (names []string) {
-	for _, decl := range file.Decls {
-		fn, ok := decl.(*ast.FuncDecl)
-		if ok && fn.Recv == nil && strings.HasPrefix(fn.Name.Name, "Test") && fn.Name.Name != "TestMain" {
+	for _, fn := range nodes.Funcs(file) {
+		if fn.Recv == nil && strings.HasPrefix(fn.Name.Name, "Test") && fn.Name.Name != "TestMain" {
 			names = append(names, fn.Name.Name)
 		}
 	}

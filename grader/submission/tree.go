@@ -100,9 +100,6 @@ func layOut(a *adaptedCode) (*Tree, error) {
 	slices.SortFunc(t.Sources[mainFiles:], func(a, b SourceFile) int { return strings.Compare(a.Path, b.Path) })
 
 	if err := t.addKit(); err != nil {
-		if e, ok := err.(*Error); ok {
-			return nil, e
-		}
 		return nil, fail(Internal, err, i18n.Sprintf("the grader's kit: %s", "评分器的套件：%s", err.Error()), i18n.Text{})
 	}
 	return t, nil

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // findTester returns the path under which the code imports MIT's tester, or "". It ignores a folder named just
@@ -112,12 +113,7 @@ func (l *layout) findAPIChange(f *folder, e *evidence) i18n.Text {
 		return i18n.Text{}
 	}
 
-	api := make(map[string]string)
-	if d := l.importedDir(f, e.findImport("raftapi")); d != nil {
-		for _, s := range d.sources {
-			addNames(api, parseQuietly(s))
-		}
-	}
+	api := namesIn(l.importedDir(f, e.findImport("raftapi")))
 	var kept, dropped []string
 	for _, fn := range l.packages[0].functions {
 		if fn.receiver != "Raft" {
@@ -146,19 +142,8 @@ func (l *layout) findAPIChange(f *folder, e *evidence) i18n.Text {
 
 // courseCallsMake reports whether one of the course's files in d calls Make with the given number of arguments.
 func courseCallsMake(d *dir, arguments int) bool {
-	for _, s := range d.sources {
-		if s.name != "server.go" && s.name != "test.go" {
-			continue
-		}
-		file := parseQuietly(s)
-		if file == nil {
-			continue
-		}
-		for n := range ast.Preorder(file) {
-			if call, ok := n.(*ast.CallExpr); ok && isIdent(call.Fun, "Make") && len(call.Args) == arguments {
-				return true
-			}
-		}
-	}
-	return false
+	isMake := func(call *ast.CallExpr) bool { return isIdent(call.Fun, "Make") && len(call.Args) == arguments }
+	return slices.ContainsFunc(d.sources, func(s source) bool {
+		return (s.name == "server.go" || s.name == "test.go") && nodes.Any(parseQuietly(s), isMake)
+	})
 }

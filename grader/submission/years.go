@@ -6,8 +6,6 @@ package submission
 
 import (
 	"go/ast"
-	"go/parser"
-	"go/token"
 	gotypes "go/types"
 	"math"
 	"path"
@@ -18,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // A courseYear is a row of the table of course years.
@@ -94,42 +93,31 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 
 	e := &evidence{imports: imports}
 	for _, s := range sources {
-		file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
-		if file == nil {
-			continue
-		}
+		file := parseQuietly(s)
+		e.declaresPersister = e.declaresPersister || findType(file, persisterType) != nil
 		e.indexOnly = e.indexOnly || isIndexOnly(findTypeExpr[*ast.StructType](file, "ApplyMsg"))
 		e.embeds = e.embeds || hasEmbeddedField(findTypeExpr[*ast.StructType](file, "Raft"))
-		for _, decl := range file.Decls {
-			switch decl := decl.(type) {
-			case *ast.FuncDecl:
+		for _, decl := range nodes.Funcs(file) {
+			for _, p := range decl.Type.Params.List {
+				e.usesTesterClnt = e.usesTesterClnt || strings.HasSuffix(typeName(p.Type, nil), ".TesterClnt")
+			}
+			switch {
+			case receiverType(decl) == "Raft":
+				e.methods = append(e.methods, decl.Name.Name)
+			case receiverType(decl) == "Persister":
+				e.hasSave = e.hasSave || decl.Name.Name == "Save"
+			case decl.Recv == nil && decl.Name.Name == "Make":
+				params := decl.Type.Params
+				e.takesOwnApplyMsg = params.NumFields() > 0 &&
+					gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
+				e.noDisk = e.takesOwnApplyMsg && params.NumFields() == 3
+				e.makeParams = params.NumFields()
 				for _, p := range decl.Type.Params.List {
-					e.usesTesterClnt = e.usesTesterClnt || strings.HasSuffix(typeName(p.Type, nil), ".TesterClnt")
-				}
-				switch {
-				case decl.Recv != nil && receiverType(decl) == "Raft":
-					e.methods = append(e.methods, decl.Name.Name)
-				case decl.Recv != nil && receiverType(decl) == "Persister":
-					e.hasSave = e.hasSave || decl.Name.Name == "Save"
-				case decl.Recv == nil && decl.Name.Name == "Make":
-					params := decl.Type.Params
-					e.takesOwnApplyMsg = params.NumFields() > 0 &&
-						gotypes.ExprString(params.List[len(params.List)-1].Type) == "chan ApplyMsg"
-					e.noDisk = e.takesOwnApplyMsg && params.NumFields() == 3
-					e.makeParams = params.NumFields()
-					for _, p := range decl.Type.Params.List {
-						if _, ok := p.Type.(*ast.Ellipsis); ok {
-							e.makeParams = 0
-						}
-						if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
-							e.takesOwnPersister = true
-						}
+					if _, ok := p.Type.(*ast.Ellipsis); ok {
+						e.makeParams = 0
 					}
-				}
-			case *ast.GenDecl:
-				for _, spec := range decl.Specs {
-					if t, ok := spec.(*ast.TypeSpec); ok && t.Name.Name == "Persister" {
-						e.declaresPersister = true
+					if star, ok := p.Type.(*ast.StarExpr); ok && isIdent(star.X, "Persister") {
+						e.takesOwnPersister = true
 					}
 				}
 			}
@@ -152,12 +140,7 @@ func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 // isIndexOnly reports whether the struct ApplyMsg has a field Index but no field CommandValid, as in 2016. It returns
 // false if msg is nil.
 func isIndexOnly(msg *ast.StructType) bool {
-	has := func(name string) bool {
-		return slices.ContainsFunc(msg.Fields.List, func(f *ast.Field) bool {
-			return slices.ContainsFunc(f.Names, func(id *ast.Ident) bool { return id.Name == name })
-		})
-	}
-	return msg != nil && has("Index") && !has("CommandValid")
+	return msg != nil && findField(msg.Fields, "Index") != nil && findField(msg.Fields, "CommandValid") == nil
 }
 
 func hasEmbeddedField(t *ast.StructType) bool {
@@ -360,12 +343,9 @@ func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, l
 	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
 	if d := f.list(dir); api != "" && d != nil {
 		for _, s := range d.sources {
-			file, _ := parser.ParseFile(token.NewFileSet(), s.name, s.src, parser.SkipObjectResolution)
-			if it := findTypeExpr[*ast.InterfaceType](file, "Raft"); it != nil {
-				for _, m := range it.Methods.List {
-					if len(m.Names) == 1 && m.Names[0].Name == "Kill" {
-						return i18n.Text{}, false
-					}
+			if it := findTypeExpr[*ast.InterfaceType](parseQuietly(s), "Raft"); it != nil {
+				if findField(it.Methods, "Kill") != nil {
+					return i18n.Text{}, false
 				}
 				return i18n.Sprintf(
 					"; raftapi.Raft in %s has no Kill",
