@@ -215,11 +215,5 @@ func (r *runner) settledLeader() int {
 
 // serversBehind returns the reachable servers that have not applied an index.
 func (r *runner) serversBehind(index uint64) []int {
-	var late []int
-	for _, n := range r.reachable() {
-		if r.checker.Applied(n) < index {
-			late = append(late, n)
-		}
-	}
-	return late
+	return slices.DeleteFunc(r.reachable(), func(n int) bool { return r.checker.Applied(n) >= index })
 }

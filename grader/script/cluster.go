@@ -7,9 +7,9 @@ package script
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
-	"sort"
 
 	"go.starlark.net/starlark"
 	"go.starlark.net/starlarkstruct"
@@ -159,10 +159,8 @@ var methods = map[string]method{
 
 func (c *clusterValue) AttrNames() []string {
 	names := []string{"servers", "clients", "now", "majority", "versions", "year", "course", "checkout"}
-	for n := range methods {
-		names = append(names, n)
-	}
-	sort.Strings(names)
+	names = slices.AppendSeq(names, maps.Keys(methods))
+	slices.Sort(names)
 	return names
 }
 
@@ -462,11 +460,7 @@ func (r *runner) unpackList(a call) ([]starlark.Value, error) {
 		return nil, err
 	}
 
-	var l []starlark.Value
-	for v := range starlark.Elements(it) {
-		l = append(l, v)
-	}
-	return l, nil
+	return slices.Collect(starlark.Elements(it)), nil
 }
 
 func (r *runner) mPick(a call) (starlark.Value, error) {

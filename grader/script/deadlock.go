@@ -5,9 +5,9 @@ package script
 // stack traces follow in Go's usual format.
 
 import (
+	"maps"
 	"regexp"
 	"slices"
-	"sort"
 	"strconv"
 	"strings"
 
@@ -67,13 +67,7 @@ func allLocksTakenRecently(dump string) bool {
 //
 // The dumps don't show that the deadlock caused v, which may be about another server. So the message doesn't say that.
 func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *check.Violation {
-	servers := make([]int, 0, len(r.outcome.Dumps))
-	for n := range r.outcome.Dumps {
-		servers = append(servers, n)
-	}
-	sort.Ints(servers)
-
-	for _, n := range servers {
+	for _, n := range slices.Sorted(maps.Keys(r.outcome.Dumps)) {
 		wasWaiting := map[string]bool{}
 		for _, g := range parseDump(before[n]) {
 			wasWaiting[g.id] = g.waitsForLock()

@@ -5,6 +5,7 @@ package script
 // -1 stands for all nodes.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -34,10 +35,8 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	for _, n := range []int{from, to} {
-		if err := r.checkServer(n); err != nil {
-			return nil, err
-		}
+	if err := cmp.Or(r.checkServer(from), r.checkServer(to)); err != nil {
+		return nil, err
 	}
 	kind, ok := messageKinds[what]
 	if !ok || skip < 0 || count < 1 {
@@ -252,12 +251,7 @@ func (r *runner) unpackLinkEnds(a call) (from, to int, err error) {
 	if err := a.unpack("from", &from, "to", &to); err != nil {
 		return 0, 0, err
 	}
-	for _, n := range []int{from, to} {
-		if err := r.checkNode(n); err != nil {
-			return 0, 0, err
-		}
-	}
-	return from, to, nil
+	return from, to, cmp.Or(r.checkNode(from), r.checkNode(to))
 }
 
 func (r *runner) mCut(a call) (starlark.Value, error) {
@@ -297,15 +291,11 @@ func (r *runner) mRejoin(a call) (starlark.Value, error) {
 	if err == nil {
 		// Links to other isolated servers stay cut.
 		delete(r.isolated, n)
-		for i := 0; i < r.cluster.Servers(); i++ {
+		for i := range r.cluster.Nodes() {
 			if i != n && !r.isolated[i] {
 				r.cluster.Heal(n, i)
 				r.cluster.Heal(i, n)
 			}
-		}
-		for i := r.cluster.Servers(); i < r.cluster.Nodes(); i++ {
-			r.cluster.Heal(n, i)
-			r.cluster.Heal(i, n)
 		}
 	}
 	return starlark.None, err

@@ -167,15 +167,8 @@ func (t *Test) Names() []string {
 
 // HasName reports whether name is the part's name or an alias. Case does not matter.
 func (p *Part) HasName(name string) bool {
-	if strings.EqualFold(p.Name, name) {
-		return true
-	}
-	for _, a := range p.Aliases {
-		if strings.EqualFold(a, name) {
-			return true
-		}
-	}
-	return false
+	isName := func(own string) bool { return strings.EqualFold(own, name) }
+	return isName(p.Name) || slices.ContainsFunc(p.Aliases, isName)
 }
 
 // AliasInEdition reports whether an alias of the part is valid in a course year, such as "6.5840-2024".

@@ -4,6 +4,7 @@ package script
 // RunConfig.Live supplies each action as a Starlark expression.
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -54,8 +55,7 @@ func (r *runner) mIntercept(a call) (starlark.Value, error) {
 	if err := a.unpack("source", &from, "target", &to, "what", &what, "skip?", &skip, "by?", &by); err != nil {
 		return nil, err
 	}
-	ends := call{name: a.name, args: starlark.Tuple{starlark.MakeInt(from), starlark.MakeInt(to)}}
-	if _, _, err := r.unpackLinkEnds(ends); err != nil {
+	if err := cmp.Or(r.checkNode(from), r.checkNode(to)); err != nil {
 		return nil, err
 	}
 

@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"maps"
 	"slices"
-	"sort"
 	"strings"
 
 	"go.starlark.net/syntax"
@@ -95,13 +94,8 @@ func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 		return nil, err
 	}
 
-	files := make([]string, 0, len(l.sources))
-	for f := range l.sources {
-		files = append(files, f)
-	}
-	sort.Strings(files)
 	h := sha256.New()
-	for _, f := range files {
+	for _, f := range slices.Sorted(maps.Keys(l.sources)) {
 		fmt.Fprintf(h, "%d %s\n%s\n", len(l.sources[f]), f, strings.Join(l.sources[f], "\n"))
 	}
 	// A results folder identifies its lab by the hash, so the same files with other points need another hash.

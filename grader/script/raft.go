@@ -381,7 +381,7 @@ func (r *runner) describeApplied() i18n.Text {
 // server IDs. The default is all reachable servers.
 func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	var index int
-	var servers starlark.Value
+	var servers starlark.Value = starlark.None
 	within := duration(2 * sim.Second)
 	prop := string(check.Agreement)
 	if err := a.unpack("index", &index, "servers?", &servers, "within?", &within, "property?", &prop); err != nil {
@@ -396,7 +396,7 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	appliers := func() []int { return r.appliedBy(uint64(index)) }
 	need := len(r.reachable())
 	done := func() bool { return len(appliers()) >= need }
-	if n, e := starlark.AsInt32(orNone(servers)); e == nil {
+	if n, e := starlark.AsInt32(servers); e == nil {
 		need = n
 	} else {
 		list, e := r.parseServers(servers, r.reachable())
@@ -405,13 +405,7 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 		}
 		need = len(list)
 		appliers = func() []int {
-			var out []int
-			for _, n := range r.appliedBy(uint64(index)) {
-				if slices.Contains(list, n) {
-					out = append(out, n)
-				}
-			}
-			return out
+			return slices.DeleteFunc(r.appliedBy(uint64(index)), func(n int) bool { return !slices.Contains(list, n) })
 		}
 	}
 
@@ -426,13 +420,6 @@ func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 			Found:    i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 		})
 	})
-}
-
-func orNone(v starlark.Value) starlark.Value {
-	if v == nil {
-		return starlark.None
-	}
-	return v
 }
 
 // mNotApplied checks that no server applies index for some time.

@@ -92,12 +92,10 @@ func (l *Lab) visitCalls(visit func(at string, call *syntax.CallExpr)) {
 		if err != nil {
 			continue // cannot happen, because the file was already loaded
 		}
-		syntax.Walk(file, func(n syntax.Node) bool {
+		walk(file, func(n syntax.Node) {
 			if call, ok := n.(*syntax.CallExpr); ok {
-				start, _ := call.Span()
-				visit(fmt.Sprintf("%s:%d", name, start.Line), call)
+				visit(lineOf(call), call)
 			}
-			return true
 		})
 	}
 }

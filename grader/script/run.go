@@ -185,7 +185,6 @@ var errEnded = errors.New("the run has ended")
 // A thread executes one Starlark function of a test. Threads are coroutines: only one runs at a time, until it waits
 // or returns.
 type thread struct {
-	name           string
 	starlarkThread *starlark.Thread
 	ready          func() bool // reports whether the thread can continue; nil if it does not wait
 
@@ -534,13 +533,12 @@ func (r *runner) resume(th *thread) {
 
 // spawn creates a thread that calls fn. The thread starts when r.loop schedules it.
 func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, kw []starlark.Tuple) *thread {
-	th := &thread{name: name}
+	th := new(thread)
 	th.starlarkThread = &starlark.Thread{Name: name, Print: func(st *starlark.Thread, msg string) {
 		r.printed.add(st, fmt.Sprintf(" (%.3f s)", float64(r.cluster.Now())/float64(sim.Second)), msg)
 		r.cluster.Emit(sim.Record{Kind: sim.RecNote, Node: -1, Peer: -1, Name: "test", Data: []byte(msg)})
 	}}
 	r.limitSteps(th.starlarkThread)
-	th.starlarkThread.SetLocal("thread", th)
 
 	th.next, th.stop = iter.Pull(func(yield func(struct{}) bool) {
 		th.yield = yield
