@@ -26,9 +26,7 @@ func TestMain(m *testing.M) {
 	}
 	if len(os.Args) == 3 && os.Args[1] == "run-go" {
 		tc := &toolchain{cmd: os.Args[2], cache: os.TempDir()}
-		var o Options
-		o.setDefaults()
-		tc.limits = o.Limits
+		tc.limits = Limits{}.withDefaults()
 		out, _, err := tc.run(context.Background(), os.TempDir(), os.TempDir(), "build")
 		fmt.Println(out, err)
 		os.Exit(0)
@@ -99,9 +97,7 @@ func TestLimitedIsTransparent(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	var o Options
-	o.setDefaults()
-	tc := &toolchain{cmd: fake, cache: dir, limits: o.Limits}
+	tc := &toolchain{cmd: fake, cache: dir, limits: Limits{}.withDefaults()}
 	out, _, err := tc.run(t.Context(), dir, dir, "a b", "$x", "*")
 	if want := "exit status 7"; err == nil || err.Error() != want {
 		t.Errorf("got the error %v, want %s", err, want)

@@ -39,9 +39,7 @@ func (n *Native) Close() error { return os.RemoveAll(n.dir) }
 func newNative(t *submission.Tree, program string) (*Native, error) {
 	dir, err := os.MkdirTemp("", "raftlab-"+program+"-")
 	if err != nil {
-		return nil, fail(submission.Internal, err, i18n.Sprintf(
-			"can't create a temporary folder: %s",
-			"无法创建临时文件夹：%s", err.Error()), freeSpaceAdvice)
+		return nil, tempDirError(err)
 	}
 
 	n := &Native{
@@ -61,10 +59,8 @@ func (tc *toolchain) nativeBuild(
 	ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string,
 ) (string, error) {
 	src := filepath.Join(n.dir, "src")
-	for name, data := range t.Files {
-		if err := writeFile(filepath.Join(src, filepath.FromSlash(name)), data); err != nil {
-			return "", writeError(err)
-		}
+	if err := writeTree(src, t); err != nil {
+		return "", err
 	}
 
 	// The grader's package guest declares functions whose bodies are in Go's runtime. The compiler allows a function
@@ -94,6 +90,22 @@ func (tc *toolchain) nativeBuild(
 		err = stoppedError(ctx)
 	}
 	return out.String(), err
+}
+
+// writeTree writes the files of t to a temporary folder.
+func writeTree(dir string, t *submission.Tree) error {
+	for name, data := range t.Files {
+		if err := writeFile(filepath.Join(dir, filepath.FromSlash(name)), data); err != nil {
+			return writeError(err)
+		}
+	}
+	return nil
+}
+
+func tempDirError(err error) error {
+	return fail(submission.Internal, err, i18n.Sprintf(
+		"can't create a temporary folder: %s",
+		"无法创建临时文件夹：%s", err.Error()), freeSpaceAdvice)
 }
 
 func writeError(err error) error {

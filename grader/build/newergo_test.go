@@ -34,9 +34,7 @@ func TestANewerGoMustConfirmASyntaxError(t *testing.T) {
 		if err := os.WriteFile(filepath.Join(bin, "gofmt"), []byte("#!/bin/sh\n"+c.gofmt+"\n"), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		var o Options
-		o.setDefaults()
-		tc := &toolchain{cmd: filepath.Join(bin, "go"), version: c.release, limits: o.Limits}
+		tc := &toolchain{cmd: filepath.Join(bin, "go"), version: c.release, limits: Limits{}.withDefaults()}
 
 		_, err := tc.prepare(t.Context(), submission.Source{Lab: selfTestLab(), Files: fstest.MapFS{
 			"go.mod":       {Data: []byte("module lab\n\ngo " + c.goLine + "\n")},
@@ -52,7 +50,6 @@ func TestANewerGoMustConfirmASyntaxError(t *testing.T) {
 func TestAnUnusableReleaseNamesOneThatWorks(t *testing.T) {
 	tier.Long(t)
 	o := Options{SelfTest: func(context.Context, []byte) error { return errors.New("the runtime has changed") }}
-	o.setDefaults()
 	tc, err := findGo(t.Context(), &o)
 	if err != nil {
 		t.Fatal(err)

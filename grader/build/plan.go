@@ -143,7 +143,7 @@ func (p *planner) compile(pkg *submission.Package) {
 		c.Files["/src/"+f] = p.t.Files[f]
 		c.Args = append(c.Args, "/src/"+f)
 	}
-	p.finish(&c, c.Imports, "")
+	p.finish(&c, "")
 }
 
 // link adds the final command, which links all packages into the module.
@@ -182,7 +182,7 @@ func (p *planner) link(main string) {
 
 	std := slices.Sorted(maps.Keys(p.std))
 	c.Imports = append(c.Imports, std...)
-	p.finish(&c, c.Imports, fmt.Sprintf("modinfo %q\n", infoStart+info+infoEnd))
+	p.finish(&c, fmt.Sprintf("modinfo %q\n", infoStart+info+infoEnd))
 }
 
 // The go command writes these bytes around a module's build information.
@@ -193,9 +193,9 @@ const (
 
 // finish generates c's importcfg file, computes c.Key, and appends c to the plan. The importcfg file tells the
 // compiler or linker where each imported package is. The text `more` is appended to that file.
-func (p *planner) finish(c *Command, imports []string, more string) {
+func (p *planner) finish(c *Command, more string) {
 	var cfg strings.Builder
-	for _, imp := range imports {
+	for _, imp := range c.Imports {
 		fmt.Fprintf(&cfg, "packagefile %s=%s\n", imp, archive(imp))
 	}
 	cfg.WriteString(more)
@@ -206,7 +206,7 @@ func (p *planner) finish(c *Command, imports []string, more string) {
 	for _, name := range slices.Sorted(maps.Keys(c.Files)) {
 		fmt.Fprintf(h, "%q %d\n%s", name, len(c.Files[name]), c.Files[name])
 	}
-	for _, imp := range imports {
+	for _, imp := range c.Imports {
 		fmt.Fprintf(h, "%s %s\n", imp, p.keys[imp])
 	}
 	c.Key = hex.EncodeToString(h.Sum(nil))

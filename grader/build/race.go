@@ -34,7 +34,6 @@ var cCompilerAdvice = i18n.New(
 // The grade command doesn't use Race, but has its own race detector in the sandbox. Go's detector needs a C compiler,
 // runs the student's code with the user's rights, and can't repeat a run.
 func Race(ctx context.Context, src submission.Source, o Options) (*Native, error) {
-	o.setDefaults()
 	tc, err := findGo(ctx, &o)
 	if err != nil {
 		return nil, err
