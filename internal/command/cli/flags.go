@@ -74,20 +74,16 @@ func ErrBadNumber(flag string, least, most, found int) error {
 		flag, least, most, found)
 }
 
-type completer = func(cmd *cobra.Command, args []string, word string) ([]string, cobra.ShellCompDirective)
-
 // CompleteFlag registers f as the shell completion for the values of a flag.
-func CompleteFlag(cmd *cobra.Command, flag string, f completer) {
+func CompleteFlag(cmd *cobra.Command, flag string, f cobra.CompletionFunc) {
 	if err := cmd.RegisterFlagCompletionFunc(flag, f); err != nil {
 		panic(err) // a programming error, because the caller has just defined the flag
 	}
 }
 
 // FixedWords returns a shell completion that suggests the given words and no file names.
-func FixedWords(words ...string) completer {
-	return func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-		return words, cobra.ShellCompDirectiveNoFileComp
-	}
+func FixedWords(words ...string) cobra.CompletionFunc {
+	return cobra.FixedCompletions(words, cobra.ShellCompDirectiveNoFileComp)
 }
 
 // CompleteLabs is a shell completion that suggests the built-in labs and the folders of labs. If none of them fits, the

@@ -77,7 +77,7 @@ func TestAllCommandsGradeTheSameAssignment(t *testing.T) {
 			}
 			lab := sharedLab(name)
 			whole, withoutTests := writeYear(t, year.Name, true), writeYear(t, year.Name, false)
-			e := recognizeEdition(lab, whole, "")
+			e := recognizeCode(lab.Submission(), whole, "")
 			if e == nil && courselabs.PartNames(lab, lab.Submission().Edition(year.Name)) != nil {
 				t.Fatalf("the stub of %s lacks the lab %s", year.Name, name)
 			}

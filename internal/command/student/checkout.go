@@ -11,7 +11,6 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 )
@@ -114,7 +113,8 @@ func (co *checkout) find(lab submission.Lab) (string, *submission.Edition) {
 	for _, dir := range co.parents {
 		// An unrelated project can also contain a package named raft. So accept a parent folder only if it has MIT's
 		// layout, or if co.dir is inside a service such as kvraft.
-		if e := recognizeCode(lab, dir, co.editionFlag); isCourseYear(e) || (e != nil && co.Enclosing != nil) {
+		e := recognizeCode(lab, dir, co.editionFlag)
+		if courselabs.IsCourseYear(e) || (e != nil && co.Enclosing != nil) {
 			return dir, e
 		}
 	}
@@ -132,11 +132,7 @@ func declaresPackage(dir, name string) bool {
 	})
 }
 
-// recognizeEdition returns the course year of a lab's code in dir, or nil if one of the lab's packages is missing.
-func recognizeEdition(lab *grader.Lab, dir, editionFlag string) *submission.Edition {
-	return recognizeCode(lab.Submission(), dir, editionFlag)
-}
-
+// recognizeCode returns the course year of a lab's code in dir, or nil if one of the lab's packages is missing.
 func recognizeCode(lab submission.Lab, dir, editionFlag string) *submission.Edition {
 	e, err := courselabs.RecognizeCode(lab, submission.Source{Dir: dir, Edition: editionFlag})
 	if err != nil {
@@ -144,9 +140,6 @@ func recognizeCode(lab submission.Lab, dir, editionFlag string) *submission.Edit
 	}
 	return e
 }
-
-// isCourseYear reports whether e is a year of the MIT course, as opposed to nil or raftlab's own layout.
-func isCourseYear(e *submission.Edition) bool { return courselabs.IsCourseYear(e) }
 
 // defaultLab returns the lab to grade if the command line names only the folder. It returns nil if the folder is one
 // of MIT's packages that belong to no lab, such as labrpc.

@@ -16,6 +16,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/checkout/nodes"
 )
 
 // An environmentRead is a call such as os.Getenv("VERBOSE").
@@ -45,19 +46,14 @@ func environmentReads(sources []submission.SourceFile) (reads []environmentRead)
 func readsInPackage(sources []submission.SourceFile) (reads []environmentRead) {
 	fset := token.NewFileSet()
 	var files []*ast.File
-	var calls []*ast.CallExpr
 	for _, source := range sources {
 		f, err := parser.ParseFile(fset, source.Path, source.Data, parser.SkipObjectResolution)
 		if err != nil {
 			continue
 		}
 		files = append(files, f)
-		for n := range ast.Preorder(f) {
-			if call, ok := n.(*ast.CallExpr); ok {
-				calls = append(calls, call)
-			}
-		}
 	}
+	calls := slices.Collect(nodes.Of[*ast.CallExpr](files...))
 
 	// Without the imported packages, the check reports many errors. It still resolves names and constants.
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}}

@@ -69,7 +69,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	// A finished Raft gets the ordinary report, which includes the data races.
 	if solved == len(steps.All()) {
 		fmt.Fprintln(c.Stdout)
-		if err := c.grade(ctx, g, f, nil, nil); err != nil {
+		if err := c.grade(ctx, g, f, nil); err != nil {
 			return true, err
 		}
 		c.WriteEnding()

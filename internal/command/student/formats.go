@@ -103,7 +103,7 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 		}
 	} else {
 		lab := g.lab
-		if edition := recognizeEdition(lab, g.source.Dir, g.edition); edition != nil {
+		if edition := recognizeCode(lab.Submission(), g.source.Dir, g.edition); edition != nil {
 			lab = lab.ForEdition(edition.Name)
 		}
 		s = export.OfError(gradeErr, lab, o)

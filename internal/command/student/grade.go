@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/command/cli"
@@ -48,7 +47,7 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 				return err
 			}
 		}
-		return c.grade(cmd.Context(), g, &f, formats, g.course)
+		return c.grade(cmd.Context(), g, &f, formats)
 	}
 
 	c.addSelectFlags(cmd, &selected)
@@ -59,9 +58,8 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	cmd.Flags().SortFlags = false
 }
 
-// grade runs the tests and reports the result. The parameter `course` contains the instructor's settings, and is nil
-// without --course.
-func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats []string, course *batch.Course) error {
+// grade runs the tests and reports the result.
+func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats []string) error {
 	outs, err := c.parseOutputs(formats)
 	if err != nil {
 		return err
@@ -84,7 +82,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		run.Stop()
-		if course == nil { // otherwise, the test may be hidden
+		if g.course == nil { // otherwise, the test may be hidden
 			c.showPrintedBefore(err)
 		}
 		if cause := report.CauseOf(err); cause != report.Interrupt && cause != report.Usage {

@@ -186,9 +186,6 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
 	if dir != "" {
-		if err := os.MkdirAll(dir, 0o777); err != nil {
-			return "", errCannotWrite(dir, err)
-		}
 		if _, err := c.writeReproducer(dir, name, p.Reproducer); err != nil {
 			return "", err
 		}

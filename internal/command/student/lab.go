@@ -101,10 +101,10 @@ clerk 的两个操作重叠，也算写错。`),
 // otherwise from --lab, and otherwise from the current folder. If one of those two provides a lab, a folder without
 // lab.star is a solution.
 func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string) error {
-	if c.Lab == "" && hasLabFile(".") {
+	if c.Lab == "" && isLabDir(".") {
 		c.Lab = "."
 	}
-	if len(args) > 0 && isDir(args[0]) && (c.Lab == "" || hasLabFile(args[0])) {
+	if len(args) > 0 && isDir(args[0]) && (c.Lab == "" || isLabDir(args[0])) {
 		c.Lab, args = args[0], args[1:]
 	}
 
@@ -136,11 +136,6 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 	return err
 }
 
-func hasLabFile(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, "lab.star"))
-	return err == nil
-}
-
 // checkOnSolution runs the tests of a service on the author's solution, whose folder must be among args.
 func (c *Commands) checkOnSolution(ctx context.Context, f *labCheckFlags, labName string, args []string) error {
 	if !slices.ContainsFunc(args, isDir) {
@@ -153,7 +148,7 @@ func (c *Commands) checkOnSolution(ctx context.Context, f *labCheckFlags, labNam
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
-	return c.grade(ctx, g, &f.gradeFlags, f.formats, nil)
+	return c.grade(ctx, g, &f.gradeFlags, f.formats)
 }
 
 // gradeReference runs the tests of the parts in args on the reference Raft.
@@ -162,7 +157,7 @@ func (c *Commands) gradeReference(ctx context.Context, f *labCheckFlags, args []
 	if err := c.readArgs(g, args); err != nil {
 		return err
 	}
-	return c.grade(ctx, g, &f.gradeFlags, f.formats, nil)
+	return c.grade(ctx, g, &f.gradeFlags, f.formats)
 }
 
 // labInit writes dir/lab.star for a new lab that inherits all tests of a built-in lab. The parameter `from` names the

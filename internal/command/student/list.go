@@ -64,7 +64,7 @@ func (g *grading) listedEdition() *submission.Edition {
 	if g.course != nil {
 		year = g.course.Profile
 	}
-	ofCode := recognizeEdition(g.lab, g.source.Dir, year)
+	ofCode := recognizeCode(g.lab.Submission(), g.source.Dir, year)
 	return cmp.Or(ofCode, g.lab.Submission().Edition(year), &submission.Edition{Name: year})
 }
 
@@ -73,7 +73,7 @@ func (g *grading) listedEdition() *submission.Edition {
 func (g *grading) dropUnselected(edition *submission.Edition) error {
 	spec := g.spec
 	g.lab = g.lab.ForEdition(edition.Name)
-	if !isCourseYear(edition) {
+	if !courselabs.IsCourseYear(edition) {
 		// The course year is unknown, so an alias such as 4A selects every part that has this alias in any year.
 		spec.Parts = nil
 		for _, p := range g.lab.Parts {
@@ -100,7 +100,7 @@ func (g *grading) dropUnselected(edition *submission.Edition) error {
 			}
 		}
 		p.Tests = kept
-		if isCourseYear(edition) {
+		if courselabs.IsCourseYear(edition) {
 			p.Aliases = courselabs.Aliases(p, edition)
 		}
 	}
