@@ -4,6 +4,7 @@ package session
 // "set" lines and from "set" actions during the run. Section 3 of labs/lessons/FORMAT.md explains each setting.
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -58,12 +59,7 @@ func (s *Session) executeSet(a action.Action) error {
 func settingWords(a action.Action) []string { return append([]string{a.Name}, a.Args...) }
 
 // voters returns the number of voting servers that the settings ask for. The membership change may still be pending.
-func (s *Session) voters() int {
-	if s.settings.Members == 0 {
-		return s.script.Servers
-	}
-	return s.settings.Members
-}
+func (s *Session) voters() int { return cmp.Or(s.settings.Members, s.script.Servers) }
 
 // applyLinks configures the network so that only links between servers lose messages. If the parameter `all` is true,
 // it first applies s.link to every link. In any case, it then turns off message loss on the clients' links.
@@ -137,18 +133,14 @@ func (s *Session) changeSetting(words []string) error {
 	case "electionMs":
 		s.settings.ElectionMin, err = ms(1)
 		s.settings.ElectionMax, err2 = ms(2)
-		if err == nil {
-			err = err2
-		}
+		err = cmp.Or(err, err2)
 	case "heartbeatMs":
 		s.settings.Heartbeat, err = ms(1)
 	case "latencyMs":
 		var lo, hi time.Duration
 		lo, err = ms(1)
 		hi, err2 = ms(2)
-		if err == nil {
-			err = err2
-		}
+		err = cmp.Or(err, err2)
 		if err == nil && hi < lo {
 			err = errors.New("latencyMs: expected the smaller number first")
 		}
