@@ -321,9 +321,7 @@ func (c *checker) checkCopies(p *pkg) {
 // checkStackLimit refuses uses of debug.SetMaxStack. The grader sets a maximum stack size that every WebAssembly
 // engine can provide, so that deep recursion fails in the same way in a terminal and in a browser.
 func (c *checker) checkStackLimit(f *file) {
-	if !slices.ContainsFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
-		return s.Path.Value == `"runtime/debug"` || s.Path.Value == "`runtime/debug`"
-	}) {
+	if !slices.ContainsFunc(f.ast.Imports, func(s *ast.ImportSpec) bool { return importPathOf(s) == "runtime/debug" }) {
 		return
 	}
 
