@@ -218,3 +218,11 @@ func (a *assignment) wantedSpec(goRelease string, old *Spec) (Spec, error) {
 func (c *Course) evidence() courselabs.Class {
 	return courselabs.Class{Edition: c.Profile, Parts: c.Parts, Names: c.PartNames()}
 }
+
+// labTests returns the tests of all parts of a lab.
+func labTests(lab *grader.Lab) (all []*script.Test) {
+	for _, p := range lab.Parts {
+		all = append(all, p.Tests...)
+	}
+	return all
+}

@@ -156,10 +156,7 @@ func (r *nameResolver) resolveReplaced(use nameUse, patterns []string) (names []
 		return nil
 	}
 
-	var tests []*script.Test
-	for _, p := range r.lab.ForEdition(r.year).Parts {
-		tests = append(tests, p.Tests...)
-	}
+	tests := labTests(r.lab.ForEdition(r.year))
 	for _, t := range tests {
 		for _, old := range t.Replaces {
 			stillExists := func(other *script.Test) bool { return slices.Contains(other.Names(), old) }

@@ -37,26 +37,8 @@ func (a *assignment) validateNames(name string) error {
 		return &CourseError{File: name, Key: err.Key, Msg: err.Msg}
 	}
 
-	known := func(n string) bool {
-		for _, p := range lab.Parts {
-			if a.namesPart(n, p) {
-				return true
-			}
-			for _, t := range p.Tests {
-				if a.namesTest(n, t) {
-					return true
-				}
-			}
-		}
-		return false
-	}
-
-	for _, n := range a.course.Parts {
-		if !slices.ContainsFunc(lab.Parts, func(p *script.Part) bool { return a.namesPart(n, p) }) {
-			return &CourseError{File: name, Key: "parts", Msg: i18n.Sprintf(
-				"the lab %s has no part %q",
-				"实验 %s 没有部分 %q", lab.Name, n)}
-		}
+	if err := a.validateParts(name, "parts", a.course.Parts); err != nil {
+		return err
 	}
 	if err := a.validateDeadlines(name); err != nil {
 		return err
@@ -74,13 +56,31 @@ func (a *assignment) validateNames(name string) error {
 			"实验 %s 评的就是 Raft 本身。只有建立在 Raft 之上的实验（例如 kv）才能使用参考 Raft", lab.Name)}
 	}
 	for _, n := range slices.Sorted(maps.Keys(a.course.Points)) {
-		if !known(n) {
+		isNamed := func(t *script.Test) bool { return a.namesTest(n, t) }
+		if !a.hasPart(n) && !slices.ContainsFunc(labTests(lab), isNamed) {
 			return &CourseError{File: name, Key: "points", Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a test as part/test",
 				"实验 %s 没有部分或测试 %q。测试请写成“部分/测试”", lab.Name, n)}
 		}
 	}
 	return a.validateExtraTests(name)
+}
+
+// hasPart reports whether a name in the course file stands for a part of the lab.
+func (a *assignment) hasPart(name string) bool {
+	return slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool { return a.namesPart(name, p) })
+}
+
+// validateParts checks that each name in the setting `key` stands for a part of the lab.
+func (a *assignment) validateParts(file, key string, names []string) error {
+	for _, name := range names {
+		if !a.hasPart(name) {
+			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
+				"the lab %s has no part %q",
+				"实验 %s 没有部分 %q", a.lab.Name, name)}
+		}
+	}
+	return nil
 }
 
 // validateDeadlines checks the part names in the course file's settings "deadlines" and "attempts": each must be a
@@ -92,12 +92,8 @@ func (a *assignment) validateDeadlines(file string) error {
 		tables["students."+id+".attempts"] = slices.Sorted(maps.Keys(s.Attempts))
 	}
 	for _, key := range slices.Sorted(maps.Keys(tables)) {
-		for _, name := range tables[key] {
-			if !slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool { return a.namesPart(name, p) }) {
-				return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
-					"the lab %s has no part %q",
-					"实验 %s 没有部分 %q", a.lab.Name, name)}
-			}
+		if err := a.validateParts(file, key, tables[key]); err != nil {
+			return err
 		}
 	}
 
@@ -114,10 +110,8 @@ func (a *assignment) validateDeadlines(file string) error {
 // hidden, or count a test that should be dropped.
 func (a *assignment) validatePatterns(file, key string, patterns []string) error {
 	for _, pattern := range patterns {
-		if !slices.ContainsFunc(a.lab.Parts, func(p *script.Part) bool {
-			return slices.ContainsFunc(p.Tests,
-				func(t *script.Test) bool { return a.matchesTest([]string{pattern}, t) })
-		}) {
+		matches := func(t *script.Test) bool { return a.matchesTest([]string{pattern}, t) }
+		if !slices.ContainsFunc(labTests(a.lab), matches) {
 			return &CourseError{File: file, Key: key, Msg: i18n.Sprintf(
 				"the lab %s has no part or test %q. Write a part's name as in grade list, and a test as part/test",
 				"实验 %s 没有部分或测试 %q。部分请写 grade list 里的名称，测试请写成“部分/测试”", a.lab.Name, pattern)}
@@ -133,11 +127,7 @@ func (a *assignment) validateExtraTests(file string) error {
 		return nil
 	}
 
-	var counted []*script.Test
-	for _, p := range a.lab.Parts {
-		tests := slices.DeleteFunc(slices.Clone(p.Tests), func(t *script.Test) bool { return a.isAdvisory(a.lab, t) })
-		counted = append(counted, tests...)
-	}
+	counted := slices.DeleteFunc(labTests(a.lab), func(t *script.Test) bool { return a.isAdvisory(a.lab, t) })
 	if len(counted) == 0 {
 		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
 			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or course year (edition), or remove this setting",

@@ -32,12 +32,10 @@ const (
 func prepareInterview(ctx context.Context, program *grader.Program, res *grader.Result,
 	submission string) (*Interview, error) {
 	var runs []grader.Run
-	for _, p := range res.Parts {
-		for _, t := range p.Tests {
-			for _, r := range t.Runs {
-				if r.Status != grader.NotGraded && minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= explain.MaxRepeated {
-					runs = append(runs, grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed})
-				}
+	for _, t := range testsInParts(res) {
+		for _, r := range t.Runs {
+			if r.Status != grader.NotGraded && minSteps <= r.Steps && r.Steps <= maxSteps && r.Fuel <= explain.MaxRepeated {
+				runs = append(runs, grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed})
 			}
 		}
 	}

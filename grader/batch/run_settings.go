@@ -226,15 +226,13 @@ func (b *batchRun) announceKeptResults() {
 func (b *batchRun) movedTests() []string {
 	kept := b.old.anyResult()
 	var moved []string
-	for _, p := range b.o.Lab.Parts {
-		for _, t := range p.Tests {
-			if t.MovedFrom == nil || kept == nil {
-				continue
-			}
-			counted := kept.Only(func(x *grader.TestResult) bool { return x.Part == t.MovedFrom.Name && x.Name == t.Name })
-			if counted.Max > 0 {
-				moved = append(moved, t.MovedFrom.Name+"/"+t.Name)
-			}
+	for _, t := range labTests(b.o.Lab) {
+		if t.MovedFrom == nil || kept == nil {
+			continue
+		}
+		counted := kept.Only(func(x *grader.TestResult) bool { return x.Part == t.MovedFrom.Name && x.Name == t.Name })
+		if counted.Max > 0 {
+			moved = append(moved, t.MovedFrom.Name+"/"+t.Name)
 		}
 	}
 	return moved

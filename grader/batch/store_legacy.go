@@ -84,11 +84,7 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 		if r == nil || r.Result == nil || r.Spec.Hash != hash {
 			continue
 		}
-		n := 0
-		for _, p := range r.Result.Parts {
-			n += len(p.Tests)
-		}
-		if n > most {
+		if n := len(testsInParts(r.Result)); n > most {
 			lab = given.LabOf(r.Result)
 			most = n
 		}

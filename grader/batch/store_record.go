@@ -185,6 +185,14 @@ func (r *Record) compact() {
 	}
 }
 
+// testsInParts returns the tests of all parts of a result. It leaves out those in Result.Further.
+func testsInParts(res *grader.Result) (all []grader.TestResult) {
+	for _, p := range res.Parts {
+		all = append(all, p.Tests...)
+	}
+	return all
+}
+
 // maxRecord limits the size of a record, in bytes.
 const maxRecord = 64 << 20
 

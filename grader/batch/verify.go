@@ -156,11 +156,7 @@ func sharesMistakes(res *grader.Result) bool {
 }
 
 func testsOf(res *grader.Result) []grader.TestResult {
-	tests := slices.Clone(res.Further)
-	for _, p := range res.Parts {
-		tests = append(tests, p.Tests...)
-	}
-	return tests
+	return slices.Concat(res.Further, testsInParts(res))
 }
 
 // compareValue adds a line to v.Differences if the stored value `was` differs from the new value `is`. `what` names
@@ -257,17 +253,15 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("seeds of each test", was.Seeds, all.Seeds)
 
 	had := make(map[string]bool)
-	for i := range was.Parts {
-		for k := range was.Parts[i].Tests {
-			t := &was.Parts[i].Tests[k]
-			if t.Part != was.Parts[i].Name {
+	for _, p := range was.Parts {
+		for _, t := range p.Tests {
+			if t.Part != p.Name {
 				v.Differences = append(v.Differences,
-					fmt.Sprintf("%s/%s: it is listed under the part %s", t.Part, t.Name, was.Parts[i].Name))
+					fmt.Sprintf("%s/%s: it is listed under the part %s", t.Part, t.Name, p.Name))
 			}
-			had[t.Part+"/"+t.Name] = true
 		}
 	}
-	for _, t := range was.Further {
+	for _, t := range testsOf(was) {
 		had[t.Part+"/"+t.Name] = true
 	}
 

@@ -9,7 +9,6 @@ import (
 	"cmp"
 	"context"
 	"runtime"
-	"slices"
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
@@ -68,11 +67,7 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 	if res == nil {
 		return nil
 	}
-	var tests []grader.TestResult
-	for _, p := range res.Parts {
-		tests = append(tests, p.Tests...)
-	}
-	for _, t := range append(tests, res.Further...) {
+	for _, t := range append(testsInParts(res), res.Further...) {
 		for _, r := range t.Runs {
 			if r.Status == grader.Failed {
 				runs = append(runs, failingRun{grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed}, r.Hash, res.Module})
@@ -119,10 +114,9 @@ func (was failingRun) interpret(ctx context.Context, command []string, j Job) In
 }
 
 func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
-	for _, p := range res.Parts {
-		i := slices.IndexFunc(p.Tests, func(t grader.TestResult) bool { return t.Part == r.Part && t.Name == r.Test })
-		if i >= 0 && len(p.Tests[i].Runs) > 0 {
-			return &p.Tests[i].Runs[0]
+	for _, t := range testsInParts(res) {
+		if t.Part == r.Part && t.Name == r.Test && len(t.Runs) > 0 {
+			return &t.Runs[0]
 		}
 	}
 	return nil
