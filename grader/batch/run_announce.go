@@ -161,9 +161,7 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 // differingKeys returns the settings, such as "late.per_day", that differ between two decoded course files. It
 // descends one level into TOML tables, and prefix is "" at the top level.
 func differingKeys(prefix string, a, b map[string]any) (keys []string) {
-	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
-	slices.Sort(all)
-	for _, key := range slices.Compact(all) {
+	for _, key := range keysOfBoth(a, b) {
 		x, isTable := a[key].(map[string]any)
 		y, isTableToo := b[key].(map[string]any)
 		if prefix == "" && (isTable || isTableToo) {
@@ -173,4 +171,11 @@ func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 		}
 	}
 	return keys
+}
+
+// keysOfBoth returns the keys that are in at least one of two maps, sorted.
+func keysOfBoth(a, b map[string]any) []string {
+	all := slices.AppendSeq(slices.Collect(maps.Keys(a)), maps.Keys(b))
+	slices.Sort(all)
+	return slices.Compact(all)
 }

@@ -4,10 +4,10 @@ package batch
 // the submission again and comparing the two. Throughout the file, "was" is the stored value and "is" the new value.
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"reflect"
 	"regexp"
 	"slices"
@@ -46,32 +46,24 @@ type Verification struct {
 func Verify(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
 	goRelease string) (*Verification, error) {
 	v := &Verification{}
-	spec := r.Spec
+	j, err := repeatJob(r, files, lab, goRelease)
+	if err != nil {
+		return nil, err
+	}
+
 	note := func(what, was, is string) {
 		if was != is {
 			v.Other = append(v.Other, fmt.Sprintf("%s: the record says %s, this is %s", what, was, is))
 		}
 	}
-	note("grader", spec.Grader, Version())
-	note("tests of the lab", spec.Hash, lab.Hash)
-	if goRelease != "" {
-		note("Go", spec.Go, goRelease)
-		spec.Go = goRelease
-	}
-
-	spec.Grader = Version()
-	spec.Hash = lab.Hash
-	spec.Lab = lab.Name
+	note("grader", r.Spec.Grader, j.Spec.Grader)
+	note("tests of the lab", r.Spec.Hash, j.Spec.Hash)
+	note("Go", r.Spec.Go, j.Spec.Go)
 	if files.Hash() != r.Submission {
 		v.Differences = append(v.Differences,
 			fmt.Sprintf("the submission differs: the record says %s, this is %s", r.Submission, files.Hash()))
 	}
 
-	packed, err := packLab(lab)
-	if err != nil {
-		return nil, err
-	}
-	j := &Job{Key: spec.Key(files.Hash()), Submission: files.Hash(), Spec: spec, Zip: files.Zip(), Lab: packed}
 	reply, err := Attempt(ctx, command, j)
 	if err != nil {
 		return nil, err
@@ -87,6 +79,19 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	v.compareRecords(r, again)
 	v.Same = len(v.Differences) == 0
 	return v, nil
+}
+
+// repeatJob returns the job that grades a submission with the settings of the stored result r, but with this grader and
+// the given lab. If goRelease is "", the job keeps the Go release of r.
+func repeatJob(r *Record, files *Files, lab *grader.Lab, goRelease string) (*Job, error) {
+	spec := r.Spec
+	spec.Grader = Version()
+	spec.Hash = lab.Hash
+	spec.Lab = lab.Name
+	spec.Go = cmp.Or(goRelease, spec.Go)
+
+	packed, err := packLab(lab)
+	return &Job{Key: spec.Key(files.Hash()), Submission: files.Hash(), Spec: spec, Zip: files.Zip(), Lab: packed}, err
 }
 
 // VerifyResult is like Verify, but checks the output of "grade --json".
@@ -206,14 +211,7 @@ func decodeJSON(b []byte) (value any) {
 func (v *Verification) compareJSON(path string, was, is any) {
 	if a, ok := was.(map[string]any); ok {
 		if b, ok := is.(map[string]any); ok {
-			keys := slices.Collect(maps.Keys(a))
-			for k := range b {
-				if _, both := a[k]; !both {
-					keys = append(keys, k)
-				}
-			}
-			slices.Sort(keys)
-			for _, k := range keys {
+			for _, k := range keysOfBoth(a, b) {
 				v.compareJSON(path+"."+k, a[k], b[k])
 			}
 			return

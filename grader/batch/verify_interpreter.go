@@ -6,7 +6,6 @@ package batch
 // instrumented module, so it can't reveal a bug in the instrumentation or in Go's compiler.
 
 import (
-	"cmp"
 	"context"
 	"runtime"
 	"sync"
@@ -32,15 +31,10 @@ type InterpretedRun struct {
 // normally gets.
 func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
 	goRelease string) error {
-	packed, err := packLab(lab)
+	job, err := repeatJob(r, files, lab, goRelease)
 	if err != nil {
 		return err
 	}
-	job := Job{Submission: files.Hash(), Spec: r.Spec, Zip: files.Zip(), Lab: packed}
-	job.Spec.Grader = Version()
-	job.Spec.Hash = lab.Hash
-	job.Spec.Lab = lab.Name
-	job.Spec.Go = cmp.Or(goRelease, r.Spec.Go)
 
 	failed := failingRuns(r.Result)
 	v.Interpreted = make([]InterpretedRun, len(failed))
@@ -49,7 +43,7 @@ func (v *Verification) Interpret(ctx context.Context, command []string, r *Recor
 	for i, was := range failed {
 		free <- struct{}{}
 		wg.Go(func() {
-			v.Interpreted[i] = was.interpret(ctx, command, job)
+			v.Interpreted[i] = was.interpret(ctx, command, *job)
 			<-free
 		})
 	}
