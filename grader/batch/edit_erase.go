@@ -481,13 +481,19 @@ func (s *Store) removeFiles(erased *folder, student string) (err error) {
 		err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, filepath.FromSlash(name))))
 	}
 
-	entries, failure := os.ReadDir(s.dir)
+	return cmp.Or(err, removeReports(s.dir))
+}
+
+// removeReports deletes the class-wide reports and the upload files in a results folder, and the entries with the names
+// in `others`.
+func removeReports(dir string, others ...string) error {
+	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if isReport(e.Name()) || isUpload(e.Name()) {
-			err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, e.Name())))
+		if name := e.Name(); isReport(name) || isUpload(name) || slices.Contains(others, name) {
+			err = cmp.Or(err, os.RemoveAll(filepath.Join(dir, name)))
 		}
 	}
-	return cmp.Or(err, failure)
+	return err
 }
 
 // isReport matches the names of the class-wide files and folders that Report writes. It doesn't match the grade files

@@ -112,7 +112,7 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		defer store.endPreview()
 	}
 
-	b := &batchRun{o: &o, byKey: make(map[string]*grading), submissions: make(map[string]*Rejection)}
+	b := &batchRun{o: &o, submissions: make(map[string]*Rejection)}
 	if err := b.openResults(); err != nil {
 		return nil, err
 	}
@@ -132,12 +132,6 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	// effect only when it is complete.
 	if o.Regrade == KeepResults && len(todo) > 0 {
 		if err := b.updated.save(); err != nil {
-			return nil, err
-		}
-	}
-	if o.Executor == nil && len(todo) > 0 {
-		b.progress(Progress{Stage: "prepare"})
-		if _, err := Prepare(ctx, o.Command, o.GoCache, true); err != nil {
 			return nil, err
 		}
 	}
@@ -167,13 +161,13 @@ type batchRun struct {
 	old, updated *folder               // the folder before and after this batch
 	entry        ledger.Entry          // the ledger entry that this batch adds
 	submissions  map[string]*Rejection // this batch's submissions by hash; nil for a readable submission
-	byKey        map[string]*grading   // the gradings that this shard must do, by record key
 	downloads    intake.DownloadReader // has a download open while the input is read
 
-	mu           sync.Mutex // guards the field `done`, and the calls of Options.Progress during grading
+	mu           sync.Mutex // guards `done`, `graded`, and the calls of Options.Progress during grading
 	begin        time.Time  // when grading started, for Progress.Left
-	done         int        // gradings finished so far
-	total        int        // gradings that this shard has to do
+	done         int        // gradings finished so far in this call of gradeAll
+	total        int        // gradings that this call of gradeAll has to do
+	graded       int        // gradings finished in all calls of gradeAll
 	reused       int        // gradings whose stored result is reused
 	keptStudents int        // students who are only in earlier batches
 }
@@ -355,12 +349,10 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			b.reused++
 		} else if o.Shards == 0 || position%o.Shards == o.Shard-1 {
 			todo = append(todo, g)
-			b.byKey[g.key] = g
 		}
 		// Count finished gradings too, so that all shards agree on the assignment regardless of their progress.
 		position++
 	}
-	b.total = len(todo)
 
 	confirmsLab := results.LabNamed && b.old.log.HasDetectedLab()
 	if len(results.Keys) > 0 || b.old.spec == nil || b.old.spec.Hash != b.spec.Hash || b.correctsNames() || confirmsLab {
@@ -371,16 +363,26 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 
 // gradeAll performs the gradings with Options.Executor if it is set, and otherwise in child processes.
 func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
+	if b.o.Executor == nil && len(todo) > 0 {
+		b.progress(Progress{Stage: "prepare"})
+		if _, err := Prepare(ctx, b.o.Command, b.o.GoCache, true); err != nil {
+			return err
+		}
+	}
+
 	b.begin = time.Now()
+	b.done, b.total = 0, len(todo)
 	b.progress(Progress{Stage: "grade", Total: b.total, Reused: b.reused})
 	if b.o.Executor != nil {
 		keys := make([]string, len(todo))
+		byKey := make(map[string]*grading)
 		for i, g := range todo {
 			keys[i] = g.key
+			byKey[g.key] = g
 		}
 		return b.o.Executor.Grade(ctx, keys,
-			func(key string) (*Job, error) { return b.newJob(b.byKey[key]) },
-			func(key string, r *Reply) error { return b.storeReply(b.byKey[key], r) })
+			func(key string) (*Job, error) { return b.newJob(byKey[key]) },
+			func(key string, r *Reply) error { return b.storeReply(byKey[key], r) })
 	}
 
 	g, running := errgroup.WithContext(ctx)
@@ -447,12 +449,11 @@ func (b *batchRun) storeReply(g *grading, r *Reply) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.done++
+	b.graded++
 	p := Progress{Stage: "grade", Done: b.done, Total: b.total, Reused: b.reused, Student: g.student,
 		Verdict: rec.Verdict}
 	p.Left = time.Duration(float64(time.Since(b.begin)) / float64(b.done) * float64(b.total-b.done)).Round(time.Second)
-	if b.o.Progress != nil {
-		b.o.Progress(p)
-	}
+	b.progress(p)
 	return nil
 }
 
@@ -495,7 +496,7 @@ func (b *batchRun) saveAndSummarize(graded []*grading, before *pastBook) (*Summa
 
 	s := Count(o.Store, f.manifest())
 	s.Reused = b.reused
-	s.Graded = b.done
+	s.Graded = b.graded
 	s.Kept = b.keptStudents
 	s.Changes = changes
 	s.Preview = f == b.old

@@ -319,15 +319,8 @@ func (s *semesterRun) removeOutdatedLabs() error {
 
 // removeDerivedFiles deletes everything that a batch wrote into a lab's results folder, except for the gradings.
 func removeDerivedFiles(dir string) error {
-	others := []string{"facts", "students", "gradescope", "interviews", "batch.json", "highest.json", "grades.json",
-		"grades.previous.json", stampsFile}
-	entries, err := os.ReadDir(dir)
-	for _, e := range entries {
-		if name := e.Name(); isReport(name) || isUpload(name) || slices.Contains(others, name) {
-			err = cmp.Or(err, os.RemoveAll(filepath.Join(dir, name)))
-		}
-	}
-	return err
+	return removeReports(dir, "facts", "students", "gradescope", "interviews", "batch.json", "highest.json",
+		"grades.json", "grades.previous.json", stampsFile)
 }
 
 // A keptFile is a file that grade writes, with its new contents.

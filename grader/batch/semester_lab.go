@@ -149,8 +149,7 @@ func (l *labRun) openResults() (err error) {
 
 	o.Store = l.store
 	empty := &folder{store: l.store, recordKeys: make(map[string][]string), hasCodeCache: make(map[string]bool)}
-	l.batch = &batchRun{o: &o, lab: o.Lab, old: empty,
-		byKey: make(map[string]*grading), submissions: make(map[string]*Rejection)}
+	l.batch = &batchRun{o: &o, lab: o.Lab, old: empty, submissions: make(map[string]*Rejection)}
 	return nil
 }
 
@@ -365,7 +364,6 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 			b.reused++
 		default:
 			todo = append(todo, g)
-			b.byKey[g.key] = g
 		}
 		l.keys[g.submission] = g.key
 	}
@@ -380,13 +378,6 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	if l.spec.Go != b.spec.Go {
 		b.notify(warnOfOtherGo(l.files.Name, l.spec.Go, b.spec.Go))
 	}
-	if b.o.Executor == nil {
-		b.progress(Progress{Stage: "prepare"})
-		if _, err := Prepare(ctx, b.o.Command, b.o.GoCache, true); err != nil {
-			return err
-		}
-	}
-	b.done, b.total = 0, len(todo)
 	return b.gradeAll(ctx, todo)
 }
 
@@ -428,7 +419,7 @@ func (l *labRun) report(done func(lab string, book *GradeBook, s *Summary)) erro
 	l.semester.roster.spendFreeDays(l.files.Name, book)
 
 	summary := &Summary{Students: len(book.Students), Distinct: len(l.keys), Reused: b.reused,
-		Graded: len(b.byKey), Verdicts: make(map[Verdict]int), Changes: book.Changes}
+		Graded: b.graded, Verdicts: make(map[Verdict]int), Changes: book.Changes}
 	for _, g := range book.Students {
 		summary.Verdicts[g.Verdict]++
 	}
