@@ -294,13 +294,9 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 // ownSubmissions maps the hash of each submission to whether it belongs only to the student.
 func (e *eraser) ownSubmissions() map[string]bool {
 	own := map[string]bool{rejectionHash(e.student.ID, Nothing): true}
-	for _, entry := range e.log {
-		for _, file := range entry.Input.Files() {
-			for _, a := range file.Attempts {
-				if before, known := own[a.Submission]; before || !known {
-					own[a.Submission] = e.owns(*a)
-				}
-			}
+	for _, a := range e.log.Attempts() {
+		if before, known := own[a.Submission]; before || !known {
+			own[a.Submission] = e.owns(*a)
 		}
 	}
 	for _, a := range e.teamAttempts {

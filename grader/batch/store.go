@@ -161,12 +161,10 @@ func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 		if entry.Course != nil {
 			all[entry.Course.Given] = true
 		}
-		for _, file := range entry.Input.Files() {
-			for _, a := range file.Attempts {
-				all[a.Submission] = true
-				all[spec.Key(a.Submission)] = true
-			}
-		}
+	}
+	for _, a := range log.Attempts() {
+		all[a.Submission] = true
+		all[spec.Key(a.Submission)] = true
 	}
 	return all
 }

@@ -177,17 +177,12 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
 	firstName := make(map[string]string)
 	shared := make(map[string]bool)
-	for _, entry := range log.Effective() {
-		if entry.Input == nil {
-			continue
-		}
-		for _, a := range entry.Input.Attempts {
-			if a.System == lms.Canvas && a.Number != "" {
-				authors[a.FileName()] = &a
-				name := roster.Letters(a.FileName())
-				firstName[a.Number] = cmp.Or(firstName[a.Number], name)
-				shared[a.Number] = shared[a.Number] || firstName[a.Number] != name
-			}
+	for _, a := range log.Effective().Attempts() {
+		if a.System == lms.Canvas && a.Number != "" {
+			authors[a.FileName()] = a
+			name := roster.Letters(a.FileName())
+			firstName[a.Number] = cmp.Or(firstName[a.Number], name)
+			shared[a.Number] = shared[a.Number] || firstName[a.Number] != name
 		}
 	}
 

@@ -443,6 +443,19 @@ func (l Log) Rows() iter.Seq[Row] {
 	}
 }
 
+// Attempts returns the attempts of all entries, the oldest entry first.
+func (l Log) Attempts() (all []*Attempt) {
+	for _, e := range l {
+		if e.Input == nil {
+			continue
+		}
+		for i := range e.Input.Attempts {
+			all = append(all, &e.Input.Attempts[i])
+		}
+	}
+	return all
+}
+
 // Given lists the files of all entries, the oldest first.
 func (l Log) Given() (all []*Given) {
 	status := l.resolve().status

@@ -136,7 +136,7 @@ func (b *builder) markOtherAssignments() {
 			continue
 		}
 
-		i := slices.IndexFunc(earlier, func(old *inputTable) bool { return t.findCommonStudent(old) != nil })
+		i := slices.IndexFunc(earlier, t.sharesStudent)
 		if i >= 0 && isOtherAssignment(earlier[i], t) {
 			for s := range t.students() {
 				s.assume(OtherAssignment, filepath.Base(earlier[i].Source)+", "+filepath.Base(t.Source))
@@ -247,11 +247,9 @@ func (b *builder) markSharedNumbers() {
 // listedCanvasUsers returns the set of Canvas user IDs in all tables.
 func (b *builder) listedCanvasUsers() map[string]bool {
 	users := make(map[string]bool)
-	for _, t := range b.inputTables {
-		for _, row := range t.Rows {
-			if row.System == lms.Canvas {
-				users[row.Number] = true
-			}
+	for row := range b.log.Rows() {
+		if row.System == lms.Canvas {
+			users[row.Number] = true
 		}
 	}
 	return users

@@ -59,22 +59,14 @@ func (b *builder) repositoryOf(a *ledger.Attempt) string {
 // student, such as "group-1". Such a clone must not create a student.
 func (b *builder) findTeamClones() map[string]bool {
 	people := make(map[string]bool)
-	var attempts []*ledger.Attempt
-	for _, e := range b.log {
-		for _, file := range e.Input.Files() {
-			attempts = append(attempts, file.Attempts...)
-			for _, t := range file.Tables {
-				for _, row := range t.Rows {
-					for _, name := range append([]string{row.ID}, row.Names...) {
-						people[idKey(name)] = true
-					}
-				}
-			}
+	for row := range b.log.Rows() {
+		for _, name := range append([]string{row.ID}, row.Names...) {
+			people[idKey(name)] = true
 		}
 	}
 
 	clones := make(map[string]bool)
-	for _, a := range attempts {
+	for _, a := range b.log.Attempts() {
 		if !people[idKey(a.ID)] && b.repositoryOf(a) != "" {
 			clones[a.ID] = true
 		}

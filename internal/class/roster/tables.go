@@ -226,18 +226,13 @@ func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 func (t *inputTable) overrules(old *inputTable) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
 	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
-	return (sameSystem || bothHaveGroups) && t.findCommonStudent(old) != nil
+	return (sameSystem || bothHaveGroups) && t.sharesStudent(old)
 }
 
-// findCommonStudent returns a student who is in t and in another table, or nil.
-func (t *inputTable) findCommonStudent(other *inputTable) *Student {
+// sharesStudent reports whether a student is in t and in another table.
+func (t *inputTable) sharesStudent(other *inputTable) bool {
 	here := t.students()
-	for _, m := range other.rows {
-		if s := m.root().student; here[s] {
-			return s
-		}
-	}
-	return nil
+	return slices.ContainsFunc(other.rows, func(m *mention) bool { return here[m.root().student] })
 }
 
 // applyTable adds the times, commits and extensions in t to the students. If t is a new grade book, it is also added
