@@ -389,12 +389,9 @@ type view struct {
 // studentView returns what students may see at the given time. `extensions` are the extended deadlines from rosters
 // and grade books. Hidden tests stay hidden until these deadlines pass too.
 func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
-	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
+	v := view{lang: cmp.Or(c.Feedback.Lang, "en"), hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
 	pastDeadline := c.hasDeadline() && !v.hideTests
 	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
-	if c.Feedback.Lang != "" {
-		v.lang = c.Feedback.Lang
-	}
 	if c.Feedback.Hints != nil {
 		v.hints = *c.Feedback.Hints
 	}

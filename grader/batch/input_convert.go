@@ -2,8 +2,6 @@ package batch
 
 import (
 	"cmp"
-	"crypto/sha256"
-	"encoding/hex"
 	"fmt"
 	"maps"
 	"reflect"
@@ -224,6 +222,5 @@ func (e *Entry) wasNotRead() bool {
 // there are no files to hash. The hash doesn't depend on the error message. The stored message stays up to date
 // anyway, because each batch that sees the submission overwrites its Record.
 func rejectionHash(student string, v Verdict) string {
-	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
-	return hex.EncodeToString(sum[:])
+	return ledger.Hash(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
 }

@@ -257,9 +257,7 @@ func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err err
 
 	s = Student{Name: get("name"), Email: get("email"), Path: pathIn(t, r, "path"), Commit: get("commit"),
 		Folder: filepath.ToSlash(pathIn(t, r, "folder")), Group: teamIn(get("group"))}
-	if s.Name == "" {
-		s.Name = table.Clean(get("first") + " " + get("last"))
-	}
+	s.Name = cmp.Or(s.Name, table.Clean(get("first")+" "+get("last")))
 	for _, key := range []string{"student", "login", "number"} {
 		if id := table.ID(get(key)); id != "" {
 			s.Names = append(s.Names, id)

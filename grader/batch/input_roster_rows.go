@@ -53,9 +53,7 @@ func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
 	first.freeDays = cmp.Or(first.freeDays, s.freeDays)
 	first.totalFreeDays = cmp.Or(first.totalFreeDays, s.totalFreeDays)
-	if first.Group == "" {
-		first.Group = s.Group
-	}
+	first.Group = cmp.Or(first.Group, s.Group)
 
 	known := first.row()
 	extension := s.row().Extension

@@ -311,19 +311,17 @@ func (r *Reply) Check(key string) (*Record, error) {
 // Abandon returns the reply for a job that can't be completed. Its verdict is Ungraded, so the student does not get 0
 // points, and the next batch tries again.
 func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
-	rec := newRecord(&j.Spec, j.Submission)
-	rec.Verdict = Ungraded
-	rec.Reason = reason
-	rec.Advice = advice
-	rec.MachineDependent = true
-	return &Reply{Record: rec.JSON()}
+	return j.reject(&Rejection{Verdict: Ungraded, Reason: reason, Advice: advice})
 }
 
 // failureReply returns the reply for a grading process that died or could not start.
 func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
-	rec := newRecord(&j.Spec, j.Submission)
-	rec.Verdict = v
-	rec.Reason = reason
+	return j.reject(&Rejection{Verdict: v, Reason: reason})
+}
+
+// reject returns the reply for a job that ended without a result, which may be the machine's fault.
+func (j *Job) reject(why *Rejection) *Reply {
+	rec := newRecord(&j.Spec, j.Submission).reject(why)
 	rec.MachineDependent = true
 	return &Reply{Record: rec.JSON()}
 }

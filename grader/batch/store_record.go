@@ -3,8 +3,6 @@ package batch
 import (
 	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/verdict"
 )
 
@@ -90,8 +89,7 @@ func (s *Spec) Key(submission string) string {
 	if err != nil {
 		panic(err) // a Spec can always be encoded
 	}
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:])
+	return ledger.Hash(b)
 }
 
 // newRecord returns an empty record for a submission.

@@ -272,12 +272,9 @@ func (h history) addTo(store *batch.Store, lab *grader.Lab, currentRecord *batch
 // ranAnyOf reports whether an earlier submission was tested in one of the parts.
 func (h history) ranAnyOf(parts []string) bool {
 	ran := func(p grader.PartResult) bool { return p.Status != grader.Absent && slices.Contains(parts, p.Name) }
-	for _, a := range h {
-		if a.Outcome != nil && slices.ContainsFunc(a.Outcome.Parts, ran) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(h, func(a attempt) bool {
+		return a.Outcome != nil && slices.ContainsFunc(a.Outcome.Parts, ran)
+	})
 }
 
 // warning returns the lines of a warning about the submissions that are missing from the score, in whole or in part.

@@ -1,6 +1,7 @@
 package lms
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -99,9 +100,7 @@ func applyOverrides(t *table.Table, people []Person) {
 	col := columnIndex(t, dueColumn)
 	d := readDueDates(t, people)
 	for _, p := range d.later {
-		if p.Extension == "" {
-			p.Extension = table.Clean(p.row.Cells[col])
-		}
+		p.Extension = cmp.Or(p.Extension, table.Clean(p.row.Cells[col]))
 	}
 	for _, p := range d.earlier {
 		p.EarlierDue = table.Clean(p.row.Cells[col])

@@ -182,7 +182,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 	}
 	x = math.Round(x*100) / 100
 
-	c := Change{Old: table.Clean(row.Cells[col]), New: strconv.FormatFloat(x, 'f', -1, 64)}
+	c := Change{Old: table.Clean(row.Cells[col]), New: formatNumber(x)}
 	old, isNumber := parsePoints(t, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open")) // Moodle's column "Grade can be changed"
 	switch {

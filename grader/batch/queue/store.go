@@ -5,9 +5,7 @@ package queue
 
 import (
 	"context"
-	"crypto/sha256"
 	"encoding/base64"
-	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -20,6 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
 // The names that raftlab uses on the NATS server: for the stream of jobs, for the subjects of messages, and for the
@@ -42,17 +41,14 @@ const (
 // setUp opens the work stream and the two buckets, and creates any that are missing if q.mayCreate. It checks only the
 // essential settings of an existing stream, because an operator may want to change others, such as the replicas.
 func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
-	fail := func(err error) (jetstream.Stream, jetstream.ObjectStore, jetstream.ObjectStore, error) {
-		return nil, nil, nil, err
-	}
 	if _, err := q.js.AccountInfo(ctx); err != nil {
-		return fail(err)
+		return nil, nil, nil, err
 	}
 
 	work, err = q.js.Stream(ctx, workStream)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
 		if !q.mayCreate {
-			return fail(errNoQueue(q.server, workStream))
+			return nil, nil, nil, errNoQueue(q.server, workStream)
 		}
 		work, err = q.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: workStream, Description: "raftlab: gradings to be done", Subjects: []string{workSubjects + ".*.*"},
@@ -62,11 +58,11 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 		})
 	}
 	if err != nil {
-		return fail(err)
+		return nil, nil, nil, err
 	}
 	c := work.CachedInfo().Config
 	if c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
-		return fail(errWrongStream)
+		return nil, nil, nil, errWrongStream
 	}
 
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
@@ -83,11 +79,11 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	}
 	inputs, err = bucket(inputBucket, "raftlab: submissions and labs")
 	if err != nil {
-		return fail(err)
+		return nil, nil, nil, err
 	}
 	results, err = bucket(resultBucket, "raftlab: results")
 	if err != nil {
-		return fail(err)
+		return nil, nil, nil, err
 	}
 	return work, inputs, results, nil
 }
@@ -248,18 +244,13 @@ type workOrder struct {
 // orderFormat is the version of a workOrder's JSON form.
 const orderFormat = 2
 
-func hashOf(b []byte) string {
-	sum := sha256.Sum256(b)
-	return hex.EncodeToString(sum[:])
-}
-
 // orderFor returns the queue message for a job. It also returns the job's zip files, keyed by their names in the
 // object store.
 func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
 	inputs = map[string][]byte{submissionName(j.Submission): j.Zip}
 	if len(j.Lab) > 0 {
-		o.Lab = hashOf(j.Lab)
+		o.Lab = ledger.Hash(j.Lab)
 		inputs["lab/"+o.Lab] = j.Lab
 	}
 	return o, inputs
@@ -295,7 +286,7 @@ func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) 
 		if err != nil || j.Lab == nil {
 			return nil, err
 		}
-		if h := hashOf(j.Lab); h != o.Lab {
+		if h := ledger.Hash(j.Lab); h != o.Lab {
 			q.notify(Event{Kind: Damaged, Key: o.Key, Err: fmt.Errorf("expected the lab %.12s, found %.12s", o.Lab, h)})
 			return nil, q.remove(ctx, q.inputs, "lab/"+o.Lab)
 		}
@@ -307,7 +298,9 @@ func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) 
 func graderName(grader, goRelease string) string { return "grader " + grader + ", " + goRelease }
 
 // graderID returns a short hash of the grader's version and the Go release, for use in subjects.
-func graderID(grader, goRelease string) string { return hashOf([]byte(grader + "\n" + goRelease))[:16] }
+func graderID(grader, goRelease string) string {
+	return ledger.Hash([]byte(grader + "\n" + goRelease))[:16]
+}
 
 // queuedSubjects returns the number of messages for each subject in the work stream that matches pattern.
 func (q *client) queuedSubjects(ctx context.Context, pattern string) (map[string]uint64, error) {

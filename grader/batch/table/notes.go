@@ -1,6 +1,7 @@
 package table
 
 import (
+	"maps"
 	"regexp"
 	"slices"
 	"strconv"
@@ -95,10 +96,5 @@ func (t *Table) load(rows []Row, line int) error {
 
 // usesColumn reports whether the column with index col is one of the expected columns, which t.Kind lists.
 func (t *Table) usesColumn(col int) bool {
-	for _, i := range t.columns {
-		if i == col {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(slices.Collect(maps.Values(t.columns)), col)
 }

@@ -341,14 +341,7 @@ func (t *importer) finish() (*Files, error) {
 	return f, nil
 }
 
-func (f *Files) names() []string {
-	names := make([]string, 0, len(f.entries))
-	for name := range f.entries {
-		names = append(names, name)
-	}
-	slices.Sort(names)
-	return names
-}
+func (f *Files) names() []string { return slices.Sorted(maps.Keys(f.entries)) }
 
 // Hash returns the SHA-256 of names, modes and contents, in hex.
 func (f *Files) Hash() string { return f.hash }

@@ -4,13 +4,13 @@ package semester
 
 import (
 	"errors"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/intake"
 )
 
 // A Course lists the files of a course folder. All paths begin with Dir.
@@ -212,8 +212,5 @@ func errStray(path string, rule i18n.Text) error {
 }
 
 func errUnreadable(path string, err error) error {
-	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
-		err = pathErr.Err
-	}
-	return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, err)
+	return i18n.Errorf("cannot read %s: %v", "无法读取 %s：%v", path, intake.Cause(err))
 }

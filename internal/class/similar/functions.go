@@ -8,6 +8,7 @@ import (
 	"go/parser"
 	"go/token"
 	"reflect"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/submission"
 )
@@ -96,10 +97,8 @@ func isLog(s *ast.ExprStmt) bool {
 }
 
 func hasStringArgument(call *ast.CallExpr) bool {
-	for _, a := range call.Args {
-		if lit, ok := a.(*ast.BasicLit); ok && lit.Kind == token.STRING {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(call.Args, func(a ast.Expr) bool {
+		lit, ok := a.(*ast.BasicLit)
+		return ok && lit.Kind == token.STRING
+	})
 }
