@@ -12,11 +12,6 @@ import (
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 )
 
-// newLegacyAssignment is like newAssignment, for a class that was graded with release 0.9 or earlier.
-func newLegacyAssignment(c *Course, lab *grader.Lab, year classYear) *assignment {
-	return assignmentInDialect(legacyNames{}, c, lab, year)
-}
-
 // legacyNames is the dialect of release 0.9 and earlier. One of MIT's names selects the parts of all years at once, and
 // only an exact name selects a replaced test.
 type legacyNames struct{}

@@ -274,7 +274,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				t.Failure = nil
 				t.BuildError = nil
 				t.Races = nil
-				if g.hideLines {
+				if g.course.Feedback.HideLines {
 					t = *t.WithoutLines()
 				}
 			} else {
@@ -313,7 +313,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	for i := range res.Parts {
 		res.Parts[i].Status = summed.Parts[i].Status
 	}
-	if g.hideLines || res.Status != grader.Passed {
+	if g.course.Feedback.HideLines || res.Status != grader.Passed {
 		res.Vet = nil
 	}
 	return &res, hidden

@@ -39,7 +39,7 @@ func (f *folder) openAssignment(current *grader.Lab, m *Manifest) {
 // keptAssignment builds the assignment for a folder that keeps its results, in the dialect that they were graded with.
 func (f *folder) keptAssignment(c *Course, lab *grader.Lab, year classYear) *assignment {
 	if f.log.HasLegacyNames() {
-		return newLegacyAssignment(c, lab, year)
+		return assignmentInDialect(legacyNames{}, c, lab, year)
 	}
 	return newAssignment(c, lab, year)
 }

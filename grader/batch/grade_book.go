@@ -188,10 +188,9 @@ func (b *GradeBook) CSV() []byte {
 	var parts []string
 	if len(b.Students) > 0 {
 		for _, t := range b.Students[0].Tests {
-			if len(parts) == 0 || parts[len(parts)-1] != t.Part {
-				parts = append(parts, t.Part)
-			}
+			parts = append(parts, t.Part)
 		}
+		parts = slices.Compact(parts)
 	}
 
 	var buf bytes.Buffer
@@ -205,14 +204,15 @@ func (b *GradeBook) CSV() []byte {
 		if !g.Submitted.IsZero() {
 			submitted = g.Submitted.Format(time.RFC3339)
 		}
-		points := formatNumber(g.Points)
-		final := formatNumber(g.Final)
 		// A failed grading is not the student's fault, so leave the cells empty instead of writing 0.
-		if g.Verdict == Ungraded {
-			points, final = "", ""
+		cell := func(points float64) string {
+			if g.Verdict == Ungraded {
+				return ""
+			}
+			return formatNumber(points)
 		}
 		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict),
-			points, formatNumber(g.Max), strconv.Itoa(g.LateDays), final}
+			cell(g.Points), formatNumber(g.Max), strconv.Itoa(g.LateDays), cell(g.Final)}
 
 		for _, p := range parts {
 			sum := 0.0
@@ -221,19 +221,11 @@ func (b *GradeBook) CSV() []byte {
 					sum += t.Points
 				}
 			}
-			if g.Verdict == Ungraded {
-				row = append(row, "")
-			} else {
-				row = append(row, formatNumber(round(sum)))
-			}
+			row = append(row, cell(round(sum)))
 		}
 
-		var exceptions []string
-		for _, e := range g.Exceptions {
-			exceptions = append(exceptions, e.En)
-		}
 		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash,
-			safeCell(strings.Join(exceptions, "; "))))
+			safeCell(i18n.Join(g.Exceptions, semicolon).En)))
 	}
 
 	w.Flush()

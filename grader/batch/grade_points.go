@@ -39,8 +39,6 @@ type Grade struct {
 	// extraTests contains the tests that cost no points because MIT's lab lacks them. It is nil unless the course file
 	// sets tests.further = "advice".
 	extraTests []TestGrade
-	// hideLines is a copy of FeedbackRules.HideLines.
-	hideLines bool
 
 	student         *roster.Student // set by folder.finalGrade
 	attempt         *roster.Attempt // the attempt that Entry describes; nil if nothing was submitted

@@ -16,8 +16,7 @@ import (
 
 // score converts the test results in a record to the course's points. It applies no caps or penalties.
 func (a *assignment) score(lab *grader.Lab, e Entry, r *Record) *Grade {
-	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: a.course,
-		hideLines: a.course.Feedback.HideLines}
+	g := &Grade{Entry: e, Verdict: r.Verdict, Reason: r.Reason, record: r, lab: lab, course: a.course}
 	results := make(map[string]*grader.TestResult)
 	if r.Result != nil {
 		g.Hash = r.Result.Hash
@@ -195,7 +194,7 @@ func (g *Grade) withholdDetails() {
 	for _, tests := range [][]TestGrade{g.Tests, g.extraTests} {
 		for i := range tests {
 			t := &tests[i]
-			if t.result != nil && g.hideLines {
+			if t.result != nil && g.course.Feedback.HideLines {
 				t.result = t.result.WithoutLines()
 			}
 			if t.result != nil && hidden[t.result.SameMistakeAs] {

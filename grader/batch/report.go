@@ -118,7 +118,10 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 	if err := s.writeStamps(b.stamps); err != nil {
 		return err
 	}
-	b.noteCopies()
+
+	// The notes of the comparison come after report.html, which must not have them. Every batch shows them, because
+	// their text stays the same when other students match.
+	b.Notes = append(b.Notes, b.copyNotes...)
 
 	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
 	// the next command then still lists the changes.

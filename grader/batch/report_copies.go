@@ -241,9 +241,3 @@ func quoteUnprintable(name string) string {
 	}
 	return name
 }
-
-// noteCopies adds the notes of the comparison. It is called after report.html is written, which must not have them.
-// Every batch shows them, because their text stays the same when other students match.
-func (b *GradeBook) noteCopies() {
-	b.Notes = append(b.Notes, b.copyNotes...)
-}

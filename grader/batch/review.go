@@ -12,7 +12,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
@@ -163,13 +162,6 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 
 	if students != nil {
 		r.addUnresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, i18n.Join(students, comma), remedy))
-	}
-}
-
-// noteFinding adds a warning about the course settings that f lists. It does nothing if the list is empty.
-func (r *review) noteFinding(f coursefile.Finding) {
-	if len(f.Keys) > 0 {
-		r.addUnresolved(f.Message().Add(r.confirmHint()))
 	}
 }
 

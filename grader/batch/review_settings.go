@@ -55,7 +55,9 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			isMisread := slices.ContainsFunc(misread, func(name string) bool { return strings.HasSuffix(key, "."+name) })
 			return isMisread || r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
 		})
-		r.noteFinding(finding)
+		if len(finding.Keys) > 0 {
+			r.addUnresolved(finding.Message().Add(r.confirmHint()))
+		}
 	}
 }
 

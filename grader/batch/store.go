@@ -284,12 +284,9 @@ type storedTrace struct {
 
 // readTrace reads traces/KEY.json. It returns nil if the file is missing or damaged.
 func (s *Store) readTrace(key string) *storedTrace {
-	b, err := os.ReadFile(s.path("traces", key, ".json"))
-	if err != nil {
-		return nil
-	}
 	var t storedTrace
-	if json.Unmarshal(b, &t) != nil {
+	b, err := os.ReadFile(s.path("traces", key, ".json"))
+	if err != nil || json.Unmarshal(b, &t) != nil {
 		return nil
 	}
 	return &t

@@ -166,7 +166,7 @@ func TestStampsNoticeEachInput(t *testing.T) {
 func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
 	for typ, known := range map[reflect.Type]string{
 		reflect.TypeFor[Grade](): "deductedDays teamSteps extraTests rejectedAttempt partsNotDue record " + // in addGrade
-			"hideLines lab course " + // follow from the settings and the record
+			"lab course " + // follow from the settings and the record
 			"replayPage replayTest interviewPage " + // in stepResult
 			"previousFinal " + // in classStep
 			"freeDaysUsed penalized teamFinal deadlines student attempt countedParts", // not read by a student's step

@@ -2,6 +2,7 @@ package gradescope
 
 import (
 	"archive/zip"
+	"cmp"
 	"debug/elf"
 	_ "embed"
 	"fmt"
@@ -74,15 +75,12 @@ func Pack(w io.Writer, c *Contents) error {
 		return err
 	}
 	script := strings.NewReplacer("@GO@", c.Go, "@SUM@", c.GoSum).Replace(setup)
-	files := []struct {
-		name string
-		mode fs.FileMode
-		b    []byte
-	}{{"setup.sh", 0o755, []byte(script)}, {"run_autograder", 0o755, []byte(runAutograder)}, {"grade", 0o755, command}}
-	for _, f := range files {
-		if err := put(f.name, f.mode, f.b); err != nil {
-			return err
-		}
+	err = cmp.Or(
+		put("setup.sh", 0o755, []byte(script)),
+		put("run_autograder", 0o755, []byte(runAutograder)),
+		put("grade", 0o755, command))
+	if err != nil {
+		return err
 	}
 
 	if c.Course != "" {

@@ -2,7 +2,6 @@ package table
 
 import (
 	"bytes"
-	"errors"
 	"regexp"
 	"strings"
 	"unicode"
@@ -48,8 +47,6 @@ func Text(b []byte) (text, codePage string, err error) {
 	return colors.ReplaceAllString(text, ""), codePage, nil
 }
 
-var errEncoding = errors.New("another encoding")
-
 // decode converts b from Windows-1252 or GB18030 to UTF-8, and returns the encoding's name. Excel uses these encodings
 // for "CSV" in Western Europe and America, and in China. Text that fits neither is an error, because decoding would
 // garble it.
@@ -62,7 +59,7 @@ func decode(b []byte) ([]byte, string, error) {
 	n := 0
 	for line := range bytes.Lines(bytes.ReplaceAll(b, []byte("\r"), []byte("\n"))) {
 		n++
-		if err := checkWestern(line); err != nil {
+		if !isWestern(line) {
 			return nil, "", i18n.Errorf(
 				"line %d: %q is not in UTF-8, and the encoding can't be detected. Save the file as UTF-8; in Excel, as \"CSV UTF-8\"",
 				"第 %d 行：%q 不是 UTF-8，也无法识别编码。请把文件另存为 UTF-8；在 Excel 里选择“CSV UTF-8”", n, firstNonASCIIWord(line))
@@ -102,10 +99,10 @@ func startsGB18030(lead, trail byte) bool {
 	return validLead && validTrail
 }
 
-// checkWestern returns an error if line, read as Windows-1252, doesn't look like Western European text. It rejects
-// unusual symbols, and more than two accented letters in a row. It also rejects ð, ý and þ, because the same bytes
-// mean ğ, ı and ş in a Turkish file.
-func checkWestern(line []byte) error {
+// isWestern reports whether line, read as Windows-1252, looks like Western European text. It rejects unusual symbols,
+// and more than two accented letters in a row. It also rejects ð, ý and þ, because the same bytes mean ğ, ı and ş in a
+// Turkish file.
+func isWestern(line []byte) bool {
 	accented := 0
 	for _, c := range line {
 		r := charmap.Windows1252.DecodeByte(c)
@@ -115,13 +112,13 @@ func checkWestern(line []byte) error {
 		case unicode.IsLetter(r) && !strings.ContainsRune("ÐÝÞðýþ", r):
 			accented++
 			if accented > 2 {
-				return errEncoding
+				return false
 			}
 		case !strings.ContainsRune("\u00a0‘’“”–—…€«»¿¡§°·´", r):
-			return errEncoding
+			return false
 		}
 	}
-	return nil
+	return true
 }
 
 // firstNonASCIIWord returns the first word in line that contains a non-ASCII byte, or nil.
