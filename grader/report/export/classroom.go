@@ -3,7 +3,6 @@ package export
 import (
 	"bytes"
 	"encoding/base64"
-	"encoding/json"
 	"io"
 
 	"github.com/raftlab/raftlab/grader"
@@ -84,9 +83,7 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 		c.Tests = append(c.Tests, x)
 	}
 
-	enc := json.NewEncoder(w)
-	enc.SetIndent("", "  ")
-	return enc.Encode(&c)
+	return writeJSON(w, &c)
 }
 
 // ClassroomOutput returns the line to append to the file $GITHUB_OUTPUT. It passes the result to the workflow step

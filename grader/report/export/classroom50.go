@@ -1,7 +1,7 @@
 package export
 
 import (
-	"encoding/json"
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -64,14 +64,8 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 		}
 	}
 
-	c.Review = getenv("REVIEW_URL")
-	if c.Review == "" {
-		c.Review = c.Commit
-	}
-	c.Type = getenv("MODE")
-	if c.Type == "" {
-		c.Type = "individual"
-	}
+	c.Review = cmp.Or(getenv("REVIEW_URL"), c.Commit)
+	c.Type = cmp.Or(getenv("MODE"), "individual")
 
 	sum := 0.0
 	owed := 0.0 // points of failed tests that no score includes yet, because scores are whole numbers
@@ -97,7 +91,5 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 		c.Tests = append(c.Tests, x)
 	}
 
-	enc := json.NewEncoder(w)
-	enc.SetIndent("", "  ")
-	return enc.Encode(&c)
+	return writeJSON(w, &c)
 }

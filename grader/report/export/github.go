@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -38,12 +39,7 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 
 	var b strings.Builder
 	for _, level := range []string{"error", "warning", "notice"} {
-		var ofLevel []annotation
-		for _, a := range list {
-			if a.level == level {
-				ofLevel = append(ofLevel, a)
-			}
-		}
+		ofLevel := slices.DeleteFunc(slices.Clone(list), func(a annotation) bool { return a.level != level })
 		if n := len(ofLevel); n > maxAnnotations {
 			more := sheets[0].tr("%d more. See the log or the job's summary.",
 				"还有 %d 项，见日志或任务摘要。", n-maxAnnotations+1)
@@ -124,7 +120,7 @@ func (a *annotation) command() string {
 	var props []string
 	add := func(name, value string) {
 		if value != "" {
-			props = append(props, name+"="+escapeProperty(value))
+			props = append(props, name+"="+propertyEscaper.Replace(value))
 		}
 	}
 
@@ -136,16 +132,14 @@ func (a *annotation) command() string {
 		}
 	}
 	add("title", truncate(safeLine(a.title), 200))
-	return "::" + a.level + " " + strings.Join(props, ",") + "::" + escapeData(truncate(sanitize(a.message), 4<<10)) + "\n"
+	message := dataEscaper.Replace(truncate(sanitize(a.message), 4<<10))
+	return "::" + a.level + " " + strings.Join(props, ",") + "::" + message + "\n"
 }
 
 var (
 	dataEscaper     = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 	propertyEscaper = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
 )
-
-func escapeData(s string) string     { return dataEscaper.Replace(s) }
-func escapeProperty(s string) string { return propertyEscaper.Replace(s) }
 
 // MaxSummary is the number of bytes that GitHub accepts as the job summary of one workflow step.
 const MaxSummary = 1 << 20

@@ -1,6 +1,7 @@
 package export
 
 import (
+	"cmp"
 	"encoding/xml"
 	"fmt"
 	"io"
@@ -65,6 +66,7 @@ type (
 // the hidden tests, because it is for the instructor.
 func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 	all := &suites{Name: safeLine(name)}
+	total := 0.0
 	for _, s := range sheets {
 		for _, one := range s.suites() {
 			all.Tests += one.Tests
@@ -72,12 +74,8 @@ func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 			all.Errors += one.Errors
 			all.Skipped += one.Skipped
 			all.Suites = append(all.Suites, one)
+			total += one.seconds
 		}
-	}
-
-	total := 0.0
-	for _, one := range all.Suites {
-		total += one.seconds
 	}
 	all.Time = formatSeconds(total)
 
@@ -170,12 +168,7 @@ func (x *suite) add(c testcase) {
 }
 
 // name returns the student's ID, or the sheet's title if it has no student.
-func (s *Sheet) name() string {
-	if s.Student != "" {
-		return s.Student
-	}
-	return s.Title
-}
+func (s *Sheet) name() string { return cmp.Or(s.Student, s.Title) }
 
 // briefError returns the reason why s has no result. If the build failed, it returns only the first problem.
 func (s *Sheet) briefError() string {

@@ -1,7 +1,9 @@
 package export
 
 import (
+	"encoding/json"
 	"fmt"
+	"io"
 	"math"
 	"strconv"
 	"strings"
@@ -59,6 +61,13 @@ func formatPoints(f float64) string { return strconv.FormatFloat(math.Round(f*10
 
 // round rounds points to four decimals, which removes the floating-point errors of sums.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
+
+// writeJSON writes v as indented JSON.
+func writeJSON(w io.Writer, v any) error {
+	enc := json.NewEncoder(w)
+	enc.SetIndent("", "  ")
+	return enc.Encode(v)
+}
 
 // The texts that several formats share.
 var (
