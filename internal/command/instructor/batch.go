@@ -6,6 +6,7 @@ package instructor
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -102,14 +103,10 @@ that lab's folder instead of the course.`,
 grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让 --confirm 或
 --replace-grades 只作用于一个实验，请把它的值写成 lab3 或 lab3/STUDENT。要只对一个实验 --regrade，
 请给出该实验的文件夹，而不是整门课程。`),
-		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --lab raft --out results/
+		Example: `  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch course/ --out results/
   grade batch --out results/ --explain ada`,
-			`  grade batch submissions.zip gradebook.csv --lab raft --out results/
-  grade batch roster.csv --course grade.toml --out results/
-  grade batch course/ --out results/
-  grade batch --out results/ --explain ada`),
 		Args: func(cmd *cobra.Command, args []string) error {
 			// Catch a likely mistake: without the equals sign, "--regrade accept" is parsed as --regrade followed by a
 			// file named accept.
@@ -443,13 +440,12 @@ func (c *Commands) printUnused(class *batch.Class) {
 // batchError wraps an error that ended a batch so that it gets the right exit code. Mistakes in the course file or in
 // the input files count as usage errors.
 func (c *Commands) batchError(err error) error {
-	var ce *batch.CourseError
 	switch {
 	case errors.Is(err, context.Canceled):
 		c.Note("Interrupted. Run the same command again to continue.\n",
 			"已中断。再运行同一条命令就会继续。\n")
 		return cli.ExitWith(cli.ExitInterrupted)
-	case errors.As(err, &ce), errors.As(err, new(*batch.InputError)):
+	case errors.As(err, new(*batch.CourseError)), errors.As(err, new(*batch.InputError)):
 		return err
 	}
 	return cli.NoVerdict(err)
@@ -495,7 +491,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 			class = *book.Class
 			class.Books = nil
 		}
-		err := cli.WriteJSON(c.Stdout, struct {
+		return cmp.Or(cli.WriteJSON(c.Stdout, struct {
 			Out string `json:"out"`
 			*batch.Summary
 			Class      batch.Class     `json:"class"`
@@ -504,11 +500,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 			Unresolved []i18n.Text     `json:"unresolved,omitempty"`
 			Uploads    []*batch.Upload `json:"uploads,omitempty"`
 			Files      []string        `json:"files"` // relative to Out; students/*/ means every student's folder
-		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
-		if err != nil {
-			return err
-		}
-		return exit
+		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files}), exit)
 	}
 
 	if s.Changes != nil {

@@ -45,10 +45,9 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 
 分值、迟交规则和隐藏的测试由课程文件决定。截止时间和延期以 Gradescope 为准；作业没有截止
 时间时，以课程文件为准。`),
-		Example: c.Tr("  grade batch gradescope --course grade.toml --out autograder.zip",
-			"  grade batch gradescope --course grade.toml --out autograder.zip"),
-		Args: c.Args(0, 0),
-		RunE: func(*cobra.Command, []string) error { return c.gradescopeZip(&content, out) },
+		Example: "  grade batch gradescope --course grade.toml --out autograder.zip",
+		Args:    c.Args(0, 0),
+		RunE:    func(*cobra.Command, []string) error { return c.gradescopeZip(&content, out) },
 	}
 	f := cmd.Flags()
 	f.StringVarP(&out, "out", "o", "autograder.zip", c.Tr("write the zip to `FILE` (default autograder.zip)",

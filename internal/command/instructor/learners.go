@@ -4,6 +4,7 @@ package instructor
 // website. site/src/lesson/backup.ts writes those files, which also contain the learner's code.
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"path/filepath"
@@ -83,10 +84,7 @@ func (c *Commands) progress(files []string) error {
 	}
 
 	if c.JSON {
-		if err := cli.WriteJSON(c.Stdout, learners); err != nil {
-			return err
-		}
-		return result
+		return cmp.Or(cli.WriteJSON(c.Stdout, learners), result)
 	}
 
 	fmt.Fprintf(c.Stdout, "%*s%s\n", width, "", c.Tr("  lessons   clinic     labs   before    after  exercises    exams",

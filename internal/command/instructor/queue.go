@@ -7,13 +7,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"path/filepath"
 	"runtime"
 	"strings"
-	"sync"
 	"syscall"
 	"time"
 
@@ -217,10 +215,8 @@ the queue can write grades, so protect it with users and TLS.`,
 
 批次和 worker 的 grade 版本与 Go 版本必须相同。如果正在运行的只有别的版本的批次，新的 worker
 会说明原因并退出。能写队列的人就能写成绩，所以请用用户和 TLS 保护它。`),
-		Example: c.Tr(`  grade batch worker --queue nats://10.0.0.5:4222
+		Example: `  grade batch worker --queue nats://10.0.0.5:4222
   QUEUE=tls://user:password@host:4222 grade batch worker --queue env:QUEUE --idle 10m`,
-			`  grade batch worker --queue nats://10.0.0.5:4222
-  QUEUE=tls://user:password@host:4222 grade batch worker --queue env:QUEUE --idle 10m`),
 		Args: c.Args(0, 0),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			switch {
@@ -259,7 +255,7 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
 	defer stop()
 
-	log := lineWriter{w: c.Stderr}
+	log := newBatchProgress(c, c.Stderr)
 	if memory, _ := batch.Unlimited(); memory {
 		fmt.Fprintln(c.Stderr, c.noMemoryLimitWarning())
 	}
@@ -303,20 +299,6 @@ func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) e
 		return cli.ExitWith(cli.ExitInterrupted)
 	default:
 		return c.queueError(err)
-	}
-}
-
-// A lineWriter prints whole lines. It is safe for concurrent use.
-type lineWriter struct {
-	w  io.Writer
-	mu sync.Mutex
-}
-
-func (l *lineWriter) printLine(s string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if s != "" {
-		fmt.Fprintln(l.w, s)
 	}
 }
 
