@@ -294,13 +294,9 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 // ownSubmissions maps the hash of each submission to whether it belongs only to the student.
 func (e *eraser) ownSubmissions() map[string]bool {
 	own := map[string]bool{rejectionHash(e.student.ID, Nothing): true}
-	for _, entry := range e.log {
-		for _, file := range entry.Input.Files() {
-			for _, a := range file.Attempts {
-				if before, known := own[a.Submission]; before || !known {
-					own[a.Submission] = e.owns(*a)
-				}
-			}
+	for _, a := range e.log.Attempts() {
+		if before, known := own[a.Submission]; before || !known {
+			own[a.Submission] = e.owns(*a)
 		}
 	}
 	for _, a := range e.teamAttempts {
@@ -481,13 +477,19 @@ func (s *Store) removeFiles(erased *folder, student string) (err error) {
 		err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, filepath.FromSlash(name))))
 	}
 
-	entries, failure := os.ReadDir(s.dir)
+	return cmp.Or(err, removeReports(s.dir))
+}
+
+// removeReports deletes the class-wide reports and the upload files in a results folder, and the entries with the names
+// in `others`.
+func removeReports(dir string, others ...string) error {
+	entries, err := os.ReadDir(dir)
 	for _, e := range entries {
-		if isReport(e.Name()) || isUpload(e.Name()) {
-			err = cmp.Or(err, os.RemoveAll(filepath.Join(s.dir, e.Name())))
+		if name := e.Name(); isReport(name) || isUpload(name) || slices.Contains(others, name) {
+			err = cmp.Or(err, os.RemoveAll(filepath.Join(dir, name)))
 		}
 	}
-	return cmp.Or(err, failure)
+	return err
 }
 
 // isReport matches the names of the class-wide files and folders that Report writes. It doesn't match the grade files

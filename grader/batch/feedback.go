@@ -274,7 +274,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 				t.Failure = nil
 				t.BuildError = nil
 				t.Races = nil
-				if g.hideLines {
+				if g.course.Feedback.HideLines {
 					t = *t.WithoutLines()
 				}
 			} else {
@@ -313,7 +313,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	for i := range res.Parts {
 		res.Parts[i].Status = summed.Parts[i].Status
 	}
-	if g.hideLines || res.Status != grader.Passed {
+	if g.course.Feedback.HideLines || res.Status != grader.Passed {
 		res.Vet = nil
 	}
 	return &res, hidden
@@ -389,12 +389,9 @@ type view struct {
 // studentView returns what students may see at the given time. `extensions` are the extended deadlines from rosters
 // and grade books. Hidden tests stay hidden until these deadlines pass too.
 func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
-	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
+	v := view{lang: cmp.Or(c.Feedback.Lang, "en"), hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
 	pastDeadline := c.hasDeadline() && !v.hideTests
 	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
-	if c.Feedback.Lang != "" {
-		v.lang = c.Feedback.Lang
-	}
 	if c.Feedback.Hints != nil {
 		v.hints = *c.Feedback.Hints
 	}

@@ -161,12 +161,10 @@ func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 		if entry.Course != nil {
 			all[entry.Course.Given] = true
 		}
-		for _, file := range entry.Input.Files() {
-			for _, a := range file.Attempts {
-				all[a.Submission] = true
-				all[spec.Key(a.Submission)] = true
-			}
-		}
+	}
+	for _, a := range log.Attempts() {
+		all[a.Submission] = true
+		all[spec.Key(a.Submission)] = true
 	}
 	return all
 }
@@ -286,12 +284,9 @@ type storedTrace struct {
 
 // readTrace reads traces/KEY.json. It returns nil if the file is missing or damaged.
 func (s *Store) readTrace(key string) *storedTrace {
-	b, err := os.ReadFile(s.path("traces", key, ".json"))
-	if err != nil {
-		return nil
-	}
 	var t storedTrace
-	if json.Unmarshal(b, &t) != nil {
+	b, err := os.ReadFile(s.path("traces", key, ".json"))
+	if err != nil || json.Unmarshal(b, &t) != nil {
 		return nil
 	}
 	return &t

@@ -6,10 +6,8 @@ package batch
 // instrumented module, so it can't reveal a bug in the instrumentation or in Go's compiler.
 
 import (
-	"cmp"
 	"context"
 	"runtime"
-	"slices"
 	"sync"
 
 	"github.com/raftlab/raftlab/grader"
@@ -33,15 +31,10 @@ type InterpretedRun struct {
 // normally gets.
 func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
 	goRelease string) error {
-	packed, err := packLab(lab)
+	job, err := repeatJob(r, files, lab, goRelease)
 	if err != nil {
 		return err
 	}
-	job := Job{Submission: files.Hash(), Spec: r.Spec, Zip: files.Zip(), Lab: packed}
-	job.Spec.Grader = Version()
-	job.Spec.Hash = lab.Hash
-	job.Spec.Lab = lab.Name
-	job.Spec.Go = cmp.Or(goRelease, r.Spec.Go)
 
 	failed := failingRuns(r.Result)
 	v.Interpreted = make([]InterpretedRun, len(failed))
@@ -50,7 +43,7 @@ func (v *Verification) Interpret(ctx context.Context, command []string, r *Recor
 	for i, was := range failed {
 		free <- struct{}{}
 		wg.Go(func() {
-			v.Interpreted[i] = was.interpret(ctx, command, job)
+			v.Interpreted[i] = was.interpret(ctx, command, *job)
 			<-free
 		})
 	}
@@ -68,11 +61,7 @@ func failingRuns(res *grader.Result) (runs []failingRun) {
 	if res == nil {
 		return nil
 	}
-	var tests []grader.TestResult
-	for _, p := range res.Parts {
-		tests = append(tests, p.Tests...)
-	}
-	for _, t := range append(tests, res.Further...) {
+	for _, t := range append(testsInParts(res), res.Further...) {
 		for _, r := range t.Runs {
 			if r.Status == grader.Failed {
 				runs = append(runs, failingRun{grader.Run{Part: t.Part, Test: t.Name, Seed: r.Seed}, r.Hash, res.Module})
@@ -119,10 +108,9 @@ func (was failingRun) interpret(ctx context.Context, command []string, j Job) In
 }
 
 func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
-	for _, p := range res.Parts {
-		i := slices.IndexFunc(p.Tests, func(t grader.TestResult) bool { return t.Part == r.Part && t.Name == r.Test })
-		if i >= 0 && len(p.Tests[i].Runs) > 0 {
-			return &p.Tests[i].Runs[0]
+	for _, t := range testsInParts(res) {
+		if t.Part == r.Part && t.Name == r.Test && len(t.Runs) > 0 {
+			return &t.Runs[0]
 		}
 	}
 	return nil
