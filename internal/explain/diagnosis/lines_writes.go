@@ -130,7 +130,11 @@ func (r *replay) settingField(field string) filter {
 
 // showField returns the source line that last set a message's field before trace index `at`.
 func (r *replay) showField(at int, field string) []Line {
-	writeAt := r.findPreceding(at, r.settingField(field))
+	return r.showFieldWrite(r.findPreceding(at, r.settingField(field)), field)
+}
+
+// showFieldWrite returns the line on which the statement at writeAt sets a field, or nil if writeAt is -1.
+func (r *replay) showFieldWrite(writeAt int, field string) []Line {
 	if writeAt < 0 {
 		return nil
 	}

@@ -7,6 +7,7 @@ package diagnosis
 
 import (
 	"go/ast"
+	"path"
 	"slices"
 	"strings"
 
@@ -45,16 +46,31 @@ func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 // at which the request was sent. If the value was copied from the client's state, such as ck.seq, the last write to
 // ck.seq comes first.
 func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
-	w := r.findPreceding(sent, r.settingField(field))
+	w := r.findFieldWrite(sent, field)
 	if w < 0 {
 		return nil
 	}
 
 	name := exectrace.Name(r.fieldValue(r.Statement(w), field))
 	if own, ok := strings.CutPrefix(name, "."); ok {
-		return append(r.show(roleSets(own), r.findOnServer(w, r.settingField(own))), r.showField(sent, field)...)
+		return append(r.show(roleSets(own), r.findOnServer(w, r.settingField(own))), r.showFieldWrite(w, field)...)
 	}
-	return r.showField(sent, field)
+	return r.showFieldWrite(w, field)
+}
+
+// findFieldWrite returns the statement that set a field of the request at the trace position `sent`, or -1. It searches
+// only the package that sends the request, because a clerk may ask the controller in between, whose clerk often has
+// fields of the same names.
+func (r *serviceRun) findFieldWrite(sent int, field string) int {
+	send := r.Statement(r.findInGoroutine(sent, calling("Call")))
+	return r.findPreceding(sent, func(s *statement) bool {
+		return r.fieldValue(s, field) != nil && send != nil && r.folderOf(s) == r.folderOf(send)
+	})
+}
+
+func (r *serviceRun) folderOf(s *statement) string {
+	file, _ := r.Position(s.Node.Pos())
+	return path.Dir(file)
 }
 
 // showRenumbering returns the line with which a clerk gave a retry of o another ID or sequence number, before the trace
@@ -64,7 +80,7 @@ func (r *serviceRun) showRenumbering(o *clientOp, until int) []Line {
 	for _, rpc := range tries {
 		for _, n := range rpc.numbers() {
 			if !slices.Contains(tries[0].numbers(), n) {
-				return r.showField(rpc.Sent, n.Name)
+				return r.showFieldWrite(r.findFieldWrite(rpc.Sent, n.Name), n.Name)
 			}
 		}
 	}
