@@ -434,7 +434,8 @@ func (c *Commands) reportReplay(
 	}
 
 	out := c.HumanOutput()
-	rep := c.FinalReport(f.show, wording.Ending{Summary: p.conclusion().In(c.Lang)})
+	// Only the event log tells which faults a saved file contains.
+	rep := c.FinalReport(f.show, wording.Ending{Summary: p.conclusion().In(c.Lang), ShowsEvents: p.fromFile})
 	if p.savedServer {
 		code, err := r.Code()
 		if err != nil {

@@ -31,6 +31,8 @@ type Ending struct {
 	Rows int
 	// ChecksLab is set if the reader is the lab's author, who needs the line of a failing test's script.
 	ChecksLab bool
+	// ShowsEvents adds the event log, which otherwise needs a verbose report.
+	ShowsEvents bool
 	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points either.
 	// It is for a command that runs too few tests for a grade.
 	Summary string
