@@ -81,11 +81,11 @@ func (r ranking) joins(t, example *grader.TestResult) bool {
 
 	// Students work on one part after the other, so a later part may take only a failure that gives them no lead.
 	canWait := r.partOf(example) <= r.partOf(t) || (!locatesItself(f) && r.isWritten(example))
-	return canWait && !g.Unfinished && failedCheck(f) == failedCheck(g)
+	return canWait && !g.Unfinished && FailedCheck(f) == FailedCheck(g)
 }
 
-// failedCheck identifies the check that f failed. For a panic or an exit, that includes the place.
-func failedCheck(f *grader.Failure) string {
+// FailedCheck identifies the check that f failed. For a panic or an exit, that includes the place.
+func FailedCheck(f *grader.Failure) string {
 	switch check.Property(f.Property) {
 	case check.ExactlyOnce, check.LostUpdate, check.StaleRead:
 		return string(check.Linearizability) // they are its special cases

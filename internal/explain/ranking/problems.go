@@ -125,13 +125,15 @@ func FailureProblem(tests ...*grader.TestResult) Problem {
 
 // describeOthers tells what the other tests of a row share with the first one.
 func describeOthers(tests []*grader.TestResult) i18n.Text {
-	var sameStep, sameCheck, unwritten int
+	var sameStep, sameCheck, wrongResult, unwritten int
 	for _, t := range tests[1:] {
 		switch {
 		case tests[0].Failure.Unfinished:
 			unwritten++
 		case t.Failure.Cause.IsProven():
 			sameStep++
+		case t.Failure.Property != tests[0].Failure.Property: // see FailedCheck
+			wrongResult++
 		default:
 			sameCheck++
 		}
@@ -146,6 +148,9 @@ func describeOthers(tests []*grader.TestResult) i18n.Text {
 	}
 	if sameCheck > 0 {
 		phrases = append(phrases, i18n.Sprintf("same check fails in %v", "%v未通过同一项检查", moreTests(sameCheck)))
+	}
+	if wrongResult > 0 {
+		phrases = append(phrases, i18n.Sprintf("other wrong results in %v", "%v出现其他错误的结果", moreTests(wrongResult)))
 	}
 
 	text := i18n.Join(phrases, i18n.New("; ", "；"))
