@@ -38,7 +38,8 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 func TestWrongResultsOfAServiceShareARow(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
 	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 \(same check fails in 2 more tests\).* part0/test3 failed: symptom 3 \(same check fails in 1 more test\)`)
+		`symptom 0 \(same check fails in 1 more test; other wrong results in 1 more test\)`,
+		`part0/test3 failed: symptom 3 \(same check fails in 1 more test\)`)
 	res.Timing = grader.Timing{} // as in a batch
 	checkReport(t, renderUnwrapped(report.Options{}, res), `Tests: part0/test0, part0/test1, part0/test2 `)
 }
