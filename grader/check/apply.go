@@ -66,7 +66,7 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 	cmd.applied = append(cmd.applied, r.Index)
 	if accepted := cmd.started - cmd.rejected; len(cmd.applied) > accepted {
 		v := c.violateCheck(tester.UnstartedCommand, r, ApplyIntegrity, -1, i18n.Sprintf(
-			"%s was applied at indexes %v, but Start accepted it only %d times",
+			"%s was applied at indexes %v, but Start accepted it only %d×",
 			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", cmdText, cmd.applied, accepted))
 		v.Expected = i18n.New("each accepted command at one index", "每条被接受的命令只占一个索引")
 		v.Found = i18n.Sprintf("indexes %v", "索引 %v", cmd.applied)
