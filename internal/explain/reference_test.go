@@ -57,3 +57,15 @@ func TestRaftIsNamedOnlyWithEvidence(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
+	slow := grader.Failure{Property: string(check.ClientProgress)}
+	stuck := grader.Failure{Property: string(check.ClientProgress), StuckOperation: 1}
+	for onReference, want := range map[*grader.Failure]int{&slow: 1, &stuck: 0} {
+		result := &grader.TestResult{Failure: new(slow)}
+		noteFailureOnReference(result, onReference)
+		if got := result.Failure.KeyEvidence; len(got) != want {
+			t.Errorf("stuck operation %d: got %v, want %d notes", onReference.StuckOperation, got, want)
+		}
+	}
+}
