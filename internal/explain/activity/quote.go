@@ -82,7 +82,7 @@ func (r *reader) newExcerpt(spot Spot, final int) *excerpt {
 		if s := row.statement; r.ServesGetState(s) && s.Function.Name.Name != "GetState" {
 			continue
 		}
-		for _, s := range e.untracedConditions(row.statement) {
+		for _, s := range e.missingBefore(row.statement, row.at) {
 			e.rows = append(e.rows, bareCandidate(s, row.at))
 		}
 		e.add(row)
@@ -103,9 +103,10 @@ func (e *excerpt) add(row row) {
 	e.rows = slices.Insert(e.rows, i, &candidate{row: row, distance: unrelated})
 }
 
-// untracedConditions returns the if statements that the goroutine must have passed on its way from the rows so far to
-// the statement `next`, but that the trace lacks. The compiler can attribute a condition to another line.
-func (e *excerpt) untracedConditions(next *exectrace.Statement) (found []*exectrace.Statement) {
+// missingBefore returns the if statements, and the assignments with a field, that the goroutine must have passed on its
+// way from the rows so far to the statement `next`. The trace may lack them or fail to prove them, because the compiler
+// can attribute their instructions to another line.
+func (e *excerpt) missingBefore(next *exectrace.Statement, nextAt int) (found []*exectrace.Statement) {
 	var above *exectrace.Statement // the last row in a block around `next`
 	for _, c := range e.rows {
 		if s := c.statement; s.Function == next.Function && (s.Parent == nil || isInside(next, s.Parent)) {
@@ -113,9 +114,20 @@ func (e *excerpt) untracedConditions(next *exectrace.Statement) (found []*exectr
 		}
 	}
 
-	for s := above; s != nil; s = s.Next() {
-		lists := func(at int) bool { return e.Statement(at) == s }
-		if is[*ast.IfStmt](s) && s != above && !IsBoilerplate(s) && !slices.ContainsFunc(e.seg.positions, lists) {
+	first := above
+	if above != nil && above == next.Parent {
+		first = next.First() // the goroutine has just entered this branch
+	}
+
+	for s := first; s != nil; s = s.Next() {
+		isTraced := func(at int) bool { return e.Statement(at) == s }
+		isTracedLater := func(at int) bool { return at >= nextAt && isTraced(at) }
+		isShown := func(c *candidate) bool { return c.statement == s }
+		usesField := slices.ContainsFunc(s.Names, func(name string) bool { return name[0] == '.' })
+
+		lacksCondition := is[*ast.IfStmt](s) && !slices.ContainsFunc(e.seg.positions, isTraced)
+		lacksWrite := is[*ast.AssignStmt](s) && usesField && !slices.ContainsFunc(e.seg.positions, isTracedLater)
+		if (lacksCondition || lacksWrite) && !slices.ContainsFunc(e.rows, isShown) && !IsBoilerplate(s) {
 			found = append(found, s)
 		}
 		if contains(s.Node, next) {

@@ -57,6 +57,12 @@ func (rf *Raft) count() {
 	rf.mu.Lock()
 	defer rf.mu.Lock()
 	rf.votes++
+}
+func (rf *Raft) grant() {
+	if rf.free {
+		last := rf.next - 1
+		rf.voted = last > 0
+	}
 }`
 
 func TestQuoteKeepsTheWholePath(t *testing.T) {
@@ -78,6 +84,7 @@ func TestQuoteKeepsTheWholePath(t *testing.T) {
 		{"a library's method has a helper's name", []int{38, 39}, 38, Query{}, lines{Main: []int{38, 39}}},
 		{"a range loop's head is above its body", []int{34, 33}, 34, Query{}, lines{Main: []int{33, 34}}},
 		{"straight code is in order", []int{4, 8, 7}, 7, Query{}, lines{Main: []int{4, 7, 8}}},
+		{"a branch begins with an untraced write", []int{51, 53}, 53, Query{}, lines{Main: []int{51, 52, 53}}},
 		{"a loop starts over", []int{24, 22}, 24, Query{}, lines{Main: []int{24, 22}}},
 	} {
 		code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(voter)}})

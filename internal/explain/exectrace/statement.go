@@ -146,6 +146,14 @@ func (s *Statement) analyzeNode(n ast.Node) {
 // Next returns the following statement within the same braces or case, or nil.
 func (s *Statement) Next() *Statement { return s.next }
 
+// First returns the first statement within the same braces or case as s.
+func (s *Statement) First() *Statement {
+	for s.prev != nil {
+		s = s.prev
+	}
+	return s
+}
+
 // IsLoop reports whether n is a for statement, with or without a range clause.
 func IsLoop(n ast.Stmt) bool {
 	switch n.(type) {
