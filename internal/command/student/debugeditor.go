@@ -213,6 +213,9 @@ func (e *editorSession) offer(ctx context.Context, s *live.Session, version uint
 	}()
 
 	output := serverOutput{Writer: e.c.Stderr, started: func() {
+		if ctx.Err() != nil {
+			return // Ctrl-C has ended Delve, which can let the servers run for a moment
+		}
 		stopWaiting()
 		if e.files.fingerprint() != version { // editors save all files right before they connect
 			cancel(errChanged)
