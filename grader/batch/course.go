@@ -35,7 +35,7 @@ import (
 )
 
 // Course contains the settings of the instructor's course file, grade.toml. docs/instructors/course-file.md explains
-// them. A field's tag is the only declaration of its setting (see coursefile.TestLists), and Course.check has the ranges.
+// them. To add a setting, add a field with a toml tag, as package coursefile describes. Course.check validates ranges.
 type Course struct {
 	Title string `toml:"title"`
 	// Assignment names the column that receives the grades, if an exported grade book has several assignments.

@@ -45,7 +45,7 @@
 //
 // # Stages
 //
-// A file's name begins with its stage, and each stage uses only the earlier ones. TestStagesOfGrader has the order.
+// A file's name begins with its stage, and each stage uses only the earlier ones. TestStagesOfGrader lists them.
 //
 // The packages in internal/class read the input, store the ledger and derive the students. None of them builds or runs
 // a submission.

@@ -1,6 +1,6 @@
 package batch
 
-// This file tells which lab and course year a stored class has.
+// This file determines the lab and the course year of the class in a results folder.
 
 import (
 	"slices"

@@ -57,22 +57,23 @@ type GradeBook struct {
 	stamps    *stamps // nil unless Report is writing the files with options.skipsUnchanged
 }
 
-// reportOptions change how a grade book is reviewed and written. The zero value is for a results folder whose input
-// comes from a series of commands.
+// reportOptions change how a grade book is reviewed and written. A single lab uses the zero value, and RunSemester sets
+// them for the labs of a course.
 type reportOptions struct {
 	heading string // the heading of the class report, if it differs from that of the feedback
-	// confirmScope is the name that selects this lab in --confirm, if that flag is shared with other labs.
+	// confirmScope is the lab's name in --confirm, such as "lab3" in "lab3/ada". It is "" for a single lab.
 	confirmScope string
 	// ownsFolder deletes every outdated report and upload, so that the folder has the same files as a new one.
 	ownsFolder bool
-	// omitsCopiedRows leaves a row out of an upload if its grade only comes from the export. If the same export is
-	// filled again and again, such a row would put an old grade back.
+	// omitsCopiedRows keeps the rows that were merely copied from the LMS's export out of an upload. A course reuses
+	// one export for many uploads, so such a row would restore an outdated grade.
 	omitsCopiedRows bool
 	// skipsUnchanged skips the steps whose files are up to date (see stamps).
 	skipsUnchanged bool
-
-	// The caller can take over two jobs, and the review then doesn't ask the instructor to do them.
-	passesFreeDaysOn, comparesSettings bool
+	// passesFreeDaysOn is set if the caller carries the free late days to the next lab, so the review needn't ask for them.
+	passesFreeDaysOn bool
+	// comparesSettings is set if the caller warns about changed settings that need a regrade, so the review needn't.
+	comparesSettings bool
 }
 
 // listFile adds a name to b.Files, unless it is already there.

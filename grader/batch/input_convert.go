@@ -190,8 +190,8 @@ type Entry struct {
 	Submission string `json:"submission"`
 }
 
-// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. `unusable` is
-// folder.isUnusable. It only affects the times and the order of repacked copies, and may be nil if these don't matter.
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. `unusable` reports
+// whether a submission can't be graded, so that a repacked copy can inherit its time. Pass nil if times don't matter.
 func (c *Course) buildRoster(log ledger.Log, unusable func(submission string) bool) *roster.Roster {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {

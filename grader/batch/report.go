@@ -119,8 +119,8 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, now time.Time, formats
 		return err
 	}
 
-	// The notes of the comparison come after report.html, which must not have them. Every batch shows them, because
-	// their text stays the same when other students match.
+	// Add the notes about copied code only now, because report.html must not contain them. Every batch repeats them,
+	// because their text doesn't change when different students match.
 	b.Notes = append(b.Notes, b.copyNotes...)
 
 	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,

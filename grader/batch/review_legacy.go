@@ -1,7 +1,7 @@
 package batch
 
-// This file lists the grades that would change in a regrade, because an earlier release read names or gave points
-// differently.
+// This file warns about grades that a regrade would change, because the release that computed them misread names in
+// the course file, or had other rules for points.
 
 import (
 	"cmp"

@@ -163,8 +163,8 @@ func (a *assignment) ineffectiveSettings(graded []*script.Part, now time.Time) (
 	return keys
 }
 
-// canAffect reports whether it matters that t is in one of the course's lists of tests. Most lists affect only the tests
-// that count.
+// canAffect reports whether naming t in a setting such as tests.full_marks has any effect. For example, it has none if t
+// is dropped. `list` points to the setting's field in a.course.
 func (a *assignment) canAffect(list *[]string, t *script.Test) bool {
 	c := a.course
 	switch {

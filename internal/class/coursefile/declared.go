@@ -33,7 +33,8 @@ func TestLists(table any) (all []TestList) {
 	return all
 }
 
-// SiblingKeys lists the settings of the table that contains a key, such as {"late", "grase"}, in a course file of type t.
+// SiblingKeys lists the valid settings in the table of an unknown key. For the key {"late", "typo"}, it lists those of
+// [late]. t is the struct that declares the settings.
 func SiblingKeys(t reflect.Type, key []string) string {
 	var keys []string
 	for field := range t.Fields() {
@@ -58,5 +59,5 @@ func SiblingKeys(t reflect.Type, key []string) string {
 	return strings.Join(keys, ", ")
 }
 
-// keyOf returns the key of a field, or "" if the field is no setting.
+// keyOf returns the key of a field, or "" if the field is not a setting.
 func keyOf(field reflect.StructField) string { return strings.TrimPrefix(field.Tag.Get("toml"), "-") }

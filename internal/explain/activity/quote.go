@@ -103,9 +103,9 @@ func (e *excerpt) add(row row) {
 	e.rows = slices.Insert(e.rows, i, &candidate{row: row, distance: unrelated})
 }
 
-// missingBefore returns the if statements, and the assignments with a field, that the goroutine must have passed on its
-// way from the rows so far to the statement `next`. The trace may lack them or fail to prove them, because the compiler
-// can attribute their instructions to another line.
+// missingBefore returns the statements that must have run between the rows so far and the statement `next`, but have no
+// row. That happens if the compiler attributes their instructions to another line. It returns only if statements, and
+// assignments that read or write a field.
 func (e *excerpt) missingBefore(next *exectrace.Statement, nextAt int) (found []*exectrace.Statement) {
 	var above *exectrace.Statement // the last row in a block around `next`
 	for _, c := range e.rows {

@@ -84,7 +84,8 @@ func (r ranking) joins(t, example *grader.TestResult) bool {
 	return canWait && !g.Unfinished && FailedCheck(f) == FailedCheck(g)
 }
 
-// FailedCheck identifies the check that f failed. For a panic or an exit, that includes the place.
+// FailedCheck returns a key that is equal for failures of the same check. Two panics or exits have the same key only if
+// they happen at the same source line.
 func FailedCheck(f *grader.Failure) string {
 	switch check.Property(f.Property) {
 	case check.ExactlyOnce, check.LostUpdate, check.StaleRead:

@@ -132,7 +132,7 @@ func describeOthers(tests []*grader.TestResult) i18n.Text {
 			unwritten++
 		case t.Failure.Cause.IsProven():
 			sameStep++
-		case t.Failure.Property != tests[0].Failure.Property: // see FailedCheck
+		case t.Failure.Property != tests[0].Failure.Property: // such as Stale Read in a row of Lost Update
 			wrongResult++
 		default:
 			sameCheck++
