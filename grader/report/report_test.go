@@ -4,9 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -23,29 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-// checkGolden compares got with the file testdata/name. With -update, it rewrites the file.
-func checkGolden(t *testing.T, name string, got []byte) {
-	t.Helper()
-	file := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(file, got, 0o666); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if d := cmp.Diff(string(want), string(got)); d != "" {
-		t.Errorf("%s differs (-want +got); go test ./grader/report -update rewrites it:\n%s", file, d)
-	}
-}
 
 // sampleResult returns a result that fills most sections of a report. It has four failures: a safety violation, a
 // missing leader, too many RPCs, and a panic.
@@ -160,7 +136,7 @@ func TestReport(t *testing.T) {
 		{"verbose.txt", report.Options{Hints: 9, Verbose: true, Width: 100}, sampleResult()},
 		{"budgets.zh.txt", report.Options{Budgets: true, Lang: "zh"}, sampleResult()},
 	} {
-		t.Run(c.name, func(t *testing.T) { checkGolden(t, c.name, render(c.o, c.res)) })
+		t.Run(c.name, func(t *testing.T) { golden.Check(t, "testdata/"+c.name, string(render(c.o, c.res))) })
 	}
 }
 
@@ -211,7 +187,7 @@ func TestErrors(t *testing.T) {
 				b.WriteString("\n")
 			}
 			b.Write(report.ErrorJSON(c.err))
-			checkGolden(t, "error."+c.name+".txt", b.Bytes())
+			golden.Check(t, "testdata/error."+c.name+".txt", b.String())
 		})
 	}
 }

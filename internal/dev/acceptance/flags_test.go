@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
@@ -15,7 +16,7 @@ import (
 var (
 	seedsFlag = flag.Int("seeds", 0, "run each test of the correct servers with `N` seeds; 0 means the test's own number")
 	bugsFlag  = flag.String("bugs", "", "grade only the programs whose names contain one of these comma-separated `words`")
-	update    = flag.Bool("update", false, "rewrite the expected results")
+	update    = golden.Update
 	soakFlag  = flag.Bool("soak", false, "run the searches on all programs, instead of one")
 )
 

@@ -1,0 +1,43 @@
+// Package golden compares whole outputs with golden files, which `make golden` rewrites. A test of wording uses it
+// instead of patterns that quote a sentence, so that rewording the sentence needs no edit of the test.
+package golden
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// Update is the flag -update of the tests that import this package.
+var Update = flag.Bool("update", false, "rewrite the expected outputs")
+
+// Check compares got with a file. With -update, it rewrites the file instead.
+func Check(t testing.TB, file, got string) {
+	t.Helper()
+	if *Update {
+		if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(file, []byte(got), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+
+	want, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatalf("%v; make golden writes it", err)
+	}
+	if d := Diff(string(want), got); d != "" {
+		t.Errorf("%s differs (-want +got); make golden rewrites it:\n%s", file, d)
+	}
+}
+
+// Diff returns the lines in which two texts differ, or "".
+func Diff(want, got string) string {
+	return cmp.Diff(strings.Split(want, "\n"), strings.Split(got, "\n"))
+}

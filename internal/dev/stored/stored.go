@@ -1,0 +1,94 @@
+// Package stored reads and writes the stored results in grader/report/testdata/stored. They let tests check whole
+// reports of real failures in milliseconds, without compiling a server.
+//
+// A report's sentences are worded in two places:
+//
+//   - A grading words the checks' messages, the causes, the hints and the histories, in both languages. They are a
+//     part of NAME.json.gz, which TestStoredResultsAreFresh in package acceptance writes.
+//   - Rendering words everything else. TestStoredReports in package report writes the whole reports to NAME.txt.
+//
+// `make reports` runs both tests with -update. To read a result, use `zcat NAME.json.gz`.
+package stored
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing/fstest"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+// Dir is the folder of the stored results, relative to the repository's root.
+const Dir = "grader/report/testdata/stored"
+
+const extension = ".json.gz"
+
+// A Grading is the input of a report. It has either a Result or a BuildError.
+type Grading struct {
+	Result     *grader.Result    `json:"result,omitempty"`
+	BuildError *submission.Error `json:"buildError,omitempty"`
+	// Files holds the source files that the result or the error names, because a report may quote them.
+	Files map[string]string `json:"files,omitempty"`
+}
+
+// Code returns g.Files as the student's folder.
+func (g *Grading) Code() fs.FS {
+	code := fstest.MapFS{}
+	for name, text := range g.Files {
+		code[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	return code
+}
+
+// Names lists the results that are stored in the repository at root.
+func Names(root string) ([]string, error) {
+	entries, err := os.ReadDir(filepath.Join(root, Dir))
+	var names []string
+	for _, e := range entries {
+		if name, ok := strings.CutSuffix(e.Name(), extension); ok {
+			names = append(names, name)
+		}
+	}
+	return names, err
+}
+
+// ReadJSON returns a stored [Grading] as JSON.
+func ReadJSON(root, name string) ([]byte, error) {
+	packed, err := os.ReadFile(filepath.Join(root, Dir, name+extension))
+	if err != nil {
+		return nil, err
+	}
+	z, err := gzip.NewReader(bytes.NewReader(packed))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(z)
+}
+
+// Read returns a stored Grading.
+func Read(root, name string) (*Grading, error) {
+	data, err := ReadJSON(root, name)
+	if err != nil {
+		return nil, err
+	}
+	g := new(Grading)
+	return g, json.Unmarshal(data, g)
+}
+
+// WriteJSON stores the JSON of a [Grading].
+func WriteJSON(root, name string, data []byte) error {
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	z.Write(data) // Close returns any error
+	if err := z.Close(); err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(root, Dir, name+extension), packed.Bytes(), 0o666)
+}
