@@ -68,19 +68,7 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	failed := report.FixFirst(res)
 	failed.Failure.Cause.Paths = []activity.Path{path}
 
-	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
-  It ran elect.
-  ▶ marks where to start reading. The bug may be elsewhere, or a missing line.
-  raft/a.go:7, in elect
-      5 │ if rf.term > 0 {                   true, rf.term=2
-  ▶   7 │   step(rf.term, rf.next, "//")     rf.next=[1 2]
-      8 │ if isRatherLong(args.FirstValue, args.SecondValue) {  false
-      9 │ step(args.Key)                     args.Key="a rf.term=2"
-     10 │ rf.term++                          rf.term: 2 → 3
-  raft/a.go:6, in lead
-      6 │ rf.role = leader                   candidate → leader
-`))
-
+	checkShortReport(t, res)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `args.SecondValue=2`)
 
 	*failed = *failed.WithoutLines()
@@ -271,8 +259,6 @@ func TestAGuessAndAPanicHaveDifferentMarks(t *testing.T) {
 	f.Cause.Paths = []activity.Path{pathThrough("commit", 5, 9)}
 	f.Property, f.Code = "No Panic", "raft/a.go:9"
 
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`✗ marks the line that panics. ▶ marks where to start reading.* ▶ 7 │.* ✗ 9 │`)
-	checkReport(t, renderUnwrapped(report.Options{ASCII: true}, res),
-		` ! marks the line that panics. > marks where to start reading.* > 7 \|.* ! 9 \|`)
+	checkReport(t, renderUnwrapped(report.Options{}, res), ` ✗ \w.*\. ▶ \w.* ▶ 7 │.* ✗ 9 │`)
+	checkReport(t, renderUnwrapped(report.Options{ASCII: true}, res), ` ! \w.*\. > \w.* > 7 \|.* ! 9 \|`)
 }

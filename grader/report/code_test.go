@@ -7,24 +7,19 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
 func TestOnlyAPanicProvesTheLineAtWhichAServerStopped(t *testing.T) {
-	const caveat = "The bug may be elsewhere, or a missing line."
+	g := golden.NewTranscript(t)
 	source := fstest.MapFS{"a.go": {Data: []byte("stop()")}}
-	for _, c := range []struct {
-		property   check.Property
-		code, want string
-	}{
-		{check.NoPanic, "a.go:1", "✗ marks the line that panics. " + caveat + " a.go:1 ✗ 1 │ stop()"},
-		{check.NoDeadlock, "a.go:1", "▶ marks where to start reading. " + caveat + " a.go:1 ▶ 1 │ stop()"},
-		{check.NoDeadlock, "missing.go:1", "missing.go:1"},
+	for _, f := range []grader.Failure{
+		{Property: string(check.NoPanic), Code: "a.go:1"},
+		{Property: string(check.NoDeadlock), Code: "a.go:1"},
+		{Property: string(check.NoDeadlock), Code: "missing.go:1"},
 	} {
 		var b strings.Builder
-		f := &grader.Failure{Property: string(c.property), Code: c.code}
-		New(&b, Options{Lang: "en", Width: 100, Code: source}).writeCode(f, nil)
-		if got := strings.Join(strings.Fields(b.String()), " "); got != c.want {
-			t.Errorf("got %q, want %q", got, c.want)
-		}
+		New(&b, Options{Lang: "en", Width: 100, Code: source}).writeCode(&f, nil)
+		g.Add(f.Property+" at "+f.Code, b.String())
 	}
 }

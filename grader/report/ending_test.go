@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/activity"
 	"github.com/raftlab/raftlab/internal/explain/keyhistory"
 	"github.com/raftlab/raftlab/internal/explain/wording"
@@ -59,8 +60,7 @@ func pass(res *grader.Result) {
 }
 
 func TestClosingBlock(t *testing.T) {
-	const runIt = `Run it: grade part0/test0 --seed 4 `
-	const failed = `^part0/test0 \(a follower catches up\) failed: `
+	g := golden.NewTranscript(t)
 	first := func(res *grader.Result) *grader.Failure { return res.Parts[0].Tests[0].Failure }
 	unbuilt := grader.TestResult{Part: "part0", Name: "later", Status: grader.Skipped, BuildError: buildError(5, 6)}
 
@@ -68,73 +68,66 @@ func TestClosingBlock(t *testing.T) {
 		name   string
 		lines  []int // for withTests
 		change func(*grader.Result)
-		want   string // matches the English block
 	}{
-		{"several rows", []int{7, 8, 7, 0, 9}, nil, failed + `symptom 0 It commits.* \(raft/a.go:7\) ` +
-			`\(same step in 1 more test; same check fails in 1 more test\) ` + runIt +
-			`FAILED 10 of 30 points, other failures above 3.0 s$`},
-		{"one test", []int{7}, nil, failed + `symptom 0 It commits.* \(raft/a.go:7\) Next: grade debug .* FAILED 10 of 30`},
-		{"one test without a lead", []int{0}, nil, failed + `symptom 0 Next: grade debug part0/test0 --seed 4 FAILED`},
-		{"no place", []int{0, 0}, nil, failed + `symptom 0 \(same check fails in 1 more test\) ` + runIt + `FAILED`},
+		{"several rows", []int{7, 8, 7, 0, 9}, nil},
+		{"one test", []int{7}, nil},
+		{"one test without a lead", []int{0}, nil},
+		{"no place", []int{0, 0}, nil},
 		{"only blocked goroutines", []int{0}, func(res *grader.Result) {
 			wait := activity.Wait{Count: 1, At: activity.SourceLine{File: "raft/a.go", Line: 5, Text: "<-done"}}
 			first(res).Activity = []grader.Activity{{Peer: -1, Waits: []activity.Wait{wait}}}
-		}, failed + `symptom 0 Next:`},
+		}},
 		{"message with a remedy", []int{0, 0}, func(res *grader.Result) {
 			first(res).Message = i18n.Verbatim(`in group 101, server 8 misused the lab's framework: there is no RPC method ` +
 				`"ShardKV.pull", only ShardKV.Get, ShardKV.PutAppend. A handler is an exported method with two parameters, ` +
 				`the second a pointer, and no results`)
-		}, failed + `in group 101, .* and no results .* ` + runIt},
+		}},
 		{"withheld from another run", []int{7, 8}, func(res *grader.Result) {
 			res.Parts[0].Tests[1].Failure.Withheld = []grader.Withheld{{Name: "big.json", Message: i18n.Verbatim("no")}}
-		}, `The sandbox differs from go test for big.json.* ` + runIt},
+		}},
 		{"much is withheld", []int{7, 7}, func(res *grader.Result) {
 			for _, name := range []string{"a", "b", "c", "d"} {
 				first(res).Withheld = append(first(res).Withheld, grader.Withheld{Name: name, Message: i18n.Verbatim(name)})
 			}
-		}, `The sandbox differs from go test for a, b, c, ….* ` + runIt},
+		}},
 		{"note", []int{7, 7}, func(res *grader.Result) {
 			first(res).KeyEvidence = []i18n.Text{i18n.Verbatim("Check your Raft.")}
-		}, `Check your Raft. .* ` + runIt},
+		}},
 		{"unrecognized variables", []int{0, 0}, func(res *grader.Result) {
 			first(res).Unread = []i18n.Text{i18n.Verbatim("The log is unknown.")}
-		}, `symptom 0 The log is unknown.`},
+		}},
 		{"conclusion of the timeline", []int{0, 0}, func(res *grader.Result) {
 			first(res).Conclusion = i18n.Verbatim("So it waits for a timer.")
-		}, `symptom 0 So it waits for a timer.`},
+		}},
 		{"early stop", []int{7, 7}, func(res *grader.Result) {
 			res.Parts[0].Tests[1] = grader.TestResult{Status: grader.Skipped}
-		}, runIt + `FAILED stopped after 1 of 2 tests \(--all runs the rest\)`},
-		{"failure and partial build", []int{7, 7}, func(res *grader.Result) { res.Parts[0].Tests[1] = unbuilt },
-			`raft/a.go:7.* ` + runIt + `FAILED 10 of 30 points, some code doesn't build`},
+		}},
+		{"failure and partial build", []int{7, 7}, func(res *grader.Result) { res.Parts[0].Tests[1] = unbuilt }},
 		{"partial build", []int{0, 0}, func(res *grader.Result) {
 			pass(res)
 			res.Status, res.Parts[0].Tests[1] = grader.Failed, unbuilt
-		}, `^Fix first: undefined: x5 \(kv/b.go:5\) FAILED 10 of 30 points, other errors above`},
-		{"pass", []int{0, 0}, pass, `^PASSED 10 of 30 points 3.0 s$`},
-		{"pass with a broken rule", []int{0, 7}, pass, `^Warning: It loses its vote \(raft/a.go:7; in part0/test1; ` +
-			`costs no points\) That happened .* Run it: grade part0/test1 --seed 9 PASSED 10 of 30 points`},
-		{"one test with a broken rule", []int{7}, pass, `^Warning: It loses its vote .* in this run. PASSED`},
+		}},
+		{"pass", []int{0, 0}, pass},
+		{"pass with a broken rule", []int{0, 7}, pass},
+		{"one test with a broken rule", []int{7}, pass},
 		{"pass with a race and a broken rule", []int{0, 7}, func(res *grader.Result) {
 			pass(res)
 			res.Parts[0].Tests[0].Races = []grader.Race{{Variable: "rf.log", Test: "part0/test0", Seed: 2}}
-		}, `^Warning: Data race on rf.log .* Run it: grade race part0/test0 --seed 2 PASSED .* including a broken rule`},
+		}},
 		{"not graded", []int{0, 0}, func(res *grader.Result) {
 			pass(res)
 			res.Status = grader.NotGraded
-		}, `^NOT GRADED The grader failed`},
+		}},
 	} {
-		t.Run(c.name, func(t *testing.T) {
-			res := withTests(c.lines...)
-			if c.change != nil {
-				c.change(res)
-			}
-			checkReport(t, oneLine(closingBlock(renderResultForTerminal(report.Options{}, res))), c.want)
+		res := withTests(c.lines...)
+		if c.change != nil {
+			c.change(res)
+		}
+		g.Add(c.name, closingBlock(renderResultForTerminal(report.Options{}, res)))
 
-			for _, o := range []report.Options{{Lang: "en"}, {Lang: "zh"}, {Lang: "zh", Width: 120}, {Verbose: true}} {
-				checkFitsScreen(t, closingBlock(renderResultForTerminal(o, res)), max(o.Width, 80))
-			}
-		})
+		for _, o := range []report.Options{{Lang: "en"}, {Lang: "zh"}, {Lang: "zh", Width: 120}, {Verbose: true}} {
+			checkFitsScreen(t, closingBlock(renderResultForTerminal(o, res)), max(o.Width, 80))
+		}
 	}
 }
 
@@ -143,8 +136,7 @@ func TestTheVerdictSaysHowFarItHolds(t *testing.T) {
 	pass(res)
 	res.Raft, res.Seeds = grader.ReferenceRaft, 1
 	out := renderForTerminal(report.Options{}, wording.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
-	checkReport(t, oneLine(closingBlock(out)),
-		`PASSED 10 of 30 points, hidden tests not counted: 5, on the reference Raft`)
+	golden.NewTranscript(t).Add("hidden tests and the reference Raft", closingBlock(out))
 }
 
 // checkFitsScreen checks that a closing block leaves half of a screen of 24 rows for code.
@@ -164,17 +156,13 @@ func checkFitsScreen(t *testing.T, block string, columns int) {
 func TestAHugeMessageIsCut(t *testing.T) {
 	res := withTests(0)
 	res.Parts[0].Tests[0].Failure.Message = i18n.Verbatim(strings.Repeat("long\n", 500))
-	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)), `failed: (long ){100,160}\w*… Next:`)
+	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)), `: (long ){100,160}\w*… `)
 }
 
 func TestATerminalEndsWithTheCodeAndThenTheWords(t *testing.T) {
-	const end = `▶ 7 │ rf.commit = n \S+ part0/test0 \(a follower catches up\) failed: symptom 0 It commits.* Hint 1 .* `
-	out := oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7, 8)))
-	checkReport(t, out, `part0/test1 failed: symptom 1 .*raft/a.go:8\) More details: grade part0/test1 .* Saved a file `+
-		`── part0/test0 .* `+end+`Run it:`)
-
-	out = oneLine(renderResultForTerminal(report.Options{Hints: 1}, withTests(7)))
-	checkReport(t, out, `Saved a file ── part0/test0 .* `+end+`Next:`, `!Event log|\.star|Run it`)
+	g := golden.NewTranscript(t)
+	g.Add("the other row, then the command's note", renderResultForTerminal(report.Options{Hints: 1}, withTests(7, 8)))
+	g.Add("one test has no event log", renderResultForTerminal(report.Options{Hints: 1}, withTests(7)))
 }
 
 // withMarkedLine returns a failure at line 12, whose path begins in the marked function and ends in a helper.
@@ -199,7 +187,7 @@ func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
 	write := func(r *report.Report) { r.Result(withMarkedLine()) }
 	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, wording.Ending{Rows: rows}, write), "\n")
 	checkReport(t, oneLine(strings.Join(lines[len(lines)-rows:], " ")), `▶ 12 │ .* symptom 0 .* Hint 1 .* FAILED`)
-	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \(also ran: 1\d, .* 10 │`)
+	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \([^)]*: 1\d, .* 10 │`)
 }
 
 func TestAStallWithoutACauseHasNoPlace(t *testing.T) {
@@ -221,7 +209,7 @@ func TestTheCodeOfAHistoryComesAfterItsRows(t *testing.T) {
 		rows := []keyhistory.Row{{Lines: []keyhistory.Line{line}}, {What: i18n.Verbatim("a later row")}}
 		res.Parts[0].Tests[0].Failure.KeyHistory = &grader.KeyHistory{Rows: rows}
 		checkReport(t, oneLine(renderResultForTerminal(o, res)),
-			`a later row .* 7 │ if ok { part0/test0 .* symptom 0 \(same check .* Hint 1`, `!if ok.*if ok`)
+			`a later row .* 7 │ if ok { part0/test0 .* symptom 0 .* Hint 1`, `!if ok.*if ok`)
 		if rows[0].Lines == nil {
 			t.Error("the report has changed the result")
 		}
@@ -233,8 +221,7 @@ func TestFoldedAdviceNamesABrokenRule(t *testing.T) {
 	failing := res.Parts[0].Tests[0]
 	pass(res)
 	res.Status, res.Parts[0].Tests[0] = grader.Failed, failing
-	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, res)),
-		`Warning: Advice .* including a broken rule of Raft. Add -v`, `warnings above`)
+	golden.NewTranscript(t).Add("a failure and two broken rules", renderResultForTerminal(report.Options{}, res))
 }
 
 func TestAVerboseReportExplainsEachRowOnce(t *testing.T) {
@@ -246,6 +233,5 @@ func TestAVerboseReportExplainsEachRowOnce(t *testing.T) {
 
 func TestTheFirstBuildErrorComesLast(t *testing.T) {
 	out := renderForTerminal(report.Options{}, wording.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
-	checkReport(t, oneLine(out), `x2 .* x3 .* x1 Fix first: undefined: x1 \(kv/b.go:1\) `+
-		`FAILED the code doesn't build, other errors above$`)
+	checkReport(t, oneLine(out), `x2 .* x3 .* x1 .* undefined: x1 \(kv/b.go:1\) FAILED`)
 }

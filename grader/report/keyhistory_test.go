@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
 func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
@@ -15,17 +16,12 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 			"lines": [{"file": "kv/a.go", "line": 7, "function": "Get", "text": "if ok {", "values": {"en": "true"}}]}]}`
 		released = `{"notes": [{"en": "note"}], "rows": [{"what": {"en": "early"}, "omitted": 2},
 			{"what": {"en": "late"}, "mark": {"en": "phrase"}}]}`
-		marked = "✗ 0.000 s late Sentence. kv/a.go:7, in Get 7 │ if ok { true"
 	)
+	g := golden.NewTranscript(t)
 	for _, c := range []struct {
-		stored string
-		whole  bool
-		want   string
-	}{
-		{current, false, "(excerpt) " + marked},
-		{current, true, "0.000 s early " + marked},
-		{released, false, "… rows left out: 2 0.000 s early ✗ 0.000 s late phrase note"},
-	} {
+		name, stored string
+		whole        bool
+	}{{"short", current, false}, {"detailed", current, true}, {"from an earlier release", released, false}} {
 		var h grader.KeyHistory
 		if err := json.Unmarshal([]byte(c.stored), &h); err != nil {
 			t.Fatal(err)
@@ -36,8 +32,6 @@ func TestKeyHistoryInShortAndDetailedReports(t *testing.T) {
 		} else {
 			r.writeKeyHistory(&h)
 		}
-		if got := strings.Join(strings.Fields(b.String()), " "); got != c.want {
-			t.Errorf("got %q, want %q", got, c.want)
-		}
+		g.Add(c.name, b.String())
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
@@ -30,7 +31,8 @@ func withTests(lines ...int) *grader.Result {
 	return res
 }
 
-// checkReport checks that out matches each regular expression. An expression with the prefix "!" must not match.
+// checkReport checks that out matches each regular expression. An expression with the prefix "!" must not match. It is
+// for the test's own texts, such as "symptom 0". The report's sentences belong in a golden file.
 func checkReport(t *testing.T, out string, patterns ...string) {
 	t.Helper()
 	for _, pattern := range patterns {
@@ -39,6 +41,14 @@ func checkReport(t *testing.T, out string, patterns ...string) {
 			t.Errorf("want %s in:\n%s", pattern, out)
 		}
 	}
+}
+
+// shortReport returns the default report of res.
+func shortReport(res *grader.Result) string { return string(render(report.Options{}, res)) }
+
+// checkShortReport compares the default report of res with the test's golden file.
+func checkShortReport(t *testing.T, res *grader.Result) {
+	golden.NewTranscript(t).Add(t.Name(), shortReport(res))
 }
 
 func TestEveryFailingTestIsListedOnce(t *testing.T) {
@@ -77,8 +87,9 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 	res = res.Only(func(*grader.TestResult) bool { return true })
 	res.PointNotes = append(res.PointNotes, i18n.Verbatim("A cap applies."))
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), `same step in 1 more test`, `A cap applies`, `!three quarters|test1`)
-	complete := []string{`Tests: part0/test0, part0/test1`, `three quarters`}
+	note := regexp.QuoteMeta(res.PointNotes[0].En) // about the floor
+	checkReport(t, renderUnwrapped(report.Options{}, res), `A cap applies`, "!"+note, `!test1`)
+	complete := []string{`part0/test0, part0/test1`, note}
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), complete...)
 	res.Timing = grader.Timing{} // as in a batch
 	checkReport(t, renderUnwrapped(report.Options{}, res), complete...)
@@ -86,10 +97,9 @@ func TestBookkeepingIsOnlyInCompleteReports(t *testing.T) {
 
 // The first test has no known cause, and violates the same property as the second one.
 func TestARowSaysWhatItsOtherTestsShare(t *testing.T) {
-	checkReport(t, renderUnwrapped(report.Options{}, withTests(0, 1)),
-		`^part0/test1 \(a follower catches up\) failed: symptom 1 It commits.* \(same check fails in 1 more test\)`)
-	checkReport(t, renderUnwrapped(report.Options{}, withTests(make([]int, 13)...)),
-		`^part0/test0 .* failed: symptom 0 \(same check fails in 12 more tests\)`)
+	g := golden.NewTranscript(t)
+	g.Add("test1 has the cause, and shares only its check", shortReport(withTests(0, 1)))
+	g.Add("13 tests without a cause", shortReport(withTests(make([]int, 13)...)))
 }
 
 // The second test has the step of the first one, but fails another check. The third one has only that other check.
@@ -98,7 +108,7 @@ func TestOnlyTheNamedTestLendsItsCheckToARow(t *testing.T) {
 	for _, test := range res.Parts[0].Tests[1:] {
 		test.Failure.Property = string(check.ElectionSafety)
 	}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `\(same step in 1 more test\)`, `part0/test2 failed: symptom 2`)
+	checkShortReport(t, res)
 }
 
 func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
@@ -106,7 +116,7 @@ func TestARuleWithoutLinesJoinsTheSameRule(t *testing.T) {
 	observed, traced := res.Parts[0].Tests[0].Failure.Cause, res.Parts[0].Tests[1].Failure.Cause
 	observed.Rule, observed.Lines = "vote-unsaved", nil
 	traced.Rule = "vote-lost" // the same mistake, after a crash
-	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/test1 .* symptom 1 .* \(same step in 1 more test\)`)
+	checkShortReport(t, res)
 }
 
 func TestARuleAndAFunctionMakeAProblem(t *testing.T) {
@@ -143,8 +153,8 @@ func stepsOf(c *grader.Cause) []grader.WrongStep {
 
 func TestOnlyAStackFrameIsACaller(t *testing.T) {
 	for role, want := range map[i18n.Text]string{
-		diagnosis.CallerRole:            `part0/test1 failed: .*raft/a.go:18, called from raft/b.go:38`,
-		i18n.Verbatim("sets baseIndex"): `!called from raft`,
+		diagnosis.CallerRole:            `part0/test1 .*raft/a.go:18, [^:]* raft/b.go:38`,
+		i18n.Verbatim("sets baseIndex"): `!raft/a.go:18, [^:]* raft/b.go`,
 	} {
 		res := withTests(1, 18)
 		f := res.Parts[0].Tests[1].Failure
@@ -164,8 +174,7 @@ func TestExitsThroughOneHelperDifferByTheirCallers(t *testing.T) {
 		f.Cause.Lines[0].Function = "must"
 		f.Cause.Lines[1].File, f.Cause.Lines[1].Line, f.Cause.Lines[1].Role = "raft/b.go", line, diagnosis.CallerRole
 	}
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 .*\(same check fails in 1 more test\)`, `test2 failed: symptom 2 .* in must, called from raft/b.go:52`)
+	checkShortReport(t, res)
 }
 
 func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
@@ -180,17 +189,13 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 	}
 	run.Interrupted()
 
-	checkReport(t, strings.Join(strings.Fields(status.String()), " "),
-		`^part0/test2 failed: symptom 2 .* part0/test0 .* failed: symptom 0 \(same check fails in 1 more test\) .* `+
-			`Interrupted after 4 of 13 tests, so there is no result\. \(other failures above\)$`)
+	golden.NewTranscript(t).Add("the panic first, and one row for the others", status.String())
 }
 
 func TestAnInterruptedBuildCountsNoTests(t *testing.T) {
 	var status bytes.Buffer
 	report.New(&status, report.Options{}).Start(&status, false).Interrupted()
-	if got, want := status.String(), "Interrupted, so there is no result.\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	golden.NewTranscript(t).Add("status", status.String())
 }
 
 func TestUnwrittenPartsAreOneRow(t *testing.T) {
@@ -198,8 +203,7 @@ func TestUnwrittenPartsAreOneRow(t *testing.T) {
 	for _, p := range res.Parts[1:] {
 		p.Tests[0].Failure.Unfinished = true
 	}
-	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/rejoin`,
-		`part1/rejoin failed: .* Tests of part1, part2 need code that is missing \(raft/a.go:2\) \(unfinished parts fail 1 more`)
+	checkShortReport(t, res)
 }
 
 func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
@@ -211,9 +215,7 @@ func TestPanicsOfLaterPartsHaveRowsWithCourseTestsFirst(t *testing.T) {
 	course := &res.Parts[2].Tests[0]
 	course.InCourse, course.MITName = new(true), "TestBasic3D"
 
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`TestBasic3D failed: panic: no \(raft/b.go:9\) \(same check fails in 1 more test\) More details: [^:]* `+
-			`part1/rejoin failed: panic: no \(raft/b.go:4\)`)
+	checkShortReport(t, res)
 }
 
 func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
@@ -225,31 +227,26 @@ func TestRacesAndAdviceFollowTheFailures(t *testing.T) {
 		passed.Races = append(passed.Races, grader.Race{Variable: variable, Test: "part0/test1"})
 	}
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), `^part0/test0`,
-		`Warning: Data races on a, b, c, d and 1 more More details: grade race part0/test1 --seed 0 Warning: It commits.*raft/a.go:2`)
-	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res),
-		`Warning: It commits.* 2 │ rf.commit`, `!Data races on`)
+	g := golden.NewTranscript(t)
+	g.Add("five races share a row", shortReport(res))
+	g.Add("a verbose report explains each", string(render(report.Options{Verbose: true}, res)))
 
-	// A test with races may fail for another reason.
 	passed.Races = passed.Races[:1]
 	res.Parts[0].Tests[0].Races = passed.Races
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Data race on a \([^)]*; costs no points\)`)
+	g.Add("a test with a race fails for another reason, so the race costs no points", shortReport(res))
 
-	// A course file can make races fail their test.
 	res.Parts[0].Tests[0].Failure.Property = "Race Freedom"
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Data race on a \(in part0/test1\)`)
+	g.Add("a course file lets the race fail its test", shortReport(res))
 }
 
 func TestARowNamesOnlyAProvenMistake(t *testing.T) {
-	for kind, want := range map[string]string{
-		"wrong":     `failed: symptom 0 A server lowers its term \(raft/a.go:7\) At 0.000 s: It commits.* ▶ marks where to start`,
-		"unrelated": `failed: symptom 0 It commits.* may not be the cause`,
-	} {
+	g := golden.NewTranscript(t)
+	for _, kind := range []string{"wrong", "unrelated"} {
 		res := withTests(7, 7)
 		for _, test := range res.Parts[0].Tests {
 			test.Failure.Cause.Kind, test.Failure.Cause.Rule = kind, "term-falls"
 		}
-		checkReport(t, renderUnwrapped(report.Options{}, res), want, `!First wrong step`)
+		g.Add(kind, shortReport(res))
 	}
 }
 
@@ -299,7 +296,5 @@ func TestAnInterruptedRepetitionCountsItsRuns(t *testing.T) {
 	run := report.New(&status, report.Options{}).Start(&status, false)
 	run.Progress(grader.Progress{Stage: grader.StageTest, Done: 37, Total: 100, Tests: 1})
 	run.Interrupted()
-	if got, want := status.String(), "Interrupted after 37 of 100 runs.\n"; got != want {
-		t.Errorf("got %q, want %q", got, want)
-	}
+	golden.NewTranscript(t).Add("status", status.String())
 }

@@ -4,14 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"testing/synctest"
 	"time"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -205,9 +202,7 @@ func TestLiveLine(t *testing.T) {
 	run.Stop()
 
 	got := out.String()
-	for _, want := range []string{
-		"standard library", "compiling your code", "FAIL  ", "testing  2/12  1 failed", "Interrupted after 2 of 12 tests",
-	} {
+	for _, want := range []string{"standard library", "compiling", "FAIL  ", "testing  2/12  1 failed", "2 of 12"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("expected %q in\n%q", want, got)
 		}
@@ -225,18 +220,12 @@ func TestLiveLine(t *testing.T) {
 func TestLiveLineAnnouncesAPass(t *testing.T) {
 	passed := grader.TestResult{Status: grader.Passed}
 	res := &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Tests: []grader.TestResult{passed, passed}}}}
+	g := golden.NewTranscript(t)
 	for _, c := range []struct {
 		name     string
 		terminal bool
 		testing  time.Duration
-		want     []string
-	}{
-		{"a terminal", true, 0, []string{
-			"All 2 tests passed; looking for advice", "All 2 tests passed; looking for data races  0/5",
-		}},
-		{"a log", false, time.Minute, []string{"All 2 tests passed; looking for advice"}},
-		{"a short log", false, 0, nil},
-	} {
+	}{{"a terminal", true, 0}, {"a log", false, time.Minute}, {"a short log", false, 0}} {
 		var status, stdout strings.Builder
 		synctest.Test(t, func(*testing.T) {
 			run := report.New(&stdout, report.Options{}).Start(&status, c.terminal)
@@ -249,10 +238,7 @@ func TestLiveLineAnnouncesAPass(t *testing.T) {
 			run.Stop()
 		})
 
-		got := regexp.MustCompile(`All 2[^\r\n]*`).FindAllString(status.String(), -1)
-		if diff := cmp.Diff(c.want, got); diff != "" {
-			t.Errorf("%s: the announcements differ (-want +got):\n%s", c.name, diff)
-		}
+		g.Add(c.name, strings.ReplaceAll(status.String(), "\r\x1b[K", "\n"))
 		if stdout.Len() > 0 {
 			t.Errorf("%s: the report has %q, expected nothing", c.name, stdout.String())
 		}

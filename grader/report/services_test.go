@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/keyhistory"
 )
 
@@ -37,11 +38,10 @@ func TestAStallComesBeforeExhaustedWork(t *testing.T) {
 
 func TestWrongResultsOfAServiceShareARow(t *testing.T) {
 	res := failingService(check.StaleRead, check.StaleRead, check.LostUpdate, check.ClientProgress, check.ClientProgress)
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`symptom 0 \(same check fails in 1 more test; other wrong results in 1 more test\)`,
-		`part0/test3 failed: symptom 3 \(same check fails in 1 more test\)`)
-	res.Timing = grader.Timing{} // as in a batch
-	checkReport(t, renderUnwrapped(report.Options{}, res), `Tests: part0/test0, part0/test1, part0/test2 `)
+	g := golden.NewTranscript(t)
+	g.Add("three wrong results and two stalls", shortReport(res))
+	res.Timing = grader.Timing{}
+	g.Add("a batch also names the tests", shortReport(res))
 }
 
 func TestAFailedChallengeCostsNoPoints(t *testing.T) {
@@ -49,10 +49,7 @@ func TestAFailedChallengeCostsNoPoints(t *testing.T) {
 	for i := range res.Parts[0].Tests {
 		res.Parts[0].Tests[i].Max = 0
 	}
-	out := renderUnwrapped(report.Options{WholeParts: true}, res)
-	if !strings.Contains(out, "(only tests without points failed)") || strings.Contains(out, "graded test") {
-		t.Errorf("the report takes the tests for graded ones:\n%s", out)
-	}
+	golden.NewTranscript(t).Add("no graded test has failed", string(render(report.Options{WholeParts: true}, res)))
 }
 
 func TestALineWithoutALabelOnlyNamesItsFunction(t *testing.T) {

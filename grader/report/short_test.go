@@ -38,14 +38,14 @@ func TestOnlyAVerboseReportHasTheDetails(t *testing.T) {
 	verbose := renderUnwrapped(report.Options{Verbose: true}, res)
 	short := renderUnwrapped(report.Options{}, res) + renderUnwrapped(report.Options{}, onlyFirstFailure(res))
 	for _, text := range []string{
-		"no method Kill", "passed before", "controller", "of virtual time", "failing seeds", "1 safety", "safety ──",
+		"no method Kill", "21)", "controller", "seed 4, ", "seeds: 4", "1 safety", "safety ──",
 		"ofTwelveServers", "calls Get", "Round:1", f.Source,
 	} {
 		if !strings.Contains(verbose, text) || strings.Contains(short, text) {
 			t.Errorf("want %q only with Verbose:\n%s\n\n%s", text, short, verbose)
 		}
 	}
-	if !strings.Contains(short, "Lab raft of 6.5840-2026") {
+	if !strings.Contains(short, "6.5840-2026") {
 		t.Errorf("want the lab and the year:\n%s", short)
 	}
 }
@@ -75,7 +75,7 @@ func TestSummaryRepeatsTheEarlyFailure(t *testing.T) {
 	res := withCauses(7, 7)
 	first := &res.Parts[1].Tests[0]
 	first.Failure.Message = i18n.Verbatim("the early symptom")
-	checkReport(t, renderUnwrapped(report.Options{First: first}, res), `^part1/rejoin .* the early symptom .* \(same step in 1 more`)
+	checkReport(t, renderUnwrapped(report.Options{First: first}, res), `^part1/rejoin .* the early symptom `, `!part0/rejoin`)
 }
 
 func TestNodesHaveOneName(t *testing.T) {

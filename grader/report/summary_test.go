@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
@@ -130,10 +131,7 @@ func TestStoppedGradingShowsNoTotals(t *testing.T) {
 	res.Parts[0].Tests[0].InCourse = new(true)
 	res.Parts[1].Status, res.Parts[1].Tests = grader.Skipped, []grader.TestResult{{Status: grader.Skipped, InCourse: new(true)}}
 
-	out := string(render(report.Options{}, res))
-	if !strings.Contains(out, "FAILED  stopped after 1 of 2 tests") || strings.Contains(out, "Your course's tests") {
-		t.Errorf("want the number of tests that ran, and no count of the course's tests:\n%s", out)
-	}
+	golden.NewTranscript(t).Add("the tests that ran, and no count of the course's tests", shortReport(res))
 }
 
 func TestGeneralHintsAreShownOnRequest(t *testing.T) {

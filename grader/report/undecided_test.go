@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
 // A run can pass although its history of client operations was too long to check for linearizability. The report must
@@ -16,24 +17,15 @@ func TestUndecidedHistoriesAreReported(t *testing.T) {
 		}}}}
 	}
 
-	firstRun := map[string]string{"en": `service/many, seed 2: ["k"]`, "zh": `service/many，种子 2: ["k"]`}
-	for lang, want := range map[string]string{"en": `The clients' results were not checked in 1 runs`, "zh": `有 1 次运行没有检查客户端得到的结果`} {
+	g := golden.NewTranscript(t)
+	add := func(heading string, o Options, res *grader.Result) {
 		var b strings.Builder
-		New(&b, Options{Lang: lang, Width: 200}).Result(result("k"))
-		if got := b.String(); !strings.Contains(got, want) || !strings.Contains(got, firstRun[lang]) {
-			t.Errorf("%s: expected %q with test, seed and key, found\n%s", lang, want, got)
-		}
-
-		b.Reset()
-		New(&b, Options{Lang: lang, Width: 200, HideSeeds: true}).Result(result("k"))
-		if got := b.String(); !strings.Contains(got, `service/many: ["k"]`) {
-			t.Errorf("%s: expected test and key without the seed, found\n%s", lang, got)
-		}
-
-		b.Reset()
-		New(&b, Options{Lang: lang, Width: 200}).Result(result())
-		if got := b.String(); strings.Contains(got, want) {
-			t.Errorf("%s: nothing was undecided, yet the report says so:\n%s", lang, got)
-		}
+		New(&b, o).Result(res)
+		g.Add(heading, b.String())
+	}
+	for _, lang := range []string{"en", "zh"} {
+		add("with the test, the seed and the key", Options{Lang: lang}, result("k"))
+		add("without the seed", Options{Lang: lang, HideSeeds: true}, result("k"))
+		add("nothing is undecided", Options{Lang: lang}, result())
 	}
 }

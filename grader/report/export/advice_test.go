@@ -1,12 +1,14 @@
 package export
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
 // sheetWithMistakes returns a sheet with three passing tests that each break the rules "vote" and "log", and a last
@@ -84,22 +86,17 @@ func TestFormatsFollowEditedAdvice(t *testing.T) {
 }
 
 func TestMarkdownExplainsHiddenTests(t *testing.T) {
+	g := golden.NewTranscript(t)
 	for _, c := range []struct {
 		lang   string
 		hidden int
-		want   string
-	}{
-		{"en", 1, "1 test is hidden until the deadline. The table covers only the visible tests. The score at the top also"},
-		{"en", 2, "2 tests are hidden until the deadline. The table covers only the visible tests."},
-		{"zh", 1, "有 1 项测试在截止时间之后才显示。上表只统计可见的测试，开头的总分还包含隐藏的测试。"},
-	} {
+	}{{"en", 1}, {"en", 2}, {"zh", 1}} {
 		s := sheetWithMistakes(c.lang)
 		s.Secret = true
 		for i := range c.hidden {
 			s.Tests[i].Hidden = true
 		}
-		if out, _ := markdownAndGradescope(t, s); !strings.Contains(out, c.want) {
-			t.Errorf("want %q:\n%s", c.want, out)
-		}
+		out, _ := markdownAndGradescope(t, s)
+		g.Add(fmt.Sprint("hidden tests: ", c.hidden), out)
 	}
 }

@@ -2,12 +2,12 @@ package export
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
 
@@ -33,18 +33,8 @@ func TestMistakesAreGroupedByRule(t *testing.T) {
 		sheets = append(sheets, &Sheet{Student: fmt.Sprint(i), Lang: "en", Tests: tests})
 	}
 
-	var got []string
+	g := golden.NewTranscript(t)
 	for _, m := range ClassOf("Raft", sheets).Mistakes {
-		got = append(got, m.Message+": "+listStudents(m.Students))
-	}
-	want := []string{
-		"Log entries are removed without a conflict: 0; 1",
-		"The vote isn't saved in time, or isn't restored: 1; 2",
-		"An index is outside of its slice: 2; 3",
-		"Failed check: Recovery: 3; 4",
-		"A map is used before it is made: 4",
-	}
-	if !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		g.Add("students "+listStudents(m.Students), m.Message)
 	}
 }

@@ -4,7 +4,9 @@ package golden
 
 import (
 	"flag"
+	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -40,4 +42,24 @@ func Check(t testing.TB, file, got string) {
 // Diff returns the lines in which two texts differ, or "".
 func Diff(want, got string) string {
 	return cmp.Diff(strings.Split(want, "\n"), strings.Split(got, "\n"))
+}
+
+// A Transcript collects the outputs of one test.
+type Transcript struct{ text strings.Builder }
+
+// NewTranscript returns a Transcript that is compared with testdata/golden/NAME.txt when the test t has passed. NAME is
+// the last element of the test's name. Subtests must not add to it, because -run may leave them out.
+func NewTranscript(t testing.TB) *Transcript {
+	tr := new(Transcript)
+	t.Cleanup(func() {
+		if tr.text.Len() > 0 && !t.Failed() && !t.Skipped() {
+			Check(t, "testdata/golden/"+path.Base(t.Name())+".txt", tr.text.String())
+		}
+	})
+	return tr
+}
+
+// Add appends an output under a heading. The heading should say what the reader of a diff must look for.
+func (tr *Transcript) Add(heading, output string) {
+	fmt.Fprintf(&tr.text, "-- %s --\n%s\n", heading, strings.TrimRight(output, "\n"))
 }

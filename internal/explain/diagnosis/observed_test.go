@@ -2,9 +2,11 @@ package diagnosis
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/protocol/observer"
 )
 
@@ -72,7 +74,5 @@ func TestASaveInMakeIsNotSaidToHaveTheOldState(t *testing.T) {
 		})
 	})
 	said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), termLost)
-	if want := "Server 2 restarts without term 1, which it had before a crash."; !slices.Equal(said, []string{want}) {
-		t.Errorf("got %q, want %q", said, want)
-	}
+	golden.NewTranscript(t).Add("no word of the last save", strings.Join(said, "\n"))
 }

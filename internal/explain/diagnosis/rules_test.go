@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/explain/roles"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -23,7 +24,7 @@ func either[T any](isWrong bool, wrong, right T) T {
 
 // ruleCases lists scenarios for the diagnosis rules. Every scenario has three servers, and starts after server 0 has
 // won term 1 with the vote of server 2. It is played twice. If `wrong` is true, a server makes the mistake, and the
-// rule must report the given message. Otherwise the rule must report nothing.
+// rule must report it. Otherwise the rule must report nothing. The sentences are in testdata/golden.
 //
 // script_test.go defines the actions. The most common ones are:
 //
@@ -39,29 +40,28 @@ func either[T any](isWrong bool, wrong, right T) T {
 //	s.wait(ms)                               lets time pass
 var ruleCases = []struct {
 	rule *rule
-	says string
 	play func(s *script, wrong bool)
 }{
-	{termFalls, "Server 2 lowers its term from 1 to 0.", func(s *script, wrong bool) {
+	{termFalls, func(s *script, wrong bool) {
 		s.set(2, func(v *variables) { v.term = either[int64](wrong, 0, 2) })
 	}},
-	{termUnsaved, "Server 1 sends a message in term 1, but it has not saved that term.", func(s *script, wrong bool) {
+	{termUnsaved, func(s *script, wrong bool) {
 		q := s.send(0, 1, appendArgs{Term: 1})
 		s.deliver(q)
 		either(wrong, s.set, s.setAndSave)(1, votesFor(-1, 1))
 		s.reply(q, answer{1, true})
 	}},
-	{stepsDown, "Server 0 stops leading term 1, but stays in that term.", func(s *script, wrong bool) {
+	{stepsDown, func(s *script, wrong bool) {
 		s.set(0, func(v *variables) { v.role, v.term = follower, either[int64](wrong, 1, 2) })
 	}},
-	{oldRequest, "Server 1 is in term 2, but it accepts server 0's AppendEntries of term 1.", func(s *script, wrong bool) {
+	{oldRequest, func(s *script, wrong bool) {
 		s.becomeCandidate(1, 2)
 		s.call(0, 1, appendArgs{Term: 1}, nil, wrong)
 	}},
-	{termIgnored, "Server 1 handles server 0's AppendEntries of term 1, but it stays in term 0.", func(s *script, wrong bool) {
+	{termIgnored, func(s *script, wrong bool) {
 		s.call(0, 1, appendArgs{Term: 1}, either(wrong, nil, votesFor(-1, 1)), true)
 	}},
-	{termIgnored, "Server 0 gets a reply to AppendEntries with term 2, but it stays in term 1.", func(s *script, wrong bool) {
+	{termIgnored, func(s *script, wrong bool) {
 		s.becomeCandidate(1, 2)
 		late := s.send(0, 1, appendArgs{Term: 1})
 		s.call(0, 1, appendArgs{Term: 1}, nil, false)
@@ -69,25 +69,25 @@ var ruleCases = []struct {
 		s.wait(100)
 		s.deliver(s.handle(late, nil, false))
 	}},
-	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
+	{notElected, func(s *script, wrong bool) {
 		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), !wrong)
 		s.becomeLeader(1)
 	}},
-	{notElected, "Server 0 goes from term 1 to term 2, and still calls itself leader.", func(s *script, wrong bool) {
+	{notElected, func(s *script, wrong bool) {
 		s.set(0, func(v *variables) { v.term, v.role = 2, either[int64](wrong, leader, follower) })
 		s.reportStatus(0)
 	}},
-	{notElected, "Server 0 restarts, and at once calls itself leader of term 1.", func(s *script, wrong bool) {
+	{notElected, func(s *script, wrong bool) {
 		s.restart(0, func(v *variables) { v.role = either[int64](wrong, leader, follower) })
 	}},
-	{notElected, "Server 1 calls itself leader of term 2 with the votes of at most 1 of 3 servers.", func(s *script, wrong bool) {
+	{notElected, func(s *script, wrong bool) {
 		s.becomeCandidate(1, 2)
 		if !wrong { // an unknown RPC might be a vote request, so the election might be valid
 			s.send(1, 2, struct{ Round int }{2})
 		}
 		s.becomeLeader(1)
 	}},
-	{oldVote, "Server 1 gets server 2's vote for term 2 in term 3. It then leads that term without a majority.", func(s *script, wrong bool) {
+	{oldVote, func(s *script, wrong bool) {
 		vote := s.handle(s.send(1, 2, s.becomeCandidate(1, 2)), votesFor(1, 2), true)
 		if wrong {
 			s.becomeCandidate(1, 3)
@@ -95,46 +95,44 @@ var ruleCases = []struct {
 		s.deliver(vote)
 		s.becomeLeader(1)
 	}},
-	{notLeader, "Server 1 sends AppendEntries with term 1, although it has not won the election of that term.", func(s *script, wrong bool) {
+	{notLeader, func(s *script, wrong bool) {
 		s.send(either(wrong, 1, 0), 2, appendArgs{Term: 1})
 	}},
-	{notLeader, "Server 2 accepts a command in term 1, although it has not won that election.", func(s *script, wrong bool) {
+	{notLeader, func(s *script, wrong bool) {
 		s.start(either(wrong, 2, 0), 0)
 	}},
-	{notLeader, "On server 0, Start returns true and term 2, although the server has not won the election of that term.",
-		func(s *script, wrong bool) {
-			id, index := s.callStart(0)
-			s.setAndSave(0, func(v *variables) { v.role, v.term = follower, 2 })
-			s.add(sim.Record{Kind: sim.RecRespond, Node: 0, ID: id, Flag: true, Index: uint64(index), Term: either[uint64](wrong, 2, 1)})
-		}},
+	{notLeader, func(s *script, wrong bool) {
+		id, index := s.callStart(0)
+		s.setAndSave(0, func(v *variables) { v.role, v.term = follower, 2 })
+		s.add(sim.Record{Kind: sim.RecRespond, Node: 0, ID: id, Flag: true, Index: uint64(index), Term: either[uint64](wrong, 2, 1)})
+	}},
 
-	{votesIgnored, "Server 1 has the votes of 2 of 3 servers in term 2, but it doesn't become leader.", func(s *script, wrong bool) {
+	{votesIgnored, func(s *script, wrong bool) {
 		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
 		if !wrong { // AppendEntries proves that the server leads, even if GetState never shows it
 			s.send(1, 2, appendArgs{Term: 2})
 		}
 		s.wait(100)
 	}},
-	{voteForOldLog, "Server 2 votes for server 1, whose log is older. The candidate's log ends with entry 0 of term 0, and its own with entry 1 of term 1.",
-		func(s *script, wrong bool) {
-			s.start(0, 0)
-			s.replicate(0, either(wrong, 2, 1))
-			s.elect(1, 2, 2)
-		}},
-	{voteRefused, "Server 2 refuses server 1 its vote in term 2, although it has not voted in that term.", func(s *script, wrong bool) {
+	{voteForOldLog, func(s *script, wrong bool) {
+		s.start(0, 0)
+		s.replicate(0, either(wrong, 2, 1))
+		s.elect(1, 2, 2)
+	}},
+	{voteRefused, func(s *script, wrong bool) {
 		if !wrong {
 			s.becomeCandidate(2, 2)
 		}
 		s.call(1, 2, s.becomeCandidate(1, 2), nil, false)
 	}},
-	{secondVote, "Server 2 votes twice in term 1: for server 0 and for server 1.", func(s *script, wrong bool) {
+	{secondVote, func(s *script, wrong bool) {
 		s.elect(1, 2, either[int64](wrong, 1, 2))
 	}},
-	{voteForgotten, "Server 2 forgets its vote for server 0 in term 1. It then votes for server 1 in the same term.", func(s *script, wrong bool) {
+	{voteForgotten, func(s *script, wrong bool) {
 		s.setAndSave(2, votesFor(-1, either[int64](wrong, 1, 2)))
 		s.elect(1, 2, either[int64](wrong, 1, 2))
 	}},
-	{voteUnsaved, "Server 2 votes for server 1 in term 2, but it has not saved this vote.", func(s *script, wrong bool) {
+	{voteUnsaved, func(s *script, wrong bool) {
 		rival := s.becomeCandidate(0, 2)
 		q := s.send(1, 2, s.becomeCandidate(1, 2))
 		s.deliver(q)
@@ -144,17 +142,17 @@ var ruleCases = []struct {
 		s.call(0, 2, rival, either(wrong, votesFor(0, 2), nil), wrong)
 	}},
 
-	{earlyElection, "Server 2 starts an election 44 ms after it has answered its leader's AppendEntries.", func(s *script, wrong bool) {
+	{earlyElection, func(s *script, wrong bool) {
 		s.replicate(0, 2)
 		s.wait(either(wrong, 40, 400))
 		s.send(2, 1, s.becomeCandidate(2, 2))
 	}},
-	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
+	{leaderStands, func(s *script, wrong bool) {
 		s.replicate(0, 2)
 		s.wait(either(wrong, 40, 200))
 		s.send(0, 1, s.becomeCandidate(0, 2))
 	}},
-	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
+	{leaderStands, func(s *script, wrong bool) {
 		s.replicate(0, 2)
 		// Only a vote request proves that the leader started an election. Its variables would look the same if it had
 		// merely stepped down and kept its old votedFor.
@@ -163,7 +161,7 @@ var ruleCases = []struct {
 			s.send(0, 1, args)
 		}
 	}},
-	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
+	{notAsked, func(s *script, wrong bool) {
 		args := s.becomeCandidate(1, 2)
 		s.send(1, 2, args)
 		s.send(1, either(wrong, 2, 0), args)
@@ -171,42 +169,42 @@ var ruleCases = []struct {
 		s.send(1, 2, s.becomeCandidate(1, 3))
 	}},
 	// A vote request counts even if the candidate sends it before the trace shows the new term.
-	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
+	{notAsked, func(s *script, wrong bool) {
 		s.send(1, either(wrong, 2, 0), voteArgs{Term: 2})
 		s.send(1, 2, s.becomeCandidate(1, 2))
 		s.wait(400)
 		s.send(1, 2, s.becomeCandidate(1, 3))
 	}},
-	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
+	{splitVotes, func(s *script, wrong bool) {
 		s.campaignTwice(either(wrong, 1, 100), true)
 	}},
 	// Candidates that can't reach each other don't split the vote, even if they time out together.
-	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
+	{splitVotes, func(s *script, wrong bool) {
 		s.campaignTwice(1, wrong)
 	}},
-	{silentLeader, "Server 0 leads term 1, but it has sent nothing to server 1 for 403 ms.", func(s *script, wrong bool) {
+	{silentLeader, func(s *script, wrong bool) {
 		s.wait(400)
 		if !wrong {
 			s.send(0, 1, appendArgs{Term: 1})
 		}
 		s.send(1, 2, s.becomeCandidate(1, 2))
 	}},
-	{noElection, "Server 1 has not heard from a current leader for 3007 ms, but it asks for no votes in a new term.", func(s *script, wrong bool) {
+	{noElection, func(s *script, wrong bool) {
 		s.wait(either(wrong, 2999, 1000))
 	}},
 
-	{termLost, "Server 2 restarts without term 1, which it had when it last saved its state.", func(s *script, wrong bool) {
+	{termLost, func(s *script, wrong bool) {
 		s.restart(2, either(wrong, func(v *variables) { v.term = 0 }, nil))
 	}},
-	{voteLost, "Server 2 restarts without its vote for server 0 in term 1, which it had when it last saved its state.", func(s *script, wrong bool) {
+	{voteLost, func(s *script, wrong bool) {
 		s.restart(2, either(wrong, votesFor(-1, 1), nil))
 		s.call(1, 2, s.becomeCandidate(1, 1), either(wrong, votesFor(1, 1), nil), wrong)
 	}},
-	{entryLost, "Server 1 restarts without entry 1, which it had when it last saved its state.", func(s *script, wrong bool) {
+	{entryLost, func(s *script, wrong bool) {
 		s.agree()
 		s.restart(1, either(wrong, func(v *variables) { v.log = nil }, nil))
 	}},
-	{entryUnsaved, "Server 2 confirms entry 1 to server 0, but its saved log doesn't have that entry.", func(s *script, wrong bool) {
+	{entryUnsaved, func(s *script, wrong bool) {
 		s.start(0, 0)
 		q := s.send(0, 2, appendArgs{Term: 1, Entries: entries(1, 1)})
 		s.deliver(q)
@@ -214,27 +212,27 @@ var ruleCases = []struct {
 		s.reply(q, answer{1, true})
 		s.restart(2, nil)
 	}},
-	{logGap, "Server 1 saves a log that begins after index 1, with empty data as its snapshot.", func(s *script, wrong bool) {
+	{logGap, func(s *script, wrong bool) {
 		s.agree()
 		s.compact(1, 1)
 		s.save(1, either(wrong, nil, snapshotOf(1)))
 		s.restart(1, nil)
 	}},
-	{oldSnapshot, "Server 1 moves the start of its log back from index 3 to 2.", func(s *script, wrong bool) {
+	{oldSnapshot, func(s *script, wrong bool) {
 		s.agree()
 		s.agree()
 		s.compact(1, either[int64](wrong, 2, 1))
 		s.setAndSave(1, func(v *variables) { v.base, v.log = 1, []int64{1} })
 	}},
-	{wrongSnapshot, "Server 0 sends the data for index 2 as the snapshot up to index 1.", func(s *script, wrong bool) {
+	{wrongSnapshot, func(s *script, wrong bool) {
 		s.agree()
 		s.send(0, 1, snapshotArgs{1, 1, 1, snapshotOf(either[int64](wrong, 2, 1))})
 	}},
-	{wrongSnapshot, "Server 1 hands its service empty data as the snapshot up to index 1.", func(s *script, wrong bool) {
+	{wrongSnapshot, func(s *script, wrong bool) {
 		s.add(sim.Record{Kind: sim.RecApplySnapshot, Node: 1, Index: 1, Data: either(wrong, nil, snapshotOf(1))})
 		s.violate()
 	}},
-	{unreadableSnapshot, "Server 1 restarts with a saved snapshot that its service never passed to Snapshot, and can't read.", func(s *script, wrong bool) {
+	{unreadableSnapshot, func(s *script, wrong bool) {
 		s.agree()
 		s.save(1, append(either(wrong, []byte{1}, nil), snapshotOf(1)...))
 		s.restart(1, nil)
@@ -242,19 +240,19 @@ var ruleCases = []struct {
 		s.violate()
 	}},
 
-	{entryDropped, "Server 1 removes entry 1 from its log, although the entry doesn't conflict with the leader's log.", func(s *script, wrong bool) {
+	{entryDropped, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)
 		s.call(0, 1, appendArgs{Term: 1}, either(wrong, func(v *variables) { v.log = nil }, nil), true)
 	}},
-	{wrongEntry, "Server 0 leads term 1, but it gives its new entry 1 term 7.", func(s *script, wrong bool) {
+	{wrongEntry, func(s *script, wrong bool) {
 		s.setAndSave(0, func(v *variables) { v.log = []int64{either[int64](wrong, 7, 1)} })
 	}},
-	{wrongEntry, "Server 2 confirms server 0's entry 1, but it has not put that entry into its log.", func(s *script, wrong bool) {
+	{wrongEntry, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.call(0, 2, appendArgs{Term: 1, Entries: entries(1, 1)}, nil, wrong)
 	}},
-	{tailKept, "Server 0 replaces its entry 1 with one of term 2, but it keeps the next entry, which has term 1.", func(s *script, wrong bool) {
+	{tailKept, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.start(0, 0)
 		s.elect(1, 2, 2)
@@ -264,53 +262,51 @@ var ruleCases = []struct {
 			v.log = either(wrong, []int64{2, 1}, []int64{2})
 		}, true)
 	}},
-	{noMatch, "Server 2 accepts server 0's AppendEntries, although it lacks the previous entry, number 1 of term 1.", func(s *script, wrong bool) {
+	{noMatch, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.start(0, 0)
 		s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1, Entries: entries(2, 1)}, nil, wrong)
 	}},
-	{leaderRefused, "Server 2 refuses the AppendEntries of its leader, server 0, although their logs agree up to index 1, where the request begins.",
-		func(s *script, wrong bool) {
-			s.start(0, 0)
-			s.replicate(0, either(wrong, 2, 1))
-			s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
-		}},
+	{leaderRefused, func(s *script, wrong bool) {
+		s.start(0, 0)
+		s.replicate(0, either(wrong, 2, 1))
+		s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
+	}},
 	// A leader that refuses an AppendEntries from itself is not reported.
-	{leaderRefused, "Server 2 refuses the AppendEntries of its leader, server 0, although their logs agree up to index 1, where the request begins.",
-		func(s *script, wrong bool) {
-			s.start(0, 0)
-			s.replicate(0, 2)
-			s.call(0, either(wrong, 2, 0), appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
-		}},
+	{leaderRefused, func(s *script, wrong bool) {
+		s.start(0, 0)
+		s.replicate(0, 2)
+		s.call(0, either(wrong, 2, 0), appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
+	}},
 
-	{wrongRequest, "Server 0 sends AppendEntries with PrevLogTerm 5, but its entry 1 has term 1.", func(s *script, wrong bool) {
+	{wrongRequest, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.send(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: either[int64](wrong, 5, 1)})
 	}},
-	{wrongRequest, "Server 0 sends LeaderCommit 1, although no majority has that entry.", func(s *script, wrong bool) {
+	{wrongRequest, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.send(0, 2, appendArgs{Term: 1, LeaderCommit: either[int64](wrong, 1, 0)})
 	}},
-	{matchTooHigh, "Server 0 records that server 2 has entry 1, but server 2 has confirmed nothing in this term.", func(s *script, wrong bool) {
+	{matchTooHigh, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, either(wrong, 1, 2))
 		s.set(0, func(v *variables) { v.match[2] = 1 })
 	}},
-	{oldReply, "Server 0 leads term 2. After a reply to a request of term 1, it records that server 1 has entry 1.", func(s *script, wrong bool) {
+	{oldReply, func(s *script, wrong bool) {
 		s.start(0, 0)
 		old := s.handle(s.send(0, 1, appendArgs{Term: 1}), votesFor(-1, 1), true)
 		s.elect(0, 2, 2)
 		s.deliver(old)
 		s.set(0, func(v *variables) { v.match[1] = either[int64](wrong, 1, 0) })
 	}},
-	{leaderCommit, "Server 0 commits entry 1, although no majority has it.", func(s *script, wrong bool) {
+	{leaderCommit, func(s *script, wrong bool) {
 		s.start(0, 0)
 		if !wrong {
 			s.replicate(0, 1)
 		}
 		s.commit(0, 1)
 	}},
-	{leaderCommit, "Server 0 commits entry 1 of term 1 before a majority has confirmed any entry of its own term 2.", func(s *script, wrong bool) {
+	{leaderCommit, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.elect(0, 2, 2)
 		if !wrong {
@@ -319,47 +315,46 @@ var ruleCases = []struct {
 		s.replicate(0, 1)
 		s.commit(0, 1)
 	}},
-	{followerCommit, "Server 1, a follower, commits its entry 1 of term 1, which no leader has committed. Its last request has LeaderCommit 0, and reaches up to entry 1.",
-		func(s *script, wrong bool) {
-			s.start(0, 0)
-			// Committing an entry of the current term is safe once two of the three servers have it. So the follower's
-			// commit is a mistake only if a new term has begun.
-			if wrong {
-				s.elect(0, 2, 2)
-			}
-			s.replicate(0, 1)
-			s.commit(1, 1)
-		}},
+	{followerCommit, func(s *script, wrong bool) {
+		s.start(0, 0)
+		// Committing an entry of the current term is safe once two of the three servers have it. So the follower's
+		// commit is a mistake only if a new term has begun.
+		if wrong {
+			s.elect(0, 2, 2)
+		}
+		s.replicate(0, 1)
+		s.commit(1, 1)
+	}},
 
-	{notSent, "Server 0 keeps sending AppendEntries without entries to server 2, which lacks entry 1.", func(s *script, wrong bool) {
+	{notSent, func(s *script, wrong bool) {
 		s.start(0, 0)
 		for range either(wrong, 13, 12) {
 			s.call(0, 2, appendArgs{Term: 1}, nil, true)
 		}
 	}},
-	{slowBackUp, "Server 0 has gone back by a single entry after each of 12 refusals from server 2.", func(s *script, wrong bool) {
+	{slowBackUp, func(s *script, wrong bool) {
 		for i := range int64(13) {
 			s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 50 - i*either[int64](wrong, 1, 2), PrevLogTerm: 1}, nil, false)
 		}
 	}},
-	{sameRequest, "Server 0 sends AppendEntries with PrevLogIndex 3 again and again, and server 2 refuses it each time.", func(s *script, wrong bool) {
+	{sameRequest, func(s *script, wrong bool) {
 		for range either(wrong, 7, 6) {
 			s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 3, PrevLogTerm: 1}, nil, false)
 		}
 	}},
-	{sentAgain, "Server 0 sends server 1 the entries from index 1 on, although that server has confirmed them up to 1.", func(s *script, wrong bool) {
+	{sentAgain, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)
 		s.wait(either(wrong, 100, 0))
 		s.replicate(0, 1)
 	}},
-	{notCommitted, "Server 0 leads term 1, and a majority has acknowledged its entry 1, but commitIndex stays at 0.", func(s *script, wrong bool) {
+	{notCommitted, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)
 		s.commit(0, either[int64](wrong, 0, 1))
 		s.wait(100)
 	}},
-	{notCommitted, "Server 0 leads term 1, and a majority has acknowledged its entry 1, but commitIndex stays at 0 until 2.021 s.", func(s *script, wrong bool) {
+	{notCommitted, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)
 		s.wait(2000)
@@ -368,34 +363,34 @@ var ruleCases = []struct {
 		s.wait(either(wrong, 100, 6000))
 	}},
 
-	{noReturn, "On server 0, Start has not returned after 101 ms.", func(s *script, wrong bool) {
+	{noReturn, func(s *script, wrong bool) {
 		id, _ := s.callStart(0)
 		if !wrong {
 			s.add(sim.Record{Kind: sim.RecRespond, ID: id})
 		}
 		s.wait(100)
 	}},
-	{startResult, "Server 0 puts a command at index 1 of its log, but Start returns index 0.", func(s *script, wrong bool) {
+	{startResult, func(s *script, wrong bool) {
 		s.start(0, either[int64](wrong, -1, 0))
 	}},
-	{uncommitted, "Server 0 applies entry 1 before any leader may commit it.", func(s *script, wrong bool) {
+	{uncommitted, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.apply(0, 1, commandAt(1, 1))
 		if wrong {
 			s.violate()
 		}
 	}},
-	{applyOrder, "Server 0 sends index 3 on applyCh, but the next index must be 2.", func(s *script, wrong bool) {
+	{applyOrder, func(s *script, wrong bool) {
 		s.agree()
 		s.apply(0, either[int64](wrong, 3, 2), 7)
 		s.violate()
 	}},
-	{wrongCommand, "Server 0 hands its service a command for index 1 that differs from the one in its log.", func(s *script, wrong bool) {
+	{wrongCommand, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.apply(0, 1, either(wrong, 7, commandAt(1, 1)))
 		s.violate()
 	}},
-	{commitIgnored, "Server 1 accepts a request which says that entry 1 is committed, but its commitIndex stays at 0.", func(s *script, wrong bool) {
+	{commitIgnored, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)
 		s.commit(0, 1)
@@ -403,7 +398,7 @@ var ruleCases = []struct {
 		s.call(0, 1, heartbeat, either(wrong, nil, func(v *variables) { v.commit = 1 }), true)
 		s.wait(1000)
 	}},
-	{notApplied, "Server 0 knows that entry 1 is committed, but its service gets no further than index 0.", func(s *script, wrong bool) {
+	{notApplied, func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.replicate(0, 1)
 		s.commit(0, 1)
@@ -442,8 +437,8 @@ func TestRules(t *testing.T) {
 			for _, wrong := range []bool{true, false} {
 				s := afterElection(func(s *script) { c.play(s, wrong) })
 				said := reportedMessages(newReplay(s.Trace(), known, nil, replayRules), c.rule)
-				if wrong && !slices.Contains(said, c.says) {
-					t.Errorf("got %q, want %q", said, c.says)
+				if wrong && said == nil {
+					t.Error("the rule reports nothing")
 				}
 				if !wrong && said != nil {
 					t.Errorf("without the mistake, got %q", said)
@@ -559,6 +554,14 @@ func (s *script) saveAndSet(n int, change func(*variables)) {
 	s.set(n, change)
 }
 
+func TestSentencesOfRules(t *testing.T) {
+	g, known := golden.NewTranscript(t), scriptRoles()
+	for _, c := range ruleCases {
+		trace := afterElection(func(s *script) { c.play(s, true) }).Trace()
+		g.Add(c.rule.name, strings.Join(reportedMessages(newReplay(trace, known, nil, replayRules), c.rule), "\n"))
+	}
+}
+
 func TestEveryRuleHasACase(t *testing.T) {
 	// Two rules need no entry in ruleCases. timerRestarted examines executed statements, which these handwritten
 	// traces lack. appliedEarly is covered by TestWithoutRolesOnlyRecordsCount.
@@ -672,31 +675,32 @@ func TestCauseIsTheStepThatLedToTheViolation(t *testing.T) {
 	}
 	lowerTerm := func(s *script, n int, term int64) { s.set(n, func(v *variables) { v.term = term }) }
 
-	for name, c := range map[string]struct {
+	g := golden.NewTranscript(t)
+	for _, c := range []struct {
+		name    string
 		play    func(*script)
 		symptom Symptom
-		want    string // the beginning of the cause's sentence
 	}{
-		"the same mistake in an earlier election": {func(s *script) {
+		{"the same mistake in an earlier election", func(s *script) {
 			countOldVote(s, 2, 1, 3)
 			countOldVote(s, 1, 2, 7)
 			s.elect(0, 2, 7)
-		}, Symptom{check.ElectionSafety, 0}, "Server 1 gets server 2's vote for term 6 in term 7."},
-		"a lower term that erases a vote": {func(s *script) {
+		}, Symptom{check.ElectionSafety, 0}},
+		{"a lower term that erases a vote", func(s *script) {
 			lowerTerm(s, 2, 0)
 			s.elect(0, 2, 5)
 			lowerTerm(s, 2, 4)
 			s.elect(1, 2, 5)
-		}, Symptom{check.ElectionSafety, 1}, "Server 2 lowers its term from 5 to 4."},
-		"a mistake before the entry's term": {func(s *script) {
+		}, Symptom{check.ElectionSafety, 1}},
+		{"a mistake before the entry's term", func(s *script) {
 			lowerTerm(s, 2, 0)
 			s.elect(1, 0, 2)
 			s.start(1, 0)
 			s.commit(1, 1)
 			s.apply(1, 1, commandAt(1, 2))
 			s.violate()
-		}, Symptom{check.CommitWithoutMajority, 1}, "Server 1 commits entry 1,"},
-		"a mistake at a lower index": {func(s *script) {
+		}, Symptom{check.CommitWithoutMajority, 1}},
+		{"a mistake at a lower index", func(s *script) {
 			s.start(0, 0)
 			s.commit(0, 1)
 			s.replicate(0, 1)
@@ -705,12 +709,13 @@ func TestCauseIsTheStepThatLedToTheViolation(t *testing.T) {
 			s.commit(0, 2)
 			s.apply(0, 2, commandAt(2, 1))
 			s.violate()
-		}, Symptom{check.CommitWithoutMajority, 0}, "Server 0 commits entry 2,"},
+		}, Symptom{check.CommitWithoutMajority, 0}},
 	} {
 		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
-		if got == nil || got.Kind != kindWrong || !strings.HasPrefix(got.What.En, c.want) {
-			t.Errorf("%s: got %+v, want %q", name, got, c.want)
+		if got == nil || got.Kind != kindWrong {
+			t.Fatalf("%s: got %+v, want a wrong step", c.name, got)
 		}
+		g.Add(c.name, got.What.En)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/explain/roles"
 )
@@ -60,18 +61,16 @@ func TestAnOddDeliveryIsEvidenceAgainstRaft(t *testing.T) {
 	delivery := func(index int64) *exectrace.Delivery {
 		return &exectrace.Delivery{Server: 1, Index: index, Command: new(exectrace.Value)}
 	}
+	g := golden.NewTranscript(t)
 	for _, c := range []struct {
 		name        string
 		indexes     []int64 // as they are delivered; Start has returned 1 for the first
 		onReference bool
-		want        string
 	}{
-		{"in order", []int64{1, 2}, false, ""},
-		{"repeated", []int64{1, 2, 1}, false,
-			"The mistake may be in your Raft: on server 1, the service receives index 1 after index 2."},
-		{"at another index", []int64{2}, false,
-			"The mistake may be in your Raft: on server 1, Start returns index 1 for a command that arrives at index 2."},
-		{"on the reference Raft", []int64{2, 1}, true, ""},
+		{"in order", []int64{1, 2}, false},
+		{"repeated", []int64{1, 2, 1}, false},
+		{"at another index", []int64{2}, false},
+		{"on the reference Raft", []int64{2, 1}, true},
 	} {
 		r := &serviceRun{replay: &replay{Trace: new(exectrace.Trace)}, symptom: ServiceSymptom{OnReference: c.onReference}}
 		for _, index := range c.indexes {
@@ -79,10 +78,7 @@ func TestAnOddDeliveryIsEvidenceAgainstRaft(t *testing.T) {
 		}
 		p := &proposal{Start: &exectrace.Start{Returned: true, Index: 1}, server: 1, delivery: r.Log.Deliveries[0]}
 		r.proposals, r.proposed = []*proposal{p}, map[string][]*proposal{"": {p}}
-
-		if got := r.describeOddDelivery().En; got != c.want {
-			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
-		}
+		g.Add(c.name, r.describeOddDelivery().En)
 	}
 }
 

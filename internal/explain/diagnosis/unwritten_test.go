@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/checkout/callgraph"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/timeline"
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
@@ -28,15 +29,15 @@ func failedRun(broken check.Property, sources ...string) *FailedRun {
 	return NewFailedRun(s)
 }
 
-// checkMissing checks that the sentence about missing code contains `want`, or that there is none if `want` is empty.
+// checkMissing checks that the sentence about missing code is the one in testdata/missing/WANT.txt, or that there is
+// none if `want` is empty.
 func checkMissing(t *testing.T, r *FailedRun, want string) {
 	t.Helper()
-	got := ""
-	if c := r.Unwritten(new(timeline.Explanation)); c != nil {
-		got = c.What.En
-	}
-	if !strings.Contains(got, want) || (want == "" && got != "") {
-		t.Errorf("got %q, want %q", got, want)
+	switch c := r.Unwritten(new(timeline.Explanation)); {
+	case (c == nil) != (want == ""):
+		t.Errorf("got the cause %+v, want %q", c, want)
+	case c != nil:
+		golden.Check(t, "testdata/missing/"+want+".txt", c.What.En+"\n"+c.What.Zh+"\n")
 	}
 }
 
@@ -110,39 +111,39 @@ func TestMissingCodeInRaft(t *testing.T) {
 		{name: "other names, no leader", edits: renamed, adapter: otherAdapter, stage: asking},
 		{name: "other names, no adapter", edits: renamed, stage: replicating},
 		{name: "other names, no entries", edits: renamed + "|" + noEntries, adapter: otherAdapter, stage: replicating,
-			want: "carries no log entries"},
+			want: "entries"},
 		{name: "other names, no elections", edits: renamed + "|go rf.elect();|", adapter: otherAdapter, stage: silent,
-			want: "nothing that NewPeer starts"},
+			want: "elections"},
 		{name: "other names, no command", edits: renamed + "|rf.add(command)|", adapter: otherAdapter, stage: replicating,
-			want: "PutCommand doesn't add"},
+			want: "append"},
 		{name: "other names, no applier", edits: renamed + "|go rf.apply();|", adapter: otherAdapter, stage: replicating,
-			want: "nothing on applyCh"},
+			want: "applier"},
 		{name: "the adapter starts the loop", edits: renamed + "|go rf.elect();|", added: "func (rf *Raft) Run() { rf.elect() }",
 			adapter: strings.Replace(otherAdapter, "serve(", "go rf.Run(); serve(", 1), stage: silent},
 
 		{name: "the adapter calls another function too", edits: "func Make|func Defaults() Config {}\nfunc NewPeer|go rf.elect();|",
-			adapter: strings.Replace(otherAdapter, "applyCh", "raft.Defaults()", 1), stage: silent, want: "nothing that NewPeer starts"},
+			adapter: strings.Replace(otherAdapter, "applyCh", "raft.Defaults()", 1), stage: silent, want: "elections"},
 		{name: "two constructors", edits: renamed + "|go rf.elect();|", added: "func Restore() *Raft {}",
 			adapter: strings.Replace(otherAdapter, "applyCh", "raft.Restore()", 1), stage: silent},
 		{name: "another RPC library", edits: renamed + "|" + otherRPCs, adapter: otherAdapter, stage: silent},
 		{name: "another RPC library, no code", edits: renamed + "|" + otherRPCs + "|go rf.elect(); go rf.apply();|go rf.loop();",
-			added: "func (rf *Raft) loop() {}", adapter: otherAdapter, stage: silent, want: "nothing that NewPeer starts"},
+			added: "func (rf *Raft) loop() {}", adapter: otherAdapter, stage: silent, want: "elections"},
 
 		{name: "computed name of an RPC", edits: `"Raft.RequestVote"|"Raft." + method`, stage: silent,
 			added: `func (rf *Raft) unused() { peer.Call("Raft.RequestVote") }`},
 
-		{name: "no counting", edits: noCount, stage: asking, want: "never read Granted"},
+		{name: "no counting", edits: noCount, stage: asking, want: "counting"},
 		{name: "no counting, but a name like a field", edits: "if reply.Granted|if Id > 0|Granted bool|Granted bool; Id int",
-			stage: asking, want: "never read Granted"},
+			stage: asking, want: "counting"},
 		{name: "vote as a status", edits: "if reply.Granted|if reply.Status == yes|Granted bool|Granted bool; Status int", stage: asking},
 		{name: "vote as a request", edits: noCount, stage: alsoSends(asking, "Raft.Tally"),
 			added: "func (rf *Raft) Tally(args *VoteReply, _ *Empty) { rf.won = args.Granted }"},
 
-		{name: "no heartbeats", edits: noLead, stage: elected, want: "sends no heartbeats"},
+		{name: "no heartbeats", edits: noLead, stage: elected, want: "heartbeats"},
 		{name: "one RPC for everything", edits: noLead, stage: func(r *FailedRun) { elected(r); r.LeaderRepeats = true }},
 
 		{name: "no entries, but a name", edits: noEntries + "|Entries []Entry|From string", stage: replicating,
-			want: "carries no log entries"},
+			want: "entries"},
 		{name: "entries in another RPC", edits: "rf.add(args.Entries)|rf.wait()", stage: alsoSends(replicating, "Raft.Store"),
 			added: "func (rf *Raft) Store(args *AppendArgs, _ *Empty) { rf.add(args.Entries) }"},
 	} {
@@ -164,8 +165,8 @@ func TestMissingPersistenceWithAnAdapter(t *testing.T) {
 		seen                timeline.Parts
 		want                string
 	}{
-		{"p *tester.Persister", "e.Persister()", 0, "saves nothing yet"},
-		{"p *tester.Persister", "e.Persister()", timeline.Persistence, "doesn't read its saved state"},
+		{"p *tester.Persister", "e.Persister()", 0, "save"},
+		{"p *tester.Persister", "e.Persister()", timeline.Persistence, "restore"},
 		{"s Storage", "storage{e.Persister()}", 0, ""},
 		{"p *Persister", "openDisk()", timeline.Persistence, ""},
 	} {
@@ -193,7 +194,7 @@ func TestOnlyARoleIsLabeledAsBecomingLeader(t *testing.T) {
 
 func TestMissingSnapshotTransfer(t *testing.T) {
 	for _, c := range []struct{ old, new, want string }{
-		{"", "", "sends no snapshots"},
+		{"", "", "snapshot-transfer"},
 		{`"Raft.`, `service + ".`, ""},
 		{"rf.add(args.Entries)", "rf.add(args.Entries); rf.InstallSnapshot(args.Data)", ""},
 	} {
@@ -206,9 +207,9 @@ func TestMissingSnapshotTransfer(t *testing.T) {
 
 func TestMissingSnapshotTransferExplainsOnlyItsOwnPanic(t *testing.T) {
 	for _, c := range []struct{ panic, function, want string }{
-		{"index out of range [-1]", "lead", "sends no snapshots"},
-		{"slice bounds out of range [-2:]", "lead.func1", "sends no snapshots"},
-		{"index out of range [-1]", "elect", "sends no snapshots"}, // calls lead
+		{"index out of range [-1]", "lead", "snapshot-transfer"},
+		{"slice bounds out of range [-2:]", "lead.func1", "snapshot-transfer"},
+		{"index out of range [-1]", "elect", "snapshot-transfer"}, // calls lead
 		{"index out of range [11] with length 3", "lead", ""},
 		{"index out of range [-1]", "apply", ""},
 		{"index out of range [-1]", "AppendEntries", ""},
@@ -224,12 +225,12 @@ func TestMissingSnapshotTransferExplainsOnlyItsOwnPanic(t *testing.T) {
 
 func TestAClerkThatRetriesWithoutALoop(t *testing.T) {
 	for body, want := range map[string]string{
-		"ck.end.Call()":                             "doesn't retry yet",
-		"ck.send()":                                 "doesn't retry yet",
+		"ck.end.Call()":                             "retry",
+		"ck.send()":                                 "retry",
 		"if !ck.end.Call() { ck.end.Call() }":       "",
 		"if !ck.send() { ck.send() }":               "",
 		"try := func() { ck.send() }; try(); try()": "",
-		"defer func() { ck.n++ }(); ck.send()":      "doesn't retry yet",
+		"defer func() { ck.n++ }(); ck.send()":      "retry",
 	} {
 		t.Run(body, func(t *testing.T) {
 			r := failedRun(check.Linearizability, `package kvsrv
@@ -260,7 +261,7 @@ func TestAServiceThatReachesRaftInItsOwnWay(t *testing.T) {
 		sources []string
 		want    string
 	}{
-		"not at all":       {[]string{"package kvraft" + handler}, "don't pass any operation"},
+		"not at all":       {[]string{"package kvraft" + handler}, "start"},
 		"own package rsm":  {[]string{"package kvraft" + handler, "package rsm" + library}, ""},
 		"on top of kvraft": {[]string{"package shardkv" + handler, "package shardctrler" + reader, "package kvraft" + library}, ""},
 		"method of Raft":   {[]string{"package kvraft" + handler + reader, "package raft\nfunc (rf *Raft) Propose(op any) {}"}, ""},
@@ -270,7 +271,7 @@ func TestAServiceThatReachesRaftInItsOwnWay(t *testing.T) {
 }
 
 func TestGroupsThatMoveShardsThroughAClerk(t *testing.T) {
-	for body, want := range map[string]string{"": "send each other no shards", "kv.ck.Fetch()": ""} {
+	for body, want := range map[string]string{"": "shard-transfer", "kv.ck.Fetch()": ""} {
 		r := failedRun(check.Linearizability, "package shardctrler\nfunc StartServer() {}", `package shardkv
 			func (ck *Clerk) Put() { ck.end.Call() }
 			func (ck *Clerk) Fetch() { ck.end.Call() }
@@ -282,7 +283,7 @@ func TestGroupsThatMoveShardsThroughAClerk(t *testing.T) {
 }
 
 func TestAControllerWithItsOwnRPCForAPhase(t *testing.T) {
-	for method, want := range map[string]string{"KV.FreezeShard": "never calls InstallShard", "KV.Receive": ""} {
+	for method, want := range map[string]string{"KV.FreezeShard": "install-shard", "KV.Receive": ""} {
 		r := failedRun(check.Linearizability,
 			"package shardctrler\nfunc (c *Ctrler) ChangeConfigTo() { shardgrp.Move(); c.Put() }",
 			"package shardgrp\nfunc (ck *Clerk) InstallShard() {}")
@@ -333,9 +334,9 @@ func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
 			Files: []callgraph.File{{Data: []byte("package kvraft\nfunc StartKVServer() { rf.Start(m.Command) }")}},
 		})
 
-		checkMissing(t, r, either(floods, "", "takes no snapshots"))
+		checkMissing(t, r, either(floods, "", "snapshots"))
 		x := events.Explain(v, r.Messages, nil)
-		if strings.HasPrefix(x.Conclusion.En, "So server 0, the leader, replied 30 times") != floods {
+		if strings.Contains(x.Conclusion.En, fmt.Sprint(minFlood)) != floods {
 			t.Errorf("%d times %s: got %q with the hints %v", answers, c.err, x.Conclusion.En, x.Advice)
 		}
 	}

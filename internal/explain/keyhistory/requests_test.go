@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
 )
 
@@ -23,20 +24,19 @@ func partitionedRun(end sim.Time) *run {
 }
 
 func TestWhyARequestHasNoAnswer(t *testing.T) {
+	g := golden.NewTranscript(t)
 	for _, c := range []struct {
+		name   string
 		sender int
 		fate   exectrace.Fate
-		want   string
 	}{
-		{sticky, exectrace.InFlight, "has no answer yet"},
-		{isolated, exectrace.CutOff, "gets no answer, because the test has cut the link"},
-		{sticky, exectrace.CutOff, "gets no answer from a leader"},
-		{isolated, exectrace.Dropped, "gets no answer from a leader"},
+		{"in flight", sticky, exectrace.InFlight},
+		{"cut off from all servers", isolated, exectrace.CutOff},
+		{"cut off from some servers", sticky, exectrace.CutOff},
+		{"dropped", isolated, exectrace.Dropped},
 	} {
 		tries := []*call{{request: &sim.Record{Node: c.sender}, fate: c.fate}}
-		if got := partitionedRun(sim.Second).describeSilence(tries).En; got != c.want {
-			t.Errorf("node %d, fate %d: got %q, want %q", c.sender, c.fate, got, c.want)
-		}
+		g.Add(c.name, partitionedRun(sim.Second).describeSilence(tries).En)
 	}
 }
 

@@ -1,39 +1,43 @@
 package racedetector
 
 import (
-	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
 func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
 	locked := Access{Write: true, Locks: []Lock{{Name: "rf.mu"}}}
 	reader := []Lock{{Name: "rf.mu", Reading: true}}
-	for want, c := range map[string]struct {
+	g := golden.NewTranscript(t)
+	for _, c := range []struct {
+		name         string
 		wrong, other Access
 		element      bool
 	}{
-		"Take rf.mu before you read it, or use a copy": {Access{}, locked, false},
-		"Take rf.mu before you read it, or copy the":   {Access{}, locked, true},
-		"Take rf.mu before you write it":               {Access{Write: true}, locked, false},
-		"Copy the entries":                             {Access{In: inCall}, locked, true},
-		"send the copy":                                {Access{encodesReply: true}, Access{Write: true}, true},
-		"Give each message its own struct":             {Access{In: inCall}, locked, false},
-		"Give each call a new reply":                   {Access{In: inCall, Write: true}, Access{}, false},
-		"at the end of Make":                           {Access{Entry: EntryMake, Stack: []Place{{Func: "Make"}}}, locked, false},
-		"give each goroutine its own copy":             {Access{Write: true}, Access{}, false},
-		"Use Lock where you write it":                  {Access{Write: true, Locks: reader}, Access{Locks: reader}, false},
-		"only after all sends have ended":              {Access{Write: true, onChannel: true}, Access{onChannel: true}, false},
-		"Close the channel in only one place":          {Access{Write: true, onChannel: true}, Access{Write: true, onChannel: true, Locks: locked.Locks}, false},
-		"copy it before":                               {locked, Access{In: inCall, Stack: []Place{{File: "src/raft1/raft.go"}}}, true},
-		"Different locks":                              {locked, Access{Locks: []Lock{{Name: "kv.mu"}}}, false},
+		{"a read without the lock", Access{}, locked, false},
+		{"a read of an element without the lock", Access{}, locked, true},
+		{"a write without the lock", Access{Write: true}, locked, false},
+		{"an RPC shares the entries", Access{In: inCall}, locked, true},
+		{"a reply shares the entries", Access{encodesReply: true}, Access{Write: true}, true},
+		{"an RPC shares its struct", Access{In: inCall}, locked, false},
+		{"calls share a reply", Access{In: inCall, Write: true}, Access{}, false},
+		{"Make runs too long", Access{Entry: EntryMake, Stack: []Place{{Func: "Make"}}}, locked, false},
+		{"nobody locks", Access{Write: true}, Access{}, false},
+		{"a write under RLock", Access{Write: true, Locks: reader}, Access{Locks: reader}, false},
+		{"a close during a send", Access{Write: true, onChannel: true}, Access{onChannel: true}, false},
+		{"two closes", Access{Write: true, onChannel: true}, Access{Write: true, onChannel: true, Locks: locked.Locks}, false},
+		{"a service changes what Raft sends", locked, Access{In: inCall, Stack: []Place{{File: "src/raft1/raft.go"}}}, true},
+		{"different locks", locked, Access{Locks: []Lock{{Name: "kv.mu"}}}, false},
 	} {
 		// Mark the access that needs a fix with line 1, and list it second. Race.advise must move it to the front.
 		c.wrong.At.Line = 1
 		r := Race{Accesses: [2]Access{c.other, c.wrong}}
 		r.advise(c.element)
-		if r.Accesses[0].At.Line != 1 || !strings.Contains(r.Advice.En, want) {
-			t.Errorf("want %q, got %+v", want, r)
+		if r.Accesses[0].At.Line != 1 {
+			t.Errorf("%s: the wrong access is not the first one in %+v", c.name, r)
 		}
+		g.Add(c.name, r.Advice.En+"\n"+r.Advice.Zh)
 	}
 }
 

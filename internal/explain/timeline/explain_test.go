@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
@@ -112,15 +113,8 @@ func TestStepsShowBothElections(t *testing.T) {
 			r.record(sim.Record{Kind: sim.RecCrash, Node: 2})
 		}
 
-		want := []string{
-			"server 0 asks for votes in term 1", "server 2 votes for server 0 in term 1", "server 0 becomes leader of term 1",
-			"server 2 crashes",
-			"server 1 asks for votes in term 1", "server 2 votes for server 1 in term 1", "server 1 becomes leader of term 1",
-		}
 		got := stepsOf(r.tl.Explain(r.violate(check.ElectionSafety, 1, 0), NewMessages(nil), nil))
-		if !slices.Equal(got, want) {
-			t.Errorf("got %q, want %q", got, want)
-		}
+		golden.Check(t, "testdata/both-elections.txt", strings.Join(got, "\n")+"\n")
 	}
 }
 
@@ -146,9 +140,7 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 	}
 
 	got := r.tl.Explain(r.at(5000).violate(check.LeaderElected, -1, -1), NewMessages(nil), nil).Conclusion.En
-	if want := "So server 0 sent all its 6 calls of Raft.RequestVote to server 2, and none to the others."; got != want {
-		t.Errorf("concluded %q, want %q", got, want)
-	}
+	golden.NewTranscript(t).Add("conclusion", got)
 }
 
 // The report's event log omits events after the violation, even if they have the same virtual time. It always includes
