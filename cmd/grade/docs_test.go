@@ -151,9 +151,37 @@ func sameLine(a, b string) bool {
 	return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
 }
 
-// indexOfLine returns the index of the first of lines that is the same as line, or -1.
+// indexOfLine returns the index of the first of lines that is the same as line. If there is none, the line may have been
+// reworded, so it returns the one that keeps most of its beginning and its end, or -1 if that is less than half.
 func indexOfLine(lines []string, line string) int {
-	return slices.IndexFunc(lines, func(l string) bool { return sameLine(l, line) })
+	if i := slices.IndexFunc(lines, func(l string) bool { return sameLine(l, line) }); i >= 0 {
+		return i
+	}
+
+	best, most := -1, len(line)/2
+	for i, l := range lines {
+		n, prefix, suffix := min(len(l), len(line)), 0, 0
+		for prefix < n && l[prefix] == line[prefix] {
+			prefix++
+		}
+		for prefix+suffix < n && l[len(l)-1-suffix] == line[len(line)-1-suffix] {
+			suffix++
+		}
+		if prefix+suffix > most {
+			best, most = i, prefix+suffix
+		}
+	}
+	return best
+}
+
+func TestAnExcerptFollowsARewordedLine(t *testing.T) {
+	shown := []string{"...", "Server 2 ran this code at 1.179 s.", "..."}
+	for line, want := range map[string]bool{"Server 2 executed this at 1.179 s.": true, "Server 2 crashes.": false} {
+		got, ok := updateExcerpt(shown, []string{"first", line, "last"})
+		if ok != want || (ok && !slices.Equal(got, []string{"...", line, "..."})) {
+			t.Errorf("%s: got %q, %t", line, got, ok)
+		}
+	}
 }
 
 // shell runs a command in the guide's folder. It returns the standard output or, if that is empty, the standard error.

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"flag"
 	"io"
 	"os"
 	"path/filepath"
@@ -16,10 +15,11 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
 
-var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
+var update = golden.Update
 
 // TestMain puts the test binary into PATH under the name grade, so that tests can run it as the command.
 func TestMain(m *testing.M) {

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -29,6 +30,16 @@ var withoutServers = []string{
 	"handout", "help", "labinit", "labmistakes", "learners", "list", "names", "othercourse", "reference", "ungraded",
 }
 
+// hasExpectedOutput reports whether a script compares an output with a file that -update can rewrite.
+func hasExpectedOutput(script string) bool {
+	archive := txtar.Parse([]byte(script))
+	comparisons := `golden `
+	for _, f := range archive.Files {
+		comparisons += `|cmp \S+ (\S*/)?` + regexp.QuoteMeta(f.Name) + `( |$)`
+	}
+	return regexp.MustCompile(`(?m)^(\[.*\] )?(` + comparisons + `)`).Match(archive.Comment)
+}
+
 // TestScripts runs the scripts in testdata/script. Each one is named after its topic.
 func TestScripts(t *testing.T) {
 	t.Parallel()
@@ -45,6 +56,11 @@ func TestScripts(t *testing.T) {
 			scripts = append(scripts, "testdata/script/"+name+".txtar")
 		}
 	}
+	if *update {
+		scripts = slices.DeleteFunc(scripts, func(file string) bool {
+			return !hasExpectedOutput(repositoryFile(t, "cmd/grade/"+file))
+		})
+	}
 	runScripts(t, scripts)
 }
 
@@ -57,6 +73,8 @@ func TestScripts(t *testing.T) {
 //	released RELEASE        extracts the sample files of an earlier release
 //	trace PAGE FILE         extracts the trace from an HTML replay
 //	column CSV NAME CELL... checks all cells of the named column, from top to bottom
+//
+// A script doesn't quote the sentences of a report. It uses the commands in script_wording_test.go instead.
 func runScripts(t *testing.T, scripts []string) {
 	goCache, err := exec.Command("go", "env", "GOCACHE").Output()
 	if err != nil {
@@ -82,11 +100,12 @@ func runScripts(t *testing.T, scripts []string) {
 			e.Setenv("XDG_CACHE_HOME", modules)
 			e.Setenv("LocalAppData", modules)
 			e.Setenv("LANG", "en_US.UTF-8")
+			startTranscript(e)
 			return nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace, "zip": zipFolder,
-			"column": expectColumn,
+			"column": expectColumn, "report": expectReport, "says": expectText, "golden": addToTranscript,
 			"released": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))
 			},
@@ -98,6 +117,7 @@ func expectExit(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE COMMAND...")
 	}
+	transcriptOf(ts).command = strings.Join(args[1:], " ")
 	got := 0
 	if err := ts.Exec(args[1], args[2:]...); err != nil {
 		var exit *exec.ExitError

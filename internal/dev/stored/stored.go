@@ -14,15 +14,17 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
+	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // Dir is the folder of the stored results, relative to the repository's root.
@@ -38,13 +40,32 @@ type Grading struct {
 	Files map[string]string `json:"files,omitempty"`
 }
 
-// Code returns g.Files as the student's folder.
-func (g *Grading) Code() fs.FS {
+// Report renders g as the grade command does in the student's folder.
+func (g *Grading) Report(o report.Options) string {
 	code := fstest.MapFS{}
 	for name, text := range g.Files {
 		code[name] = &fstest.MapFile{Data: []byte(text)}
 	}
-	return code
+	o.Code, o.Hints = code, 1
+	o.Replay = func(t *grader.TestResult) string {
+		return fmt.Sprintf("grade %s/%s --seed %d", t.Part, t.Name, t.Failure.Seed)
+	}
+
+	var out strings.Builder
+	r := report.New(&wording.Ending{Writer: &out, Out: &out, Command: "grade"}, o)
+	if g.BuildError != nil {
+		r.Error(g.BuildError)
+		return out.String()
+	}
+
+	// The command looks for the point of no return only with -v.
+	if t := report.FixFirst(g.Result); t != nil && !o.Verbose {
+		point := t.Failure.PointOfNoReturn
+		t.Failure.PointOfNoReturn = nil
+		defer func() { t.Failure.PointOfNoReturn = point }()
+	}
+	r.Result(g.Result)
+	return out.String()
 }
 
 // Names lists the results that are stored in the repository at root.
