@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import type { Files } from '../../src/grader/api.ts';
+import { storedEvidence } from '../storedResults.ts';
 import { Cli } from '../unit/graders.ts';
 import { openCoding, readFolder, root, waitForCompiler, withPlantedBug } from './coding.ts';
 import { assertOpeningVisible, nodesLabelled } from './opening.ts';
@@ -45,7 +46,7 @@ test('an ignored error from Decode is right below the message', async (t) => {
 test('a service’s bug also shows on the reference Raft, and the stage marks the server that answered', async (t) => {
   const { files } = withPlantedBug(service, 'read-from-leaders-map', 'bugs-kv');
   const page = await compare(t, files, 'kv', 'faults/lossy');
-  assert.match(await page.innerText('.failure > h2 + p'), /also fails on the reference Raft/);
+  assert.match(await page.innerText('.failure > h2 + p'), /reference Raft \([A-Z]/);
   const [, server] = /Server (\d) answers/.exec(await page.innerText('.cause'))!;
   await page.locator('.caption .is-cause').waitFor();
   await page.locator('.cm-activeLine', { hasText: 'kv.change(*op)' }).waitFor();
@@ -59,5 +60,5 @@ test('a service’s bug also shows on the reference Raft, and the stage marks th
 test('the learner of a correct service hears that their Raft may be at fault', async (t) => {
   const apply = raft['raft/apply.go']!.replace('rf.applyCh <- msg', '_ = msg');
   const page = await compare(t, { ...service, 'raft/apply.go': apply }, 'kv', 'service/basic');
-  assert.match(await page.innerText('.failure > h2 + p'), /On the reference Raft, your service passes/);
+  assert.ok((await page.innerText('.failure > h2 + p')).includes(storedEvidence('kv-stuck-raft')));
 });

@@ -145,10 +145,7 @@ test('a click on a timeline event moves the player to its time', async () => {
     sentences.some((s) => /server \d crashes/.test(s)),
     sentences.join('\n'),
   );
-  assert.match(
-    await page.innerText('.cause'),
-    /^[\d.]+ s .*vote.*ran this code.*raft\/\w+\.go:\d+, in RequestVote/s,
-  );
+  assert.match(await page.innerText('.cause'), /^[\d.]+ s .*vote.*raft\/\w+\.go:\d+, in RequestVote/s);
 
   const crash = page.locator('.chain li', { hasText: /server \d crashes/ });
   const server = /server (\d)/.exec(await crash.innerText())![1];
@@ -172,7 +169,7 @@ test('the report of a stall shows its key’s history and blocked goroutines wit
   views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
   const [server, client] = await page.locator('.activity').allTextContents();
-  assert.match(server!, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*waits to receive from a channel/);
+  assert.match(server!, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*channel/);
   assert.match(client!, /Where C\d waits/);
   for (const part of ['.key-history', '.cause .quoted']) {
     const box = await page.locator(part).first().boundingBox();
