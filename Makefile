@@ -20,7 +20,7 @@ help: ## list the targets
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The
 # linters and the website are included so that they reuse the same compiled packages.
-TESTING = test check test-all hostile soak golden verdicts
+TESTING = test check test-all hostile soak golden reports verdicts
 build release lint site $(TESTING): bin/wazero/go.work
 build release lint site $(TESTING): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find internal/sandbox/host/fastwazero -type f)
@@ -203,17 +203,27 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 	cd wasm/edge && WRANGLER_SEND_METRICS=false npx --yes wrangler@4.164.0 deploy --dry-run --outdir ../../bin/edge/dry-run
 
 ## Generated files
-.PHONY: golden verdicts player pictures clean
+.PHONY: golden reports verdicts player pictures clean
 
-golden: ## rewrite the expected outputs in testdata
-	$(GO_TEST) ./raft ./grader/submission ./grader/report ./cmd/grade -update
+# The scripts of cmd/grade compare their reports with the stored ones, so those come first.
+golden: reports ## rewrite the expected outputs in testdata and in the guides
+	$(GO_TEST) ./raft ./grader/submission -update
+	$(GO_TEST) ./cmd/grade -run '^Test(Scripts|Tour|Guides)$$' -update
 	$(GO_TEST) ./internal/dev/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 
+# Only the packages that import internal/dev/golden know the flag -update.
+EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" grader/report internal/explain | sed 's|\(.*\)/.*|./\1|' | uniq)
+
+reports: ## the quick part of golden: refresh the stored results, and rewrite their reports and the other explanations
+	$(GO_TEST) ./internal/dev/acceptance -run '^TestStoredResultsAreFresh$$' -update
+	$(GO_TEST) -short $(EXPLAINING) -update
+
 # $(value TESTS) keeps make from expanding a $ in the regular expression.
-verdicts: ## regenerate grader/testdata/verdicts.txt; BUGS=words selects rows by name, and TESTS=regexp bugs by test
+verdicts: ## regenerate grader/testdata/verdicts.txt and the stored results; BUGS=words selects rows by name, and TESTS=regexp bugs by test
 	$(TABLE) -update -bugs '$(BUGS)' -tests '$(value TESTS)'
 ifeq ($(BUGS)$(value TESTS),)
 	$(GO_TEST) -run '^TestHostile$$' ./grader/batch -update
+	$(MAKE) reports
 endif
 
 player: site/node_modules ## rebuild player.html, which grade embeds for its HTML replays
