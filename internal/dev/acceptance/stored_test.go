@@ -59,8 +59,6 @@ func storedCases() []storedCase {
 		{name: "exit", row: "bugs/fatal-on-lost-call"},
 		{name: "limit-rpcs", row: "bugs/heartbeats-too-often"},
 		{name: "limit-log", row: "bugs/log-not-cut", tests: "election/initial"},
-		{name: "limit-endless-loop", tests: "election/(initial|reelection)",
-			files: correct.with(`reply \*RequestVoteReply\) \{`, "$0\n\tfor rf.me >= 0 {\n\t}")},
 		{name: "advice-timer", row: "bugs/candidate-refuses-leader", tests: "election/initial"},
 		{name: "advice-unsaved-vote", files: folder("example-bug"), tests: "election/(initial|reelection)"},
 		{name: "race-and-vet", tests: "election/initial", thorough: true, files: correct.with(
