@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/activity"
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
@@ -259,6 +260,7 @@ func TestAGuessAndAPanicHaveDifferentMarks(t *testing.T) {
 	f.Cause.Paths = []activity.Path{pathThrough("commit", 5, 9)}
 	f.Property, f.Code = "No Panic", "raft/a.go:9"
 
-	checkReport(t, renderUnwrapped(report.Options{}, res), ` ✗ \w.*\. ▶ \w.* ▶ 7 │.* ✗ 9 │`)
-	checkReport(t, renderUnwrapped(report.Options{ASCII: true}, res), ` ! \w.*\. > \w.* > 7 \|.* ! 9 \|`)
+	g := golden.NewTranscript(t)
+	g.Add("▶ at line 7, and ✗ at line 9", shortReport(res))
+	g.Add("the same in ASCII", string(render(report.Options{ASCII: true}, res)))
 }
