@@ -126,6 +126,8 @@ func TestWatchShowsProgress(t *testing.T) {
 	term.awaitGrading("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
 	term.awaitGrading("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ", "PASSED")
+	write(t, filepath.Join(dir, "raft", "election.go"), "syntax error")
+	term.awaitGrading("Testing", "No tests ran")
 	term.press("q", "\x1b[?1049l")
 }
 

@@ -111,13 +111,10 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	run.Stop()
 	fmt.Fprint(c.Stdout, c.layOut(t.note))
 
-	watched := new(watchedFiles)
 	session := &editorSession{
 		c: c, lab: lab, source: src, run: failed, delve: delve, port: e.port, dir: g.dir,
 		sandboxCommand: g.withFlags(sandboxCommand),
-		files: &watcher{
-			pollInterval: editPollInterval, fingerprint: func() uint64 { return watched.fingerprint(src.Dir) },
-		},
+		files:          &watcher{pollInterval: editPollInterval, fingerprint: watchFiles(lab, src).fingerprint},
 	}
 	err = session.serve(ctx)
 	switch {

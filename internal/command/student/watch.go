@@ -79,6 +79,7 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 	}
 	g.applyCourseHints(cmd, &f.show)
 	f.show.Replay = g.replayCommand
+	files := watchFiles(g.lab, g.source)
 
 	ctx, quit := untilTerminated(cmd.Context())
 	defer quit()
@@ -97,13 +98,12 @@ func (c *Commands) watch(cmd *cobra.Command, selected *selectFlags, args []strin
 		exercises.readLines(ctx)
 	}
 
-	files := new(watchedFiles)
 	w := &watcher{
 		// Advancing to the next part or exercise triggers a grading, just as a changed file does.
-		fingerprint:  func() uint64 { return files.fingerprint(g.source.Dir) + s.advances.Load() },
+		fingerprint:  func() uint64 { return files.fingerprint() + s.advances.Load() },
 		pollInterval: 200 * time.Millisecond,
 		grade:        s.grade,
-		notify:       s.printEvent,
+		notify:       s.announce,
 		untilPass:    until,
 		alwaysRunAll: s.screen != nil,
 		skipRetry:    exercises != nil,

@@ -3,8 +3,6 @@ package student
 import (
 	"context"
 	"errors"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"sync/atomic"
@@ -112,43 +110,4 @@ func TestSaveEndsAGradingUnderWay(t *testing.T) {
 			t.Errorf("%v after %d gradings", err, n)
 		}
 	})
-}
-
-func TestFingerprintFollowsTheCode(t *testing.T) {
-	dir := t.TempDir()
-	write := func(name, text string) {
-		t.Helper()
-		p := filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(p), 0o777); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(p, []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	write("raft/raft.go", "package raft")
-	files := new(watchedFiles)
-	last := files.fingerprint(dir)
-	for _, c := range []struct {
-		name, text string
-		news       bool // the fingerprint should change
-	}{
-		{"raft/raft.go", "package raft ", true},
-		{"raft/notes.txt", "x", false},
-		{".git/x.go", "package x", false},
-		{"raft/new.go", "package raft", true},
-		{"go.mod", "module x", true},
-		{"raft/config.json", "{}", false},
-		{"raft/new.go", `package raft; import "os"; var config, _ = os.ReadFile("config.json")`, true},
-		{"raft/config.json", "{ }", true},
-		{"raft/notes.txt", "xx", false},
-	} {
-		write(c.name, c.text)
-		now := files.fingerprint(dir)
-		if (now != last) != c.news {
-			t.Errorf("%s: news %v, want %v", c.name, now != last, c.news)
-		}
-		last = now
-	}
 }

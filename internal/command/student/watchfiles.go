@@ -12,27 +12,44 @@ import (
 	"strings"
 	"sync"
 
+	"golang.org/x/mod/modfile"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/datafile"
 )
 
-// watchedFiles remembers which data files the code names, so that the code is parsed only after a change.
+// watchedFiles are the files that the build of a source may read. They can be outside the student's folder: a service in
+// src/kvraft1 is built with the Raft in src/raft1.
 type watchedFiles struct {
-	mu    sync.Mutex
-	code  uint64 // the fingerprint of the Go files from which `usage` comes
-	usage *datafile.Usage
+	source submission.Source
+
+	mu      sync.Mutex
+	code    uint64   // the fingerprint of the Go files from which the fields below come
+	folders []string // the folders to search, with their subfolders
+	usage   *datafile.Usage
 }
 
-// fingerprint returns a number that changes when a Go file, a go.mod or a data file below dir changes. The watcher
+func watchFiles(lab *grader.Lab, src submission.Source) *watchedFiles {
+	src.Lab = lab.Submission()
+	return &watchedFiles{source: src}
+}
+
+// fingerprint returns a number that changes when a Go file, a module's definition or a data file changes. The watcher
 // polls this number instead of using file notifications. Polling works on every file system, even when an editor
 // replaces a whole folder.
-func (w *watchedFiles) fingerprint(dir string) uint64 {
+func (w *watchedFiles) fingerprint() uint64 {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	sources, others := listFiles(dir)
-	code := hashStats(sources)
-	if w.usage == nil || code != w.code {
-		w.code = code
+	sources, others := w.list()
+	if w.usage == nil || hashStats(sources) != w.code {
+		// Keep the earlier folders too. An edit that breaks the code can hide a folder, and its repair must be noticed.
+		for _, dir := range foldersOfBuild(w.source) {
+			w.addFolder(dir)
+		}
+		sources, others = w.list()
+		w.code = hashStats(sources)
 		w.usage = datafile.Scan(func(yield func(string, []byte) bool) {
 			for _, name := range sources {
 				if src, err := os.ReadFile(name); err == nil && !yield(name, src) {
@@ -43,7 +60,92 @@ func (w *watchedFiles) fingerprint(dir string) uint64 {
 	}
 
 	data := slices.DeleteFunc(others, func(name string) bool { return !w.usage.Names(filepath.ToSlash(name)) })
-	return code + hashStats(data)
+	return w.code + hashStats(data)
+}
+
+func (w *watchedFiles) addFolder(dir string) {
+	if !slices.Contains(w.folders, dir) {
+		w.folders = append(w.folders, dir)
+	}
+}
+
+// list returns the sorted paths of the watched Go files and module definitions, and those of all other files.
+func (w *watchedFiles) list() (sources, others []string) {
+	if work := findAbove(w.source.Dir, "go.work"); work != "" {
+		sources = append(sources, work)
+	}
+	for _, dir := range w.folders {
+		s, o := listFiles(dir)
+		sources = append(sources, s...)
+		others = append(others, o...)
+	}
+
+	// One folder can contain another.
+	slices.Sort(sources)
+	slices.Sort(others)
+	return slices.Compact(sources), slices.Compact(others)
+}
+
+// foldersOfBuild returns the student's folder, the root of its module, and the local modules that it may import.
+func foldersOfBuild(src submission.Source) []string {
+	dir, _ := filepath.Abs(src.Dir) // this fails only if the current folder was deleted, which the build reports
+	folders := []string{dir}
+
+	edition, err := submission.Recognize(src)
+	if err != nil {
+		// The repair may be anywhere in the module, for example in ../go.mod or in a missing package.
+		if goMod := findAbove(dir, "go.mod"); goMod != "" {
+			folders = append(folders, filepath.Dir(goMod))
+		}
+		return folders
+	}
+
+	// Code from before Go modules has no go.mod, so derive the root from the import path. If the package "lab/raft" of the
+	// module "lab" is in src/raft, the root is src.
+	depth := strings.Count(strings.TrimPrefix(edition.Import, edition.Module), "/")
+	root := filepath.Join(dir, edition.Dir, strings.Repeat("../", depth))
+	return slices.Concat(folders, []string{root}, localModules(root))
+}
+
+// findAbove returns the path of the nearest file with this name in dir or above it, or "".
+func findAbove(dir, base string) string {
+	for at, _ := filepath.Abs(dir); at != filepath.Dir(at); at = filepath.Dir(at) {
+		name := filepath.Join(at, base)
+		if _, err := os.Stat(name); err == nil {
+			return name
+		}
+	}
+	return ""
+}
+
+// localModules returns the folders of the modules that the go.mod in root and the nearest go.work refer to. It ignores
+// a file that is missing or invalid, because the build reports that.
+func localModules(root string) (folders []string) {
+	add := func(file, target string) {
+		if modfile.IsDirectoryPath(target) && !filepath.IsAbs(target) {
+			folders = append(folders, filepath.Join(filepath.Dir(file), target))
+		}
+	}
+
+	name := filepath.Join(root, "go.mod")
+	text, _ := os.ReadFile(name)
+	if mod, err := modfile.Parse(name, text, nil); err == nil {
+		for _, r := range mod.Replace {
+			add(name, r.New.Path)
+		}
+	}
+
+	name = findAbove(root, "go.work")
+	text, _ = os.ReadFile(name)
+	if work, err := modfile.ParseWork(name, text, nil); err == nil {
+		for _, r := range work.Replace {
+			add(name, r.New.Path)
+		}
+		for _, u := range work.Use {
+			add(name, "./"+u.Path)
+		}
+	}
+	return folders
 }
 
 // listFiles returns the paths of the Go files and go.mod files below dir, and those of all other files. It skips hidden

@@ -181,7 +181,7 @@ func (s *labWatch) headline() string {
 	if s.last.err != nil {
 		return c.Tr("No tests ran", "没有运行任何测试")
 	} else if res == nil {
-		return "grade watch"
+		return c.Tr("Testing", "正在测试")
 	}
 
 	count := map[grader.Status]int{}

@@ -241,10 +241,24 @@ func (s *watchSession) showCause(t *grader.TestResult) {
 	s.screen.Show(s.subject.page(), screen.Start)
 }
 
-func (s *watchSession) printEvent(what watchEvent, n int) {
+// forgetPass removes a passing result from the screen, because it says nothing about code that has changed since. A
+// failure stays until the next result, because the student may still be reading it.
+func (s *watchSession) forgetPass() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	passed := s.last.res != nil && s.last.res.Status == grader.Passed && s.last.brokenRule == nil
+	if passed && s.screen != nil {
+		s.setLast(watchResult{})
+		s.screen.Show(s.subject.page(), screen.Stay)
+	}
+}
+
+// announce implements watcher.notify.
+func (s *watchSession) announce(what watchEvent, n int) {
 	switch c := s.c; {
 	case c.JSON:
 	case what == eventChanged:
+		s.forgetPass()
 		if cli.IsTerminal(c.Stdout) {
 			fmt.Fprint(c.Stdout, "\x1b[H\x1b[2J\x1b[3J") // clear the terminal and its scrollback
 		}
