@@ -200,11 +200,15 @@ func (s *Screen) Show(p Page, at ScrollTarget) {
 	s.draw()
 }
 
-// Write shows the last line of b as the status message. It ignores text that is entirely blank.
+// control matches the escape sequences other than colors, such as those that move the cursor or erase text.
+var control = regexp.MustCompile(`\x1b\[[0-9;?]*[A-Za-ln-z]`)
+
+// Write shows the last line of b as the status message. It ignores text that is entirely blank. It also drops control
+// sequences, with which a message could erase the other rows.
 func (s *Screen) Write(b []byte) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if text := strings.TrimSpace(strings.ReplaceAll(string(b), "\x1b[K", "")); text != "" {
+	if text := strings.TrimSpace(control.ReplaceAllString(string(b), "")); text != "" {
 		s.status = text[strings.LastIndexAny(text, "\r\n")+1:]
 		s.draw()
 	}

@@ -65,3 +65,13 @@ func TestAPageFromTheEndStaysThereUntilTheUserScrolls(t *testing.T) {
 	s.readKeys(strings.NewReader("k"), nil)
 	check("after scrolling up", "45")
 }
+
+// A progress display erases its earlier lines, and doesn't know that it shares the terminal.
+func TestAStatusKeepsOnlyItsTextAndColors(t *testing.T) {
+	s := &Screen{out: io.Discard, columns: 40, rows: 5}
+	io.WriteString(s, "\x1b[?7l\x1b[31mFAILED\x1b[m\n\x1b[?7h")
+	io.WriteString(s, "\x1b[1A\r\x1b[J")
+	if want := "\x1b[31mFAILED\x1b[m"; s.status != want {
+		t.Errorf("got the status %q, want %q", s.status, want)
+	}
+}
