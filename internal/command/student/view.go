@@ -6,9 +6,7 @@ package student
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 
@@ -251,15 +249,13 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 		c.Print("No test fails. This is a passing run of %s, seed %d.\n",
 			"没有测试失败。这是 %s 的一次通过的运行，种子 %d。\n", name, seed)
 	}
-	opened := html == "" && openInBrowser(file)
-	if opened {
-		c.Print("Opening %s, seed %d, in your browser: %s\n",
-			"正在浏览器中打开 %s，种子 %d：%s\n", name, seed, file)
+	if html != "" {
+		c.Print("%s, seed %d: %s\n", "%s，种子 %d：%s\n", name, seed, file)
+	} else if path, opened := openInBrowser(file); opened {
+		c.Print("Opening %s, seed %d, in your browser: %s\n", "正在浏览器中打开 %s，种子 %d：%s\n", name, seed, path)
 	} else {
 		c.Print("%s, seed %d: %s\n", "%s，种子 %d：%s\n", name, seed, file)
-		if html == "" {
-			c.Print("No browser found. Open this file yourself: %s\n", "没有找到浏览器。请自行打开这个文件：%s\n", file)
-		}
+		c.Print("No browser found. Open this file yourself: %s\n", "没有找到浏览器。请自行打开这个文件：%s\n", path)
 	}
 	return nil
 }
@@ -296,32 +292,4 @@ func safeFileName(s string) string {
 		return '-'
 	}, s)
 	return s[:min(len(s), 80)]
-}
-
-// openInBrowser opens a file with $BROWSER or the system's default browser. It reports whether the browser started,
-// and doesn't wait for it to exit.
-func openInBrowser(file string) bool {
-	path, err := filepath.Abs(file)
-	if err != nil {
-		return false
-	}
-
-	var words []string
-	switch b := os.Getenv("BROWSER"); {
-	case b != "":
-		b, _, _ = strings.Cut(b, string(os.PathListSeparator))
-		words = strings.Fields(b)
-	case runtime.GOOS == "darwin":
-		words = []string{"open"}
-	case runtime.GOOS == "windows":
-		words = []string{"rundll32", "url.dll,FileProtocolHandler"}
-	case os.Getenv("DISPLAY") != "" || os.Getenv("WAYLAND_DISPLAY") != "":
-		words = []string{"xdg-open"}
-	}
-	if len(words) == 0 {
-		return false
-	}
-
-	cmd := exec.Command(words[0], append(words[1:], path)...)
-	return cmd.Start() == nil && cmd.Process.Release() == nil
 }
