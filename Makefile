@@ -2,15 +2,19 @@
 # docs/testing.md shows how to run single tests.
 
 export GO ?= go
-ifeq ($(shell command -v $(GO)),)
+export GOTOOLCHAIN = local
+# Before make 4.4, $(shell) doesn't get exported variables.
+GO_ENV = GOTOOLCHAIN=$(GOTOOLCHAIN) $(GO) env
+export GOROOT := $(shell $(GO_ENV) GOROOT)
+ifeq ($(GOROOT),)
 $(error Install Go 1.26 or newer: https://go.dev/dl)
 endif
 
-export GOTOOLCHAIN = local
+# Go compares PWD with GOWORK as text, but the shell's PWD may contain a symbolic link, or on macOS differ in case.
+export PWD := $(CURDIR)
 # With -trimpath, clones in different folders share Go's build cache.
 export GOFLAGS += -trimpath
-export GOROOT := $(shell $(GO) env GOROOT)
-export GOCACHE := $(shell $(GO) env GOCACHE)
+export GOCACHE := $(shell $(GO_ENV) GOCACHE)
 # .ci/node fills this folder if the installed Node is too old.
 export PATH := $(CURDIR)/bin/node/bin:$(PATH)
 
