@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -102,6 +103,9 @@ func install(dir string) error {
 		return err
 	}
 	fmt.Println(installed)
+	if advice := pathAdvice(installed, runtime.GOOS, os.Getenv("SHELL")); advice != "" {
+		log.Print(advice)
+	}
 	return nil
 }
 
