@@ -38,4 +38,8 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
-      - run: go run ./cmd/grade grader/testdata/correct
+      # These are the README's commands. Windows has no make.
+      - run: make grade
+        if: runner.os == 'macOS'
+      - run: go run ./cmd/install
+      - run: grade grader/testdata/correct
