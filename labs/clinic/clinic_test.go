@@ -28,7 +28,7 @@ func TestServerIsFresh(t *testing.T) {
 	want := txtar.Archive{Comment: []byte("The correct server of grader/testdata/correct. make golden copies it.\n")}
 	correct := os.DirFS("../../grader/testdata/correct")
 	err := fs.WalkDir(correct, ".", func(name string, e fs.DirEntry, err error) error {
-		if err != nil || e.IsDir() {
+		if err != nil || e.IsDir() || e.Name() == ".DS_Store" {
 			return err
 		}
 		want.Files = append(want.Files, txtar.File{Name: name, Data: []byte(readFile(t, correct, name))})

@@ -21,8 +21,8 @@ func TestLowLimit(t *testing.T) {
 	}
 
 	run := func(kib, lang string) (string, int) {
-		c := exec.Command("sh", "-c", `ulimit -v "$1" && exec "$2" -test.run='^$'`, "sh", kib, self)
-		c.Env = append(os.Environ(), "LC_ALL="+lang)
+		// The locale is set by env, because bash prints a warning if it isn't installed.
+		c := exec.Command("sh", "-c", `ulimit -v "$1" && exec env LC_ALL="$2" "$3" -test.run='^$'`, "sh", kib, lang, self)
 		out, _ := c.CombinedOutput() // the caller checks the exit code
 		return string(out), c.ProcessState.ExitCode()
 	}

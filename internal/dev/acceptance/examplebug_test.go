@@ -35,7 +35,7 @@ func TestExampleBugIsFresh(t *testing.T) {
 	}
 
 	err = fs.WalkDir(want, ".", func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
+		if err != nil || d.IsDir() || d.Name() == ".DS_Store" {
 			return err
 		}
 		a, err := fs.ReadFile(want, name)
