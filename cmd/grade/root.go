@@ -31,10 +31,10 @@ func (c *commands) root() *cobra.Command {
 		Long: c.Tr("Grade a Raft implementation on a simulated cluster, and explain what breaks.",
 			"在模拟的集群上为你的 Raft 实现评分，并说明哪里出了错。"),
 		Example: c.Tr(`  grade                                grade the current folder
-  grade 3A 3B ~/6.5840                 grade two parts of the MIT labs
+  grade 3A 3B 6.5840                   grade two parts of the MIT labs
   grade agreement/rejoin -v            run one test and show all details`,
 			`  grade                                为当前文件夹评分
-  grade 3A 3B ~/6.5840                 为 MIT 实验代码的两个部分评分
+  grade 3A 3B 6.5840                   为 MIT 实验代码的两个部分评分
   grade agreement/rejoin -v            运行一项测试，显示全部细节`),
 		SilenceErrors: true, SilenceUsage: true, Annotations: map[string]string{},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
