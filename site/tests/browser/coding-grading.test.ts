@@ -71,6 +71,18 @@ test('the correct server passes, and the command verifies the submission', async
   assert.match(cli.run('batch', 'verify', file), /every trace hash agrees/);
 });
 
+test('a server that saves in an endless loop fails as it does in the terminal', async () => {
+  const loop = '\tfor i := rf.lastIndex(); i > rf.baseIndex+5; i++ {\n\t\trf.persist()\n\t}\n';
+  const next = '\trf.matchIndex[rf.me] = rf.lastIndex()\n\trf.advanceCommit()\n';
+  const files = { ...correct, 'raft/raft.go': correct['raft/raft.go']!.replace(next, loop + next) };
+  await importFiles(page, files);
+  await selectTest('agreement/payload');
+  assert.match(await runTests(page), /FAILED/);
+
+  const cliResult = cli.json(cli.folder(files), '--run', '^agreement/payload$', '--seeds', '2');
+  assert.deepEqual(comparableResult(await downloadSubmission()), comparableResult(cliResult));
+});
+
 test('a wasteful server passes with advice', async () => {
   await importFiles(page, withPlantedBug(correct, 'retry-at-once').files);
   await selectTest('agreement/lossy_link');

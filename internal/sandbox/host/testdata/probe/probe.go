@@ -400,6 +400,19 @@ func init() {
 				os.Stdout.Write(b)
 			}
 		},
+		"saves": func(rf *Raft) {
+			for state := make([]byte, 1<<16); ; {
+				rf.disk.Save(state, nil)
+			}
+		},
+		"recursefiles": func(rf *Raft) {
+			var descend func()
+			descend = func() {
+				os.Stat("raft.log")
+				descend()
+			}
+			descend()
+		},
 		"calls": func(rf *Raft) {
 			for {
 				go rf.peers[1].Call("Raft.Echo", &Args{}, &Reply{})
