@@ -29,12 +29,15 @@ export default function offline(base) {
         const toolchainFolders = new Set(
           files.filter((f) => f.startsWith('toolchain/')).map((f) => f.split('/')[1]),
         );
+        // The lessons can be built without the toolchain.
+        const index = files.find((f) => /^toolchain\/\w+\/sizes\.json$/.test(f));
         const precacheUrls = files
           .filter((f) => PRECACHED.test(f) && !NOT_PRECACHED.test(f))
           .map((f) => base + f.replace(/(^|\/)index\.html$/, '$1'));
         const code = readFileSync(new URL('./sw.js', import.meta.url), 'utf8')
           .replace("'BUILD'", JSON.stringify(sum.digest('hex').slice(0, 16)))
           .replace("['TOOLCHAIN']", JSON.stringify([...toolchainFolders]))
+          .replace("'INDEX'", JSON.stringify(index ? base + index : ''))
           .replace("['FIRST']", JSON.stringify(precacheUrls));
         writeFileSync(`${root}/sw.js`, code);
       },

@@ -1,10 +1,11 @@
 // The service worker that makes the website work offline. At build time, scripts/offline.mjs replaces the placeholder
-// values of the next three constants.
+// values of the next four constants.
 //
 // A new release takes over as soon as it is downloaded, so that a reload always gets it. Open tabs keep running their
 // own release, because they ask for its files by hashed URLs, and its cache stays until the last of these tabs is gone.
 const BUILD_HASH = 'BUILD';
 const TOOLCHAIN_FOLDERS = ['TOOLCHAIN'];
+const TOOLCHAIN_INDEX_URL = 'INDEX';
 const PRECACHE_URLS = ['FIRST'];
 
 const SITE_CACHE = `raftlab-${BUILD_HASH}`;
@@ -23,7 +24,45 @@ const UNHASHED_TOOLCHAIN = /\/toolchain\/(sizes\.json|go\/(export|objects|kit|mo
 const openTabs = async () =>
   (await self.clients.matchAll({ includeUncontrolled: true })).map((tab) => tab.id);
 
+/** Returns the name of a toolchain file without its folder, such as "kit.pack" for ".../kit.pack-1.part.gz". */
+const nameOf = (url) =>
+  url
+    .split('/')
+    .at(-1)
+    .replace(/(-\d+\.part)?(\.gz)?$/, '');
+
+/**
+ * Returns the URLs that this release needs in place of the toolchain files that the visitor has, and that aren't stored
+ * yet. They come from the index, because a host's copy of the website may have split or compressed the files.
+ */
+async function findOutdatedFiles(toolchain) {
+  const stored = (await toolchain.keys()).map((request) => new URL(request.url).pathname);
+  if (stored.length === 0 || !TOOLCHAIN_INDEX_URL) return [];
+
+  const { files } = await (await fetch(TOOLCHAIN_INDEX_URL)).json();
+  const parts = Object.values(files).flatMap((file) => file.parts);
+  const urls = parts.map((part) => new URL(part.path, self.location).pathname);
+
+  const usedNames = new Set(stored.map(nameOf));
+  return [...urls, TOOLCHAIN_INDEX_URL].filter((url) => usedNames.has(nameOf(url)) && !stored.includes(url));
+}
+
+/**
+ * Downloads this release's toolchain as far as the visitor has used the previous one, so that coding still works offline.
+ * If this throws, the previous release stays, and the next attempt continues with the files that are still missing.
+ */
+async function renewToolchain() {
+  const toolchain = await caches.open(TOOLCHAIN_CACHE);
+  const outdated = await findOutdatedFiles(toolchain);
+  if (outdated.length > 0 && navigator.connection?.saveData) {
+    if (self.registration.active) throw new Error('The update is postponed, because the browser saves data.');
+    return; // there is no previous release to keep
+  }
+  for (const url of outdated) await toolchain.add(url);
+}
+
 async function install() {
+  await renewToolchain();
   const cache = await caches.open(SITE_CACHE);
   // addAll is atomic: if any download fails, nothing is cached and the installation fails.
   await cache.addAll(PRECACHE_URLS.map((url) => new Request(url, { cache: 'no-cache' })));

@@ -1,11 +1,12 @@
 // Tests the offline copy, and what visitors see when a new release is deployed.
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { publishedPath } from '../../scripts/large-files.ts';
-import { dist } from './browser.ts';
-import { openHost, readFrom } from './host.ts';
+import { dist, type Site } from './browser.ts';
+import { type Host, openHost, readFrom } from './host.ts';
 import { PHONE } from './pages.ts';
 import { exercisePage } from './steps.ts';
 
@@ -95,6 +96,76 @@ test('a tab keeps its release until it reloads, and then the old files are delet
     [await isStored(page, 'cluster.wasm'), await isStored(page, 'export.pack')],
     [false, true],
   );
+});
+
+/** Checks code, and moves on to a page that needs no toolchain. */
+async function codeAndLeave(site: Site): Promise<Page> {
+  const { page } = await site.open('steps/');
+  await assertGraderWorks(page, 'online');
+  await waitForOfflineCopy(page);
+  await page.goto(`${site.url}quiz/`);
+  return page;
+}
+
+/** Installs the host's release, and returns whether it has taken over. */
+const tryUpdate = (page: Page) =>
+  page.evaluate(async () => {
+    const registration = await navigator.serviceWorker.ready;
+    await registration.update();
+    const worker = registration.installing ?? registration.waiting;
+    while (worker && worker.state !== 'activated' && worker.state !== 'redundant')
+      await new Promise((resolve) => worker.addEventListener('statechange', resolve, { once: true }));
+    return worker?.state === 'activated';
+  });
+
+async function assertGraderWorksOffline(page: Page, site: Site, host: Host): Promise<void> {
+  host.faults = [[/./, 'silent']];
+  await page.goto(`${site.url}steps/`);
+  await assertGraderWorks(page, 'offline');
+}
+
+const toolchainRequests = (host: Host): string[] =>
+  host.requests.filter((r) => r.path.startsWith('/toolchain/')).map((r) => basename(r.path));
+
+test('an update keeps offline coding, even if its first attempt breaks off', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const page = await codeAndLeave(site);
+
+  host.read = readNextRelease;
+  host.requests = [];
+  host.faults = [[/grader\.wasm/, 'cut']];
+  assert.equal(await tryUpdate(page), false);
+  host.faults = [];
+  assert.equal(await tryUpdate(page), true);
+  assert.deepEqual(new Set(toolchainRequests(host)), new Set(['sizes.json', 'grader.wasm']));
+
+  await assertGraderWorksOffline(page, site, host);
+  assert.match(await page.content(), /_astro\/next\//);
+});
+
+test('a browser that saves data keeps the whole old release', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const page = await codeAndLeave(site);
+
+  const savesData = Buffer.from("Object.defineProperty(navigator.connection, 'saveData', { value: true });");
+  host.read = (path) =>
+    path === '/sw.js' ? Buffer.concat([savesData, readNextRelease(path)!]) : readNextRelease(path);
+  host.requests = [];
+  assert.equal(await tryUpdate(page), false);
+  assert.deepEqual(new Set(toolchainRequests(host)), new Set(['sizes.json']));
+
+  await assertGraderWorksOffline(page, site, host);
+  assert.doesNotMatch(await page.content(), /_astro\/next\//);
+});
+
+test('an update downloads no toolchain for a visitor who only reads', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const { page } = await site.open('quiz/');
+  await waitForOfflineCopy(page);
+
+  host.read = readNextRelease;
+  assert.equal(await tryUpdate(page), true);
+  assert.deepEqual(toolchainRequests(host), []);
 });
 
 test('an open article without an offline copy starts its figures after a new release', async (t) => {
