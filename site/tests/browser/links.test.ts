@@ -52,7 +52,7 @@ test('the manual lists every handout and guide, in both languages', () => {
 
 // After you rename or move a heading, leave <a id="old-anchor"></a> in its place.
 test('the released pages of the manual keep their anchors', () => {
-  const lines = ['b3066cee', '0312b143', '47186c48', '012e6237'].flatMap((release) =>
+  const lines = ['b3066cee', '0312b143', '47186c48', '012e6237', '85545d8e'].flatMap((release) =>
     readFileSync(savedFile(`${release}/manual.txt`), 'utf8')
       .trim()
       .split('\n'),

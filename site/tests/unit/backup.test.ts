@@ -142,33 +142,35 @@ async function loadStorage(dump: StorageDump): Promise<void> {
   }
 }
 
-test('b3066cee: the stored code, its versions and its backup open whole', async () => {
-  const dump = JSON.parse(readFileSync(savedFile('b3066cee/storage.json'), 'utf8')) as StorageDump;
-  const text = readFileSync(savedFile('b3066cee/backup.json'), 'utf8');
-  const saved = JSON.parse(text) as { code: AllCode; done: string[] };
+for (const [release, versionCount] of Object.entries({ b3066cee: 8, '85545d8e': 5 })) {
+  test(`${release}: the stored code, its versions and its backup open whole`, async () => {
+    const dump = JSON.parse(readFileSync(savedFile(`${release}/storage.json`), 'utf8')) as StorageDump;
+    const text = readFileSync(savedFile(`${release}/backup.json`), 'utf8');
+    const saved = JSON.parse(text) as { code: AllCode; done: string[] };
 
-  const browser = fakeBrowser();
-  await loadStorage(dump);
-  assert.deepEqual((await collectCode()).code, saved.code);
-  assert.deepEqual(new ProgressStore(() => localStorage).all.done, new Set(saved.done));
+    const browser = fakeBrowser();
+    await loadStorage(dump);
+    assert.deepEqual((await collectCode()).code, saved.code);
+    assert.deepEqual(new ProgressStore(() => localStorage).all.done, new Set(saved.done));
 
-  const { stores } = dump.indexedDB.find(({ name }) => name === 'raftlab-versions')!;
-  const versions = Object.values(stores['versions']!) as Version[];
-  assert.equal(versions.length, 8);
-  for (const version of versions) {
-    assert.deepEqual(
-      (await listVersions(version.scope)).find(({ id }) => id === version.id),
-      version,
-    );
-    assert.deepEqual(await readVersion(version.id), stores['files']![version.id]);
-  }
+    const { stores } = dump.indexedDB.find(({ name }) => name === 'raftlab-versions')!;
+    const versions = Object.values(stores['versions']!) as Version[];
+    assert.equal(versions.length, versionCount);
+    for (const version of versions) {
+      assert.deepEqual(
+        (await listVersions(version.scope)).find(({ id }) => id === version.id),
+        version,
+      );
+      assert.deepEqual(await readVersion(version.id), stores['files']![version.id]);
+    }
 
-  browser.clear();
-  const { progress, code } = decodeBackup(text);
-  await adoptCode(code);
-  assert.deepEqual((await collectCode()).code, saved.code);
-  assert.deepEqual(progress.done, new Set(saved.done));
-});
+    browser.clear();
+    const { progress, code } = decodeBackup(text);
+    await adoptCode(code);
+    assert.deepEqual((await collectCode()).code, saved.code);
+    assert.deepEqual(progress.done, new Set(saved.done));
+  });
+}
 
 test('the drafts in a backup of version 2 decide which exercises are finished, as in a profile', () => {
   const done = ['steps/candidate', 'code/election', 'code/agreement'];
