@@ -315,6 +315,9 @@ func init() {
 			if err != nil {
 				log.Fatal(err)
 			}
+			if _, err := f.Write(nil); err != nil { // Go passes this buffer as the address 0
+				log.Fatal(err)
+			}
 			log.SetFlags(0)
 			log.SetOutput(f)
 			log.Print("one")
