@@ -71,9 +71,8 @@ func (w *watchedFiles) addFolder(dir string) {
 
 // list returns the sorted paths of the watched Go files and module definitions, and those of all other files.
 func (w *watchedFiles) list() (sources, others []string) {
-	if work := findAbove(w.source.Dir, "go.work"); work != "" {
-		sources = append(sources, work)
-	}
+	// These two files can be above all watched folders, and an error in go.mod hides the module.
+	sources = []string{findAbove(w.source.Dir, "go.mod"), findAbove(w.source.Dir, "go.work")}
 	for _, dir := range w.folders {
 		s, o := listFiles(dir)
 		sources = append(sources, s...)
@@ -89,60 +88,68 @@ func (w *watchedFiles) list() (sources, others []string) {
 // foldersOfBuild returns the student's folder, the root of its module, and the local modules that it may import.
 func foldersOfBuild(src submission.Source) []string {
 	dir, _ := filepath.Abs(src.Dir) // this fails only if the current folder was deleted, which the build reports
-	folders := []string{dir}
-
 	edition, err := submission.Recognize(src)
 	if err != nil {
-		// The repair may be anywhere in the module, for example in ../go.mod or in a missing package.
-		if goMod := findAbove(dir, "go.mod"); goMod != "" {
-			folders = append(folders, filepath.Dir(goMod))
-		}
-		return folders
+		return []string{dir}
 	}
 
 	// Code from before Go modules has no go.mod, so derive the root from the import path. If the package "lab/raft" of the
 	// module "lab" is in src/raft, the root is src.
 	depth := strings.Count(strings.TrimPrefix(edition.Import, edition.Module), "/")
 	root := filepath.Join(dir, edition.Dir, strings.Repeat("../", depth))
-	return slices.Concat(folders, []string{root}, localModules(root))
+	return slices.Concat([]string{dir, root}, replacedModules(root), workspaceModules(root))
 }
 
-// findAbove returns the path of the nearest file with this name in dir or above it, or "".
+// findAbove returns the path of the nearest file with this name in dir or above it, or "". Like the build, it doesn't
+// leave a Git repository.
 func findAbove(dir, base string) string {
 	for at, _ := filepath.Abs(dir); at != filepath.Dir(at); at = filepath.Dir(at) {
 		name := filepath.Join(at, base)
 		if _, err := os.Stat(name); err == nil {
 			return name
 		}
+		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil {
+			break
+		}
 	}
 	return ""
 }
 
-// localModules returns the folders of the modules that the go.mod in root and the nearest go.work refer to. It ignores
-// a file that is missing or invalid, because the build reports that.
-func localModules(root string) (folders []string) {
-	add := func(file, target string) {
-		if modfile.IsDirectoryPath(target) && !filepath.IsAbs(target) {
-			folders = append(folders, filepath.Join(filepath.Dir(file), target))
-		}
+// replacedModules returns the folders with which the go.mod in root replaces other modules.
+func replacedModules(root string) []string {
+	text, _ := os.ReadFile(filepath.Join(root, "go.mod")) // the file is optional
+	mod, err := modfile.Parse("go.mod", text, nil)
+	if err != nil {
+		return nil
+	}
+	return replacements(root, mod.Replace)
+}
+
+// workspaceModules returns the folders that the nearest go.work names, if it uses the module in root. Any other go.work
+// belongs to an unrelated project.
+func workspaceModules(root string) []string {
+	name := findAbove(root, "go.work")
+	text, _ := os.ReadFile(name) // the file is optional
+	work, err := modfile.ParseWork(name, text, nil)
+	if err != nil {
+		return nil
 	}
 
-	name := filepath.Join(root, "go.mod")
-	text, _ := os.ReadFile(name)
-	if mod, err := modfile.Parse(name, text, nil); err == nil {
-		for _, r := range mod.Replace {
-			add(name, r.New.Path)
-		}
+	var used []string
+	for _, u := range work.Use {
+		used = append(used, filepath.Join(filepath.Dir(name), u.Path))
 	}
+	if !slices.Contains(used, root) {
+		return nil
+	}
+	return append(used, replacements(filepath.Dir(name), work.Replace)...)
+}
 
-	name = findAbove(root, "go.work")
-	text, _ = os.ReadFile(name)
-	if work, err := modfile.ParseWork(name, text, nil); err == nil {
-		for _, r := range work.Replace {
-			add(name, r.New.Path)
-		}
-		for _, u := range work.Use {
-			add(name, "./"+u.Path)
+// replacements returns the targets of the directives that name a folder relative to dir.
+func replacements(dir string, directives []*modfile.Replace) (folders []string) {
+	for _, r := range directives {
+		if modfile.IsDirectoryPath(r.New.Path) && !filepath.IsAbs(r.New.Path) {
+			folders = append(folders, filepath.Join(dir, r.New.Path))
 		}
 	}
 	return folders

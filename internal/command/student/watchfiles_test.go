@@ -63,7 +63,7 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 		map[string]string{
 			"src/go.mod": "go 1.22", "src/raft1/raft.go": raft("6.5840/labrpc"), "src/kvraft1/a.go": "package kvraft",
 		},
-		[]edit{{"src/go.mod", "module 6.5840", true}},
+		[]edit{{"src/notes/old.go", "package old", false}, {"src/go.mod", "module 6.5840", true}},
 	}, {
 		"local modules", "raft", "lab",
 		map[string]string{"lab/go.mod": "module lab", "lab/raft/raft.go": raft("lab/labrpc")},
@@ -71,6 +71,8 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 			{"queue/queue.go", "package queue", false},
 			{"lab/go.mod", "module lab\nreplace queue => ../queue", true},
 			{"queue/queue.go", "package queue ", true},
+			{"go.work", "use ./other", true},
+			{"other/other.go", "package other", false},
 			{"go.work", "use ./lab\nuse ./logs", true},
 			{"logs/logs.go", "package logs", true},
 		},
