@@ -26,9 +26,11 @@ func openInBrowser(file string) (path string, opened bool) {
 	// In WSL, the browser usually runs in Windows, which has another name for the file.
 	browserPath := path
 	if inWSL() {
-		if out, err := exec.Command("wslpath", "-w", path).Output(); err == nil {
-			browserPath = strings.TrimSpace(string(out))
+		out, err := exec.Command("wslpath", "-w", path).Output()
+		if err != nil {
+			return path, false
 		}
+		browserPath = strings.TrimSpace(string(out))
 	}
 
 	command := browserCommand()

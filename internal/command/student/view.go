@@ -255,7 +255,7 @@ func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 		c.Print("Opening %s, seed %d, in your browser: %s\n", "正在浏览器中打开 %s，种子 %d：%s\n", name, seed, path)
 	} else {
 		c.Print("%s, seed %d: %s\n", "%s，种子 %d：%s\n", name, seed, file)
-		c.Print("No browser found. Open this file yourself: %s\n", "没有找到浏览器。请自行打开这个文件：%s\n", path)
+		c.Print("Could not open a browser. Open this file yourself: %s\n", "无法打开浏览器。请自行打开这个文件：%s\n", path)
 	}
 	return nil
 }
