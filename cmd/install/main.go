@@ -103,7 +103,9 @@ func install(dir string) error {
 		return err
 	}
 	fmt.Println(installed)
-	if advice := pathAdvice(installed, runtime.GOOS, os.Getenv("SHELL")); advice != "" {
+
+	// A CI job chooses the folder on purpose, and has no later terminal.
+	if advice := pathAdvice(installed, runtime.GOOS, os.Getenv("SHELL")); advice != "" && os.Getenv("CI") == "" {
 		log.Print(advice)
 	}
 	return nil
