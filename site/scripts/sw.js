@@ -58,7 +58,14 @@ async function renewToolchain() {
     if (self.registration.active) throw new Error('The update is postponed, because the browser saves data.');
     return; // there is no previous release to keep
   }
-  for (const url of outdated) await toolchain.add(url);
+
+  try {
+    for (const url of outdated) await toolchain.add(url);
+  } catch (e) {
+    if (e.name !== 'QuotaExceededError') throw e;
+    // There is no room for two toolchains, so no later attempt would succeed. Update without the offline toolchain.
+    for (const url of outdated) await toolchain.delete(url);
+  }
 }
 
 async function install() {

@@ -37,6 +37,11 @@ function readNextRelease(path: string): Buffer | undefined {
   return Buffer.from(text, 'latin1');
 }
 
+/** Serves the next release, whose service worker first runs `code`. */
+function nextReleaseWith(code: string): Host['read'] {
+  return (path) => (path === '/sw.js' ? Buffer.from(code + readNextRelease(path)) : readNextRelease(path));
+}
+
 async function assertGraderWorks(page: Page, name: string): Promise<void> {
   await exercisePage(page).write(`${name}()`);
   await page.locator('.write .list', { hasText: name }).waitFor();
@@ -147,15 +152,21 @@ test('a browser that saves data keeps the whole old release', async (t) => {
   const { host, site } = await openHost(t, PROFILE);
   const page = await codeAndLeave(site);
 
-  const savesData = Buffer.from("Object.defineProperty(navigator.connection, 'saveData', { value: true });");
-  host.read = (path) =>
-    path === '/sw.js' ? Buffer.concat([savesData, readNextRelease(path)!]) : readNextRelease(path);
+  host.read = nextReleaseWith("Object.defineProperty(navigator.connection, 'saveData', { value: true });");
   host.requests = [];
   assert.equal(await tryUpdate(page), false);
   assert.deepEqual(new Set(toolchainRequests(host)), new Set(['sizes.json']));
 
   await assertGraderWorksOffline(page, site, host);
   assert.doesNotMatch(await page.content(), /_astro\/next\//);
+});
+
+test('an update succeeds if there is no room for a second toolchain', async (t) => {
+  const { host, site } = await openHost(t, PROFILE);
+  const page = await codeAndLeave(site);
+
+  host.read = nextReleaseWith("Cache.prototype.add = () => Promise.reject({ name: 'QuotaExceededError' });");
+  assert.equal(await tryUpdate(page), true);
 });
 
 test('an update downloads no toolchain for a visitor who only reads', async (t) => {
