@@ -2,14 +2,17 @@ package main
 
 // This file defines the commands with which scripts check a text without quoting it:
 //
-//	report NAME LANG         stdout is the whole report of a stored result (see package stored)
-//	says RESULT KEYS [FILE]  stdout, or FILE, contains a text of a result, such as failure.message.en. RESULT is a
-//	                         stored result, or a .json file of the script
-//	golden FILE [PATTERN]    stdout, stderr or a file is as in testdata/golden/SCRIPT.txt. With a PATTERN, only its
-//	                         matches are compared
+//	report NAME LANG         checks that stdout is the whole report of a stored result (see package stored)
+//	says RESULT KEYS [FILE]  checks that stdout, or FILE, contains a text from a result. RESULT is a stored result, or
+//	                         a .json file of the script. KEYS select the text, for example failure.message.en
+//	golden FILE [PATTERN]    compares stdout, stderr or a file with its section of testdata/golden/SCRIPT.txt. With a
+//	                         PATTERN, only its matches are compared
 //
 // Prefer the first two, which stay true when a sentence is reworded. To rewrite a golden file, `make golden` must run
 // its script, so `golden` is for the sentences that no stored result shows.
+//
+// A Go version other than golden.Go gives other runs, with other times and leaders. Then `report` compares nothing,
+// `says` ignores numbers, and `golden` only checks that its text isn't empty.
 
 import (
 	"encoding/json"
@@ -39,9 +42,13 @@ func expectReport(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	g, err := stored.Read(repository, args[0])
 	ts.Check(err)
+	if !golden.SameGo() {
+		return
+	}
+
 	want := g.Report(report.Options{Lang: args[1], Width: cli.TerminalWidth(io.Discard)})
 	if d := golden.Diff(withoutElapsed(want), withoutElapsed(ts.ReadFile("stdout"))); d != "" {
-		ts.Fatalf("the report differs from the stored one (-want +got); make reports refreshes that:\n%s", d)
+		ts.Fatalf("the report differs (-stored +got); if the stored result is stale, run make reports:\n%s", d)
 	}
 }
 
@@ -60,11 +67,17 @@ func expectText(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("%s has no text at %s", args[0], args[1])
 	}
 
-	// A report wraps a sentence, and may drop its period.
-	squeeze := func(s string) string { return strings.TrimRight(strings.Join(strings.Fields(s), ""), ".。") }
 	if found := strings.Contains(squeeze(ts.ReadFile(args[2])), squeeze(want)); found == neg {
 		ts.Fatalf("%s contains %q: %t, expected %t", args[2], want, found, !neg)
 	}
+}
+
+// squeeze removes whitespace and a final period, because a report wraps a sentence, and may drop its period.
+func squeeze(text string) string {
+	if !golden.SameGo() {
+		text = regexp.MustCompile(`\d+`).ReplaceAllString(text, "0")
+	}
+	return strings.TrimRight(strings.Join(strings.Fields(text), ""), ".。")
 }
 
 func readResult(ts *testscript.TestScript, name string) []byte {
@@ -135,6 +148,8 @@ func addToTranscript(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("%s has no such text", args[0])
 	}
 
-	texts := transcriptOf(ts)
-	texts.Add(texts.command+": "+args[0], text)
+	if golden.SameGo() {
+		texts := transcriptOf(ts)
+		texts.Add(texts.command+": "+args[0], text)
+	}
 }

@@ -9,7 +9,6 @@ import (
 	"errors"
 	"io/fs"
 	"regexp"
-	"runtime"
 	"slices"
 	"strings"
 	"testing"
@@ -90,7 +89,7 @@ func storedCases() []storedCase {
 // replaces the results that have changed.
 func TestStoredResultsAreFresh(t *testing.T) {
 	tier.Long(t)
-	if !strings.HasPrefix(runtime.Version(), tableGo) {
+	if !golden.SameGo() {
 		t.Skipf("the results are for %sx", tableGo)
 	}
 	t.Parallel()

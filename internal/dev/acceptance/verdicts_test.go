@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/dev/acceptance/verdicts"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/hunt"
@@ -31,9 +32,8 @@ var (
 	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
 )
 
-// testdata/verdicts.txt was generated with a Go version that starts with tableGo. With another Go version, the same
-// seed gives a different run.
-const tableGo = "go1.26."
+// testdata/verdicts.txt was generated with a Go version that starts with tableGo.
+const tableGo = golden.Go
 
 const verdictsFile = "testdata/verdicts.txt"
 

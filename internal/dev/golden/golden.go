@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -16,6 +17,13 @@ import (
 
 // Update is the flag -update of the tests that import this package.
 var Update = flag.Bool("update", false, "rewrite the expected outputs")
+
+// Go is the beginning of the Go version with which all expected results of runs were generated. With another Go
+// version, the same seed gives a different run.
+const Go = "go1.26."
+
+// SameGo reports whether the tests are built by that Go version.
+func SameGo() bool { return strings.HasPrefix(runtime.Version(), Go) }
 
 // Check compares got with a file. With -update, it rewrites the file instead.
 func Check(t testing.TB, file, got string) {
