@@ -42,7 +42,7 @@ func checkScreen(t *testing.T, output, want string) {
 func TestDebuggerFitsTheTerminal(t *testing.T) {
 	enterExampleBug(t)
 	term := startInTerminal(t, "debug", "persistence/two_candidates")
-	checkScreen(t, term.await(" s> "), "term 2")
+	checkScreen(t, term.await(" s> "), "two leaders")
 	term.user.WriteString("help\r")
 	checkScreen(t, term.await(" s> "), "list the commands")
 

@@ -143,7 +143,8 @@ test('a violation that breaks neither safety nor liveness is advice, with its li
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
   await page.locator('[data-kind=advice] .place', { hasText: 'raft/replication.go' }).first().waitFor();
-  assert.match(await page.locator('[data-kind=advice]').first().innerText(), /Expected: /);
+  const advice = await page.locator('[data-kind=advice]').first().innerText();
+  assert.match(advice, /nothing failed.*Expected: /s);
 });
 
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
@@ -152,7 +153,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
 
-  assert.match(await page.locator('[data-kind=advice]').first().innerText(), /vote/);
+  assert.match(await page.locator('[data-kind=advice]').first().innerText(), /vote.*no failure/s);
   await selectTest('persistence/two_candidates');
   assert.match(await runTests(page), /FAILED/);
 
