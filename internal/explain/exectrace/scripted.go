@@ -4,11 +4,12 @@ package exectrace
 
 import "github.com/raftlab/raftlab/grader/sim"
 
-// A Scripted is a goroutine whose work a test dictates.
+// A Scripted is a goroutine in such a trace. A test calls its methods to record what the goroutine does.
 type Scripted struct{ s *tracedServer }
 
-// Script returns a new goroutine on a node. Like Write, it is for tests.
-func (r *Recorder) Script(node int) Scripted {
+// Script returns a new goroutine on a node. It is not a method of Recorder, because the linker keeps all exported
+// methods, and would put this file into the product.
+func Script(r *Recorder, node int) Scripted {
 	s := &tracedServer{r: r, node: node, goroutines: map[uint32]int32{}}
 	s.goroutine = s.newGoroutine(0)
 	return Scripted{s}
@@ -35,7 +36,7 @@ func (g Scripted) Emit(rec *sim.Record) {
 	g.s.r.Watch(rec)
 }
 
-// Store adds a state that g gives its server.
+// Store records that g changes its server's state to the given one.
 func (g Scripted) Store(state State) {
 	t := &g.s.r.trace
 	g.s.markWrite(&cell{name: stateIndex, value: []int64{int64(len(t.states))}})

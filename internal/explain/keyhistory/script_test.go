@@ -197,7 +197,7 @@ func valueOf(v reflect.Value) *exectrace.Value {
 // boot starts a server. The function `restore`, if not nil, takes the place of restoring the snapshot correctly.
 func (s *script) boot(n int, restore func(g exectrace.Scripted, kv *service)) {
 	s.add(sim.Record{Kind: sim.RecBoot, Node: n})
-	g, node := s.Script(n), &s.nodes[n]
+	g, node := exectrace.Script(s.Recorder, n), &s.nodes[n]
 	node.service = service{last: map[int]int{}}
 	node.shards[0] = shardState{Serves: s.failure.Groups == 1 || n == 1, Data: map[string]string{}}
 
@@ -208,7 +208,7 @@ func (s *script) boot(n int, restore func(g exectrace.Scripted, kv *service)) {
 		node.service = s.decode(g, n)
 	}
 	s.run(g, "raft.Make(")
-	node.traced, node.applier = nil, s.Script(n)
+	node.traced, node.applier = nil, exectrace.Script(s.Recorder, n)
 	s.store(g, n)
 }
 
@@ -346,7 +346,7 @@ func (s *script) begin(n int, method string, texts ...string) *client {
 	}
 
 	s.ids++
-	c := &client{script: s, node: n, g: s.Script(n), request: s.stamp(sim.Record{
+	c := &client{script: s, node: n, g: exectrace.Script(s.Recorder, n), request: s.stamp(sim.Record{
 		Kind: sim.RecRequest, Node: n, ID: s.ids, Name: strings.ToLower(method), Data: wire.AppendTexts(nil, texts...),
 	})}
 	s.Watch(&sim.Record{
@@ -388,7 +388,7 @@ func (c *client) call(n int, a args, h handler) reply {
 	}
 
 	c.add(sim.Record{Kind: sim.RecReceive, Node: n, Peer: c.node, ID: request.ID})
-	g := c.Script(n)
+	g := exectrace.Script(c.Recorder, n)
 	g.Handle(request)
 	r := h(g, n, a)
 	answer := c.send(g, sim.Record{Node: n, Peer: c.node, Call: request.ID, Term: uint64(sim.MsgReply), Name: name}, r)
