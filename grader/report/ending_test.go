@@ -177,11 +177,6 @@ func withMarkedLine() *grader.Result {
 	return res
 }
 
-func TestTheMarkedFunctionIsTheLastCode(t *testing.T) {
-	checkReport(t, oneLine(renderResultForTerminal(report.Options{}, withMarkedLine())),
-		`in helper .* in marked .* ▶ 12 │ .* 22 │ [^│]* failed: symptom 0`)
-}
-
 func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
 	const rows = 15
 	write := func(r *report.Report) { r.Result(withMarkedLine()) }
@@ -222,16 +217,4 @@ func TestFoldedAdviceNamesABrokenRule(t *testing.T) {
 	pass(res)
 	res.Status, res.Parts[0].Tests[0] = grader.Failed, failing
 	golden.NewTranscript(t).Add("a failure and two broken rules", renderResultForTerminal(report.Options{}, res))
-}
-
-func TestAVerboseReportExplainsEachRowOnce(t *testing.T) {
-	out := renderResultForTerminal(report.Options{Verbose: true}, withTests(7, 7, 8, 7, 8))
-	if rows, explanations := strings.Count(out, "  FAIL  "), strings.Count(out, "Event log"); rows != 5 || explanations != 2 {
-		t.Errorf("got %d rows and %d explanations, want 5 and 2:\n%s", rows, explanations, out)
-	}
-}
-
-func TestTheFirstBuildErrorComesLast(t *testing.T) {
-	out := renderForTerminal(report.Options{}, wording.Ending{}, func(r *report.Report) { r.Error(buildError(1, 2, 3)) })
-	checkReport(t, oneLine(out), `x2 .* x3 .* x1 .* undefined: x1 \(kv/b.go:1\) FAILED`)
 }

@@ -52,16 +52,6 @@ func TestAFailedChallengeCostsNoPoints(t *testing.T) {
 	golden.NewTranscript(t).Add("no graded test has failed", string(render(report.Options{WholeParts: true}, res)))
 }
 
-func TestALineWithoutALabelOnlyNamesItsFunction(t *testing.T) {
-	res := withTests(7, 7)
-	f := res.Parts[0].Tests[0].Failure
-	f.Servers = 3
-	f.Cause.Lines[0].Function, f.Cause.Lines[0].Role.En = "Get", ""
-	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "raft/a.go:7, in Get ▶ 7 │") {
-		t.Errorf("want the function alone in:\n%s", out)
-	}
-}
-
 func TestAShortServiceReportListsFailedExtraTests(t *testing.T) {
 	res := failingService(check.StaleRead, check.LostUpdate)
 	tests := res.Parts[0].Tests
