@@ -151,8 +151,9 @@ func sameLine(a, b string) bool {
 	return volatileText.ReplaceAllString(a, "") == volatileText.ReplaceAllString(b, "")
 }
 
-// indexOfLine returns the index of the first of lines that is the same as line. If there is none, the line may have been
-// reworded, so it returns the one that keeps most of its beginning and its end, or -1 if that is less than half.
+// indexOfLine returns the index of the first of lines that is the same as line. If there is none, line may have been
+// reworded. Then it returns the index of the line that shares the longest prefix and suffix with it, or -1 if these
+// cover at most half of line.
 func indexOfLine(lines []string, line string) int {
 	if i := slices.IndexFunc(lines, func(l string) bool { return sameLine(l, line) }); i >= 0 {
 		return i

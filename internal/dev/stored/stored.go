@@ -1,11 +1,11 @@
 // Package stored reads and writes the stored results in grader/report/testdata/stored. They let tests check whole
 // reports of real failures in milliseconds, without compiling a server.
 //
-// A report's sentences are worded in two places:
+// A report's sentences come from two stages:
 //
-//   - A grading words the checks' messages, the causes, the hints and the histories, in both languages. They are a
+//   - Grading produces the checks' messages, the causes, the hints and the histories, in both languages. They are
 //     part of NAME.json.gz, which TestStoredResultsAreFresh in package acceptance writes.
-//   - Rendering words everything else. TestStoredReports in package report writes the whole reports to NAME.txt.
+//   - Rendering adds all other sentences. TestStoredReports in package report writes the whole reports to NAME.txt.
 //
 // `make reports` runs both tests with -update. To read a result, use `zcat NAME.json.gz`.
 package stored
