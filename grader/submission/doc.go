@@ -67,6 +67,7 @@
 //
 //   - standard packages that [Allowed] rejects;
 //   - cgo, assembly and other sources that are not Go;
+//   - calls of the real network and disk, which a folder from grade init has for "go run .";
 //   - symbolic links;
 //   - all directives that are not known to be harmless, such as go:linkname, go:wasmimport, go:debug and //line;
 //   - code that exceeds the [Limits].

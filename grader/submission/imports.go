@@ -70,6 +70,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 		if strconv.Quote(want) != spec.Path.Value {
 			replace(want)
 		}
+		c.refuseRealCluster(f, spec)
 		if kit == "raftapi" && c.usesStudentAPI(want) {
 			c.checkStudentImport(p, f, spec, want)
 		}

@@ -36,7 +36,11 @@ Choose the lab with --lab. If you learn on your own, do them in this order:
   kvlock    a key/value server without Raft, and a lock on it
   shardkv   a sharded service on your Raft and that server
 
-The folder must be empty, except for files whose names start with a dot.
+In the folder, "go run ." runs your Raft as a real cluster. See its README.
+
+The folder must be empty, except for files whose names start with a dot. Or it has
+your Raft already: then grade init adds the program for "go run ." if it is missing,
+and --lab kv adds that lab. Your code stays as it is.
 
 If --lab names a lab's folder, the skeleton gets a copy of that lab in _lab. Students
 can read it, so use a lab without hidden tests.`,
@@ -51,7 +55,10 @@ go vet 不联网也不会报错。
   kvlock    不用 Raft 的键值服务器，以及它上面的锁
   shardkv   基于你的 Raft 和该服务器的分片服务
 
-文件夹必须为空，但可以有以点开头的文件。
+在生成的文件夹里，“go run .” 会把你的 Raft 作为真正的集群运行，详见其中的 README。
+
+文件夹必须为空，但可以有以点开头的文件。也可以是已经有你的 Raft 的文件夹：这时
+grade init 会补上 “go run .” 所需的程序，--lab kv 则会添加该实验。你的代码保持不变。
 
 如果 --lab 指定的是实验所在的文件夹，该实验会被复制到骨架的 _lab 里。学生可以阅读它，
 所以请使用不含隐藏测试的实验。`),
@@ -77,11 +84,11 @@ go vet 不联网也不会报错。
 	return cmd
 }
 
-// init writes the lab's skeleton into dir. It never overwrites anything: the folder must be
-// empty, except for the hidden files of Git or an editor.
+// init writes the lab's skeleton into dir. It never overwrites a student's work: the folder must be
+// empty, except for the hidden files of Git or an editor, or be one that extend can add to.
 func (c *Commands) init(dir string) error {
 	if err := c.checkEmpty(dir); err != nil {
-		return err
+		return c.extend(dir, err)
 	}
 
 	lab, err := c.OpenLab(c.Lab)
@@ -109,6 +116,9 @@ func (c *Commands) init(dir string) error {
 		skeleton, err = withHandouts(onPath.name, skeleton)
 	} else if !isBuiltinLab(c.Lab) {
 		skeleton, copied, err = bundleLab(lab, skeleton)
+	}
+	if err == nil {
+		skeleton, err = withCluster(skeleton)
 	}
 	if err != nil {
 		return errNoSkeleton(err)
@@ -153,10 +163,7 @@ func isBuiltinLab(name string) bool {
 // printFirstSteps tells the student how to begin with the skeleton in dir. If bundled is set, the skeleton contains
 // the lab.
 func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
-	cd := ""
-	if dir != "." {
-		cd = "    cd " + cli.Quote(dir) + "\n"
-	}
+	cd := cdLine(dir)
 	first := filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
 	if len(lab.Packages) == 1 && bundled {
 		c.Print("Your server goes into %s. To test it:\n\n%s    grade%s\n",
@@ -195,6 +202,14 @@ func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    %s\n",
 		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    %s\n",
 		first, strings.Join(below, ", "), cd, command+c.LangFlag())
+}
+
+// cdLine returns the line of an example that changes to dir, or "" for the current folder.
+func cdLine(dir string) string {
+	if dir == "." {
+		return ""
+	}
+	return "    cd " + cli.Quote(dir) + "\n"
 }
 
 // hasSkeleton reports whether the given starter code fits the lab. It fits if the lab itself defines it. Starter code

@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftlab/raftlab/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -228,7 +229,7 @@ func Skeleton() Files {
 }
 
 // Folder returns a learner's folder in which the given number of exercises is solved, and the next exercise is ready
-// to be written.
+// to be written. It includes the program for "go run .".
 func Folder(solved int, lang string) Files {
 	files := Skeleton()
 	files[laterFile] = ""
@@ -236,6 +237,7 @@ func Folder(solved int, lang string) Files {
 	for _, s := range All()[:solved] {
 		files.fill(s, s.Solution)
 	}
+	maps.Copy(files, must(realcluster.Additions(files)))
 	return files
 }
 
