@@ -164,7 +164,7 @@ func isBuiltinLab(name string) bool {
 // the lab.
 func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	cd := cdLine(dir)
-	first := filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
+	first := firstFile(lab, dir)
 	if len(lab.Packages) == 1 && bundled {
 		c.Print("Your server goes into %s. To test it:\n\n%s    grade%s\n",
 			"请在 %s 里编写你的服务器。测试方法：\n\n%s    grade%s\n", first, cd, c.LangFlag())
@@ -196,12 +196,22 @@ func (c *Commands) printFirstSteps(lab *grader.Lab, dir string, bundled bool) {
 	}
 	command := "grade"
 	if !bundled {
-		part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
-		command += " --lab " + cli.Quote(c.Lab) + " " + part.Name
+		command = c.firstPartCommand(lab)
 	}
 	c.Print("Your code goes into %s. First copy your code from the earlier labs over %s. Then start:\n\n%s    %s\n",
 		"请在 %s 里编写代码。先用你在前面实验中写的代码覆盖 %s，然后开始：\n\n%s    %s\n",
 		first, strings.Join(below, ", "), cd, command+c.LangFlag())
+}
+
+// firstFile returns the file in dir with which a student begins the lab.
+func firstFile(lab *grader.Lab, dir string) string {
+	return filepath.Join(dir, filepath.FromSlash(labs.FirstFile(lab.Starter())))
+}
+
+// firstPartCommand returns the command that tests the first part that can run on the lab's skeleton.
+func (c *Commands) firstPartCommand(lab *grader.Lab) string {
+	part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
+	return "grade --lab " + cli.Quote(c.Lab) + " " + part.Name
 }
 
 // cdLine returns the line of an example that changes to dir, or "" for the current folder.

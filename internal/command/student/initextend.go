@@ -1,9 +1,10 @@
 package student
 
 // This file implements "grade init" for a folder that has a learner's Raft already. It adds the program for "go run .",
-// which folders from earlier releases lack, and with --lab kv also that lab.
+// which folders from earlier releases lack, and a lab that needs nothing but that Raft, such as kv.
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"os"
@@ -64,7 +65,9 @@ func readLabFolder(folder fs.FS) (map[string]string, error) {
 // extend adds to a learner's folder what it lacks. If it is another kind of folder, or lacks nothing, extend returns the
 // error notEmpty.
 func (c *Commands) extend(dir string, notEmpty error) error {
-	if dir == "" || !slices.Contains([]string{"", "raft", "kv"}, c.Lab) {
+	lab, _ := labWithSkeleton(cmp.Or(c.Lab, labs.Names[0]))
+	needsOnlyRaft := slices.Equal(lab.reuses, []string{"raft/"})
+	if dir == "" || (lab.name != labs.Names[0] && !needsOnlyRaft) {
 		return notEmpty
 	}
 	folder, err := readLabFolder(os.DirFS(dir))
@@ -73,8 +76,8 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	}
 
 	added := make(map[string]string)
-	if c.Lab == "kv" {
-		added, err = missingKVFiles(folder)
+	if needsOnlyRaft {
+		added, err = missingLabFiles(lab.name, folder)
 		if err != nil {
 			return errNoSkeleton(err)
 		}
@@ -103,18 +106,23 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, initJSON{Dir: dir})
 	}
-	c.printExtended(dir, addsLab)
+
+	if addsLab {
+		return c.printAddedLab(dir)
+	}
+	c.Print("Added a program that runs your code as a real cluster. README.md explains it. To start it:\n\n%s    go run .\n",
+		"已添加一个程序，它把你的代码作为真正的集群运行，说明见 README.zh.md。启动方法：\n\n%s    go run .\n", cdLine(dir))
 	return nil
 }
 
-// missingKVFiles returns the key/value lab's packages and handouts, except those that the folder has.
-func missingKVFiles(folder map[string]string) (map[string]string, error) {
-	lab, _ := labs.Named("kv")
+// missingLabFiles returns a lab's packages and handouts, except those that the folder has.
+func missingLabFiles(name string, folder map[string]string) (map[string]string, error) {
+	lab, _ := labs.Named(name)
 	skeleton, err := labs.Skeleton(lab)
 	if err != nil {
 		return nil, err
 	}
-	skeleton, err = withHandouts("kv", skeleton)
+	skeleton, err = withHandouts(name, skeleton)
 	if err != nil {
 		return nil, err
 	}
@@ -125,28 +133,29 @@ func missingKVFiles(folder map[string]string) (map[string]string, error) {
 
 	// Learners rename and split their files, so a package is added as a whole or not at all.
 	dirs := make(map[string]bool)
-	for name := range folder {
-		dirs[path.Dir(name)] = true
+	for file := range folder {
+		dirs[path.Dir(file)] = true
 	}
-	maps.DeleteFunc(files, func(name, _ string) bool {
-		if path.Dir(name) == "handout" {
-			_, exists := folder[name]
-			return exists || dirs["kv"]
+	hasLab := dirs[path.Dir(labs.FirstFile(lab))]
+	maps.DeleteFunc(files, func(file, _ string) bool {
+		if path.Dir(file) == "handout" {
+			_, exists := folder[file]
+			return exists || hasLab
 		}
-		return dirs[path.Dir(name)]
+		return dirs[path.Dir(file)]
 	})
 	return files, nil
 }
 
-func (c *Commands) printExtended(dir string, addedLab bool) {
-	if !addedLab {
-		c.Print("Added a program that runs your code as a real cluster. README.md explains it. To start it:\n\n%s    go run .\n",
-			"已添加一个程序，它把你的代码作为真正的集群运行，说明见 README.zh.md。启动方法：\n\n%s    go run .\n", cdLine(dir))
-		return
+// printAddedLab tells the learner how to begin the lab that was added to dir.
+func (c *Commands) printAddedLab(dir string) error {
+	lab, err := c.OpenLab(c.Lab)
+	if err != nil {
+		return err
 	}
-	c.Print("Added the lab kv, which runs on your Raft. Its handout is %s.\n",
-		"已添加实验 kv，它运行在你的 Raft 上。实验说明见 %s。\n", filepath.Join(dir, handoutFile("kv", c.Lang)))
-	c.Print("Your code goes into %s. To test it:\n\n%s    grade --lab kv service%s\n",
-		"请在 %s 里编写代码。测试方法：\n\n%s    grade --lab kv service%s\n",
-		filepath.Join(dir, "kv", "server.go"), cdLine(dir), c.LangFlag())
+	c.Print("Added the lab %s, which runs on your Raft. Its handout is %s.\n",
+		"已添加实验 %s，它运行在你的 Raft 上。实验说明见 %s。\n", c.Lab, filepath.Join(dir, handoutFile(c.Lab, c.Lang)))
+	c.Print("Your code goes into %s. To test it:\n\n%s    %s\n", "请在 %s 里编写代码。测试方法：\n\n%s    %s\n",
+		firstFile(lab, dir), cdLine(dir), c.firstPartCommand(lab)+c.LangFlag())
+	return nil
 }

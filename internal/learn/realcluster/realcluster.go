@@ -33,10 +33,10 @@ const Module = "raftlab.example/lab"
 const (
 	labImport = "github.com/raftlab/raftlab/internal/learn/realcluster/lab"
 
-	// markerFile exists only in folders that have the program.
-	markerFile = "labrpc/serve.go"
-	// storeFile needs the learner's package kv.
-	storeFile = "store.go"
+	// MarkerFile exists only in folders that have the program.
+	MarkerFile = "labrpc/serve.go"
+	// StoreFile needs the learner's package kv.
+	StoreFile = "store.go"
 )
 
 // StubHashes has the FNV-1a hashes of the stubs that the program replaces, in each version that was released.
@@ -88,12 +88,17 @@ func IsLabFolder(folder map[string]string) bool {
 func Additions(folder map[string]string) (map[string]string, error) {
 	additions := Program()
 	if !hasPackage(folder, "kv") {
-		delete(additions, storeFile)
+		delete(additions, StoreFile)
 	}
 
-	// A learner who has the program may have changed it.
-	if _, ok := folder[markerFile]; ok {
-		maps.DeleteFunc(additions, func(name, _ string) bool { return name != storeFile || folder[name] != "" })
+	// A learner who has the program may have changed, renamed or deleted its files. But the lab kv may be new, and
+	// "Start over" on the website brings the stubs back.
+	if _, ok := folder[MarkerFile]; ok {
+		maps.DeleteFunc(additions, func(name, _ string) bool {
+			code, exists := folder[name]
+			isNeeded := isStub(name, code) || (name == StoreFile && !exists)
+			return !isNeeded
+		})
 		return additions, nil
 	}
 

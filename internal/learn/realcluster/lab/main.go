@@ -76,8 +76,10 @@ func main() {
 	case *me < -1 || *me >= len(c.addrs):
 		log.Fatalf("-me must be from 0 to %d, got %d", len(c.addrs)-1, *me)
 	case *me == -1:
+		go exitWithGoRun()
 		servers := startProcesses(c)
 		runConsole(c, servers)
+		fmt.Println("The input has ended, so the cluster stops.")
 		servers.killAll()
 	case *isChild:
 		go exitWithParent()

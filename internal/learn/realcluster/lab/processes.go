@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // processes has one process for each server.
@@ -63,6 +64,15 @@ func startProcess(me int) *process {
 func exitWithParent() {
 	io.Copy(io.Discard, os.Stdin)
 	os.Exit(0)
+}
+
+// exitWithGoRun ends the first process if somebody kills its parent, the command "go run".
+// Otherwise, the cluster would keep its ports without a terminal to stop it from.
+func exitWithGoRun() {
+	for parent := os.Getppid(); os.Getppid() == parent; {
+		time.Sleep(100 * time.Millisecond)
+	}
+	os.Exit(1)
 }
 
 // printLines prints a server's output, with the server's name before each line.
