@@ -9,6 +9,7 @@ import keepStyles from './scripts/keep-styles.mjs';
 import largeFiles from './scripts/large-files.ts';
 import offline from './scripts/offline.mjs';
 import patchSearch from './scripts/patch-search.mjs';
+import realCluster from './scripts/real-cluster.ts';
 
 // The website works on any static host. To serve it from a subfolder, set SITE_BASE:
 //   SITE_BASE=/raftlab/ npm run build
@@ -50,7 +51,7 @@ export default defineConfig({
   trailingSlash: 'always',
   devToolbar: { enabled: false },
   vite: {
-    plugins: [keepStyles()],
+    plugins: [keepStyles(), realCluster()],
     // With these targets, the build adds the prefixes that Safari needs, as in -webkit-user-select.
     build: { cssTarget: ['safari16.4', 'chrome111', 'firefox121'] },
     environments: { client: { build: { rolldownOptions: { output: { codeSplitting: { groups } } } } } },

@@ -11,7 +11,6 @@
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
   // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
   import { onMount } from 'svelte';
-  import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import { readSetting, writeSetting } from '../base/settings.ts';
   import type { Edit, Files, Lab, Opening } from '../grader/api.ts';
@@ -27,7 +26,7 @@
   import { Drafts } from '../workbench/drafts.svelte.ts';
   import EditorMenu from '../workbench/EditorMenu.svelte';
   import EditorPane from '../workbench/EditorPane.svelte';
-  import { FolderError, fromZip, MAX_SIZE, toZip, validateFolder } from '../workbench/folder.ts';
+  import { FolderError, MAX_SIZE, validateFolder } from '../workbench/folder.ts';
   import Icon from '../workbench/Icon.svelte';
   import { keepOrAsk, keepRun } from '../workbench/keepVersion.ts';
   import LiveCluster from '../workbench/LiveCluster.svelte';
@@ -49,6 +48,7 @@
   import { versionMessages } from '../workbench/versionMessages.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
   import type { GradingInput, TestSelection } from '../workbench/workerPool.ts';
+  import { openZip, saveZip } from '../workbench/zipFile.ts';
   import KeyboardShortcuts from './KeyboardShortcuts.svelte';
   import LabTabs, { type Notice } from './LabTabs.svelte';
   import LabVerdict from './LabVerdict.svelte';
@@ -462,6 +462,11 @@
     await saveBackup(lang, isUntouched ? {} : { labs: project.files });
   }
 
+  async function exportZip(): Promise<void> {
+    const isRunnable = await saveZip(`${pageLab}.zip`, project.files);
+    if (!isRunnable) showError(m.zipLacksProgram);
+  }
+
   async function importZip(zip: Files): Promise<void> {
     await project.refresh();
     if (!(await keepOrAsk(() => project.snapshot, 'import', lang))) return;
@@ -513,10 +518,7 @@
         return await run({ wasm: new Uint8Array(await first.arrayBuffer()) });
       }
 
-      if (single && first.name.endsWith('.zip')) {
-        if (first.size > 64 << 20) throw new FolderError('too-large');
-        return await importZip(fromZip(new Uint8Array(await first.arrayBuffer())));
-      }
+      if (single && first.name.endsWith('.zip')) return await importZip(await openZip(first));
 
       const goFiles: Files = {};
       for (const f of picked.filter(({ name }) => name.endsWith('.go'))) {
@@ -720,10 +722,7 @@
       <button onclick={() => tabs.removeFile(project.activeFile)}>{m.removeFile(project.activeFile)}</button>
     {/if}
     <button title={m.importTitle} onclick={() => picker.click()}>{m.importZip}</button>
-    <button
-      title={m.exportTitle}
-      onclick={() => download(`${pageLab}.zip`, toZip(project.files), 'application/zip')}
-    >
+    <button title={m.exportTitle} onclick={exportZip}>
       {m.exportZip}
     </button>
     <button onclick={backUp}>{backupMessages(lang).save}</button>

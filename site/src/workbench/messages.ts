@@ -63,6 +63,8 @@ const en = {
   importZip: 'Open…',
   importTitle: 'A zip of a folder, .go files, a backup, or a .wasm from grade build',
   exportZip: 'Save as zip',
+  zipLacksProgram:
+    'The zip has all your code, but not the program for “go run .”. To add it, run “grade init” in the unpacked folder.',
   exportTitle: 'A folder that you can test with the grade command',
   keys: 'Keys',
   keyRun: 'Run the tests',
@@ -242,6 +244,8 @@ const zh: CodeMessages = {
   importZip: '打开…',
   importTitle: '文件夹的 zip、.go 文件、备份，或 grade build 写出的 .wasm',
   exportZip: '存为 zip',
+  zipLacksProgram:
+    'zip 里有你的全部代码，但没有“go run .”所需的程序。要补上它，请在解压后的文件夹里运行“grade init”。',
   exportTitle: '可以用 grade 命令测试的文件夹',
   keys: '按键',
   keyRun: '运行测试',

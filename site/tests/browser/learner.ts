@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test';
 import type { EditorView } from '@codemirror/view';
 import type { BrowserContextOptions, Page } from 'playwright-core';
 import type { Files } from '../../src/grader/api.ts';
-import { fromZip } from '../../src/workbench/folder.ts';
+import { openDownload } from '../downloads.ts';
 import { captureDownload, openSite, type Site } from './browser.ts';
 import { clickMenuItem, stallRequests, TOOLCHAIN } from './coding.ts';
 
@@ -39,7 +39,7 @@ export const press = (page: Page, name: string): Promise<void> =>
 
 /** Returns the page's files, by saving them as a zip. */
 export const downloadFiles = async (page: Page): Promise<Files> =>
-  fromZip((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
+  openDownload((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
 
 /** Makes all of a page's writes fail until it is reloaded. */
 export const fillStorage = (page: Page): Promise<void> =>

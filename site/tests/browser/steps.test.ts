@@ -13,7 +13,9 @@ import { ProgressStore } from '../../src/lesson/progress.ts';
 import { addCodeUpTo, solvedFolder } from '../../src/steps/folder.ts';
 import { encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
+import { withCluster } from '../../src/storage/realCluster.ts';
 import { fromZip, toZip } from '../../src/workbench/folder.ts';
+import { realCluster } from '../downloads.ts';
 import { GRADE } from '../tools.ts';
 import { memoryStorage } from '../unit/memoryStorage.ts';
 import { findAxeViolations } from './accessibility.ts';
@@ -35,7 +37,10 @@ test('the website and grade init provide the same code for each exercise', async
   for (const { number, name } of exerciseSet.steps) {
     execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
     const terminal = readFolder(join(dir, name));
-    assert.deepEqual({ ...terminal, ...solvedFolder(exerciseSet, number - 1) }, terminal);
+    assert.deepEqual(
+      { ...terminal, ...withCluster(solvedFolder(exerciseSet, number - 1), realCluster())! },
+      terminal,
+    );
     assert.deepEqual(addCodeUpTo(exerciseSet, terminal, 1), terminal);
   }
 });
@@ -391,7 +396,7 @@ describe('a learner on a laptop', () => {
     await steps.fromWorkingCode();
     execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
     const terminal = fromZip(toZip(readFolder(dir)));
-    assert.deepEqual(await steps.files(), terminal);
+    assert.deepEqual(await steps.download(), terminal);
 
     const buffer = Buffer.from(toZip({ ...terminal, 'raft-step.txt': '9\r\n' }));
     await page

@@ -1,6 +1,7 @@
 // Helpers that drive the English exercise page (steps/). A draft is one saved copy of the learner's files.
 import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
+import { openDownload } from '../downloads.ts';
 import { captureDownload } from './browser.ts';
 
 /** Matches the card with a check's verdict, once no test is running and the failure's cause is known. */
@@ -13,13 +14,16 @@ export function exercisePage(page: Page) {
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   const menu = () => page.getByLabel('Drafts and files').click();
   const fromMenu = (name: string) => menu().then(() => press(name));
+  const zip = async () => (await captureDownload(page, () => fromMenu('Save as zip'))).bytes;
   return {
     press,
     open: (name: string) => page.getByLabel('Step', { exact: true }).selectOption(name),
     draft: (n: number) => menu().then(() => page.getByLabel('Draft', { exact: true }).selectOption(`${n}`)),
     fromWorkingCode: () => fromMenu('Start here from working code'),
     skipRewrite: () => press('Skip the rewrite, and test my steps'),
-    files: async () => fromZip((await captureDownload(page, () => fromMenu('Save as zip'))).bytes),
+    files: async () => openDownload(await zip()),
+    /** Returns the files with the program for "go run .". */
+    download: async () => fromZip(await zip()),
     /** Returns the localStorage entries of the drafts, by key. */
     stored: (): Promise<Record<string, string>> =>
       page.evaluate(() =>

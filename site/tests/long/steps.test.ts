@@ -10,12 +10,12 @@ import { solvedFolder } from '../../src/steps/folder.ts';
 import { encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { EXAM_SCENARIOS, EXERCISE_SCENARIOS } from '../../src/steps/scenarios.ts';
-import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload, type Site } from '../browser/browser.ts';
 import { setPace } from '../browser/playground.ts';
 import { exercisePage } from '../browser/steps.ts';
 import { openWarmSite } from '../browser/warm.ts';
 import { cases } from '../cases.ts';
+import { openDownload } from '../downloads.ts';
 
 const exerciseSet = await loadExercises('en', true);
 const chapterEnds = exerciseSet.steps.filter((s) => s.exam.length > 0).map((s) => s.number);
@@ -151,5 +151,8 @@ test('the finished Raft survives everything, and its link runs the same code', a
   await page.getByRole('link', { name: 'This link' }).click();
   await page.getByText('Can you break this Raft?').waitFor();
   await page.locator('.prompt.question', { hasText: 'Five servers' }).waitFor();
-  assert.deepEqual(fromZip((await captureDownload(page, () => steps.press('Download it'))).bytes), files);
+  assert.deepEqual(
+    openDownload((await captureDownload(page, () => steps.press('Download it'))).bytes),
+    files,
+  );
 });

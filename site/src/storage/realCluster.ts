@@ -1,0 +1,75 @@
+// Adds the program for "go run ." to a download, and removes it from a zip that is opened. The browser can't run that
+// program, so drafts, backups and share links don't carry it. See the Go package internal/learn/realcluster.
+import type { Files } from '../grader/api.ts';
+import { filterFiles } from './files.ts';
+import { dirOf, hashText } from './labBorders.ts';
+
+/** The output of internal/learn/realcluster/sitedata. */
+export interface RealCluster {
+  /** The Go module of a folder that starts from our skeletons. */
+  module: string;
+  program: Files;
+  /** The file that only folders with the program have. */
+  markerFile: string;
+  /** The program's file that needs the learner's package kv. */
+  storeFile: string;
+  /** `section` is appended to a README, and `head` begins it if the folder has none. */
+  readmes: Record<string, { head: string; section: string }>;
+  /** The skeleton's files that the program replaces. */
+  stubs: Files;
+  /** The hashes of those files in all releases. */
+  stubHashes: Record<string, number[]>;
+}
+
+/** Git on Windows changes the line endings even of untouched files. */
+const withUnixLines = (text: string): string => text.replaceAll('\r\n', '\n');
+
+const goFilesIn = (files: Files, dir: string): string[] =>
+  Object.keys(files).filter((path) => dirOf(path) === dir && path.endsWith('.go'));
+
+function isLabFolder(files: Files, cluster: RealCluster): boolean {
+  const module = /^module\s+"?([^\s"]+)/m.exec(files['go.mod'] ?? '')?.[1];
+  return module === cluster.module && ['raft/', 'raftapi/'].every((dir) => goFilesIn(files, dir).length > 0);
+}
+
+/**
+ * Returns the folder with the program, as `grade init` would leave it. Any other folder, such as a course's repository,
+ * stays as it is. The result is undefined if a learner's file is in the program's way.
+ */
+export function withCluster(files: Files, cluster: RealCluster): Files | undefined {
+  if (!isLabFolder(files, cluster)) return files;
+
+  const hasStore = goFilesIn(files, 'kv/').length > 0;
+  const program = filterFiles(cluster.program, (path) => hasStore || path !== cluster.storeFile);
+  const isStub = (path: string): boolean =>
+    cluster.stubHashes[path]?.includes(hashText(withUnixLines(files[path]!))) ?? false;
+
+  // A learner who has the program may have changed, renamed or deleted its files.
+  if (cluster.markerFile in files) {
+    const isNeeded = (path: string): boolean => (path in files ? isStub(path) : path === cluster.storeFile);
+    return { ...files, ...filterFiles(program, isNeeded) };
+  }
+
+  const replaced = Object.keys(program).filter((path) => path in files);
+  if (goFilesIn(files, '').length > 0 || !replaced.every(isStub)) return undefined;
+
+  const result = { ...files, ...program };
+  for (const [path, { head, section }] of Object.entries(cluster.readmes))
+    result[path] = (files[path] ?? head) + section;
+  return result;
+}
+
+/** Undoes withCluster. If the learner has changed or extended the program, the folder stays as it is. */
+export function withoutCluster(files: Files, cluster: RealCluster): Files {
+  const isUntouched = (path: string): boolean =>
+    path in files ? withUnixLines(files[path]!) === cluster.program[path] : path === cluster.storeFile;
+  if (![...Object.keys(cluster.program), ...goFilesIn(files, '')].every(isUntouched)) return files;
+
+  const result = { ...filterFiles(files, (path) => !(path in cluster.program)), ...cluster.stubs };
+  for (const [path, { head, section }] of Object.entries(cluster.readmes)) {
+    const text = withUnixLines(files[path] ?? '');
+    if (text === head + section) delete result[path];
+    else if (text.includes(section)) result[path] = text.replace(section, '');
+  }
+  return result;
+}
