@@ -10,6 +10,7 @@ import type { Page } from 'playwright-core';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/grader/api.ts';
 import { STUBS_FILE } from '../../src/steps/folder.ts';
+import { withNewStubs } from '../downloads.ts';
 import {
   draftsOf,
   learnersCode,
@@ -135,7 +136,7 @@ for (const [release, r] of RELEASED) {
     await waitForSave(page);
     assert.deepEqual(
       await downloadFiles(page),
-      Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups),
+      withNewStubs(Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups)),
     );
   });
 }
@@ -202,7 +203,10 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await page.locator('.cm-content').waitFor();
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
       await page.waitForURL(/#install$/);
-      assert.deepEqual(await exercisePage(page).files(), readSavedZip(`${release}/step-26.zip`));
+      assert.deepEqual(
+        await exercisePage(page).files(),
+        withNewStubs(readSavedZip(`${release}/step-26.zip`)),
+      );
     });
 
     test('the zip of the labs opens whole', async () => {
@@ -210,7 +214,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
       await page.locator('.told', { hasText: 'from the zip' }).waitFor();
-      assert.deepEqual(await downloadFiles(page), readSavedZip(`${release}/lab.zip`));
+      assert.deepEqual(await downloadFiles(page), withNewStubs(readSavedZip(`${release}/lab.zip`)));
     });
 
     test('the link to the playground replays its run', async () => {
@@ -267,7 +271,10 @@ describe('release 47a1d1d5', () => {
     const [complete, { [STUBS_FILE]: _, ...begun } = {}] = draftsOf(r);
     const page = await openWithStorage(storageOf(r), 'steps/#install');
     await waitForLine(page, '// STEP 26');
-    assert.deepEqual(await exercisePage(page).files(), { ...complete, 'raft-step.txt': '26\n' });
+    assert.deepEqual(await exercisePage(page).files(), {
+      ...withNewStubs(complete!),
+      'raft-step.txt': '26\n',
+    });
 
     await page.getByLabel('Step', { exact: true }).selectOption('term');
     await exercisePage(page).draft(1);
@@ -275,7 +282,7 @@ describe('release 47a1d1d5', () => {
     // STUBS_FILE contains generated declarations for the later exercises. It may differ between releases, so leave it
     // out of the comparison.
     const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
-    assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
+    assert.deepEqual(now, { ...withNewStubs(begun), 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);
   });
 });
@@ -287,7 +294,10 @@ describe('release 40a43ab2', () => {
     const page = await openWithStorage(storageOf(r), 'steps/#install');
     await assertFinishedItems(page, EXPECTED['40a43ab2'].finished);
     await waitForLine(page, '// STEP 26');
-    assert.deepEqual(await exercisePage(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
+    assert.deepEqual(await exercisePage(page).files(), {
+      ...withNewStubs(draftsOf(r)[0]!),
+      'raft-step.txt': '26\n',
+    });
   });
 
   test('the finale lists the open exams, and asks before it replaces the lab’s Raft', async () => {
@@ -358,18 +368,18 @@ describe('release 79a04838', () => {
     const page = await openWithStorage(storageOf(r), 'steps/#exam-election');
     await assertFinishedItems(page, ['exam-election']);
     await waitForLine(page, '// my exam');
-    assert.deepEqual(await downloadFiles(page), { ...draftsOf(r)[1], 'raft-step.txt': '9\n' });
+    assert.deepEqual(await downloadFiles(page), { ...withNewStubs(draftsOf(r)[1]!), 'raft-step.txt': '9\n' });
 
     await exercisePage(page).open(r.steps![0]!);
     await exercisePage(page).draft(0);
-    assert.deepEqual(await downloadFiles(page), { ...draftsOf(r)[0], 'raft-step.txt': '1\n' });
+    assert.deepEqual(await downloadFiles(page), { ...withNewStubs(draftsOf(r)[0]!), 'raft-step.txt': '1\n' });
   });
 
   test('the zip with an exam opens whole', async () => {
     const page = await openWithStorage({ folders: {} }, 'steps/');
     await page.locator('input[type=file]').setInputFiles(savedFile('79a04838/exam.zip'));
     await page.waitForURL(/#follow$/);
-    assert.deepEqual(await downloadFiles(page), readSavedZip('79a04838/exam.zip'));
+    assert.deepEqual(await downloadFiles(page), withNewStubs(readSavedZip('79a04838/exam.zip')));
   });
 });
 
