@@ -106,6 +106,15 @@ func TestUnfinishedCodeNamesTheNextPart(t *testing.T) {
 	}
 }
 
+func TestInsideTheFolder(t *testing.T) {
+	tier.Long(t)
+	source, err := os.ReadFile("testdata/inside_test.go")
+	must(t, err)
+	files := finishedSteps()
+	files["inside_test.go"] = string(source)
+	runGo(t, write(t, files), nil, "test", "-vet=off", "-timeout", hang.String(), ".")
+}
+
 func TestStore(t *testing.T) {
 	tier.Long(t)
 	program := build(t, solved(t, "kv", "correct", "correct-kv"), ".")

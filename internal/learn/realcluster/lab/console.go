@@ -14,9 +14,6 @@ import (
 	"github.com/raftlab/raftlab/internal/learn/realcluster/lab/labrpc"
 )
 
-// patience is how long the console waits for a leader or a command before it looks for the reason.
-const patience = 5 * time.Second
-
 // runConsole returns at the end of the input. If this process is a single server, servers is nil.
 func runConsole(c cluster, servers processes) {
 	fmt.Println(c.help)
@@ -25,11 +22,8 @@ func runConsole(c cluster, servers processes) {
 	}
 
 	peers := c.dial()
-	firstElection := time.AfterFunc(patience, func() {
-		if trouble := findTrouble(peers); trouble != "" {
-			fmt.Println(trouble)
-		}
-	})
+	go awaitFirstLeader(peers)
+
 	run := c.connect(peers)
 	previous := make(chan struct{}) // closed when the previous command is done
 	close(previous)
@@ -40,7 +34,6 @@ func runConsole(c cluster, servers processes) {
 		if line == "" {
 			continue
 		}
-		firstElection.Stop()
 
 		switch words := strings.Fields(line); words[0] {
 		case "kill":
@@ -84,28 +77,56 @@ func forServers(servers processes, names []string, do func(me int)) {
 	}
 }
 
-// await waits for a command. If that takes too long, it prints the likely reason and returns.
-func await(done chan struct{}, peers []*labrpc.ClientEnd, todo string) {
-	select {
-	case <-done:
-	case <-time.After(patience):
-		trouble := findTrouble(peers)
-		if trouble == "" {
-			trouble = "There is a leader. " + todo
-		}
-		fmt.Println("The command is still waiting.", trouble)
+// awaitFirstLeader prints the likely reason if a new cluster elects no leader.
+func awaitFirstLeader(peers []*labrpc.ClientEnd) {
+	if state := lastingState(peers, nil); state != hasLeader {
+		fmt.Println(state)
 	}
 }
 
-// findTrouble explains why the cluster can't commit anything. It returns "" if it has a
-// majority and a leader.
-func findTrouble(peers []*labrpc.ClientEnd) string {
-	leader, _, answers := findLeader(peers)
+// await waits for a command. If that takes too long, it prints the likely reason and returns.
+func await(done chan struct{}, peers []*labrpc.ClientEnd, todo string) {
+	state := lastingState(peers, done)
+	if state == hasLeader {
+		state += " " + todo
+	}
+	if state != "" {
+		fmt.Println("The command is still waiting.", state)
+	}
+}
+
+// patience is the time between two checks of the cluster. It is longer than an election.
+const patience = 2500 * time.Millisecond
+
+// lastingState returns the cluster's state once two checks in a row agree, or "" if done is
+// closed first. One check isn't enough, because a correct Raft has no leader during an election.
+func lastingState(peers []*labrpc.ClientEnd, done chan struct{}) string {
+	previous := ""
+	for {
+		select {
+		case <-done:
+			return ""
+		case <-time.After(patience):
+		}
+
+		state := describeState(peers)
+		if state == previous {
+			return state
+		}
+		previous = state
+	}
+}
+
+const hasLeader = "There is a leader."
+
+// describeState returns hasLeader, or the reason why the cluster can't commit anything.
+func describeState(peers []*labrpc.ClientEnd) string {
+	leader, answers := findLeader(peers)
 	switch {
 	case answers <= len(peers)/2:
 		return fmt.Sprintf("Raft needs a majority, but only %d of %d servers answered.", answers, len(peers))
 	case leader == -1:
 		return "No server leads. If your Raft is unfinished, write part 1 next: election."
 	}
-	return ""
+	return hasLeader
 }

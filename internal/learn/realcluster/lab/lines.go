@@ -77,7 +77,7 @@ const pollInterval = 50 * time.Millisecond
 // submit sends a line to the leader, and waits until it is applied or the leader has changed.
 func submit(peers []*labrpc.ClientEnd, line string) {
 	for ; ; time.Sleep(pollInterval) {
-		leader, _, _ := findLeader(peers)
+		leader, _ := findLeader(peers)
 		if leader == -1 {
 			continue
 		}

@@ -90,8 +90,8 @@ func (m *Monitor) Status(_ struct{}, reply *Status) {
 
 // findLeader asks all servers. It returns the leader with the highest term, or -1, and
 // the number of servers that answered.
-func findLeader(peers []*labrpc.ClientEnd) (leader, term, answers int) {
-	leader = -1
+func findLeader(peers []*labrpc.ClientEnd) (leader, answers int) {
+	leader, term := -1, 0
 	for i, peer := range peers {
 		var status Status
 		if !peer.Call("Monitor.Status", struct{}{}, &status) {
@@ -102,5 +102,5 @@ func findLeader(peers []*labrpc.ClientEnd) (leader, term, answers int) {
 			leader, term = i, status.Term
 		}
 	}
-	return leader, term, answers
+	return leader, answers
 }
