@@ -110,7 +110,7 @@ func TestInsideTheFolder(t *testing.T) {
 	tier.Long(t)
 	source, err := os.ReadFile("testdata/inside_test.go")
 	must(t, err)
-	files := finishedSteps()
+	files := edited(t, finishedSteps(), "labrpc/labrpc.go", "32 << 20", "1000")
 	files["inside_test.go"] = string(source)
 	runGo(t, write(t, files), nil, "test", "-vet=off", "-timeout", hang.String(), ".")
 }

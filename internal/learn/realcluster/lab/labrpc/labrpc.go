@@ -63,8 +63,12 @@ func (e *ClientEnd) Call(svcMeth string, args interface{}, reply interface{}) bo
 	}
 	defer response.Body.Close()
 
-	answer, err := io.ReadAll(http.MaxBytesReader(nil, response.Body, maxSize))
+	answer, err := io.ReadAll(io.LimitReader(response.Body, maxSize+1))
 	if err != nil {
+		return false
+	}
+	if len(answer) > maxSize {
+		warnOnce(svcMeth + ": the reply is larger than maxSize in labrpc/labrpc.go")
 		return false
 	}
 	if response.StatusCode != http.StatusOK {
