@@ -153,6 +153,7 @@ func TestRealWorld(t *testing.T) {
 		{"servers in separate terminals", testSeparateTerminals},
 		{"a command waits for a majority", testMinority},
 		{"a port in use", testPortInUse},
+		{"an address twice", testAddressTwice},
 		{"a second cluster in the folder", testSecondCluster},
 		{"a damaged file", testDamagedFile},
 		{"a full disk", testFullDisk},
@@ -221,6 +222,16 @@ func testPortInUse(t *testing.T, program string) {
 	must(t, err)
 	defer listener.Close()
 	expectRefusal(t, start(t, program, t.TempDir(), addrs), addrs[2])
+}
+
+// A server with two places in the list would count twice in a majority.
+func testAddressTwice(t *testing.T, program string) {
+	addrs := freeAddrs(2)
+	term := start(t, program, t.TempDir(), append(addrs, addrs[0]))
+	term.await(`-addrs.*%s`, addrs[0])
+	if term.cmd.Wait() == nil {
+		t.Error("want a failure")
+	}
 }
 
 // expectRefusal checks that the program names a busy address, and ends without starting a server.

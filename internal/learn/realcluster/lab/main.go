@@ -14,6 +14,7 @@ import (
 	"log"
 	"net"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/internal/learn/realcluster/lab/labrpc"
@@ -99,6 +100,9 @@ func parseAddrs(list string) (addrs []string) {
 		host, port, err := net.SplitHostPort(addr)
 		if err != nil || host == "" || port == "" || port == "0" {
 			log.Fatalf("-addrs needs addresses such as 127.0.0.1:7400, with commas between them, got %q", addr)
+		}
+		if slices.Contains(addrs, addr) {
+			log.Fatalf("-addrs needs a different address for each server, got %s twice", addr)
 		}
 		addrs = append(addrs, addr)
 	}
