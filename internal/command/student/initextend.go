@@ -75,6 +75,7 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 		return notEmpty
 	}
 
+	existing := maps.Clone(folder)
 	added := make(map[string]string)
 	if needsOnlyRaft {
 		added, err = missingLabFiles(lab.name, folder)
@@ -94,6 +95,10 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	case len(added) == 0:
 		return notEmpty
 	}
+	if err := checkSpellings(os.DirFS(dir), existing, added); err != nil {
+		return err
+	}
+
 	for _, name := range slices.Sorted(maps.Keys(added)) {
 		if err := disk.Write(filepath.Join(dir, filepath.FromSlash(name)), []byte(added[name])); err != nil {
 			return errNoSkeleton(err)
@@ -112,6 +117,22 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 	}
 	c.Print("Added a program that runs your code as a real cluster. README.md explains it. To start it:\n\n%s    go run .\n",
 		"已添加一个程序，它把你的代码作为真正的集群运行，说明见 README.zh.md。启动方法：\n\n%s    go run .\n", cdLine(dir))
+	return nil
+}
+
+// checkSpellings returns an error if a file that seems new would replace one of the learner's files. On macOS and
+// Windows, README.md is the same file as readme.md.
+func checkSpellings(dir fs.FS, existing, added map[string]string) error {
+	for _, name := range slices.Sorted(maps.Keys(added)) {
+		if _, ok := existing[name]; ok {
+			continue
+		}
+		if _, err := fs.Stat(dir, name); err == nil {
+			return i18n.Errorf("adding %s would overwrite your file whose path differs only in upper and lower case. "+
+				"Rename that file or its folder, and try again",
+				"添加 %s 会覆盖你的一个文件，两者的路径只有大小写不同。请重命名那个文件或它所在的文件夹，然后重试", name)
+		}
+	}
 	return nil
 }
 
