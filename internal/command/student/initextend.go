@@ -178,5 +178,7 @@ func (c *Commands) printAddedLab(dir string) error {
 		"已添加实验 %s，它运行在你的 Raft 上。实验说明见 %s。\n", c.Lab, filepath.Join(dir, handoutFile(c.Lab, c.Lang)))
 	c.Print("Your code goes into %s. To test it:\n\n%s    %s\n", "请在 %s 里编写代码。测试方法：\n\n%s    %s\n",
 		firstFile(lab, dir), cdLine(dir), c.firstPartCommand(lab)+c.LangFlag())
+	c.Print("\nTo test only your Raft, or to go on with its steps, you now need --lab %s.\n",
+		"\n从现在起，要单独测试你的 Raft 或继续它的步骤，需要加上 --lab %s。\n", labs.Names[0])
 	return nil
 }
