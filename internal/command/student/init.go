@@ -38,9 +38,9 @@ Choose the lab with --lab. If you learn on your own, do them in this order:
 
 In the folder, "go run ." runs your Raft as a real cluster. See its README.
 
-The folder must be empty, except for files whose names start with a dot. Or it has
-your Raft already: then grade init adds the program for "go run ." if it is missing,
-and --lab kv adds that lab. Your code stays as it is.
+The folder must be empty, except for files whose names start with a dot. The
+exception is a folder that has your Raft already. There, grade init adds the program
+for "go run ." if it is missing, and --lab kv adds that lab. Your code isn't changed.
 
 If --lab names a lab's folder, the skeleton gets a copy of that lab in _lab. Students
 can read it, so use a lab without hidden tests.`,

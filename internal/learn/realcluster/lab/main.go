@@ -43,8 +43,8 @@ type cluster struct {
 	addrs []string // addrs[i] is the address of server i
 }
 
-// id names the cluster's folder, and is sent with each RPC. So clusters with another
-// service or other addresses can neither read its files nor take part in its votes.
+// id names the cluster's folder, and is sent with each RPC. So a cluster with another
+// service or other addresses can neither read this one's files nor vote in its elections.
 func (c cluster) id() string {
 	return fmt.Sprintf("%s-%08x", c.name, crc32.ChecksumIEEE([]byte(strings.Join(c.addrs, ","))))
 }
@@ -61,7 +61,7 @@ func main() {
 		"the `addresses` of all servers. Nothing is authenticated, so use only a network that you trust")
 	me := flag.Int("me", -1, "run only server `N`, counted from 0")
 	onlyRaft := flag.Bool("raft", false, "run only Raft, even if this folder has a key/value store")
-	isChild := flag.Bool("child", false, "for processes.go: read no commands, and stop when the input is closed")
+	isChild := flag.Bool("child", false, "set by the program itself when it starts a server")
 	flag.Parse()
 	log.SetFlags(0)
 
@@ -90,7 +90,7 @@ func main() {
 		startServer(c, *me)
 		fmt.Printf("S%d is process %d, at %s\n", *me, os.Getpid(), c.addrs[*me])
 		runConsole(c, nil)
-		select {} // a server in the background has no input, but must keep running
+		select {} // keep serving without input, such as under nohup
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 	"sync"
 )
 
-// stub is the panic of functions that later labs add, which only work in the tests.
+// Later labs add functions that only work in the tests. They panic with this message.
 const stub = "run the tests with grade"
 
 // Persister is a server's disk. It holds Raft's state and the service's snapshot.
