@@ -24,10 +24,13 @@ func finishedSteps() steps.Files { return steps.Folder(len(steps.All()), "en") }
 
 func TestFoldersPassVet(t *testing.T) {
 	tier.Long(t)
+	// Another system needs its own build of the standard library, so it is left to make test-all, like make cross.
+	systems := tier.Pick([]string{runtime.GOOS}, []string{"linux", "windows", "darwin"})
+
 	// These skeletons include those of the labs that they build on.
 	for _, files := range []steps.Files{finishedSteps(), solved(t, "lock"), solved(t, "shardkv")} {
 		dir := write(t, files)
-		for _, goos := range []string{"linux", "windows", "darwin"} {
+		for _, goos := range systems {
 			runGo(t, dir, []string{"GOOS=" + goos}, "vet", "./...")
 		}
 	}
@@ -35,7 +38,8 @@ func TestFoldersPassVet(t *testing.T) {
 
 func TestEachStepCompiles(t *testing.T) {
 	tier.Long(t)
-	for done := range steps.All() {
+	// The program only needs raft.Make, which no step changes, so make check tries a sample.
+	for done := 0; done < len(steps.All()); done += tier.Pick(5, 1) {
 		// With several packages, go build links nothing.
 		runGo(t, write(t, steps.Folder(done, "en")), nil, "build", "./...")
 	}
