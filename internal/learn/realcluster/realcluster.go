@@ -87,7 +87,8 @@ func IsLabFolder(folder map[string]string) bool {
 // withCluster in site/src/storage/realCluster.ts does the same for the website's downloads.
 func Additions(folder map[string]string) (map[string]string, error) {
 	additions := Program()
-	if !hasPackage(folder, "kv") {
+	// Without kvapi, a package kv isn't our lab, but the learner's or a course's own design.
+	if !hasPackage(folder, "kv") || !hasPackage(folder, "kvapi") {
 		delete(additions, StoreFile)
 	}
 

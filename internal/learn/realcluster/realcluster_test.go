@@ -26,6 +26,7 @@ func TestAdditions(t *testing.T) {
 	all := strings.Fields(`README.md README.zh.md console.go labgob/labgob.go labrpc/labrpc.go labrpc/serve.go lines.go
 		main.go processes.go server.go tester/disk.go tester/tester.go`)
 	const stub = "labrpc/labrpc.go"
+	ownKV := with(complete, "kv/server.go", "package kv")
 
 	for _, c := range []struct {
 		name     string
@@ -41,7 +42,8 @@ func TestAdditions(t *testing.T) {
 		{name: "own file of the same name", folder: with(raft, "tester/disk.go", "package tester"), inTheWay: "tester/disk.go"},
 		{name: "changed program", folder: with(complete, "main.go", "package main")},
 		{name: "stub is back", folder: with(complete, stub, raft[stub]), want: []string{stub}},
-		{name: "next lab", folder: with(complete, "kv/server.go", "package kv"), want: []string{"store.go"}},
+		{name: "own package kv", folder: ownKV},
+		{name: "next lab", folder: with(ownKV, "kvapi/kvapi.go", "package kvapi"), want: []string{"store.go"}},
 	} {
 		additions, err := realcluster.Additions(c.folder)
 		if (err != nil) != (c.inTheWay != "") || (err != nil && !strings.Contains(err.Error(), c.inTheWay)) {

@@ -39,7 +39,7 @@ function isLabFolder(files: Files, cluster: RealCluster): boolean {
 export function withCluster(files: Files, cluster: RealCluster): Files | undefined {
   if (!isLabFolder(files, cluster)) return files;
 
-  const hasStore = goFilesIn(files, 'kv/').length > 0;
+  const hasStore = ['kv/', 'kvapi/'].every((dir) => goFilesIn(files, dir).length > 0);
   const program = filterFiles(cluster.program, (path) => hasStore || path !== cluster.storeFile);
   const isStub = (path: string): boolean =>
     cluster.stubHashes[path]?.includes(hashText(withUnixLines(files[path]!))) ?? false;

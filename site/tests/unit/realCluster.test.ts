@@ -29,6 +29,7 @@ const changed: Record<string, Files> = {
   'another module': { ...raft, 'go.mod': 'module 6.5840\n' },
   'Windows line endings': { ...raft, [STUB]: raft[STUB]!.replaceAll('\n', '\r\n') },
   'helper in a stub': { ...raft, [STUB]: `${raft[STUB]}func Retry() {}\n` },
+  'own package kv': { ...raft, 'kv/mine.go': 'package kv\n' },
   'own program': { ...raft, 'try.go': 'package main\n' },
   'changed program': { ...complete, 'main.go': 'package main\n', ...readSkeleton('kv') },
   'stub is back': { ...complete, [STUB]: raft[STUB]! },
