@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -26,7 +27,7 @@ type Verification struct {
 	Was string `json:"was,omitempty"`
 	Is  string `json:"is,omitempty"`
 	// Other lists the changes of the grader, the Go release or the lab since the stored result. These changes can
-	// cause harmless entries in Differences.
+	// cause harmless entries in Differences. It also lists another module, if a change of version explains that.
 	Other []string `json:"other,omitempty"`
 	// Left is the number of tests that ran now but are missing from the stored result.
 	Left int `json:"left,omitempty"`
@@ -39,6 +40,9 @@ type Verification struct {
 	lab *grader.Lab
 	// isPartial is set along with lab, if some of the lab's tests need a package that doesn't build.
 	isPartial bool
+	// isOtherBuild is set if the stored result is from another version of the grader or of Go. Both are compiled into
+	// the module, so even an honest result then has another module.
+	isOtherBuild bool
 }
 
 // Verify grades the submission of the stored result r again, with the same seeds and resource limits. It compares the
@@ -76,7 +80,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 		return nil, fmt.Errorf("%w: %s", grader.ErrEngine, again.Reason.En)
 	}
 
-	v.compareRecords(r, again)
+	v.compareRecords(lab, r, again)
 	v.Same = len(v.Differences) == 0
 	return v, nil
 }
@@ -127,7 +131,7 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 }
 
 func compareResults(program *grader.Program, was, is *grader.Result) *Verification {
-	v := &Verification{lab: program.Lab()}
+	v := &Verification{lab: program.Lab(), isOtherBuild: was.Grader != is.Grader || was.Go != is.Go}
 	tests, _ := program.Tests(grader.Spec{}) // after an error, the statuses must match exactly
 	v.isPartial = slices.ContainsFunc(tests, func(t grader.TestResult) bool { return t.BuildError != nil })
 
@@ -180,7 +184,8 @@ func (v *Verification) comparePoints(what string, was, is float64) {
 	}
 }
 
-func (v *Verification) compareRecords(was, is *Record) {
+func (v *Verification) compareRecords(lab *grader.Lab, was, is *Record) {
+	v.isOtherBuild = was.Spec.Grader != is.Spec.Grader || was.Spec.Go != is.Spec.Go
 	v.compareValue("verdict", was.Verdict, is.Verdict)
 	if was.Spec.Grader == is.Spec.Grader { // another release may word the same reason differently
 		v.compareValue("reason", was.Reason.En, is.Reason.En)
@@ -191,10 +196,40 @@ func (v *Verification) compareRecords(was, is *Record) {
 			v.Differences = append(v.Differences,
 				fmt.Sprintf("tests: graded again there are %d more than the record has", v.Left))
 		}
+		v.compareScoredFacts(lab, was.Result, is.Result)
 	}
 	if len(v.Differences) == 0 && len(v.Other) == 0 {
 		// With the same grader, lab and Go release, all other fields must be equal too.
 		v.compareJSON("", decodeJSON(was.JSON()), decodeJSON(is.JSON()))
+	}
+}
+
+// compareScoredFacts compares the further fields of a record from which the grade book calculates points. Another
+// release may explain a failure differently, but a record that differs in these fields can give another grade.
+func (v *Verification) compareScoredFacts(lab *grader.Lab, was, is *grader.Result) {
+	v.compareValue("rules for points", was.Rules, is.Rules)
+	v.compareValue("course year", was.Edition, is.Edition)
+
+	isUnsafe := func(t *grader.TestResult) bool {
+		failure := cmp.Or(t.Failure, t.Waived)
+		return failure != nil && failure.Kind == check.Safety
+	}
+	hasAdvice := func(t *grader.TestResult) bool { return lab.EnforceAdvice(asPassed(t)).Status == grader.Failed }
+	again := make(map[string]*grader.TestResult)
+	for _, t := range testsInParts(is) {
+		again[t.Part+"/"+t.Name] = &t
+	}
+	for _, t := range testsInParts(was) {
+		name := t.Part + "/" + t.Name
+		a, b := &t, again[name]
+		if b == nil {
+			continue // compareTest has reported it
+		}
+		v.compareValue(name+": violates safety", isUnsafe(a), isUnsafe(b))
+		v.compareValue(name+": latent mistake", cmp.Or(a.Mistake, "none"), cmp.Or(b.Mistake, "none"))
+		v.compareValue(name+": has advice that a course can enforce", hasAdvice(a), hasAdvice(b))
+		v.compareValue(name+": counts toward the floor", a.SetsFloor, b.SetsFloor)
+		v.compareValue(name+": doesn't build", a.BuildError != nil, b.BuildError != nil)
 	}
 }
 
@@ -246,7 +281,11 @@ func formatShort(x any) string {
 // test and the totals. A test that is missing from the stored result is no difference, because "grade --run" skips
 // tests. It is only counted in v.Left.
 func (v *Verification) compareResult(was, all *grader.Result) {
-	v.compareValue("module", was.Module, all.Module)
+	if v.isOtherBuild && was.Module != all.Module {
+		v.Other = append(v.Other, fmt.Sprintf("module: the record says %.12s, this is %.12s", was.Module, all.Module))
+	} else {
+		v.compareValue("module", was.Module, all.Module)
+	}
 	v.compareValue("first seed", was.Seed, all.Seed)
 	v.compareValue("seeds of each test", was.Seeds, all.Seeds)
 

@@ -4,13 +4,16 @@ import (
 	"encoding/json"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
@@ -82,10 +85,29 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	}
 	bad := func(r *Record) *grader.TestResult { return &r.Result.Parts[0].Tests[failed] }
 
+	lab, err := OpenLab("")
+	if err != nil {
+		t.Fatal(err)
+	}
 	v := &Verification{}
-	v.compareRecords(cloneRecord(t, r), cloneRecord(t, r))
+	v.compareRecords(lab, cloneRecord(t, r), cloneRecord(t, r))
 	if len(v.Differences) > 0 {
 		t.Fatalf("untouched: %q", v.Differences)
+	}
+
+	// compareAsOlder compares an altered record that claims to be from another release, which built another module.
+	compareAsOlder := func(alter func(r *Record)) []string {
+		old := cloneRecord(t, r)
+		old.Spec.Grader, old.Result.Grader, old.Result.Module = "v0.12.0", "v0.12.0", strings.Repeat("1", 64)
+		alter(old)
+		v := &Verification{}
+		v.compareRecords(lab, old, cloneRecord(t, r))
+		return v.Differences
+	}
+	// Another release may differ in these fields, none of which can change a grade.
+	harmless := []string{"the module", "the grader", "the Go release", "the lab's hash", "another explanation", "a measured number"}
+	if found := compareAsOlder(func(*Record) {}); found != nil {
+		t.Errorf("an honest record of another release: %q", found)
 	}
 
 	for _, c := range []struct {
@@ -109,6 +131,16 @@ func TestTamperedResultsAreFound(t *testing.T) {
 		{"a test that passed after all", func(r *Record) { bad(r).Status, bad(r).Failure = grader.Passed, nil }, "status: the record says passed, graded again it is failed"},
 		{"a run that passed after all", func(r *Record) { bad(r).Runs[0].Status = grader.Passed }, "status: the record says passed"},
 		{"another property", func(r *Record) { bad(r).Failure.Property = "No Panic" }, "violated property: the record says No Panic"},
+		{"a milder kind of failure", func(r *Record) { bad(r).Failure.Kind = check.Liveness }, "violates safety: the record says false"},
+		{"a latent mistake", func(r *Record) { bad(r).Mistake = "x" }, "latent mistake: the record says x"},
+		{"another floor", func(r *Record) { bad(r).SetsFloor = !bad(r).SetsFloor }, "counts toward the floor"},
+		{"a build error", func(r *Record) { bad(r).BuildError = &submission.Error{} }, "doesn't build: the record says true"},
+		{"advice", func(r *Record) {
+			run := &r.Result.Parts[0].Tests[0].Runs[0]
+			run.Budgets = append(run.Budgets, script.Measurement{Used: 2, Limit: 1, Advice: "RPC Budget"})
+		}, "advice that a course can enforce: the record says true"},
+		{"older rules", func(r *Record) { r.Result.Rules = 0 }, "rules for points: the record says 0"},
+		{"another year", func(r *Record) { r.Result.Edition = "6.824-2020" }, "course year: the record says 6.824-2020"},
 		{"another explanation", func(r *Record) { bad(r).Failure.Message.En += "!" }, "failure.message.en: the record says"},
 		{"a measured number", func(r *Record) { r.Result.Parts[0].Tests[0].Runs[0].RPCs++ }, "rpcs: the record says"},
 		{"a test that is left out", func(r *Record) {
@@ -127,9 +159,12 @@ func TestTamperedResultsAreFound(t *testing.T) {
 		altered := cloneRecord(t, r)
 		c.alter(altered)
 		v := &Verification{}
-		v.compareRecords(altered, cloneRecord(t, r))
+		v.compareRecords(lab, altered, cloneRecord(t, r))
 		if !strings.Contains(strings.Join(v.Differences, "\n"), c.want) {
 			t.Errorf("%s: %q, expected %q", c.name, v.Differences, c.want)
+		}
+		if found := compareAsOlder(c.alter); (found == nil) != slices.Contains(harmless, c.name) {
+			t.Errorf("%s, in a record of another release: %q", c.name, found)
 		}
 	}
 }
