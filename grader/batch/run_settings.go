@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/lab/frozen"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // This file chooses the tests and settings for new gradings. A results folder keeps the tests and settings of its
@@ -140,9 +141,7 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	b.spec.Go = b.wantedSpec.Go
 	b.spec.Lab = b.lab.Name
 	b.spec.Hash = b.lab.Hash
-	if old.Go != goRelease {
-		b.notify(warnOfOtherGo(b.o.Store.dir, old.Go, goRelease))
-	}
+	b.warnOfOtherGo(b.o.Store.dir, old.Go, goRelease)
 
 	was := old.Parts
 	now := b.wantedSpec.Parts
@@ -161,13 +160,17 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	return nil
 }
 
-// warnOfOtherGo returns the warning that a folder's new submissions are compiled by another Go release than its others.
-func warnOfOtherGo(folder, was, now string) i18n.Text {
-	return i18n.Sprintf(
+// warnOfOtherGo warns if a folder's new submissions are compiled by another Go release than its others.
+func (b *batchRun) warnOfOtherGo(folder, was, now string) {
+	was, now = gorelease.Name(was), gorelease.Name(now)
+	if was == now {
+		return
+	}
+	b.notify(i18n.Sprintf(
 		"Warning: %s was graded with %s, and this machine has %s. The same seed produces different runs with a "+
 			"different Go release. To use the earlier one, set GOTOOLCHAIN=%[2]s.",
 		"警告：%s 是用 %s 评分的，而这台机器上是 %s。Go 版本不同时，同一个种子会产生不同的运行。要使用之前的版本，请设置 GOTOOLCHAIN=%[2]s。",
-		folder, was, now)
+		folder, was, now))
 }
 
 // announceKeptResults tells the instructor how many students keep a result that was produced with earlier settings or

@@ -375,9 +375,7 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	}
 
 	b.notify(i18n.Sprintf("%s: submissions to grade: %d", "%s：待评的提交：%d 份", l.files.Name, len(todo)))
-	if l.spec.Go != b.spec.Go {
-		b.notify(warnOfOtherGo(l.files.Name, l.spec.Go, b.spec.Go))
-	}
+	b.warnOfOtherGo(l.files.Name, l.spec.Go, b.spec.Go)
 	return b.gradeAll(ctx, todo)
 }
 

@@ -17,13 +17,17 @@ const Tested = "go1.26.8"
 
 var releaseName = regexp.MustCompile(`^[a-z0-9.]*`)
 
+// Name returns the official release that a Go is built from, which is the name that GOTOOLCHAIN and go.dev accept. A
+// distribution's Go may call itself "go1.26.8-X:nodwarf5", or "go1.25.3 X:nodwarf5" before Go 1.26.
+func Name(goVersion string) string { return releaseName.FindString(goVersion) }
+
 // Select returns the shell command that downloads a release, such as "go1.27.3", and makes grade use it. For a language
 // version such as "go1.27", the command selects the first release.
 //
 // The release may come from a submission, and an instructor may run the command. So Select drops any text after the
 // version.
 func Select(release string) string {
-	release = releaseName.FindString(release)
+	release = Name(release)
 	if version.Lang(release) == release {
 		release += ".0"
 	}
