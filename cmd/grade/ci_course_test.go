@@ -103,6 +103,7 @@ func TestCourseJobsInstallTheLockedVersions(t *testing.T) {
 			{"commit", lock(pseudo), nil, 0, "locked" + releases},
 			{"commit after a tag", lock("v0.12.1-0.20270103153153-" + commit), nil, 0, "locked" + releases},
 			{"CRLF", strings.ReplaceAll(lock(pseudo), "\n", "\r\n"), nil, 0, "locked" + releases},
+			{"a distribution's Go", strings.Replace(lock(pseudo), "go1.25.3", "go1.25.3-X:nodwarf5", 1), nil, 0, "locked" + releases},
 			{"no lock", "", nil, 1, "semester.lock is missing"},
 			{"edited clone", lock(pseudo + "+dirty+0123456789ab"), nil, 1, "is not the build of a commit"},
 			{"unknown version", lock("v9.9.9"), nil, 1, "doesn't have grade v9.9.9"},

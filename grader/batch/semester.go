@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // RunSemester implements "grade batch COURSE". It grades all labs of a course folder, and writes their results into
@@ -282,7 +283,7 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 	_, missing := os.Stat(lock)
 	if s.goErr == nil && (written != nil || missing != nil || len(s.startedLabs()) == 0) {
 		const text = "# grade batch writes this file. Commit it. CI jobs install these versions.\ngrade = %q\ngo = %q\n"
-		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), s.goRelease)})
+		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), gorelease.Name(s.goRelease))})
 	}
 
 	for _, l := range s.labs {

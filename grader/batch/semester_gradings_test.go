@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
@@ -228,6 +229,34 @@ func TestCourseErasesWhatItHasStored(t *testing.T) {
 	for name, data := range snapshot(t, c.dir) {
 		if strings.Contains(string(data), `"bob`) {
 			t.Errorf("%s still names Bob", name)
+		}
+	}
+}
+
+// told collects the messages that a run prints while it works.
+func told(messages *[]string) func(*Options, *semester.Request) {
+	return func(o *Options, _ *semester.Request) {
+		o.Tell = func(m i18n.Text) { *messages = append(*messages, m.En) }
+	}
+}
+
+func TestCourseNamesTheReleaseOfADistributionsGo(t *testing.T) {
+	c := newTestCourse(t)
+	useGo := func(release string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.GoRelease = release }
+	}
+	c.grade(useGo("go1.26.8-X:nodwarf5"))
+	if lock := c.read(c.dir, semester.VersionsFile); !strings.HasSuffix(lock, "\ngo = \"go1.26.8\"\n") {
+		t.Errorf("expected go1.26.8 in:\n%s", lock)
+	}
+
+	for release, wantsAdvice := range map[string]bool{"go1.26.8": false, "go1.27.3": true} {
+		c.edit(map[string]string{"lab1/week1/ada/lab/raft/raft.go": "++++" + release})
+		var messages []string
+		c.grade(useGo(release), told(&messages))
+		text := strings.Join(messages, "\n")
+		if strings.Contains(text, "GOTOOLCHAIN=go1.26.8.") != wantsAdvice || strings.Contains(text, "nodwarf5") {
+			t.Errorf("with %s, the run printed:\n%s", release, text)
 		}
 	}
 }

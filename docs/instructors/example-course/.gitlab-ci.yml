@@ -38,7 +38,7 @@ grade:
       # Install the versions in semester.lock.
       [ -f semester.lock ] || fail "semester.lock is missing. Grade on your computer, and commit that file."
       version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
-      release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
+      release=$(sed -n 's/^go = "\([a-z0-9.]*\).*/\1/p' semester.lock) # without a suffix such as -X:nodwarf5
       case $version in
       *+*) fail "grade $version is not the build of a commit. Name a commit or a tag in semester.lock." ;;
       *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit

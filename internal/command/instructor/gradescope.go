@@ -12,7 +12,6 @@ import (
 	"os"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -76,7 +76,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		return err
 	}
 	if content.Go == "" {
-		content.Go, _, _ = strings.Cut(runtime.Version(), " ")
+		content.Go = gorelease.Name(runtime.Version())
 	}
 	if content.Command == "" {
 		if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
