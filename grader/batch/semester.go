@@ -13,12 +13,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -68,6 +66,9 @@ func RunSemester(
 		if err := lab.chooseSettings(); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.erase(); err != nil {
+		return nil, err
 	}
 
 	for _, lab := range s.startedLabs() {
@@ -193,38 +194,6 @@ func (s *semesterRun) checkNames() error {
 		}
 	}
 	return s.course.CheckReplacements(r.ReplaceOnly)
-}
-
-// checkErasure returns the steps for erasing a student as an error, as long as the course's files name the student.
-// grade never edits those files. Once the instructor has done so, the run erases what grade has stored.
-func (s *semesterRun) checkErasure() error {
-	name := s.request.Erase
-	if name == "" {
-		return nil
-	}
-	isInFiles := func(l *labRun) bool {
-		student, ambiguous := l.batch.updated.findAnyone(name)
-		return student != nil || ambiguous != nil
-	}
-	if s.roster.has(name) || slices.ContainsFunc(s.startedLabs(), isInFiles) {
-		return &InputError{semester.ErasingSteps(name, s.request.Dir, s.o.Store.dir)}
-	}
-
-	// The gradings of a withdrawn download would look like those of the erased student.
-	for _, path := range s.course.SetAside {
-		if strings.HasPrefix(filepath.Base(path), "_") {
-			return asInputError(i18n.Errorf(
-				"%s is set aside, so grade can't tell whose gradings it needs. Restore or delete it before you erase a student",
-				"%s 已被搁置，grade 无法判断它需要谁的评分记录。抹除学生之前，请先恢复或删除它", path))
-		}
-	}
-
-	for _, l := range s.labs {
-		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
-			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)
-		})
-	}
-	return nil
 }
 
 // finish writes the gradings, the histories, and the files for the whole semester.

@@ -233,6 +233,40 @@ func TestCourseErasesWhatItHasStored(t *testing.T) {
 	}
 }
 
+func TestCourseErasesNothingUnderAnUnknownName(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"roster.csv": "student,name\nada,Ada One\nbob,Bob Two\n", "lab2": "DELETE"})
+	c.grade()
+	erase := func(name string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.Erase = name }
+	}
+	c.expectError(`stores nothing about "nobody"`, erase("nobody"))
+	c.expectError(`--erase "bob"`, erase("Bob Two"))
+
+	// His name would delete his grading, but leave his entry in the history.
+	c.edit(map[string]string{"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE",
+		"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n"})
+	before := snapshot(t, c.dir)
+	c.expectError("your files: bob.", erase("Bob Two"))
+	checkSameFiles(t, snapshot(t, c.dir), before)
+
+	c.grade(gradeNothing, erase("bob"))
+	c.expectError(`stores nothing about "bob"`, erase("bob"))
+}
+
+func TestCourseErasesAGradingThatTheHistoryHasForgotten(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/week1/bob/lab/raft/raft.go": "----", "lab2": "DELETE"})
+	c.grade()
+	c.edit(map[string]string{"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE",
+		"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n"})
+	c.grade()
+	c.grade(func(_ *Options, r *semester.Request) { r.Erase = "bob" })
+	if got := c.storedGradings("lab1", "records"); len(got) != 1 {
+		t.Errorf("expected only Ada's grading, got %v", got)
+	}
+}
+
 // told collects the messages that a run prints while it works.
 func told(messages *[]string) func(*Options, *semester.Request) {
 	return func(o *Options, _ *semester.Request) {

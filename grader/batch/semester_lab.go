@@ -318,9 +318,6 @@ func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
 	if b.old.spec == nil {
 		clear(l.kept) // no submission has run yet
 	}
-	if l.semester.request.Erase != "" {
-		maps.DeleteFunc(l.kept, func(submission, _ string) bool { return !hasKey(b.submissions, submission) })
-	}
 	return l.checkSuccessors()
 }
 

@@ -1,0 +1,110 @@
+package batch
+
+// This file implements --erase for a course. grade never edits the instructor's files, so an erasure takes two commands.
+// The first prints what to delete from those files, and the second deletes what grade has stored.
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/semester"
+)
+
+// checkErasure returns the steps for erasing a student as an error, as long as the course's files name the student.
+func (s *semesterRun) checkErasure() error {
+	if s.request.Erase == "" {
+		return nil
+	}
+	student, err := s.findInFiles(s.request.Erase)
+	if err != nil {
+		return asInputError(err)
+	}
+	if student != nil {
+		// The histories have no names. Once the files are edited, only the ID still leads to the student.
+		return &InputError{semester.ErasingSteps(student.ID, s.request.Dir, s.o.Store.dir)}
+	}
+
+	// The gradings of a withdrawn download would look like those of the erased student.
+	for _, path := range s.course.SetAside {
+		if strings.HasPrefix(filepath.Base(path), "_") {
+			return asInputError(i18n.Errorf(
+				"%s is set aside, so grade can't tell whose gradings it needs. Restore or delete it before you erase a student",
+				"%s 已被搁置，grade 无法判断它需要谁的评分记录。抹除学生之前，请先恢复或删除它", path))
+		}
+	}
+	return nil
+}
+
+// findInFiles returns the student whom the roster or a lab's files call by a name, or nil. An ambiguous name is an error.
+func (s *semesterRun) findInFiles(name string) (*roster.Student, error) {
+	student, err := s.roster.class.Find(name)
+	for _, l := range s.startedLabs() {
+		if student == nil && err == nil {
+			student, err = l.batch.updated.findAnyone(name)
+		}
+	}
+	return student, err
+}
+
+// erase removes the student from the histories, and forgets the gradings whose code is no longer in a download. The
+// files change at the end of the run. It returns an error if the student's data might remain, or if there is none.
+func (s *semesterRun) erase() error {
+	name := s.request.Erase
+	if name == "" {
+		return nil
+	}
+
+	hadEntry, hadGrading := false, false
+	for _, l := range s.labs {
+		entries := len(l.history.Students)
+		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
+			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)
+		})
+		hadEntry = hadEntry || len(l.history.Students) < entries
+		hadGrading = l.forgetUnusedGradings() || hadGrading
+	}
+
+	// A grading doesn't say whose it is, so deleting one doesn't show that the name was right. Still, a student without
+	// points may have nothing else left, because a history forgets such a student in the next run.
+	switch departed := s.departedIDs(); {
+	case hadEntry:
+		return nil
+	case departed != nil:
+		return asInputError(i18n.Errorf(
+			"nothing was erased, because no %s has the ID or email %q. They still have these IDs, which are in none of "+
+				"your files: %s. Pass one of them to --erase",
+			"没有抹除任何内容，因为各个 %s 里都没有 %q 这个 ID 或邮箱。其中还有下列 ID 已不在你的任何文件里：%s。请把其中之一交给 --erase",
+			semester.HistoryFile, name, strings.Join(departed, ", ")))
+	case !hadGrading:
+		return asInputError(i18n.Errorf("nothing was erased, because the course stores nothing about %q",
+			"没有抹除任何内容，因为课程里没有保存 %q 的信息", name))
+	}
+	return nil
+}
+
+// forgetUnusedGradings removes the gradings from l.kept whose code is in no download, and reports whether there were any.
+func (l *labRun) forgetUnusedGradings() bool {
+	if !l.outcome.Started {
+		return l.storedKeys() != nil // l.kept is empty
+	}
+	before := len(l.kept)
+	maps.DeleteFunc(l.kept, func(submission, _ string) bool { return !hasKey(l.batch.submissions, submission) })
+	return len(l.kept) < before
+}
+
+// departedIDs returns the sorted IDs that a history has, but none of the instructor's files.
+func (s *semesterRun) departedIDs() (ids []string) {
+	for _, l := range s.labs {
+		for id := range l.history.Students {
+			if student, ambiguous := s.findInFiles(id); student == nil && ambiguous == nil {
+				ids = append(ids, id)
+			}
+		}
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
