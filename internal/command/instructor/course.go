@@ -191,10 +191,6 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 	c.printCourseSteps(t, o, labs)
 	if r.Erase != "" {
-		if o.Written == nil {
-			c.Print("Nothing was erased, because the course stores nothing about %s.\n",
-				"没有抹除任何内容，因为课程里没有保存 %s 的信息。\n", cli.Printable(r.Erase))
-		}
 		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(t.out).In(c.Lang)))
 	}
 	return exit
