@@ -56,7 +56,8 @@ func (l *labRun) storedKeys() (keys []string) {
 
 func keyInName(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }
 
-// readGradings copies the stored gradings into the lab's results, and sets l.kept and the Spec of l.batch.old.
+// readGradings copies the stored gradings into the lab's results, and lists them in l.kept. If a submission has run, it
+// also sets l.batch.old.spec to the settings of that grading.
 func (l *labRun) readGradings() error {
 	var copies errgroup.Group
 	copies.SetLimit(runtime.GOMAXPROCS(0))
@@ -145,9 +146,8 @@ func (l *labRun) keep(keys []string) {
 	}
 }
 
-// checkGradings returns an error if continuing without a regrade would treat students differently, or would replace a
-// result with that of other versions or settings.
-func (l *labRun) checkGradings() error {
+// checkMixedGradings returns an error if the stored gradings have different settings, and so treat students differently.
+func (l *labRun) checkMixedGradings() error {
 	b := l.batch
 	for _, key := range append(l.storedKeys(), slices.Sorted(maps.Values(l.kept))...) {
 		spec := l.store.Record(key).Spec.settings()
@@ -157,15 +157,21 @@ func (l *labRun) checkGradings() error {
 				l.path(semester.GradingsDir), i18n.Join(changes, comma), l.regradeCommand())
 		}
 	}
+	return nil
+}
 
+// checkLostGradings returns an error if a recorded grade has lost its grading, and this run would replace that with one
+// of other versions or settings.
+func (l *labRun) checkLostGradings() error {
+	b := l.batch
 	for submission, key := range l.history.gradings() {
 		_, isPresent := b.submissions[submission]
 		// Grading is deterministic, so a lost grading can be repeated if its key is still the same.
 		if isPresent && l.kept[submission] == "" && key != b.spec.Key(submission) {
 			return i18n.Errorf(
-				"%s has grades whose gradings are missing, and the versions or the settings have changed since. "+
+				"%s has grades whose gradings are missing, and can't be repeated with the current versions, settings and seed. "+
 					"%v. To grade the lab again instead: %s",
-				"%s 里有些成绩缺少评分记录，而且此后版本或设置有了变化。%v。也可以重新为这个实验评分：%s",
+				"%s 里有些成绩缺少评分记录，而且用现在的版本、设置和种子无法重现。%v。也可以重新为这个实验评分：%s",
 				l.path(semester.HistoryFile), l.howToRestore(key), l.regradeCommand())
 		}
 	}

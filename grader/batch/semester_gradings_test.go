@@ -52,6 +52,33 @@ func TestCourseGrantsAnExtensionWithoutTheOldVersions(t *testing.T) {
 	}
 }
 
+func TestCourseRegradesWithTheStoredSeed(t *testing.T) {
+	c := newSerialTestCourse(t)
+	t.Setenv("COURSE_SEED", "12345")
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first_env = 'COURSE_SEED'", "lab2": "DELETE"})
+	c.grade()
+	stored := c.storedGradings("lab1", "records")
+
+	t.Setenv("COURSE_SEED", "")
+	c.grade(regrade(AcceptRegrade))
+	if diff := cmp.Diff(stored, c.storedGradings("lab1", "records")); diff != "" {
+		t.Errorf("the keys, which cover the seed (-before +after):\n%s", diff)
+	}
+
+	t.Setenv("COURSE_SEED", "67890")
+	var messages []string
+	c.grade(regrade(PreviewRegrade), told(&messages))
+	for _, text := range []string{strings.Join(messages, "\n"), c.read(c.out, semester.PreviewFile)} {
+		if !strings.Contains(text, "in the seeds") || strings.Contains(text, "67890") {
+			t.Errorf("expected a note about the seeds, without their values, in:\n%s", text)
+		}
+	}
+
+	t.Setenv("COURSE_SEED", "")
+	c.edit(map[string]string{"lab1/.gradings": "DELETE"})
+	c.expectError("has grades whose gradings are missing")
+}
+
 func TestCourseRegradesOnlyTheNamedLab(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()

@@ -254,19 +254,48 @@ func (l *labRun) chooseSettings() (err error) {
 	}
 	_, givenErr := l.course.givenCode(b.lab) // the comparison of code needs it only after the grading
 	b.packedLab, err = packLab(b.lab)
-	if err := cmp.Or(givenErr, err, b.chooseSettings(goRelease)); err != nil {
+	if err := cmp.Or(givenErr, err); err != nil {
+		return err
+	}
+	if b.keepResults {
+		err = b.chooseSettings(goRelease)
+	} else {
+		// If the variable with the secret seed is unset, a regrade takes the seed from the stored gradings.
+		b.spec, err = b.assignment.wantedSpec(goRelease, stored)
+		b.wantedSpec, l.spec = b.spec, b.spec
+	}
+	if err != nil && stored == nil && !l.isRegraded() {
+		// A clone without its gradings has lost the secret seed too. The advice to create a secret would mislead.
+		return cmp.Or(asInputError(l.checkLostGradings()), err)
+	} else if err != nil {
 		return err
 	}
 	b.spec.Go = cmp.Or(l.semester.goRelease, goRelease)
-	if !b.keepResults {
-		l.spec = b.spec
-	}
 
 	if l.isRegraded() {
-		l.renewed = stored == nil || stored.changes(&l.spec) != nil
+		l.announceRegrade(stored)
 		return nil
 	}
-	return asInputError(l.checkGradings())
+	return asInputError(cmp.Or(l.checkMixedGradings(), l.checkLostGradings()))
+}
+
+// announceRegrade tells how l.spec differs from the Spec of the stored gradings, which is nil if there are none. It does
+// so before the grading starts, so that the instructor can stop a regrade with the wrong seed.
+func (l *labRun) announceRegrade(stored *Spec) {
+	if stored == nil {
+		l.renewed = true
+		return
+	}
+	changes := stored.changes(&l.spec)
+	l.renewed = changes != nil
+	if l.renewed {
+		l.outcome.Regrade = i18n.Sprintf("%s: the regrade differs from the stored gradings in %v.",
+			"%s：这次重新评分与保存的评分记录在这些方面不同：%v。", l.files.Name, i18n.Join(changes, comma))
+	} else {
+		l.outcome.Regrade = i18n.Sprintf("%s: the regrade has the same tests, seeds, settings and versions as the stored gradings.",
+			"%s：这次重新评分的测试、种子、设置和版本都与保存的评分记录相同。", l.files.Name)
+	}
+	l.batch.notify(l.outcome.Regrade)
 }
 
 // useStoredTests makes new submissions get the tests of the stored gradings.
@@ -377,7 +406,7 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 }
 
 // lacksInterview reports whether a regrade must repeat a grading to get its interview, which the course doesn't store.
-// A grading has a cost only in the results folder in which it ran.
+// The file in costs/ shows that the grading ran in this results folder, and was not just copied from the course.
 func (l *labRun) lacksInterview(key string) bool {
 	_, err := os.Stat(l.store.path("costs", key, ".json"))
 	return err != nil && l.isRegraded() && l.batch.o.Player

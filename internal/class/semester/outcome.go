@@ -51,6 +51,8 @@ type LabOutcome struct {
 	Name      string   `json:"name"`
 	Downloads []string `json:"downloads,omitempty"` // the oldest first
 	Started   bool     `json:"started"`             // the lab has submissions; otherwise nobody has a grade
+	// Regrade says how a regrade differs from the stored gradings. It is empty unless the run regrades the lab.
+	Regrade i18n.Text `json:"regrade,omitzero"`
 	// Compared is false if the lab's history has no earlier grades. Changes is then empty.
 	Compared  bool        `json:"compared"`
 	Changes   []Change    `json:"changes,omitempty"`

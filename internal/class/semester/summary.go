@@ -104,6 +104,9 @@ func (o *Outcome) writeChanges(p *page) {
 		if lab.Started && !lab.Compared {
 			p.paragraph(lab.NotCompared())
 		}
+		if lab.Regrade.En != "" {
+			p.paragraph(lab.Regrade)
+		}
 	}
 }
 
