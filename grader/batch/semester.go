@@ -117,13 +117,22 @@ func asInputError(err error) error {
 	return &InputError{i18n.Message(err)}
 }
 
-// openResults creates and locks the top of the results folder.
+// openResults reads the course's layout, and creates and locks the top of the results folder.
 func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error) {
 	dir := s.o.Store.dir
 	if err := semester.CheckResults(s.request.Dir, dir); err != nil {
 		return nil, asInputError(err)
 	}
+	// The layout comes first. If the folder turns out to hold submissions, results inside it would pass for a student.
+	s.course, err = semester.Read(s.request.Dir, dir)
+	if err != nil {
+		return nil, asInputError(err)
+	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, asInputError(errCreateResults(dir, err))
+	}
+	// The results can contain a secret seed, and must not be committed along with the course.
+	if err := disk.WriteOnce(s.output(".gitignore"), []byte("*\n")); err != nil {
 		return nil, asInputError(errCreateResults(dir, err))
 	}
 	_, unlock, err = s.o.Store.lock(ctx, s.o.Tell)
@@ -135,8 +144,7 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 func (s *semesterRun) claimResults() error {
 	dir := s.o.Store.dir
 	marker := cmp.Or(semester.ReadMarker(dir), &semester.Marker{})
-	// The results can contain a secret seed, and must not be committed along with the course.
-	return cmp.Or(s.mark(dir, *marker), disk.WriteOnce(s.output(".gitignore"), []byte("*\n")))
+	return s.mark(dir, *marker)
 }
 
 // mark records that a folder has results of this course.
@@ -145,12 +153,8 @@ func (s *semesterRun) mark(dir string, m semester.Marker) error {
 	return disk.Write(filepath.Join(dir, semester.MarkerFile), indentedJSON(m))
 }
 
-// readCourse reads the layout, the settings and the roster, and puts the labs in order.
+// readCourse reads the settings and the roster, and puts the labs in order.
 func (s *semesterRun) readCourse() (err error) {
-	s.course, err = semester.Read(s.request.Dir, s.o.Store.dir)
-	if err != nil {
-		return err
-	}
 	s.shared, err = readSharedSettings(filepath.Join(s.request.Dir, semester.SettingsFile))
 	if err != nil {
 		return err

@@ -4,6 +4,7 @@
 //	  semester.toml     marks the course, and has the settings that all labs share
 //	  semester.lock     the versions of grade and Go that a CI job installs
 //	  roster.csv        the students
+//	  results/          the reports and the uploads, which Git ignores
 //	  lab3/
 //	    grade.toml      the lab's course file
 //	    .gradings/      the test results of each submission, and the tests
@@ -31,6 +32,7 @@ package semester
 const (
 	SettingsFile = "semester.toml"
 	VersionsFile = "semester.lock"
+	ResultsDir   = "results" // unless --out names another folder
 	CourseFile   = "grade.toml"
 	GradingsDir  = ".gradings"
 	LabLockFile  = "grade.lock" // release 0.12 wrote it instead of GradingsDir

@@ -117,7 +117,7 @@ func (c *Course) add(e entry) error {
 		lab, err := c.readLab(e)
 		c.Labs = append(c.Labs, lab)
 		return err
-	case e.isDir && (holdsResults(e.path) || Contains(e.path, c.results)):
+	case e.isDir && (holdsResults(e.path) || Contains(e.path, c.results) || isAbandonedResults(e.path)):
 		return nil
 	case e.isDir && isEmpty(e.path):
 		return ErrEmpty(e.path)

@@ -49,13 +49,26 @@ func (m *Marker) CourseDir(dir string) string {
 	return filepath.Join(dir, course)
 }
 
+// DefaultResults returns the results folder of the first path that is a course or one of its labs, or "" if none is.
+func DefaultResults(paths []string) string {
+	for _, path := range paths {
+		if course := CourseOfLab(path); course != "" {
+			return filepath.Join(course, ResultsDir)
+		}
+		if IsCourse(path) {
+			return filepath.Join(path, ResultsDir)
+		}
+	}
+	return ""
+}
+
 // CheckResults returns an error unless the folder `out` can take the results of a course.
 func CheckResults(course, out string) error {
 	top, _, _ := strings.Cut(Relative(course, out), "/")
 	insideLab := Contains(course, out) && exists(filepath.Join(course, top, CourseFile))
 	if Contains(out, course) || insideLab {
-		return i18n.Errorf("%s overlaps with the files of the course. Name another folder for the results, such as %s",
-			"%s 与课程的文件重叠。请为结果另选一个文件夹，例如 %s", out, filepath.Join(course, "results"))
+		return i18n.Errorf("%s overlaps with the files of the course. Name another folder for the results with --out",
+			"%s 与课程的文件重叠。请用 --out 为结果另选一个文件夹", out)
 	}
 
 	// The name decides as well as the marker, so that the answer is the same after the results were deleted.
@@ -107,4 +120,9 @@ func holdsResults(dir string) bool {
 	inner, _ := fs.Glob(os.DirFS(dir), "*/"+MarkerFile) // the pattern is valid
 	return ReadMarker(dir) != nil ||
 		slices.ContainsFunc(inner, func(name string) bool { return ReadMarker(filepath.Join(dir, filepath.Dir(name))) != nil })
+}
+
+// isAbandonedResults reports whether dir is the default results folder of a run that stopped before it marked the folder.
+func isAbandonedResults(dir string) bool {
+	return filepath.Base(dir) == ResultsDir && checkEntries(dir, func(string) bool { return false }) == nil
 }

@@ -72,8 +72,8 @@ To grade a whole semester, pass a course folder instead:
 Each run grades the new submissions, calculates all grades from these files, and passes
 free late days from lab to lab. To withdraw a download or grant an extension, edit the
 files. Names that begin with . or _ are ignored. Commit the files that grade adds to the
-course: they store the test results, the last grades and your confirmations. The results
-folder can be deleted. It has grades.csv and summary.md for the semester, and
+course: they store the test results, the last grades and your confirmations. The course's
+folder results/ can be deleted. It has grades.csv and summary.md for the semester, and
 unresolved.txt only while questions are open. To apply --confirm or --replace-grades to
 a single lab, give it the value lab3 or lab3/STUDENT. To --regrade a single lab, pass
 that lab's folder instead of the course.`,
@@ -99,15 +99,20 @@ that lab's folder instead of the course.`,
 
 每次运行都为新的提交评分，再从这些文件算出全部成绩，免罚迟交天数会自动转入下一个实验。要撤回某次
 下载或批准延期，直接修改文件即可。以 . 或 _ 开头的名称会被忽略。请提交（commit）grade 写入课程
-文件夹的文件：它们保存测试结果、上次的成绩和你的确认。结果文件夹可以删除，其中有整个学期的
+文件夹的文件：它们保存测试结果、上次的成绩和你的确认。课程里的 results/ 可以删除，其中有整个学期的
 grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让 --confirm 或
 --replace-grades 只作用于一个实验，请把它的值写成 lab3 或 lab3/STUDENT。要只对一个实验 --regrade，
 请给出该实验的文件夹，而不是整门课程。`),
 		Example: `  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
-  grade batch course/ --out results/
+  grade batch course/
   grade batch --out results/ --explain ada`,
 		Args: func(cmd *cobra.Command, args []string) error {
+			// An empty --out, as from an unset shell variable, remains a mistake.
+			if !cmd.Flags().Changed("out") {
+				f.out = semester.DefaultResults(args)
+			}
+
 			// Catch a likely mistake: without the equals sign, "--regrade accept" is parsed as --regrade followed by a
 			// file named accept.
 			if f.regrade == string(batch.PreviewRegrade) && slices.Contains(args, string(batch.AcceptRegrade)) {
@@ -141,6 +146,8 @@ grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。�
 
 	fl := cmd.Flags()
 	c.addBookFlags(cmd, &f.bookFlags)
+	fl.Lookup("out").Usage = c.Tr("write results to folder `DIR` (required, except for a course: COURSE/results)",
+		"把结果写入文件夹 `DIR`（必填；课程默认为 COURSE/results）")
 	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and how the final grade is calculated",
 		"显示学生 `STUDENT` 的所有提交，以及最终成绩的计算过程"))
 	c.addWorkersFlag(cmd, &f.workers)

@@ -1,0 +1,55 @@
+package batch
+
+// This file tests what a course does with the folders around its labs, and with labs that have moved.
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/raftlab/raftlab/internal/class/semester"
+)
+
+func (c *testCourse) rename(old, new string) {
+	c.Helper()
+	if err := os.Rename(filepath.Join(c.dir, old), filepath.Join(c.dir, new)); err != nil {
+		c.Fatal(err)
+	}
+}
+
+func TestCourseWithAMistakeLeavesNothingToCommitOrToGrade(t *testing.T) {
+	c := newTestCourse(t)
+	elsewhere := c.out
+	c.out = semester.DefaultResults([]string{filepath.Join(c.dir, "lab1")})
+
+	c.edit(map[string]string{"stray.zip": ""})
+	c.expectError("stray.zip is not expected")
+	if _, err := os.Stat(c.out); err == nil {
+		t.Errorf("expected no %s in a folder that may not be a course", c.out)
+	}
+
+	settings := c.read(c.dir, semester.SettingsFile)
+	c.edit(map[string]string{"stray.zip": "DELETE", semester.SettingsFile: "typo = 1"})
+	c.expectError("typo")
+	if diff := cmp.Diff("*\n", c.read(c.dir, "results/.gitignore")); diff != "" {
+		t.Errorf(".gitignore (-want +got):\n%s", diff)
+	}
+
+	c.edit(map[string]string{semester.SettingsFile: settings})
+	c.out = elsewhere
+	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+}
+
+func TestCourseLeavesALabCalledResultsAlone(t *testing.T) {
+	c := newTestCourse(t)
+	c.rename("lab2", "results")
+	c.out = t.TempDir()
+	c.expectTable(c.grade(), "ada,100,100,200,2", "bob,100,90,190,0")
+
+	before := snapshot(t, c.dir)
+	c.out = semester.DefaultResults([]string{c.dir})
+	c.expectError("overlaps with the files of the course")
+	checkSameFiles(t, snapshot(t, c.dir), before)
+}
