@@ -28,6 +28,7 @@ type labRun struct {
 	files    *semester.Lab
 	course   *Course // the lab's course file, with the shared settings
 	history  *history
+	lastName string // the name of the lab's folder when its history was written
 	outcome  *semester.LabOutcome
 
 	// vanished lists the IDs after --confirm that only the history still has.
@@ -62,15 +63,29 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if was := l.history.Lab; was != "" && was != files.Name {
+	l.lastName = cmp.Or(l.history.Lab, files.Name)
+	if l.isCopy() {
 		return nil, i18n.Errorf(
 			"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
 				"If you renamed it, write \"lab\": %q in this file",
 			"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
-			l.path(semester.HistoryFile), was, l.path(semester.GradingsDir), files.Name)
+			l.path(semester.HistoryFile), l.lastName, l.path(semester.GradingsDir), files.Name)
 	}
 	l.history.Lab = files.Name
 	return l, nil
+}
+
+// isCopy reports whether the lab may have the history of another one. A lab counts as renamed instead if no folder has
+// its last name any more, even one that is set aside, and no other lab has a history with that name.
+func (l *labRun) isCopy() bool {
+	if l.lastName == l.files.Name {
+		return false
+	}
+	s := l.semester
+	hasName := func(other *semester.Lab) bool { return other.Name == l.lastName }
+	hadName := func(other *labRun) bool { return other.lastName == l.lastName }
+	isSetAside := slices.Contains(s.course.SetAside, filepath.Join(s.course.Dir, "_"+l.lastName))
+	return isSetAside || slices.ContainsFunc(s.course.Labs, hasName) || slices.ContainsFunc(s.labs, hadName)
 }
 
 // path returns the path of a file in the lab's folder of the course.

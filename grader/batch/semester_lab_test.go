@@ -53,3 +53,24 @@ func TestCourseLeavesALabCalledResultsAlone(t *testing.T) {
 	c.expectError("overlaps with the files of the course")
 	checkSameFiles(t, snapshot(t, c.dir), before)
 }
+
+func TestCourseTellsARenamedLabFromACopy(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	if err := os.CopyFS(filepath.Join(c.dir, "raft"), os.DirFS(filepath.Join(c.dir, "lab2"))); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range []string{"_lab2", "kv"} {
+		c.rename("lab2", name)
+		c.expectError("raft/history.json has the grades and confirmations of lab2")
+		c.rename(name, "lab2")
+	}
+
+	c.edit(map[string]string{"lab2": "DELETE"})
+	o := c.grade(gradeNothing)
+	c.expectTable(o, "ada,100,100,200,2", "bob,100,90,190,0")
+	c.expectQuestion(o, "")
+	if diff := cmp.Diff([]string{"raft/history.json"}, o.Written); diff != "" {
+		t.Errorf("files to commit (-want +got):\n%s", diff)
+	}
+}
