@@ -28,6 +28,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
@@ -52,6 +53,17 @@ func (l *labRun) storedKeys() (keys []string) {
 		}
 	}
 	return keys
+}
+
+// storedTests returns the tests of the lab's stored gradings, or nil if it has none that load.
+func (l *labRun) storedTests() *grader.Lab {
+	for _, name := range l.storedFiles() {
+		if path.Dir(name) == "labs" {
+			tests, _ := ReadStore(l.path(semester.GradingsDir)).Lab(keyInName(name)) // readGradings reports any damage
+			return tests
+		}
+	}
+	return nil
 }
 
 func keyInName(name string) string { return strings.TrimSuffix(path.Base(name), path.Ext(name)) }

@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/disk"
@@ -141,10 +142,8 @@ func (l *labRun) openResults() (err error) {
 	if only := l.semester.request.RegradeOnly; only != nil && !slices.Contains(only, l.files.Name) {
 		o.Regrade = KeepResults
 	}
-	o.Lab, err = OpenLab(l.course.Lab)
-	if err != nil && !errors.As(err, new(*script.Error)) {
-		return &CourseError{File: o.CourseFile, Key: "lab", Msg: i18n.Message(err)}
-	} else if err != nil {
+	o.Lab, err = l.openTests(&o)
+	if err != nil {
 		return err
 	}
 
@@ -166,6 +165,28 @@ func (l *labRun) openResults() (err error) {
 	empty := &folder{store: l.store, recordKeys: make(map[string][]string), hasCodeCache: make(map[string]bool)}
 	l.batch = &batchRun{o: &o, lab: o.Lab, old: empty, submissions: make(map[string]*Rejection)}
 	return nil
+}
+
+// openTests opens the tests that the course file names. Only a first grading and a regrade need those, so other runs
+// fall back to the lab's stored tests.
+func (l *labRun) openTests(o *Options) (*grader.Lab, error) {
+	tests, err := OpenLab(l.course.Lab)
+	if err == nil {
+		return tests, nil
+	}
+	if !errors.As(err, new(*script.Error)) {
+		err = &CourseError{File: o.CourseFile, Key: "lab", Msg: i18n.Message(err)}
+	}
+
+	stored := l.storedTests()
+	if stored == nil || o.Regrade != KeepResults {
+		return nil, err
+	}
+	if o.Tell != nil {
+		o.Tell(i18n.Sprintf("%s uses its stored tests. Before a regrade, correct this: %v",
+			"%s 使用已保存的测试。重新评分之前，请先改正：%v", l.files.Name, i18n.Message(err)))
+	}
+	return stored, nil
 }
 
 // applyRequest copies --confirm and --replace-grades to the lab's settings. It leaves out the names that the lab doesn't

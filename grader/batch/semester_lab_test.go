@@ -74,3 +74,12 @@ func TestCourseTellsARenamedLabFromACopy(t *testing.T) {
 		t.Errorf("files to commit (-want +got):\n%s", diff)
 	}
 }
+
+func TestCourseNeedsTheTestsOfAGradedLabOnlyForARegrade(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"tests": "DELETE", "lab1/week1/ada/lab/raft/raft.go": "+++-",
+		"lab1/extensions.csv": "student,extended until\nbob,2026-10-03 23:00\n"})
+	c.expectTable(c.grade(), "ada,75,100,175,2", "bob,100,100,200,1")
+	c.expectError("lab1/grade.toml: lab: ", regrade(PreviewRegrade))
+}
