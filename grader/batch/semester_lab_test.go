@@ -83,3 +83,15 @@ func TestCourseNeedsTheTestsOfAGradedLabOnlyForARegrade(t *testing.T) {
 	c.expectTable(c.grade(), "ada,75,100,175,2", "bob,100,100,200,1")
 	c.expectError("lab1/grade.toml: lab: ", regrade(PreviewRegrade))
 }
+
+func TestCourseListsOnlyUnusedFoldersAsIgnored(t *testing.T) {
+	c := newTestCourse(t)
+	c.rename("tests", "_tests")
+	c.edit(map[string]string{
+		"lab1/grade.toml": "lab = '../_tests'\ngiven = 'week1/_start'\ndue = 2026-10-01T23:59:59",
+		"lab2":            "DELETE", "_old/lab.star": "", "lab1/week1/_start/lab/raft/raft.go": "----",
+	})
+	if diff := cmp.Diff([]string{"_old", "lab1/week1/_start"}, c.grade().SetAside); diff != "" {
+		t.Errorf("ignored folders (-want +got):\n%s", diff)
+	}
+}

@@ -63,6 +63,8 @@ func Read(dir, results string) (*Course, error) {
 			return nil, err
 		}
 	}
+	c.SetAside = slices.DeleteFunc(c.SetAside, c.isUsedResource)
+
 	switch {
 	case c.Roster == "":
 		return nil, i18n.Errorf(

@@ -38,6 +38,14 @@ func (c *Course) containsResource(dir string) bool {
 	return slices.ContainsFunc(c.resources, func(r string) bool { return Contains(dir, r) })
 }
 
+// isUsedResource reports whether a folder such as _tests has the resources of a lab, and nothing else. Inside a download,
+// the underscore keeps starter code from being graded, so such a folder must remain set aside.
+func (c *Course) isUsedResource(dir string) bool {
+	isInDownload := strings.Count(Relative(c.Dir, dir), "/") > 1
+	isResource, err := c.isResource(dir)
+	return isResource && err == nil && c.containsResource(dir) && !isInDownload
+}
+
 // isResource reports whether dir is a resource, or contains nothing but resources. It returns an error for a resource
 // that also looks like a lab or a download.
 func (c *Course) isResource(dir string) (bool, error) {
