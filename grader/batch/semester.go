@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -248,6 +249,12 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 			written = append(written, l.path(semester.GradingsDir))
 		}
 		files = append(files, keptFile{path: l.path(semester.LabLockFile)})
+	}
+
+	// With other line endings in a clone, a student's folder would be another submission, and lose its grading.
+	attributes := filepath.Join(s.request.Dir, ".gitattributes")
+	if _, err := os.Lstat(attributes); errors.Is(err, fs.ErrNotExist) && written != nil {
+		files = append(files, keptFile{attributes, []byte(semester.GitAttributes)})
 	}
 
 	// The lock tells a CI job what to install. It follows the versions that stored the newest gradings, so a run that

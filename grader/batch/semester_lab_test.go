@@ -95,3 +95,19 @@ func TestCourseListsOnlyUnusedFoldersAsIgnored(t *testing.T) {
 		t.Errorf("ignored folders (-want +got):\n%s", diff)
 	}
 }
+
+func TestCourseAddsGitAttributesOnlyIfTheyAreMissing(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	example := c.read("../../docs/instructors/example-course/.gitattributes")
+	if diff := cmp.Diff(example, c.read(c.dir, ".gitattributes")); diff != "" {
+		t.Errorf(".gitattributes (-example +got):\n%s", diff)
+	}
+
+	const own = "*.zip filter=lfs\n"
+	c.edit(map[string]string{".gitattributes": own, "lab1/week1/ada/lab/raft/raft.go": "++++ again"})
+	c.grade()
+	if diff := cmp.Diff(own, c.read(c.dir, ".gitattributes")); diff != "" {
+		t.Errorf(".gitattributes (-want +got):\n%s", diff)
+	}
+}

@@ -22,7 +22,8 @@
 // the exceptions to these facts. So the grades are the same on a laptop and in a new clone, and the results folder can
 // be deleted. Nothing here may depend on modification times or on the machine's time zone.
 //
-// grade writes only the gradings, the histories and semester.lock into the course. It never edits the instructor's files.
+// Besides the results, grade writes only the gradings, the histories, semester.lock and a missing .gitattributes into the
+// course. It never edits the instructor's files.
 //
 // A file that the instructor misplaced would cost a student points if it were skipped. So every file in a course must
 // have a known purpose, or a name that marks it as ignored.
@@ -38,6 +39,13 @@ const (
 	LabLockFile  = "grade.lock" // release 0.12 wrote it instead of GradingsDir
 	HistoryFile  = "history.json"
 )
+
+// GitAttributes is the content of the .gitattributes that grade adds to a course without one.
+const GitAttributes = `# Git must not convert line endings, so that every machine grades the same files.
+* -text
+# A grading is one long line of JSON, which nobody reads in a diff.
+**/.gradings/** -diff
+`
 
 // The names of the files at the top of a course's results folder.
 const (
