@@ -401,7 +401,15 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		return twoDecimals(x)
 	}
 
-	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
+	// Students who have left count too, because their grades are among the changes. A preview has an empty grade book.
+	total := s.Students
+	for _, change := range s.Changes {
+		if change.Gone && !s.Preview && gradeOf(book, change.Student) == nil {
+			total++
+		}
+	}
+
+	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), total)
 	rises := 0
 	for _, g := range s.Changes {
 		if brief && !g.Gone && g.After >= g.Before {
@@ -572,12 +580,19 @@ func (c *Commands) printResults(book *batch.GradeBook, s *batch.Summary, class *
 // displayName formats a student's ID for output. A numeric ID is shown with the student's name, as in "Ada Lovelace
 // [1234]". The grade book's notes use the same format.
 func displayName(book *batch.GradeBook, id string) string {
-	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
-	i, found := slices.BinarySearchFunc(book.Students, id, compareID)
-	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
-		id = book.Students[i].Name + " [" + id + "]"
+	if g := gradeOf(book, id); g != nil && g.Name != "" && strings.Trim(id, "0123456789") == "" {
+		id = g.Name + " [" + id + "]"
 	}
 	return cli.Printable(id)
+}
+
+// gradeOf returns the grade of the student with an ID, or nil.
+func gradeOf(book *batch.GradeBook, id string) *batch.Grade {
+	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
+	if i, found := slices.BinarySearchFunc(book.Students, id, compareID); found {
+		return book.Students[i]
+	}
+	return nil
 }
 
 // namesWithVerdict returns a comma-separated list of the first maxListed students whose verdict is v.
