@@ -341,6 +341,14 @@ func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
 }
 
 func (c *Commands) explanation(r *resultsFolder, f *batchFlags) ([]i18n.Text, error) {
+	// The artifact of a CI job has a lab's reports, but not the files from which they were calculated.
+	_, err := r.store.Manifest()
+	if marker := semester.ReadMarker(f.out); marker != nil && errors.Is(err, fs.ErrNotExist) {
+		return nil, i18n.Errorf("%s has only reports. First run: grade batch %s --out %s",
+			"%s 里只有报告。请先运行：grade batch %s --out %s",
+			f.out, cli.Quote(marker.CourseDir(f.out)), cli.Quote(filepath.Join(f.out, "..")))
+	}
+
 	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return nil, err
 	}
