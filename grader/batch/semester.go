@@ -18,6 +18,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -110,9 +111,9 @@ func (s *semesterRun) output(name string) string { return filepath.Join(s.o.Stor
 // relative returns the path of a file within the course. It is the same in every clone.
 func (s *semesterRun) relative(path string) string { return semester.Relative(s.request.Dir, path) }
 
-// asInputError marks err as a mistake in the course's files, unless it is nil or already marked.
+// asInputError marks err as a mistake in the course's files, unless it is nil, already marked, or a full disk.
 func asInputError(err error) error {
-	if err == nil || errors.As(err, new(*CourseError)) {
+	if err == nil || errors.As(err, new(*CourseError)) || errors.Is(err, syscall.ENOSPC) {
 		return err
 	}
 	return &InputError{i18n.Message(err)}

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -468,6 +469,9 @@ func (c *Commands) batchError(err error) error {
 		c.Note("Interrupted. Run the same command again to continue.\n",
 			"已中断。再运行同一条命令就会继续。\n")
 		return cli.ExitWith(cli.ExitInterrupted)
+	case errors.Is(err, syscall.ENOSPC):
+		return i18n.Errorf("the disk is full (%v). Free some space, and run the same command again to continue",
+			"磁盘已满（%v）。请腾出一些空间，再运行同一条命令就会继续", err)
 	case errors.As(err, new(*batch.CourseError)), errors.As(err, new(*batch.InputError)):
 		return err
 	}
