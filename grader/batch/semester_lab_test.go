@@ -111,3 +111,14 @@ func TestCourseAddsGitAttributesOnlyIfTheyAreMissing(t *testing.T) {
 		t.Errorf(".gitattributes (-want +got):\n%s", diff)
 	}
 }
+
+func TestCourseAsksAboutDroppedInALabsTable(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab2/teams.csv": "student,team,dropped\nada,red,no\nbob,blue,yes\n"})
+	c.expectQuestion(c.grade(), "bob (lab2/teams.csv)")
+
+	c.edit(map[string]string{"roster.csv": "student,dropped\nada,\nbob,yes\n"})
+	o := c.grade()
+	c.expectTable(o, "ada,100,100,200,2")
+	c.expectQuestion(o, "")
+}

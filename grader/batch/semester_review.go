@@ -14,6 +14,7 @@ import (
 // review adds the course's questions to those of an ordinary batch. It runs before the lab's history is updated.
 func (l *labRun) review(r *review) {
 	l.semester.roster.checkStrangers(r)
+	l.checkDroppedInTables(r)
 	l.checkUnappliedSettings(r)
 	l.checkSecretSeed(r)
 	l.checkRepeatedFiles(r)
