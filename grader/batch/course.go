@@ -343,10 +343,12 @@ func courseError(name, text string, target reflect.Type, err error) error {
 	case errors.As(err, &missing) && len(missing.Errors) > 0:
 		e := missing.Errors[0]
 		line, _ := e.Position()
+		settings, _ := coursefile.Decode(text) // the decoder has accepted the syntax
+		key := settings.UnknownKey(target, e.Key())
 		return &CourseError{File: name, Line: line, Msg: i18n.Sprintf(
 			"unknown setting %s; expected one of %s",
-			"没有设置项 %s；应为 %s 之一", strings.Join(e.Key(), "."),
-			coursefile.SiblingKeys(reflect.TypeFor[Course](), e.Key()))}
+			"没有设置项 %s；应为 %s 之一", strings.Join(key, "."),
+			coursefile.SiblingKeys(reflect.TypeFor[Course](), key))}
 	case errors.As(err, &decode):
 		line, _ := decode.Position()
 		if settings, err := coursefile.Decode(text); err == nil { // the syntax is right, so a value must be wrong

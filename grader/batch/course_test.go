@@ -23,6 +23,8 @@ func TestCourseFile(t *testing.T) {
 		{"[points]\nelection = 30\n\"agreement/basic\" = 2.5\n[limits]\nmemory = \"2GiB\"\ncpu = \"90s\"\n", ""},
 		{"\ndeu = 1\n", "x.toml:2: unknown setting deu; expected one of title"},
 		{"[late]\nper_day = 1\nperday = 2\n", "x.toml:3: unknown setting late.perday; expected one of grace"},
+		{"late = {perday = 2}\n", "x.toml:1: unknown setting late.perday; expected one of grace"},
+		{"[students]\nann = {why = 1}\n", "x.toml:2: unknown setting students.ann.why; expected one of due"},
 		{"[students.ann]\nwhy = 1\n", "x.toml:2: unknown setting students.ann.why; expected one of due, points, reason"},
 		{"[\"\"]\nx = 1\n", "x.toml:1: unknown setting ; expected one of title"},
 		{"profile = \"6.5840-1999\"\n", "x.toml: edition: expected one of"},

@@ -26,6 +26,40 @@ func (s Settings) WrongType(target reflect.Type, path []string) (key string, exp
 	return strings.Join(found, "."), describeType(t)
 }
 
+// UnknownKey returns the whole path of a key that the decoder has reported as unknown. The decoder leaves out the names
+// of inline tables, and so reports only per_dya for late = {per_dya = 3}.
+func (s Settings) UnknownKey(target reflect.Type, reported []string) []string {
+	all := unknownKeys(s, target)
+	isReported := func(key []string) bool { return slices.Equal(key, reported) }
+	endsAlike := func(key []string) bool { return key[len(key)-1] == reported[len(reported)-1] }
+	if i := slices.IndexFunc(all, endsAlike); i >= 0 && !slices.ContainsFunc(all, isReported) {
+		return all[i]
+	}
+	return reported
+}
+
+// unknownKeys returns the paths of the keys in a table, and in its inner tables, that the type t doesn't declare.
+func unknownKeys(table map[string]any, t reflect.Type) (all [][]string) {
+	if t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+	if !isTable(t) {
+		return nil
+	}
+	for _, key := range slices.Sorted(maps.Keys(table)) {
+		member := memberType(t, key)
+		if member == nil {
+			all = append(all, []string{key})
+			continue
+		}
+		inner, _ := table[key].(map[string]any)
+		for _, path := range unknownKeys(inner, member) {
+			all = append(all, append([]string{key}, path...))
+		}
+	}
+	return all
+}
+
 // findMisfit returns the path and the required type of the first value that doesn't fit, or nil. The search starts at
 // value, which must fit into t, and follows the path `within` before it branches out.
 func findMisfit(value any, t reflect.Type, within []string) ([]string, reflect.Type) {
