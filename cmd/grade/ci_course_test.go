@@ -207,10 +207,15 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 						edit, flags, jobResult{code, summary, delivered}, got)
 				}
 			}
-			const applyPatch = `git apply --index "$ARTIFACT/results/course.patch"`
+			const applyPatch = `git apply --index --3way "$ARTIFACT/results/course.patch"`
 
 			push("true", "", 0, true, "| bob | Bob Example | 50 | 18 |")
 			mustRunScript(t, clone, `diff "$LAPTOP/results/grades.csv" results/grades.csv`, "LAPTOP="+laptop)
+
+			// A second job runs before the first one's patch is committed, so its patch repeats those gradings.
+			first := clone
+			push("true", "", 0, true, "| bob | Bob Example | 50 | 18 |")
+			mustRunScript(t, course, applyPatch+"; git commit -qm First", "ARTIFACT="+first)
 
 			push(applyPatch, "", 0, true, "Changed grades: 0")
 			mustRunScript(t, clone, "test ! -e results/course.patch")

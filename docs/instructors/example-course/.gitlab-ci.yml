@@ -17,6 +17,7 @@ variables:
 grade:
   image: golang:1.26 # This Go only starts the release in semester.lock.
   timeout: 3h
+  interruptible: true # The job of a newer push grades the same submissions again, so the older job stops.
   variables:
     GRADE_FLAGS: $[[ inputs.flags ]]
     # GitLab caches only files in the project's folder, and grade ignores names that start with a dot.
@@ -73,7 +74,7 @@ grade:
         done
         if ! git diff --quiet HEAD; then
           git diff --binary --no-renames HEAD >results/course.patch
-          echo "Unpack the artifact, run git apply --index results/course.patch, and commit."
+          echo "Unpack the artifact, run git apply --index --3way results/course.patch, and commit."
         fi
         [ ! -e results/unresolved.txt ] || fail "Some grades may be wrong. Read the open questions before you upload."
       fi

@@ -13,6 +13,10 @@ on:
         type: string
 permissions:
   contents: read
+# The job of a newer push grades the same submissions again, so the older job stops. A job with flags keeps running.
+concurrency:
+  group: course-${{ github.ref }}-${{ github.event_name }}
+  cancel-in-progress: ${{ github.event_name == 'push' }}
 env:
   # For a private copy on this server, save a token that can only read the copy as the secret RAFTLAB_TOKEN.
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
@@ -98,7 +102,7 @@ jobs:
             done
             if ! git diff --quiet HEAD; then
               git diff --binary --no-renames HEAD >results/course.patch
-              echo "::warning::Unpack the artifact into results/, run git apply --index results/course.patch, and commit."
+              echo "::warning::Unpack the artifact into results/, run git apply --index --3way results/course.patch, and commit."
             fi
           fi
           exit "${code:-0}"
