@@ -24,5 +24,5 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
-      - run: sudo sh -c 'sh .ci/nginx && sh .ci/firefox && sh .ci/webkit'
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user-static # for .ci/arm64
       - run: make soak MINUTES=240
