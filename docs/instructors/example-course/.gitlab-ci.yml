@@ -1,4 +1,4 @@
-# GitLab CI: grades the course in this project after each push. See the guide docs/instructors/semester.md in raftlab's
+# GitLab CI: grades the course in this project after each push. See the guide docs/instructors/ci.md in raftlab's
 # repository.
 #
 # The job compiles students' code outside the sandbox, so don't allow job tokens to push, and give the project no other

@@ -1,4 +1,4 @@
-# GitHub Actions: grades the course in this repository after each push. See the guide docs/instructors/semester.md in
+# GitHub Actions: grades the course in this repository after each push. See the guide docs/instructors/ci.md in
 # raftlab's repository.
 #
 # The job compiles students' code outside the sandbox, so its token can only read. For the same reason, it doesn't
