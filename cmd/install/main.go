@@ -14,6 +14,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -102,6 +103,11 @@ func install(dir string) error {
 		return err
 	}
 	fmt.Println(installed)
+
+	// A CI job chooses the folder on purpose, and has no later terminal.
+	if advice := pathAdvice(installed, runtime.GOOS, os.Getenv("SHELL")); advice != "" && os.Getenv("CI") == "" {
+		log.Print(advice)
+	}
 	return nil
 }
 
