@@ -53,6 +53,9 @@ func RunSemester(
 		if err := lab.read(ctx); err != nil {
 			return nil, err
 		}
+		if err := lab.checkRenamed(); err != nil {
+			return nil, err
+		}
 	}
 	if err := s.checkNames(); err != nil {
 		return nil, asInputError(err)

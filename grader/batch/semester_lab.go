@@ -66,18 +66,14 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 	}
 	l.lastName = cmp.Or(l.history.Lab, files.Name)
 	if l.isCopy() {
-		return nil, i18n.Errorf(
-			"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
-				"If you renamed it, write \"lab\": %q in this file",
-			"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
-			l.path(semester.HistoryFile), l.lastName, l.path(semester.GradingsDir), files.Name)
+		return nil, l.errCopied()
 	}
 	l.history.Lab = files.Name
 	return l, nil
 }
 
-// isCopy reports whether the lab may have the history of another one. A lab counts as renamed instead if no folder has
-// its last name any more, even one that is set aside, and no other lab has a history with that name.
+// isCopy reports whether the lab's history has another name, and the course still has the lab of that name. That lab
+// may be set aside, or renamed too.
 func (l *labRun) isCopy() bool {
 	if l.lastName == l.files.Name {
 		return false
@@ -87,6 +83,28 @@ func (l *labRun) isCopy() bool {
 	hadName := func(other *labRun) bool { return other.lastName == l.lastName }
 	isSetAside := slices.Contains(s.course.SetAside, filepath.Join(s.course.Dir, "_"+l.lastName))
 	return isSetAside || slices.ContainsFunc(s.course.Labs, hasName) || slices.ContainsFunc(s.labs, hadName)
+}
+
+// checkRenamed returns an error if the lab's history has another name, and a submission that it has graded is missing.
+// A renamed lab keeps its downloads. A copy gets new ones, and its original may be gone, as in last year's course.
+func (l *labRun) checkRenamed() error {
+	if l.lastName == l.files.Name {
+		return nil
+	}
+	for submission := range l.history.gradings() {
+		if !l.outcome.Started || !hasKey(l.batch.submissions, submission) {
+			return asInputError(l.errCopied())
+		}
+	}
+	return nil
+}
+
+func (l *labRun) errCopied() error {
+	return i18n.Errorf(
+		"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
+			"If you renamed it, write \"lab\": %q in this file",
+		"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
+		l.path(semester.HistoryFile), l.lastName, l.path(semester.GradingsDir), l.files.Name)
 }
 
 // path returns the path of a file in the lab's folder of the course.

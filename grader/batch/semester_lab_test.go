@@ -75,6 +75,19 @@ func TestCourseTellsARenamedLabFromACopy(t *testing.T) {
 	}
 }
 
+func TestCourseRecognizesACopyWhoseOriginalIsGone(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.rename("lab2", "raft")
+	const copied = "raft/history.json has the grades and confirmations of lab2"
+
+	// Bob's code is unchanged, as the starter code of another lab would be.
+	c.edit(map[string]string{"raft/week1/ada/lab/raft/raft.go": "++++ for another lab"})
+	c.expectError(copied)
+	c.edit(map[string]string{"raft/week1": "DELETE"})
+	c.expectError(copied)
+}
+
 func TestCourseNeedsTheTestsOfAGradedLabOnlyForARegrade(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
