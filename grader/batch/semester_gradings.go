@@ -57,6 +57,9 @@ func (l *labRun) storedKeys() (keys []string) {
 
 // storedTests returns the tests of the lab's stored gradings, or nil if it has none that load.
 func (l *labRun) storedTests() *grader.Lab {
+	if l.storedKeys() == nil {
+		return nil // the gradings were deleted, so the next grading is a first one
+	}
 	for _, name := range l.storedFiles() {
 		if path.Dir(name) == "labs" {
 			tests, _ := ReadStore(l.path(semester.GradingsDir)).Lab(keyInName(name)) // readGradings reports any damage

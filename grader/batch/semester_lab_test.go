@@ -88,6 +88,14 @@ func TestCourseRecognizesACopyWhoseOriginalIsGone(t *testing.T) {
 	c.expectError(copied)
 }
 
+func TestCourseStartsNoLabWithLeftoverTests(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab2": "DELETE"})
+	c.grade()
+	c.edit(map[string]string{"lab1/.gradings/records": "DELETE", "lab1/history.json": "DELETE", "tests": "DELETE"})
+	c.expectError("lab1/grade.toml: lab: ")
+}
+
 func TestCourseNeedsTheTestsOfAGradedLabOnlyForARegrade(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()
