@@ -79,6 +79,13 @@ func TestCourseRegradesWithTheStoredSeed(t *testing.T) {
 	c.expectError("has grades whose gradings are missing")
 }
 
+func TestCourseDoesNotTakeTheDefaultSeedForASecret(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first_env = 'UNSET_COURSE_SEED'"})
+	c.expectError("UNSET_COURSE_SEED must contain", regrade(AcceptRegrade))
+}
+
 func TestCourseRegradesOnlyTheNamedLab(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()

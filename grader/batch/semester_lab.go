@@ -314,8 +314,13 @@ func (l *labRun) chooseSettings() (err error) {
 	if b.keepResults {
 		err = b.chooseSettings(goRelease)
 	} else {
-		// If the variable with the secret seed is unset, a regrade takes the seed from the stored gradings.
-		b.spec, err = b.assignment.wantedSpec(goRelease, stored)
+		// If the variable with the secret seed is unset, a regrade takes the seed from the stored gradings. But if they
+		// have the default seed, the instructor has added the variable since, and students know that seed.
+		withSecret := stored
+		if stored != nil && stored.Seed == 1 {
+			withSecret = nil
+		}
+		b.spec, err = b.assignment.wantedSpec(goRelease, withSecret)
 		b.wantedSpec, l.spec = b.spec, b.spec
 	}
 	if err != nil && stored == nil && !l.isRegraded() {
