@@ -86,6 +86,24 @@ func TestCourseDoesNotTakeTheDefaultSeedForASecret(t *testing.T) {
 	c.expectError("UNSET_COURSE_SEED must contain", regrade(AcceptRegrade))
 }
 
+func TestCourseComparesARegradeWithEveryStoredGrading(t *testing.T) {
+	c := newTestCourse(t)
+	useGo := func(release string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.GoRelease = release }
+	}
+	c.grade(useGo("go1.26.8"))
+	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "++++ again",
+		"lab1/week2/times.csv": "student,submitted\nada,2026-10-01 11:00\n"})
+	c.grade(useGo("go1.27.3"))
+
+	for now, other := range map[string]string{"go1.26.8": "go1.27.3", "go1.27.3": "go1.26.8"} {
+		got := c.grade(useGo(now), regrade(PreviewRegrade)).Labs[0].Regrade.En
+		if strings.Count(got, other) != 1 {
+			t.Errorf("with %s, expected %s once in: %s", now, other, got)
+		}
+	}
+}
+
 func TestCourseRegradesOnlyTheNamedLab(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()

@@ -338,14 +338,23 @@ func (l *labRun) chooseSettings() (err error) {
 	return asInputError(cmp.Or(l.checkMixedGradings(), l.checkLostGradings()))
 }
 
-// announceRegrade tells how l.spec differs from the Spec of the stored gradings, which is nil if there are none. It does
-// so before the grading starts, so that the instructor can stop a regrade with the wrong seed.
+// announceRegrade tells how l.spec differs from the stored gradings. It does so before the grading starts, so that the
+// instructor can stop a regrade with the wrong seed. `stored` is the Spec of one grading, or nil if there are none.
 func (l *labRun) announceRegrade(stored *Spec) {
 	if stored == nil {
 		l.renewed = true
 		return
 	}
+
+	// A later submission may have been graded with other versions, and a merge can even mix settings.
 	changes := stored.changes(&l.spec)
+	for _, key := range l.storedKeys() {
+		for _, change := range l.store.Record(key).Spec.changes(&l.spec) {
+			if !slices.Contains(changes, change) {
+				changes = append(changes, change)
+			}
+		}
+	}
 	l.renewed = changes != nil
 	if l.renewed {
 		l.outcome.Regrade = i18n.Sprintf("%s: the regrade differs from the stored gradings in %v.",
