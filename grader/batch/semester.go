@@ -108,6 +108,13 @@ type semesterRun struct {
 
 func (s *semesterRun) isPreview() bool { return s.o.Regrade == PreviewRegrade }
 
+// tell shows a message to the instructor while the run continues.
+func (s *semesterRun) tell(message i18n.Text) {
+	if s.o.Tell != nil {
+		s.o.Tell(message)
+	}
+}
+
 // output returns the path of a file at the top of the results folder.
 func (s *semesterRun) output(name string) string { return filepath.Join(s.o.Store.dir, name) }
 

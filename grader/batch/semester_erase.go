@@ -51,7 +51,7 @@ func (s *semesterRun) findInFiles(name string) (*roster.Student, error) {
 }
 
 // erase removes the student from the histories, and forgets the gradings whose code is no longer in a download. The
-// files change at the end of the run. It returns an error if the student's data might remain, or if there is none.
+// files change at the end of the run. It returns an error if the name matches nothing that the course stores.
 func (s *semesterRun) erase() error {
 	name := s.request.Erase
 	if name == "" {
@@ -68,18 +68,29 @@ func (s *semesterRun) erase() error {
 		hadGrading = l.forgetUnusedGradings() || hadGrading
 	}
 
-	// A grading doesn't say whose it is, so deleting one doesn't show that the name was right. Still, a student without
-	// points may have nothing else left, because a history forgets such a student in the next run.
-	switch departed := s.departedIDs(); {
+	// A grading doesn't say whose it is, so deleting one doesn't show that the name was right. But a history forgets a
+	// student without points in the next run, so a grading may be all that is left of the student.
+	switch departed := strings.Join(s.departedIDs(), ", "); {
+	case hadEntry && departed != "":
+		s.tell(i18n.Sprintf(
+			"Warning: the histories still have these IDs, which are in none of your files: %s. "+
+				"If one of them belongs to the same student, erase it too.",
+			"警告：历史记录里还有下列 ID 已不在你的任何文件里：%s。如果其中有属于同一名学生的，请一并抹除。", departed))
 	case hadEntry:
-		return nil
-	case departed != nil:
+	case departed != "":
 		return asInputError(i18n.Errorf(
-			"nothing was erased, because no %s has the ID or email %q. They still have these IDs, which are in none of "+
-				"your files: %s. Pass one of them to --erase",
-			"没有抹除任何内容，因为各个 %s 里都没有 %q 这个 ID 或邮箱。其中还有下列 ID 已不在你的任何文件里：%s。请把其中之一交给 --erase",
-			semester.HistoryFile, name, strings.Join(departed, ", ")))
-	case !hadGrading:
+			"nothing was erased, because no %s has the ID or email %q. The histories still have these IDs, which are "+
+				"in none of your files: %s. If one of them is the student's, pass it to --erase",
+			"没有抹除任何内容，因为各个 %s 里都没有 %q 这个 ID 或邮箱。其中还有下列 ID 已不在你的任何文件里：%s。"+
+				"如果其中有该学生的 ID，请把它交给 --erase",
+			semester.HistoryFile, name, departed))
+	case hadGrading:
+		s.tell(i18n.Sprintf(
+			"Warning: no %s has the ID or email %q, so check its spelling. "+
+				"This run deletes only the gradings whose code is no longer in a download.",
+			"警告：各个 %s 里都没有 %q 这个 ID 或邮箱，请检查拼写。这次运行只删除代码已不在任何下载文件里的评分记录。",
+			semester.HistoryFile, name))
+	default:
 		return asInputError(i18n.Errorf("nothing was erased, because the course stores nothing about %q",
 			"没有抹除任何内容，因为课程里没有保存 %q 的信息", name))
 	}

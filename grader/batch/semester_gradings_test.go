@@ -319,6 +319,33 @@ func TestCourseErasesAGradingThatTheHistoryHasForgotten(t *testing.T) {
 	}
 }
 
+func TestCourseTellsWhatAnErasureMayHaveLeft(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	erase := func(name string) string {
+		var messages []string
+		c.grade(told(&messages), func(_ *Options, r *semester.Request) { r.Erase = name })
+		return strings.Join(messages, "\n")
+	}
+
+	// Ada's replaced code leaves a grading to delete, whatever the name.
+	c.edit(map[string]string{"lab1/week1/ada/lab/raft/raft.go": "++++ again"})
+	if got := erase("bobb"); !strings.Contains(got, `"bobb"`) {
+		t.Errorf("expected a warning about the name, got:\n%s", got)
+	}
+
+	// The history of one lab has Bob under an earlier ID.
+	c.edit(map[string]string{
+		"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE", "lab2/week1/bob": "DELETE",
+		"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n",
+		"lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
+		"lab2/history.json":    strings.ReplaceAll(c.read(c.dir, "lab2/history.json"), `"bob"`, `"robert"`),
+	})
+	if got := erase("bob"); !strings.Contains(got, "robert") {
+		t.Errorf("expected a warning about the ID robert, got:\n%s", got)
+	}
+}
+
 // told collects the messages that a run prints while it works.
 func told(messages *[]string) func(*Options, *semester.Request) {
 	return func(o *Options, _ *semester.Request) {

@@ -200,10 +200,8 @@ func (l *labRun) openTests(o *Options) (*grader.Lab, error) {
 	if stored == nil || o.Regrade != KeepResults {
 		return nil, err
 	}
-	if o.Tell != nil {
-		o.Tell(i18n.Sprintf("%s uses its stored tests. Before a regrade, correct this: %v",
-			"%s 使用已保存的测试。重新评分之前，请先改正：%v", l.files.Name, i18n.Message(err)))
-	}
+	l.semester.tell(i18n.Sprintf("%s uses its stored tests. Before a regrade, correct this: %v",
+		"%s 使用已保存的测试。重新评分之前，请先改正：%v", l.files.Name, i18n.Message(err)))
 	return stored, nil
 }
 
