@@ -27,7 +27,7 @@ type Verification struct {
 	Was string `json:"was,omitempty"`
 	Is  string `json:"is,omitempty"`
 	// Other lists the changes of the grader, the Go release or the lab since the stored result. These changes can
-	// cause harmless entries in Differences. It also lists another module, if a change of version explains that.
+	// cause harmless entries in Differences. After a change of version, it also lists the module's new hash.
 	Other []string `json:"other,omitempty"`
 	// Left is the number of tests that ran now but are missing from the stored result.
 	Left int `json:"left,omitempty"`
@@ -204,11 +204,13 @@ func (v *Verification) compareRecords(lab *grader.Lab, was, is *Record) {
 	}
 }
 
-// compareScoredFacts compares the further fields of a record from which the grade book calculates points. Another
-// release may explain a failure differently, but a record that differs in these fields can give another grade.
+// compareScoredFacts compares the fields that can change a grade, and that compareResult leaves out. They must be equal
+// even in the record of another release, because a forger could claim any release.
 func (v *Verification) compareScoredFacts(lab *grader.Lab, was, is *grader.Result) {
 	v.compareValue("rules for points", was.Rules, is.Rules)
 	v.compareValue("course year", was.Edition, is.Edition)
+	// The grade book doesn't read Further, so a safety violation there would escape the course's cap.
+	v.compareValue("tests outside the parts", len(was.Further), len(is.Further))
 
 	isUnsafe := func(t *grader.TestResult) bool {
 		failure := cmp.Or(t.Failure, t.Waived)

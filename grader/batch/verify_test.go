@@ -139,6 +139,10 @@ func TestTamperedResultsAreFound(t *testing.T) {
 			run := &r.Result.Parts[0].Tests[0].Runs[0]
 			run.Budgets = append(run.Budgets, script.Measurement{Used: 2, Limit: 1, Advice: "RPC Budget"})
 		}, "advice that a course can enforce: the record says true"},
+		{"a failure that is moved to the extra tests", func(r *Record) {
+			r.Result.Further = append(r.Result.Further, *bad(r))
+			r.Result.Parts[0].Tests = slices.Delete(r.Result.Parts[0].Tests, failed, failed+1)
+		}, "tests outside the parts: the record says 1"},
 		{"older rules", func(r *Record) { r.Result.Rules = 0 }, "rules for points: the record says 0"},
 		{"another year", func(r *Record) { r.Result.Edition = "6.824-2020" }, "course year: the record says 6.824-2020"},
 		{"another explanation", func(r *Record) { bad(r).Failure.Message.En += "!" }, "failure.message.en: the record says"},
