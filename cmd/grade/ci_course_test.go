@@ -30,6 +30,21 @@ func gitLabCourseJob(t *testing.T) node {
 	return node{t, ".gitlab-ci.yml", readYAML(t, exampleCourse+"/.gitlab-ci.yml")[1]}.at("grade")
 }
 
+// A canceled job delivers no patch, so a manual job would lose its --confirm. In a shared group, GitHub cancels a
+// waiting job even without cancel-in-progress.
+func TestCourseJobsCancelOnlyThoseOfAPush(t *testing.T) {
+	gitHubCourseFile(t).at("concurrency", "group").expect(
+		"course-${{ github.event_name == 'push' && github.ref || github.run_id }}")
+
+	job := lookup(readYAML(t, exampleCourse+"/.gitlab-ci.yml")[1], "grade")
+	rules, _ := lookup(job, "rules").([]any)
+	for _, settings := range append(rules, job) {
+		if lookup(settings, "interruptible") == true && lookup(settings, "if") != `$CI_PIPELINE_SOURCE == "push"` {
+			t.Errorf("GitLab may cancel a manual job, under the condition %v", lookup(settings, "if"))
+		}
+	}
+}
+
 // runScript runs a script in dir, and returns its exit code and output. Git ignores the settings of this machine.
 func runScript(t *testing.T, dir, script string, env ...string) (int, string) {
 	t.Helper()

@@ -17,7 +17,12 @@ variables:
 grade:
   image: golang:1.26 # This Go only starts the release in semester.lock.
   timeout: 3h
-  interruptible: true # The job of a newer push grades the same submissions again, so the older job stops.
+  # A push cancels the job of an earlier push, because it grades the same submissions again. A manual job keeps running,
+  # because no other job would repeat its flags.
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push"
+      interruptible: true
+    - if: $CI_PIPELINE_SOURCE != "merge_request_event"
   variables:
     GRADE_FLAGS: $[[ inputs.flags ]]
     # GitLab caches only files in the project's folder, and grade ignores names that start with a dot.

@@ -13,10 +13,11 @@ on:
         type: string
 permissions:
   contents: read
-# The job of a newer push grades the same submissions again, so the older job stops. A job with flags keeps running.
+# A push cancels the job of an earlier push, because it grades the same submissions again. Each manual job has its own
+# group, because no other job would repeat its flags.
 concurrency:
-  group: course-${{ github.ref }}-${{ github.event_name }}
-  cancel-in-progress: ${{ github.event_name == 'push' }}
+  group: course-${{ github.event_name == 'push' && github.ref || github.run_id }}
+  cancel-in-progress: true
 env:
   # For a private copy on this server, save a token that can only read the copy as the secret RAFTLAB_TOKEN.
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
