@@ -1,4 +1,4 @@
-# GitLab CI: grades the course in this project after each push. See the guide docs/instructors/semester.md in raftlab's
+# GitLab CI: grades the course in this project after each push. See the guide docs/instructors/ci.md in raftlab's
 # repository.
 #
 # The job compiles students' code outside the sandbox, so don't allow job tokens to push, and give the project no other
@@ -17,6 +17,12 @@ variables:
 grade:
   image: golang:1.26 # This Go only starts the release in semester.lock.
   timeout: 3h
+  # A push cancels the job of an earlier push, because it grades the same submissions again. A manual job keeps running,
+  # because no other job would repeat its flags.
+  rules:
+    - if: $CI_PIPELINE_SOURCE == "push"
+      interruptible: true
+    - if: $CI_PIPELINE_SOURCE != "merge_request_event"
   variables:
     GRADE_FLAGS: $[[ inputs.flags ]]
     # GitLab caches only files in the project's folder, and grade ignores names that start with a dot.
@@ -38,7 +44,7 @@ grade:
       # Install the versions in semester.lock.
       [ -f semester.lock ] || fail "semester.lock is missing. Grade on your computer, and commit that file."
       version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
-      release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
+      release=$(sed -n 's/^go = "\([a-z0-9.]*\).*/\1/p' semester.lock) # without a suffix such as -X:nodwarf5
       case $version in
       *+*) fail "grade $version is not the build of a commit. Name a commit or a tag in semester.lock." ;;
       *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit
@@ -73,7 +79,7 @@ grade:
         done
         if ! git diff --quiet HEAD; then
           git diff --binary --no-renames HEAD >results/course.patch
-          echo "Unpack the artifact, run git apply --index results/course.patch, and commit."
+          echo "Unpack the artifact, run git apply --index --3way results/course.patch, and commit."
         fi
         [ ! -e results/unresolved.txt ] || fail "Some grades may be wrong. Read the open questions before you upload."
       fi

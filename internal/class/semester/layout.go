@@ -63,6 +63,8 @@ func Read(dir, results string) (*Course, error) {
 			return nil, err
 		}
 	}
+	c.SetAside = slices.DeleteFunc(c.SetAside, c.isUsedResource)
+
 	switch {
 	case c.Roster == "":
 		return nil, i18n.Errorf(
@@ -117,7 +119,7 @@ func (c *Course) add(e entry) error {
 		lab, err := c.readLab(e)
 		c.Labs = append(c.Labs, lab)
 		return err
-	case e.isDir && (holdsResults(e.path) || Contains(e.path, c.results)):
+	case e.isDir && (holdsResults(e.path) || Contains(e.path, c.results) || isAbandonedResults(e.path)):
 		return nil
 	case e.isDir && isEmpty(e.path):
 		return ErrEmpty(e.path)

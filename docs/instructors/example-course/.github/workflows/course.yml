@@ -1,4 +1,4 @@
-# GitHub Actions: grades the course in this repository after each push. See the guide docs/instructors/semester.md in
+# GitHub Actions: grades the course in this repository after each push. See the guide docs/instructors/ci.md in
 # raftlab's repository.
 #
 # The job compiles students' code outside the sandbox, so its token can only read. For the same reason, it doesn't
@@ -13,6 +13,11 @@ on:
         type: string
 permissions:
   contents: read
+# A push cancels the job of an earlier push, because it grades the same submissions again. Each manual job has its own
+# group, because no other job would repeat its flags.
+concurrency:
+  group: course-${{ github.event_name == 'push' && github.ref || github.run_id }}
+  cancel-in-progress: true
 env:
   # For a private copy on this server, save a token that can only read the copy as the secret RAFTLAB_TOKEN.
   GRADE_REPOSITORY: https://github.com/raftlab/raftlab # or the Git URL of your copy
@@ -50,7 +55,7 @@ jobs:
           fail() { echo "::error::$1"; exit 1; }
           [ -f semester.lock ] || fail "semester.lock is missing. Grade on your computer, and commit that file."
           version=$(sed -n 's/^grade = "\([^"]*\)".*/\1/p' semester.lock)
-          release=$(sed -n 's/^go = "\([^" ]*\).*/\1/p' semester.lock)
+          release=$(sed -n 's/^go = "\([a-z0-9.]*\).*/\1/p' semester.lock) # without a suffix such as -X:nodwarf5
           case $version in
           *+*) fail "grade $version is not the build of a commit. Name a commit or a tag in semester.lock." ;;
           *[-.]??????????????-????????????) revision=${version##*-} ;; # ends in a time and a commit
@@ -98,7 +103,7 @@ jobs:
             done
             if ! git diff --quiet HEAD; then
               git diff --binary --no-renames HEAD >results/course.patch
-              echo "::warning::Unpack the artifact into results/, run git apply --index results/course.patch, and commit."
+              echo "::warning::Unpack the artifact into results/, run git apply --index --3way results/course.patch, and commit."
             fi
           fi
           exit "${code:-0}"
