@@ -32,10 +32,10 @@ const nameOf = (url) =>
     .replace(/(-\d+\.part)?(\.gz)?$/, '');
 
 /**
- * Returns the URLs that this release needs in place of the toolchain files that the visitor has, and that aren't stored
- * yet. They come from the index, because a host's copy of the website may have split or compressed the files.
+ * Returns the URLs of this release's toolchain files of which the visitor has only an older version. The URLs come
+ * from the index, because a host's copy of the website may have split or compressed the files.
  */
-async function findOutdatedFiles(toolchain) {
+async function findNewVersions(toolchain) {
   const stored = (await toolchain.keys()).map((request) => new URL(request.url).pathname);
   if (stored.length === 0 || !TOOLCHAIN_INDEX_URL) return [];
 
@@ -53,18 +53,18 @@ async function findOutdatedFiles(toolchain) {
  */
 async function renewToolchain() {
   const toolchain = await caches.open(TOOLCHAIN_CACHE);
-  const outdated = await findOutdatedFiles(toolchain);
-  if (outdated.length > 0 && navigator.connection?.saveData) {
+  const newVersions = await findNewVersions(toolchain);
+  if (newVersions.length > 0 && navigator.connection?.saveData) {
     if (self.registration.active) throw new Error('The update is postponed, because the browser saves data.');
     return; // there is no previous release to keep
   }
 
   try {
-    for (const url of outdated) await toolchain.add(url);
+    for (const url of newVersions) await toolchain.add(url);
   } catch (e) {
     if (e.name !== 'QuotaExceededError') throw e;
     // There is no room for two toolchains, so no later attempt would succeed. Update without the offline toolchain.
-    for (const url of outdated) await toolchain.delete(url);
+    for (const url of newVersions) await toolchain.delete(url);
   }
 }
 
