@@ -53,8 +53,10 @@ type GradeBook struct {
 	folder    *folder                   // nil in a grade book that was read from JSON
 	labOf     func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
 	copyNotes []i18n.Text               // the notes about matching code, without names; set by Report
-	options   reportOptions
-	stamps    *stamps // nil unless Report is writing the files with options.skipsUnchanged
+	// getsReport tells whether a student with a row in an LMS's grade book receives feedback there. It is set by Report.
+	getsReport map[bookRow]bool
+	options    reportOptions
+	stamps     *stamps // nil unless Report is writing the files with options.skipsUnchanged
 }
 
 // reportOptions change how a grade book is reviewed and written. A single lab uses the zero value, and RunSemester sets
@@ -65,9 +67,6 @@ type reportOptions struct {
 	confirmScope string
 	// ownsFolder deletes every outdated report and upload, so that the folder has the same files as a new one.
 	ownsFolder bool
-	// omitsCopiedRows keeps the rows that were merely copied from the LMS's export out of an upload. A course reuses
-	// one export for many uploads, so such a row would restore an outdated grade.
-	omitsCopiedRows bool
 	// skipsUnchanged skips the steps whose files are up to date (see stamps).
 	skipsUnchanged bool
 	// passesFreeDaysOn is set if the caller carries the free late days to the next lab, so the review needn't ask for them.

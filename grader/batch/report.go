@@ -199,6 +199,12 @@ func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
 		g.partsNotDue = r.folder.partsNotDue(g, now)
 	}
 	r.Notes = append(r.Notes, r.Class.Notes...)
+	if err := r.checkLab(); err != nil {
+		return err
+	}
+	r.checkYear()
+	r.checkLoweredGrades(past) // resets r.states, so it must precede all questions about single students
+
 	uploads, err := r.writeUploads(past, now)
 	if err != nil {
 		return err
@@ -209,13 +215,7 @@ func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
 	}
 	r.noteFixedFreeDays(past)
 
-	if err := r.checkLab(); err != nil {
-		return err
-	}
-	r.checkYear()
-	r.checkLoweredGrades(past)
 	r.checkUploads(uploads)
-	r.checkUnmatched(uploads)
 	r.checkSettings(lab, now)
 	r.checkTables()
 	r.checkFreeDays()

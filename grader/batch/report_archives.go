@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -35,9 +36,20 @@ var feedbackFileTypes = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
+// A canvasUpload identifies a submission to Canvas. If a group is graded individually, the download has the same upload
+// under each member's name, and Canvas gives the feedback for any of them to the whole group.
+type canvasUpload struct {
+	fileID     uint64
+	submission string
+}
+
+func canvasUploadOf(a *ledger.Attempt) canvasUpload {
+	return canvasUpload{roster.CanvasFileID(a), a.Submission}
+}
+
 // feedbackAddress returns the student's address in Canvas or Moodle, and whether the student can be reached there. The
 // address comes from the student's latest submission, even if the grade comes from an earlier one.
-func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool) {
+func (g *Grade) feedbackAddress(system lms.System, sharers map[canvasUpload][]*roster.Student) (to feedbackAddress, ok bool) {
 	s := g.student
 	if system == lms.Moodle {
 		for _, a := range slices.Backward(s.Attempts) {
@@ -47,16 +59,22 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
 			}
 		}
-		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
+		// In a group assignment, Moodle would take a participant's number for that of a group.
+		hasAddress := s.Numbers[system] != "" && (g.Path != "" || s.Team == "")
+		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, hasAddress
 	}
 
 	a := s.LastInCanvas()
 	if a == nil {
 		return to, false
 	}
+	if members := sharers[canvasUploadOf(a)]; len(members) > 1 {
+		a = members[0].LastInCanvas()
+		to.team = cmp.Or(members[0].Team, joinIDs(members))
+	}
 	shared := func(x *roster.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
-	if len(s.Mates) > 1 || slices.ContainsFunc(s.Attempts, shared) {
-		to.team = cmp.Or(s.Team, roster.SafeID(a.ID))
+	if len(s.Mates) > 1 || s.CanvasGroup() != "" || slices.ContainsFunc(s.Attempts, shared) {
+		to.team = cmp.Or(to.team, s.Team, roster.SafeID(a.ID))
 	}
 
 	files := a.Files
@@ -77,6 +95,13 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 // writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. If some students can't receive their
 // feedback that way, it lists them in b.Notes.
 func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
+	sharers := make(map[canvasUpload][]*roster.Student)
+	for _, student := range b.folder.Students {
+		if a := student.LastInCanvas(); a != nil && roster.CanvasFileID(a) != 0 {
+			sharers[canvasUploadOf(a)] = append(sharers[canvasUploadOf(a)], student)
+		}
+	}
+
 	var all []feedbackAddress
 	var unreached []string
 	readers := make(map[feedbackAddress][]*Grade)
@@ -87,12 +112,16 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 		pending := g.Verdict == Ungraded && !g.record.Unrecognized
 		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""
-		if g.Path == "" || pending || elsewhere {
+		wanted, hasRow := b.getsReport[bookRow{g.student, system}]
+		if !hasRow {
+			wanted = g.Path != ""
+		}
+		if !wanted || pending || elsewhere {
 			continue
 		}
 
 		used = used || submitted
-		to, ok := g.feedbackAddress(system)
+		to, ok := g.feedbackAddress(system, sharers)
 		if !ok {
 			unreached = append(unreached, formatStudents(g.student))
 			continue
@@ -166,7 +195,8 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	g := members[0]
 	team := *g
 	team.Final = g.teamFinal
-	team.Steps = g.Steps[:g.teamSteps]
+	team.Steps = append(slices.Clone(g.Steps[:g.teamSteps]), i18n.New(
+		"These are the team's points. Your own grade is in the grade book.", "这是小组的得分。你自己的成绩请看成绩册。"))
 	team.deductedDays = 0
 
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }

@@ -167,6 +167,7 @@ func (r *review) checkPeople() {
 // The IDs of the notes that other checks refer to.
 const (
 	joinedClassNote = "joined-class"
+	missingCodeNote = "missing-code"
 	strayTimeNote   = "stray-time"
 )
 
@@ -179,21 +180,24 @@ func (r *review) mayBeWholeClass(g *Grade) bool {
 
 // checkMissingCode lists the students who submitted according to a table or a download, but whose code is missing.
 func (r *review) checkMissingCode() {
-	r.noteAssumption("missing-code",
+	r.noteAssumption(missingCodeNote,
 		i18n.New("A file shows a submission, but its code was not found", "文件里记录了一次提交，但没有找到它的代码"),
 		i18n.New("Add the download that has the code, together with its table. If a teammate submitted it, add a roster with the columns student and team",
 			"请添加含有这些代码的下载文件和对应的表格。如果是队友提交的，请再加上含有 student、team 两列的学生名单"),
-		func(g *Grade) string {
-			s := g.student
-			// Two other notes can be about the same submission, and the instructor needs to confirm only one.
-			covered := s.Assumptions[roster.Outdated] != "" ||
-				r.isConfirmed(g.ID, strayTimeNote, s.Assumptions[roster.UnmatchedTime])
-			addedToTeam := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.TeamSet })
-			if covered || addedToTeam || r.folder.setsPoints(g) {
-				return ""
-			}
-			return s.Assumptions[roster.MissingCode]
-		})
+		r.missingCode)
+}
+
+// missingCode is the subjectFunc of checkMissingCode.
+func (r *review) missingCode(g *Grade) string {
+	s := g.student
+	// Two other notes can be about the same submission, and the instructor needs to confirm only one.
+	covered := s.Assumptions[roster.Outdated] != "" ||
+		r.isConfirmed(g.ID, strayTimeNote, s.Assumptions[roster.UnmatchedTime])
+	addedToTeam := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.TeamSet })
+	if covered || addedToTeam || r.folder.setsPoints(g) {
+		return ""
+	}
+	return s.Assumptions[roster.MissingCode]
 }
 
 var repackRemedy = i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and add it as a new download. With a deadline, also add a table with its submission time",
@@ -416,18 +420,7 @@ func (r *review) checkTimes() {
 			return strings.Join(copies, "; ")
 		})
 
-	r.noteAssumption("late-before-deadline",
-		i18n.New("Marked as late, but the time in the roster is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
-		i18n.New("Correct the time or the deadline", "请改正提交时间或截止时间"),
-		countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool {
-			at, _ := c.resolveTime(a.When())
-			return a.Late && a.TimeSource() != courseFileSource && !at.IsZero() && !at.After(c.allDeadlines()[0])
-		}))
-
-	r.noteAssumption("late-without-mark",
-		i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
-		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z). If an earlier download is missing, add it",
-			"请改正截止时间、延期或提交时间（UTC 时间要带 Z）。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
+	r.checkLateMarks()
 
 	r.noteAssumption("clock-change",
 		i18n.New("Daylight saving time may affect the number of late days", "夏令时的切换可能影响迟交天数"), i18n.New(

@@ -439,7 +439,7 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 	book.options = reportOptions{
 		heading:      strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · "),
 		confirmScope: l.files.Name,
-		ownsFolder:   true, omitsCopiedRows: true, skipsUnchanged: true, passesFreeDaysOn: true, comparesSettings: true,
+		ownsFolder:   true, skipsUnchanged: true, passesFreeDaysOn: true, comparesSettings: true,
 	}
 	f.confirmedVanished = l.vanished
 	r := book.newReview(l.history.reviewStates(book, l.renewed))

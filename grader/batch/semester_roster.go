@@ -209,6 +209,35 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 
 func isPositive(n *int) bool { return n != nil && *n > 0 }
 
+const strangerNote = "not-in-roster"
+
+// strangerSubject lists the attempts of someone who isn't in the roster, so that a confirmation doesn't cover code that
+// is submitted under this name later.
+func strangerSubject(s *roster.Student) string {
+	var labels []string
+	for _, a := range s.Attempts {
+		labels = append(labels, a.Label)
+	}
+	return strings.Join(labels, " ")
+}
+
+// strangersWithCode returns the people in a course's lab who submitted, but whom no roster lists. It omits those whose
+// question is confirmed.
+func (r *review) strangersWithCode() []*roster.Student {
+	return slices.DeleteFunc(slices.Clone(r.folder.Students), func(s *roster.Student) bool {
+		isStranger := r.folder.course.ofSemester && s.Removed && !s.IsListed() && !isTestStudent(s)
+		return !isStranger || s.Attempts == nil || r.isConfirmed(s.ID, strangerNote, strangerSubject(s))
+	})
+}
+
+// hasAnonymousWorksheet reports whether the newest worksheet from Moodle names nobody, and no table matches its
+// participants with enrolled students.
+func (f *folder) hasAnonymousWorksheet() bool {
+	i := slices.IndexFunc(f.Books, func(b *roster.Book) bool { return b.Book.System == lms.Moodle })
+	return i >= 0 && !slices.ContainsFunc(f.Books[i].Rows, func(row ledger.Row) bool { return row.Name != "" }) &&
+		!slices.ContainsFunc(f.Books[i].Students, func(s *roster.Student) bool { return s != nil && !s.Removed })
+}
+
 // checkStrangers lists the people who are in a lab's files, but not in the roster. Their names are misspelled, or their
 // rows were deleted. Either can cost a student in the roster a submission, a team or an extension.
 func (c *courseRoster) checkStrangers(r *review) {
@@ -230,13 +259,10 @@ func (c *courseRoster) checkStrangers(r *review) {
 		if _, listed := members[s]; listed || isTestStudent(s) {
 			continue
 		}
-		// A confirmation doesn't cover code that is submitted under this name later.
-		var labels []string
 		for _, a := range s.Attempts {
-			labels = append(labels, a.Label)
 			files[s] = filepath.ToSlash(a.Path)
 		}
-		if !r.updateConfirmation(s.ID, "not-in-roster", strings.Join(labels, " ")) {
+		if !r.updateConfirmation(s.ID, strangerNote, strangerSubject(s)) {
 			people = append(people, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(s), files[s]))
 			ids = append(ids, s.ID)
 			affected = append(affected, s.Mates...)
@@ -244,6 +270,13 @@ func (c *courseRoster) checkStrangers(r *review) {
 		}
 	}
 	if people == nil {
+		return
+	}
+
+	if r.folder.hasAnonymousWorksheet() {
+		r.addUnresolved(i18n.New(
+			"Nobody has points, because the worksheet is anonymous. Choose Reveal student identities in Moodle, and download both files again",
+			"评分表是匿名的，所以没有人得分。请在 Moodle 里选择 Reveal student identities，再重新下载两个文件"))
 		return
 	}
 
@@ -255,6 +288,9 @@ func (c *courseRoster) checkStrangers(r *review) {
 	if len(losers) > 0 {
 		question = question.Add(i18n.Sprintf("Their teammates, and students without a submission, may lose points as a result: %s. ",
 			"这些学生是他们的队友或者没有提交，可能因此失分：%s。", formatStudents(losers...)))
+	}
+	if len(losers) > 0 && len(r.Uploads) > 0 && len(r.strangersWithCode()) > 0 {
+		question = question.Add(i18n.New("For now, the upload gives no 0 for a missing submission. ", "上传文件暂时不给没有提交的学生 0 分。"))
 	}
 	r.addUnresolved(question.Add(i18n.Sprintf(
 		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+

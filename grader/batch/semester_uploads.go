@@ -3,6 +3,7 @@ package batch
 // This file keeps the upload files of a course from overwriting newer grades in the LMS.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -47,16 +48,34 @@ func downloadOf(path string) string {
 // describeUploads adds to the lab's outcome whether the upload files are needed, and which grades they leave out.
 func (l *labRun) describeUploads(b *GradeBook) {
 	l.outcome.SameUploads = b.Uploads != nil
+	omitted := make(map[string]bool) // the students without a row
 	for _, u := range b.Uploads {
 		for _, s := range u.Students {
-			// If an earlier file had another grade than the export, the LMS may have that grade by now.
-			mayDiffer := func(w writtenGrade) bool { return !cellEquals(u.System, s.Old, w.Points) }
-			switch written := l.history.Students[s.ID].Review.Uploads[u.System]; {
-			case s.Outcome == lms.Kept:
+			omitted[s.ID] = s.Outcome == lms.Kept || s.Outcome == lms.Unchanged
+			l.outcome.SameUploads = l.outcome.SameUploads && omitted[s.ID]
+			if s.Outcome == lms.Kept {
 				l.outcome.Kept = append(l.outcome.Kept, semester.KeptGrade{Student: s.ID, Old: s.Old, New: s.New})
-			case s.Outcome != lms.Unchanged, slices.ContainsFunc(written, mayDiffer):
-				l.outcome.SameUploads = false
 			}
 		}
+	}
+	l.warnOfForgottenUploads(omitted)
+}
+
+// warnOfForgottenUploads names the students for whom the last upload file in the results had a grade that the history
+// lacks, as after "git revert". This is no question, because questions must not depend on the results folder.
+func (l *labRun) warnOfForgottenUploads(omitted map[string]bool) {
+	var ids []string
+	for _, u := range cmp.Or(l.store.readPastBook("grades.json"), &pastBook{}).uploads {
+		for _, s := range u.Students {
+			if omitted[s.ID] && s.Outcome == lms.Changed && !l.history.Students[s.ID].Review.Uploads.contains(u.System, s.New) {
+				ids = append(ids, s.ID)
+			}
+		}
+	}
+	if ids != nil {
+		l.batch.notify(i18n.Sprintf(
+			"Warning: an earlier file had other grades for %s, which history.json lacks. If you uploaded it, add --replace-grades=%s",
+			"警告：之前的文件给 %s 的成绩不同，而 history.json 里没有记录。如果已经上传，请加上 --replace-grades=%s",
+			joinFirstTen(ids), semester.ScopedNames(l.files.Name, ids)))
 	}
 }

@@ -18,7 +18,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
@@ -72,27 +71,9 @@ func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *
 // course file doesn't set "assignment".
 func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
 
-// namesColumn reports whether a column in Canvas's grade book, such as "Raft lab (77)", is certainly the assignment
-// that is being graded. It is not enough that the column mentions the lab's name, as "Raft paper questions (70)" does.
-func (c *Course) namesColumn(column, lab string) bool {
-	i := strings.LastIndexAny(column, "(（")
-	if i < 0 {
-		return false
-	}
-
-	name := table.Fold(column[:i])
-	number := table.Fold(column[i:])
-	if c.Assignment != "" {
-		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
-	}
-	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
-	return slices.Contains(defaults, name)
-}
-
 // An uploader builds the CSV files with grades for an LMS. It lives for one call of the function Report.
 type uploader struct {
-	*GradeBook
-	view       view
+	*review
 	now        time.Time
 	grades     map[*roster.Student]*Grade
 	selected   map[*roster.Student]bool // the students that Course.ReplaceOnly names
@@ -104,14 +85,13 @@ type uploader struct {
 	edited, overwritten map[*roster.Student]string
 	// keptPoints has the points from earlier uploads that stay in the LMS, although the student now has no submission.
 	keptPoints map[bookRow]float64
-	// assumedColumns lists the Canvas assignments that receive the grades, although their names only partly match the
-	// expected name.
-	assumedColumns []string
+	// reopened has the new grades that are left out because they would use up an attempt in Moodle, and oldReports those
+	// that would appear next to the report on an earlier grade.
+	reopened, oldReports map[*roster.Student]string
 
-	unmatched []unmatchedStudent // the students who submitted, but have no row to fill in
-	// mayHaveSubmitted is the set of students without a submission who could be one of the unmatched students.
-	mayHaveSubmitted map[*roster.Student]bool
-	failed           []lms.System // the systems for which an upload file could not be built
+	// withoutZero is the set of students who have no submission, but get no 0 while a question about that is open.
+	withoutZero map[*roster.Student]bool
+	failed      []lms.System // the systems for which an upload file could not be built
 }
 
 // writeUploads writes the upload files for Canvas and Moodle, sets r.Uploads, and deletes outdated upload files. It
@@ -119,11 +99,13 @@ type uploader struct {
 func (r *review) writeUploads(past *pastBook, now time.Time) (*uploader, error) {
 	b, s := r.GradeBook, r.folder.store
 	u := &uploader{
-		GradeBook: b, view: b.folder.studentView(now), now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
-		mayHaveSubmitted: make(map[*roster.Student]bool), keptPoints: make(map[bookRow]float64),
+		review: r, now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
+		withoutZero: make(map[*roster.Student]bool), keptPoints: make(map[bookRow]float64),
 		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
 		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
+		reopened: make(map[*roster.Student]string), oldReports: make(map[*roster.Student]string),
 	}
+	b.getsReport = make(map[bookRow]bool)
 	for _, g := range b.Students {
 		u.grades[g.student] = g
 	}
@@ -136,17 +118,8 @@ func (r *review) writeUploads(past *pastBook, now time.Time) (*uploader, error) 
 		}
 	}
 
-	unmatched, matchErr := findUnmatched(b.folder.Roster, b.folder.course)
-	if matchErr == nil {
-		u.unmatched = unmatched
-	}
-	for _, missing := range u.unmatched {
-		for _, row := range missing.possibleRows {
-			if !r.isConfirmed(missing.ID, unmatchedNote, missing.subject()) {
-				u.mayHaveSubmitted[row.Student] = true
-			}
-		}
-	}
+	matchErr := u.checkUnmatched()
+	u.checkUnknownGroups()
 	for _, system := range uploadSystems {
 		u.addUploads(system, matchErr)
 	}
@@ -192,7 +165,6 @@ var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)
 // addUploads adds the files for one LMS to u.Uploads. matchErr is not nil if a student may be listed under another
 // name, and would wrongly get 0 points. The instructor then gets a note instead of the files.
 func (u *uploader) addUploads(system lms.System, matchErr error) {
-	c := u.folder.course
 	stem := uploadStem(system)
 	books := booksOf(u.folder.Roster, system)
 	exported := books != nil
@@ -204,7 +176,6 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		books = []lmsBook{b}
 	}
 
-	unknownGroups := system == lms.Canvas && u.noteGroups(books)
 	var all, selected []*Upload
 	refilled := false
 	for _, b := range books {
@@ -212,7 +183,7 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		if len(b.students) == 0 && all != nil {
 			continue
 		}
-		file, err := u.fill(b, unknownGroups)
+		file, err := u.fill(b)
 		err = cmp.Or(err, matchErr)
 		if err != nil {
 			u.failed = append(u.failed, system)
@@ -227,9 +198,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		}
 
 		refilled = u.addToHistories(b, file) || refilled
-		assumed := exported && system == lms.Canvas && !c.namesColumn(file.Assignment, u.Lab)
-		if assumed && !slices.Contains(u.assumedColumns, file.Assignment) {
-			u.assumedColumns = append(u.assumedColumns, file.Assignment)
+		if exported && system == lms.Canvas {
+			u.checkAssignment(file)
 		}
 		all = addUpload(all, file, stem)
 
@@ -237,19 +207,32 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		// u.fill is not expected to fail for their rows, because it just succeeded for all rows.
 		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
 		if len(b.students) > 0 {
-			if file, err := u.fill(b, unknownGroups); err == nil {
+			if file, err := u.fill(b); err == nil {
 				selected = addUpload(selected, file, stem+"-selected")
 			}
 		}
 	}
 
 	if refilled || (exported && !books[0].inLastInput) {
-		u.Notes = append(u.Notes, i18n.Sprintf(
-			"There is no new export of the grade book of %s, so the upload can overwrite grades that were entered there since an earlier batch. If there are any, export the grade book again",
-			"没有新导出的 %s 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请重新导出成绩册", system))
+		u.Notes = append(u.Notes, oldExportNotes[system])
 	}
 	u.notePoints(all[0], exported)
+	if system == lms.Canvas {
+		u.checkGroupGrades(all)
+	}
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
+}
+
+// oldExportNotes warn that an export may no longer show the grades in the LMS.
+var oldExportNotes = map[lms.System]i18n.Text{
+	lms.Canvas: i18n.New(
+		"There is no new export of the grade book of Canvas, so the upload can overwrite grades that were entered there "+
+			"since an earlier batch. If there are any, export the grade book again",
+		"没有新导出的 Canvas 成绩册，所以上传可能覆盖之前的批次以后在那里录入的成绩。如果有这样的成绩，请重新导出成绩册"),
+	lms.Moodle: i18n.New(
+		"There is no new worksheet, and Moodle skips the students who got a grade or feedback since its download. "+
+			"If you have uploaded an earlier file, download the submissions and the worksheet again",
+		"没有新的评分表，而 Moodle 会跳过在它下载之后得到过成绩或反馈的学生。如果你上传过之前的文件，请重新下载提交和评分表"),
 }
 
 // createBook returns a new grade book with the students who submitted through an LMS. It has no students if the LMS
@@ -297,72 +280,78 @@ func addUpload(all []*Upload, file *Upload, stem string) []*Upload {
 // uploadHead matches the header rows of an upload file.
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
-// fill enters the new grades into the grade book b, and returns the resulting upload file. If unknownGroups is set,
-// students without a submission get no grade, because they may have submitted with a group.
-func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
+// fill enters the new grades into the grade book b, and returns the resulting upload file.
+func (u *uploader) fill(b lmsBook) (*Upload, error) {
 	c := u.folder.course
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
-		g := u.grades[s]
 		// If the grader itself failed, the student is not at fault, so upload no grade instead of 0.
-		if g == nil || g.Verdict == Ungraded {
-			continue
-		}
-		// Submitted makes the old grade replaceable. The second loop clears it where necessary.
-		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: true, Number: s.Numbers[b.System]}
-		// The comment of an earlier upload would explain points that the student no longer has.
-		if b.System == lms.Moodle && (g.Path != "" || u.histories[s.ID].hasPoints(b.System)) {
-			grades[i].Comment = string(g.feedbackText(u.view))
+		if g := u.grades[s]; g != nil && g.Verdict != Ungraded {
+			// Submitted makes the old grade replaceable. decideZero clears it where necessary.
+			grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: true, Number: s.Numbers[b.System]}
 		}
 	}
 
-	// Build the upload twice. The first pass finds the existing grades that differ from the new ones, so that the loop
-	// can decide which of them to replace.
-	out, err := b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
+	// Build the upload twice. The first pass compares the new grades with the export.
+	book := *b.GradeBook
+	book.Zone = c.zone
+	trial, err := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
 	}
-	for i, change := range out.Changes {
-		s := b.students[i]
-		switch {
-		case grades[i] == nil:
-		case !u.grades[s].hasWork():
-			grades[i] = u.decideZero(b, s, grades[i], oldGrade{change, assignmentKey(b.System, out.Assignment, s)}, unknownGroups)
-		case change.Outcome == lms.Kept && !change.Final:
-			grades[i].Replace = u.decideReplacement(b, s, oldGrade{change, assignmentKey(b.System, out.Assignment, s)})
+	people := b.People()
+	for i, s := range b.students {
+		if grades[i] != nil {
+			old := oldGrade{trial.Changes[i], assignmentKey(b.System, trial.Assignment, s)}
+			grades[i] = u.decideRow(b, s, grades[i], old, roster.MoodleStatus(people[i].Status))
+			u.getsReport[bookRow{s, b.System}] = false
 		}
 	}
-
-	out, err = b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
+	out, err := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
 	}
 
 	file := &Upload{System: b.System, Upload: *out}
-	if u.options.omitsCopiedRows {
-		isCalculated := func(i int) bool { return grades[i] != nil && out.Changes[i].Outcome != lms.Kept }
-		var calculated []*lms.Grade
-		for i, grade := range grades {
-			if isCalculated(i) {
-				calculated = append(calculated, grade)
-			}
-		}
-		rows, err := b.Only(isCalculated).Upload(c.Assignment, c.assignmentNames(u.Lab), calculated, false)
-		if err != nil {
-			return nil, err
-		}
-		file.CSV = rows.CSV
-	}
-
 	for i, change := range out.Changes {
-		if change.Outcome != "" {
-			file.Students = append(file.Students, StudentChange{
-				ID: b.students[i].ID, Change: change, Nothing: !u.grades[b.students[i]].hasWork(),
-			})
+		s := b.students[i]
+		if change.Outcome == "" {
+			continue
+		}
+		file.Students = append(file.Students, StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork()})
+
+		// A report would contradict a kept grade. Without a submission, it only replaces Moodle's report on earlier points.
+		hadReport := b.System == lms.Moodle && (u.grades[s].Final != 0 || u.histories[s.ID].hasPoints(b.System))
+		u.getsReport[bookRow{s, b.System}] = change.Outcome != lms.Kept && (u.grades[s].Path != "" || hadReport)
+		if change.Outcome == lms.Changed && reportInComment.MatchString(people[i].Comment) {
+			u.oldReports[s] = change.Old + " → " + change.New
 		}
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
 	return file, nil
+}
+
+// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle.
+var reportInComment = regexp.MustCompile(`\d (of [\d.]+ points|分（满分)`)
+
+// decideRow returns a version of `grade` to upload for a student, or nil.
+func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade, status roster.MoodleStatus) *lms.Grade {
+	h := u.histories[s.ID]
+	switch {
+	case status.IsReopened() && !u.selected[s]:
+		// The row would grade the new, empty attempt, after which Moodle may open the next one.
+		if all := h[b.System]; len(all) == 0 || formatNumber(all[len(all)-1].Points) != old.New {
+			u.reopened[s] = old.New
+		}
+		return nil
+	case old.Outcome == lms.Unchanged && !u.withoutZero[s]:
+		grade.Replace = u.selected[s] || h.mayDiffer(b, old.Change)
+	case !u.grades[s].hasWork() || u.withoutZero[s]:
+		return u.decideZero(b, s, grade, old)
+	case old.Outcome == lms.Kept && !old.Final:
+		grade.Replace = u.decideReplacement(b, s, old)
+	}
+	return grade
 }
 
 // hasWork reports whether the student submitted something, or has points from the course file.
@@ -376,15 +365,13 @@ type oldGrade struct {
 
 // decideZero returns the grade to upload for a student who has no submission: a version of `zero`, or nil. If the LMS
 // keeps points from an earlier upload, it adds them to u.keptPoints.
-func (u *uploader) decideZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade, unknownGroups bool) *lms.Grade {
-	// The student may have submitted with a group, or under another name.
-	mayHaveSubmitted := unknownGroups || u.mayHaveSubmitted[s]
-	if old.Outcome == lms.Kept && !old.Final && !mayHaveSubmitted && u.mayReplaceWithZero(b, s, old) {
+func (u *uploader) decideZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade) *lms.Grade {
+	if old.Outcome == lms.Kept && !old.Final && !u.withoutZero[s] && u.mayReplaceWithZero(b, s, old) {
 		zero.Replace = u.decideReplacement(b, s, old)
 		if zero.Replace && !u.selected[s] && u.histories[s.ID].provenance(b, old.assignment, old.Old) != fromUpload {
 			u.overwritten[s] = old.Old + " → " + old.New // even with --replace-grades=all
 		}
-	} else if mayHaveSubmitted || u.now.Before(u.grades[s].Extension) {
+	} else if (u.withoutZero[s] && old.Outcome != lms.Kept) || u.now.Before(u.grades[s].Extension) {
 		zero = nil
 	} else {
 		zero.Submitted = false
@@ -448,44 +435,6 @@ func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 		refilled = refilled || (filled && differs)
 	}
 	return refilled
-}
-
-// noteGroups detects that students may have submitted on Canvas in groups that the grader doesn't know. It adds a note
-// and returns true if both of these are true:
-//   - A file's name doesn't resemble the name of its submitter, who is in no known team. It may be a group's name.
-//   - Some students have no file. They may be the group's other members.
-func (u *uploader) noteGroups(books []lmsBook) bool {
-	example := ""
-	var without []string
-	for _, b := range books {
-		for _, s := range b.students {
-			switch g := u.grades[s]; {
-			case g == nil:
-			case g.Path == "":
-				without = append(without, formatStudents(g.student))
-			case example == "" && g.Group == "" && g.hasOtherFileName():
-				example = g.attempt.ID + " (" + g.Name + ")"
-			}
-		}
-	}
-	if example == "" || len(without) == 0 {
-		return false
-	}
-
-	slices.Sort(without)
-	u.Notes = append(u.Notes, i18n.Sprintf(
-		"Some file names don't match the students in the grade book, such as %s. If they are from groups, add a roster with the "+
-			"columns name and group. Students without a file get no grade until then: %s",
-		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请添加带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
-		example, joinFirstTen(without)))
-	return true
-}
-
-// hasOtherFileName reports whether the student's file from Canvas seems to be named after someone else, such as a
-// group. g.attempt must not be nil.
-func (g *Grade) hasOtherFileName() bool {
-	identified := g.System == lms.Canvas && g.attempt.Number != "" && g.Name != ""
-	return identified && !roster.Resembles(g.attempt.ID, g.Name)
 }
 
 // notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.

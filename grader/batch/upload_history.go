@@ -97,6 +97,14 @@ func (h uploadHistory) wroteRecently(b lmsBook, assignment, cell string) bool {
 	})
 }
 
+// mayDiffer reports whether the LMS may lack a new grade, although the export b shows it. An earlier file that was based
+// on b had another grade, or b shows the rounded value of another grade.
+func (h uploadHistory) mayDiffer(b lmsBook, change lms.Change) bool {
+	return slices.ContainsFunc(h[b.System][h.lastBefore(b):], func(w writtenGrade) bool {
+		return formatNumber(w.Points) != change.New && (w.Export == b.exportID || cellEquals(b.System, change.Old, w.Points))
+	})
+}
+
 // pointsInLMS returns the points from an upload file that the LMS may still have, or 0. `cell` is the student's grade
 // in the export b.
 func (h uploadHistory) pointsInLMS(b lmsBook, cell string) float64 {
@@ -223,8 +231,8 @@ func (f *folder) renamedStudents() func(id string) *roster.Student {
 	}
 }
 
-// checkUploads warns the instructor about the upload files: grades that were edited by hand, and assignment columns
-// that had to be guessed. It also remembers the written grades for the next command.
+// checkUploads warns the instructor about the upload files: grades that were edited by hand, and grades that the
+// files leave out. It also remembers the written grades for the next command.
 func (r *review) checkUploads(u *uploader) {
 	for id, history := range u.histories {
 		if len(history) > 0 {
@@ -236,10 +244,15 @@ func (r *review) checkUploads(u *uploader) {
 
 	edited := func(g *Grade) string { return u.edited[g.student] }
 	if r.folder.course.ReplaceGrades || u.replaceAll {
+		remedy := i18n.New(
+			"To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
+			"要替换它，请再加上 --replace-grades=STUDENTS。要在这里也采用它，请在课程文件里设置该学生的 points")
+		if slices.ContainsFunc(r.Students, func(g *Grade) bool { return g.Late && edited(g) != "" }) {
+			remedy = i18n.New("For late work, the cause may be Canvas's late policy. ", "迟交的作业也可能是被 Canvas 的迟交规则扣了分。").Add(remedy)
+		}
 		r.noteAssumption("edited-in-lms",
 			i18n.New("Edited in the grade book since an upload, so the edited grade stays", "上传之后在成绩册里被改过，所以保留改过的成绩"),
-			i18n.New("To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
-				"要替换它，请再加上 --replace-grades=STUDENTS。要在这里也采用它，请在课程文件里设置该学生的 points"), edited)
+			remedy, edited)
 	} else {
 		r.keepConfirmations("edited-in-lms", edited)
 	}
@@ -249,17 +262,18 @@ func (r *review) checkUploads(u *uploader) {
 		i18n.New("To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
 			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
 		func(g *Grade) string { return u.overwritten[g.student] })
+	r.noteAssumption("reopened",
+		i18n.New("Moodle has reopened the attempt, so the upload leaves out the grade", "Moodle 重新开放了提交，所以上传文件不含该成绩"),
+		i18n.New("To grade the new, empty attempt with it: --replace-grades=STUDENTS",
+			"要把它记在新的空白提交上：--replace-grades=STUDENTS"),
+		func(g *Grade) string { return u.reopened[g.student] })
+	r.noteAssumption("old-report",
+		i18n.New("The grade changes, but the comment in Moodle has an earlier report", "成绩变了，但 Moodle 的评语里还是之前的报告"),
+		i18n.New("Delete that comment after the upload", "请在上传之后删除那条评语"),
+		func(g *Grade) string { return u.oldReports[g.student] })
 
 	for _, system := range uploadSystems {
 		r.checkOmittedGrades(u, system)
-	}
-
-	for _, column := range u.assumedColumns {
-		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
-			r.addUnresolved(i18n.Sprintf(
-				"The grades go to the assignment %q, which is an assumption. To choose one, set assignment to its full name in the course file",
-				"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(r.confirmHint()))
-		}
 	}
 }
 

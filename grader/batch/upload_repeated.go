@@ -54,6 +54,7 @@ func (u *uploader) withoutRepeatedRows(b lmsBook) lmsBook {
 		}
 		keep[chosen] = len(grades) <= 1 || u.replaceAll || u.selected[b.students[i]]
 		if !keep[chosen] {
+			u.getsReport[bookRow{b.students[i], b.System}] = false
 			u.addUnresolved(i18n.Sprintf(
 				"The upload leaves out %s, who has several rows with different grades in the grade book (%s). Export the grade book again",
 				"上传文件不含 %s，因为该学生在成绩册里有多行，而且成绩不同（%s）。请重新导出成绩册", p.Name, strings.Join(grades, ", ")))

@@ -1,7 +1,7 @@
 package batch
 
-// This file handles students who submitted, but are in no exported grade book. Such a student may be on a waiting
-// list. But the student may also be in the grade book under another name, and that row must not get 0 points.
+// This file handles code that belongs to nobody in the grade book. It may come from a student on a waiting list. But it
+// may also come from a student or a group under another name, whose rows must not get 0 points.
 
 import (
 	"cmp"
@@ -18,16 +18,10 @@ type bookRow struct {
 	system lms.System
 }
 
-// An unmatchedStudent has submitted, but is in no exported grade book.
-type unmatchedStudent struct {
-	*roster.Student
-	possibleRows []bookRow // the rows without a submission that could be this student's
-}
-
 // findUnmatched returns the students who submitted but are in no exported grade book. It also returns an error if the
 // grade book probably lists one of them, because a row has the same name, or because no submission matches any row.
-func findUnmatched(r *roster.Roster, c *Course) (all []unmatchedStudent, err error) {
-	var found []*roster.Student
+func findUnmatched(r *roster.Roster, c *Course) (all []*roster.Student, err error) {
+	anyMatches := false
 	var withoutSubmission []bookRow
 	inBook := make(map[*roster.Student]bool)
 	exported := make(map[lms.System]bool)
@@ -37,7 +31,7 @@ func findUnmatched(r *roster.Roster, c *Course) (all []unmatchedStudent, err err
 			for _, s := range b.students {
 				inBook[s] = true
 				if s != nil && len(s.Attempts) > 0 {
-					found = append(found, s)
+					anyMatches = true
 				} else if s != nil && !s.Removed {
 					withoutSubmission = append(withoutSubmission, bookRow{s, system})
 				}
@@ -54,34 +48,15 @@ func findUnmatched(r *roster.Roster, c *Course) (all []unmatchedStudent, err err
 			continue
 		}
 
-		missing := unmatchedStudent{Student: s}
+		all = append(all, s)
 		for _, row := range withoutSubmission {
 			sameName := roster.SameName(s.Name, row.Name) || roster.SameName(s.ID, row.Name)
-			if roster.ListedApart(s, row.Student) || (!sameName && haveOtherNumbers(s, row, found)) {
-				continue
-			}
-			missing.possibleRows = append(missing.possibleRows, row)
-			if err == nil && (sameName || found == nil) {
+			if err == nil && !roster.ListedApart(s, row.Student) && (sameName || !anyMatches) {
 				err = unmatchedError(s, row, c)
 			}
 		}
-		all = append(all, missing)
 	}
 	return all, err
-}
-
-// haveOtherNumbers reports whether a number shows that s is not the student in a row. Different numbers may just come
-// from different schemes, so they count only if the students in `found`, who submitted and are in the grade book, show
-// that the numbers are comparable.
-func haveOtherNumbers(s *roster.Student, row bookRow, found []*roster.Student) bool {
-	if s.Numbers[row.system] != "" && row.Numbers[row.system] != "" {
-		return found != nil
-	}
-
-	// Gradescope and Blackboard use the university's student numbers or logins, which a grade book can list too.
-	return s.Number != "" && row.Names != nil && slices.ContainsFunc(found, func(other *roster.Student) bool {
-		return slices.Contains(other.Names, other.Numbers[s.System])
-	})
 }
 
 func unmatchedError(s *roster.Student, row bookRow, c *Course) error {
@@ -97,32 +72,45 @@ func unmatchedError(s *roster.Student, row bookRow, c *Course) error {
 		s.ID, row.system, cmp.Or(row.Name, row.ID), c.leavingRemedy(s.ID))
 }
 
-const unmatchedNote = "not-in-grade-book"
+// checkUnmatched lists the students whose grades are in no upload file. It withholds the zeros of the students who may
+// have submitted that code, or who submitted according to the LMS. It returns the error of findUnmatched.
+func (u *uploader) checkUnmatched() error {
+	const noteID = "not-in-grade-book"
+	unmatched, err := findUnmatched(u.folder.Roster, u.folder.course)
+	if err != nil {
+		return err
+	}
+	unclaimed := slices.DeleteFunc(slices.Clone(unmatched), func(s *roster.Student) bool {
+		return isTestStudent(s) || u.isConfirmed(s.ID, noteID, s.Attempts[0].Label)
+	})
+	unclaimed = append(unclaimed, u.strangersWithCode()...)
 
-// subject names the submission that the note about the student refers to.
-func (s unmatchedStudent) subject() string { return s.Attempts[0].Label }
-
-// checkUnmatched lists the students whose grades are in no upload file, and the rows that get no zero because of them.
-func (r *review) checkUnmatched(u *uploader) {
-	subjects := make(map[*roster.Student]string)
-	for _, s := range u.unmatched {
-		subjects[s.Student] = s.subject()
+	var waiting []string
+	for _, g := range u.Students {
+		mayBeTheirs := func(s *roster.Student) bool { return !roster.ListedApart(s, g.student) }
+		if !g.hasWork() && slices.ContainsFunc(unclaimed, mayBeTheirs) {
+			u.withoutZero[g.student] = true
+			waiting = append(waiting, formatStudents(g.student))
+		}
+		if file := u.missingCode(g); file != "" && !g.hasWork() && !u.isConfirmed(g.ID, missingCodeNote, file) {
+			u.withoutZero[g.student] = true
+		}
 	}
 
 	remedy := i18n.New(
 		"Export the grade book again when it has them. If it has one under another name, put both names into one row of a roster",
 		"等成绩册里有了他们，再重新导出。如果成绩册里用的是别的名称，请在学生名单里把两个名称写在同一行")
-	var waiting []string
-	for _, g := range r.Students {
-		if u.mayHaveSubmitted[g.student] {
-			waiting = append(waiting, formatStudents(g.student))
-		}
-	}
 	if waiting != nil {
 		remedy = remedy.Add(i18n.Sprintf(". Until you do that or confirm, the upload has no 0 for: %s",
 			"。在你这样做或确认之前，上传文件不会给这些学生 0 分：%s", joinFirstTen(waiting)))
 	}
-	r.noteAssumption(unmatchedNote,
-		i18n.New("These students submitted, but are not in the grade book", "这些学生提交了作业，但不在成绩册里"),
-		remedy, func(g *Grade) string { return subjects[g.student] })
+	u.noteAssumption(noteID,
+		i18n.New("These students submitted, but are not in the grade book", "这些学生提交了作业，但不在成绩册里"), remedy,
+		func(g *Grade) string {
+			if !slices.Contains(unmatched, g.student) {
+				return ""
+			}
+			return g.student.Attempts[0].Label
+		})
+	return nil
 }

@@ -34,9 +34,13 @@ func NewFeedbackWriter(w io.Writer, system System) *FeedbackWriter {
 // Close writes the end of the archive.
 func (f *FeedbackWriter) Close() error { return f.zip.Close() }
 
-// Add adds a student's feedback as plain text and, unless `page` is nil, as an HTML page. Moodle identifies the
-// student by name and number. Canvas identifies the student by the names of the submitted files.
+// Add adds a student's feedback as plain text and as an HTML page, which may be nil. Moodle identifies the student by
+// name and number. Canvas identifies the student by the names of the submitted files.
 func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page []byte) error {
+	// Moodle never deletes a feedback file, so overwrite the replay of a failure that the student has fixed since.
+	if page == nil && f.system == Moodle {
+		page = []byte(`<!doctype html><meta charset="utf-8"><pre>` + html.EscapeString(string(text)) + "</pre>\n")
+	}
 	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: zipEpoch}}
 	if page != nil {
 		files["feedback.html"] = &fstest.MapFile{Data: page, ModTime: zipEpoch}
@@ -125,20 +129,4 @@ func pack(name string, files fstest.MapFS) ([]byte, error) {
 		err = cmp.Or(err, writeErr, z.Close())
 	}
 	return b.Bytes(), err
-}
-
-// moodleComment converts plain text to HTML that Moodle displays verbatim. The result is a single line, which a
-// spreadsheet can't mistake for a formula.
-func moodleComment(text string) string {
-	return commentStart + strings.ReplaceAll(html.EscapeString(strings.TrimSpace(text)), "\n", "<br>") + "</pre>"
-}
-
-// commentStart begins each comment that the grader writes into a Moodle worksheet, to distinguish it from a teacher's
-// comment.
-const commentStart = `<pre class="raftlab">`
-
-// isOurComment reports whether cell is a result of moodleComment, without a teacher's text around it.
-func isOurComment(cell string) bool {
-	marked := strings.HasPrefix(cell, commentStart) && strings.HasSuffix(cell, "</pre>") && !strings.Contains(cell, "\n")
-	return marked || unmarkedComment.MatchString(cell)
 }

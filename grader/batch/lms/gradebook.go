@@ -1,12 +1,15 @@
 package lms
 
 import (
+	"bytes"
 	"cmp"
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // GradeBook is an exported grade book, or the grading worksheet of a Moodle assignment.
@@ -14,6 +17,8 @@ type GradeBook struct {
 	System System     `json:"system"`
 	Comma  string     `json:"comma"` // separates the columns
 	Rows   [][]string `json:"rows"`  // the first row is the header
+	// Zone is the time zone of the times in Rows, or nil if it is unknown. Only Upload uses it.
+	Zone *time.Location `json:"-"`
 
 	generated bool // created by NewGradeBook instead of being exported
 }
@@ -34,6 +39,9 @@ type Person struct {
 	// old extension, granted before the whole assignment was postponed.
 	EarlierDue string
 	Draft      bool // the student has uploaded files, but not submitted them
+	// Status is Moodle's description of the submission, such as "Submitted for grading - 3 hours 1 min late", or "".
+	Status  string
+	Comment string // the feedback comment in Moodle, without its HTML
 
 	row table.Row
 }
@@ -42,7 +50,10 @@ type Person struct {
 // rows and columns that were ignored.
 func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	t, err := table.Read(b, canvasTable, moodleTable, classroomTable, ClassList)
-	if err != nil {
+	if err != nil && bytes.Contains(b, []byte(statusEnd)) {
+		return nil, t, i18n.Errorf("%v. If this is a worksheet, switch Moodle to English for the download and the upload",
+			"%v。如果这是评分表，请在下载和上传时把 Moodle 切换成英文", err)
+	} else if err != nil {
 		return nil, t, err
 	}
 	noteColumns(t)
@@ -153,13 +164,14 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 		p.Number = lastNumber.FindString(table.ID(get("id")))
 		p.ID = cmp.Or(p.Name, get("id")) // anonymous grading hides the name
 		p.Names = []string{value("number"), value("login")}
+		p.Comment = value("comments")
 		if i := columnIndex(t, statusColumn); i >= 0 {
-			status := table.Clean(r.Cells[i])
-			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
+			p.Status = table.Clean(r.Cells[i])
+			_, p.Extension, _ = strings.Cut(p.Status, "Extension granted until: ")
 			p.Extension, _, _ = strings.Cut(p.Extension, " -")
-			p.Draft = strings.HasPrefix(status, "Draft")
+			p.Draft = strings.HasPrefix(p.Status, "Draft")
 			// A reopened attempt is empty. Its time is that of the reopening, not of a submission.
-			if strings.HasPrefix(status, "Reopened") {
+			if strings.HasPrefix(p.Status, "Reopened") {
 				p.Submitted = ""
 			}
 		}

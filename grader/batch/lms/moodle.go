@@ -17,7 +17,12 @@ import (
 const (
 	statusColumn = "Status"
 	dueColumn    = "Due date" // present only if the assignment has overrides
+	// workflowColumn is present only if the assignment has a marking workflow.
+	workflowColumn = "Marking workflow state"
 )
+
+// statusEnd is the end of a quoted cell in statusColumn, in any language.
+const statusEnd = ` -  - "`
 
 // defaultGroup is Moodle's group for the students who are in no group or in several. They all share one submission.
 const defaultGroup = "Default group"
@@ -107,9 +112,15 @@ func applyOverrides(t *table.Table, people []Person) {
 	}
 }
 
-// noteWorksheet adds notes that tell the instructor how the due dates were interpreted, and which students share a
-// submission because they are in Moodle's "Default group".
+// noteWorksheet adds notes that tell the instructor how the due dates were interpreted, which students share a
+// submission because they are in Moodle's "Default group", and whether the grades must be released.
 func noteWorksheet(t *table.Table, people []Person) {
+	if columnIndex(t, workflowColumn) >= 0 {
+		t.Notes = append(t.Notes, i18n.New(
+			"students see nothing of an upload until you set their marking workflow state to Released",
+			"上传之后，要把评分工作流状态（marking workflow state）设为 Released，学生才能看到"))
+	}
+
 	d := readDueDates(t, people)
 	if d.regular != "" {
 		t.Notes = append(t.Notes, i18n.Sprintf(

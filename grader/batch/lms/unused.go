@@ -72,7 +72,8 @@ func isKnownColumn(t *table.Table, col int) bool {
 	case slices.ContainsFunc(t.Kind.Columns, func(c table.Column) bool { return t.Column(c.Key) == col }):
 		return true
 	case t.Kind == moodleTable:
-		return col == columnIndex(t, statusColumn) || col == columnIndex(t, dueColumn)
+		return col == columnIndex(t, statusColumn) || col == columnIndex(t, dueColumn) ||
+			col == columnIndex(t, workflowColumn)
 	case t.Kind == canvasTable:
 		return assignmentColumn.MatchString(norm.NFKC.String(t.Header[col])) || isReadOnly(t, col)
 	}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -26,8 +27,10 @@ type Grade struct {
 	Points
 	Submitted bool   // false if the student gets zero points for submitting nothing
 	Number    string // the student's user ID, used if the ID in the grade book is damaged
-	Comment   string // plain text for the student, if the grade book has a column for it
-	Replace   bool   // overwrite this student's old grade, even if the upload keeps other old grades
+	// Comment is ignored. Moodle imports every cell of its column of comments, which overwrites a teacher's comment.
+	Comment string
+	// Replace uploads the grade whichever old grade the student has, even if the upload keeps other old grades.
+	Replace bool
 }
 
 // An Outcome classifies the effect of an upload on a student's grade.
@@ -48,6 +51,8 @@ type Change struct {
 	// Final means that the old grade can't be replaced. That is the case if the student is excused, if the student was
 	// graded by hand without a submission, or if Moodle locked the grade.
 	Final bool `json:"final,omitempty"`
+	// Resent means that the outcome is Changed although Old equals New, because the LMS may have another grade by now.
+	Resent bool `json:"resent,omitempty"`
 }
 
 // Upload is a grade book that is ready for upload.
@@ -80,7 +85,7 @@ func NewGradeBook(system System, title string, people []Person) *GradeBook {
 }
 
 // Fill is a simpler form of Upload that replaces old grades. It returns the CSV file and the assignment's maximum
-// points. The grades must be in the order of g.People(), and a nil grade leaves the cell unchanged.
+// points. The grades must be in the order of g.People(), and a nil grade leaves the old one unchanged.
 func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most float64, err error) {
 	all := make([]*Grade, len(grades))
 	for i, p := range grades {
@@ -96,9 +101,10 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 	return u.CSV, u.Max, nil
 }
 
-// Upload returns the grade book with the grades filled in, and the change for each student. The grades must be in the
-// order of g.People(), and a nil grade leaves the cell unchanged. Grades are scaled to the assignment's maximum points
-// in the grade book. Old grades stay unless `replace` is true.
+// Upload returns a file with a row for each grade that is New or Changed, and the change for each student. It has no
+// other rows, because a row that is copied from the export undoes later edits, and in Canvas also grades the student's
+// group. The grades must be in the order of g.People(), and may be nil. They are scaled to the assignment's maximum
+// points in the grade book. Old grades stay unless `replace` is true.
 //
 // For Canvas, `assignment` selects the column by the assignment's name or number. If it is "", Upload looks for one of
 // the titles in the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments
@@ -128,36 +134,29 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	}
 
 	for i, p := range g.People() {
+		if grades[i] == nil {
+			continue
+		}
+		c := decideChange(t, p.row, col, grades[i], u.Max, replace)
+		u.Changes[i] = c
+		if c.Outcome != New && c.Outcome != Changed {
+			continue
+		}
+
 		cells := slices.Clone(p.row.Cells)
-		_, isNumber := parsePoints(t, cells[col])
-		if isNumber && strings.Count(cells[col], ",") == 1 && !strings.Contains(cells[col], ".") {
-			cells[col] = strings.Replace(cells[col], ",", ".", 1) // Moodle reads a decimal comma only in some languages
-		}
-
-		id := p.Number
-		if grade := grades[i]; grade != nil {
-			id = cmp.Or(id, grade.Number)
-			c := decideChange(t, p.row, col, grade, u.Max, replace || grade.Replace)
-			u.Changes[i] = c
-			if c.Outcome == New || c.Outcome == Changed {
-				cells[col] = c.New
-			}
-			// The comment explains the new grade, so omit it if the old grade is kept.
-			hasComment := grade.Comment != "" && c.Outcome != Kept
-			if k := t.Column("comments"); k >= 0 && hasComment && !isTeacherComment(cells[k]) {
-				cells[k] = moodleComment(grade.Comment)
-			}
-		}
-
+		cells[col] = c.New
 		// Repair IDs that a spreadsheet program reformatted, because Canvas could match them to another student.
 		if g.System == Canvas {
-			cells[t.Column("id")] = id
+			cells[t.Column("id")] = cmp.Or(p.Number, grades[i].Number)
 			if k := t.Column("sis"); k >= 0 {
 				cells[k] = table.ID(cells[k])
 			}
 		}
 		if k := t.Column("maximum"); k >= 0 && u.Max > 0 {
 			cells[k] = formatNumber(u.Max)
+		}
+		if k := t.Column("modified"); k >= 0 {
+			cells[k] = withOffset(cells[k], g.Zone)
 		}
 		out = append(out, g.uploadRow(t, col, cells))
 	}
@@ -169,9 +168,14 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	return u, err
 }
 
-// isTeacherComment reports whether a cell has a comment that we didn't write, and so must not replace.
-func isTeacherComment(cell string) bool {
-	return !isOurComment(cell) && strings.TrimSpace(cell) != ""
+// withOffset adds a zone's offset to a time in a worksheet. Moodle writes the time in the user's zone, but would read it
+// in the site's zone, and then skip the row as outdated.
+func withOffset(cell string, zone *time.Location) string {
+	_, local, _ := table.Time(cell) // "" for a cell such as "-"
+	if at, err := time.ParseInLocation(table.Local, local, cmp.Or(zone, time.UTC)); err == nil && zone != nil {
+		return at.Format(time.RFC3339)
+	}
+	return cell
 }
 
 // decideChange scales a grade to maxPoints, and decides whether it replaces the old grade in row.Cells[col].
@@ -185,8 +189,12 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 	c := Change{Old: table.Clean(row.Cells[col]), New: formatNumber(x)}
 	old, isNumber := parsePoints(t, c.Old)
 	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open")) // Moodle's column "Grade can be changed"
+	scale := math.Pow10(exportedDecimals(t, row))
+	same := isNumber && math.Round(old*scale) == math.Round(x*scale)
 	switch {
-	case isNumber && math.Round(old*100)/100 == x:
+	case same && grade.Replace && !locked:
+		c.Outcome, c.Resent = Changed, true
+	case same:
 		c.Outcome = Unchanged
 	case locked:
 		c.Outcome, c.Final = Kept, true
@@ -194,12 +202,22 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 		c.Outcome = New
 	case !isNumber || !grade.Submitted: // excused ("EX"), or graded by hand without a submission
 		c.Outcome, c.Final = Kept, true
-	case replace:
+	case replace || grade.Replace:
 		c.Outcome = Changed
 	default:
 		c.Outcome = Kept
 	}
 	return c
+}
+
+// exportedDecimals returns the number of decimals, at most 2, to which the grade in a row was rounded. Moodle uses the
+// course's setting, so a worksheet with the maximum "10" shows 7.5 as "8".
+func exportedDecimals(t *table.Table, row table.Row) int {
+	if t.Get(row, "maximum") == "" {
+		return 2
+	}
+	decimals := func(key string) int { return len(strings.TrimLeft(t.Get(row, key), "-0123456789")) - 1 }
+	return min(2, max(0, decimals("maximum"), decimals("grade")))
 }
 
 // uploadHeader returns the names of the columns as Canvas or Moodle spells them. col is the index of the grade column.
@@ -211,7 +229,7 @@ func uploadHeader(t *table.Table, col int) []string {
 			cells[i] = c.Names[k]
 		}
 	}
-	cells[col] = norm.NFKC.String(cells[col]) // Canvas needs ASCII parentheses, as in "Raft (7)"
+	cells[col] = table.Safe(table.Clean(norm.NFKC.String(cells[col]))) // Canvas needs ASCII parentheses, as in "Raft (7)"
 	return cells
 }
 
@@ -219,20 +237,15 @@ func uploadHeader(t *table.Table, col int) []string {
 // need. It escapes text that looks like a spreadsheet formula. col is the index of the grade column.
 func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string {
 	var out []string
-	grade := table.Clean(cells[col])
-	if _, ok := table.Number(grade); !ok { // a negative number must not be escaped as a formula
-		grade = table.Safe(grade)
-	}
-
 	lacksSISColumn := t.Column("sis") < 0 || t.Column("login") < 0
 	for _, c := range t.Kind.Columns {
 		switch i := t.Column(c.Key); {
 		case i == col:
-			out = append(out, grade)
+			out = append(out, cells[col])
 		case slices.Contains([]string{"sis", "integration", "root"}, c.Key) && lacksSISColumn:
 			// Canvas reads these columns only if both "SIS User ID" and "SIS Login ID" are present.
-		case i >= 0 && c.Key == "comments":
-			out = append(out, cells[i])
+		case c.Key == "comments":
+			// Moodle exports comments without their HTML, and imports every cell of this column, even an empty one.
 		case i >= 0:
 			out = append(out, table.Safe(table.Clean(cells[i])))
 		case c.Key == "section": // Canvas rejects a grade book without this column
@@ -241,7 +254,7 @@ func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string 
 	}
 
 	if g.System == Canvas {
-		out = append(out, grade)
+		out = append(out, cells[col])
 	}
 	return out
 }

@@ -40,9 +40,9 @@ type occurrence struct {
 	disputed   []*Student // the credited students whom another command's table doesn't name for this code
 }
 
-// findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
+// CanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
 // lovelaceada_812_9034_lab.zip, the user ID is 812 and the file ID is 9034.
-func findCanvasFileID(a *ledger.Attempt) (n uint64) {
+func CanvasFileID(a *ledger.Attempt) (n uint64) {
 	if a.System != lms.Canvas {
 		return 0
 	}
@@ -56,6 +56,9 @@ func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 		// An earlier release may have accepted a Canvas file name that lms.Single no longer parses. In that case use
 		// the stored user ID to find the file ID, so that the order of the attempts doesn't change.
 		user := cmp.Or(lms.Single(name).Number, a.Number)
+		if strings.HasPrefix(name, a.ID+"_"+a.Number+"_") { // see withTeamName
+			user = a.Number
+		}
 		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")
 		k, _ := strconv.ParseUint(digits, 10, 64) // 0 if there is none
@@ -97,6 +100,9 @@ func (a *Attempt) When() ledger.Stamp { return a.submitTime.stamp }
 
 // TimeSource returns the file that provided the submission time.
 func (a *Attempt) TimeSource() string { return a.submitTime.source }
+
+// Status returns Moodle's status next to the attempt's time. It is "" unless a worksheet provided that time.
+func (a *Attempt) Status() MoodleStatus { return a.submitTime.status }
 
 // EntryIndex returns the ledger index of the command whose input determines the attempt's team.
 func (a *Attempt) EntryIndex() int { return a.entry }
@@ -439,8 +445,7 @@ func UnknownOrder(x, y *Attempt) bool {
 func (s *Student) LastInCanvas() *ledger.Attempt {
 	all := slices.Clone(s.occurrences)
 	for _, a := range s.Attempts {
-		ofGroup := a.author == nil || !Resembles(a.ID, cmp.Or(a.author.Name, a.ID))
-		if ofGroup && s.StillIn(a) {
+		if a.hasGroupName() && s.StillIn(a) {
 			all = append(all, a.occurrence)
 		}
 	}
@@ -456,6 +461,28 @@ func (s *Student) LastInCanvas() *ledger.Attempt {
 		}
 	}
 	return last.Attempt
+}
+
+// hasGroupName reports whether the submission seems to be named after a group, and not after its author.
+func (o *occurrence) hasGroupName() bool {
+	return o.author == nil || !Resembles(o.ID, cmp.Or(o.author.Name, o.ID))
+}
+
+// CanvasGroup returns the name of the group in the student's file from the newest download from Canvas, or "". Canvas
+// names a file after a group only if it gives one grade to all members.
+func (s *Student) CanvasGroup() string {
+	all := slices.Clone(s.occurrences)
+	for _, a := range s.Attempts {
+		all = append(all, a.occurrences...)
+	}
+	all = slices.DeleteFunc(all, func(o *occurrence) bool { return o.canvasFileID == 0 || o.Number == "" })
+	if len(all) == 0 {
+		return ""
+	}
+	if newest := slices.MaxFunc(all, func(x, y *occurrence) int { return x.entry - y.entry }); newest.hasGroupName() {
+		return newest.ID
+	}
+	return ""
 }
 
 // StillIn reports whether the student is still in the group that submitted an attempt.

@@ -56,7 +56,7 @@
 //     file directly follows a download from Canvas or a single student's file.
 //   - The same code with a later time was submitted again.
 //   - If a second table gives the same Canvas upload a later time, the later time counts.
-//   - The instructor's times and deadlines count, even if Git's dates or Canvas's LATE mark disagree.
+//   - The instructor's times and deadlines count, even if Git's dates or the LMS's mark for late work disagree.
 //   - If the order of two attempts is unknown, the student's own attempt is later than a teammate's.
 //   - The latest submission from Gradescope counts, even if another export has an earlier one as active (active.go).
 //   - An archive that can't be opened is an attempt.

@@ -219,7 +219,8 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	authors := make(map[string]*mention) // by source and person
 	for i := range in.Attempts {
 		a, formerHashes := b.completed(&in.Attempts[i])
-		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: findCanvasFileID(a)}
+		a = b.withTeamName(a)
+		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: CanvasFileID(a)}
 		o.misreadHashes = formerHashes
 		b.occurrences = append(b.occurrences, o)
 		if !a.Failed {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
@@ -168,27 +167,29 @@ func (b *builder) recordLists() {
 	}
 }
 
-// markedAsSubmitted maps the participant numbers with the status "Submitted" in a Moodle worksheet to its path. It
-// returns nil for other tables.
-func (t *inputTable) markedAsSubmitted() map[string]string {
-	if t.Book == nil || t.Book.System != lms.Moodle || len(t.Book.Rows) == 0 {
-		return nil
-	}
+// A MoodleStatus is the text in the column "Status" of a worksheet, or "".
+type MoodleStatus string
 
-	header := t.Book.Rows[0]
-	status := slices.IndexFunc(header, func(name string) bool { return strings.EqualFold(name, "Status") })
-	marked := lms.GradeBook{System: lms.Moodle, Rows: [][]string{header}}
-	for _, row := range t.Book.Rows[1:] {
-		if status >= 0 && status < len(row) && strings.HasPrefix(table.Clean(row[status]), "Submitted") {
-			marked.Rows = append(marked.Rows, row)
+// IsSubmitted reports whether Moodle has a submission that is no draft.
+func (s MoodleStatus) IsSubmitted() bool { return strings.HasPrefix(string(s), "Submitted") }
+
+// IsLate reports whether Moodle counts the submission as late, as in "Submitted for grading - 2 days 10 hours late".
+func (s MoodleStatus) IsLate() bool {
+	return s.IsSubmitted() && slices.Contains(strings.Fields(string(s)), "late")
+}
+
+// IsReopened reports whether Moodle has opened a new attempt, which is still empty.
+func (s MoodleStatus) IsReopened() bool { return strings.HasPrefix(string(s), "Reopened") }
+
+// statuses returns the statuses in a Moodle worksheet by participant number. It is empty for other tables.
+func (t *inputTable) statuses() map[string]MoodleStatus {
+	all := make(map[string]MoodleStatus)
+	if t.Book != nil && t.Book.System == lms.Moodle {
+		for _, p := range t.Book.People() {
+			all[p.Number] = MoodleStatus(p.Status)
 		}
 	}
-
-	sources := make(map[string]string)
-	for _, p := range marked.People() {
-		sources[p.Number] = t.Source
-	}
-	return sources
+	return all
 }
 
 func (t *inputTable) students() map[*Student]bool {
@@ -245,7 +246,7 @@ func (b *builder) applyTable(t *inputTable) {
 	}
 
 	listed := t.listedExtensions()
-	submitted := t.markedAsSubmitted()
+	statuses := t.statuses()
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
 		book.Students[i] = s
@@ -272,6 +273,7 @@ func (b *builder) applyTable(t *inputTable) {
 
 		if reported.isKnown() {
 			reported.number = row.Number
+			reported.status = statuses[row.Number]
 			reported.fromRoster = t.Book == nil
 			reported.stale = !t.fresh
 			reported.originEntry = max(t.freshEntry, row.CorrectedBy)
@@ -288,7 +290,10 @@ func (b *builder) applyTable(t *inputTable) {
 			s.draft = row.Draft
 		}
 		if t.fresh && t.Book != nil && t.Book.System == lms.Moodle {
-			s.submittedIn = submitted[row.Number]
+			s.submittedIn = ""
+			if statuses[row.Number].IsSubmitted() {
+				s.submittedIn = t.Source
+			}
 		}
 		if t.fresh {
 			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: reported.at}

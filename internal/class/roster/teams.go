@@ -3,9 +3,12 @@ package roster
 import (
 	"cmp"
 	"maps"
+	"regexp"
 	"slices"
+	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
@@ -73,6 +76,30 @@ func findTeamNames(log ledger.Log) map[string]bool {
 	maps.DeleteFunc(names, func(name string, _ bool) bool { return people[name] || name == "" })
 	return names
 }
+
+// withTeamName returns a, or a copy with the name of a known team if the file's name alone doesn't reveal that team.
+// Moodle names the folder of R&D "Ramp;D". In Canvas's team_1_812_9034_lab.zip, the 1 looks like the user ID.
+func (b *builder) withTeamName(a *ledger.Attempt) *ledger.Attempt {
+	other := *a
+	switch {
+	case b.teamNames[table.Fold(a.ID)]:
+		return a
+	case a.System == lms.Moodle:
+		other.ID = strings.ReplaceAll(a.ID, "amp;", "&")
+	case a.System == lms.Canvas:
+		if m := numberedTeamFile.FindStringSubmatch(a.FileName()); m != nil {
+			other.ID, other.Number = m[1], m[2]
+		}
+	}
+	if !b.teamNames[table.Fold(other.ID)] {
+		return a
+	}
+	return &other
+}
+
+// numberedTeamFile matches the name of a file from Canvas with more than two numbers in a row. It captures the text
+// before the last two numbers, and the first of those two.
+var numberedTeamFile = regexp.MustCompile(`^(.+?(?:_\d+)+)_(\d+)_\d+_`)
 
 func groupKey(name string) string { return cmp.Or(table.Fold(name), name) }
 

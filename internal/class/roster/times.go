@@ -30,6 +30,7 @@ type timeReport struct {
 	source        string       // the file that contains the time
 	earlierSource string       // a file that gave the same Canvas upload an earlier time, or ""
 	number        string       // the LMS user number in the same row, or ""
+	status        MoodleStatus // the status in the same row of a worksheet
 	commit        string       // the Git commit that was submitted at this time, or ""
 	repository    string       // the commit's ledger.Commit.Repository
 	cloned        bool         // a clone in the same command has the repository's name

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
@@ -171,7 +172,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 
 	for _, lab := range o.Labs {
-		c.printLab(o, lab, labs[lab.Name], r.ReplaceGrades || slices.Contains(r.ReplaceOnly, lab.Name))
+		c.printLab(o, lab, labs[lab.Name], replacesGrades(r, lab.Name))
 	}
 	if o.SetAside != nil {
 		c.Print("Ignored: %s\n\n", "已忽略：%s\n\n", cli.Printable(strings.Join(o.SetAside, ", ")))
@@ -189,7 +190,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	if slices.ContainsFunc(o.Labs, func(lab *semester.LabOutcome) bool { return len(lab.Questions) > 1 }) {
 		fmt.Fprintf(c.Stdout, "%s\n\n", semester.ScopeOfConfirm().In(c.Lang))
 	}
-	c.printCourseSteps(t, o, labs)
+	c.printCourseSteps(t, r, o, labs)
 	if r.Erase != "" {
 		if o.Written == nil {
 			c.Print("Nothing was erased, because the course stores nothing about %s.\n",
@@ -198,6 +199,11 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(t.out).In(c.Lang)))
 	}
 	return exit
+}
+
+// replacesGrades reports whether a plain --replace-grades applies to a lab.
+func replacesGrades(r *semester.Request, lab string) bool {
+	return r.ReplaceGrades || slices.Contains(r.ReplaceOnly, lab)
 }
 
 // printLab prints the part of a run's outcome that concerns one lab.
@@ -229,18 +235,15 @@ func (c *Commands) printLab(o *semester.Outcome, lab *semester.LabOutcome, grade
 }
 
 // printCourseSteps ends a run with the files that the instructor should open, upload and commit.
-func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs map[string]gradedLab) {
+func (c *Commands) printCourseSteps(t *courseTarget, r *semester.Request, o *semester.Outcome, labs map[string]gradedLab) {
 	for _, lab := range o.Labs {
-		switch {
-		case lab.SameUploads && lab.Kept != nil:
-			c.Print("%s has no grades to upload, unless you add --replace-grades=%s.\n",
-				"%s 没有成绩需要上传，除非加上 --replace-grades=%s。\n", cli.Printable(filepath.Join(t.out, lab.Name)), cli.Printable(lab.Name))
-		case lab.SameUploads:
-			// Uploading an old lab again would overwrite the grades that were edited since its export.
-			c.Print("%s has no new grades to upload, because the export of the grade book already has them.\n",
-				"%s 没有新的成绩需要上传，因为导出的成绩册里已经有这些成绩。\n", cli.Printable(filepath.Join(t.out, lab.Name)))
-		case lab.Started:
-			c.printUploadSteps(filepath.Join(t.out, lab.Name), labs[lab.Name].book)
+		dir, graded := filepath.Join(t.out, lab.Name), labs[lab.Name]
+		if lab.SameUploads {
+			c.printNoUpload(dir, lab.Name, graded.book, replacesGrades(r, lab.Name))
+		}
+		// A resubmission changes the feedback even if the grade stays the same.
+		if lab.Started && (!lab.SameUploads || graded.summary.Graded > 0) {
+			c.printUploadSteps(dir, graded.book)
 		}
 	}
 	inResults := func(name string) string { return cli.Printable(filepath.Join(t.out, name)) }
@@ -253,6 +256,31 @@ func (c *Commands) printCourseSteps(t *courseTarget, o *semester.Outcome, labs m
 		c.Print("Commit these files in %s: %s\n", "请提交（commit）%s 里的这些文件：%s\n",
 			cli.Printable(semester.Name(t.dir)), cli.Printable(strings.Join(o.Written, " ")))
 	}
+}
+
+// printNoUpload says that a lab's upload files in `dir` have no rows. It doesn't claim that the LMS has the grades,
+// because only the last export is known.
+func (c *Commands) printNoUpload(dir, lab string, book *batch.GradeBook, replaceGrades bool) {
+	var replaceable []string
+	for _, u := range book.Uploads {
+		for _, s := range u.Students {
+			if s.Outcome == lms.Kept && !s.Final {
+				replaceable = append(replaceable, s.ID)
+			}
+		}
+	}
+	if replaceable == nil {
+		c.Print("%s has no grades to upload, judging by the last export of the grade book.\n",
+			"根据最近一次导出的成绩册，%s 没有成绩需要上传。\n", cli.Printable(dir))
+		return
+	}
+
+	// The plain flag has kept these grades as edited, so they can only be replaced by name.
+	if replaceGrades {
+		lab = semester.ScopedNames(lab, replaceable)
+	}
+	c.Print("%s has no grades to upload, unless you add --replace-grades=%s.\n",
+		"%s 没有成绩需要上传，除非加上 --replace-grades=%s。\n", cli.Printable(dir), cli.Printable(lab))
 }
 
 // explainInCourse implements --explain for a course. It reads the results of the last run, and changes no files.

@@ -175,7 +175,10 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 				zeros = append(zeros, id)
 			case s.Outcome == lms.Changed:
 				changed++
-				if changed <= maxListed {
+				if changed <= maxListed && s.Resent {
+					c.Print("  %s: %s is sent again, in case the grade has changed since the export\n",
+						"  %s：重新发送 %s，以防成绩在导出之后变过\n", id, s.New)
+				} else if changed <= maxListed {
 					c.Print("  %s: %s becomes %s\n", "  %s：%s 改为 %s\n", id, old, s.New)
 				}
 			case s.Outcome == lms.Kept:
@@ -203,6 +206,9 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 		if len(zeros) > 0 {
 			c.Print("  0 points because nothing was submitted: %s\n",
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
+		}
+		if kept > 0 {
+			c.Print("  A student whose grade stays gets no new report.\n", "  保留原成绩的学生不会收到新的报告。\n")
 		}
 		if replaceable && !replaceGrades {
 			c.Print("To replace these grades, run the command again with --replace-grades.\n",
@@ -245,7 +251,9 @@ func (c *Commands) printNextSteps(dir string, book *batch.GradeBook) {
 // printUploadSteps names the files in the results folder `dir` that the instructor should upload.
 func (c *Commands) printUploadSteps(dir string, book *batch.GradeBook) {
 	for _, u := range book.Uploads {
-		c.printIfWritten(dir, book, u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
+		if u.Count(lms.New)+u.Count(lms.Changed) > 0 {
+			c.printIfWritten(dir, book, u.File, "Upload the grades: %s\n", "上传成绩：%s\n")
+		}
 	}
 	for _, system := range lms.FeedbackSystems {
 		name := "feedback-" + strings.ToLower(string(system)) + ".zip"

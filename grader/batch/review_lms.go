@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
-// This file finds grades that contradict the file names in a Canvas download. In a name such as
-// team7_LATE_812_9034_lab.zip, Canvas encodes the student or group (team7), a mark if the upload was late, and a user
-// ID (812). Grades are computed from the instructor's deadlines and rosters, so a mismatch suggests a wrong deadline
-// or roster.
+// This file finds grades that contradict the LMS. In a file name such as team7_LATE_812_9034_lab.zip, Canvas encodes
+// the student or group (team7), a mark if the upload was late, and a user ID (812). Moodle marks late work in the
+// worksheet's column Status. Grades are computed from the instructor's deadlines and rosters, so a mismatch suggests a
+// wrong deadline, time zone or roster.
 
 // isNamedByCanvas reports whether Canvas chose the file name of a submission. It is false if the instructor listed an
 // ordinary path in a roster, even together with a Canvas user ID.
@@ -21,18 +22,50 @@ func isNamedByCanvas(a *roster.Attempt) bool {
 	return a.System == lms.Canvas && (len(a.Files) > 0 || lms.Single(filepath.Base(a.Path)).System == lms.Canvas)
 }
 
-// lateWithoutMark returns a check for one student. The check lists the lab parts in which lateness costs the student
-// points or free late days, although Canvas did not put LATE into the file's name.
-func (r *review) lateWithoutMark() subjectFunc {
-	f := r.folder
+// checkLateMarks lists the attempts that are late only for the grader, or only for the LMS.
+func (r *review) checkLateMarks() {
+	const earlyNote, unmarkedNote = "late-before-deadline", "late-without-mark"
 	c := r.folder.course
-	unmarked := func(a *roster.Attempt) bool {
-		return a != nil && !a.Late && a.TimeSource() != courseFileSource && isNamedByCanvas(a)
+	// isEarly reports whether an attempt is on time even if it was submitted `delay` after its stated time.
+	isEarly := func(a *roster.Attempt, delay time.Duration) bool {
+		at, _ := c.resolveTime(a.When())
+		return a.TimeSource() != courseFileSource && !at.IsZero() && !at.Add(delay).After(c.allDeadlines()[0])
 	}
 
-	// Estimate the deadline that was set in Canvas: it is no earlier than the last submission without LATE in its
-	// name. Do so separately for each of the instructor's commands. The map's key is the command's index in the
-	// ledger.
+	r.noteAssumption(earlyNote,
+		i18n.New("Marked as late, but the time in the roster is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
+		i18n.New("Correct the time or the deadline", "请改正提交时间或截止时间"),
+		countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Late && isEarly(a, 0) }))
+	r.noteAssumption(unmarkedNote,
+		i18n.New("Counted as late, but Canvas doesn't mark the file as late", "按迟交计分，但 Canvas 没有把文件标记为迟交"),
+		i18n.New("Correct the deadline, the extension or the time (UTC needs a Z). If an earlier download is missing, add it",
+			"请改正截止时间、延期或提交时间（UTC 时间要带 Z）。如果漏了较早的下载文件，请补上"),
+		r.lateWithoutMark(func(a *roster.Attempt) bool {
+			return !a.Late && a.TimeSource() != courseFileSource && isNamedByCanvas(a)
+		}))
+
+	remedy := i18n.New(
+		"Correct the deadline or the extension. If your profile in Moodle has another time zone than the course, "+
+			"change it, and replace the worksheet",
+		"请改正截止时间或延期。如果你在 Moodle 个人资料里的时区与课程不同，请改过来，再替换评分表")
+	r.noteAssumption(earlyNote,
+		i18n.New("Late in Moodle, but the time in the worksheet is before the deadline", "Moodle 标记为迟交，但评分表里的时间早于截止时间"),
+		remedy, countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool {
+			return a.Status().IsLate() && isEarly(a, time.Minute) // the worksheet omits the seconds
+		}))
+	r.noteAssumption(unmarkedNote,
+		i18n.New("Counted as late, but on time in Moodle", "按迟交计分，但 Moodle 认为是按时提交的"),
+		remedy, r.lateWithoutMark(func(a *roster.Attempt) bool { return a.Status().IsSubmitted() && !a.Status().IsLate() }))
+}
+
+// lateWithoutMark returns a check for one student. The check lists the lab parts in which lateness costs the student
+// points or free late days, although the LMS counts the attempt as on time, which `unmarked` reports.
+func (r *review) lateWithoutMark(unmarked func(*roster.Attempt) bool) subjectFunc {
+	f := r.folder
+	c := r.folder.course
+
+	// Estimate the deadline that was set in the LMS: it is no earlier than the last unmarked submission. Do so
+	// separately for each of the instructor's commands. The map's key is the command's index in the ledger.
 	latest := make(map[int]time.Time)
 	attempted := make(map[string]bool) // the lab parts for which anyone submitted code
 	for _, g := range r.Students {
@@ -54,10 +87,10 @@ func (r *review) lateWithoutMark() subjectFunc {
 		// Look at every submission that could count, not only at the one that does. Without its late penalty, another
 		// one might have been chosen.
 		return slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
-			if !unmarked(a) {
+			if a == nil || !unmarked(a) {
 				return false
 			}
-			// The file may have been submitted for a later part of the lab. It is then late for part p, but Canvas was
+			// The file may have been submitted for a later part of the lab. It is then late for part p, but the LMS was
 			// right not to mark it, so skip it. Don't skip it if nobody submitted near p's deadline, because that
 			// deadline may be wrong.
 			forOtherPart := attempted[p.Name] && !f.assignment.isClosestDeadline(latest[a.EntryIndex()], p)

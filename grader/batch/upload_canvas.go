@@ -1,0 +1,110 @@
+package batch
+
+// This file asks the questions about an upload that arise only in Canvas. Unless the assignment grades each student
+// individually, Canvas gives the grade in each row to the student's whole group, so the last row wins.
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/roster"
+)
+
+// checkUnknownGroups withholds the grades of the students who have neither a file nor a team, if Canvas grades groups.
+// They may be members of a group that submitted, whose grade their 0 would replace.
+func (u *uploader) checkUnknownGroups() {
+	if !slices.ContainsFunc(u.Students, func(g *Grade) bool { return g.student.CanvasGroup() != "" }) {
+		return
+	}
+	const noteID, subject = "unknown-group", string(lms.Canvas)
+	u.noteAssumption(noteID,
+		i18n.New("Some files seem to be named after groups, so the upload leaves out the students without a file or a team",
+			"有些文件似乎以小组命名，所以上传文件不含既没有文件也没有小组的学生"),
+		i18n.New("Add a roster with the columns name and team", "请添加带有 name 和 team 两列的学生名单"),
+		func(g *Grade) string {
+			if s := g.student; g.Path != "" || s.Team != "" || s.Numbers[lms.Canvas] == "" {
+				return ""
+			}
+			u.withoutZero[g.student] = u.withoutZero[g.student] || !u.isConfirmed(g.ID, noteID, subject)
+			return subject
+		})
+}
+
+// checkGroupGrades lists the members of groups in Canvas who should have different grades after an upload.
+func (u *uploader) checkGroupGrades(files []*Upload) {
+	after := make(map[string]string) // by student ID
+	for _, file := range files {
+		for _, s := range file.Students {
+			if s.Outcome != lms.Kept {
+				after[s.ID] = s.New
+			} else if old, ok := table.Number(s.Old); ok { // a group's grade doesn't reach an excused member
+				after[s.ID] = formatNumber(old)
+			}
+		}
+	}
+	u.noteAssumption("one-grade-per-group",
+		i18n.New("Canvas gives a whole group one grade, but these teammates' grades differ",
+			"Canvas 给整个小组同一个成绩，但这些队友的成绩不同"),
+		i18n.New("Before you upload, edit the assignment, and turn on Assign Grades to Each Student Individually",
+			"上传之前，请编辑作业，打开 Assign Grades to Each Student Individually"),
+		func(g *Grade) string {
+			differs := func(s *roster.Student) bool { return after[s.ID] != "" && after[s.ID] != after[g.ID] }
+			if g.student.CanvasGroup() == "" || !slices.ContainsFunc(g.student.Mates, differs) {
+				return ""
+			}
+			return after[g.ID]
+		})
+}
+
+var (
+	letterGrade = regexp.MustCompile(`^([A-F][+-]?|(in)?complete)$`)
+	totalColumn = regexp.MustCompile(`(Current|Final|Override) (Score|Points|Grade)`)
+)
+
+// checkAssignment asks a question if an upload may go to the wrong assignment, or to one that can't take it.
+func (u *uploader) checkAssignment(file *Upload) {
+	column := file.Assignment
+	ask := func(noteID, en, zh string) {
+		question := i18n.Sprintf(en, zh, column).Add(u.confirmHint())
+		if !u.updateConfirmation(wholeClass, noteID, column) && !slices.Contains(u.Unresolved, question) {
+			u.addUnresolved(question)
+		}
+	}
+
+	switch all := file.Students; {
+	case all != nil && !slices.ContainsFunc(all, func(s StudentChange) bool { return s.Old != "N/A" }):
+		ask("hidden-grades", "%q has only N/A, so if it is graded anonymously, post its grades in Canvas, and download both files again",
+			"%q 里只有 N/A。如果它是匿名评分的，请在 Canvas 里发布它的成绩，再重新下载两个文件")
+	case slices.ContainsFunc(all, func(s StudentChange) bool { return letterGrade.MatchString(s.Old) }):
+		ask("no-points", "%q has grades that aren't points, so set Display Grade as to Points, and export the grade book again",
+			"%q 里有不是分数的成绩。请把 Display Grade as 设为 Points，再重新导出成绩册")
+	case totalColumn.MatchString(column):
+		ask("ignored-column", "Canvas mistakes %q for a total and ignores it, so rename the assignment, and export the grade book again",
+			"Canvas 会把 %q 当作总评而忽略它。请给作业改名，再重新导出成绩册")
+	case !u.folder.course.namesColumn(column, u.Lab):
+		ask("guessed-column",
+			"The grades go to the assignment %q, which is an assumption. To choose one, set assignment to its full name in the course file",
+			"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名")
+	}
+}
+
+// namesColumn reports whether a column in Canvas's grade book, such as "Raft lab (77)", is certainly the assignment
+// that is being graded. It is not enough that the column mentions the lab's name, as "Raft paper questions (70)" does.
+func (c *Course) namesColumn(column, lab string) bool {
+	i := strings.LastIndexAny(column, "(（")
+	if i < 0 {
+		return false
+	}
+
+	name := table.Fold(column[:i])
+	number := table.Fold(column[i:])
+	if c.Assignment != "" {
+		return slices.Contains([]string{name, number, name + number}, table.Fold(c.Assignment))
+	}
+	defaults := []string{table.Fold(c.Title), table.Fold(lab), table.Fold(lab + " lab"), table.Fold(lab + " 实验")}
+	return slices.Contains(defaults, name)
+}
