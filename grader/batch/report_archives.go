@@ -16,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -36,20 +35,9 @@ var feedbackFileTypes = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
-// A canvasUpload identifies a submission to Canvas. If a group is graded individually, the download has the same upload
-// under each member's name, and Canvas gives the feedback for any of them to the whole group.
-type canvasUpload struct {
-	fileID     uint64
-	submission string
-}
-
-func canvasUploadOf(a *ledger.Attempt) canvasUpload {
-	return canvasUpload{roster.CanvasFileID(a), a.Submission}
-}
-
 // feedbackAddress returns the student's address in Canvas or Moodle, and whether the student can be reached there. The
 // address comes from the student's latest submission, even if the grade comes from an earlier one.
-func (g *Grade) feedbackAddress(system lms.System, sharers map[canvasUpload][]*roster.Student) (to feedbackAddress, ok bool) {
+func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool) {
 	s := g.student
 	if system == lms.Moodle {
 		for _, a := range slices.Backward(s.Attempts) {
@@ -68,13 +56,13 @@ func (g *Grade) feedbackAddress(system lms.System, sharers map[canvasUpload][]*r
 	if a == nil {
 		return to, false
 	}
-	if members := sharers[canvasUploadOf(a)]; len(members) > 1 {
-		a = members[0].LastInCanvas()
-		to.team = cmp.Or(members[0].Team, joinIDs(members))
-	}
+	// Canvas gives a file to the whole group, even if the download has a copy for each member. Address the first copy.
 	shared := func(x *roster.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
-	if len(s.Mates) > 1 || s.CanvasGroup() != "" || slices.ContainsFunc(s.Attempts, shared) {
-		to.team = cmp.Or(to.team, s.Team, roster.SafeID(a.ID))
+	if group := s.CanvasMates; len(group) > 1 {
+		a = group[0].LastInCanvas()
+		to.team = cmp.Or(group[0].Team, joinIDs(group))
+	} else if len(s.Mates) > 1 || s.CanvasGroup() != "" || slices.ContainsFunc(s.Attempts, shared) {
+		to.team = cmp.Or(s.Team, roster.SafeID(a.ID))
 	}
 
 	files := a.Files
@@ -95,13 +83,6 @@ func (g *Grade) feedbackAddress(system lms.System, sharers map[canvasUpload][]*r
 // writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. If some students can't receive their
 // feedback that way, it lists them in b.Notes.
 func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
-	sharers := make(map[canvasUpload][]*roster.Student)
-	for _, student := range b.folder.Students {
-		if a := student.LastInCanvas(); a != nil && roster.CanvasFileID(a) != 0 {
-			sharers[canvasUploadOf(a)] = append(sharers[canvasUploadOf(a)], student)
-		}
-	}
-
 	var all []feedbackAddress
 	var unreached []string
 	readers := make(map[feedbackAddress][]*Grade)
@@ -121,7 +102,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 		}
 
 		used = used || submitted
-		to, ok := g.feedbackAddress(system, sharers)
+		to, ok := g.feedbackAddress(system)
 		if !ok {
 			unreached = append(unreached, formatStudents(g.student))
 			continue

@@ -93,12 +93,22 @@ func (c *Course) leavingRemedy(student string) i18n.Text {
 
 // checkPeople lists the assumptions about the students' identities and teams.
 func (r *review) checkPeople() {
+	isAnonymous := r.folder.course.ofSemester && r.folder.hasAnonymousWorksheet()
+	remedy := i18n.New("Correct the table, and write the name as in grades.csv", "请改正表格，使用 grades.csv 里的名称")
+	if r.folder.course.ofSemester {
+		remedy = remedy.Add(i18n.New(`. For a teacher, or a student who has left, write "yes" in the roster's column "dropped"`,
+			`。如果是教师或已退课的人，请在学生名单的 "dropped" 列里写上 "yes"`))
+	}
 	r.noteAssumption("stranger",
 		i18n.New("A row matches nobody in the grade book or the downloads, so it counts as another student",
 			"有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
-		i18n.New("Correct the table, and write the name as in grades.csv",
-			"请改正表格，使用 grades.csv 里的名称"),
-		rosterAssumption(roster.UnmatchedRow))
+		remedy,
+		func(g *Grade) string {
+			if isAnonymous { // checkStrangers explains why no row matches
+				return ""
+			}
+			return g.student.Assumptions[roster.UnmatchedRow]
+		})
 
 	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas",

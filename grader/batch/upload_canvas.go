@@ -41,8 +41,8 @@ func (u *uploader) checkGroupGrades(files []*Upload) {
 		for _, s := range file.Students {
 			if s.Outcome != lms.Kept {
 				after[s.ID] = s.New
-			} else if old, ok := table.Number(s.Old); ok { // a group's grade doesn't reach an excused member
-				after[s.ID] = formatNumber(old)
+			} else if s.Old != "EX" && s.Old != "N/A" { // a group's grade doesn't reach these members
+				after[s.ID] = normalizeGrade(s.Old)
 			}
 		}
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
@@ -179,11 +180,7 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	var all, selected []*Upload
 	refilled := false
 	for _, b := range books {
-		b = u.withoutRepeatedRows(b)
-		if len(b.students) == 0 && all != nil {
-			continue
-		}
-		file, err := u.fill(b)
+		grades, err := u.decideGrades(b)
 		err = cmp.Or(err, matchErr)
 		if err != nil {
 			u.failed = append(u.failed, system)
@@ -197,19 +194,21 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 			continue
 		}
 
-		refilled = u.addToHistories(b, file) || refilled
+		file := u.buildFile(b, grades)
+		refilled = u.record(b, file) || refilled
 		if exported && system == lms.Canvas {
 			u.checkAssignment(file)
 		}
 		all = addUpload(all, file, stem)
 
 		// The students whose grades the instructor chose to replace (Course.ReplaceOnly) also get a separate file.
-		// u.fill is not expected to fail for their rows, because it just succeeded for all rows.
-		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
-		if len(b.students) > 0 {
-			if file, err := u.fill(b); err == nil {
-				selected = addUpload(selected, file, stem+"-selected")
+		for i, s := range b.students {
+			if !u.selected[s] {
+				grades[i] = nil
 			}
+		}
+		if file := u.buildFile(b, grades); file.Students != nil {
+			selected = addUpload(selected, file, stem+"-selected")
 		}
 	}
 
@@ -280,8 +279,8 @@ func addUpload(all []*Upload, file *Upload, stem string) []*Upload {
 // uploadHead matches the header rows of an upload file.
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
-// fill enters the new grades into the grade book b, and returns the resulting upload file.
-func (u *uploader) fill(b lmsBook) (*Upload, error) {
+// decideGrades returns the grade to upload for each row of the grade book b, or nil for the rows to leave out.
+func (u *uploader) decideGrades(b lmsBook) ([]*lms.Grade, error) {
 	c := u.folder.course
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
@@ -292,53 +291,84 @@ func (u *uploader) fill(b lmsBook) (*Upload, error) {
 		}
 	}
 
-	// Build the upload twice. The first pass compares the new grades with the export.
-	book := *b.GradeBook
-	book.Zone = c.zone
-	trial, err := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
+	// A trial upload compares the new grades with the export.
+	trial, err := b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
 	}
-	people := b.People()
-	for i, s := range b.students {
-		if grades[i] != nil {
-			old := oldGrade{trial.Changes[i], assignmentKey(b.System, trial.Assignment, s)}
-			grades[i] = u.decideRow(b, s, grades[i], old, roster.MoodleStatus(people[i].Status))
-			u.getsReport[bookRow{s, b.System}] = false
+	u.dropRepeatedRows(b, trial.Changes, grades)
+	for i, p := range b.People() {
+		if s := b.students[i]; grades[i] != nil {
+			old := oldGrade{trial.Changes[i], assignmentKey(b.System, trial.Assignment, s), roster.MoodleStatus(p.Status)}
+			grades[i] = u.decideRow(b, s, grades[i], old)
 		}
 	}
-	out, err := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
-	if err != nil {
-		return nil, err
+	return grades, nil
+}
+
+// dropRepeatedRows leaves one grade for a student with several rows, as when the exports of two sections were pasted
+// together. It prefers a row with an old grade. If the old grades differ, the one in the LMS is unknown, so the student
+// gets no row and the instructor a warning.
+func (u *uploader) dropRepeatedRows(b lmsBook, old []lms.Change, grades []*lms.Grade) {
+	people := b.People()
+	rows := make(map[string][]int) // by user ID
+	for i, p := range people {
+		rows[p.Number] = append(rows[p.Number], i)
 	}
+	for i, s := range b.students {
+		same := rows[people[i].Number]
+		if people[i].Number == "" || grades[i] == nil || len(same) == 1 || same[0] != i {
+			continue
+		}
+
+		chosen, grade := i, grades[i]
+		var cells []string
+		for _, k := range same {
+			grades[k] = nil
+			if cell := normalizeGrade(old[k].Old); old[k].Outcome != lms.New && !slices.Contains(cells, cell) {
+				chosen, cells = k, append(cells, cell)
+			}
+		}
+		if len(cells) <= 1 || u.replaceAll || u.selected[s] {
+			grades[chosen] = grade
+			continue
+		}
+		u.addUnresolved(i18n.Sprintf(
+			"The upload leaves out %s, who has several rows with different grades in the grade book (%s). Export the grade book again",
+			"上传文件不含 %s，因为该学生在成绩册里有多行，而且成绩不同（%s）。请重新导出成绩册", people[i].Name, strings.Join(cells, ", ")))
+	}
+}
+
+// normalizeGrade returns "40" for the cell "40.00", and leaves other text as it is.
+func normalizeGrade(cell string) string {
+	if n, ok := table.Number(cell); ok {
+		return formatNumber(n)
+	}
+	return cell
+}
+
+// buildFile returns the upload file with the result of decideGrades.
+func (u *uploader) buildFile(b lmsBook, grades []*lms.Grade) *Upload {
+	c := u.folder.course
+	book := *b.GradeBook
+	book.Zone = c.zone
+	out, _ := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false) // the trial upload has succeeded
 
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
-		s := b.students[i]
-		if change.Outcome == "" {
-			continue
-		}
-		file.Students = append(file.Students, StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork()})
-
-		// A report would contradict a kept grade. Without a submission, it only replaces Moodle's report on earlier points.
-		hadReport := b.System == lms.Moodle && (u.grades[s].Final != 0 || u.histories[s.ID].hasPoints(b.System))
-		u.getsReport[bookRow{s, b.System}] = change.Outcome != lms.Kept && (u.grades[s].Path != "" || hadReport)
-		if change.Outcome == lms.Changed && reportInComment.MatchString(people[i].Comment) {
-			u.oldReports[s] = change.Old + " → " + change.New
+		if s := b.students[i]; change.Outcome != "" {
+			file.Students = append(file.Students, StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork()})
 		}
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
-	return file, nil
+	return file
 }
 
-// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle.
-var reportInComment = regexp.MustCompile(`\d (of [\d.]+ points|分（满分)`)
-
 // decideRow returns a version of `grade` to upload for a student, or nil.
-func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade, status roster.MoodleStatus) *lms.Grade {
+func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade) *lms.Grade {
 	h := u.histories[s.ID]
 	switch {
-	case status.IsReopened() && !u.selected[s]:
+	case old.status.IsReopened() && !u.selected[s]:
 		// The row would grade the new, empty attempt, after which Moodle may open the next one.
 		if all := h[b.System]; len(all) == 0 || formatNumber(all[len(all)-1].Points) != old.New {
 			u.reopened[s] = old.New
@@ -361,6 +391,7 @@ func (g *Grade) hasWork() bool { return g.Path != "" || g.hasPersonalPoints() }
 type oldGrade struct {
 	lms.Change
 	assignment string // the result of assignmentKey
+	status     roster.MoodleStatus
 }
 
 // decideZero returns the grade to upload for a student who has no submission: a version of `zero`, or nil. If the LMS
@@ -417,25 +448,36 @@ func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change oldGra
 	return replace
 }
 
-// addToHistories records, for each student, the grade that an upload file contains. It returns true if an earlier
-// batch already wrote different grades into the same export b. The instructor probably uploaded those grades, so b no
-// longer shows what the LMS contains.
-func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
-	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
-		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
-	})
-	byID := make(map[string]*roster.Student)
-	for _, s := range b.students {
-		if s != nil {
-			byID[s.ID] = s
+// record adds the grades in an upload file to the histories, and decides who gets a report. It returns true if an
+// earlier batch already wrote different grades into the same export b. The instructor probably uploaded those grades,
+// so b no longer shows what the LMS contains.
+func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
+	filled, differs := false, false
+	for i, p := range b.People() {
+		s, change := b.students[i], file.Changes[i]
+		if u.grades[s] == nil || u.grades[s].Verdict == Ungraded {
+			continue
+		}
+		h := u.histories[s.ID]
+		filled = filled || slices.ContainsFunc(h[b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
+		if change.Outcome != "" {
+			differs = h.add(b, assignmentKey(b.System, file.Assignment, s), change) || differs
+		}
+
+		// A report would contradict a grade that stays. Without a submission, it only replaces Moodle's earlier report.
+		hasNewGrade := change.Outcome != "" && change.Outcome != lms.Kept
+		needsReport := u.grades[s].Path != "" || (b.System == lms.Moodle && h.hasPoints(b.System))
+		row := bookRow{s, b.System}
+		u.getsReport[row] = u.getsReport[row] || (hasNewGrade && needsReport)
+		if change.Outcome == lms.Changed && reportInComment.MatchString(p.Comment) {
+			u.oldReports[s] = change.Old + " → " + change.New
 		}
 	}
-	for _, s := range file.Students {
-		differs := u.histories[s.ID].add(b, assignmentKey(b.System, file.Assignment, byID[s.ID]), s.Change)
-		refilled = refilled || (filled && differs)
-	}
-	return refilled
+	return filled && differs
 }
+
+// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle.
+var reportInComment = regexp.MustCompile(`\d (of [\d.]+ points|分（满分)`)
 
 // notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.
 // It also adds a note if the upload will create a new assignment.

@@ -40,9 +40,9 @@ type occurrence struct {
 	disputed   []*Student // the credited students whom another command's table doesn't name for this code
 }
 
-// CanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
+// findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
 // lovelaceada_812_9034_lab.zip, the user ID is 812 and the file ID is 9034.
-func CanvasFileID(a *ledger.Attempt) (n uint64) {
+func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	if a.System != lms.Canvas {
 		return 0
 	}
@@ -461,6 +461,28 @@ func (s *Student) LastInCanvas() *ledger.Attempt {
 		}
 	}
 	return last.Attempt
+}
+
+// setCanvasMates sets Student.CanvasMates.
+func (b *builder) setCanvasMates() {
+	type upload struct {
+		fileID     uint64
+		submission string
+	}
+	groups := make(map[upload][]*Student)
+	for _, s := range b.Students {
+		if a := s.LastInCanvas(); a != nil && findCanvasFileID(a) != 0 {
+			key := upload{findCanvasFileID(a), a.Submission}
+			groups[key] = append(groups[key], s)
+		}
+	}
+	for _, group := range groups {
+		removed := slices.DeleteFunc(slices.Clone(group), func(s *Student) bool { return !s.Removed })
+		group = append(slices.DeleteFunc(group, func(s *Student) bool { return s.Removed }), removed...)
+		for _, s := range group {
+			s.CanvasMates = group
+		}
+	}
 }
 
 // hasGroupName reports whether the submission seems to be named after a group, and not after its author.

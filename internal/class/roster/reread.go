@@ -86,7 +86,7 @@ func findRereadCode(log ledger.Log) map[*ledger.Attempt]*ledger.Attempt {
 
 // mayBeSameUpload reports whether nothing shows that two readings of a student's code come from different uploads.
 func mayBeSameUpload(a, b *ledger.Attempt) bool {
-	idA, idB := CanvasFileID(a), CanvasFileID(b)
+	idA, idB := findCanvasFileID(a), findCanvasFileID(b)
 	otherFile := idA != 0 && idB != 0 && idA != idB
 	otherCommit := a.Commit != "" && b.Commit != "" && a.Commit != b.Commit
 	return !otherFile && !otherCommit

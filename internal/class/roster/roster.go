@@ -78,6 +78,9 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
+	// CanvasMates lists the students whose newest upload to Canvas is the same as this student's, who is among them.
+	// They are a group in Canvas, even if no table says so. Removed students come last.
+	CanvasMates []*Student
 	// FreeDays has the student's free late days according to each table that states them, by its path.
 	FreeDays map[string]FreeDays
 	// Active lists the attempts that may be the student's active submission in Gradescope, sorted by label. It
@@ -179,6 +182,7 @@ func build(log ledger.Log, o Options) *Roster {
 	b.applyTables()
 	b.recordLists()
 	b.buildAttempts()
+	b.setCanvasMates()
 
 	b.markActiveAttempts()
 	b.markUnmatchedRows()
@@ -220,7 +224,7 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	for i := range in.Attempts {
 		a, formerHashes := b.completed(&in.Attempts[i])
 		a = b.withTeamName(a)
-		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: CanvasFileID(a)}
+		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: findCanvasFileID(a)}
 		o.misreadHashes = formerHashes
 		b.occurrences = append(b.occurrences, o)
 		if !a.Failed {
