@@ -5,14 +5,67 @@ import (
 	"cmp"
 	"encoding/csv"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	gocmp "github.com/google/go-cmp/cmp"
 )
 
-// mockMoodle imitates the files that Moodle, a learning management system, exports for an assignment in English. It
+// TestRealMoodleFiles grades the downloads in testdata/moodle, whose README describes them. Each case has a course
+// file, a numbered folder for each round, and the expected output.
+func TestRealMoodleFiles(t *testing.T) {
+	cases, err := filepath.Glob("testdata/moodle/*/grade.toml")
+	if err != nil || len(cases) == 0 {
+		t.Fatal("no cases", err)
+	}
+	for _, courseFile := range cases {
+		dir := filepath.Dir(courseFile)
+		t.Run(filepath.Base(dir), func(t *testing.T) {
+			t.Parallel()
+			course, err := ReadCourse(courseFile)
+			if err != nil {
+				t.Fatal(err)
+			}
+			course.ReplaceGrades = true
+
+			out, got := t.TempDir(), ""
+			rounds, _ := filepath.Glob(filepath.Join(dir, "[0-9]")) // the pattern is valid
+			for _, round := range rounds {
+				got += "== round " + filepath.Base(round) + "\n"
+				got += gradeClass(t, course, out, filepath.Join(round, "download.zip"), filepath.Join(round, "worksheet.csv"))
+			}
+
+			golden := filepath.Join(dir, "want.txt")
+			if *update {
+				writeFile(t, golden, []byte(got))
+			}
+			want, _ := os.ReadFile(golden) // a missing file differs too
+			if diff := gocmp.Diff(string(want), got); diff != "" {
+				t.Errorf("%s (-want +got):\n%s", golden, diff)
+			}
+		})
+	}
+}
+
+func TestCourseAsksOnceAboutAnAnonymousWorksheet(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/week1": "DELETE",
+		"roster.csv": "student,name,Groups\nada,Ada,\nbob,Bob,\n"})
+	if err := os.CopyFS(filepath.Join(c.dir, "lab1/week1"), os.DirFS("testdata/moodle/anonymous/1")); err != nil {
+		t.Fatal(err)
+	}
+	o := c.grade()
+	c.expectQuestion(o, "Reveal student identities")
+	if questions := o.Questions(); len(questions) != 1 {
+		t.Errorf("expected one question, got %v", questions)
+	}
+}
+
+// mockMoodle imitates the files of the settings and releases of Moodle that testdata/moodle lacks. It
 // follows these files of https://github.com/moodle/moodle:
 //
 //   - mod/assign/gradingtable.php, at commit 0ade5ccf, defines the grading worksheet, a CSV file with a row for each
@@ -97,6 +150,8 @@ func (m *mockMoodle) worksheet(t *testing.T) []byte {
 		status := "Submitted for grading"
 		if at.IsZero() {
 			status = "No submission"
+		} else if due := cmp.Or(u.extension, *cmp.Or(u.override, &m.due)); !due.IsZero() && at.After(due) {
+			status += " - 3 days late"
 		}
 		if !u.extension.IsZero() {
 			status += " - Extension granted until: " + moodleDate(u.extension)
