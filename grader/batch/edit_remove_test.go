@@ -114,7 +114,6 @@ smithbob: new, "" -> "50"
 Student,ID,Section,Raft lab (77)
 Points Possible,,,50
 "Smith, Bob",813,A,50
-"Li, Chen",814,A,EX
 `
 	if got != want {
 		t.Errorf("got:\n%s\nexpected:\n%s", got, want)

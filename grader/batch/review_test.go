@@ -53,7 +53,8 @@ func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 // The instructor's confirmations of warnings are stored by the warning's ID. So every ID that was ever released must
 // still appear in the source, exactly once.
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
-	source := readFile(t, "review_assumptions.go") + readFile(t, "review_settings.go") + readFile(t, "../../internal/class/coursefile/coursefile.go")
+	source := readFile(t, "review_assumptions.go") + readFile(t, "review_settings.go") + readFile(t, "review_lms.go") +
+		readFile(t, "../../internal/class/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
 		if n := strings.Count(source, strconv.Quote(id)); n != 1 {
 			t.Errorf("%d notes have the ID %q, want one", n, id)

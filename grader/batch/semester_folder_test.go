@@ -78,7 +78,7 @@ type modelLab struct {
 	extension [classSize]int // in days
 	downloads []*modelDownload
 	canvas    bool   // whether the uploads are named as in a download from Canvas
-	exported  int    // the grade that the export of the grade book has for everyone
+	exported  string // the grade that the export of the grade book has for everyone
 	settings  string // further lines of the course file, which change no grade
 }
 
@@ -153,7 +153,7 @@ func (c *modelCourse) edit(r *rand.Rand) string {
 		}
 		return "replace the table of times in " + lab.name
 	case 10:
-		lab.exported = 25 * r.IntN(5)
+		lab.exported = fmt.Sprint(25 * r.IntN(5))
 		return "replace the export of the grade book in " + lab.name
 	}
 	c.freeDays = r.IntN(5)
@@ -250,7 +250,7 @@ func (lab *modelLab) files(t *testing.T) map[string]string {
 	}
 	for s := range classSize {
 		if lab.canvas {
-			files["book.csv"] += fmt.Sprintf("s%d,%d,s%[1]d,A,%[3]d\n", s, 100+s, lab.exported)
+			files["book.csv"] += fmt.Sprintf("s%d,%d,s%[1]d,A,%[3]s\n", s, 100+s, lab.exported)
 		}
 		files["teams.csv"] += fmt.Sprintf("s%d,t%d\n", s, lab.team[s])
 		if days := lab.extension[s]; days > 0 {

@@ -485,6 +485,30 @@ func TestCourseUploadsOnlyCalculatedGrades(t *testing.T) {
 	expect(c.grade(), "Bob,813,bob,A,100\n", false)
 }
 
+// Reverting a commit also reverts the history, which is the only record of an upload.
+func TestCourseWarnsOfARevertedUpload(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/book.csv": canvasExport + "100"})
+	c.grade()
+	commit := make(map[string]string)
+	for _, name := range []string{"lab1/grade.toml", "lab1/history.json"} {
+		commit[name] = c.read(c.dir, name)
+	}
+	c.edit(map[string]string{"lab1/grade.toml": ">>students.bob = {points = 0, reason = 'copied'}"})
+	c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true })
+
+	c.edit(commit)
+	var told string
+	_, err := gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Tell = func(m i18n.Text) { told += m.En } })
+	if err != nil || !strings.Contains(told, "--replace-grades=lab1/bob") {
+		t.Errorf("expected a warning with the flag for Bob, got %q, %v", told, err)
+	}
+	c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/bob"} })
+	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); !strings.Contains(upload, "bob,A,100") {
+		t.Errorf("expected that Bob's grade is sent again, got:\n%s", upload)
+	}
+}
+
 func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {
 	t.Parallel()
 	for want, adjust := range map[string]func(*Options, *semester.Request){

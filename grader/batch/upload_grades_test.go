@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -64,10 +63,6 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 	return nil
 }
 
-// feedbackComment matches the feedback in a cell of Moodle's grading worksheet. Group 1 is the first line, with the
-// student's name. The tests compare only that line.
-var feedbackComment = regexp.MustCompile(`(<pre.*?<br>).*?</pre>`)
-
 // gradeClass runs a batch with passingExecutor. It returns a text with the grades, the notes, and each upload file
 // with its changes.
 func gradeClass(t testing.TB, course *Course, out string, args ...string) string {
@@ -112,7 +107,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Write(feedbackComment.ReplaceAll(csv, []byte("$1…</pre>")))
+		s.Write(csv)
 	}
 	return s.String()
 }

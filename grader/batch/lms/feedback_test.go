@@ -37,12 +37,12 @@ func unzip(t *testing.T, b []byte) map[string]string {
 }
 
 // Moodle parses the name of each feedback folder. The number between the first two underscores identifies the student,
-// and the next two words give the kind of file.
+// and the next two words give the kind of file. It never deletes a file, so a student without a replay gets a page too.
 func TestFeedbackForMoodle(t *testing.T) {
 	var b bytes.Buffer
 	w := NewFeedbackWriter(&b, Moodle)
 	for _, err := range []error{
-		w.Add("Ada Lovelace", "9812", nil, []byte("well done"), nil),
+		w.Add("Ada Lovelace", "9812", nil, []byte("well <done>"), nil),
 		w.Add("Bob_7_Smith/..", "9813", nil, []byte("two leaders"), []byte("<html>")),
 		w.Close(),
 	} {
@@ -53,7 +53,8 @@ func TestFeedbackForMoodle(t *testing.T) {
 
 	got := unzip(t, b.Bytes())
 	for name, want := range map[string]string{
-		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well done",
+		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well <done>",
+		"Ada Lovelace_9812_assignfeedback_file_/feedback.html":   "<!doctype html><meta charset=\"utf-8\"><pre>well &lt;done&gt;</pre>\n",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.txt":  "two leaders",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.html": "<html>",
 	} {
@@ -61,7 +62,7 @@ func TestFeedbackForMoodle(t *testing.T) {
 			t.Errorf("%s: %q, expected %q", name, got[name], want)
 		}
 	}
-	if len(got) != 3 {
+	if len(got) != 4 {
 		t.Error(got)
 	}
 }
@@ -117,19 +118,5 @@ func TestFeedbackForCanvas(t *testing.T) {
 	}
 	if !slices.Equal(names, []string{"feedback.html", "feedback.txt"}) {
 		t.Error(names)
-	}
-}
-
-func TestOurCommentsAreRecognizedInAnyWording(t *testing.T) {
-	ours := moodleComment("Ana\nScore: 50/100")
-	for cell, want := range map[string]bool{
-		ours:                   false,
-		ours + " Well done!":   true,
-		"<pre>Well done</pre>": true,
-		"<pre>Ana<br>50 of 100 points<br>from an earlier release</pre>": false,
-	} {
-		if got := isTeacherComment(cell); got != want {
-			t.Errorf("byTeacher(%q) = %v, want %v", cell, got, want)
-		}
 	}
 }

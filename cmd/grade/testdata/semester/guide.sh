@@ -22,15 +22,15 @@ for n in 1 2; do
 	echo 'Identifier,Full name,Status,Grade,Maximum Grade,Last modified (submission)' >week$n/worksheet.csv
 done
 
-# submit WEEK NAME NUMBER TIME
+# submit WEEK NAME NUMBER TIME [LATENESS]
 submit() {
 	dir="$2_$3_assignsubmission_file"
 	cp -R "$server" "$dir"
 	sed "s/r.lead = votes/r.lead = len(peers) <= $(($1 + 2)) \&\& votes/" "$server/raft/raft.go" >"$dir/raft/raft.go"
 	zip -qrm "week$1/submissions.zip" "$dir"
-	echo "Participant $3,$2,Submitted for grading,,100,$4" >>"week$1/worksheet.csv"
+	echo "Participant $3,$2,Submitted for grading${5:+ - $5 late},,100,$4" >>"week$1/worksheet.csv"
 }
 submit 1 Ada 501 '1 October 2026 9:40 PM'
-submit 1 Bob 502 '3 October 2026 10:00 AM'
+submit 1 Bob 502 '3 October 2026 10:00 AM' '1 day 10 hours'
 submit 2 Ada 501 '15 October 2026 8:00 PM'
-submit 2 Bob 502 '16 October 2026 9:00 AM'
+submit 2 Bob 502 '16 October 2026 9:00 AM' '9 hours'
