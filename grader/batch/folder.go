@@ -323,6 +323,12 @@ type lmsBook struct {
 	exportID    string            // a hash of the export; "" for a newly created grade book
 }
 
+// A bookRow is a student in the exported grade book of an LMS.
+type bookRow struct {
+	*roster.Student
+	system lms.System
+}
+
 // filter returns a copy of b with only the students who satisfy a predicate.
 func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })

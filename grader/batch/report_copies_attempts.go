@@ -13,7 +13,6 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/similar"
@@ -171,10 +170,4 @@ func authorsOf(s *roster.Student, a *roster.Attempt) []string {
 	}
 	slices.Sort(ids)
 	return ids
-}
-
-// isTestStudent reports whether s is the account with which staff try out an assignment in Canvas.
-func isTestStudent(s *roster.Student) bool {
-	names := []string{"studenttest", "teststudent"}
-	return slices.Contains(names, table.Fold(s.ID)) || slices.Contains(names, table.Fold(s.Name))
 }

@@ -11,7 +11,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -208,35 +207,6 @@ func (r *courseRoster) table(labs []*labRun) (all []*semester.Student) {
 }
 
 func isPositive(n *int) bool { return n != nil && *n > 0 }
-
-const strangerNote = "not-in-roster"
-
-// strangerSubject lists the attempts of someone who isn't in the roster, so that a confirmation doesn't cover code that
-// is submitted under this name later.
-func strangerSubject(s *roster.Student) string {
-	var labels []string
-	for _, a := range s.Attempts {
-		labels = append(labels, a.Label)
-	}
-	return strings.Join(labels, " ")
-}
-
-// strangersWithCode returns the people in a course's lab who submitted, but whom no roster lists. It omits those whose
-// question is confirmed.
-func (r *review) strangersWithCode() []*roster.Student {
-	return slices.DeleteFunc(slices.Clone(r.folder.Students), func(s *roster.Student) bool {
-		isStranger := r.folder.course.ofSemester && s.Removed && !s.IsListed() && !isTestStudent(s)
-		return !isStranger || s.Attempts == nil || r.isConfirmed(s.ID, strangerNote, strangerSubject(s))
-	})
-}
-
-// hasAnonymousWorksheet reports whether the newest worksheet from Moodle names nobody, and no table matches its
-// participants with enrolled students.
-func (f *folder) hasAnonymousWorksheet() bool {
-	i := slices.IndexFunc(f.Books, func(b *roster.Book) bool { return b.Book.System == lms.Moodle })
-	return i >= 0 && !slices.ContainsFunc(f.Books[i].Rows, func(row ledger.Row) bool { return row.Name != "" }) &&
-		!slices.ContainsFunc(f.Books[i].Students, func(s *roster.Student) bool { return s != nil && !s.Removed })
-}
 
 // checkStrangers lists the people who are in a lab's files, but not in the roster. Their names are misspelled, or their
 // rows were deleted. Either can cost a student in the roster a submission, a team or an extension.

@@ -12,12 +12,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
-// A bookRow is a student in the exported grade book of an LMS.
-type bookRow struct {
-	*roster.Student
-	system lms.System
-}
-
 // findUnmatched returns the students who submitted but are in no exported grade book. It also returns an error if the
 // grade book probably lists one of them, because a row has the same name, or because no submission matches any row.
 func findUnmatched(r *roster.Roster, c *Course) (all []*roster.Student, err error) {

@@ -1,0 +1,49 @@
+package batch
+
+// This file recognizes the people in a lab's files who are no students of the class.
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/roster"
+)
+
+// strangerNote is the ID of a course's question about someone who isn't in the roster.
+const strangerNote = "not-in-roster"
+
+// strangerSubject lists the attempts of someone who isn't in the roster, so that a confirmation doesn't cover code that
+// is submitted under this name later.
+func strangerSubject(s *roster.Student) string {
+	var labels []string
+	for _, a := range s.Attempts {
+		labels = append(labels, a.Label)
+	}
+	return strings.Join(labels, " ")
+}
+
+// strangersWithCode returns the people in a course's lab who submitted, but whom no roster lists. It omits those whose
+// question is confirmed.
+func (r *review) strangersWithCode() []*roster.Student {
+	return slices.DeleteFunc(slices.Clone(r.folder.Students), func(s *roster.Student) bool {
+		isStranger := r.folder.course.ofSemester && s.Removed && !s.IsListed() && !isTestStudent(s)
+		return !isStranger || s.Attempts == nil || r.isConfirmed(s.ID, strangerNote, strangerSubject(s))
+	})
+}
+
+// hasAnonymousWorksheet reports whether the newest worksheet from Moodle names nobody, and no table matches its
+// participants with enrolled students.
+func (f *folder) hasAnonymousWorksheet() bool {
+	i := slices.IndexFunc(f.Books, func(b *roster.Book) bool { return b.Book.System == lms.Moodle })
+	return i >= 0 && !slices.ContainsFunc(f.Books[i].Rows, func(row ledger.Row) bool { return row.Name != "" }) &&
+		!slices.ContainsFunc(f.Books[i].Students, func(s *roster.Student) bool { return s != nil && !s.Removed })
+}
+
+// isTestStudent reports whether s is the account with which staff try out an assignment in Canvas.
+func isTestStudent(s *roster.Student) bool {
+	names := []string{"studenttest", "teststudent"}
+	return slices.Contains(names, table.Fold(s.ID)) || slices.Contains(names, table.Fold(s.Name))
+}
