@@ -288,11 +288,12 @@ func TestFactsOfFormat1(t *testing.T) {
 		return b
 	}
 
-	// Three notes are expected: the course file has exceptions for all parts, the last worksheet lacks two students,
-	// and Canvas did not mark Ivy's late file.
+	// Four notes are expected: the course file has exceptions for all parts, the last worksheet lacks two students,
+	// and neither Canvas marks Ivy's late file, nor Moodle that of Ana and Ben.
 	unexpected := func(note i18n.Text) bool {
 		return !strings.HasPrefix(note.En, "An exception counts for all parts") && !strings.Contains(note.En, "older one: Ben (Moodle), Dev (Moodle).") &&
-			!strings.Contains(note.En, "mark the file as late: innesivy (one).")
+			!strings.Contains(note.En, "mark the file as late: innesivy (one).") &&
+			!strings.Contains(note.En, "on time in Moodle: Ana (two), Ben (two).")
 	}
 	b := run()
 	if len(b.Students) != len(want) {
@@ -303,7 +304,7 @@ func TestFactsOfFormat1(t *testing.T) {
 	}
 	for _, note := range b.Unresolved {
 		if unexpected(note) {
-			t.Errorf("Unresolved has the note %q, want only the three known notes", note)
+			t.Errorf("Unresolved has the note %q, want only the four known notes", note)
 		}
 	}
 
