@@ -14,10 +14,14 @@ import (
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
+func (u *uploader) canvasGradesGroups() bool {
+	return slices.ContainsFunc(u.Students, func(g *Grade) bool { return g.student.CanvasGroup() != "" })
+}
+
 // checkUnknownGroups withholds the grades of the students who have neither a file nor a team, if Canvas grades groups.
 // They may be members of a group that submitted, whose grade their 0 would replace.
 func (u *uploader) checkUnknownGroups() {
-	if !slices.ContainsFunc(u.Students, func(g *Grade) bool { return g.student.CanvasGroup() != "" }) {
+	if !u.canvasGradesGroups() {
 		return
 	}
 	const noteID, subject = "unknown-group", string(lms.Canvas)
@@ -36,6 +40,9 @@ func (u *uploader) checkUnknownGroups() {
 
 // checkGroupGrades lists the members of groups in Canvas who should have different grades after an upload.
 func (u *uploader) checkGroupGrades(files []*Upload) {
+	if !u.canvasGradesGroups() {
+		return
+	}
 	after := make(map[string]string) // by student ID
 	for _, file := range files {
 		for _, s := range file.Students {
@@ -53,7 +60,7 @@ func (u *uploader) checkGroupGrades(files []*Upload) {
 			"上传之前，请编辑作业，打开 Assign Grades to Each Student Individually"),
 		func(g *Grade) string {
 			differs := func(s *roster.Student) bool { return after[s.ID] != "" && after[s.ID] != after[g.ID] }
-			if g.student.CanvasGroup() == "" || !slices.ContainsFunc(g.student.Mates, differs) {
+			if !slices.ContainsFunc(g.student.Mates, differs) {
 				return ""
 			}
 			return after[g.ID]
