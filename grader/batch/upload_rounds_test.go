@@ -175,13 +175,16 @@ func (p *uploadPlay) playRound() {
 		received[u] = len(u.reports)
 	}
 	p.upload()
+	isNamed := func(u *lmsUser) bool {
+		return !p.ordinary && strings.Contains(strings.ToLower(questions), strings.ToLower(u.last))
+	}
 	for _, u := range p.users {
-		isNamed := !p.ordinary && strings.Contains(strings.ToLower(questions), strings.ToLower(u.last))
 		p.checkWithoutExcuse(u, u.reports[received[u]:])
-		if !isNamed {
+		if !isNamed(u) {
 			p.checkGrade(u)
 		}
-		if !isNamed && !slices.Contains(raced, u) {
+		// A group shares its report, so a question about any member covers it.
+		if !slices.ContainsFunc(p.groupOf(u), isNamed) && !slices.Contains(raced, u) {
 			p.checkReport(u, len(u.reports) > received[u])
 		}
 	}
