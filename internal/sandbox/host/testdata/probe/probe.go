@@ -315,6 +315,9 @@ func init() {
 			if err != nil {
 				log.Fatal(err)
 			}
+			if _, err := f.Write(nil); err != nil { // Go passes this buffer as the address 0
+				log.Fatal(err)
+			}
 			log.SetFlags(0)
 			log.SetOutput(f)
 			log.Print("one")
@@ -399,6 +402,19 @@ func init() {
 			for {
 				os.Stdout.Write(b)
 			}
+		},
+		"saves": func(rf *Raft) {
+			for state := make([]byte, 1<<16); ; {
+				rf.disk.Save(state, nil)
+			}
+		},
+		"recursefiles": func(rf *Raft) {
+			var descend func()
+			descend = func() {
+				os.Stat("raft.log")
+				descend()
+			}
+			descend()
 		},
 		"calls": func(rf *Raft) {
 			for {
