@@ -297,9 +297,11 @@ func (u *uploader) decideGrades(b lmsBook) ([]*lms.Grade, error) {
 		return nil, err
 	}
 	u.dropRepeatedRows(b, trial.Changes, grades)
+	statuses := roster.WorksheetColumn(b.GradeBook, "Status")
 	for i, p := range b.People() {
 		if s := b.students[i]; grades[i] != nil {
-			old := oldGrade{trial.Changes[i], assignmentKey(b.System, trial.Assignment, s), roster.MoodleStatus(p.Status)}
+			status := roster.MoodleStatus(statuses[p.Number])
+			old := oldGrade{trial.Changes[i], assignmentKey(b.System, trial.Assignment, s), status}
 			grades[i] = u.decideRow(b, s, grades[i], old)
 		}
 	}
@@ -350,8 +352,7 @@ func normalizeGrade(cell string) string {
 // buildFile returns the upload file with the result of decideGrades.
 func (u *uploader) buildFile(b lmsBook, grades []*lms.Grade) *Upload {
 	c := u.folder.course
-	book := *b.GradeBook
-	book.Zone = c.zone
+	book := withOffsets(*b.GradeBook, c.zone)
 	out, _ := book.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false) // the trial upload has succeeded
 
 	file := &Upload{System: b.System, Upload: *out}
@@ -362,6 +363,23 @@ func (u *uploader) buildFile(b lmsBook, grades []*lms.Grade) *Upload {
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
 	return file
+}
+
+// withOffsets returns a copy of a worksheet in which the time of each grade has the offset of a zone, which may be nil.
+// Moodle writes that time in the user's zone, but would read it in the site's zone, and then skip the row as outdated.
+func withOffsets(book lms.GradeBook, zone *time.Location) *lms.GradeBook {
+	col := roster.WorksheetIndex(&book, "Last modified (grade)")
+	book.Rows = slices.Clone(book.Rows)
+	for i, row := range book.Rows {
+		if zone == nil || col < 0 || col >= len(row) {
+			continue
+		}
+		_, local, _ := table.Time(row[col]) // "" for a cell such as "-"
+		if at, err := time.ParseInLocation(table.Local, local, zone); err == nil {
+			book.Rows[i] = slices.Concat(row[:col], []string{at.Format(time.RFC3339)}, row[col+1:])
+		}
+	}
+	return &book
 }
 
 // decideRow returns a version of `grade` to upload for a student, or nil.
@@ -453,6 +471,7 @@ func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change oldGra
 // so b no longer shows what the LMS contains.
 func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 	filled, differs := false, false
+	comments := roster.WorksheetColumn(b.GradeBook, "Feedback comments")
 	for i, p := range b.People() {
 		s, change := b.students[i], file.Changes[i]
 		if u.grades[s] == nil || u.grades[s].Verdict == Ungraded {
@@ -469,7 +488,7 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 		needsReport := u.grades[s].Path != "" || (b.System == lms.Moodle && h.hasPoints(b.System))
 		row := bookRow{s, b.System}
 		u.getsReport[row] = u.getsReport[row] || (hasNewGrade && needsReport)
-		if change.Outcome == lms.Changed && reportInComment.MatchString(p.Comment) {
+		if change.Outcome == lms.Changed && reportInComment.MatchString(comments[p.Number]) {
 			u.oldReports[s] = change.Old + " → " + change.New
 		}
 	}

@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -17,8 +16,6 @@ type GradeBook struct {
 	System System     `json:"system"`
 	Comma  string     `json:"comma"` // separates the columns
 	Rows   [][]string `json:"rows"`  // the first row is the header
-	// Zone is the time zone of the times in Rows, or nil if it is unknown. Only Upload uses it.
-	Zone *time.Location `json:"-"`
 
 	generated bool // created by NewGradeBook instead of being exported
 }
@@ -39,9 +36,6 @@ type Person struct {
 	// old extension, granted before the whole assignment was postponed.
 	EarlierDue string
 	Draft      bool // the student has uploaded files, but not submitted them
-	// Status is Moodle's description of the submission, such as "Submitted for grading - 3 hours 1 min late", or "".
-	Status  string
-	Comment string // the feedback comment in Moodle, without its HTML
 
 	row table.Row
 }
@@ -164,14 +158,13 @@ func readPerson(system System, t *table.Table, r table.Row) *Person {
 		p.Number = lastNumber.FindString(table.ID(get("id")))
 		p.ID = cmp.Or(p.Name, get("id")) // anonymous grading hides the name
 		p.Names = []string{value("number"), value("login")}
-		p.Comment = value("comments")
 		if i := columnIndex(t, statusColumn); i >= 0 {
-			p.Status = table.Clean(r.Cells[i])
-			_, p.Extension, _ = strings.Cut(p.Status, "Extension granted until: ")
+			status := table.Clean(r.Cells[i])
+			_, p.Extension, _ = strings.Cut(status, "Extension granted until: ")
 			p.Extension, _, _ = strings.Cut(p.Extension, " -")
-			p.Draft = strings.HasPrefix(p.Status, "Draft")
+			p.Draft = strings.HasPrefix(status, "Draft")
 			// A reopened attempt is empty. Its time is that of the reopening, not of a submission.
-			if strings.HasPrefix(p.Status, "Reopened") {
+			if strings.HasPrefix(status, "Reopened") {
 				p.Submitted = ""
 			}
 		}

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"golang.org/x/text/unicode/norm"
 
@@ -51,8 +50,6 @@ type Change struct {
 	// Final means that the old grade can't be replaced. That is the case if the student is excused, if the student was
 	// graded by hand without a submission, or if Moodle locked the grade.
 	Final bool `json:"final,omitempty"`
-	// Resent means that the outcome is Changed although Old equals New, because the LMS may have another grade by now.
-	Resent bool `json:"resent,omitempty"`
 }
 
 // Upload is a grade book that is ready for upload.
@@ -155,9 +152,6 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		if k := t.Column("maximum"); k >= 0 && u.Max > 0 {
 			cells[k] = formatNumber(u.Max)
 		}
-		if k := t.Column("modified"); k >= 0 {
-			cells[k] = withOffset(cells[k], g.Zone)
-		}
 		out = append(out, g.uploadRow(t, col, cells))
 	}
 
@@ -166,16 +160,6 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 	err = w.WriteAll(out)
 	u.CSV = b.Bytes()
 	return u, err
-}
-
-// withOffset adds a zone's offset to a time in a worksheet. Moodle writes the time in the user's zone, but would read it
-// in the site's zone, and then skip the row as outdated.
-func withOffset(cell string, zone *time.Location) string {
-	_, local, _ := table.Time(cell) // "" for a cell such as "-"
-	if at, err := time.ParseInLocation(table.Local, local, cmp.Or(zone, time.UTC)); err == nil && zone != nil {
-		return at.Format(time.RFC3339)
-	}
-	return cell
 }
 
 // decideChange scales a grade to maxPoints, and decides whether it replaces the old grade in row.Cells[col].
@@ -193,7 +177,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 	same := isNumber && math.Round(old*scale) == math.Round(x*scale)
 	switch {
 	case same && grade.Replace && !locked:
-		c.Outcome, c.Resent = Changed, true
+		c.Outcome = Changed // the LMS may have another grade by now
 	case same:
 		c.Outcome = Unchanged
 	case locked:

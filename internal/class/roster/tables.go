@@ -3,7 +3,6 @@ package roster
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
@@ -167,31 +166,6 @@ func (b *builder) recordLists() {
 	}
 }
 
-// A MoodleStatus is the text in the column "Status" of a worksheet, or "".
-type MoodleStatus string
-
-// IsSubmitted reports whether Moodle has a submission that is no draft.
-func (s MoodleStatus) IsSubmitted() bool { return strings.HasPrefix(string(s), "Submitted") }
-
-// IsLate reports whether Moodle counts the submission as late, as in "Submitted for grading - 2 days 10 hours late".
-func (s MoodleStatus) IsLate() bool {
-	return s.IsSubmitted() && slices.Contains(strings.Fields(string(s)), "late")
-}
-
-// IsReopened reports whether Moodle has opened a new attempt, which is still empty.
-func (s MoodleStatus) IsReopened() bool { return strings.HasPrefix(string(s), "Reopened") }
-
-// statuses returns the statuses in a Moodle worksheet by participant number. It is empty for other tables.
-func (t *inputTable) statuses() map[string]MoodleStatus {
-	all := make(map[string]MoodleStatus)
-	if t.Book != nil && t.Book.System == lms.Moodle {
-		for _, p := range t.Book.People() {
-			all[p.Number] = MoodleStatus(p.Status)
-		}
-	}
-	return all
-}
-
 func (t *inputTable) students() map[*Student]bool {
 	all := make(map[*Student]bool)
 	for _, m := range t.rows {
@@ -246,7 +220,7 @@ func (b *builder) applyTable(t *inputTable) {
 	}
 
 	listed := t.listedExtensions()
-	statuses := t.statuses()
+	statuses := WorksheetColumn(t.Book, "Status")
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
 		book.Students[i] = s
@@ -273,7 +247,7 @@ func (b *builder) applyTable(t *inputTable) {
 
 		if reported.isKnown() {
 			reported.number = row.Number
-			reported.status = statuses[row.Number]
+			reported.status = MoodleStatus(statuses[row.Number])
 			reported.fromRoster = t.Book == nil
 			reported.stale = !t.fresh
 			reported.originEntry = max(t.freshEntry, row.CorrectedBy)
@@ -291,7 +265,7 @@ func (b *builder) applyTable(t *inputTable) {
 		}
 		if t.fresh && t.Book != nil && t.Book.System == lms.Moodle {
 			s.submittedIn = ""
-			if statuses[row.Number].IsSubmitted() {
+			if MoodleStatus(statuses[row.Number]).IsSubmitted() {
 				s.submittedIn = t.Source
 			}
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/script"
@@ -175,7 +176,7 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 				zeros = append(zeros, id)
 			case s.Outcome == lms.Changed:
 				changed++
-				if changed <= maxListed && s.Resent {
+				if changed <= maxListed && isResent(s.Change) {
 					c.Print("  %s: %s is sent again, in case the grade has changed since the export\n",
 						"  %s：重新发送 %s，以防成绩在导出之后变过\n", id, s.New)
 				} else if changed <= maxListed {
@@ -216,6 +217,13 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 		}
 		fmt.Fprintln(c.Stdout)
 	}
+}
+
+// isResent reports whether a changed grade is the one that the export already shows.
+func isResent(change lms.Change) bool {
+	old, isNumber := table.Number(change.Old)
+	points, _ := table.Number(change.New)
+	return isNumber && old == points
 }
 
 // printUnresolved prints the warnings about grades that may be wrong.
