@@ -495,8 +495,9 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 	return filled && differs
 }
 
-// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle.
-var reportInComment = regexp.MustCompile(`\d (of [\d.]+ points|分（满分)`)
+// reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle. The export
+// drops the line break after the name, as in "Ada Lovelace15 of 20 points". A teacher's own "8 of 10 points" differs.
+var reportInComment = regexp.MustCompile(`\pL\d[\d.]* (of [\d.]+ points|分（满分)`)
 
 // notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.
 // It also adds a note if the upload will create a new assignment.

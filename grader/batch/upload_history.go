@@ -269,7 +269,7 @@ func (r *review) checkUploads(u *uploader) {
 		func(g *Grade) string { return u.reopened[g.student] })
 	r.noteAssumption("old-report",
 		i18n.New("The grade changes, but the comment in Moodle has an earlier report", "成绩变了，但 Moodle 的评语里还是之前的报告"),
-		i18n.New("Delete that comment after the upload", "请在上传之后删除那条评语"),
+		i18n.New("After the upload, delete that report from the comment", "请在上传之后从评语里删除那份报告"),
 		func(g *Grade) string { return u.oldReports[g.student] })
 
 	for _, system := range uploadSystems {
