@@ -56,6 +56,33 @@ func (r *review) checkLateMarks() {
 	r.noteAssumption(unmarkedNote,
 		i18n.New("Counted as late, but on time in Moodle", "按迟交计分，但 Moodle 认为是按时提交的"),
 		remedy, r.lateWithoutMark(func(a *roster.Attempt) bool { return a.Status().IsSubmitted() && !a.Status().IsLate() }))
+	r.noteAssumption("other-late-days",
+		i18n.New("Moodle counts a different number of late days", "Moodle 算出的迟交天数不同"),
+		remedy, partsWhere(func(g *Grade, p *script.Part) bool {
+			a := g.countedFor(p).attempt
+			return a != nil && !isEarly(a, time.Minute) && !r.folder.setsPoints(g) && r.contradictsLateDays(g, a, p)
+		}))
+}
+
+// contradictsLateDays reports whether the duration in Moodle's status, as in "20 hours 1 min late", would give an
+// attempt another penalty for the part p than the time in the worksheet does.
+func (r *review) contradictsLateDays(g *Grade, a *roster.Attempt, p *script.Part) bool {
+	f := r.folder
+	least, most := a.Status().Lateness()
+	at, _ := f.course.resolveTime(a.When(), g.deadlines...)
+	// Moodle has only one deadline, which may be that of another part.
+	if most == 0 || at.IsZero() || !f.assignment.isClosestDeadline(at.Add(-least), p) {
+		return false
+	}
+
+	late := f.course.latePolicy()
+	kept := func(due, submitted time.Time) float64 { return late.Kept(late.Days(due, submitted)) }
+	own := f.attemptDeadline(g.student, a, p)
+	tooStrict := kept(own, at) < kept(own, own.Add(most))
+	// Moodle may not know of the student's extension, so only the regular deadline can show that a penalty is too small.
+	regular := f.assignment.deadline(p)
+	tooLenient := kept(regular, at.Add(time.Minute)) > kept(regular, regular.Add(least))
+	return tooStrict || tooLenient
 }
 
 // lateWithoutMark returns a check for one student. The check lists the lab parts in which lateness costs the student

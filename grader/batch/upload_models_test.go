@@ -187,6 +187,15 @@ const moodleLayout = "Monday, 2 January 2006, 3:04 PM"
 
 var htmlTag = regexp.MustCompile(`<.*?>`)
 
+// moodleDuration formats a duration of at least an hour in its two largest units.
+func moodleDuration(d time.Duration) string {
+	hours := int(d.Hours())
+	if hours >= 24 {
+		return fmt.Sprintf("%d days %d hours", hours/24, hours%24)
+	}
+	return fmt.Sprintf("%d hours %d mins", hours, int(d.Minutes())%60)
+}
+
 func (m *moodleModel) export() [][]string {
 	m.now = m.now.Add(time.Hour)
 	format := func(at time.Time) string {
@@ -203,7 +212,7 @@ func (m *moodleModel) export() [][]string {
 		case u.reopened:
 			status, submitted = "Reopened - 12 days 17 hours late", u.modified
 		case u.work != nil && u.work.at.After(m.due):
-			status, submitted = "Submitted for grading - 3 hours 1 min late", u.work.at
+			status, submitted = "Submitted for grading - "+moodleDuration(u.work.at.Sub(m.due))+" late", u.work.at
 		case u.work != nil:
 			status, submitted = "Submitted for grading", u.work.at
 		}

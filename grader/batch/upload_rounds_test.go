@@ -10,6 +10,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"math"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -209,7 +210,7 @@ func (p *uploadPlay) submitFirst() {
 	}
 }
 
-// submit adds a submission that is a few hours early or late. Only those of the first round can be on time.
+// submit adds a submission that is newer than all others. Only those of the first round can be on time.
 func (p *uploadPlay) submit(u *lmsUser) {
 	last := &lmsWork{id: 9000, at: p.due.Add(-2 * time.Hour)}
 	for _, x := range p.users {
@@ -220,6 +221,8 @@ func (p *uploadPlay) submit(u *lmsUser) {
 	w := &lmsWork{id: last.id + 1, at: last.at.Add(time.Minute)}
 	if w.at.Before(p.due) && (p.round > 1 || p.random.IntN(5) == 0) {
 		w.at = p.due.Add(3 * time.Hour)
+	} else if w.at.After(p.due) {
+		w.at = w.at.Add(time.Duration(p.random.IntN(2)) * 8 * time.Hour)
 	}
 	passed := 1 + p.random.IntN(4)
 	w.code = fmt.Sprint(strings.Repeat("+", passed), strings.Repeat("-", 4-passed), w.id)
@@ -352,13 +355,11 @@ func (p *uploadPlay) upload() {
 
 // teamPoints returns the points of a student's last submission, out of 100.
 func (p *uploadPlay) teamPoints(u *lmsUser) float64 {
-	switch {
-	case u.work == nil:
+	if u.work == nil {
 		return 0
-	case u.work.at.After(p.due):
-		return 22.5 * float64(strings.Count(u.work.code, "+"))
 	}
-	return 25 * float64(strings.Count(u.work.code, "+"))
+	lateDays := max(0, math.Ceil(u.work.at.Sub(p.due).Hours()/24))
+	return (25 - 2.5*lateDays) * float64(strings.Count(u.work.code, "+"))
 }
 
 // points returns the student's points according to the course's rules, out of 100.

@@ -5,7 +5,9 @@ package roster
 import (
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -50,6 +52,32 @@ func (s MoodleStatus) IsSubmitted() bool { return strings.HasPrefix(string(s), "
 func (s MoodleStatus) IsLate() bool {
 	return s.IsSubmitted() && slices.Contains(strings.Fields(string(s)), "late")
 }
+
+// Lateness returns the bounds for the time between Moodle's deadline and the submission, or zeros if the status states
+// none. Moodle shows only the largest unit and the next one, so "2 days late" is between 48 and 49 hours.
+func (s MoodleStatus) Lateness() (least, most time.Duration) {
+	m := lateDuration.FindStringSubmatch(string(s))
+	if m == nil || !s.IsSubmitted() {
+		return 0, 0
+	}
+
+	const day = 24 * time.Hour
+	units := map[string]struct{ length, next time.Duration }{
+		"year": {365 * day, day},
+		"day":  {day, time.Hour},
+		"hour": {time.Hour, time.Minute},
+		"min":  {time.Minute, time.Second},
+		"sec":  {time.Second, time.Second},
+	}
+	large, _ := strconv.Atoi(m[1])
+	small, _ := strconv.Atoi(m[3]) // 0 if the status has only one unit
+	unit := units[m[2]]
+	least = time.Duration(large)*unit.length + time.Duration(small)*unit.next
+	return least, least + unit.next
+}
+
+// lateDuration matches "2 days 10 hours late", and captures the 2, "day" and the 10.
+var lateDuration = regexp.MustCompile(`(\d+) (year|day|hour|min|sec)s?(?: (\d+) \w+)? late\b`)
 
 // IsReopened reports whether Moodle has opened a new attempt, which is still empty.
 func (s MoodleStatus) IsReopened() bool { return strings.HasPrefix(string(s), "Reopened") }
