@@ -46,8 +46,8 @@ func (r *review) checkLateMarks() {
 
 	remedy := i18n.New(
 		"Correct the deadline or the extension. If your profile in Moodle has another time zone than the course, "+
-			"change it, and replace the worksheet",
-		"请改正截止时间或延期。如果你在 Moodle 个人资料里的时区与课程不同，请改过来，再替换评分表")
+			"change it, download the worksheet again, and save it over the old file",
+		"请改正截止时间或延期。如果你在 Moodle 个人资料里的时区与课程不同，请改过来，再重新下载评分表，并覆盖原来的文件")
 	r.noteAssumption(earlyNote,
 		i18n.New("Late in Moodle, but the time in the worksheet is before the deadline", "Moodle 标记为迟交，但评分表里的时间早于截止时间"),
 		remedy, countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool {

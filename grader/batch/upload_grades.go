@@ -86,9 +86,8 @@ type uploader struct {
 	edited, overwritten map[*roster.Student]string
 	// keptPoints has the points from earlier uploads that stay in the LMS, although the student now has no submission.
 	keptPoints map[bookRow]float64
-	// reopened has the new grades that are left out because they would use up an attempt in Moodle, and oldReports those
-	// that would appear next to the report on an earlier grade.
-	reopened, oldReports map[*roster.Student]string
+	reopened   map[*roster.Student]string // the grades that are left out, because they would use up an attempt in Moodle
+	oldReports map[*roster.Student]string // the changed grades whose comment in Moodle has an earlier report
 
 	// withoutZero is the set of students who have no submission, but get no 0 while a question about that is open.
 	withoutZero map[*roster.Student]bool
@@ -483,7 +482,8 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 			differs = h.add(b, assignmentKey(b.System, file.Assignment, s), change) || differs
 		}
 
-		// A report would contradict a grade that stays. Without a submission, it only replaces Moodle's earlier report.
+		// A report would contradict a grade that stays. A student without a submission needs a report only in Moodle,
+		// where it replaces the report on points that were uploaded earlier.
 		hasNewGrade := change.Outcome != "" && change.Outcome != lms.Kept
 		needsReport := u.grades[s].Path != "" || (b.System == lms.Moodle && h.hasPoints(b.System))
 		row := bookRow{s, b.System}

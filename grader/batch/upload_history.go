@@ -97,8 +97,8 @@ func (h uploadHistory) wroteRecently(b lmsBook, assignment, cell string) bool {
 	})
 }
 
-// mayDiffer reports whether the LMS may lack a new grade, although the export b shows it. An earlier file that was based
-// on b had another grade, or b shows the rounded value of another grade.
+// mayDiffer reports whether the LMS may have another grade, although the export b shows the new one. For example, b shows
+// 50, and a 0 was uploaded since. Or b shows 8, which is an uploaded 7.5 after rounding, and the new grade is 8.2.
 func (h uploadHistory) mayDiffer(b lmsBook, change lms.Change) bool {
 	return slices.ContainsFunc(h[b.System][h.lastBefore(b):], func(w writtenGrade) bool {
 		return formatNumber(w.Points) != change.New && (w.Export == b.exportID || cellEquals(b.System, change.Old, w.Points))

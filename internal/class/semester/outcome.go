@@ -56,7 +56,7 @@ type LabOutcome struct {
 	Changes   []Change    `json:"changes,omitempty"`
 	Questions []i18n.Text `json:"unresolved,omitempty"`
 	Ungraded  []string    `json:"ungraded,omitempty"` // the students who have no grade yet, through no fault of theirs
-	// SameUploads means that the export of the grade book already shows all grades in the upload files.
+	// SameUploads means that the upload files have no rows, because each grade equals the export's or is in Kept.
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
 }

@@ -209,7 +209,7 @@ func (c *Commands) printUploads(book *batch.GradeBook, replaceGrades bool) {
 				"  没有提交，所以是 0 分：%s\n", strings.Join(zeros, ", "))
 		}
 		if kept > 0 {
-			c.Print("  A student whose grade stays gets no new report.\n", "  保留原成绩的学生不会收到新的报告。\n")
+			c.Print("  A student whose grade stays gets no new personal report.\n", "  保留原成绩的学生不会收到新的个人报告。\n")
 		}
 		if replaceable && !replaceGrades {
 			c.Print("To replace these grades, run the command again with --replace-grades.\n",
