@@ -15,6 +15,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/disk"
@@ -28,6 +29,7 @@ type labRun struct {
 	files    *semester.Lab
 	course   *Course // the lab's course file, with the shared settings
 	history  *history
+	lastName string // the name of the lab's folder when its history was written
 	outcome  *semester.LabOutcome
 
 	// vanished lists the IDs after --confirm that only the history still has.
@@ -62,15 +64,47 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if was := l.history.Lab; was != "" && was != files.Name {
-		return nil, i18n.Errorf(
-			"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
-				"If you renamed it, write \"lab\": %q in this file",
-			"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
-			l.path(semester.HistoryFile), was, l.path(semester.GradingsDir), files.Name)
+	l.lastName = cmp.Or(l.history.Lab, files.Name)
+	if l.isCopy() {
+		return nil, l.errCopied()
 	}
 	l.history.Lab = files.Name
 	return l, nil
+}
+
+// isCopy reports whether the lab's history has another name, and the course still has the lab of that name. That lab
+// may be set aside, or renamed too.
+func (l *labRun) isCopy() bool {
+	if l.lastName == l.files.Name {
+		return false
+	}
+	s := l.semester
+	hasName := func(other *semester.Lab) bool { return other.Name == l.lastName }
+	hadName := func(other *labRun) bool { return other.lastName == l.lastName }
+	isSetAside := slices.Contains(s.course.SetAside, filepath.Join(s.course.Dir, "_"+l.lastName))
+	return isSetAside || slices.ContainsFunc(s.course.Labs, hasName) || slices.ContainsFunc(s.labs, hadName)
+}
+
+// checkRenamed returns an error if the lab's history has another name, and a submission that it has graded is missing.
+// A renamed lab keeps its downloads. A copy gets new ones, and its original may be gone, as in last year's course.
+func (l *labRun) checkRenamed() error {
+	if l.lastName == l.files.Name {
+		return nil
+	}
+	for submission := range l.history.gradings() {
+		if !l.outcome.Started || !hasKey(l.batch.submissions, submission) {
+			return asInputError(l.errCopied())
+		}
+	}
+	return nil
+}
+
+func (l *labRun) errCopied() error {
+	return i18n.Errorf(
+		"%s has the grades and confirmations of %s. If you copied that lab, delete this file and %s. "+
+			"If you renamed it, write \"lab\": %q in this file",
+		"%s 里是 %s 的成绩和确认。如果这个实验是复制来的，请删除这个文件和 %s；如果只是改了名，请在这个文件里写 \"lab\": %q",
+		l.path(semester.HistoryFile), l.lastName, l.path(semester.GradingsDir), l.files.Name)
 }
 
 // path returns the path of a file in the lab's folder of the course.
@@ -126,10 +160,8 @@ func (l *labRun) openResults() (err error) {
 	if only := l.semester.request.RegradeOnly; only != nil && !slices.Contains(only, l.files.Name) {
 		o.Regrade = KeepResults
 	}
-	o.Lab, err = OpenLab(l.course.Lab)
-	if err != nil && !errors.As(err, new(*script.Error)) {
-		return &CourseError{File: o.CourseFile, Key: "lab", Msg: i18n.Message(err)}
-	} else if err != nil {
+	o.Lab, err = l.openTests(&o)
+	if err != nil {
 		return err
 	}
 
@@ -151,6 +183,26 @@ func (l *labRun) openResults() (err error) {
 	empty := &folder{store: l.store, recordKeys: make(map[string][]string), hasCodeCache: make(map[string]bool)}
 	l.batch = &batchRun{o: &o, lab: o.Lab, old: empty, submissions: make(map[string]*Rejection)}
 	return nil
+}
+
+// openTests opens the tests that the course file names. Only a first grading and a regrade need those, so other runs
+// fall back to the lab's stored tests.
+func (l *labRun) openTests(o *Options) (*grader.Lab, error) {
+	tests, err := OpenLab(l.course.Lab)
+	if err == nil {
+		return tests, nil
+	}
+	if !errors.As(err, new(*script.Error)) {
+		err = &CourseError{File: o.CourseFile, Key: "lab", Msg: i18n.Message(err)}
+	}
+
+	stored := l.storedTests()
+	if stored == nil || o.Regrade != KeepResults {
+		return nil, err
+	}
+	l.semester.tell(i18n.Sprintf("%s uses its stored tests. Before a regrade, correct this: %v",
+		"%s 使用已保存的测试。重新评分之前，请先改正：%v", l.files.Name, i18n.Message(err)))
+	return stored, nil
 }
 
 // applyRequest copies --confirm and --replace-grades to the lab's settings. It leaves out the names that the lab doesn't
@@ -254,19 +306,62 @@ func (l *labRun) chooseSettings() (err error) {
 	}
 	_, givenErr := l.course.givenCode(b.lab) // the comparison of code needs it only after the grading
 	b.packedLab, err = packLab(b.lab)
-	if err := cmp.Or(givenErr, err, b.chooseSettings(goRelease)); err != nil {
+	if err := cmp.Or(givenErr, err); err != nil {
+		return err
+	}
+	if b.keepResults {
+		err = b.chooseSettings(goRelease)
+	} else {
+		// If the variable with the secret seed is unset, a regrade takes the seed from the stored gradings. But if they
+		// have the default seed, the instructor has added the variable since, and students know that seed.
+		withSecret := stored
+		if stored != nil && stored.Seed == 1 {
+			withSecret = nil
+		}
+		b.spec, err = b.assignment.wantedSpec(goRelease, withSecret)
+		b.wantedSpec, l.spec = b.spec, b.spec
+	}
+	if err != nil && stored == nil && !l.isRegraded() {
+		// A clone without its gradings has lost the secret seed too. The advice to create a secret would mislead.
+		return cmp.Or(asInputError(l.checkLostGradings()), err)
+	} else if err != nil {
 		return err
 	}
 	b.spec.Go = cmp.Or(l.semester.goRelease, goRelease)
-	if !b.keepResults {
-		l.spec = b.spec
-	}
 
 	if l.isRegraded() {
-		l.renewed = stored == nil || stored.changes(&l.spec) != nil
+		l.announceRegrade(stored)
 		return nil
 	}
-	return asInputError(l.checkGradings())
+	return asInputError(cmp.Or(l.checkMixedGradings(), l.checkLostGradings()))
+}
+
+// announceRegrade tells how l.spec differs from the stored gradings. It does so before the grading starts, so that the
+// instructor can stop a regrade with the wrong seed. `stored` is the Spec of one grading, or nil if there are none.
+func (l *labRun) announceRegrade(stored *Spec) {
+	if stored == nil {
+		l.renewed = true
+		return
+	}
+
+	// A later submission may have been graded with other versions, and a merge can even mix settings.
+	changes := stored.changes(&l.spec)
+	for _, key := range l.storedKeys() {
+		for _, change := range l.store.Record(key).Spec.changes(&l.spec) {
+			if !slices.Contains(changes, change) {
+				changes = append(changes, change)
+			}
+		}
+	}
+	l.renewed = changes != nil
+	if l.renewed {
+		l.outcome.Regrade = i18n.Sprintf("%s: the regrade differs from the stored gradings in %v.",
+			"%s：这次重新评分与保存的评分记录在这些方面不同：%v。", l.files.Name, i18n.Join(changes, comma))
+	} else {
+		l.outcome.Regrade = i18n.Sprintf("%s: the regrade has the same tests, seeds, settings and versions as the stored gradings.",
+			"%s：这次重新评分的测试、种子、设置和版本都与保存的评分记录相同。", l.files.Name)
+	}
+	l.batch.notify(l.outcome.Regrade)
 }
 
 // useStoredTests makes new submissions get the tests of the stored gradings.
@@ -317,9 +412,6 @@ func (l *labRun) gradeSubmissions(ctx context.Context) (err error) {
 	}
 	if b.old.spec == nil {
 		clear(l.kept) // no submission has run yet
-	}
-	if l.semester.request.Erase != "" {
-		maps.DeleteFunc(l.kept, func(submission, _ string) bool { return !hasKey(b.submissions, submission) })
 	}
 	return l.checkSuccessors()
 }
@@ -375,14 +467,12 @@ func (l *labRun) grade(ctx context.Context, needed []*grading) error {
 	}
 
 	b.notify(i18n.Sprintf("%s: submissions to grade: %d", "%s：待评的提交：%d 份", l.files.Name, len(todo)))
-	if l.spec.Go != b.spec.Go {
-		b.notify(warnOfOtherGo(l.files.Name, l.spec.Go, b.spec.Go))
-	}
+	b.warnOfOtherGo(l.files.Name, l.spec.Go, b.spec.Go)
 	return b.gradeAll(ctx, todo)
 }
 
 // lacksInterview reports whether a regrade must repeat a grading to get its interview, which the course doesn't store.
-// A grading has a cost only in the results folder in which it ran.
+// The file in costs/ shows that the grading ran in this results folder, and was not just copied from the course.
 func (l *labRun) lacksInterview(key string) bool {
 	_, err := os.Stat(l.store.path("costs", key, ".json"))
 	return err != nil && l.isRegraded() && l.batch.o.Player

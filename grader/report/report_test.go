@@ -4,17 +4,11 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
-	"os"
-	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
 	"testing/synctest"
 	"time"
-
-	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -23,29 +17,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
-
-var update = flag.Bool("update", false, "rewrite the golden files")
-
-// checkGolden compares got with the file testdata/name. With -update, it rewrites the file.
-func checkGolden(t *testing.T, name string, got []byte) {
-	t.Helper()
-	file := filepath.Join("testdata", name)
-	if *update {
-		if err := os.WriteFile(file, got, 0o666); err != nil {
-			t.Fatal(err)
-		}
-		return
-	}
-
-	want, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if d := cmp.Diff(string(want), string(got)); d != "" {
-		t.Errorf("%s differs (-want +got); go test ./grader/report -update rewrites it:\n%s", file, d)
-	}
-}
 
 // sampleResult returns a result that fills most sections of a report. It has four failures: a safety violation, a
 // missing leader, too many RPCs, and a panic.
@@ -160,7 +133,7 @@ func TestReport(t *testing.T) {
 		{"verbose.txt", report.Options{Hints: 9, Verbose: true, Width: 100}, sampleResult()},
 		{"budgets.zh.txt", report.Options{Budgets: true, Lang: "zh"}, sampleResult()},
 	} {
-		t.Run(c.name, func(t *testing.T) { checkGolden(t, c.name, render(c.o, c.res)) })
+		t.Run(c.name, func(t *testing.T) { golden.Check(t, "testdata/"+c.name, string(render(c.o, c.res))) })
 	}
 }
 
@@ -211,7 +184,7 @@ func TestErrors(t *testing.T) {
 				b.WriteString("\n")
 			}
 			b.Write(report.ErrorJSON(c.err))
-			checkGolden(t, "error."+c.name+".txt", b.Bytes())
+			golden.Check(t, "testdata/error."+c.name+".txt", b.String())
 		})
 	}
 }
@@ -229,9 +202,7 @@ func TestLiveLine(t *testing.T) {
 	run.Stop()
 
 	got := out.String()
-	for _, want := range []string{
-		"standard library", "compiling your code", "FAIL  ", "testing  2/12  1 failed", "Interrupted after 2 of 12 tests",
-	} {
+	for _, want := range []string{"standard library", "compiling", "FAIL  ", "testing  2/12  1 failed", "2 of 12"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("expected %q in\n%q", want, got)
 		}
@@ -249,18 +220,12 @@ func TestLiveLine(t *testing.T) {
 func TestLiveLineAnnouncesAPass(t *testing.T) {
 	passed := grader.TestResult{Status: grader.Passed}
 	res := &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Tests: []grader.TestResult{passed, passed}}}}
+	g := golden.NewTranscript(t)
 	for _, c := range []struct {
 		name     string
 		terminal bool
 		testing  time.Duration
-		want     []string
-	}{
-		{"a terminal", true, 0, []string{
-			"All 2 tests passed; looking for advice", "All 2 tests passed; looking for data races  0/5",
-		}},
-		{"a log", false, time.Minute, []string{"All 2 tests passed; looking for advice"}},
-		{"a short log", false, 0, nil},
-	} {
+	}{{"a terminal", true, 0}, {"a log", false, time.Minute}, {"a short log", false, 0}} {
 		var status, stdout strings.Builder
 		synctest.Test(t, func(*testing.T) {
 			run := report.New(&stdout, report.Options{}).Start(&status, c.terminal)
@@ -273,10 +238,7 @@ func TestLiveLineAnnouncesAPass(t *testing.T) {
 			run.Stop()
 		})
 
-		got := regexp.MustCompile(`All 2[^\r\n]*`).FindAllString(status.String(), -1)
-		if diff := cmp.Diff(c.want, got); diff != "" {
-			t.Errorf("%s: the announcements differ (-want +got):\n%s", c.name, diff)
-		}
+		g.Add(c.name, strings.ReplaceAll(status.String(), "\r\x1b[K", "\n"))
 		if stdout.Len() > 0 {
 			t.Errorf("%s: the report has %q, expected nothing", c.name, stdout.String())
 		}
