@@ -47,15 +47,21 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
 			}
 		}
-		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, s.Numbers[system] != ""
+		// In a group assignment, Moodle would take a participant's number for that of a group.
+		hasAddress := s.Numbers[system] != "" && (g.Path != "" || s.Team == "")
+		return feedbackAddress{name: cmp.Or(g.Name, g.ID), number: s.Numbers[system]}, hasAddress
 	}
 
 	a := s.LastInCanvas()
 	if a == nil {
 		return to, false
 	}
+	// Canvas gives a file to the whole group, even if the download has a copy for each member. Address the first copy.
 	shared := func(x *roster.Attempt) bool { return x.Submission == a.Submission && len(x.Team) > 1 }
-	if len(s.Mates) > 1 || slices.ContainsFunc(s.Attempts, shared) {
+	if group := s.CanvasMates; len(group) > 1 {
+		a = group[0].LastInCanvas()
+		to.team = cmp.Or(group[0].Team, joinIDs(group))
+	} else if len(s.Mates) > 1 || s.CanvasGroup() != "" || slices.ContainsFunc(s.Attempts, shared) {
 		to.team = cmp.Or(s.Team, roster.SafeID(a.ID))
 	}
 
@@ -87,7 +93,11 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 		pending := g.Verdict == Ungraded && !g.record.Unrecognized
 		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""
-		if g.Path == "" || pending || elsewhere {
+		wanted, hasRow := b.getsReport[bookRow{g.student, system}]
+		if !hasRow {
+			wanted = g.Path != ""
+		}
+		if !wanted || pending || elsewhere {
 			continue
 		}
 
@@ -166,7 +176,8 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	g := members[0]
 	team := *g
 	team.Final = g.teamFinal
-	team.Steps = g.Steps[:g.teamSteps]
+	team.Steps = append(slices.Clone(g.Steps[:g.teamSteps]), i18n.New(
+		"These are the team's points. Your own grade is in the grade book.", "这是小组的得分。你自己的成绩请看成绩册。"))
 	team.deductedDays = 0
 
 	samePoints := func(x, y countedPart) bool { return x.points.Final == y.points.Final }

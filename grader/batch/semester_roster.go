@@ -11,7 +11,6 @@ import (
 	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -230,13 +229,10 @@ func (c *courseRoster) checkStrangers(r *review) {
 		if _, listed := members[s]; listed || isTestStudent(s) {
 			continue
 		}
-		// A confirmation doesn't cover code that is submitted under this name later.
-		var labels []string
 		for _, a := range s.Attempts {
-			labels = append(labels, a.Label)
 			files[s] = filepath.ToSlash(a.Path)
 		}
-		if !r.updateConfirmation(s.ID, "not-in-roster", strings.Join(labels, " ")) {
+		if !r.updateConfirmation(s.ID, strangerNote, strangerSubject(s)) {
 			people = append(people, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(s), files[s]))
 			ids = append(ids, s.ID)
 			affected = append(affected, s.Mates...)
@@ -244,6 +240,13 @@ func (c *courseRoster) checkStrangers(r *review) {
 		}
 	}
 	if people == nil {
+		return
+	}
+
+	if r.folder.hasAnonymousWorksheet() {
+		r.addUnresolved(i18n.New(
+			"Nobody has points, because the worksheet is anonymous. Choose Reveal student identities in Moodle, and download both files again",
+			"评分表是匿名的，所以没有人得分。请在 Moodle 里选择 Reveal student identities，再重新下载两个文件"))
 		return
 	}
 
@@ -255,6 +258,9 @@ func (c *courseRoster) checkStrangers(r *review) {
 	if len(losers) > 0 {
 		question = question.Add(i18n.Sprintf("Their teammates, and students without a submission, may lose points as a result: %s. ",
 			"这些学生是他们的队友或者没有提交，可能因此失分：%s。", formatStudents(losers...)))
+	}
+	if len(losers) > 0 && len(r.Uploads) > 0 && len(r.strangersWithCode()) > 0 {
+		question = question.Add(i18n.New("For now, the upload gives no 0 for a missing submission. ", "上传文件暂时不给没有提交的学生 0 分。"))
 	}
 	r.addUnresolved(question.Add(i18n.Sprintf(
 		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+

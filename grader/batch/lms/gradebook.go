@@ -1,12 +1,14 @@
 package lms
 
 import (
+	"bytes"
 	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/table"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // GradeBook is an exported grade book, or the grading worksheet of a Moodle assignment.
@@ -42,7 +44,10 @@ type Person struct {
 // rows and columns that were ignored.
 func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	t, err := table.Read(b, canvasTable, moodleTable, classroomTable, ClassList)
-	if err != nil {
+	if err != nil && bytes.Contains(b, []byte(statusEnd)) {
+		return nil, t, i18n.Errorf("%v. If this is a worksheet, switch Moodle to English for the download and the upload",
+			"%v。如果这是评分表，请在下载和上传时把 Moodle 切换成英文", err)
+	} else if err != nil {
 		return nil, t, err
 	}
 	noteColumns(t)

@@ -3,11 +3,9 @@ package roster
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
@@ -168,29 +166,6 @@ func (b *builder) recordLists() {
 	}
 }
 
-// markedAsSubmitted maps the participant numbers with the status "Submitted" in a Moodle worksheet to its path. It
-// returns nil for other tables.
-func (t *inputTable) markedAsSubmitted() map[string]string {
-	if t.Book == nil || t.Book.System != lms.Moodle || len(t.Book.Rows) == 0 {
-		return nil
-	}
-
-	header := t.Book.Rows[0]
-	status := slices.IndexFunc(header, func(name string) bool { return strings.EqualFold(name, "Status") })
-	marked := lms.GradeBook{System: lms.Moodle, Rows: [][]string{header}}
-	for _, row := range t.Book.Rows[1:] {
-		if status >= 0 && status < len(row) && strings.HasPrefix(table.Clean(row[status]), "Submitted") {
-			marked.Rows = append(marked.Rows, row)
-		}
-	}
-
-	sources := make(map[string]string)
-	for _, p := range marked.People() {
-		sources[p.Number] = t.Source
-	}
-	return sources
-}
-
 func (t *inputTable) students() map[*Student]bool {
 	all := make(map[*Student]bool)
 	for _, m := range t.rows {
@@ -245,7 +220,7 @@ func (b *builder) applyTable(t *inputTable) {
 	}
 
 	listed := t.listedExtensions()
-	submitted := t.markedAsSubmitted()
+	statuses := WorksheetColumn(t.Book, "Status")
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
 		book.Students[i] = s
@@ -272,6 +247,7 @@ func (b *builder) applyTable(t *inputTable) {
 
 		if reported.isKnown() {
 			reported.number = row.Number
+			reported.status = MoodleStatus(statuses[row.Number])
 			reported.fromRoster = t.Book == nil
 			reported.stale = !t.fresh
 			reported.originEntry = max(t.freshEntry, row.CorrectedBy)
@@ -288,7 +264,10 @@ func (b *builder) applyTable(t *inputTable) {
 			s.draft = row.Draft
 		}
 		if t.fresh && t.Book != nil && t.Book.System == lms.Moodle {
-			s.submittedIn = submitted[row.Number]
+			s.submittedIn = ""
+			if MoodleStatus(statuses[row.Number]).IsSubmitted() {
+				s.submittedIn = t.Source
+			}
 		}
 		if t.fresh {
 			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: reported.at}
