@@ -37,8 +37,8 @@ func findCourse(args []string, f *bookFlags) (*courseTarget, error) {
 	for _, arg := range args {
 		if course := semester.CourseOfLab(arg); course != "" {
 			if f.regrade == "" || (t.dir != "" && semester.Relative(t.dir, course) != ".") {
-				return nil, i18n.Errorf("%s is a lab of a course, whose labs are graded together. Run: grade batch %s --out DIR",
-					"%s 是一门课程里的实验，而课程的各个实验要一起评分。请运行：grade batch %s --out DIR", arg, cli.Quote(course))
+				return nil, i18n.Errorf("%s is a lab of a course, whose labs are graded together. Run: grade batch %s",
+					"%s 是一门课程里的实验，而课程的各个实验要一起评分。请运行：grade batch %s", arg, cli.Quote(course))
 			}
 			t.dir = course
 			t.regraded = append(t.regraded, semester.Relative(course, arg))
