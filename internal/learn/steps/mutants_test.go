@@ -258,14 +258,20 @@ func checkMessage(t *testing.T, m mutant, f *grader.Failure) {
 	}
 }
 
-// Each exercise's tests must pass with our solution and with two solutions in other styles. The exercise's own check
-// must fail before the exercise is solved, and keep passing during later exercises.
-func TestOtherStylesPassEachStep(t *testing.T) {
+// solutionStyles returns our solution and the two in other styles, by name. Each maps an exercise to its code.
+func solutionStyles() map[string]func(Exercise) string {
 	styles := map[string]func(Exercise) string{"ours": func(s Exercise) string { return s.Solution }}
 	for _, name := range []string{"second", "third"} {
 		files := must(txtar.FS(must(txtar.ParseFile(fmt.Sprintf("testdata/%s.txtar", name)))))
 		styles[name] = func(s Exercise) string { return string(must(fs.ReadFile(files, s.Name))) }
 	}
+	return styles
+}
+
+// Each exercise's tests must pass with our solution and with two solutions in other styles. The exercise's own check
+// must fail before the exercise is solved, and keep passing during later exercises.
+func TestOtherStylesPassEachStep(t *testing.T) {
+	styles := solutionStyles()
 
 	// Raft's method persist is empty when the exercise "save" begins, and even before in the folders of an earlier
 	// release. The exercises before "save" must pass in these folders too.
