@@ -76,7 +76,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 		r.writeText(c.Stdout, c.Tr("Your Raft is complete. %s has the last exam, and then saves your code for your year of "+
 			"MIT's course.", "你的 Raft 完成了。%s 里有最后一场测验，之后可以按 MIT 课程的年份保存你的代码。",
 			c.continueCommand(g)))
-		r.writeStartAgain(c.Stdout)
+		r.writeNextSteps(c.Stdout, g)
 		return true, nil
 	}
 

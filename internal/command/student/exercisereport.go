@@ -95,11 +95,32 @@ func (r *exerciseReport) writePassed(w io.Writer) {
 	r.writeText(w, r.c.Tr("PASSED. %s", "通过。%s", r.exercise.In(r.c.Lang).Rule))
 }
 
-// writeStartAgain suggests what to do after the last exercise.
-func (r *exerciseReport) writeStartAgain(w io.Writer) {
-	r.writeText(w, r.c.Tr("To make it all your own, write Raft again from the empty skeleton, with the same tests:",
-		"想让它完全属于你，可以从空的代码骨架开始再写一遍 Raft，测试还是这些："))
-	fmt.Fprintf(w, "\n    grade init mylab%s\n", r.c.LangFlag())
+// writeNextSteps writes the finale's offers that are commands: run the cluster, build the key/value service, or write
+// Raft again.
+func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
+	words := steps.FinaleIn(r.c.Lang)
+	folder := cli.Quote(cmp.Or(g.dir, "."))
+	if g.archive != nil {
+		folder = r.c.Tr("UNPACKED_FOLDER", "解压后的文件夹")
+	}
+
+	// With "go -C", all commands work from the current folder.
+	run := words.RunCommand
+	if folder != "." {
+		run = strings.Replace(run, "go ", "go -C "+folder+" ", 1)
+	}
+	r.writeOffer(w, words.Run, run)
+	r.writeOffer(w, words.KeyValue, "grade init --lab kv "+folder+r.c.LangFlag())
+	r.writeOffer(w, words.Again, "grade init mylab"+r.c.LangFlag())
+}
+
+// writeOffer writes one of the finale's offers, followed by indented lines such as commands.
+func (r *exerciseReport) writeOffer(w io.Writer, offer steps.Offer, lines ...string) {
+	r.writeText(w, r.c.Tr("%s. %s", "%s。%s", offer.Title, offer.Text))
+	fmt.Fprintln(w)
+	for _, line := range lines {
+		fmt.Fprintln(w, "    "+line)
+	}
 }
 
 // writeRaces writes the data races in res. It does nothing if res is nil.

@@ -17,7 +17,7 @@ import (
 )
 
 // A finaleWatch implements watchSubject for the page after the last exam. It runs the whole Raft lab on the exercises'
-// code, and offers that code in the layout of MIT's course.
+// code, and shows what the learner can do with that code. The words come from steps.Finale.
 type finaleWatch struct {
 	labWatch
 	steps *stepsWatch
@@ -34,44 +34,49 @@ func (s *finaleWatch) prepare(
 
 func (s *finaleWatch) text() string { return pageText(s.page()) }
 
-func (s *finaleWatch) hasPassed() bool {
-	return s.last.subject == s && s.last.res != nil && s.last.res.Status == grader.Passed
+func (s *finaleWatch) words() steps.Finale { return steps.FinaleIn(s.c.Lang) }
+
+// isTesting reports whether the verdict is still open. A passed retry is followed by a grading of all tests.
+func (s *finaleWatch) isTesting() bool {
+	return s.last.subject != s || (s.last.retried && s.lastPassed())
 }
 
-// warning is shown with each offer of code that hasn't passed. A passed rewrite proves nothing about that code.
-func (s *finaleWatch) warning() string {
-	return s.c.Tr("The code of your steps hasn't passed all of the lab's tests, so it may have mistakes.",
-		"你在各步里写的代码还没有通过实验的全部测试，所以可能有错误。")
+func (s *finaleWatch) lastPassed() bool {
+	return s.last.res != nil && s.last.res.Status == grader.Passed
 }
+
+func (s *finaleWatch) hasPassed() bool { return !s.isTesting() && s.lastPassed() }
 
 func (s *finaleWatch) page() screen.Page {
 	c := s.c
+	words := s.words()
 	r := c.newExerciseReport(s.g.source.Dir, len(steps.All()), nil, s.options(), 0)
 	var b strings.Builder
 
-	head := c.Tr("Finale", "终章")
-	if s.hasPassed() {
-		head = c.Tr("You have built Raft", "你实现了 Raft")
-		r.writeText(&b, s.headline())
-	} else if s.last.subject == s {
+	head := words.Built
+	switch {
+	case s.hasPassed():
+		r.writeText(&b, words.Passed+"\n"+s.headline())
+	case !s.isTesting():
+		head = words.Failing
 		b.WriteString("\n" + s.labWatch.formatReport(fromTop))
-		r.writeText(&b, s.warning())
-	} else if s.saved != "" {
-		// The tests are still running. That deserves a warning only if the learner has already taken the code.
-		r.writeText(&b, s.warning())
+		r.writeText(&b, words.Unproven)
+	case s.saved != "":
+		// Running tests deserve a warning only if the learner has already taken the code.
+		r.writeText(&b, words.Testing+"\n"+words.Unproven)
+	default:
+		r.writeText(&b, words.Testing)
 	}
-
 	if s.saved != "" {
 		r.writeText(&b, s.saved)
 	}
-	r.writeText(&b, c.Tr("To take your Raft to MIT's course, choose your year. A course may forbid handing in code from "+
-		"a tutorial, and we wrote most of this code. Ask your instructor first.",
-		"要把你的 Raft 带到 MIT 的课程里，请选择年份。课程可能禁止提交来自教程的代码，而这份代码大部分是我们写的。请先问问你的老师。"))
-	b.WriteString("\n")
+
+	r.writeNextSteps(&b, s.g)
+	var years []string
 	for i, course := range steps.Courses() {
-		fmt.Fprintf(&b, "  %d  %s\n", i+1, course.Name)
+		years = append(years, fmt.Sprintf("%d  %s", i+1, course.Name))
 	}
-	r.writeStartAgain(&b)
+	r.writeOffer(&b, words.Course, years...)
 
 	moves := []string{c.Tr("1-%d save for a year", "1-%d 按年份保存", len(steps.Courses())), c.Tr("p back", "p 返回")}
 	return s.steps.newPage(head, b.String(), moves, nil)
@@ -101,17 +106,14 @@ func (s *finaleWatch) save(course steps.Course) error {
 		return err
 	}
 
-	s.saved = s.c.Tr("Saved %s. Unpack it at the top of your checkout, where it writes %s. It overwrites files with "+
-		"these names, so use a fresh checkout, or commit your work first. It needs Go 1.24 or newer.",
-		"已保存 %s。请把它解压到课程仓库的根目录，它会写入 %s。同名文件会被覆盖，所以请使用新克隆的仓库，或者先提交你的改动。"+
-			"需要 Go 1.24 或更新的版本。",
-		file, strings.Join(slices.Sorted(maps.Keys(files)), s.c.Tr(", ", "、")))
+	names := strings.Join(slices.Sorted(maps.Keys(files)), s.c.Tr(", ", "、"))
+	s.saved = s.c.Tr("Saved %s. ", "已保存 %s。", file) + fmt.Sprintf(s.words().Unpack, names)
 	if s.screen != nil {
 		s.screen.Show(s.page(), screen.Start)
 	} else {
 		fmt.Fprintln(s.c.Stdout, s.saved)
 		if !s.hasPassed() {
-			fmt.Fprintln(s.c.Stdout, s.warning())
+			fmt.Fprintln(s.c.Stdout, s.words().Unproven)
 		}
 	}
 	return nil

@@ -12,7 +12,7 @@
 //   - An exam is a whole part of the Raft lab, such as "election". It must pass after a group of exercises. The
 //     learner takes it by writing whole methods again in a copy of the code ([Rewrite]), or with the exercises' code.
 //
-// A [Course] converts the finished Raft to the layout of one year of MIT's course.
+// The [Finale] follows the last exam. A [Course] converts the finished Raft to the layout of one year of MIT's course.
 package steps
 
 import (

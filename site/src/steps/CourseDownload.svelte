@@ -1,53 +1,52 @@
 <script lang="ts">
-  // The finale's card that downloads the learner's Raft in the layout of one year of MIT's course.
+  // The finale's controls that download the learner's Raft in the layout of one year of MIT's course.
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import { toZip } from '../workbench/folder.ts';
   import { convertForCourse } from './course.ts';
-  import type { Course } from './exercises.ts';
+  import type { ExerciseSet } from './exercises.ts';
+  import type { FinaleTests } from './finaleTests.svelte.ts';
   import { exerciseMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
-    courses: Course[];
+    exerciseSet: ExerciseSet;
     files: Files;
-    /** Whether the code has passed all exams. */
-    isProven: boolean;
+    tests: FinaleTests;
   }
-  let { lang, courses, files, isProven }: Props = $props();
+  let { lang, exerciseSet, files, tests }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
+  const { courses, finale: words } = $derived(exerciseSet);
+  let isSaved = $state(false);
+  /** Running tests deserve a warning only if the learner has already taken the code. */
+  const warns = $derived(tests.state === 'failed' || (tests.state === 'running' && isSaved));
   let chosen = $state(0);
   const course = $derived(courses[chosen]!);
   const converted = $derived(convertForCourse(course, files));
+  const fileNames = $derived(Object.keys(converted).sort().join(t.comma));
 
   function save(): void {
     download(`raft-${course.name}.zip`, toZip(converted), 'application/zip');
+    isSaved = true;
   }
 </script>
 
-<div class="card">
-  <h3>{t.toCourse}</h3>
-  <p>{t.mayForbid}</p>
-  {#if !isProven}
-    <p><b>{t.unproven}</b></p>
-  {/if}
-  <p class="row">
-    <select aria-label={t.courseYear} bind:value={chosen}>
-      {#each courses as { name }, i (name)}
-        <option value={i}>{name}</option>
-      {/each}
-    </select>
-    <button type="button" class="btn" onclick={save}>{t.downloadForYear}</button>
-  </p>
-  <p class="how">{t.unpack(Object.keys(converted).sort())}</p>
-</div>
+<p class="row">
+  <select aria-label={t.courseYear} bind:value={chosen}>
+    {#each courses as { name }, i (name)}
+      <option value={i}>{name}</option>
+    {/each}
+  </select>
+  <button type="button" class="btn" onclick={save}>{t.downloadForYear}</button>
+</p>
+{#if warns}
+  <p><b>{words.unproven}</b></p>
+{/if}
+<p class="how">{words.unpack.replace('%s', () => fileNames)}</p>
 
 <style>
-  h3 {
-    font-size: var(--s3);
-  }
   .row {
     display: flex;
     flex-wrap: wrap;

@@ -56,7 +56,7 @@
     showPane: (pane) => layout.showPane(pane),
     showResult: () => result.scrollIntoView({ block: 'nearest' }),
   });
-  const { workbench, drafts, items, lastItem, exam } = pageState;
+  const { workbench, drafts, items, lastItem, exam, finaleTests } = pageState;
   const { downloads, grading } = workbench;
   const {
     item,
@@ -78,7 +78,11 @@
       (f) => f === workbench.activeFile || (!isProvidedFile(f) && (exam.isOpen || f !== STUBS_FILE)),
     ),
   );
-  const isProven = $derived(pageState.unprovenExams.length === 0);
+  const finaleHeading = $derived.by(() => {
+    if (drafts.sharedFiles) return t.theirRaft;
+    return finaleTests.state === 'failed' ? exerciseSet.finale.failing : exerciseSet.finale.built;
+  });
+  const finaleNeedsTests = $derived(showingFinale && !drafts.sharedFiles && finaleTests.areNeeded);
 
   /**
    * Starts a new copy of the code in which the earlier exercises are solved. Undefined in the first exercise, and if
@@ -137,6 +141,13 @@
     if (showingFinale && downloads.compilerDeferred) untrack(() => workbench.fetchCompiler());
   });
 
+  // The finale's tests stop when the learner leaves it, and start again if another tab changes the code.
+  $effect(() => {
+    if (!finaleNeedsTests || !downloads.compilerReady) return;
+    const { files } = drafts;
+    return untrack(() => finaleTests.start(files));
+  });
+
   // After a passed check, the cluster plays a scenario that shows the fix. The race detector would delay that
   // scenario, so start the detector only once the scenario is loaded. A passed exam has no data race.
   $effect(() => {
@@ -182,9 +193,7 @@
 </script>
 
 <svelte:head>
-  <title>
-    {showingFinale ? (drafts.sharedFiles ? t.theirRaft : isProven ? t.built : t.finale) : t.title} | raftlab
-  </title>
+  <title>{showingFinale ? finaleHeading : t.title} | raftlab</title>
 </svelte:head>
 <!-- A page that the Back button restores has missed the storage events. -->
 <svelte:window
@@ -252,9 +261,9 @@
       draft={drafts.activeIndex}
       isShared={drafts.sharedFiles !== undefined}
       {pausedRunner}
-      openExams={pageState.openExams}
-      {isProven}
-      ontest={() => exam.choose(false)}
+      heading={finaleHeading}
+      tests={finaleTests}
+      oncheck={() => pageState.checkAfterFinale()}
       codeHref="#{items[0]!.name}"
       onsave={() => pageState.saveZip()}
       onown={() => pageState.openOwnDraft()}

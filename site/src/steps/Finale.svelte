@@ -1,15 +1,17 @@
 <script lang="ts">
   // The text pane of the finale, which follows the last exercise. In the finale, a guided scenario asks the user to
-  // crash the leader, split the network and cut the power. This pane checks off these three trials, and offers to
-  // share the code, to take it to a course, or to write it again. A visitor who opens a share link sees the finale
-  // too, with different texts.
+  // crash the leader, split the network and cut the power. This pane checks off these three trials, and shows the
+  // offers that the terminal's finale has too, such as running the code as real processes. A visitor who opens a share
+  // link sees the finale too, with different texts.
   import { copyText } from '../base/clipboard.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
-  import type { CourseItem } from '../lesson/curriculum.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import type { ScenarioRunner } from '../livecluster/guidedScenario.svelte.ts';
   import CourseDownload from './CourseDownload.svelte';
-  import type { ExerciseSet } from './exercises.ts';
+  import type { ExerciseSet, Offer } from './exercises.ts';
+  import FinaleVerdict from './FinaleVerdict.svelte';
+  import type { FinaleTests } from './finaleTests.svelte.ts';
   import { findGap } from './folder.ts';
   import { encodeFolderLink } from './link.ts';
   import { exerciseMessages } from './messages.ts';
@@ -25,12 +27,10 @@
     isShared: boolean;
     /** The runner of the finale's scenario while it is paused at a prompt or at its end. Otherwise undefined. */
     pausedRunner: ScenarioRunner | undefined;
-    /** The exams that the learner still has to pass. */
-    openExams: CourseItem[];
-    /** Whether the exercises' own code has passed all exams. */
-    isProven: boolean;
-    /** Opens the exam that tests the exercises' code. */
-    ontest: () => void;
+    heading: string;
+    tests: FinaleTests;
+    /** Checks the code in the editor, which shows the details of a failure. */
+    oncheck: () => void;
     /** The URL that opens the code in the editor. */
     codeHref: string;
     /** Downloads the code as a zip. */
@@ -45,15 +45,16 @@
     draft,
     isShared,
     pausedRunner,
-    openExams,
-    isProven,
-    ontest,
+    heading,
+    tests,
+    oncheck,
     codeHref,
     onsave,
     onown,
   }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
+  const words = $derived(exerciseSet.finale);
   /** The number of non-blank lines that the learner wrote in all exercises. */
   const lineCount = $derived(
     exerciseSet.steps.flatMap((s) => findGap(s, files)?.code.match(/\S.*/g) ?? []).length,
@@ -75,6 +76,13 @@
   });
   const finished = $derived(survivedCount === t.trials.length);
 
+  let isDownloaded = $state(false);
+
+  function downloadToRun(): void {
+    onsave();
+    isDownloaded = true;
+  }
+
   let link = $state('');
   let shareStatus = $state('');
 
@@ -90,17 +98,19 @@
   }
 </script>
 
+{#snippet describe({ title, text }: Offer)}
+  <h3>{title}</h3>
+  <p>{@html renderInlineMarkdown(text)}</p>
+{/snippet}
+
 <header>
   <p class="kind">{isShared ? t.fromLink : t.finale}</p>
-  <h2>{isShared ? t.theirRaft : isProven ? t.built : t.almostBuilt}</h2>
+  <h2>{heading}</h2>
   <p>{isShared ? t.whatRaftIs : t.underFire(lineCount)}</p>
+  {#if !isShared}
+    <FinaleVerdict {lang} {words} {tests} {oncheck} />
+  {/if}
 </header>
-{#if !isShared && !isProven}
-  <div class="card wrong">
-    <p>{t.unproven} {t.onlyCopyTested}</p>
-    <p class="row"><button type="button" class="btn" onclick={ontest}>{t.testSteps}</button></p>
-  </div>
-{/if}
 <ol class="trials">
   {#each t.trials as trial, i (trial)}
     <li class:survived={i < survivedCount} aria-current={i === survivedCount ? 'step' : undefined}>
@@ -109,46 +119,55 @@
     </li>
   {/each}
 </ol>
-<p class="row">
-  {#if !isShared}
-    <button type="button" class="btn" class:now={finished && !shareStatus} onclick={share}>{t.share}</button>
-  {/if}
-  <a href={codeHref}>{t.readCode}</a>
-  <button type="button" class="link" onclick={onsave}>{t.download}</button>
-</p>
-<p role="status">
-  {#if link}
-    <a href={link}>{t.link}</a>
-  {/if}
-  {shareStatus}
-</p>
-<div class="card">
-  {#if isShared}
+{#if isShared}
+  <p class="row">
+    <a href={codeHref}>{t.readCode}</a>
+    <button type="button" class="link" onclick={onsave}>{t.download}</button>
+  </p>
+  <div class="card">
     <h3>{t.yourTurn}</h3>
     <p>{t.invitation(exerciseSet.steps.length)}</p>
     <p class="row">
       <button type="button" class="btn" class:now={finished} onclick={onown}>{t.writeOwn}</button>
       <a href="../">{t.learnFirst}</a>
     </p>
-  {:else}
-    <h3>{t.buildOn}</h3>
-    <p>{t.keyValue}</p>
-    <p class="row">
-      <a class="btn" class:now={finished && shareStatus} href="../code/service/#steps-{draft}">{t.toLab}</a>
-    </p>
-  {/if}
-</div>
-{#if !isShared}
+  </div>
+{:else}
   <div class="card">
-    <h3>{t.fromScratch}</h3>
-    <p>{t.emptySkeleton}</p>
+    {@render describe(words.run)}
+    <p class="row">
+      <button type="button" class="btn" class:now={finished && !isDownloaded} onclick={downloadToRun}>
+        {t.download}
+      </button>
+      <span>{@html renderInlineMarkdown(t.thenRun(words.runCommand))}</span>
+    </p>
+  </div>
+  <div class="card">
+    {@render describe(words.keyValue)}
+    <p class="row">
+      <a class="btn" class:now={finished && isDownloaded} href="../code/service/#steps-{draft}">{t.toLab}</a>
+    </p>
+  </div>
+  <p class="row">
+    <button type="button" class="btn" onclick={share}>{t.share}</button>
+    <a href={codeHref}>{t.readCode}</a>
+  </p>
+  <p role="status">
+    {#if link}
+      <a href={link}>{t.link}</a>
+    {/if}
+    {shareStatus}
+  </p>
+  <div class="card">
+    {@render describe(words.again)}
+    <p>{t.startOver}</p>
     <p class="row"><a class="btn" href="../code/election/">{t.toRaftLab}</a></p>
   </div>
-  <CourseDownload {lang} courses={exerciseSet.courses} {files} {isProven} />
+  <div class="card">
+    {@render describe(words.course)}
+    <CourseDownload {lang} {exerciseSet} {files} {tests} />
+  </div>
 {/if}
-{#each isShared ? [] : openExams as exam (exam.name)}
-  <p>{t.openExam}<a href="#{exam.name}">{exam.title}</a></p>
-{/each}
 
 <style>
   h2 {

@@ -6,7 +6,7 @@ import type { Files } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { TestSelection, Verdict, WorkerPool } from '../workbench/workerPool.ts';
 import type { Blame } from './blame.ts';
-import { EXERCISE_LAB, type Exercise } from './exercises.ts';
+import { EXERCISE_LAB, type Exercise, isUnitTest } from './exercises.ts';
 import { findGap, isUntouched, STUBS_FILE } from './folder.ts';
 
 export const selectTests = (lang: Lang, tests: string[]): TestSelection => ({
@@ -15,6 +15,21 @@ export const selectTests = (lang: Lang, tests: string[]): TestSelection => ({
   lab: EXERCISE_LAB,
   run: `^(${tests.join('|')})$`,
 });
+
+/**
+ * Selects the tests of an exam on the exercises' code. The unit tests run first, because only a unit test identifies
+ * the faulty exercise for sure.
+ */
+export function selectExamTests(
+  lang: Lang,
+  exercises: Exercise[],
+  parts: string[],
+): { unitTests: TestSelection; labTests: TestSelection } {
+  return {
+    unitTests: selectTests(lang, exercises.flatMap((s) => s.tests).filter(isUnitTest)),
+    labTests: { lang, seed: 1, lab: 'raft', parts, exam: true },
+  };
+}
 
 /** A check whose own tests have ended, and which waits for the tests of the earlier exercises. */
 interface PendingCheck {

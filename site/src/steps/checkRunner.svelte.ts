@@ -14,7 +14,7 @@ import type { CourseItem } from '../lesson/curriculum.ts';
 import { failureHighlight } from '../livecluster/model.ts';
 import type { ResultRecorder } from '../workbench/keepVersion.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
-import { selectTests } from './backgroundTests.svelte.ts';
+import { selectExamTests, selectTests } from './backgroundTests.svelte.ts';
 import {
   type Blame,
   blamedCode,
@@ -24,7 +24,7 @@ import {
   toBlameQuestion,
 } from './blame.ts';
 import type { CheckedPage, Layout } from './checkedPage.ts';
-import { type Exercise, isUnitTest } from './exercises.ts';
+import type { Exercise } from './exercises.ts';
 import { isUntouched } from './folder.ts';
 
 /** The item and the code at the start of a check. */
@@ -127,14 +127,15 @@ export class CheckRunner {
   private async runTests(files: Files, hasTwoStages: boolean): Promise<void> {
     const { lang } = this;
     const { workbench, isExam, parts, exercise, exercisesSoFar } = this.page;
-    const stage = (hasTwoStages ? [exercise] : exercisesSoFar).flatMap((s) => s.tests);
+    if (!isExam) {
+      const tests = (hasTwoStages ? [exercise] : exercisesSoFar).flatMap((s) => s.tests);
+      await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
+      return;
+    }
 
-    // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
-    const tests = isExam ? stage.filter(isUnitTest) : stage;
-    await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
-
-    if (isExam && workbench.grading.verdict?.result.status === 'passed')
-      await workbench.grade({ lang, seed: 1, lab: 'raft', parts, exam: true }, { files });
+    const { unitTests, labTests } = selectExamTests(lang, exercisesSoFar, parts);
+    await workbench.grade(unitTests, { files, reusesRuns: true });
+    if (workbench.grading.verdict?.result.status === 'passed') await workbench.grade(labTests, { files });
   }
 
   /** Whether the page still shows the checked item. For an exercise, the code must be unchanged too. */

@@ -30,7 +30,7 @@ export interface CheckResult {
   result?: Result;
 }
 
-/** The part of the page's state that CheckRunner and ExamState use. */
+/** The part of the page's state that CheckRunner, ExamState and FinaleTests use. */
 export interface CheckedPage {
   readonly drafts: Drafts;
   readonly workbench: Workbench;
@@ -44,6 +44,7 @@ export interface CheckedPage {
   readonly earlierExercises: Exercise[];
   readonly exercisesSoFar: Exercise[];
   readonly parts: string[];
+  readonly unprovenExams: CourseItem[];
   readonly problemScenario: ScenarioRequest['scenario'];
   readonly successScenario: ScenarioRequest['scenario'] | undefined;
   readonly checkIsCurrent: boolean;

@@ -83,6 +83,27 @@ interface Piece {
   stub?: string;
 }
 
+/** One thing that the learner can do with the finished Raft. `text` is Markdown with code spans. */
+export interface Offer {
+  title: string;
+  text: string;
+}
+
+/** The words of the finale, which the terminal shows too. internal/learn/steps/finale.go describes the fields. */
+export interface FinaleText {
+  built: string;
+  failing: string;
+  testing: string;
+  passed: string;
+  unproven: string;
+  run: Offer;
+  keyValue: Offer;
+  again: Offer;
+  course: Offer;
+  runCommand: string;
+  unpack: string;
+}
+
 export interface ExerciseSet {
   steps: Exercise[];
   pieces: Piece[];
@@ -90,6 +111,7 @@ export interface ExerciseSet {
   skeleton: Files;
   /** The years of MIT's course, newest first. */
   courses: Course[];
+  finale: FinaleText;
   /**
    * Maps the name of a property to the numbers of the exercises whose code can violate it, most likely first. The
    * lists come from labs/steps/suspects.txt.

@@ -10,6 +10,7 @@
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
 // - The finale follows the last exam. It hides the editor, and lets the learner try to break the finished cluster.
+//   Meanwhile, finaleTests.svelte.ts runs the exams that the exercises' code hasn't passed.
 
 import { tick } from 'svelte';
 import { download } from '../base/download.ts';
@@ -35,6 +36,7 @@ import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
+import { FinaleTests } from './finaleTests.svelte.ts';
 import {
   addCodeUpTo,
   findAnswers,
@@ -54,6 +56,7 @@ export class ExercisePageState implements CheckedPage {
   readonly exam: ExamState;
   readonly workbench: Workbench;
   readonly background: BackgroundTests;
+  readonly finaleTests: FinaleTests;
   readonly exerciseSet: ExerciseSet;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
@@ -111,6 +114,7 @@ export class ExercisePageState implements CheckedPage {
       hasLiveCluster: true,
     });
     this.checks = new CheckRunner(this, lang, layout);
+    this.finaleTests = new FinaleTests(this, lang);
     this.background = new BackgroundTests(
       lang,
       exerciseSet.steps,
@@ -168,8 +172,6 @@ export class ExercisePageState implements CheckedPage {
   // Progress
 
   private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
-  /** The exams that are not passed yet. */
-  readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
   /** The exams that the exercises' own code hasn't passed. A passed rewrite proves nothing about that code. */
   readonly unprovenExams = $derived.by(() =>
     this.items.filter((s) => s.kind === 'exam' && !hasAllIds(s, this.doneIds)),
@@ -437,6 +439,13 @@ export class ExercisePageState implements CheckedPage {
     this.showingFinale = true;
     history.replaceState(null, '', `#${fragment}`);
     this.playFinale();
+  }
+
+  /** Leaves the finale for the last exam, and checks the exercises' code there. That shows where the mistake is. */
+  async checkAfterFinale(): Promise<void> {
+    this.exam.choose(false);
+    await tick();
+    await this.checks.run();
   }
 
   // Drafts

@@ -1,7 +1,8 @@
-// Tests the exams' rewrites and the finale's downloads on the exercise page (steps/).
+// Tests the exams' rewrites and the finale on the exercise page (steps/).
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import type { Files } from '../../src/grader/api.ts';
 import { convertForCourse } from '../../src/steps/course.ts';
 import { solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
@@ -176,8 +177,8 @@ test('a task’s caller is shown with the call marked', async () => {
   assert.deepEqual(await findAxeViolations(page), []);
 });
 
-test('the finale downloads the steps’ code for a year, and leads to the Raft lab', async () => {
-  const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
+/** Opens the finale as a learner who has passed the last exam with a rewrite, so that the steps' code is untested. */
+async function openFinaleAfterRewrite(own: Files): Promise<void> {
   const draft = JSON.stringify({ ...own, 'exams/compaction/raft.go': 'package raft\n' });
   await page.evaluate((text) => {
     const done = ['rewrite/code/compaction'];
@@ -186,10 +187,52 @@ test('the finale downloads the steps’ code for a year, and leads to the Raft l
     history.replaceState(null, '', '#finale');
   }, draft);
   await page.reload();
+}
 
-  await page.getByText('A course may forbid handing in code from a tutorial').waitFor();
-  await page.getByRole('heading', { name: 'Your Raft needs one more check' }).waitFor();
-  assert.equal(await page.getByText('so it may have mistakes').count(), 2);
+const finaleTestsAre = (state: string) => page.locator(`.finale-tests[data-state=${state}]`).waitFor();
+
+test('the finale congratulates at once, and runs the last tests while the learner plays', async () => {
+  const { finale } = exerciseSet;
+  const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
+  await openFinaleAfterRewrite(own);
+  await finaleTestsAre('running');
+  await page.getByRole('heading', { name: finale.built }).waitFor();
+  assert.equal(await page.getByText(finale.unproven).count(), 0);
+
+  assert.equal(await steps.act(), 'Nothing was lost');
+  await finaleTestsAre('passed');
+  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
+  assert.deepEqual(await findAxeViolations(page), []);
+
+  await page.locator('.card code', { hasText: finale.runCommand }).waitFor();
+  const zip = fromZip((await captureDownload(page, () => steps.press('Download it'))).bytes);
+  assert.equal(zip['raft/election.go'], own['raft/election.go']);
+
+  await page.reload();
+  await page.locator('.finale-tests[data-state=none]').waitFor({ state: 'attached' });
+});
+
+test('the finale leads to a mistake in the steps’ code, and records no pass', async () => {
+  const { finale } = exerciseSet;
+  const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
+  own['raft/election.go'] = own['raft/election.go']!.replace('rf.currentTerm == term', 'true');
+  await openFinaleAfterRewrite(own);
+  await finaleTestsAre('failed');
+  await page.getByRole('heading', { name: finale.failing }).waitFor();
+  assert.equal(await page.getByText(finale.unproven).count(), 2, 'at the top, and next to the course’s zip');
+  assert.equal(await page.locator('.stops option', { hasText: /✓ \d+\./ }).count(), 0);
+  assert.deepEqual(await findAxeViolations(page), []);
+
+  await steps.press('Find the mistake');
+  await page.locator('.failed[data-step="7"]').waitFor();
+  assert.equal(await page.locator('.stops option:checked').getAttribute('value'), 'exam-compaction');
+});
+
+test('the finale downloads the steps’ code for a year, and leads to the Raft lab', async () => {
+  const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
+  await openFinaleAfterRewrite(own);
+
+  await page.getByText(exerciseSet.finale.course.text).waitFor();
   await page.getByText(/src\/raft1\/apply\.go, .*commit your work first/).waitFor();
   const course = exerciseSet.courses.find((c) => c.name === '6.824-2021')!;
   await page.getByLabel('Course year').selectOption({ label: course.name });
@@ -197,12 +240,6 @@ test('the finale downloads the steps’ code for a year, and leads to the Raft l
   // Importing a zip strips its top folder.
   const files = Object.entries(fromZip(bytes)).map(([name, code]) => [`src/${name}`, code]);
   assert.deepEqual(Object.fromEntries(files), convertForCourse(course, own));
-
-  // The last exam then runs all five parts on the steps' code.
-  await steps.press('Test my steps');
-  await editorShows('STEP 26');
-  assert.equal(await page.locator('.text p > a[href^="../code/"]').count(), 5);
-  await steps.open('finale');
 
   await page.getByRole('link', { name: 'Open the Raft lab' }).click();
   await page.waitForURL(/code\/election/);

@@ -290,14 +290,14 @@ describe('release 40a43ab2', () => {
     assert.deepEqual(await exercisePage(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
   });
 
-  test('the finale lists the open exams, and asks before it replaces the lab’s Raft', async () => {
+  test('the finale tests the open exams, and asks before it replaces the lab’s Raft', async () => {
     const raft = (files: Files) =>
       Object.entries(files)
         .filter(([name]) => name.startsWith('raft/'))
         .sort();
     for (const folders of [{}, r.indexedDB.folders]) {
       const page = await openWithStorage({ ...storageOf(r), folders }, 'steps/#finale');
-      await page.getByRole('link', { name: 'Survive crashes' }).waitFor();
+      await page.locator('.finale-tests[data-state=running]').waitFor();
       await page.getByRole('link', { name: 'Open the key/value lab' }).click();
       if (folders === r.indexedDB.folders) {
         await page.getByText('That replaces the files').waitFor();

@@ -18,6 +18,7 @@ type siteData struct {
 	Pieces   []steps.Piece  `json:"pieces"`
 	Skeleton steps.Files    `json:"skeleton"`
 	Courses  []steps.Course `json:"courses"`
+	Finale   steps.Finale   `json:"finale"`
 
 	// Suspects maps a property, such as "Election Safety", to the numbers of the exercises that can violate it.
 	Suspects map[string][]int `json:"suspects"`
@@ -73,7 +74,7 @@ func main() {
 
 	p := siteData{
 		Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Courses: steps.Courses(),
-		Suspects: steps.Suspects(len(steps.All())),
+		Finale: steps.FinaleIn(*lang), Suspects: steps.Suspects(len(steps.All())),
 	}
 	for _, s := range steps.All() {
 		text := s.In(*lang)
