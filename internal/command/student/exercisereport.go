@@ -8,6 +8,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -99,6 +101,11 @@ func (r *exerciseReport) writePassed(w io.Writer) {
 // Raft again.
 func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 	words := steps.FinaleIn(r.c.Lang)
+	lang := r.c.LangFlag()
+	has := func(name string) bool {
+		_, err := os.Stat(filepath.Join(g.source.Dir, name))
+		return err == nil
+	}
 	folder := cli.Quote(cmp.Or(g.dir, "."))
 	if g.archive != nil {
 		folder = r.c.Tr("UNPACKED_FOLDER", "解压后的文件夹")
@@ -109,9 +116,19 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 	if folder != "." {
 		run = strings.Replace(run, "go ", "go -C "+folder+" ", 1)
 	}
-	r.writeOffer(w, words.Run, run)
-	r.writeOffer(w, words.KeyValue, "grade init --lab kv "+folder+r.c.LangFlag())
-	r.writeOffer(w, words.Again, "grade init mylab"+r.c.LangFlag())
+	if has("main.go") {
+		r.writeOffer(w, words.Run, run)
+	} else {
+		// A folder from an earlier release lacks the program.
+		r.writeOffer(w, words.Run, "grade init "+folder+lang, run)
+	}
+
+	if has("kv") {
+		r.writeOffer(w, words.KeyValue, "grade watch --lab kv "+folder+lang)
+	} else {
+		r.writeOffer(w, words.KeyValue, "grade init --lab kv "+folder+lang)
+	}
+	r.writeOffer(w, words.Again, "grade init mylab"+lang)
 }
 
 // writeOffer writes one of the finale's offers, followed by indented lines such as commands.

@@ -266,6 +266,7 @@
       oncheck={() => pageState.checkAfterFinale()}
       codeHref="#{items[0]!.name}"
       onsave={() => pageState.saveZip()}
+      notice={pageState.notice}
       onown={() => pageState.openOwnDraft()}
     />
   {/key}

@@ -35,6 +35,8 @@
     codeHref: string;
     /** Downloads the code as a zip. */
     onsave: () => void;
+    /** A problem with that download, or ''. */
+    notice: string;
     /** Closes the shared code, so that the visitor can write their own Raft. */
     onown: () => void;
   }
@@ -50,6 +52,7 @@
     oncheck,
     codeHref,
     onsave,
+    notice,
     onown,
   }: Props = $props();
 
@@ -103,6 +106,12 @@
   <p>{@html renderInlineMarkdown(text)}</p>
 {/snippet}
 
+{#snippet downloadNotice()}
+  {#if notice}
+    <p role="alert"><b>{notice}</b></p>
+  {/if}
+{/snippet}
+
 <header>
   <p class="kind">{isShared ? t.fromLink : t.finale}</p>
   <h2>{heading}</h2>
@@ -124,6 +133,7 @@
     <a href={codeHref}>{t.readCode}</a>
     <button type="button" class="link" onclick={onsave}>{t.download}</button>
   </p>
+  {@render downloadNotice()}
   <div class="card">
     <h3>{t.yourTurn}</h3>
     <p>{t.invitation(exerciseSet.steps.length)}</p>
@@ -139,8 +149,10 @@
       <button type="button" class="btn" class:now={finished && !isDownloaded} onclick={downloadToRun}>
         {t.download}
       </button>
-      <span>{@html renderInlineMarkdown(t.thenRun(words.runCommand))}</span>
+      <code class="command">{words.runCommand}</code>
     </p>
+    <p>{t.thenRun}</p>
+    {@render downloadNotice()}
   </div>
   <div class="card">
     {@render describe(words.keyValue)}
@@ -216,6 +228,14 @@
     gap: 0.5rem 1rem;
     align-items: center;
     padding-block: 0.3rem;
+  }
+  .command {
+    padding: 0.5rem 0.9rem;
+    color: var(--plate);
+    background: var(--ink);
+    border-radius: 8px;
+    font-size: var(--s2);
+    user-select: all;
   }
   /* On a phone, the cluster is placed between the heading and the rest of the text. */
   @media (max-width: 36rem) {

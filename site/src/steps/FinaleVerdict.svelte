@@ -21,7 +21,8 @@
 <div class="finale-tests" role="status" data-state={tests.state}>
   {#if tests.state === 'failed'}
     <div class="card wrong">
-      <p>{words.unproven} {t.onlyCopyTested}</p>
+      <p>{words.unproven}</p>
+      <p>{t.onlyCopyTested}</p>
       {#if tests.reason}
         <p>{asSentence(tests.reason[lang])}</p>
       {/if}
