@@ -123,10 +123,11 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 		r.writeOffer(w, words.Run, "grade init "+folder+lang, run)
 	}
 
-	if has("kv") {
-		r.writeOffer(w, words.KeyValue, "grade watch --lab kv "+folder+lang)
+	next := labPath[pathIndex(g.lab.Name)+1].name // also the name of that lab's package
+	if has(next) {
+		r.writeOffer(w, words.KeyValue, "grade watch --lab "+next+" "+folder+lang)
 	} else {
-		r.writeOffer(w, words.KeyValue, "grade init --lab kv "+folder+lang)
+		r.writeOffer(w, words.KeyValue, "grade init --lab "+next+" "+folder+lang)
 	}
 	r.writeOffer(w, words.Again, "grade init mylab"+lang)
 }
