@@ -149,7 +149,7 @@
       <button type="button" class="btn" class:now={finished && !isDownloaded} onclick={downloadToRun}>
         {t.download}
       </button>
-      <code class="command">{words.runCommand}</code>
+      <span class="command">{words.runCommand}</span>
     </p>
     <p>{t.thenRun}</p>
     {@render downloadNotice()}
@@ -234,6 +234,7 @@
     color: var(--plate);
     background: var(--ink);
     border-radius: 8px;
+    font-family: var(--mono);
     font-size: var(--s2);
     user-select: all;
   }

@@ -204,7 +204,7 @@ test('the finale congratulates at once, and runs the last tests while the learne
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
   assert.deepEqual(await findAxeViolations(page), []);
 
-  await page.locator('.card code', { hasText: finale.runCommand }).waitFor();
+  await page.locator('.card .command', { hasText: finale.runCommand }).waitFor();
   const zip = fromZip((await captureDownload(page, () => steps.press('Download it'))).bytes);
   assert.equal(zip['raft/election.go'], own['raft/election.go']);
 
