@@ -230,12 +230,9 @@
     padding-block: 0.3rem;
   }
   .command {
-    padding: 0.5rem 0.9rem;
-    color: var(--plate);
-    background: var(--ink);
-    border-radius: 8px;
     font-family: var(--mono);
-    font-size: var(--s2);
+    font-size: var(--s3);
+    font-weight: 700;
     user-select: all;
   }
   /* On a phone, the cluster is placed between the heading and the rest of the text. */

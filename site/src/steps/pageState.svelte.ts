@@ -13,7 +13,6 @@
 //   Meanwhile, finaleTests.svelte.ts runs the exams that the exercises' code hasn't passed.
 
 import { tick } from 'svelte';
-import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
 import type { Edit, Files } from '../grader/api.ts';
 import { type CourseItem, finishedItems, hasAllIds, nextItem, rewriteId } from '../lesson/curriculum.ts';
@@ -25,11 +24,12 @@ import { adoptCode } from '../storage/allCode.ts';
 import { readActiveIndex } from '../storage/draftStore.ts';
 import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
-import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
+import { FolderError } from '../workbench/folder.ts';
 import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { versionMessages } from '../workbench/versionMessages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
+import { openZip, saveZip } from '../workbench/zipFile.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type FailedRun, findSuspects } from './blame.ts';
 import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
@@ -528,10 +528,7 @@ export class ExercisePageState implements CheckedPage {
   /** Imports a zip as a new draft, and opens the exercise at which the zip was saved. */
   private async openZip(zip: File): Promise<void> {
     try {
-      if (zip.size > 64 << 20) throw new FolderError('too-large');
-      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = fromZip(
-        new Uint8Array(await zip.arrayBuffer()),
-      );
+      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = await openZip(zip);
       this.addDraft(
         files,
         this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item,
@@ -548,9 +545,10 @@ export class ExercisePageState implements CheckedPage {
     void saveBackup(this.lang, { drafts: all, activeDraft: activeIndex });
   }
 
-  saveZip(): void {
+  async saveZip(): Promise<void> {
     const files = { ...this.drafts.whole, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
-    download('raft.zip', toZip(files), 'application/zip');
+    const isRunnable = await saveZip('raft.zip', files);
+    if (!isRunnable) this.notice = codeMessages(this.lang).zipLacksProgram;
   }
 
   // The check

@@ -207,6 +207,7 @@ test('the finale congratulates at once, and runs the last tests while the learne
   await page.locator('.card .command', { hasText: finale.runCommand }).waitFor();
   const zip = fromZip((await captureDownload(page, () => steps.press('Download it'))).bytes);
   assert.equal(zip['raft/election.go'], own['raft/election.go']);
+  assert.ok('main.go' in zip, 'the download has the program for that command');
 
   await page.reload();
   await page.locator('.finale-tests[data-state=none]').waitFor({ state: 'attached' });
