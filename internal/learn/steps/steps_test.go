@@ -270,3 +270,17 @@ func TestOnlyTheGeneratedFileHasScaffolding(t *testing.T) {
 		}
 	}
 }
+
+// A new folder can meet an earlier release, such as an installed grade or a tab that is still open. That release
+// generates raft/later.go again, so the folder's code must need no declaration that the earlier file lacks.
+func TestFolderNeedsNoMoreThanTheReleasedLaterFile(t *testing.T) {
+	lines := strings.Split(string(must(os.ReadFile("testdata/later.txt"))), "\n")
+	for n := 1; n < len(All()); n++ {
+		released := strings.Fields(lines[n])
+		for _, name := range declaredNames(Folder(n-1, "en")[laterFile]) {
+			if !slices.Contains(released, name) {
+				t.Errorf("step %d needs %s, which release 0.13 doesn't generate", n, name)
+			}
+		}
+	}
+}
