@@ -83,6 +83,9 @@ func (c *Commands) nextLabLine(g *grading, res *grader.Result) string {
 	if res.Status != grader.Passed || g.spec.Match != nil || len(g.spec.Parts) > 0 {
 		return ""
 	}
+	if n, _ := g.currentExercise(); n > 0 {
+		return "" // the finale adds the next lab to this folder, and shows its own command
+	}
 	co := g.choice.checkout
 	current, ok := labWithSkeleton(g.lab.Name)
 	if !ok || co.Year() != nil {

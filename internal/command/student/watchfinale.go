@@ -21,7 +21,9 @@ import (
 type finaleWatch struct {
 	labWatch
 	steps *stepsWatch
-	saved string // the instructions for the last zip that the learner saved, or ""
+
+	saved     string      // the instructions for the last zip that the learner saved, or ""
+	savedCode steps.Files // the exercises' code at that time
 }
 
 func (s *finaleWatch) prepare(
@@ -47,9 +49,20 @@ func (s *finaleWatch) lastPassed() bool {
 
 func (s *finaleWatch) hasPassed() bool { return !s.isTesting() && s.lastPassed() }
 
+// savedNote returns the instructions for the last zip, or "" if the code has changed since. Next to a new pass, they
+// would suggest that the zip has the corrected code.
+func (s *finaleWatch) savedNote() string {
+	own, _ := steps.Read(s.g.source.Dir) // the build reports unreadable files
+	if !maps.Equal(own, s.savedCode) {
+		return ""
+	}
+	return s.saved
+}
+
 func (s *finaleWatch) page() screen.Page {
 	c := s.c
 	words := s.words()
+	saved := s.savedNote()
 	r := c.newExerciseReport(s.g.source.Dir, len(steps.All()), nil, s.options(), 0)
 	var b strings.Builder
 
@@ -61,14 +74,14 @@ func (s *finaleWatch) page() screen.Page {
 		head = words.Failing
 		b.WriteString("\n" + s.labWatch.formatReport(fromTop))
 		r.writeText(&b, words.Unproven)
-	case s.saved != "":
+	case saved != "":
 		// Running tests deserve a warning only if the learner has already taken the code.
 		r.writeText(&b, words.Testing+"\n"+words.Unproven)
 	default:
 		r.writeText(&b, words.Testing)
 	}
-	if s.saved != "" {
-		r.writeText(&b, s.saved)
+	if saved != "" {
+		r.writeText(&b, saved)
 	}
 
 	r.writeNextSteps(&b, s.g)
@@ -108,6 +121,7 @@ func (s *finaleWatch) save(course steps.Course) error {
 
 	names := strings.Join(slices.Sorted(maps.Keys(files)), s.c.Tr(", ", "、"))
 	s.saved = s.c.Tr("Saved %s. ", "已保存 %s。", file) + fmt.Sprintf(s.words().Unpack, names)
+	s.savedCode = own
 	if s.screen != nil {
 		s.screen.Show(s.page(), screen.Start)
 	} else {

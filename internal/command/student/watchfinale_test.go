@@ -1,0 +1,60 @@
+package student
+
+import (
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/learn/steps"
+)
+
+// finishedFolder returns the command's state for a folder in which all exercises are solved.
+func finishedFolder(t *testing.T) (*Commands, *grading) {
+	dir := t.TempDir()
+	last := len(steps.All())
+	if err := steps.Folder(last, "en").Write(dir); err != nil {
+		t.Fatal(err)
+	}
+	if err := writeExerciseNumber(dir, last); err != nil {
+		t.Fatal(err)
+	}
+
+	c := &Commands{Session: &cli.Session{Lang: "en", Stdout: io.Discard, Stderr: io.Discard}}
+	g := &grading{}
+	if err := c.readArgs(g, []string{dir}); err != nil {
+		t.Fatal(err)
+	}
+	return c, g
+}
+
+func TestFinaleMentionsAZipOnlyWhileItHasTheCurrentCode(t *testing.T) {
+	c, g := finishedFolder(t)
+	session := &watchSession{c: c, g: g, f: &gradeFlags{}, stdout: io.Discard}
+	finale := &finaleWatch{labWatch: labWatch{watchSession: session}, steps: &stepsWatch{watchSession: session}}
+	zip := "raft-" + steps.Courses()[0].Name + ".zip"
+
+	if err := finale.navigate('1'); err != nil {
+		t.Fatal(err)
+	}
+	if text := finale.text(); !strings.Contains(text, zip) {
+		t.Errorf("the page doesn't mention the saved zip:\n%s", text)
+	}
+
+	if err := os.WriteFile(filepath.Join(g.source.Dir, "raft/fix.go"), []byte("package raft\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if text := finale.text(); strings.Contains(text, zip) {
+		t.Errorf("the page mentions a zip with outdated code:\n%s", text)
+	}
+}
+
+func TestOnlyTheFinaleNamesTheLabAfterTheExercises(t *testing.T) {
+	c, g := finishedFolder(t)
+	if got := c.nextLabLine(g, &grader.Result{Status: grader.Passed}); got != "" {
+		t.Errorf("got %q, want no line", got)
+	}
+}
