@@ -75,7 +75,7 @@ func (s *finaleWatch) page() screen.Page {
 		b.WriteString("\n" + s.labWatch.formatReport(fromTop))
 		r.writeText(&b, words.Unproven)
 	case saved != "":
-		// Running tests deserve a warning only if the learner has already taken the code.
+		// While the tests run, warn only a learner who has already taken the code.
 		r.writeText(&b, words.Testing+"\n"+words.Unproven)
 	default:
 		r.writeText(&b, words.Testing)

@@ -48,8 +48,8 @@ func FinaleIn(lang string) Finale {
 		Run: Offer{
 			Title: tr("Run it for real", "让它真正跑起来"),
 			Text: tr("Start your Raft as three processes on your computer. Type a line, and all three apply it. "+
-				"Then stop the leader with `kill` and its number, and watch your data survive.",
-				"在你的电脑上把你的 Raft 启动为三个进程。输入一行字，三个进程都会应用它。然后输入 `kill` 和领导者的编号来杀掉它，你的数据依然还在。"),
+				"Then kill the leader (type `kill 1` for server S1), and watch your data survive.",
+				"在你的电脑上把你的 Raft 启动为三个进程。输入一行字，三个进程都会应用它。然后杀掉领导者（如果是 S1，就输入 `kill 1`），你的数据依然还在。"),
 		},
 		KeyValue: Offer{
 			Title: tr("Build a database on it", "用它搭一个数据库"),

@@ -20,7 +20,7 @@
   const t = $derived(exerciseMessages(lang));
   const { courses, finale: words } = $derived(exerciseSet);
   let isSaved = $state(false);
-  /** Running tests deserve a warning only if the learner has already taken the code. */
+  /** While the tests run, warn only a learner who has already taken the code. */
   const warns = $derived(tests.state === 'failed' || (tests.state === 'running' && isSaved));
   let chosen = $state(0);
   const course = $derived(courses[chosen]!);

@@ -26,7 +26,10 @@ export class FinaleTests {
 
   /** Whether the exercises' code still has to pass an exam. */
   readonly areNeeded = $derived.by(() => this.page.unprovenExams.length > 0);
-  /** The state is 'none' if earlier checks passed all exams. The progress doesn't record which code they tested. */
+  /**
+   * The state is 'none' if all exams were passed before the finale opened. The page then claims nothing about the
+   * current code, which may have changed since.
+   */
   readonly state = $derived.by(() => {
     if (this.areNeeded) return this.hasFailed ? 'failed' : 'running';
     return this.passedFiles === this.page.drafts.files ? 'passed' : 'none';

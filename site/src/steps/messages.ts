@@ -114,7 +114,8 @@ const en = {
   again: 'Play again',
   readCode: 'Read the code',
   toLab: 'Open the key/value lab',
-  startOver: 'If it shows earlier code, choose “Start over” in its menu. That code stays under “Versions”.',
+  startOver:
+    'If the lab shows earlier code, choose “Start over” in its menu. That code stays under “Versions”.',
   toRaftLab: 'Open the Raft lab',
   courseYear: 'Course year',
   downloadForYear: 'Download for this year',
