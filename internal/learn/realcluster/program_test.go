@@ -24,10 +24,13 @@ func finishedSteps() steps.Files { return steps.Folder(len(steps.All()), "en") }
 
 func TestFoldersPassVet(t *testing.T) {
 	tier.Long(t)
+	// Another system needs its own build of the standard library, so it is left to make test-all, like make cross.
+	systems := tier.Pick([]string{runtime.GOOS}, []string{"linux", "windows", "darwin"})
+
 	// These skeletons include those of the labs that they build on.
 	for _, files := range []steps.Files{finishedSteps(), solved(t, "lock"), solved(t, "shardkv")} {
 		dir := write(t, files)
-		for _, goos := range []string{"linux", "windows", "darwin"} {
+		for _, goos := range systems {
 			runGo(t, dir, []string{"GOOS=" + goos}, "vet", "./...")
 		}
 	}
@@ -35,7 +38,8 @@ func TestFoldersPassVet(t *testing.T) {
 
 func TestEachStepCompiles(t *testing.T) {
 	tier.Long(t)
-	for done := range steps.All() {
+	// The program only needs raft.Make, which no step changes, so make check tries a sample.
+	for done := 0; done < len(steps.All()); done += tier.Pick(5, 1) {
 		// With several packages, go build links nothing.
 		runGo(t, write(t, steps.Folder(done, "en")), nil, "build", "./...")
 	}
@@ -110,7 +114,7 @@ func TestInsideTheFolder(t *testing.T) {
 	tier.Long(t)
 	source, err := os.ReadFile("testdata/inside_test.go")
 	must(t, err)
-	files := finishedSteps()
+	files := edited(t, finishedSteps(), "labrpc/labrpc.go", "32 << 20", "1000")
 	files["inside_test.go"] = string(source)
 	runGo(t, write(t, files), nil, "test", "-vet=off", "-timeout", hang.String(), ".")
 }
@@ -153,6 +157,7 @@ func TestRealWorld(t *testing.T) {
 		{"servers in separate terminals", testSeparateTerminals},
 		{"a command waits for a majority", testMinority},
 		{"a port in use", testPortInUse},
+		{"an address twice", testAddressTwice},
 		{"a second cluster in the folder", testSecondCluster},
 		{"a damaged file", testDamagedFile},
 		{"a full disk", testFullDisk},
@@ -221,6 +226,16 @@ func testPortInUse(t *testing.T, program string) {
 	must(t, err)
 	defer listener.Close()
 	expectRefusal(t, start(t, program, t.TempDir(), addrs), addrs[2])
+}
+
+// A server with two places in the list would count twice in a majority.
+func testAddressTwice(t *testing.T, program string) {
+	addrs := freeAddrs(2)
+	term := start(t, program, t.TempDir(), append(addrs, addrs[0]))
+	term.await(`-addrs.*%s`, addrs[0])
+	if term.cmd.Wait() == nil {
+		t.Error("want a failure")
+	}
 }
 
 // expectRefusal checks that the program names a busy address, and ends without starting a server.
