@@ -30,6 +30,21 @@ func gitLabCourseJob(t *testing.T) node {
 	return node{t, ".gitlab-ci.yml", readYAML(t, exampleCourse+"/.gitlab-ci.yml")[1]}.at("grade")
 }
 
+// A canceled job delivers no patch, so a manual job would lose its --confirm. In a shared group, GitHub cancels a
+// waiting job even without cancel-in-progress.
+func TestCourseJobsCancelOnlyThoseOfAPush(t *testing.T) {
+	gitHubCourseFile(t).at("concurrency", "group").expect(
+		"course-${{ github.event_name == 'push' && github.ref || github.run_id }}")
+
+	job := lookup(readYAML(t, exampleCourse+"/.gitlab-ci.yml")[1], "grade")
+	rules, _ := lookup(job, "rules").([]any)
+	for _, settings := range append(rules, job) {
+		if lookup(settings, "interruptible") == true && lookup(settings, "if") != `$CI_PIPELINE_SOURCE == "push"` {
+			t.Errorf("GitLab may cancel a manual job, under the condition %v", lookup(settings, "if"))
+		}
+	}
+}
+
 // runScript runs a script in dir, and returns its exit code and output. Git ignores the settings of this machine.
 func runScript(t *testing.T, dir, script string, env ...string) (int, string) {
 	t.Helper()
@@ -103,6 +118,7 @@ func TestCourseJobsInstallTheLockedVersions(t *testing.T) {
 			{"commit", lock(pseudo), nil, 0, "locked" + releases},
 			{"commit after a tag", lock("v0.12.1-0.20270103153153-" + commit), nil, 0, "locked" + releases},
 			{"CRLF", strings.ReplaceAll(lock(pseudo), "\n", "\r\n"), nil, 0, "locked" + releases},
+			{"a distribution's Go", strings.Replace(lock(pseudo), "go1.25.3", "go1.25.3-X:nodwarf5", 1), nil, 0, "locked" + releases},
 			{"no lock", "", nil, 1, "semester.lock is missing"},
 			{"edited clone", lock(pseudo + "+dirty+0123456789ab"), nil, 1, "is not the build of a commit"},
 			{"unknown version", lock("v9.9.9"), nil, 1, "doesn't have grade v9.9.9"},
@@ -206,10 +222,15 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 						edit, flags, jobResult{code, summary, delivered}, got)
 				}
 			}
-			const applyPatch = `git apply --index "$ARTIFACT/results/course.patch"`
+			const applyPatch = `git apply --index --3way "$ARTIFACT/results/course.patch"`
 
 			push("true", "", 0, true, "| bob | Bob Example | 50 | 18 |")
 			mustRunScript(t, clone, `diff "$LAPTOP/results/grades.csv" results/grades.csv`, "LAPTOP="+laptop)
+
+			// A second job runs before the first one's patch is committed, so its patch repeats those gradings.
+			first := clone
+			push("true", "", 0, true, "| bob | Bob Example | 50 | 18 |")
+			mustRunScript(t, course, applyPatch+"; git commit -qm First", "ARTIFACT="+first)
 
 			push(applyPatch, "", 0, true, "Changed grades: 0")
 			mustRunScript(t, clone, "test ! -e results/course.patch")

@@ -13,17 +13,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
+	"syscall"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
 // RunSemester implements "grade batch COURSE". It grades all labs of a course folder, and writes their results into
@@ -52,6 +53,9 @@ func RunSemester(
 		if err := lab.read(ctx); err != nil {
 			return nil, err
 		}
+		if err := lab.checkRenamed(); err != nil {
+			return nil, err
+		}
 	}
 	if err := s.checkNames(); err != nil {
 		return nil, asInputError(err)
@@ -67,6 +71,9 @@ func RunSemester(
 		if err := lab.chooseSettings(); err != nil {
 			return nil, err
 		}
+	}
+	if err := s.erase(); err != nil {
+		return nil, err
 	}
 
 	for _, lab := range s.startedLabs() {
@@ -101,27 +108,43 @@ type semesterRun struct {
 
 func (s *semesterRun) isPreview() bool { return s.o.Regrade == PreviewRegrade }
 
+// tell shows a message to the instructor while the run continues.
+func (s *semesterRun) tell(message i18n.Text) {
+	if s.o.Tell != nil {
+		s.o.Tell(message)
+	}
+}
+
 // output returns the path of a file at the top of the results folder.
 func (s *semesterRun) output(name string) string { return filepath.Join(s.o.Store.dir, name) }
 
 // relative returns the path of a file within the course. It is the same in every clone.
 func (s *semesterRun) relative(path string) string { return semester.Relative(s.request.Dir, path) }
 
-// asInputError marks err as a mistake in the course's files, unless it is nil or already marked.
+// asInputError marks err as a mistake in the course's files, unless it is nil, already marked, or a full disk.
 func asInputError(err error) error {
-	if err == nil || errors.As(err, new(*CourseError)) {
+	if err == nil || errors.As(err, new(*CourseError)) || errors.Is(err, syscall.ENOSPC) {
 		return err
 	}
 	return &InputError{i18n.Message(err)}
 }
 
-// openResults creates and locks the top of the results folder.
+// openResults reads the course's layout, and creates and locks the top of the results folder.
 func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error) {
 	dir := s.o.Store.dir
 	if err := semester.CheckResults(s.request.Dir, dir); err != nil {
 		return nil, asInputError(err)
 	}
+	// The layout comes first. If the folder turns out to hold submissions, results inside it would pass for a student.
+	s.course, err = semester.Read(s.request.Dir, dir)
+	if err != nil {
+		return nil, asInputError(err)
+	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {
+		return nil, asInputError(errCreateResults(dir, err))
+	}
+	// The results can contain a secret seed, and must not be committed along with the course.
+	if err := disk.WriteOnce(s.output(".gitignore"), []byte("*\n")); err != nil {
 		return nil, asInputError(errCreateResults(dir, err))
 	}
 	_, unlock, err = s.o.Store.lock(ctx, s.o.Tell)
@@ -133,8 +156,7 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 func (s *semesterRun) claimResults() error {
 	dir := s.o.Store.dir
 	marker := cmp.Or(semester.ReadMarker(dir), &semester.Marker{})
-	// The results can contain a secret seed, and must not be committed along with the course.
-	return cmp.Or(s.mark(dir, *marker), disk.WriteOnce(s.output(".gitignore"), []byte("*\n")))
+	return s.mark(dir, *marker)
 }
 
 // mark records that a folder has results of this course.
@@ -143,12 +165,8 @@ func (s *semesterRun) mark(dir string, m semester.Marker) error {
 	return disk.Write(filepath.Join(dir, semester.MarkerFile), indentedJSON(m))
 }
 
-// readCourse reads the layout, the settings and the roster, and puts the labs in order.
+// readCourse reads the settings and the roster, and puts the labs in order.
 func (s *semesterRun) readCourse() (err error) {
-	s.course, err = semester.Read(s.request.Dir, s.o.Store.dir)
-	if err != nil {
-		return err
-	}
 	s.shared, err = readSharedSettings(filepath.Join(s.request.Dir, semester.SettingsFile))
 	if err != nil {
 		return err
@@ -192,38 +210,6 @@ func (s *semesterRun) checkNames() error {
 		}
 	}
 	return s.course.CheckReplacements(r.ReplaceOnly)
-}
-
-// checkErasure returns the steps for erasing a student as an error, as long as the course's files name the student.
-// grade never edits those files. Once the instructor has done so, the run erases what grade has stored.
-func (s *semesterRun) checkErasure() error {
-	name := s.request.Erase
-	if name == "" {
-		return nil
-	}
-	isInFiles := func(l *labRun) bool {
-		student, ambiguous := l.batch.updated.findAnyone(name)
-		return student != nil || ambiguous != nil
-	}
-	if s.roster.has(name) || slices.ContainsFunc(s.startedLabs(), isInFiles) {
-		return &InputError{semester.ErasingSteps(name, s.request.Dir, s.o.Store.dir)}
-	}
-
-	// The gradings of a withdrawn download would look like those of the erased student.
-	for _, path := range s.course.SetAside {
-		if strings.HasPrefix(filepath.Base(path), "_") {
-			return asInputError(i18n.Errorf(
-				"%s is set aside, so grade can't tell whose gradings it needs. Restore or delete it before you erase a student",
-				"%s 已被搁置，grade 无法判断它需要谁的评分记录。抹除学生之前，请先恢复或删除它", path))
-		}
-	}
-
-	for _, l := range s.labs {
-		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
-			return strings.EqualFold(id, name) || strings.EqualFold(h.Email, name)
-		})
-	}
-	return nil
 }
 
 // finish writes the gradings, the histories, and the files for the whole semester.
@@ -276,13 +262,19 @@ func (s *semesterRun) writeIntoCourse() (written []string, err error) {
 		files = append(files, keptFile{path: l.path(semester.LabLockFile)})
 	}
 
+	// With other line endings in a clone, a student's folder would be another submission, and lose its grading.
+	attributes := filepath.Join(s.request.Dir, ".gitattributes")
+	if _, err := os.Lstat(attributes); errors.Is(err, fs.ErrNotExist) && written != nil {
+		files = append(files, keptFile{attributes, []byte(semester.GitAttributes)})
+	}
+
 	// The lock tells a CI job what to install. It follows the versions that stored the newest gradings, so a run that
 	// only grants an extension doesn't change it. CI jobs read it with tools such as sed, and expect double quotes.
 	lock := filepath.Join(s.request.Dir, semester.VersionsFile)
 	_, missing := os.Stat(lock)
 	if s.goErr == nil && (written != nil || missing != nil || len(s.startedLabs()) == 0) {
 		const text = "# grade batch writes this file. Commit it. CI jobs install these versions.\ngrade = %q\ngo = %q\n"
-		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), s.goRelease)})
+		files = append(files, keptFile{lock, fmt.Appendf(nil, text, Version(), gorelease.Name(s.goRelease))})
 	}
 
 	for _, l := range s.labs {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
@@ -48,6 +49,58 @@ func TestCourseGrantsAnExtensionWithoutTheOldVersions(t *testing.T) {
 	}
 	if diff := cmp.Diff(before, reportsIn(t, c.out)); diff != "" {
 		t.Errorf("the failed run changed the reports (-before +after):\n%s", diff)
+	}
+}
+
+func TestCourseRegradesWithTheStoredSeed(t *testing.T) {
+	c := newSerialTestCourse(t)
+	t.Setenv("COURSE_SEED", "12345")
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first_env = 'COURSE_SEED'", "lab2": "DELETE"})
+	c.grade()
+	stored := c.storedGradings("lab1", "records")
+
+	t.Setenv("COURSE_SEED", "")
+	c.grade(regrade(AcceptRegrade))
+	if diff := cmp.Diff(stored, c.storedGradings("lab1", "records")); diff != "" {
+		t.Errorf("the keys, which cover the seed (-before +after):\n%s", diff)
+	}
+
+	t.Setenv("COURSE_SEED", "67890")
+	var messages []string
+	c.grade(regrade(PreviewRegrade), told(&messages))
+	for _, text := range []string{strings.Join(messages, "\n"), c.read(c.out, semester.PreviewFile)} {
+		if !strings.Contains(text, "in the seeds") || strings.Contains(text, "67890") {
+			t.Errorf("expected a note about the seeds, without their values, in:\n%s", text)
+		}
+	}
+
+	t.Setenv("COURSE_SEED", "")
+	c.edit(map[string]string{"lab1/.gradings": "DELETE"})
+	c.expectError("has grades whose gradings are missing")
+}
+
+func TestCourseDoesNotTakeTheDefaultSeedForASecret(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	c.edit(map[string]string{"lab1/grade.toml": ">>seeds.first_env = 'UNSET_COURSE_SEED'"})
+	c.expectError("UNSET_COURSE_SEED must contain", regrade(AcceptRegrade))
+}
+
+func TestCourseComparesARegradeWithEveryStoredGrading(t *testing.T) {
+	c := newTestCourse(t)
+	useGo := func(release string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.GoRelease = release }
+	}
+	c.grade(useGo("go1.26.8"))
+	c.edit(map[string]string{"lab1/week2/ada/lab/raft/raft.go": "++++ again",
+		"lab1/week2/times.csv": "student,submitted\nada,2026-10-01 11:00\n"})
+	c.grade(useGo("go1.27.3"))
+
+	for now, other := range map[string]string{"go1.26.8": "go1.27.3", "go1.27.3": "go1.26.8"} {
+		got := c.grade(useGo(now), regrade(PreviewRegrade)).Labs[0].Regrade.En
+		if strings.Count(got, other) != 1 {
+			t.Errorf("with %s, expected %s once in: %s", now, other, got)
+		}
 	}
 }
 
@@ -228,6 +281,95 @@ func TestCourseErasesWhatItHasStored(t *testing.T) {
 	for name, data := range snapshot(t, c.dir) {
 		if strings.Contains(string(data), `"bob`) {
 			t.Errorf("%s still names Bob", name)
+		}
+	}
+}
+
+func TestCourseErasesNothingUnderAnUnknownName(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"roster.csv": "student,name\nada,Ada One\nbob,Bob Two\n", "lab2": "DELETE"})
+	c.grade()
+	erase := func(name string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.Erase = name }
+	}
+	c.expectError(`stores nothing about "nobody"`, erase("nobody"))
+	c.expectError(`--erase "bob"`, erase("Bob Two"))
+
+	// His name would delete his grading, but leave his entry in the history.
+	c.edit(map[string]string{"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE",
+		"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n"})
+	before := snapshot(t, c.dir)
+	c.expectError("your files: bob.", erase("Bob Two"))
+	checkSameFiles(t, snapshot(t, c.dir), before)
+
+	c.grade(gradeNothing, erase("bob"))
+	c.expectError(`stores nothing about "bob"`, erase("bob"))
+}
+
+func TestCourseErasesAGradingThatTheHistoryHasForgotten(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/week1/bob/lab/raft/raft.go": "----", "lab2": "DELETE"})
+	c.grade()
+	c.edit(map[string]string{"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE",
+		"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n"})
+	c.grade()
+	c.grade(func(_ *Options, r *semester.Request) { r.Erase = "bob" })
+	if got := c.storedGradings("lab1", "records"); len(got) != 1 {
+		t.Errorf("expected only Ada's grading, got %v", got)
+	}
+}
+
+func TestCourseTellsWhatAnErasureMayHaveLeft(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade()
+	erase := func(name string) string {
+		var messages []string
+		c.grade(told(&messages), func(_ *Options, r *semester.Request) { r.Erase = name })
+		return strings.Join(messages, "\n")
+	}
+
+	// Ada's replaced code leaves a grading to delete, whatever the name.
+	c.edit(map[string]string{"lab1/week1/ada/lab/raft/raft.go": "++++ again"})
+	if got := erase("bobb"); !strings.Contains(got, `"bobb"`) {
+		t.Errorf("expected a warning about the name, got:\n%s", got)
+	}
+
+	// The history of one lab has Bob under an earlier ID.
+	c.edit(map[string]string{
+		"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE", "lab2/week1/bob": "DELETE",
+		"lab1/week1/times.csv": "student,submitted\nada,2026-10-01 10:00\n",
+		"lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
+		"lab2/history.json":    strings.ReplaceAll(c.read(c.dir, "lab2/history.json"), `"bob"`, `"robert"`),
+	})
+	if got := erase("bob"); !strings.Contains(got, "robert") {
+		t.Errorf("expected a warning about the ID robert, got:\n%s", got)
+	}
+}
+
+// told collects the messages that a run prints while it works.
+func told(messages *[]string) func(*Options, *semester.Request) {
+	return func(o *Options, _ *semester.Request) {
+		o.Tell = func(m i18n.Text) { *messages = append(*messages, m.En) }
+	}
+}
+
+func TestCourseNamesTheReleaseOfADistributionsGo(t *testing.T) {
+	c := newTestCourse(t)
+	useGo := func(release string) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) { r.GoRelease = release }
+	}
+	c.grade(useGo("go1.26.8-X:nodwarf5"))
+	if lock := c.read(c.dir, semester.VersionsFile); !strings.HasSuffix(lock, "\ngo = \"go1.26.8\"\n") {
+		t.Errorf("expected go1.26.8 in:\n%s", lock)
+	}
+
+	for release, wantsAdvice := range map[string]bool{"go1.26.8": false, "go1.27.3": true} {
+		c.edit(map[string]string{"lab1/week1/ada/lab/raft/raft.go": "++++" + release})
+		var messages []string
+		c.grade(useGo(release), told(&messages))
+		text := strings.Join(messages, "\n")
+		if strings.Contains(text, "GOTOOLCHAIN=go1.26.8.") != wantsAdvice || strings.Contains(text, "nodwarf5") {
+			t.Errorf("with %s, the run printed:\n%s", release, text)
 		}
 	}
 }

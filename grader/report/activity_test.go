@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/activity"
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 )
@@ -68,19 +69,7 @@ func TestAPathIsGroupedByFunction(t *testing.T) {
 	failed := report.FixFirst(res)
 	failed.Failure.Cause.Paths = []activity.Path{path}
 
-	checkReport(t, string(render(report.Options{}, res)), regexp.QuoteMeta(`
-  It ran elect.
-  ▶ marks where to start reading. The bug may be elsewhere, or a missing line.
-  raft/a.go:7, in elect
-      5 │ if rf.term > 0 {                   true, rf.term=2
-  ▶   7 │   step(rf.term, rf.next, "//")     rf.next=[1 2]
-      8 │ if isRatherLong(args.FirstValue, args.SecondValue) {  false
-      9 │ step(args.Key)                     args.Key="a rf.term=2"
-     10 │ rf.term++                          rf.term: 2 → 3
-  raft/a.go:6, in lead
-      6 │ rf.role = leader                   candidate → leader
-`))
-
+	checkShortReport(t, res)
 	checkReport(t, renderUnwrapped(report.Options{Verbose: true}, res), `args.SecondValue=2`)
 
 	*failed = *failed.WithoutLines()
@@ -271,8 +260,7 @@ func TestAGuessAndAPanicHaveDifferentMarks(t *testing.T) {
 	f.Cause.Paths = []activity.Path{pathThrough("commit", 5, 9)}
 	f.Property, f.Code = "No Panic", "raft/a.go:9"
 
-	checkReport(t, renderUnwrapped(report.Options{}, res),
-		`✗ marks the line that panics. ▶ marks where to start reading.* ▶ 7 │.* ✗ 9 │`)
-	checkReport(t, renderUnwrapped(report.Options{ASCII: true}, res),
-		` ! marks the line that panics. > marks where to start reading.* > 7 \|.* ! 9 \|`)
+	g := golden.NewTranscript(t)
+	g.Add("▶ at line 7, and ✗ at line 9", shortReport(res))
+	g.Add("the same in ASCII", string(render(report.Options{ASCII: true}, res)))
 }

@@ -17,6 +17,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -72,8 +73,8 @@ To grade a whole semester, pass a course folder instead:
 Each run grades the new submissions, calculates all grades from these files, and passes
 free late days from lab to lab. To withdraw a download or grant an extension, edit the
 files. Names that begin with . or _ are ignored. Commit the files that grade adds to the
-course: they store the test results, the last grades and your confirmations. The results
-folder can be deleted. It has grades.csv and summary.md for the semester, and
+course: they store the test results, the last grades and your confirmations. The course's
+folder results/ can be deleted. It has grades.csv and summary.md for the semester, and
 unresolved.txt only while questions are open. To apply --confirm or --replace-grades to
 a single lab, give it the value lab3 or lab3/STUDENT. To --regrade a single lab, pass
 that lab's folder instead of the course.`,
@@ -99,15 +100,20 @@ that lab's folder instead of the course.`,
 
 每次运行都为新的提交评分，再从这些文件算出全部成绩，免罚迟交天数会自动转入下一个实验。要撤回某次
 下载或批准延期，直接修改文件即可。以 . 或 _ 开头的名称会被忽略。请提交（commit）grade 写入课程
-文件夹的文件：它们保存测试结果、上次的成绩和你的确认。结果文件夹可以删除，其中有整个学期的
+文件夹的文件：它们保存测试结果、上次的成绩和你的确认。课程里的 results/ 可以删除，其中有整个学期的
 grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。要让 --confirm 或
 --replace-grades 只作用于一个实验，请把它的值写成 lab3 或 lab3/STUDENT。要只对一个实验 --regrade，
 请给出该实验的文件夹，而不是整门课程。`),
 		Example: `  grade batch submissions.zip gradebook.csv --lab raft --out results/
   grade batch roster.csv --course grade.toml --out results/
-  grade batch course/ --out results/
+  grade batch course/
   grade batch --out results/ --explain ada`,
 		Args: func(cmd *cobra.Command, args []string) error {
+			// An empty --out, as from an unset shell variable, remains a mistake.
+			if !cmd.Flags().Changed("out") {
+				f.out = semester.DefaultResults(args)
+			}
+
 			// Catch a likely mistake: without the equals sign, "--regrade accept" is parsed as --regrade followed by a
 			// file named accept.
 			if f.regrade == string(batch.PreviewRegrade) && slices.Contains(args, string(batch.AcceptRegrade)) {
@@ -141,6 +147,8 @@ grades.csv 和 summary.md；只有问题尚未解决时才有 unresolved.txt。�
 
 	fl := cmd.Flags()
 	c.addBookFlags(cmd, &f.bookFlags)
+	fl.Lookup("out").Usage = c.Tr("write results to folder `DIR` (required, except for a course: COURSE/results)",
+		"把结果写入文件夹 `DIR`（必填；课程默认为 COURSE/results）")
 	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and how the final grade is calculated",
 		"显示学生 `STUDENT` 的所有提交，以及最终成绩的计算过程"))
 	c.addWorkersFlag(cmd, &f.workers)
@@ -334,6 +342,14 @@ func (c *Commands) explainGrade(r *resultsFolder, f *batchFlags) error {
 }
 
 func (c *Commands) explanation(r *resultsFolder, f *batchFlags) ([]i18n.Text, error) {
+	// The artifact of a CI job has a lab's reports, but not the files from which they were calculated.
+	_, err := r.store.Manifest()
+	if marker := semester.ReadMarker(f.out); marker != nil && errors.Is(err, fs.ErrNotExist) {
+		return nil, i18n.Errorf("%s has only reports. First run: grade batch %s --out %s",
+			"%s 里只有报告。请先运行：grade batch %s --out %s",
+			f.out, cli.Quote(marker.CourseDir(f.out)), cli.Quote(filepath.Join(f.out, "..")))
+	}
+
 	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {
 		return nil, err
 	}
@@ -394,7 +410,15 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 		return twoDecimals(x)
 	}
 
-	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), s.Students)
+	// Students who have left count too, because their grades are among the changes. A preview has an empty grade book.
+	total := s.Students
+	for _, change := range s.Changes {
+		if change.Gone && !s.Preview && gradeOf(book, change.Student) == nil {
+			total++
+		}
+	}
+
+	c.Print("Changed grades: %d of %d\n", "改变的成绩：%d 个，共 %d 个\n", len(s.Changes), total)
 	rises := 0
 	for _, g := range s.Changes {
 		if brief && !g.Gone && g.After >= g.Before {
@@ -445,6 +469,9 @@ func (c *Commands) batchError(err error) error {
 		c.Note("Interrupted. Run the same command again to continue.\n",
 			"已中断。再运行同一条命令就会继续。\n")
 		return cli.ExitWith(cli.ExitInterrupted)
+	case errors.Is(err, syscall.ENOSPC):
+		return i18n.Errorf("the disk is full (%v). Free some space, and run the same command again to continue",
+			"磁盘已满（%v）。请腾出一些空间，再运行同一条命令就会继续", err)
 	case errors.As(err, new(*batch.CourseError)), errors.As(err, new(*batch.InputError)):
 		return err
 	}
@@ -565,12 +592,19 @@ func (c *Commands) printResults(book *batch.GradeBook, s *batch.Summary, class *
 // displayName formats a student's ID for output. A numeric ID is shown with the student's name, as in "Ada Lovelace
 // [1234]". The grade book's notes use the same format.
 func displayName(book *batch.GradeBook, id string) string {
-	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
-	i, found := slices.BinarySearchFunc(book.Students, id, compareID)
-	if found && book.Students[i].Name != "" && strings.Trim(id, "0123456789") == "" {
-		id = book.Students[i].Name + " [" + id + "]"
+	if g := gradeOf(book, id); g != nil && g.Name != "" && strings.Trim(id, "0123456789") == "" {
+		id = g.Name + " [" + id + "]"
 	}
 	return cli.Printable(id)
+}
+
+// gradeOf returns the grade of the student with an ID, or nil.
+func gradeOf(book *batch.GradeBook, id string) *batch.Grade {
+	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
+	if i, found := slices.BinarySearchFunc(book.Students, id, compareID); found {
+		return book.Students[i]
+	}
+	return nil
 }
 
 // namesWithVerdict returns a comma-separated list of the first maxListed students whose verdict is v.
