@@ -10,9 +10,9 @@
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
 // - The finale follows the last exam. It hides the editor, and lets the learner try to break the finished cluster.
+//   Meanwhile, finaleTests.svelte.ts runs the exams that the exercises' code hasn't passed.
 
 import { tick } from 'svelte';
-import { download } from '../base/download.ts';
 import type { Lang } from '../base/lang.ts';
 import type { Edit, Files } from '../grader/api.ts';
 import { type CourseItem, finishedItems, hasAllIds, nextItem, rewriteId } from '../lesson/curriculum.ts';
@@ -24,17 +24,19 @@ import { adoptCode } from '../storage/allCode.ts';
 import { readActiveIndex } from '../storage/draftStore.ts';
 import { saveVersion } from '../storage/versions.ts';
 import { Drafts } from '../workbench/drafts.svelte.ts';
-import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
+import { FolderError } from '../workbench/folder.ts';
 import { keepRun, type ResultRecorder } from '../workbench/keepVersion.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { versionMessages } from '../workbench/versionMessages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
+import { openZip, saveZip } from '../workbench/zipFile.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type FailedRun, findSuspects } from './blame.ts';
 import type { CheckedPage, CheckResult, Layout } from './checkedPage.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
 import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
+import { FinaleTests } from './finaleTests.svelte.ts';
 import {
   addCodeUpTo,
   findAnswers,
@@ -54,6 +56,7 @@ export class ExercisePageState implements CheckedPage {
   readonly exam: ExamState;
   readonly workbench: Workbench;
   readonly background: BackgroundTests;
+  readonly finaleTests: FinaleTests;
   readonly exerciseSet: ExerciseSet;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
@@ -111,6 +114,7 @@ export class ExercisePageState implements CheckedPage {
       hasLiveCluster: true,
     });
     this.checks = new CheckRunner(this, lang, layout);
+    this.finaleTests = new FinaleTests(this, lang);
     this.background = new BackgroundTests(
       lang,
       exerciseSet.steps,
@@ -168,8 +172,6 @@ export class ExercisePageState implements CheckedPage {
   // Progress
 
   private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
-  /** The exams that are not passed yet. */
-  readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
   /** The exams that the exercises' own code hasn't passed. A passed rewrite proves nothing about that code. */
   readonly unprovenExams = $derived.by(() =>
     this.items.filter((s) => s.kind === 'exam' && !hasAllIds(s, this.doneIds)),
@@ -439,6 +441,13 @@ export class ExercisePageState implements CheckedPage {
     this.playFinale();
   }
 
+  /** Leaves the finale for the last exam, and checks the exercises' code there. That shows where the mistake is. */
+  async checkAfterFinale(): Promise<void> {
+    this.exam.choose(false);
+    await tick();
+    await this.checks.run();
+  }
+
   // Drafts
 
   /** Adds the provided code that the open exercise needs. */
@@ -519,10 +528,7 @@ export class ExercisePageState implements CheckedPage {
   /** Imports a zip as a new draft, and opens the exercise at which the zip was saved. */
   private async openZip(zip: File): Promise<void> {
     try {
-      if (zip.size > 64 << 20) throw new FolderError('too-large');
-      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = fromZip(
-        new Uint8Array(await zip.arrayBuffer()),
-      );
+      const { [CURRENT_EXERCISE_FILE]: savedNumber, ...files } = await openZip(zip);
       this.addDraft(
         files,
         this.items.find((s) => s.exerciseNumber === Number(savedNumber)) ?? this.item,
@@ -539,9 +545,10 @@ export class ExercisePageState implements CheckedPage {
     void saveBackup(this.lang, { drafts: all, activeDraft: activeIndex });
   }
 
-  saveZip(): void {
+  async saveZip(): Promise<void> {
     const files = { ...this.drafts.whole, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
-    download('raft.zip', toZip(files), 'application/zip');
+    const isRunnable = await saveZip('raft.zip', files);
+    if (!isRunnable) this.notice = codeMessages(this.lang).zipLacksProgram;
   }
 
   // The check
