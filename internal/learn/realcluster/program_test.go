@@ -110,6 +110,15 @@ func TestUnfinishedCodeNamesTheNextPart(t *testing.T) {
 	}
 }
 
+// A finished Raft that counts votes only when a reply arrives has no leader in a cluster of one.
+func TestClusterOfOneNamesTheReason(t *testing.T) {
+	tier.Long(t)
+	term := start(t, build(t, steps.Folder(0, "en"), "."), t.TempDir(), freeAddrs(1))
+	term.await(`S0 is process`)
+	term.enter("hello")
+	term.await(`A single server must count its vote`)
+}
+
 func TestInsideTheFolder(t *testing.T) {
 	tier.Long(t)
 	source, err := os.ReadFile("testdata/inside_test.go")
@@ -214,7 +223,7 @@ func testMinority(t *testing.T, program string) {
 	term.enter("kill 0 S1")
 	term.await("S1 has stopped")
 	term.enter("two")
-	term.await(`still waiting.*majority`)
+	term.await(`still waiting.\n.*majority`)
 	term.restart(0)
 	term.await(`applied \d+: two$|"two" may or may not`)
 	term.commit("three")

@@ -18,7 +18,7 @@ import (
 func runConsole(c cluster, servers processes) {
 	fmt.Println(c.help)
 	if servers != nil {
-		fmt.Println(`"kill 0" kills server S0, and "restart 0" starts it again. Ctrl-C stops all servers.`)
+		fmt.Println(`"kill 0" kills server S0, and "restart 0" starts it again. Ctrl-C stops all.`)
 	}
 
 	peers := c.dial()
@@ -91,7 +91,7 @@ func await(done chan struct{}, peers []*labrpc.ClientEnd, todo string) {
 		state += " " + todo
 	}
 	if state != "" {
-		fmt.Println("The command is still waiting.", state)
+		fmt.Println("The command is still waiting.\n" + state)
 	}
 }
 
@@ -125,6 +125,8 @@ func describeState(peers []*labrpc.ClientEnd) string {
 	switch {
 	case answers <= len(peers)/2:
 		return fmt.Sprintf("Raft needs a majority, but only %d of %d servers answered.", answers, len(peers))
+	case leader == -1 && len(peers) == 1:
+		return "No server leads. A single server must count its vote without any reply."
 	case leader == -1:
 		return "No server leads. If your Raft is unfinished, write part 1 next: election."
 	}
