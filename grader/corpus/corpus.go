@@ -77,7 +77,7 @@ func Solution(parts ...fs.FS) (fs.FS, error) {
 	var a txtar.Archive
 	for _, part := range parts {
 		err := fs.WalkDir(part, ".", func(p string, e fs.DirEntry, err error) error {
-			if err != nil || e.IsDir() {
+			if err != nil || e.IsDir() || e.Name() == ".DS_Store" { // Finder leaves one in each part
 				return err
 			}
 			data, err := fs.ReadFile(part, p)

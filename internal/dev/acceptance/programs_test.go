@@ -166,7 +166,9 @@ func namesIn(t *testing.T, dir string) (names []string) {
 		t.Fatal(err)
 	}
 	for _, e := range entries {
-		names = append(names, strings.TrimSuffix(e.Name(), ".txtar"))
+		if e.Name() != ".DS_Store" {
+			names = append(names, strings.TrimSuffix(e.Name(), ".txtar"))
+		}
 	}
 	return names
 }

@@ -176,6 +176,7 @@ func FuzzSameMeaning(f *testing.F) {
 		}
 		f.Add(b)
 	}
+	f.Add([]byte("70a")) // found by fuzzing
 
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s := &source{b}
