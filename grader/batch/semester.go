@@ -135,7 +135,8 @@ func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error
 	if err := semester.CheckResults(s.request.Dir, dir); err != nil {
 		return nil, asInputError(err)
 	}
-	// The layout comes first. If the folder turns out to hold submissions, results inside it would pass for a student.
+	// Read the layout before creating the results folder. If the folder turns out to hold submissions and not a course,
+	// a results folder inside it would be taken for a student's.
 	s.course, err = semester.Read(s.request.Dir, dir)
 	if err != nil {
 		return nil, asInputError(err)

@@ -24,7 +24,7 @@ func (s *semesterRun) checkErasure() error {
 		return asInputError(err)
 	}
 	if student != nil {
-		// The histories have no names. Once the files are edited, only the ID still leads to the student.
+		// Print the ID for the second command. By then the name is gone from the files, and history.json stores no names.
 		return &InputError{semester.ErasingSteps(student.ID, s.request.Dir, s.o.Store.dir)}
 	}
 
@@ -39,7 +39,8 @@ func (s *semesterRun) checkErasure() error {
 	return nil
 }
 
-// findInFiles returns the student whom the roster or a lab's files call by a name, or nil. An ambiguous name is an error.
+// findInFiles looks up a name in the roster and the labs' files. It returns nil if no student has that name, and an
+// error if several do.
 func (s *semesterRun) findInFiles(name string) (*roster.Student, error) {
 	student, err := s.roster.class.Find(name)
 	for _, l := range s.startedLabs() {
@@ -107,7 +108,7 @@ func (l *labRun) forgetUnusedGradings() bool {
 	return len(l.kept) < before
 }
 
-// departedIDs returns the sorted IDs that a history has, but none of the instructor's files.
+// departedIDs returns the sorted student IDs that appear in a history, but in none of the instructor's files.
 func (s *semesterRun) departedIDs() (ids []string) {
 	for _, l := range s.labs {
 		for id := range l.history.Students {

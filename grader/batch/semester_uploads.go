@@ -62,7 +62,7 @@ func (l *labRun) describeUploads(b *GradeBook) {
 }
 
 // warnOfForgottenUploads names the students for whom the last upload file in the results had a grade that the history
-// lacks, as after "git revert". This is no question, because questions must not depend on the results folder.
+// lacks, as after "git revert". It only warns, because the course's questions must be the same in every clone.
 func (l *labRun) warnOfForgottenUploads(omitted map[string]bool) {
 	var ids []string
 	for _, u := range cmp.Or(l.store.readPastBook("grades.json"), &pastBook{}).uploads {

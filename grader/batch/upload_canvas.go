@@ -72,7 +72,7 @@ var (
 	totalColumn = regexp.MustCompile(`(Current|Final|Override) (Score|Points|Grade)`)
 )
 
-// checkAssignment asks a question if an upload may go to the wrong assignment, or to one that can't take it.
+// checkAssignment asks a question if an upload may go to the wrong assignment, or to one that doesn't accept points.
 func (u *uploader) checkAssignment(file *Upload) {
 	column := file.Assignment
 	ask := func(noteID, en, zh string) {

@@ -364,7 +364,7 @@ func (u *uploader) buildFile(b lmsBook, grades []*lms.Grade) *Upload {
 	return file
 }
 
-// withOffsets returns a copy of a worksheet in which the time of each grade has the offset of a zone, which may be nil.
+// withOffsets returns a copy of a worksheet in which each grade's time includes the UTC offset of `zone`, if that is set.
 // Moodle writes that time in the user's zone, but would read it in the site's zone, and then skip the row as outdated.
 func withOffsets(book lms.GradeBook, zone *time.Location) *lms.GradeBook {
 	col := roster.WorksheetIndex(&book, "Last modified (grade)")

@@ -28,7 +28,7 @@ type Grade struct {
 	Number    string // the student's user ID, used if the ID in the grade book is damaged
 	// Comment is ignored. Moodle imports every cell of its column of comments, which overwrites a teacher's comment.
 	Comment string
-	// Replace uploads the grade whichever old grade the student has, even if the upload keeps other old grades.
+	// Replace uploads the grade regardless of the student's old grade, even if the upload keeps other old grades.
 	Replace bool
 }
 

@@ -81,7 +81,7 @@ type node struct {
 	snapshot *service // nil if it has saved none
 }
 
-// newScript returns a script whose servers run. The first server of each group leads.
+// newScript returns a script in which all servers have started. The first server of each group is its leader.
 func newScript(t *testing.T, groups int) *script {
 	source, err := os.ReadFile("testdata/service.go")
 	if err != nil {
