@@ -10,7 +10,9 @@ export function keepReadingPlace(article: Element): void {
   if (!location.hash && navigation?.type === 'navigate')
     document.getElementById(loadArticlePlace())?.scrollIntoView();
 
-  const parts = [...article.querySelectorAll(':scope > :is(header, section, .exercise)')];
+  const parts = [
+    ...article.querySelectorAll('.opening > :is(header, section), :scope > :is(section, .exercise)'),
+  ];
   const onRead = (part: Element): void => {
     // The last section only introduces the exercise. A reader who gets there starts at the top the next time. A jump
     // to it, such as with the End key, doesn't count.

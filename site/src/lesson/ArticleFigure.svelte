@@ -26,6 +26,8 @@
 
   /** The time for which a figure that plays by itself stays at the end of a sentence. */
   const READING_MS = { base: 900, perCharacter: { en: 30, zh: 70 } };
+  /** The band of the window in which the reader is looking, as an IntersectionObserver's margin. */
+  const CENTRE = '-25% 0px -55%';
   const RAFT_ACTIONS = ['timeOut *', 'propose * 1 x', 'propose * 1 y', 'propose * 1 z'];
 
   const m = $derived(articleMessages(lang));
@@ -47,9 +49,11 @@
   let isNear = $state(false);
   let isVisible = $state(false);
   let isCentred = $state(false);
+  /** The first figure can stand next to the introduction, where it is centred before the reader reaches its section. */
+  let isSectionCentred = $state(false);
   let wasOperated = $state(false);
   /** A figure that only peeks into the window doesn't start by itself, because the reader is still in the text. */
-  const mayPlay = $derived(wasOperated ? isVisible : isCentred);
+  const mayPlay = $derived(wasOperated ? isVisible : isCentred && isSectionCentred);
   /** Whether the story plays through all its sentences, only to the end of the current one, or not at all. */
   let mode = $state<'all' | 'sentence' | 'paused'>('paused');
   /** Whether the cluster runs freely, after the reader has interrupted the story. */
@@ -66,17 +70,18 @@
   onMount(() => {
     if (!prefersReducedMotion()) mode = 'all';
     followLink();
-    const observe = (rootMargin: string, report: (intersects: boolean) => void): IntersectionObserver => {
+    const observe = (target: Element, rootMargin: string, report: (intersects: boolean) => void) => {
       const observer = new IntersectionObserver((entries) => report(entries.at(-1)!.isIntersecting), {
         rootMargin,
       });
-      observer.observe(root);
+      observer.observe(target);
       return observer;
     };
     const observers = [
-      observe('400px 0px', (intersects) => (isNear = intersects)),
-      observe('-52px 0px 0px', (intersects) => (isVisible = intersects)),
-      observe('-25% 0px -55%', (intersects) => (isCentred = intersects)),
+      observe(root, '400px 0px', (intersects) => (isNear = intersects)),
+      observe(root, '-52px 0px 0px', (intersects) => (isVisible = intersects)),
+      observe(root, CENTRE, (intersects) => (isCentred = intersects)),
+      observe(root.closest('section')!, CENTRE, (intersects) => (isSectionCentred = intersects)),
     ];
     return () => {
       for (const observer of observers) observer.disconnect();

@@ -189,19 +189,11 @@ test('released links lead to their section or their task, and both themes are ac
 });
 
 for (const viewport of cases([LAPTOP, SMALL_PHONE], [PHONE])) {
-  test(`the first cluster and each figure fit into ${viewport.width}×${viewport.height}`, async (t) => {
+  test(`each figure fits into ${viewport.width}×${viewport.height}`, async (t) => {
     for (const path of [ARTICLE, `zh/${ARTICLE}`]) {
       const { page } = await site.open(path);
       t.after(() => page.close());
       await page.setViewportSize(viewport);
-      // The second language opens where the reader left the first.
-      await page.evaluate(() => scrollTo(0, 0));
-      assert.equal(
-        await hiddenPixels(page.locator('article > header figure')),
-        0,
-        `${path}: the first cluster`,
-      );
-
       // A figure has the same size in all of its states. It is scrolled to as a link would do it.
       for (const wrapper of await page.locator('.figure').all()) {
         await wrapper.evaluate((e) => e.scrollIntoView());
@@ -212,13 +204,24 @@ for (const viewport of cases([LAPTOP, SMALL_PHONE], [PHONE])) {
   });
 }
 
-test('the reader can crash the leader on the first screen', async (t) => {
-  const { page, errors } = await site.open(ARTICLE);
-  t.after(() => page.close());
-  await page.getByText('S0 leads. The others copy its log.').waitFor();
-  await page.getByRole('button', { name: 'Crash S0' }).press('Enter');
-  await page.getByRole('button', { name: 'Restart S0' }).waitFor();
-  assert.deepEqual(errors, []);
+test('a laptop’s first screen has the text and the first figure, which waits for its section', async (t) => {
+  const moving = await openSite({ serviceWorkers: 'block', viewport: LAPTOP });
+  t.after(() => moving.close());
+  for (const path of [`zh/${ARTICLE}`, ARTICLE]) {
+    const { page } = await moving.open(path);
+    await page.waitForSelector('figure[data-cluster=on]');
+    for (const part of ['.words p', 'figure'])
+      assert.equal(await hiddenPixels(page.locator(`article ${part}`).first()), 0, `${path}: ${part}`);
+    assert.equal(await page.locator('figure[data-playing]').count(), 0);
+  }
+
+  const page = moving.context.pages().at(-1)!;
+  await page
+    .locator('article h2')
+    .first()
+    .evaluate((e) => e.scrollIntoView());
+  await page.waitForSelector('figure[data-playing]');
+  assert.equal(await hiddenPixels(page.locator('article figure').first()), 0);
 });
 
 test('a link opens a figure where the two stories part, and the keyboard turns the rule on again', async (t) => {
