@@ -122,13 +122,19 @@
     ),
   );
   const panes = new Panes('labs');
+  // A service's lab begins with a long handout, which has the cluster's room until the first run.
+  // svelte-ignore state_referenced_locally
+  panes.postponesCluster = pageLab !== 'raft';
+  $effect(() => {
+    if (grading.phase) panes.postponesCluster = false;
+  });
   let layout: CodingLayout;
   let task: HTMLElement;
   let result: HTMLElement;
   let tabs: LabTabs;
   let picker: HTMLInputElement;
   let liveCluster: LiveCluster;
-  /** Whether the learner hid the cluster pane. A hidden cluster is not updated after edits or tests. */
+  /** Whether the cluster pane is collapsed. A hidden cluster is not updated after edits or tests. */
   const clusterHidden = $derived(panes.isCollapsed('cluster'));
   let nameRequest = $state.raw<NameRequest>();
   /** Whether the comparison with the skeleton is open. */

@@ -16,6 +16,8 @@ interface Pane {
 export class Panes {
   /** The number of columns that the window has room for. */
   columns = $state(3);
+  /** Keeps the cluster collapsed until the page or the learner opens it. Unlike the learner's choice, it isn't stored. */
+  postponesCluster = $state(false);
   private panes = $state.raw<Partial<Record<PaneName, Pane>>>({});
   private readonly key: string;
 
@@ -46,7 +48,8 @@ export class Panes {
   /** A pane counts as collapsed only if the window is wide enough for the button that brings it back. */
   isCollapsed(name: PaneName): boolean {
     const hasButton = name === 'text' || name === 'cluster' ? this.columns === 3 : this.columns > 1;
-    return hasButton && this.panes[name]?.collapsed === true;
+    const isPostponed = name === 'cluster' && this.postponesCluster;
+    return hasButton && (isPostponed || this.panes[name]?.collapsed === true);
   }
 
   toggle(name: PaneName): void {
@@ -61,6 +64,7 @@ export class Panes {
     // The editor and the result share a column, so one of them must stay open.
     if (name === 'result') this.expand('editor');
     if (name === 'editor' && change.collapsed) this.expand('result');
+    if (name === 'cluster') this.postponesCluster = false;
 
     this.panes = { ...this.panes, [name]: { ...this.panes[name], ...change } };
     writeSetting(this.key, JSON.stringify(this.panes));

@@ -193,3 +193,24 @@ test('on a small phone, the toolbar doesn’t cover the cursor', async (t) => {
     assert.ok(await isUncovered(page.locator('.cm-activeLine')));
   }
 });
+
+test('on a phone, the first screen of step 1 shows the line to write', async (t) => {
+  const site = await openProfile(t, { viewport: { width: 390, height: 664 }, hasTouch: true });
+  for (const path of ['steps/#candidate', 'zh/steps/#candidate']) {
+    const { page } = await site.open(path);
+    await page.waitForSelector('.cm-gap');
+    for (const part of await page.locator('.desk > .text > h2, .cm-gap, .runbar .main').all())
+      assert.ok(await isUncovered(part), `${path}: ${await part.innerText()}`);
+  }
+});
+
+test('the key/value lab opens with a wide handout, and shows the cluster on request', async (t) => {
+  const { page } = await (await openProfile(t, { viewport: LAPTOP })).open('code/service/');
+  const signature = page.locator('.desk .code-text pre').first().locator('.ec-line');
+  await signature.first().waitFor();
+  const heights = await signature.evaluateAll((lines) => lines.map((line) => line.clientHeight));
+  assert.ok(Math.max(...heights) < 24, `a line of the signature wraps: ${heights}`);
+
+  await press(page, 'Show the cluster');
+  await page.locator('.desk > .cluster').waitFor();
+});
