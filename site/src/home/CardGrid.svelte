@@ -1,17 +1,17 @@
 <script module lang="ts">
   import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
 
-  /** The content of one card. A card without a description takes a single line. */
+  /** The content of one card. */
   export interface Card extends CourseItem {
-    about?: string;
+    about: string;
     /** The estimated duration, such as "about 20 minutes". */
     time?: string;
   }
 </script>
 
 <script lang="ts">
-  // A grid of links for the lists of lessons, steps, labs and clinic cases. A card shows a progress bar once the learner
-  // has started its item. The accent color is the CSS variable --t of the surrounding element.
+  // A grid of links for the lists of lessons, labs and clinic cases. A card shows a progress bar once the learner has
+  // started its item. The label's color is the CSS variable --t of the surrounding element.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { storedProgress } from '../lesson/storedProgress.svelte.ts';
@@ -33,11 +33,11 @@
     {@const { href, label, title, about, time, ids } = card}
     {@const done = ready ? ids.filter((id) => finished.has(card) || storedProgress.done.has(id)).length : 0}
     <li>
-      <a class="card" class:brief={!about} {href} data-done={ready ? done : undefined}>
+      <a class="card" {href} data-done={ready ? done : undefined}>
         <span class="top">
           <span class="label">{label}</span>
           {#if done === ids.length}
-            <b>✓ <span class:sr-only={!about}>{m.finished}</span></b>
+            <b>✓ {m.finished}</b>
           {:else if done > 0}
             <b>{m.count(done, ids.length)}</b>
           {:else}
@@ -45,11 +45,9 @@
           {/if}
         </span>
         <strong>{title}</strong>
-        {#if about}
-          <p>{about}</p>
-        {/if}
+        <p>{about}</p>
         {#if done > 0}
-          <span class="progress" style:--done="{(100 * done) / ids.length}%"></span>
+          <span class="progress" style:--share="{(100 * done) / ids.length}%"></span>
         {/if}
       </a>
     </li>
@@ -72,23 +70,9 @@
     position: relative;
     padding: 1rem 1.1rem 1.15rem;
   }
-  .cards:has(.brief) {
-    gap: 0.5rem;
-  }
-  .brief {
-    display: flex;
-    gap: 0.6rem;
-    align-items: center;
-    padding: 0.6rem 0.75rem;
-  }
-  .brief strong {
-    margin: 0;
-    font-size: var(--s2);
-  }
   .top {
-    flex: none;
-    gap: 0.4rem;
     display: flex;
+    gap: 0.4rem;
     align-items: center;
     justify-content: space-between;
     color: var(--quiet);
@@ -118,6 +102,6 @@
     position: absolute;
     inset: auto 0 0;
     block-size: 5px;
-    background: linear-gradient(to right, var(--t, var(--now)) var(--done), var(--line) 0);
+    background: linear-gradient(to right, var(--done) var(--share), var(--line) 0);
   }
 </style>

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // Shows the curriculum as the article and a list of chapters, on the home page and under "Learn". Each chapter links
-  // to its first unfinished lesson and exercise, and shows the learner's progress.
+  // Shows the curriculum under "Learn", as the article and a list of chapters. Each chapter has a card for each lesson,
+  // links to its first unfinished exercise, and shows the learner's progress.
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import CardGrid, { type Card } from './CardGrid.svelte';
@@ -16,27 +16,28 @@
      * The labs' parts and the bug clinic's cases. They aren't shown, but the learner's next item may be among them.
      */
     extraItems: CourseItem[];
-    /** Descriptions by lesson name. If set, each lesson gets a card. Otherwise a chapter's lessons share one link. */
-    lessons?: Record<string, Pick<Card, 'about' | 'time'>>;
+    /** The description and the duration of each lesson, by its name. */
+    lessons: Record<string, Pick<Card, 'about' | 'time'>>;
   }
   let { lang, curriculum, extraItems, lessons }: Props = $props();
 
+  /** The color class of each chapter. None is green, which means "finished". */
+  const TONES = ['t1', 't2', 't8', 't4', 't5', 't7', 't0'];
+
   const m = $derived(curriculumMessages(lang));
-  const learner = useLearnerProgress(
-    () => curriculum,
-    () => extraItems,
-  );
+  const learner = useLearnerProgress();
   const chapters = $derived(groupIntoChapters(curriculum, learner.done, lang));
+  const target = $derived(learner.nextInCourse(curriculum, extraItems));
   /** The item that the learner should work on next. Its chapter is labeled "You are here". */
-  const next = $derived(typeof learner.next === 'string' ? undefined : learner.next);
+  const next = $derived(target === 'end' ? undefined : target);
 </script>
 
 <CardGrid {lang} cards={[{ ...curriculum[0]!, about: m.aboutArticle }]} />
 <ol class="chapters" data-ready={learner.ready || undefined}>
   {#each chapters as c, i (c.title)}
     {@const isCurrent = c.rows.some((row) => next && row.items.includes(next))}
-    {@const cardRow = lessons && c.rows.find((row) => row.items[0]!.kind === 'lesson')}
-    <li class="t{i + 1}" aria-current={isCurrent ? 'step' : undefined}>
+    {@const cardRow = c.rows.find((row) => row.items[0]!.kind === 'lesson')}
+    <li class={TONES[i]} aria-current={isCurrent ? 'step' : undefined}>
       <span class="cell" aria-hidden="true">{i + 1}</span>
       <div class="head">
         <h3>{c.title}</h3>
@@ -46,14 +47,14 @@
       </div>
       <p>{c.about}</p>
       {#if cardRow}
-        <CardGrid {lang} cards={cardRow.items.map((item) => ({ ...item, ...lessons![item.name]! }))} />
+        <CardGrid {lang} cards={cardRow.items.map((item) => ({ ...item, ...lessons[item.name]! }))} />
       {/if}
       <div class="rows">
         {#each c.rows.filter((row) => row !== cardRow) as { label, items, done, href } (label)}
           <a href={next && items.includes(next) ? next.href : href}>
             <span class="label">{label}</span>
             {#if done > 0}
-              <span class="count" style:--done="{(100 * done) / items.length}%"
+              <span class="count" style:--share="{(100 * done) / items.length}%"
                 >{m.count(done, items.length)}</span
               >
             {/if}
@@ -148,7 +149,7 @@
     position: absolute;
     inset: auto 0 0;
     block-size: 4px;
-    background: linear-gradient(to right, var(--t) var(--done), var(--line) 0);
+    background: linear-gradient(to right, var(--done) var(--share), var(--line) 0);
     border-radius: 2px;
   }
   @media (pointer: coarse) {

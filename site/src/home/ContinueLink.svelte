@@ -4,7 +4,6 @@
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
   import { introMessages } from '../checkout/introMessages.ts';
-  import { backupMessages } from '../lesson/backupMessages.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import { useLearnerProgress } from './learnerProgress.svelte.ts';
   import { curriculumMessages } from './messages.ts';
@@ -19,11 +18,8 @@
   let { lang, curriculum, extraItems }: Props = $props();
 
   const m = $derived(curriculumMessages(lang));
-  const learner = useLearnerProgress(
-    () => curriculum,
-    () => extraItems,
-  );
-  const target = $derived(learner.next);
+  const learner = useLearnerProgress();
+  const target = $derived(learner.nextInCourse(curriculum, extraItems));
   const article = $derived(curriculum[0]!);
   const firstStep = $derived(curriculum.find((item) => item.kind === 'step')!);
 </script>
@@ -48,48 +44,4 @@
     <a href={article.href}>{article.title}</a>
   {/if}
   <a href={href(lang, 'checkout/')}>{introMessages(lang).title}</a>
-  <a href={href(lang, 'lessons/#keep-progress')}>{backupMessages(lang).open}</a>
 </p>
-
-<style>
-  .shortcuts {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0 1.25rem;
-    margin: 0.75rem 0 0;
-    font-size: var(--s2);
-  }
-  .shortcuts a {
-    padding-block: 0.4rem;
-    color: var(--ink);
-    text-underline-offset: 3px;
-  }
-  .go {
-    display: flex;
-    flex-wrap: wrap;
-    gap: 0.5rem 1rem;
-    align-items: center;
-  }
-  small a {
-    display: block;
-    color: inherit;
-  }
-  .go > a {
-    padding: 0.85rem 1.4rem;
-    color: var(--on-now);
-    background: var(--now);
-    border-radius: 12px;
-    font-size: 1.15rem;
-    font-weight: 700;
-    text-decoration: none;
-  }
-  a:hover {
-    filter: brightness(1.08);
-  }
-  small {
-    max-inline-size: 14rem;
-    color: var(--quiet);
-    font-size: var(--s2);
-    line-height: 1.3;
-  }
-</style>

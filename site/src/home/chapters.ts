@@ -62,9 +62,9 @@ const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang,
   },
 ];
 
-/** One link in a chapter. It stands for all of the chapter's items of one kind: lessons, exercises or exams. */
+/** All of a chapter's items of one kind: lessons, exercises or exams. */
 interface Row {
-  /** The text of the link, such as "Steps 1–9". */
+  /** The text of the link to exercises or an exam, such as "Steps 1–9". */
   label: string;
   items: CourseItem[];
   /** The number of finished items. */
@@ -89,17 +89,14 @@ export const isLastLesson = (curriculum: CourseItem[], name: string): boolean =>
 export function groupIntoChapters(curriculum: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
   const m = curriculumMessages(lang);
   const finished = finishedItems(curriculum, done);
-  // A lesson's number is the prefix of its name, as in "04-replicated-log".
-  const number = (s: CourseItem): number => s.exerciseNumber ?? Number.parseInt(s.name, 10);
 
   const buildRow = (items: CourseItem[]): Row[] => {
     const [first] = items;
     if (!first) return [];
 
-    const range = first.kind === 'lesson' ? m.lessons : m.steps;
-    const single = items.length === 1 || first.kind === 'exam';
     const unfinished = items.filter((s) => !finished.has(s));
-    const label = single ? first.label : range(number(first), number(items.at(-1)!));
+    const label =
+      first.kind === 'step' ? m.steps(first.exerciseNumber!, items.at(-1)!.exerciseNumber!) : first.label;
     return [{ label, items, done: items.length - unfinished.length, href: (unfinished[0] ?? first).href }];
   };
 

@@ -1,16 +1,16 @@
-// Gives Chapters.svelte and ContinueLink.svelte a reactive view of the learner's progress.
+// Gives the lists and their main buttons a reactive view of the learner's progress.
 import { onMount } from 'svelte';
-import { type CourseItem, findContinueTarget } from '../lesson/curriculum.ts';
+import { type CourseItem, findContinueTarget, finishedItems, nextItem } from '../lesson/curriculum.ts';
 import { emptyProgress } from '../lesson/progress.ts';
 import { storedProgress } from '../lesson/storedProgress.svelte.ts';
 import { loadArticlePlace, loadLastLocation } from './lastLocation.ts';
 
 /**
- * Returns a reactive object with the IDs of the learner's completed work (`done`) and the item to continue with
- * (`next`). Call this function while a component initializes. Until the component is mounted, the field `ready` is
- * false and the progress is empty.
+ * Returns a reactive object with the IDs of the learner's completed work (`done`), and methods that find the item to
+ * continue with. Call this function while a component initializes. Until the component is mounted, the field `ready`
+ * is false and the progress is empty.
  */
-export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: () => CourseItem[]) {
+export function useLearnerProgress() {
   let lastLocation = $state<string>();
   let isReading = $state(false);
   onMount(() => {
@@ -32,7 +32,8 @@ export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: (
   });
 
   const progress = $derived(lastLocation === undefined ? emptyProgress() : storedProgress.progressData);
-  const next = $derived(findContinueTarget(curriculum(), extraItems(), progress, lastLocation ?? ''));
+  const lastAmong = (items: CourseItem[]): CourseItem | undefined =>
+    items.find((item) => lastLocation && item.href.endsWith(`/${lastLocation}`));
   return {
     get ready() {
       return lastLocation !== undefined;
@@ -44,8 +45,13 @@ export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: (
     get isReading() {
       return isReading;
     },
-    get next() {
-      return next;
-    },
+    /** Returns the next item of the whole course. */
+    nextInCourse: (curriculum: CourseItem[], extraItems: CourseItem[]) =>
+      findContinueTarget(curriculum, extraItems, progress, lastLocation ?? ''),
+    /** Returns the next item of one list, such as the clinic's cases, or undefined if all are finished. */
+    nextAmong: (items: CourseItem[]) => nextItem(items, progress.done, lastAmong(items)),
+    /** Reports whether the learner has worked on one of the items. */
+    hasBegun: (items: CourseItem[]): boolean =>
+      lastAmong(items) !== undefined || finishedItems(items, progress.done).size > 0,
   };
 }

@@ -4,9 +4,10 @@ import type { Lang } from '../base/lang.ts';
 const en = {
   lesson: (n: number) => `Lesson ${n}`,
   step: (n: number) => `Step ${n}`,
-  lessons: (from: number, to: number) => `Lessons ${from}–${to}`,
   steps: (from: number, to: number) => `Steps ${from}–${to}`,
   exam: 'Exam',
+  examOn: (title: string) => `Exam: ${title}`,
+  chapter: (n: number) => `Chapter ${n}`,
   lab: 'Lab',
   count: (done: number, all: number) => `${done} of ${all}`,
   finished: 'Finished',
@@ -31,9 +32,10 @@ const en = {
 const zh: typeof en = {
   lesson: (n) => `第 ${n} 课`,
   step: (n) => `第 ${n} 步`,
-  lessons: (from, to) => `第 ${from}–${to} 课`,
   steps: (from, to) => `第 ${from}–${to} 步`,
   exam: '测验',
+  examOn: (title) => `测验：${title}`,
+  chapter: (n) => `第 ${n} 章`,
   lab: '实验',
   count: (done, all) => `${done}/${all}`,
   finished: '已完成',

@@ -46,20 +46,22 @@ async function continueHref(page: Page, lang = ''): Promise<string | null> {
   return page.locator('.go[data-ready] a').getAttribute('href');
 }
 
+/** Opens "Learn", and returns the links from its chapters to steps, exams and labs. */
 const chapterRows = async (page: Page): Promise<string[]> => {
+  await page.goto(`${site.url}lessons/`);
   await page.waitForSelector('.chapters[data-ready]');
-  return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
+  return (await page.locator('.chapters .rows a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
-test('a new visitor sees the article and three shortcuts, but no progress and no review', async () => {
+test('a new visitor sees the article, two shortcuts and one path, but no progress and no review', async () => {
   const page = await openWithStorage({});
   assert.equal(await continueHref(page), '/lessons/short/');
   assert.deepEqual(await page.locator('.hero a').allInnerTexts(), [
     'Raft in 30 minutes →',
     'Write your first Go',
     'Test your 6.5840 code',
-    'Open a backup',
   ]);
+  assert.deepEqual(await page.locator('.path h3').allInnerTexts(), ['1. Learn', '2. Build', '3. Debug']);
   assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });
   assert.equal(await page.getByRole('link', { name: 'Review' }).count(), 0);
@@ -130,13 +132,8 @@ test('the chapters count what is finished, and no lab is called done', async () 
   );
   assert.equal(await continueHref(page), '/steps/#commit');
   assert.deepEqual(await chapterRows(page), [
-    'Lessons 0–3',
-    'Lessons 4–5',
-    ...['Lessons 6–9', 'Steps 1–9 9 of 9', 'Exam 1 of 1'],
-    ...['Lesson 10', 'Steps 10–20 4 of 11', 'Exam'],
-    ...['Steps 21–24', 'Exam'],
-    ...['Lessons 11–12', 'Steps 25–26', 'Exam'],
-    ...['Lessons 13–14', 'Lab'],
+    ...['Steps 1–9 9 of 9', 'Exam 1 of 1', 'Steps 10–20 4 of 11', 'Exam'],
+    ...['Steps 21–24', 'Exam', 'Steps 25–26', 'Exam', 'Lab'],
   ]);
   assert.equal(await page.innerText('.chapters [aria-current] h3'), 'Replicating the log');
   assert.equal(await page.locator('main a[href*="code/election"]').count(), 0);
@@ -150,13 +147,10 @@ test('progress from earlier releases is shown, and Continue follows it', async (
 
   page = await openWithStorage(releases.get('47a1d1d5')!.localStorage);
   assert.equal(await continueHref(page), '/steps/#exam-persistence'); // the only unfinished exam
-  assert.deepEqual(
-    (await chapterRows(page)).filter((row) => !row.startsWith('Lesson')),
-    [
-      ...['Steps 1–9 9 of 9', 'Exam 1 of 1', 'Steps 10–20 11 of 11', 'Exam 1 of 1'],
-      ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1', 'Lab'],
-    ],
-  );
+  assert.deepEqual(await chapterRows(page), [
+    ...['Steps 1–9 9 of 9', 'Exam 1 of 1', 'Steps 10–20 11 of 11', 'Exam 1 of 1'],
+    ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1', 'Lab'],
+  ]);
 });
 
 test('Continue follows the learner’s work in either language, but not their reading', async () => {
@@ -260,10 +254,10 @@ for (const viewport of [
     const page = await openWithStorage({});
     await page.setViewportSize(viewport);
     for (const [path, ...targets] of [
-      ['', 'lessons/short/', 'steps/#candidate', 'checkout/', 'lessons/#keep-progress'],
+      ['', 'lessons/short/', 'steps/#candidate', 'checkout/'],
       ['lessons/', 'lessons/short/'],
       ['code/', 'steps/#candidate'],
-      ['clinic/', 'checkout/'],
+      ['clinic/', 'clinic/01-no-patience/', 'checkout/'],
     ])
       for (const lang of ['', 'zh/']) {
         await page.goto(site.url + lang + path);
@@ -277,13 +271,31 @@ for (const viewport of [
 test('“Build” marks an exam and its lab part separately', async () => {
   const page = await openWithStorage(progress('exams/election', 'code/agreement'));
   await page.goto(`${site.url}code/`);
+  await page.waitForSelector('.step-chapters[data-ready]');
+  const finished = page.locator('.step-chapters').getByRole('link', { name: 'Finished' });
+  assert.equal(await finished.count(), 10);
+  assert.equal(await finished.last().getAttribute('href'), '/steps/#exam-election');
+  assert.equal(await page.getAttribute('.step-chapters [aria-current]', 'href'), '/steps/#start');
+
   const doneAt = (href: string) => page.getAttribute(`.cards[data-ready] a[href="/${href}"]`, 'data-done');
-  const cards = [
-    'steps/#vote',
-    'steps/#exam-election',
-    'code/election/',
-    'steps/#exam-agreement',
-    'code/agreement/',
-  ];
-  assert.deepEqual(await Promise.all(cards.map(doneAt)), ['1', '1', '0', '0', '1']);
+  assert.deepEqual(await Promise.all(['code/election/', 'code/agreement/'].map(doneAt)), ['0', '1']);
+});
+
+test('the button of “Build” and of “Debug” starts or continues that page’s own list', async () => {
+  const exams = LAB_PARTS['raft']!.map((part) => `exams/${part}`);
+  for (const [path, storage, label, target] of [
+    ['code/', {}, 'Start step 1', '/steps/#candidate'],
+    ['code/', progress('clinic/01-no-patience'), 'Start step 1', '/steps/#candidate'],
+    ['code/', { 'raftlab-last': 'steps/#vote' }, 'Continue: Step 6', '/steps/#vote'],
+    ['code/', progress('steps/confirm'), 'Continue: Step 14', '/steps/#commit'],
+    ['code/', progress(...exams), 'Continue with the labs', '#labs'],
+    ['clinic/', progress('steps/confirm'), 'Start case 1', '/clinic/01-no-patience/'],
+    ['clinic/', progress('clinic/01-no-patience'), 'Continue: Case 2', '/clinic/02-one-vote-for-life/'],
+  ] as const) {
+    const page = await openWithStorage(storage);
+    await page.goto(site.url + path);
+    const button = page.locator('.go[data-ready] a');
+    assert.deepEqual([await button.innerText(), await button.getAttribute('href')], [`${label} →`, target]);
+    await page.close();
+  }
 });
