@@ -16,7 +16,7 @@ interface Pane {
 export class Panes {
   /** The number of columns that the window has room for. */
   columns = $state(3);
-  /** Keeps the cluster collapsed until the page or the learner opens it. Unlike the learner's choice, it isn't stored. */
+  /** Keeps the cluster collapsed until the page or the learner opens it. This is not stored. */
   postponesCluster = $state(false);
   private panes = $state.raw<Partial<Record<PaneName, Pane>>>({});
   private readonly key: string;

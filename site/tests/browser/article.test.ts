@@ -163,14 +163,15 @@ test('a figure plays by itself, lets the wheel scroll, and stops out of view', a
   t.after(() => moving.close());
   const { page } = await moving.open(ARTICLE);
   const figure = await showFigure(page, 'single-point-of-failure');
+  await page.locator('#single-point-of-failure').evaluate((e) => e.scrollIntoView());
   await figure.locator('[data-step="2"][aria-current]').waitFor();
 
   // Unlike a story, a cluster that the reader has taken over would never stop by itself.
   await figure.locator('[data-name=S3]').click();
   await figure.getByRole('button', { name: 'Crash', exact: true }).click();
   await page.waitForSelector('figure[data-playing]:not(.narrating)');
-  await page.mouse.wheel(0, -5000);
-  await page.waitForSelector('figure[data-playing]', { state: 'detached' });
+  await page.mouse.wheel(0, 1500);
+  await page.waitForSelector('#single-point-of-failure figure[data-playing]', { state: 'detached' });
 });
 
 test('released links lead to their section or their task, and both themes are accessible', async (t) => {
