@@ -16,7 +16,7 @@ interface Pane {
 export class Panes {
   /** The number of columns that the window has room for. */
   columns = $state(3);
-  /** Keeps the cluster collapsed until the page or the learner opens it. This is not stored. */
+  /** Collapses the cluster for now, unless the learner has chosen to show it. This is not stored. */
   postponesCluster = $state(false);
   private panes = $state.raw<Partial<Record<PaneName, Pane>>>({});
   private readonly key: string;
@@ -49,7 +49,7 @@ export class Panes {
   isCollapsed(name: PaneName): boolean {
     const hasButton = name === 'text' || name === 'cluster' ? this.columns === 3 : this.columns > 1;
     const isPostponed = name === 'cluster' && this.postponesCluster;
-    return hasButton && (isPostponed || this.panes[name]?.collapsed === true);
+    return hasButton && (this.panes[name]?.collapsed ?? isPostponed) === true;
   }
 
   toggle(name: PaneName): void {
@@ -64,7 +64,6 @@ export class Panes {
     // The editor and the result share a column, so one of them must stay open.
     if (name === 'result') this.expand('editor');
     if (name === 'editor' && change.collapsed) this.expand('result');
-    if (name === 'cluster') this.postponesCluster = false;
 
     this.panes = { ...this.panes, [name]: { ...this.panes[name], ...change } };
     writeSetting(this.key, JSON.stringify(this.panes));

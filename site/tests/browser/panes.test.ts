@@ -212,5 +212,6 @@ test('the key/value lab opens with a wide handout, and shows the cluster on requ
   assert.ok(Math.max(...heights) < 24, `a line of the signature wraps: ${heights}`);
 
   await press(page, 'Show the cluster');
+  await page.reload();
   await page.locator('.desk > .cluster').waitFor();
 });

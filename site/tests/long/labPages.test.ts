@@ -99,6 +99,7 @@ test('the live cluster of shardkv answers a client', async (t) => {
     ...readSolutions(),
   });
 
+  await page.getByRole('button', { name: 'Show the cluster' }).click();
   await stepTo(page, /leader/);
   await page.locator('.node.client').first().click();
   await page.getByRole('button', { name: 'append', exact: true }).click();
