@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"go/format"
 	"io/fs"
 	"os"
 	"regexp"
@@ -25,7 +26,7 @@ var update = flag.Bool("update", false, "copy the correct server")
 // The embedded server must be an up-to-date copy of the correct server in the grader's test data.
 func TestServerIsFresh(t *testing.T) {
 	const file = "server/server.txtar"
-	want := txtar.Archive{Comment: []byte("The correct server of grader/testdata/correct. make golden copies it.\n")}
+	want := txtar.Archive{Comment: []byte("The server of grader/testdata/correct, and helpers. make golden copies it.\n")}
 	correct := os.DirFS("../../grader/testdata/correct")
 	err := fs.WalkDir(correct, ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil || e.IsDir() || e.Name() == ".DS_Store" {
@@ -38,6 +39,8 @@ func TestServerIsFresh(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	want.Files = append(want.Files, helpersFile(t, correct))
+
 	if *update {
 		if err := os.WriteFile(file, txtar.Format(&want), 0o666); err != nil {
 			t.Fatal(err)
@@ -46,6 +49,38 @@ func TestServerIsFresh(t *testing.T) {
 	if got, err := os.ReadFile(file); err != nil || !bytes.Equal(got, txtar.Format(&want)) {
 		t.Errorf("%s is not the correct server: run `make golden` (%v)", file, err)
 	}
+}
+
+// helpersFile returns the helpers for the functions in server/short.txtar. Their bodies come from the correct server.
+func helpersFile(t *testing.T, correct fs.FS) txtar.File {
+	between := func(file, from, to string) string {
+		_, rest, hasStart := strings.Cut(readFile(t, correct, file), from)
+		lines, _, hasEnd := strings.Cut(rest, to)
+		if !hasStart || !hasEnd {
+			t.Fatalf("%s has no code between %q and %q", file, from, to)
+		}
+		return lines
+	}
+	code, err := format.Source(fmt.Appendf(nil, `package raft
+
+		import "raftlab.example/lab/raftapi"
+
+		// matchAndStore is the part of AppendEntries that deals with the log.
+		func (rf *Raft) matchAndStore(args *AppendEntriesArgs, reply *AppendEntriesReply) {
+			%s
+		}
+
+		// newBatch begins the applier's next batch, with the snapshot if the service lacks it.
+		func (rf *Raft) newBatch() (batch []raftapi.ApplyMsg) {
+			if rf.lastApplied < rf.baseIndex {%s}
+			return batch
+		}`,
+		between("raft/replication.go", "rf.resetElectionTimer()\n\n", "\n}\n"),
+		between("raft/apply.go", "case rf.lastApplied < rf.baseIndex:", "case ")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return txtar.File{Name: "raft/helpers.go", Data: code}
 }
 
 func TestEveryCaseIsComplete(t *testing.T) {
@@ -68,9 +103,6 @@ func TestEveryCaseIsComplete(t *testing.T) {
 			}
 
 			texts := []i18n.Text{c.Title, c.Story, c.Moment, c.Rule}
-			if !c.Event.IsZero() {
-				texts = append(texts, c.Event)
-			}
 			for _, f := range c.Fixes {
 				texts = append(texts, f.Why)
 			}
@@ -145,12 +177,11 @@ func checkFixes(t *testing.T, c Case) {
 	}
 }
 
-// checkRun checks that a case's recorded run violates the case's property, and that the case's Clue selects the
-// expected timeline events.
+// checkRun checks that a case's recorded run violates the case's property, and that its study is up to date.
 func checkRun(t *testing.T, c Case) {
 	f, err := os.Open("runs/" + c.Name + ".run")
 	if err != nil {
-		t.Fatalf("%v: see TestClinicRuns in package grader", err)
+		t.Fatalf("%v: see TestClinicRuns in internal/dev/acceptance", err)
 	}
 	defer f.Close()
 	z, err := gzip.NewReader(f)
@@ -158,31 +189,25 @@ func checkRun(t *testing.T, c Case) {
 		t.Fatal(err)
 	}
 
-	var run struct {
-		Failure struct {
-			Property string
-			Steps    []struct{ What i18n.Text }
-		}
-	}
+	var run struct{ Failure struct{ Property string } }
 	if err := json.NewDecoder(z).Decode(&run); err != nil {
 		t.Fatal(err)
-	}
-	var steps []string
-	for _, s := range run.Failure.Steps {
-		steps = append(steps, s.What.En)
 	}
 
 	if run.Failure.Property != c.Property {
 		t.Errorf("the recorded run breaks %s, not %s", run.Failure.Property, c.Property)
 	}
 
-	// The file lists the indexes of the events that each Case.Moment describes. The website takes its answers from it.
-	var correctEvents map[string][]int
-	if err := readJSON("cases/answers.json", &correctEvents); err != nil {
+	var study struct {
+		Events []struct{ Response i18n.Text }
+		Answer int
+		Hints  []i18n.Text
+	}
+	if err := json.Unmarshal([]byte(readFile(t, files, "studies/"+c.Name+".json")), &study); err != nil {
 		t.Fatal(err)
 	}
-	if got := c.Clue.Find(steps); !slices.Equal(got, correctEvents[c.Name]) {
-		t.Errorf("the steps %v count as right answers, but answers.json has %v of\n%s", got, correctEvents[c.Name], strings.Join(steps, "\n"))
+	if len(study.Events) != len(c.Clues)+1 || study.Events[study.Answer].Response != c.Moment || study.Hints[0] != c.Rule {
+		t.Error("the study has other events or texts than the case: run `make golden`")
 	}
 }
 

@@ -15,16 +15,34 @@ import (
 // This file assembles the source code of a case. The learner edits a Go file with one function. The rest of the server
 // comes from server/server.txtar, a copy of the correct server in grader/testdata/correct. site/src/clinic/serverSource.ts
 // implements the same logic for the website.
+//
+// Two functions of that server deal with snapshots, which an early case shouldn't require. server/short.txtar has shorter
+// versions for such cases. They call the helpers in raft/helpers.go, which only the clinic's copy of the server has.
 
 // Code returns the initial text of the learner's file: the buggy function, and a comment that lists the server's names.
-// The list is the same in all cases, so that it gives away no repair.
+// The list is the same in all cases, so that it gives away no repair. Only its last paragraph, which is about snapshots,
+// is left out unless the function deals with them.
 func (c *Case) Code() (string, error) {
 	_, fn, err := c.split()
 	if err != nil {
 		return "", err
 	}
-	names, err := fs.ReadFile(files, "server/names.txt")
-	return "package raft\n\n" + fn + "\n" + string(names), err
+	short, err := fs.ReadFile(files, "server/short.txtar")
+	if err != nil {
+		return "", err
+	}
+	for _, f := range txtar.Parse(short).Files {
+		if f.Name == c.Name {
+			fn = string(f.Data)
+		}
+	}
+
+	data, err := fs.ReadFile(files, "server/names.txt")
+	names := string(data)
+	if basic, _, ok := strings.Cut(names, "\n\n"); ok && !strings.Contains(fn, "rf.baseIndex") {
+		names = basic + "\n"
+	}
+	return "package raft\n\n" + fn + "\n" + names, err
 }
 
 // Server returns the source files of the whole server. The argument is the text of the learner's file.

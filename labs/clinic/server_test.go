@@ -44,6 +44,19 @@ func TestEveryCaseShowsTheNamesOfItsRepair(t *testing.T) {
 	}
 }
 
+func TestTheFirstCasesNeedNoSnapshots(t *testing.T) {
+	advanced := regexp.MustCompile(`(?i)snapshot|baseIndex|XTerm`)
+	for _, c := range mustLoad(t)[:10] {
+		code, err := c.Code()
+		if err != nil {
+			t.Fatal(err)
+		}
+		if word := advanced.FindString(code); word != "" {
+			t.Errorf("the file of %s mentions %s", c.Name, word)
+		}
+	}
+}
+
 func TestTheServerDeclaresTheListedNames(t *testing.T) {
 	declared := map[string]bool{}
 	for _, f := range txtar.Parse([]byte(readFile(t, files, "server/server.txtar"))).Files {
@@ -60,6 +73,9 @@ func TestTheServerDeclaresTheListedNames(t *testing.T) {
 						declared["rf."+field] = true
 					}
 				} else if ok {
+					// The first paragraph of the list omits the fields with which a leader backs up faster.
+					basic := slices.DeleteFunc(namesIn(s.Fields), func(name string) bool { return name[0] == 'X' })
+					declared[n.Name.Name+"{"+strings.Join(basic, ", ")+"}"] = true
 					declared[n.Name.Name+"{"+strings.Join(namesIn(s.Fields), ", ")+"}"] = true
 				}
 			}

@@ -6,11 +6,11 @@ package acceptance
 import (
 	"bytes"
 	"compress/gzip"
+	"encoding/json"
 	"errors"
 	"os"
 	"path"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -19,14 +19,15 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/corpus"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/learn/casestudy"
 	"github.com/raftlab/raftlab/internal/learn/repair"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
-// The buggy server of each clinic case must violate the expected property, and the failure's explanation must contain
-// an event that matches Case.Clue. If the lab's report names a first wrong step, that step must be a correct answer.
-// With -update, this test also records the runs that the website shows.
+// The buggy server of each clinic case must violate the expected property, and the stored study must describe its run.
+// With -update, this test records the runs that the website plays, and their studies.
 func TestClinicRuns(t *testing.T) {
 	t.Parallel()
 	for _, c := range clinicCases(t) {
@@ -50,32 +51,62 @@ func TestClinicRuns(t *testing.T) {
 				t.Fatalf("%s passes, expected a failure", c.Test)
 			}
 
-			if err := repair.AddWrongStep(t.Context(), program, test, c.Event); err != nil {
-				t.Fatal(err)
+			if test.Failure.Property != c.Property {
+				t.Errorf("%s breaks %s, expected %s", c.Test, test.Failure.Property, c.Property)
 			}
-			var steps []string
-			for _, s := range test.Failure.Steps {
-				steps = append(steps, s.What.En)
-			}
-			if test.Failure.Property != c.Property || len(c.Clue.Find(steps)) == 0 {
-				t.Errorf("%s breaks %s, expected %s, with a step that matches %+v:\n%s",
-					c.Test, test.Failure.Property, c.Property, c.Clue, strings.Join(steps, "\n"))
+			if !golden.SameGo() {
+				return // this run has other times and leaders than the stored one
 			}
 
 			if *update {
 				recordFailure(t, "../labs/clinic/runs/"+c.Name+".run", program, test)
 			}
-
-			events := slices.Clone(test.Failure.Steps)
-			if err := grader.FindCauses(t.Context(), program, res); err != nil {
-				t.Fatal(err)
-			}
-			cause := test.Failure.Cause
-			isCause := func(i int) bool { return events[i].Time == cause.Time && events[i].Server == cause.Server }
-			if cause == nil || (cause.Kind == "wrong" && !slices.ContainsFunc(c.Clue.Find(steps), isCause)) {
-				t.Errorf("no correct answer is the cause %+v:\n%s", cause, strings.Join(steps, "\n"))
-			}
+			checkStudy(t, c, program, grader.Run{Part: test.Part, Test: test.Name, Seed: c.Seed})
 		})
+	}
+}
+
+// checkStudy compares the stored study of a case with its run.
+func checkStudy(t *testing.T, c clinic.Case, program *grader.Program, run grader.Run) {
+	rec, err := program.Record(t.Context(), run, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	study, err := casestudy.Of(t.Context(), &c, rec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkEvents(t, study, rec.Test.Failure.Cause)
+
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetIndent("", " ")
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(study); err != nil {
+		t.Fatal(err)
+	}
+	golden.Check(t, "../labs/clinic/studies/"+c.Name+".json", text.String())
+}
+
+// checkEvents checks that the answer is the first forbidden event, and that the grader's diagnosis agrees with it.
+func checkEvents(t *testing.T, study *casestudy.Study, cause *grader.Cause) {
+	answer := study.Events[study.Answer]
+	if !answer.Allowed.IsZero() {
+		t.Errorf("the answer %q is allowed: %s", answer.Key, answer.Allowed.En)
+	}
+	for _, e := range study.Events[:study.Answer] {
+		if e.Allowed.IsZero() {
+			t.Errorf("%q comes before the answer, and has no reason why it is allowed", e.Key)
+		}
+	}
+
+	if cause == nil {
+		t.Fatal("the grader finds no cause")
+	}
+	// The grader may name a later step than the clinic, such as the second vote instead of forgetting the first.
+	if cause.Kind == "wrong" && (cause.Server != answer.Server || cause.Time < answer.Time) {
+		t.Errorf("the answer is %q at %d, but the cause is on server %d at %d: %s",
+			answer.Key, answer.Time, cause.Server, cause.Time, cause.What.En)
 	}
 }
 
