@@ -1,14 +1,13 @@
 <script lang="ts">
-  // The page of one case in the bug clinic (/clinic/NAME/). A case is a Raft server with one planted bug. The learner
-  // watches a failing run, names the violated property, picks the event that reveals the bug, and repairs the code.
-  // Each solved task reveals the next one.
+  // The page of one case in the bug clinic (/clinic/NAME/). A case is a Raft server with one planted bug. The page has
+  // a section for each step of the clinic's method: name the broken property, find the first forbidden event, and read
+  // the code that ran. Each solved step reveals the next one.
   //
   // The failing run is recorded, so a case opens without the compiler. To record the runs again, use `go test -run
   // TestClinicRuns ./internal/dev/acceptance -update`. Two components load on demand: RepairEditor edits and tests
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
-  import answers from '../../../labs/clinic/cases/answers.json';
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import { type Lang, verbatim } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -16,23 +15,27 @@
   import StorageWarning from '../lesson/StorageWarning.svelte';
   import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
   import { storedProgress } from '../lesson/storedProgress.svelte.ts';
-  import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
+  import CodeQuote from '../player/CodeQuote.svelte';
+  import { findViolation } from '../player/cause.ts';
   import { asSentence } from '../player/format.ts';
-  import { Model } from '../player/model.ts';
   import StudentPlayer from '../player/StudentPlayer.svelte';
-  import { decodeTrace, Kind } from '../player/trace.ts';
   import { Variables } from '../player/variables.ts';
   import type { PanelTab } from '../player/view.ts';
   import CodingLayout from '../workbench/CodingLayout.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
-  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, reindent } from './cases.ts';
+  import { type Case, type CheckedRepair, ENUM_NAMES, type Fix, type Study } from './cases.ts';
+  import EventChoice from './EventChoice.svelte';
   import { clinicMessages } from './messages.ts';
+  import RepairHints from './RepairHints.svelte';
+  import { modelOf, type RecordedRun } from './recordedRun.ts';
+  import { reveal } from './reveal.ts';
 
   interface Props {
     lang: Lang;
     /** The case's name, which starts with its two-digit number. */
     name: string;
     clinicCase: Case;
+    study: Study;
     /** The URL of the recorded failing run, which is gzipped JSON. */
     runUrl: string;
     /** The descriptions of the properties that the learner can choose as the violated one, by property name. */
@@ -42,7 +45,7 @@
     /** The URL of the next case, or of the list of cases if this is the last one. */
     nextHref: string;
   }
-  let { lang, name, clinicCase, runUrl, properties, cases, nextHref }: Props = $props();
+  let { lang, name, clinicCase, study, runUrl, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const panes = new Panes('clinic');
@@ -54,8 +57,8 @@
   const causeAnswered = $derived(isDone('-moment'));
   const repaired = $derived(isDone(''));
 
-  /** The recorded run, once it is downloaded. `trace` is base64. */
-  let info = $state.raw<RunInfo & { trace: string }>();
+  /** The recorded run, once it is downloaded. */
+  let info = $state.raw<RecordedRun>();
   let loadError = $state('');
   let view = $state<PanelTab>('logs');
   /** The playhead, in virtual nanoseconds. */
@@ -63,10 +66,15 @@
   /** The number of trace records (simulator events) up to the playhead. */
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
-  let sections: HTMLElement;
+  let eventHeading: HTMLElement | undefined = $state();
+  let ending: HTMLElement | undefined = $state();
+  /** Whether the learner has asked for a description of the failure. */
+  let showsEnding = $state(false);
   let ruleSection: HTMLElement | undefined = $state();
-  /** Whether the learner opened the editor without choosing one of the proposed fixes. */
-  let codeRequested = $state(false);
+  /** Whether the case was solved before this visit. Its editor, which downloads the compiler, then waits for a click. */
+  let wasRepaired = $state(false);
+  /** The line of the editor that the learner asked for last. Each click makes a new object, as for `chosen`. */
+  let wanted = $state.raw<{ line: number } | null>(null);
   /**
    * The proposed fix that the learner chose last. Each click wraps the fix in a new object, so that choosing the same
    * fix again also counts as a change and resets the editor.
@@ -82,23 +90,23 @@
   // `editing` and `replayedRepair` are the conditions under which the markup imports RepairEditor and RepairedRun.
   // Both must be $derived. When Astro prerenders the page, plain $state is a constant, so the build would remove the
   // imports as dead code, together with the components' styles.
-  const editing = $derived(codeRequested || chosen !== null);
+  const editing = $derived((causeAnswered && !wasRepaired) || wanted !== null || chosen !== null);
   const replayedRepair = $derived(showsBug ? undefined : repair);
 
-  const message = $derived(info?.failure?.message[lang] ?? '');
-  const trace = $derived(info && decodeTrace(Uint8Array.from(atob(info.trace), (ch) => ch.charCodeAt(0))));
+  const message = $derived(study.ending[lang]);
   const failingRun = $derived.by(() => {
-    if (!info || !trace) return undefined;
-
-    // Hide the name of the violated property until the learner has answered the question about it.
-    const records = propertyAnswered
-      ? trace.records
-      : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
-    const run = new DecodedRun(info, records);
-    const model = Model.fromTrace(trace.header, records, run, true, info.failure?.history);
+    if (!info) return undefined;
+    const model = modelOf(info, propertyAnswered);
     model.failureMessage = propertyAnswered ? message : '';
     return model;
   });
+  /** The executed lines, with the editor's file name. The legend would say that the bug may be in other code. */
+  const quotes = $derived(
+    study.code.map(({ legend: _, ...quote }) => ({
+      ...quote,
+      lines: quote.lines.map((line) => ({ ...line, file: clinicCase.file })),
+    })),
+  );
   const variables = $derived(info?.variables && new Variables(info.variables, ENUM_NAMES));
 
   const propertyQuestion = $derived<QuestionData>({
@@ -107,23 +115,8 @@
     choices: [clinicCase.property, ...clinicCase.others].map((p) => ({
       text: properties[p]!,
       correct: p === clinicCase.property,
-      why: verbatim(p === clinicCase.property ? message && asSentence(message) : m.holds),
+      why: verbatim(p === clinicCase.property ? asSentence(message) : m.holds),
     })),
-  });
-
-  /** The timeline events that led to the failure. The learner must pick the event that reveals the bug. */
-  const events = $derived(info?.failure?.steps ?? []);
-  const causeQuestion = $derived.by<QuestionData>(() => {
-    const correctIndexes = (answers as Record<string, number[]>)[name]!;
-    return {
-      id: `${name}-moment`,
-      prompt: verbatim(m.moment),
-      choices: events.map((s, i) => ({
-        text: verbatim(`${Math.round(s.time / 1e6)} ms: ${s.what[lang]}`),
-        correct: correctIndexes.includes(i),
-        why: correctIndexes.includes(i) ? clinicCase.moment : verbatim(m.allowed),
-      })),
-    };
   });
 
   /** Moves the playhead to the first point at which all servers have started. */
@@ -138,34 +131,24 @@
     time = model.record(at - 1)?.t ?? 0;
   }
 
-  /** A correct answer adds the next task to the page. Scrolls to that task, and focuses it for keyboard users. */
-  async function revealNextSection(correct: boolean): Promise<void> {
-    if (!correct || repaired) return;
-    await tick();
-
-    const section = sections.lastElementChild!;
-    section.querySelector('legend, h3 + p')?.scrollIntoView({ block: 'nearest' });
-    if (document.activeElement?.matches(':focus-visible'))
-      section.querySelector<HTMLElement>('input, button')?.focus();
+  /** Moves the playhead to the failure, and describes it in words. */
+  function showEnding(): void {
+    showsEnding = true;
+    void showRecord(findViolation(failingRun!) ?? failingRun!.count - 1);
+    void reveal(() => ending);
   }
 
-  /** Handles an answer to the question about the bug's cause: moves the playhead to the chosen event, events[i]. */
-  async function showEvent(correct: boolean, i: number): Promise<void> {
-    void revealNextSection(correct);
+  async function showRecord(record: number): Promise<void> {
     revisitingBug = true;
     await tick();
-
-    const s = events[i]!;
-    const record = failingRun?.findRecordAt(s.time, s.server) ?? -1;
-    if (record >= 0) player?.goToRecord(record);
+    player?.goToRecord(record);
   }
 
-  /** Opens the editor, and applies `fix` if one is given. */
-  async function showCode(fix?: Fix): Promise<void> {
-    if (fix) chosen = { fix };
-    else codeRequested = true;
+  /** Applies one of the proposed fixes in the editor. */
+  async function applyFix(fix: Fix): Promise<void> {
+    chosen = { fix };
 
-    // The editor narrows the text column, which can push the focused button out of view.
+    // Opening the editor narrows the text column, which can push the focused button out of view.
     await tick();
     document.activeElement?.scrollIntoView({ block: 'nearest' });
   }
@@ -186,6 +169,7 @@
 
   onMount(() => {
     mounted = true;
+    wasRepaired = repaired;
     fetchGzippedText(runUrl)
       .then(JSON.parse)
       .then(
@@ -216,32 +200,59 @@
     <p class="kind">{m.case(Number(name.slice(0, 2)))} {repaired ? `· ✓ ${m.solved}` : ''}</p>
     <h2>{clinicCase.title[lang]}</h2>
     <p>{clinicCase.story[lang]}</p>
-    {#if showsBug}
-      <p>{m.watch}</p>
-    {/if}
-    <div class="lesson" bind:this={sections}>
-      <Question lesson="clinic" question={propertyQuestion} {lang} onanswer={revealNextSection} />
-      {#if propertyAnswered && info}
-        <Question lesson="clinic" question={causeQuestion} {lang} choicesAreEvents onanswer={showEvent} />
+    <p class="method">{m.method}</p>
+    <div class="lesson">
+      <section class="task" aria-labelledby="property">
+        <h3 id="property">{m.steps[0]}</h3>
+        {#if !propertyAnswered}
+          <p>{m.watch}</p>
+          {#if showsEnding}
+            <p tabindex="-1" bind:this={ending}>{asSentence(message)}</p>
+          {:else}
+            <p><button type="button" disabled={!info} onclick={showEnding}>{m.ending}</button></p>
+          {/if}
+        {/if}
+        <Question
+          lesson="clinic"
+          question={propertyQuestion}
+          {lang}
+          onanswer={(right) => right && void reveal(() => eventHeading)}
+        />
+      </section>
+      {#if propertyAnswered}
+        <section class="task" aria-labelledby="event" data-events>
+          <h3 id="event" tabindex="-1" bind:this={eventHeading}>{m.steps[1]}</h3>
+          {#if causeAnswered}
+            <p class="kind">✓ {m.solved}</p>
+          {/if}
+          <p>{m.symptom}{asSentence(message)}</p>
+          <EventChoice
+            {lang}
+            {study}
+            found={causeAnswered}
+            onlook={(event) => void showRecord(event.record)}
+            onfound={() => storedProgress.markDone('clinic', `${name}-moment`)}
+          />
+        </section>
       {/if}
       {#if causeAnswered}
-        <section class="task" aria-labelledby="repair">
-          <h3 id="repair">{m.repair}</h3>
-          <p>{m.choose}</p>
-          {#each clinicCase.fixes as f, i (i)}
-            <button
-              type="button"
-              class="choice"
-              aria-pressed={chosen?.fix === f}
-              aria-label="{m.change(i + 1)}: {reindent(f.code)}"
-              onclick={() => void showCode(f)}
-            >
-              <pre>{reindent(f.code)}</pre>
-            </button>
+        <section class="task" aria-labelledby="code" data-code>
+          <h3 id="code">{m.steps[2]}</h3>
+          <p>{m.read}</p>
+          {#each quotes as quote, i (i)}
+            <CodeQuote {lang} {quote} ongo={(_, line) => (wanted = { line })} />
           {/each}
-          {#if !editing}
-            <div class="row"><button type="button" onclick={() => void showCode()}>{m.write}</button></div>
-          {/if}
+          <p class="repair-it">{m.repair}</p>
+          <button type="button" onclick={() => (wanted = { line: quotes[0]?.lines[0]?.line ?? 1 })}>
+            {m.write}
+          </button>
+          <RepairHints
+            {lang}
+            hints={study.hints}
+            fixes={clinicCase.fixes}
+            chosen={chosen?.fix}
+            onchoose={(fix) => void applyFix(fix)}
+          />
         </section>
       {/if}
       {#if repaired}
@@ -291,7 +302,7 @@
       {#await import('./RepairEditor.svelte')}
         <p class="loading" data-loading><progress aria-label={m.test}></progress></p>
       {:then { default: Repair }}
-        <Repair {lang} {panes} {name} {clinicCase} {chosen} onchecked={onRepairChecked} />
+        <Repair {lang} {panes} {name} {clinicCase} {chosen} {wanted} onchecked={onRepairChecked} />
       {/await}
     {/if}
   {/snippet}
@@ -337,24 +348,23 @@
   section p {
     margin-block-end: 0.7rem;
   }
-  pre {
-    font-family: var(--mono);
-    font-size: var(--s1);
-    line-height: 1.4;
-    white-space: pre-wrap;
-    overflow-wrap: anywhere;
+  .lesson :global([tabindex="-1"]) {
+    outline-offset: 3px;
+    scroll-margin-block-start: 0.8rem;
   }
-  .lesson .task .choice {
-    display: block;
-    inline-size: 100%;
-    margin-block-end: 0.5rem;
-    padding-block: 0.55rem;
-    font-weight: 400;
-    text-align: start;
+  .method {
+    padding-inline-start: 0.6rem;
+    border-inline-start: 3px solid var(--now);
   }
-  .lesson .task .choice[aria-pressed="true"] {
-    border-color: var(--ink);
-    background: var(--sunk);
+  .repair-it {
+    margin-block-start: 0.7rem;
+  }
+  /* The text has the executed lines, so it needs more room than on a lab page. */
+  @media (width > 68rem) {
+    :global(.desk.repair.whole-files) {
+      --default-left: 33%;
+      --default-right: 27%;
+    }
   }
   .which {
     align-content: center;
@@ -388,10 +398,13 @@
   /* On a phone, the run stays in view while the learner answers the questions. */
   @media (max-width: 36rem) {
     :global(.repair[data-without="write"] > .cluster) {
-      --cluster-on-phone: min(28rem, 58dvh);
+      --cluster-on-phone: min(24rem, 48dvh);
       position: sticky;
       inset-block-start: 0;
       z-index: 1;
+    }
+    :global(.repair[data-without="write"]) {
+      scroll-padding-block-start: min(24rem, 48dvh);
     }
     /* With the details panel open, the player is too tall to stick to the top of the screen. */
     :global(.repair > .cluster:has(.raftlab-player.details)) {

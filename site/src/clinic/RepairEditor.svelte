@@ -5,6 +5,7 @@
   import en from '../../../labs/clinic/server/names.txt?raw';
   import zh from '../../../labs/clinic/server/names.zh.txt?raw';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
+  import shortArchive from '../../../labs/clinic/server/short.txtar?raw';
   import type { Lang } from '../base/lang.ts';
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
@@ -33,17 +34,24 @@
     clinicCase: Case;
     /** The proposed fix that the learner chose, if any. Each new value replaces the editor's text. */
     chosen: { fix: Fix } | null;
+    /** The line that the learner wants to edit, if any. Each new value moves the focus there. */
+    wanted: { line: number } | null;
     /** Called with undefined when a check starts, and with the result if the check's second stage finishes. */
     onchecked: (repair: CheckedRepair | undefined) => void;
   }
-  let { lang, panes, name, clinicCase, chosen, onchecked }: Props = $props();
+  let { lang, panes, name, clinicCase, chosen, wanted, onchecked }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
   const cm = $derived(codeMessages(lang));
   // svelte-ignore state_referenced_locally
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
-  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive), { en, zh }[lang]);
+  const { server, code: buggyCode } = extractBuggyFunction(
+    clinicCase,
+    parseTxtar(archive),
+    { en, zh }[lang],
+    parseTxtar(shortArchive)[name],
+  );
   // svelte-ignore state_referenced_locally
   const stored = new StoredRepair(name, buggyCode);
   const { code } = $derived(stored);
@@ -140,11 +148,12 @@
 
   onMount(() => {
     workbench.showFile(file, code);
-    // If no fix is chosen, the learner opened the editor with the button "Show the code". That button has now
-    // disappeared, so move the focus to the editor.
-    if (!chosen) workbench.editor.goToLine(1);
     workbench.restoreCursor();
     return () => check.reset();
+  });
+
+  $effect(() => {
+    if (wanted) untrack(() => workbench.editor.goToLine(wanted.line));
   });
 
   // Whenever the learner chooses a fix, apply it to the code and move the cursor to the first replaced line.

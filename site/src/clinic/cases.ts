@@ -1,10 +1,11 @@
 // Types and helpers for the cases of the bug clinic. A case is a Raft server with one planted bug, which the learner
 // finds and repairs. Case and Fix mirror the types in labs/clinic/clinic.go.
+import type { Quote } from '../base/go.d.ts';
 import type { Text } from '../lesson/scenarios.ts';
 import type { TestRun } from '../livecluster/controller.svelte.ts';
 import type { Verdict, WorkerPool } from '../workbench/workerPool.ts';
 
-/** A proposed replacement for the buggy lines. The learner chooses among several. */
+/** A proposed replacement for the buggy lines. The last hint offers several. */
 export interface Fix {
   code: string;
   correct?: boolean;
@@ -23,7 +24,7 @@ export interface Case {
   property: string;
   /** The names of other properties, which serve as wrong answers. */
   others: string[];
-  /** The explanation that is shown when the learner picks the event that reveals the bug. */
+  /** Explains why Raft forbids the event that the learner must find. */
   moment: Text;
   file: string;
   /** The buggy lines of `file`. */
@@ -32,8 +33,33 @@ export interface Case {
   fixes: Fix[];
   /** The section of the Raft paper that states the broken rule. */
   section: string;
-  /** The rule of Raft that the bug breaks. It is shown once the case is solved. */
+  /** The rule of Raft that the bug breaks. It is the first hint, and is shown once the case is solved. */
   rule: Text;
+}
+
+/** An event among which the learner chooses. It mirrors Event in internal/learn/casestudy. */
+export interface CaseEvent {
+  time: number;
+  /** The number of the trace record after which the event is complete. */
+  record: number;
+  what: Text;
+  /** The parts of the state that the learner needs to judge the event. */
+  facts: Text[];
+  /** The reply to a learner who chooses this event. */
+  response: Text;
+}
+
+/** All that a case says about its failing run. It mirrors Study in internal/learn/casestudy. */
+export interface Study {
+  /** The message of the failure. */
+  ending: Text;
+  events: CaseEvent[];
+  /** The index of the first forbidden event. */
+  answer: number;
+  /** The lines of the learner's function that ran in that event. */
+  code: Quote[];
+  /** The hints before the last one. */
+  hints: Text[];
 }
 
 /** A repair that passed the case's test and has run the whole lab, with everything needed to play one of its runs. */

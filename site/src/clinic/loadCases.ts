@@ -1,6 +1,6 @@
 // Reads the cases of the bug clinic from labs/clinic when the website is built.
 import type { Text } from '../lesson/scenarios.ts';
-import type { Case } from './cases.ts';
+import type { Case, Study } from './cases.ts';
 
 /** Turns the result of import.meta.glob into pairs of a file's base name, without extension, and its value. */
 const byName = <T>(files: Record<string, T>): [string, T][] =>
@@ -20,6 +20,11 @@ export const RUN_URLS = new Map(
       query: '?url&no-inline',
     }),
   ),
+);
+
+/** The events and the executed lines of each case's failing run, by case name. */
+export const STUDIES = new Map(
+  byName(import.meta.glob<Study>('../../../labs/clinic/studies/*.json', { eager: true, import: 'default' })),
 );
 
 /** The description of each property that a run can violate, by property name. */

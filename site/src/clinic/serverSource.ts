@@ -12,14 +12,24 @@ import type { Case } from './cases.ts';
  *
  * The correct version of the function stays in `server`, renamed to `_`. Deleting it could leave unused imports, which
  * Go rejects.
+ *
+ * `short` is the case's version of the function in short.txtar, if it has one. The last paragraph of `names` is left
+ * out unless the function deals with snapshots.
  */
-export function extractBuggyFunction(c: Case, correct: Files, names = ''): { server: Files; code: string } {
+export function extractBuggyFunction(
+  c: Case,
+  correct: Files,
+  names = '',
+  short?: string,
+): { server: Files; code: string } {
   const text = correct[c.file]!;
   const fix = `${c.fixes.find((f) => f.correct)!.code}\n`;
   const at = text.indexOf(fix);
   const start = text.lastIndexOf('\nfunc ', at) + 1;
   const end = text.indexOf('\n}\n', at + fix.length - 1) + 3;
   const head = text.slice(start, at);
+  const buggy = short ?? `${head}${c.broken}\n${text.slice(at + fix.length, end)}`;
+  const neededNames = buggy.includes('rf.baseIndex') ? names : names.replace(/\n\n.*/s, '\n');
 
   return {
     server: {
@@ -27,7 +37,7 @@ export function extractBuggyFunction(c: Case, correct: Files, names = ''): { ser
       [c.file]:
         text.slice(0, start) + head.replace(/^func \(rf \*Raft\) \w+/, 'func (rf *Raft) _') + text.slice(at),
     },
-    code: `package raft\n\n${head}${c.broken}\n${text.slice(at + fix.length, end)}\n${names}`,
+    code: `package raft\n\n${buggy}\n${neededNames}`,
   };
 }
 

@@ -145,6 +145,11 @@ export class DecodedRun {
   private shardRecords: number[] = [];
   /** The changes of the servers' logs, keyed by record number. Empty unless the grader identified the log. */
   readonly logChanges = new Map<number, LogChange[]>();
+  /**
+   * The time at which a server's election timer runs out, keyed by the number of the record whose step sets it. Only a
+   * page that knows the program's variables can fill it.
+   */
+  readonly deadlines = new Map<number, number>();
   readonly violatedProperty: string | undefined;
 
   constructor(decoded: Decoded & Pick<RunInfo, 'variables' | 'failure'>, records: readonly TraceRecord[]) {

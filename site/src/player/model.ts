@@ -251,6 +251,12 @@ const electionTimeoutOf = (n: NodeState): number => (hasElectionTimer(n) ? n.dea
 export const fullRingOf = (s: ClusterState): number =>
   Math.max(1, s.longestTimeout, ...s.nodes.map(electionTimeoutOf));
 
+/** Starts the timer of a record's server. */
+function startTimer(s: ClusterState, r: TraceRecord, deadline: number): void {
+  updateNode(s, r.node, { deadline, armedAt: r.t });
+  s.longestTimeout = Math.max(s.longestTimeout, electionTimeoutOf(s.nodes[r.node]!));
+}
+
 /** Returns the time until a server's election timer fires, as a fraction of `fullRing` (see fullRingOf). */
 export function timerLeft(n: NodeState, t: number, fullRing: number): number {
   if (!hasElectionTimer(n)) return 0;
@@ -346,10 +352,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
         }
         updateNode(s, r.node, { observed: true, term, role, full });
         if (full) updateNode(s, r.node, { vote, lead, commit, applied });
-        if (full && deadline !== n.deadline) {
-          updateNode(s, r.node, { deadline, armedAt: r.t });
-          s.longestTimeout = Math.max(s.longestTimeout, electionTimeoutOf(s.nodes[r.node]!));
-        }
+        if (full && deadline !== n.deadline) startTimer(s, r, deadline);
       }
       break;
     case Kind.Phase:
@@ -592,8 +595,10 @@ export class Model {
 
   private advance(state: ClusterState, r: TraceRecord): void {
     const changes = this.run?.logChanges.get(state.at);
+    const deadline = this.run?.deadlines.get(state.at);
     applyRecord(state, r);
     if (changes) for (const change of changes) applyLogChange(state, change);
+    if (deadline !== undefined) startTimer(state, r, deadline);
   }
 
   /** The total number of records, including discarded ones. */
