@@ -31,8 +31,8 @@ func (c *Commands) studyCase(k *clinic.Case, study *casestudy.Study, input *bufi
 	c.askForEvent(study, input)
 
 	c.Report(c.Stdout, report.Options{}).Text("", c.Tr(
-		"The bug is in this function: a line is wrong, or missing. The values are those of the forbidden event.",
-		"错误就在这个函数里：有一行写错了，或者少了一行。这里的值取自那个违规事件。"))
+		"The function with the bug ran in that event. These are its executed lines, with their values.",
+		"有错误的函数在那个事件里执行过。下面是它执行的各行，以及当时的值。"))
 	part, test, _ := strings.Cut(k.Test, "/")
 	c.Report(c.Stdout, report.Options{}).Failure(&grader.TestResult{Part: part, Name: test, Failure: study.Failure()})
 	return nil

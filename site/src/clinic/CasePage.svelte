@@ -204,13 +204,11 @@
     <div class="lesson">
       <section class="task" aria-labelledby="property">
         <h3 id="property">{m.steps[0]}</h3>
-        {#if !propertyAnswered}
-          <p>{m.watch}</p>
-          {#if showsEnding}
-            <p tabindex="-1" bind:this={ending}>{asSentence(message)}</p>
-          {:else}
-            <p><button type="button" disabled={!info} onclick={showEnding}>{m.ending}</button></p>
-          {/if}
+        <p>{m.watch}</p>
+        {#if showsEnding}
+          <p tabindex="-1" bind:this={ending}>{asSentence(message)}</p>
+        {:else}
+          <p><button type="button" disabled={!info} onclick={showEnding}>{m.ending}</button></p>
         {/if}
         <Question
           lesson="clinic"
@@ -225,7 +223,6 @@
           {#if causeAnswered}
             <p class="kind">✓ {m.solved}</p>
           {/if}
-          <p>{m.symptom}{asSentence(message)}</p>
           <EventChoice
             {lang}
             {study}
@@ -352,6 +349,17 @@
     outline-offset: 3px;
     scroll-margin-block-start: 0.8rem;
   }
+  /* A quote looks as it does in a report, and not like the rest of a task. */
+  .lesson .task :global(.quote .quiet) {
+    font-size: inherit;
+  }
+  .lesson .task :global(.quote .place) {
+    min-block-size: 24px;
+    padding: 0;
+    background: none;
+    border: 0;
+    font-size: inherit;
+  }
   .method {
     padding-inline-start: 0.6rem;
     border-inline-start: 3px solid var(--now);
@@ -398,13 +406,13 @@
   /* On a phone, the run stays in view while the learner answers the questions. */
   @media (max-width: 36rem) {
     :global(.repair[data-without="write"] > .cluster) {
-      --cluster-on-phone: min(24rem, 48dvh);
+      --cluster-on-phone: min(26rem, 54dvh);
       position: sticky;
       inset-block-start: 0;
       z-index: 1;
     }
     :global(.repair[data-without="write"]) {
-      scroll-padding-block-start: min(24rem, 48dvh);
+      scroll-padding-block-start: min(26rem, 54dvh);
     }
     /* With the details panel open, the player is too tall to stick to the top of the screen. */
     :global(.repair > .cluster:has(.raftlab-player.details)) {

@@ -54,6 +54,8 @@
             {event.what[lang]}
             {#if found && isAnswer}
               <b>✓ {m.forbidden}</b>
+            {:else if tried.includes(i)}
+              <b>✗ {m.wrong}</b>
             {/if}
           </span>
         </button>
@@ -88,6 +90,7 @@
     margin-block-end: 0.3rem;
     border-inline-start: 3px solid transparent;
     padding-inline-start: 0.3rem;
+    scroll-margin-block: 0.3rem;
   }
   .right {
     border-color: var(--ink);
@@ -108,6 +111,9 @@
     border-color: var(--ink);
     background: var(--sunk);
   }
+  .event b {
+    white-space: nowrap;
+  }
   .time {
     flex: none;
     min-inline-size: 7ch;
@@ -121,12 +127,7 @@
   .details p {
     margin-block: 0.4rem;
   }
-  /* Scrolling to the facts also brings the button below them into view. */
-  .facts {
-    scroll-margin-block: 3.5rem;
-  }
   .response {
     font-weight: 600;
-    scroll-margin-block: 1rem;
   }
 </style>

@@ -7,6 +7,10 @@ import { tick } from 'svelte';
 export async function reveal(find: () => HTMLElement | null | undefined): Promise<void> {
   await tick();
   const element = find();
-  element?.focus({ preventScroll: true });
-  element?.scrollIntoView({ block: element.matches('h3, .moment') ? 'start' : 'nearest' });
+  if (!element) return;
+
+  element.focus({ preventScroll: true });
+  // A solved step brings the whole next step into view. The details of an event need that event above them.
+  if (element.matches('h3, .moment')) element.scrollIntoView({ block: 'start' });
+  else (element.closest('li') ?? element).scrollIntoView({ block: 'nearest' });
 }
