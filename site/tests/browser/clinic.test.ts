@@ -3,8 +3,9 @@
 // cases.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { clinicMessages } from '../../src/clinic/messages.ts';
 import { openSite, type Site } from './browser.ts';
-import { diagnose, readCase } from './clinic.ts';
+import { diagnose, readCase, readStudy } from './clinic.ts';
 import { stallRequests, TOOLCHAIN } from './coding.ts';
 
 let site: Site;
@@ -78,11 +79,70 @@ test('the variables of five servers fit into the panel', async () => {
   await page.close();
 });
 
-test('a right answer by keyboard moves the focus to the next question', async () => {
-  const { page } = await site.open('clinic/05-too-sure/');
+test('looking at an event submits nothing, and the focus follows each click', async () => {
+  const name = '01-no-patience';
+  const m = clinicMessages('en');
+  const { ending, events, answer, hints } = readStudy(name);
+  const { page, errors } = await site.open(`clinic/${name}/`);
   await page.waitForSelector('[data-case=on]');
+  const focused = async (selector: string) => page.locator(`${selector}:focus`).innerText();
+  const press = (label: string) => page.getByRole('button', { name: label }).press('Enter');
+
+  await press(m.ending);
+  assert.ok((await focused('p')).toLowerCase().includes(ending.en.toLowerCase()));
   await page.locator('[data-correct] input').press('Space');
-  await page.locator('[data-question$=moment] input:focus').waitFor();
-  assert.doesNotMatch(await page.locator('.text').innerText(), /\.\d+ ms:/);
+  assert.equal(await focused('h3'), m.steps[1]);
+
+  for (const event of events) {
+    await press(event.what.en);
+    assert.equal(await focused('.facts'), event.facts.map((fact) => fact.en).join(' '));
+  }
+  assert.equal(await page.locator('.response, [data-code]').count(), 0);
+
+  await press(events[0]!.what.en);
+  await press(m.submit);
+  assert.equal(await focused('.response'), events[0]!.response.en);
+  assert.equal(await page.locator('[data-code]').count(), 0);
+
+  // The executed lines and the editor come before any repair, and the editor doesn't take the focus.
+  await press(events[answer]!.what.en);
+  await press(m.submit);
+  await page.locator('[data-code] .quoted', { hasText: 'args.Term=1' }).waitFor();
+  await page.locator('.cm-line', { hasText: 'rf.matchAndStore' }).waitFor();
+  await focused('.moment');
+  assert.doesNotMatch(
+    (await page.locator('.text, .write').allInnerTexts()).join(),
+    /snapshot|baseIndex|XTerm/i,
+  );
+
+  for (const _ of hints) {
+    await press(m.nextHint);
+    await focused('.hint');
+  }
+  assert.equal(await page.locator('button.choice').count(), 0);
+  await press(m.lastHint);
+  await focused('.hint.last');
+  assert.equal(await page.locator('button.choice').count(), 3);
+
+  await press(m.write);
+  await focused('.cm-content');
+  assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('the stage shows an election timer that a heartbeat fails to restart', async () => {
+  const name = '01-no-patience';
+  const { answer } = readStudy(name);
+  const { page } = await site.open(`clinic/${name}/`);
+  await page.waitForSelector('[data-case=on]');
+  await page.locator('[data-correct] input').check();
+  const ringAt = async (event: number): Promise<number> => {
+    await page.locator('.event').nth(event).click();
+    await page.locator('.facts:focus').waitFor();
+    const ring = page.locator('.node').nth(2).locator('path.timer');
+    return ring.evaluate((arc) => (arc as SVGPathElement).getTotalLength());
+  };
+
+  assert.ok((await ringAt(answer)) < (await ringAt(answer - 1)) / 10);
   await page.close();
 });

@@ -2,18 +2,18 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
-import type { Case } from '../../src/clinic/cases.ts';
+import type { Case, Study } from '../../src/clinic/cases.ts';
 import { clinicMessages } from '../../src/clinic/messages.ts';
 import { openEmpty, type Site } from './browser.ts';
 
-export const readCase = (name: string): Case =>
-  JSON.parse(
-    readFileSync(new URL(`../../../labs/clinic/cases/${name}.json`, import.meta.url), 'utf8'),
-  ) as Case;
+const readJson = (path: string): unknown =>
+  JSON.parse(readFileSync(new URL(`../../../labs/clinic/${path}.json`, import.meta.url), 'utf8'));
+export const readCase = (name: string) => readJson(`cases/${name}`) as Case;
+export const readStudy = (name: string) => readJson(`studies/${name}`) as Study;
 
 /**
- * Opens a case and answers its questions: which property is violated, which event reveals the bug, and which change
- * repairs the code. Returns the page once the editor is open.
+ * Opens a case and answers its questions: which property is violated, and which event is the first forbidden one.
+ * Then it takes the right change from the last hint. Returns the page once the editor has that change.
  */
 export async function diagnose(
   site: Site,
@@ -30,18 +30,20 @@ export async function diagnose(
   const property = page.locator(`[data-question="${name}-property"]`);
   // The choices are shuffled, and data-order lists their original indexes. Choice 0 is correct.
   const order = (await property.getAttribute('data-order'))!.split(',');
-  const moment = page.locator(`[data-question="${name}-moment"]`);
+  const moment = page.locator('[data-events]');
   await property.locator('input').nth(order.indexOf('1')).check();
   assert.equal(await moment.count(), 0, 'that was the wrong one');
   await property.locator('input').nth(order.indexOf('0')).check();
 
-  await moment.waitFor();
-  for (let i = 0; (await moment.locator('.right').count()) === 0; i++)
-    await moment.locator('input').nth(i).check();
+  const { answer, hints } = readStudy(name);
+  await moment.locator('.event').nth(answer).click();
+  await moment.locator('.submit').click();
+  await page.waitForSelector('.repair .cm-line');
 
+  for (let i = 0; i <= hints.length; i++) await page.locator('.next-hint').click();
   const fix = readCase(name).fixes.findIndex((f) => f.correct);
   await page.getByRole('button', { name: clinicMessages(lang).change(fix + 1) }).click();
-  await page.waitForSelector('.repair .cm-line');
+  await page.waitForSelector('.choice[aria-pressed=true]');
   return opened;
 }
 

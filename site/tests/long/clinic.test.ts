@@ -23,6 +23,7 @@ after(async () => {
 });
 
 const correct = readTxtar(`${root}labs/clinic/server/server.txtar`);
+const short = readTxtar(`${root}labs/clinic/server/short.txtar`);
 const NAMES = { en: 'names.txt', zh: 'names.zh.txt' };
 const caseNames = readdirSync(`${root}labs/clinic/cases`)
   .filter((f) => /^\d/.test(f))
@@ -44,11 +45,12 @@ for (const name of cases(['01-no-patience', '20-figure-eight'], caseNames)) {
         editor.dispatchEvent(new ClipboardEvent('copy', { clipboardData, bubbles: true, cancelable: true }));
         return clipboardData.getData('text/plain');
       });
-      assert.equal(shown, repair(extractBuggyFunction(c, correct, names).code));
+      assert.equal(shown, repair(extractBuggyFunction(c, correct, names, short[name]).code));
       assert.deepEqual(errors, []);
       await page.close();
     }
 
+    // This is the long version of the function, which a learner may have stored with an earlier release.
     const { server, code } = extractBuggyFunction(c, correct);
     const files = { ...server, [`raft/${name}.go`]: withImports(server, repair(code)) };
     const options = { go: grader.manifest.go, files, lang: 'en', run: `^${c.test}$` };
