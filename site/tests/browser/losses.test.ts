@@ -45,7 +45,7 @@ for (const path of ['code/election/', 'steps/', 'clinic/04-forgotten-vote/'])
     if (path.startsWith('code')) await waitForSave(page);
 
     const { page: other } = await site.open(path);
-    if (isClinic) await press(other, 'Show the code');
+    if (isClinic) await press(other, 'Edit the code');
     await typeLine(other, '// other tab');
     await editorShows(page, '// other tab');
 

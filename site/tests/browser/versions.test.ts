@@ -185,7 +185,7 @@ test('a backup from a chapter’s end continues in another browser, and keeps th
   await editorShows(lab, 'in the library');
 
   await other.goto(`${library.url}clinic/04-forgotten-vote/`);
-  await press(other, 'Show the code');
+  await press(other, 'Edit the code');
   await editorShows(other, 'my repair');
   await press(other, clinicMessages('en').reset);
   await other.getByText('my repair').waitFor({ state: 'detached' });
