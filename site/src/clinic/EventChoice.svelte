@@ -20,7 +20,7 @@
   const m = $derived(clinicMessages(lang));
   /** The index of the open event, or -1. */
   let open = $state(-1);
-  /** The indexes of the events that the learner has submitted in vain. */
+  /** The indexes of the wrong events that the learner has submitted. */
   let tried = $state<number[]>([]);
   let root: HTMLElement;
 
