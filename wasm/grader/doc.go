@@ -25,6 +25,7 @@
 //     For a service, compare() then repeats the test on the reference Raft. recording() returns a run for the player.
 //  6. result() combines the outcomes of all runs into the verdict.
 //     In an exam, exam() then runs the exam's scripts and looks for data races, which may fail a passed verdict.
+//     brief() shortens the failure of an exam.
 //  7. On a lab page, one more web worker calls review() to list the problems with their causes. That worker has a copy
 //     of the verdict, so it changes no result and delays no grading. In the bug clinic, that worker calls repair().
 //

@@ -144,8 +144,10 @@ const repaired = "repaired"
 // checkRepair checks the clinic's verdict on code. `want` is the constant repaired, or the property that must fail.
 func checkRepair(t *testing.T, c clinic.Case, code, want string) {
 	t.Helper()
-	program := clinicSetup(t, c, code).mustBuild(t)
-	res, err := grader.Grade(t.Context(), program, grader.Spec{}, grader.Options{})
+	s := clinicSetup(t, c, code)
+	s.WithScripts = true
+	program := s.mustBuild(t)
+	res, err := grader.Grade(t.Context(), program, grader.Spec{Parts: repair.LabParts(program.Lab())}, grader.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/testkit"
 	"github.com/raftlab/raftlab/internal/dev/tier"
+	"github.com/raftlab/raftlab/internal/learn/repair"
 )
 
 // A setup describes one grading: the program, the lab, and the tests to run. The zero value grades raftlab's reference
@@ -30,6 +31,8 @@ type setup struct {
 	Lab   fs.FS // the files of the lab, or nil for the Raft lab
 	// OnReference runs a service on the reference Raft instead of the submission's Raft.
 	OnReference bool
+	// WithScripts adds the scripts of package repair to the lab.
+	WithScripts bool
 
 	// The remaining fields are passed on in grader.Spec and grader.Options.
 	Parts    []string
@@ -84,6 +87,9 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 
 	tier.Long(t)
 	lab := s.lab(t)
+	if s.WithScripts {
+		lab = repair.ExamLab(lab)
+	}
 	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
 		build.Options{ModuleDir: testkit.ModuleCache(t)})
 	if err == nil {

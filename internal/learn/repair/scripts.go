@@ -1,6 +1,6 @@
 package repair
 
-// This file runs the exams' scripts, which are in the folder scripts. The lab's tests send only the requests that their
+// This file runs the judge's scripts, which are in the folder scripts. The lab's tests send only the requests that their
 // seeds happen to produce, and tolerate a broken rule that does no damage. A script sends the requests for one rule.
 
 import (
@@ -13,8 +13,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/script"
-	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
 //go:embed scripts
@@ -30,8 +28,8 @@ var scriptParts = sync.OnceValue(func() []*script.Part {
 	return lab.Parts
 })
 
-// ExamLab returns the Raft lab with the exams' scripts as further parts. A program for [JudgeExam] must be loaded with
-// this lab. Its module is the same as for the Raft lab.
+// ExamLab returns the Raft lab with the scripts as further parts. A program for [Judge] or [JudgeExam] must be loaded
+// with this lab. Its module is the same as for the Raft lab.
 func ExamLab(raft *grader.Lab) *grader.Lab {
 	tests := *raft.Lab
 	tests.Parts = slices.Concat(tests.Parts, scriptParts())
@@ -40,7 +38,17 @@ func ExamLab(raft *grader.Lab) *grader.Lab {
 	return &lab
 }
 
-// ScriptRuns returns the runs with which [JudgeExam] checks an exam, in addition to the given parts of the Raft lab.
+// LabParts returns the names of the parts of a lab from [ExamLab], except for the scripts. Only the judge runs those.
+func LabParts(lab *grader.Lab) (names []string) {
+	for _, part := range lab.Parts {
+		if !isScriptPart(part.Name) {
+			names = append(names, part.Name)
+		}
+	}
+	return names
+}
+
+// ScriptRuns returns the runs that the judge adds to the given parts of the Raft lab.
 func ScriptRuns(p *grader.Program, parts []string) ([]grader.Run, error) {
 	spec := scriptSpec(parts)
 	if spec.Parts == nil {
@@ -51,8 +59,7 @@ func ScriptRuns(p *grader.Program, parts []string) ([]grader.Run, error) {
 
 func scriptSpec(parts []string) (spec grader.Spec) {
 	for _, part := range parts {
-		name := "rules_" + part
-		if slices.ContainsFunc(scriptParts(), func(p *script.Part) bool { return p.Name == name }) {
+		if name := "rules_" + part; isScriptPart(name) {
 			spec.Parts = append(spec.Parts, name)
 		}
 	}
@@ -60,24 +67,24 @@ func scriptSpec(parts []string) (spec grader.Spec) {
 }
 
 // addScripts runs the scripts for the parts of res, and returns a result with both.
-func addScripts(ctx context.Context, p *grader.Program, res *grader.Result) (*grader.Result, error) {
+func (j judge) addScripts(ctx context.Context, res *grader.Result) (*grader.Result, error) {
 	var parts []string
 	for _, part := range res.Parts {
 		parts = append(parts, part.Name)
 	}
-	runs, err := ScriptRuns(p, parts)
+	runs, err := ScriptRuns(j.program, parts)
 	if err != nil || runs == nil {
 		return res, err
 	}
 
 	outcomes := make([]*grader.Outcome, len(runs))
 	for i, run := range runs {
-		outcomes[i], err = runScript(ctx, p, run)
+		outcomes[i], err = j.runScript(ctx, run)
 		if err != nil {
 			return nil, err
 		}
 	}
-	scripts, err := p.Verdict(scriptSpec(parts), outcomes)
+	scripts, err := j.program.Verdict(scriptSpec(parts), outcomes)
 	if err != nil {
 		return nil, err
 	}
@@ -88,57 +95,26 @@ func addScripts(ctx context.Context, p *grader.Program, res *grader.Result) (*gr
 }
 
 // runScript executes one run of a script.
-func runScript(ctx context.Context, p *grader.Program, run grader.Run) (*grader.Outcome, error) {
-	if run.Test == shortRequest {
-		// A correct follower can panic on the changed request, if it relies on a field that its leader has added. For
-		// example, "Heartbeat: false" promises at least one entry. Such a design is judged with its own requests.
-		o, err := p.WithServers(withoutEntries).Run(ctx, run)
-		if err != nil || o.Failure == nil || o.Failure.Kind != check.Fault {
-			return o, err
-		}
+func (j judge) runScript(ctx context.Context, run grader.Run) (*grader.Outcome, error) {
+	change := changedServers[run.Test]
+	// The winner has a majority, so code that counts votes is correct even if it doesn't check for the role. The
+	// changed vote would then elect a follower.
+	if change == nil || (run.Test == rivalYields && j.learnerCountsVotes) {
+		return j.program.Run(ctx, run)
 	}
-	return p.Run(ctx, run)
+
+	// A correct server can panic on a changed message, if it relies on a field that the learner has added. For example,
+	// "Heartbeat: false" promises at least one entry. Such a design is judged with its own messages.
+	o, err := j.program.WithServers(change).Run(ctx, run)
+	if err != nil || o.Failure == nil || o.Failure.Kind != check.Fault {
+		return o, err
+	}
+	return j.program.Run(ctx, run)
 }
 
-func isScript(t *grader.TestResult) bool {
-	return slices.ContainsFunc(scriptParts(), func(p *script.Part) bool { return p.Name == t.Part })
-}
+// IsScript reports whether t is one of the judge's scripts, which no command can select.
+func IsScript(t *grader.TestResult) bool { return isScriptPart(t.Part) }
 
-// shortRequest is the only script whose request no leader would send by itself, because most leaders send all entries
-// that a follower lacks. Raft allows any number of them, so a follower must not rely on that. The website knows this
-// name too (canReplay in site/src/steps), because it can't replay the changed requests.
-const shortRequest = "short_request"
-
-// withoutEntries returns servers whose AppendEntries requests to server 0 have no entries.
-func withoutEntries(create sim.Factory) sim.Factory {
-	return func(node, incarnation int, seed uint64) sim.Server {
-		return entryRemover{create(node, incarnation, seed)}
-	}
-}
-
-type entryRemover struct{ sim.Server }
-
-// Step implements sim.Server.
-func (s entryRemover) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	earlier := len(fx)
-	fx, deadline := s.Server.Step(now, ev, fx)
-	for i := earlier; i < len(fx); i++ {
-		if e := &fx[i]; e.Kind == sim.Send && e.To == 0 && e.Msg.Kind == sim.MsgCall {
-			e.Msg.Body = asHeartbeat(e.Msg.Body)
-		}
-	}
-	return fx, deadline
-}
-
-// asHeartbeat removes the entries from an encoded AppendEntriesArgs. It returns any other request unchanged, including
-// one whose fields the learner has renamed.
-func asHeartbeat(request []byte) []byte {
-	type AppendEntriesArgs struct{ Term, PrevLogIndex, PrevLogTerm, LeaderCommit int }
-	var args AppendEntriesArgs
-	err := labgob.Unmarshal(request, &args)
-	if err != nil || min(args.Term, args.PrevLogIndex, args.PrevLogTerm, args.LeaderCommit) == 0 {
-		return request
-	}
-	heartbeat, _ := labgob.Marshal(args) // integers can always be encoded
-	return heartbeat
+func isScriptPart(name string) bool {
+	return slices.ContainsFunc(scriptParts(), func(p *script.Part) bool { return p.Name == name })
 }

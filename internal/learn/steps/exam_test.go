@@ -140,6 +140,11 @@ var wrongAnswers = map[string][]wrongAnswer{
 			"d := rf.deadline\ndefer func() { if !reply.Success { rf.deadline = d } }()\naccepted := rf.follow(args.Term)\n",
 			"refused_entries",
 		},
+		{
+			"a candidate doesn't yield", "accepted := rf.follow(args.Term)\n",
+			"stays := rf.still(candidate, args.Term)\naccepted := rf.follow(args.Term)\nif stays { rf.role = candidate }\n",
+			"rival_yields",
+		},
 		{"checks only the length", "!rf.has(args.PrevLogIndex, args.PrevLogTerm)", "args.PrevLogIndex > rf.lastIndex()", "wrong_entries"},
 		{"keeps the entries after a conflict", "rf.deleteFrom(index)\n", "rf.log[index] = entry\n", "entries_after_conflict"},
 		{"trusts LeaderCommit", "checked := args.PrevLogIndex + len(args.Entries)", "checked := args.LeaderCommit", "short_request"},

@@ -4,7 +4,7 @@
 // 2. If it passes, the lab's other tests run in the background. The Go package internal/learn/repair then decides whether the
 //    server is repaired, as it does for `grade clinic`.
 import type { Lang } from '../base/lang.ts';
-import type { Failure, Files, Text } from '../grader/api.ts';
+import type { Failure, Files, Outcome, Text } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
 import type { ResultRecorder } from '../workbench/keepVersion.ts';
 import type { Workbench } from '../workbench/workbench.svelte.ts';
@@ -16,6 +16,9 @@ export interface RepairVerdict {
   headline: Text;
   /** The test to show to the learner. It is absent if the server is repaired. */
   failed?: { part: string; name: string; failure: Failure };
+  /** The index of the failed run among the lab's runs and the judge's scripts. It is -1 if no replay shows a failure. */
+  run: number;
+  outcome?: Outcome;
 }
 
 export class RepairCheck {
@@ -69,13 +72,15 @@ export class RepairCheck {
       const lab = await pool.gradeInBackground(files, { lang, lab: 'raft' }, signal, (done, total) => {
         this.progress = done / total;
       });
-      await judge.open(lab.options, lab.wasm);
+      // As an exam, the program also has the judge's scripts, so the cluster can play a failed one.
+      const program = { ...lab, options: { ...lab.options, exam: true } };
+      await judge.open(program.options, program.wasm);
       this.verdict = await judge.callJson<RepairVerdict>('repair', `[${lab.rawOutcomes.join()}]`, this.file);
 
       const repaired = !this.verdict.failed;
       if (repaired) recordResult({ verdict: lab }, [this.clinicCase.test]);
       else recordResult(lab.result.status === 'passed' ? 'notRepaired' : { verdict: lab });
-      return { program: lab, workerPool: pool, run: this.runToPlay(lab), repaired };
+      return { program, workerPool: pool, run: this.runToPlay(lab), repaired };
     } catch (e) {
       if (signal.aborted) return undefined;
       throw e;
@@ -85,12 +90,13 @@ export class RepairCheck {
     }
   }
 
-  /** Returns the run with the mistake. For a repaired server, it returns the run that used to fail. */
+  /** Returns the run with the mistake. If there is none to play, it returns the run that used to fail. */
   private runToPlay(lab: Verdict): CheckedRepair['run'] {
-    const { failed } = this.verdict!;
-    const name = failed ? `${failed.part}/${failed.name}` : this.clinicCase.test;
-    const { seed } = failed?.failure ?? this.clinicCase;
+    const { failed, run, outcome } = this.verdict!;
+    if (failed && outcome) return { name: `${failed.part}/${failed.name}`, index: run, outcome };
+
+    const { test: name, seed } = this.clinicCase;
     const index = lab.runs.findIndex((run) => `${run.part}/${run.test}` === name && run.seed === seed);
-    return { name, index, outcome: { ...lab.outcomes[index]!, ...(failed && { failure: failed.failure }) } };
+    return { name, index, outcome: lab.outcomes[index]! };
   }
 }

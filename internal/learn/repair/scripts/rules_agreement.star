@@ -2,7 +2,7 @@
 # still commit entries of earlier terms.
 
 load("scenes.star", "HEARTBEATS", "MOMENT", "deliver", "elect", "everyone", "expect_election_despite", "expect_no_election", "expect_old_leader_to_learn",
-     "first_command", "go_on_without", "hide", "leads", "lost", "propose", "repeat_all", "replace_first_leader")
+     "first_command", "go_on_without", "hide", "leader_and_rival", "leads", "lost", "propose", "repeat_all", "replace_first_leader")
 
 part("rules_agreement", title = text("The exam's rules", "测验的规则"), points = 1, uses = ["log"])
 
@@ -42,6 +42,85 @@ def refused_entries(c):
         expect_no_election(c, 1, 2, text("a request from its leader that doesn't match its log", "领导者发来的、与它的日志不匹配的请求"))
 
 test(refused_entries, title = text("the current leader restarts the election timer, even if the logs differ", "即使日志不一致，当前的领导者也会重置选举计时器"), seeds = 1)
+
+def time_out_together(c):
+    """Gives both followers a last heartbeat at the same time, and reports whether both then start an election at once."""
+    c.calm()
+    c.commit(servers = c.servers, within = 20 * s)
+    leader = c.wait_leader(within = 20 * s)
+    term = c.term(leader)
+    followers = [i for i in everyone(c) if i != leader]
+    hide(c, everyone(c))
+    for i in followers:
+        c.repeat(leader, i)
+    c.wait_until(lambda: any([c.term(i) > term for i in followers]), every = 2 * ms)
+    c.sleep(5 * ms)
+    return all([c.term(i) > term for i in followers])
+
+def random_timeouts(c):
+    # Random timeouts can be equal by chance, especially if a server checks its timer rarely. But not 20 times in a row.
+    for _ in range(20):
+        if not time_out_together(c):
+            return
+    c.fail(
+        "Leader Elected",
+        text("after a heartbeat, both followers always time out at the same moment, and split the vote", "收到心跳之后，两个跟随者总是在同一时刻超时，导致选票瓜分"),
+        expected = text("each restart of the timer picks a random timeout", "每次重置计时器都选取一个随机的超时时间"),
+    )
+
+test(random_timeouts, title = text("a heartbeat restarts the election timer with a random timeout", "心跳会用随机的超时时间重置选举计时器"), seeds = 1)
+
+def rival_hears_leader(c, term):
+    """Delivers a heartbeat of the leader S0 to its rival S1, and reports whether both are still in the term."""
+    if not c.wait_until(lambda: any(["AppendEntries" in r for r in c.requests(0, 1)[:1]]), within = HEARTBEATS):
+        return False
+    c.sleep(2 * ms)
+    return deliver(c, 0, 1, "call", newest = True) and leads(c, 0) and c.term(0) == term and c.term(1) == term
+
+# In this script, the replies to S1 grant the vote (see withGrantedVotes in changes.go). No other message can tell a
+# candidate that has lost from a follower, because the winner has a majority of the real votes.
+def rival_yields(c):
+    if not leader_and_rival(c):
+        return
+    term = c.term(0)
+    if not deliver(c, 1, 2, "call", newest = True) or not rival_hears_leader(c, term):
+        return
+
+    def late_vote():
+        c.describe_round(text(
+            "S1 was still a candidate after a heartbeat from the leader of its term. The test showed that by changing a late refusal into a vote, which a follower ignores.",
+            "S1 收到本任期领导者的心跳之后，仍然是候选人。为了证明这一点，测试把一个迟到的拒绝改成了选票，而跟随者会忽略它。"))
+        deliver(c, 2, 1, "reply", newest = True)
+        c.expect(not leads(c, 1), "Election Safety", text("S0 and S1 both lead term %d", "S0 和 S1 都是任期 %d 的领导者", term), server = 1)
+
+    c.round(late_vote)
+
+test(rival_yields, title = text("a candidate yields to the leader of its own term", "候选人要让位给同一任期的领导者"))
+
+def outdated_candidate(c):
+    if not first_command(c):
+        return
+    hide(c, 2)
+    c.commit(servers = 2)
+    if not c.wait_until(lambda: c.term(2) > c.term(1), every = 1 * ms):
+        return
+    c.sleep(2 * ms)
+    c.crash(0)
+    c.crash(2)
+    deliver(c, 2, 1, "call", newest = True)
+    expect_election_despite(c, 2, 1, text("requests of a candidate whose log is older", "日志更旧的候选人发来的请求"))
+
+test(outdated_candidate, title = text("a candidate with an older log gets no vote, and doesn't restart the timer", "日志更旧的候选人得不到选票，也不会重置计时器"), seeds = 1)
+
+def half_of_the_copies(c):
+    if not first_command(c):
+        return
+    hide(c, [2, 3])
+    index = propose(c, 0)
+    if index:
+        c.not_applied(index, during = HEARTBEATS, why = text("only two of the four servers have it", "四台服务器中只有两台有这个条目"))
+
+test(half_of_the_copies, title = text("a leader commits an entry only if more than half of the servers have it", "只有超过半数的服务器拥有某个条目，领导者才会提交它"), servers = 4, seeds = 1)
 
 def wrong_entries(c):
     if not first_command(c):
@@ -202,7 +281,7 @@ def old_replies(c):
 
 test(old_replies, title = text("a reply counts only in the term of its request", "回复只在它对应的请求的任期内有效"), servers = 5)
 
-# In this script, the requests to S0 lose their entries (see withoutEntries in scripts.go). No reply of S0 may arrive after
+# In this script, the requests to S0 lose their entries (see withoutEntries in changes.go). No reply of S0 may arrive after
 # it has led, because such a reply would confirm the missing entries.
 def short_request(c):
     if not first_command(c):

@@ -1,6 +1,6 @@
 # The rules that Snapshot, sendSnapshot and InstallSnapshot must follow.
 
-load("scenes.star", "HEARTBEATS", "MOMENT", "boot", "everyone", "expect_election_despite", "expect_no_election", "expect_old_leader_to_learn",
+load("scenes.star", "HEARTBEATS", "MOMENT", "boot", "deliver", "everyone", "expect_election_despite", "expect_no_election", "expect_old_leader_to_learn",
      "first_command", "go_on_without", "hide", "leads", "lost", "propose", "repeat_all", "replace_first_leader")
 
 part("rules_compaction", title = text("The exam's rules", "测验的规则"), points = 1)
@@ -63,6 +63,25 @@ def saved_snapshot(c):
 
 test(saved_snapshot, title = text("a snapshot reaches the service, and is saved with its last index and term", "快照会交给服务，并和它的最后索引、任期一起保存"), seeds = 1)
 
+def voter_with_snapshot(c):
+    if not first_command(c):
+        return
+    hide(c, 2)
+    for _ in range(2):
+        c.commit(servers = 2)
+    c.snapshot(1)
+    if not c.wait_until(lambda: c.term(2) > c.term(1), every = 1 * ms):
+        return
+    c.sleep(2 * ms)
+
+    # The candidate S2 stores more entries than S1, but lacks the last two of the snapshot.
+    c.crash(0)
+    deliver(c, 2, 1, "call", newest = True)
+    deliver(c, 1, 2, "reply", newest = True)
+    go_on_without(c, 0)
+
+test(voter_with_snapshot, title = text("a voter's snapshot counts as a part of its log", "投票者的快照也算作它的日志的一部分"), seeds = 1)
+
 def late_snapshot(c):
     if not needs_snapshot(c):
         return
@@ -80,6 +99,20 @@ def late_snapshot(c):
     go_on_without(c, 0)
 
 test(late_snapshot, title = text("a late snapshot takes no entries away", "迟到的快照不会带走任何条目"), seeds = 4)
+
+def saved_own_snapshot(c):
+    if not first_command(c):
+        return
+    c.snapshot(0)
+    c.expect(
+        c.wait_until(lambda: c.snapshot_size(0) > 0, within = 5 * s),
+        "Log Size",
+        text("S0 got a snapshot from its service, but hasn't saved it after 5 s", "S0 从服务那里得到了快照，但 5 秒之后仍没有持久化"),
+        server = 0,
+        expected = text("Snapshot saves the snapshot together with the shorter log", "Snapshot 把快照和缩短后的日志一起持久化"),
+    )
+
+test(saved_own_snapshot, title = text("a server saves the service's snapshot", "服务器会持久化服务的快照"), seeds = 1)
 
 def own_snapshot(c):
     if not first_command(c):

@@ -1,6 +1,7 @@
 # The rules that RequestVote must follow. S2 is the voter. The servers have no log and no disk yet.
 
-load("scenes.star", "GAP", "MOMENT", "boot", "deliver", "everyone", "expect_election_despite", "fail_for_election", "hide", "leads", "two_candidates")
+load("scenes.star", "GAP", "MOMENT", "boot", "deliver", "everyone", "expect_election_despite", "fail_for_election", "hide",
+     "leader_and_rival", "leads", "two_candidates")
 
 part("rules_election", title = text("The exam's rules", "测验的规则"), points = 1, uses = [])
 
@@ -94,14 +95,6 @@ def reply_term(c):
 
 test(reply_term, title = text("a reply carries the voter's term", "回复要带上投票者的任期"), seeds = 1)
 
-def leader_and_rival(c):
-    """Elects S0 with the vote of S2, and reports whether that has worked. S1 is a candidate of the same term."""
-    if not two_candidates(c):
-        return False
-    deliver(c, 0, 2, "call", newest = True)
-    deliver(c, 2, 0, "reply")
-    return leads(c, 0) and c.term(1) == c.term(0)
-
 def leader_stays(c):
     if not leader_and_rival(c):
         return
@@ -132,3 +125,9 @@ def newer_term(c):
     deliver(c, 0, 1, "reply", newest = True)
 
 test(newer_term, title = text("a server adopts a higher term as a follower that hasn't voted", "服务器采用更高的任期，并成为尚未投票的跟随者"))
+
+def half_of_the_votes(c):
+    c.postpone([2, 3])
+    c.no_leader([0, 1], during = 3 * s)
+
+test(half_of_the_votes, title = text("a candidate needs the votes of more than half of the servers", "候选人需要超过半数服务器的选票"), servers = 4, seeds = 1)

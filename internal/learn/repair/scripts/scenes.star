@@ -68,6 +68,14 @@ def two_candidates(c):
             return c.term(0) == c.term(1)
     return False
 
+def leader_and_rival(c):
+    """Elects S0 with the vote of S2, and reports whether that has worked. S1 is a candidate of the same term."""
+    if not two_candidates(c):
+        return False
+    deliver(c, 0, 2, "call", newest = True)
+    deliver(c, 2, 0, "reply")
+    return leads(c, 0) and c.term(1) == c.term(0)
+
 def expect_election_despite(c, source, server, requests):
     """Repeats the source's latest request, which the server must refuse. The server must time out anyway."""
     term = c.term(server)
