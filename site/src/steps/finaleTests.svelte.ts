@@ -62,7 +62,7 @@ export class FinaleTests {
     this.hasFailed = true;
   }
 
-  /** Runs the same tests as a check of the last exam, which is the open item in the finale. */
+  /** Runs the tests of all exams, as the page's `checkAfterFinale` does. */
   private async grade(files: Files, signal: AbortSignal): Promise<Verdict> {
     const { workbench, exercisesSoFar, parts } = this.page;
     const pool = workbench.downloads.workerPool!;

@@ -10,7 +10,7 @@
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
 // - The finale follows the last exam. It hides the editor, and lets the learner try to break the finished cluster.
-//   Meanwhile, finaleTests.svelte.ts runs the exams that the exercises' code hasn't passed.
+//   Meanwhile, finaleTests.svelte.ts runs the whole lab, unless the exercises' code has passed every exam.
 
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
@@ -78,6 +78,9 @@ export class ExercisePageState implements CheckedPage {
   lastCheck = $state.raw<CheckResult>();
   /** Whether the cluster pane plays the exercise's recording, and leaves the learner's code uncompiled. */
   staysOnRecording = $state(false);
+
+  /** Whether the open exam looks for the mistake that the finale's tests have found. */
+  private repeatsFinaleTests = $state(false);
 
   private readonly lang: Lang;
   private readonly t: ReturnType<typeof exerciseMessages>;
@@ -158,10 +161,14 @@ export class ExercisePageState implements CheckedPage {
     return { label, href: `#${name}` };
   });
 
-  /** The lab parts that the open exam tests. On the exercises' code, the last exam also covers `unprovenExams`. */
+  /**
+   * The lab parts that the open exam tests. On the exercises' code, the last exam also covers `unprovenExams`. The finale
+   * covers all exams, because the code may have changed since it passed one.
+   */
   readonly parts = $derived.by(() => {
-    const coversAll = this.item === this.lastItem && !this.exam.isOpen;
-    const exams = coversAll ? [...this.unprovenExams, this.item] : [this.item];
+    const coversUnproven = this.item === this.lastItem && !this.exam.isOpen;
+    let exams = coversUnproven ? [...this.unprovenExams, this.item] : [this.item];
+    if (this.showingFinale || this.repeatsFinaleTests) exams = this.items.filter((s) => s.kind === 'exam');
     return [...new Set(exams)].flatMap((s) => this.exerciseOf(s).exam);
   });
 
@@ -402,6 +409,7 @@ export class ExercisePageState implements CheckedPage {
     this.lastCheck = undefined;
     this.wholeFile = false;
     this.showingFinale = false;
+    this.repeatsFinaleTests = false;
     history.replaceState(null, '', `#${item.name}`);
 
     const { workbench, drafts, exercise, successScenario } = this;
@@ -444,6 +452,7 @@ export class ExercisePageState implements CheckedPage {
   /** Leaves the finale for the last exam, and checks the exercises' code there. That shows where the mistake is. */
   async checkAfterFinale(): Promise<void> {
     this.exam.choose(false);
+    this.repeatsFinaleTests = true;
     await tick();
     await this.checks.run();
   }
