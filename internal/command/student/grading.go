@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/gotest"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/learn/repair"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
@@ -194,6 +195,10 @@ func (g *grading) startGoTestCheck(ctx context.Context, p *grader.Program) (wait
 
 // replayCommand returns the command that repeats a test's first failing run.
 func (g *grading) replayCommand(t *grader.TestResult) string {
+	if repair.IsScript(t) {
+		return "" // only the judge of an exam runs these
+	}
+
 	// If the test failed only because of a data race, repeating the run would show no failure. Suggest the command
 	// that finds the race instead.
 	if len(t.Races) > 0 && t.Failure.Replay == t.Races[0].Command() {

@@ -15,14 +15,16 @@ import (
 	"github.com/raftlab/raftlab/internal/learn/steps"
 )
 
-// An examWatch implements watchSubject for an exam in an exercise folder. It runs the exam's parts of the Raft lab, and
-// reports their failures just as a labWatch does. A broken rule of Raft or a data race fails the exam too.
+// An examWatch implements watchSubject for an exam in an exercise folder. It runs the exam's parts of the Raft lab. A
+// broken rule of Raft or a data race fails the exam too. watchexamfailure.go writes the failures and the hints.
 type examWatch struct {
 	labWatch
 	steps    *stepsWatch
 	after    steps.Exercise // the last exercise before the exam
 	rewrites bool           // the exam tests the learner's copy, and not the exercises' code
 	refusal  error          // the reason why no copy could be made, or nil
+
+	showsOwnCode bool // the learner has asked for the last hint, which is the code from the exercises
 }
 
 func (s *examWatch) prepare(
@@ -44,11 +46,13 @@ func (s *examWatch) prepare(
 		if r.brokenRule != nil {
 			r.res = r.brokenRule.Result
 			r.explainable = r.res
-			r.defersWarnings = true
 		}
 		return r
 	}
 }
+
+// compare does nothing. An exam only passes or fails, so there is no partial progress to show.
+func (s *examWatch) compare(*watchResult) {}
 
 // quietly returns a function that grades without explaining or logging the failures.
 func (s *examWatch) quietly(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
@@ -109,8 +113,7 @@ func (s *examWatch) page() screen.Page {
 		r.writeText(&b, c.Tr("PASSED. Your code has passed the lab's own tests for this chapter.",
 			"通过。你的代码通过了实验里这一章的测试。"))
 	} else {
-		others = s.writeFailure(&b)
-		s.writeTask(&b, r)
+		others = s.writeUnpassed(&b, r)
 	}
 
 	switch {
@@ -145,32 +148,30 @@ func (s *examWatch) writeDifferences(b *strings.Builder, r *exerciseReport) bool
 	return len(differing) > 0
 }
 
-// writeFailure writes the report of the last grading, if it is worth reading. It returns the keys that act on it.
-func (s *examWatch) writeFailure(b *strings.Builder) (keys []string) {
+// writeUnpassed writes the last failure or else the task, and the requested hints. It returns the keys that act on them.
+func (s *examWatch) writeUnpassed(b *strings.Builder, r *exerciseReport) (keys []string) {
 	c := s.c
-	if s.last.subject != s || (s.last.err == nil && len(s.unwritten()) > 0) {
-		return nil
+	failed := s.failedTest()
+	switch {
+	case failed != nil:
+		s.writeFailure(b, r, failed)
+	case s.last.subject == s && (s.last.err != nil || len(s.unwritten()) == 0):
+		// The code doesn't build, or the tests have no verdict.
+		b.WriteString("\n" + s.labWatch.formatReport(fromTop))
+		s.writeTask(b, r)
+	default:
+		s.writeTask(b, r)
 	}
+	s.writeHints(b, r)
 
-	if v := s.last.brokenRule; v != nil {
-		// The lab's report would show lost points, although the lab deducts none.
-		b.WriteString("\n")
-		out := report.New(b, s.options())
-		if s.mayAdvance() {
-			out.Text("", c.Tr("%v. You may continue anyway.", "%v。你仍然可以继续。", v.Headline))
-		} else {
-			out.Text("", c.Tr("FAILED. %v.", "未通过。%v。", v.Headline))
-		}
-		out.Failure(v.Failed)
-		return []string{c.Tr("b browser", "b 浏览器")}
+	if name := s.nextHint(); name != "" {
+		keys = append(keys, "h "+name)
 	}
-
-	b.WriteString("\n" + s.labWatch.formatReport(fromTop))
-	if s.hasHint() {
-		keys = append(keys, c.Tr("h hint", "h 提示"))
+	if failed != nil {
+		keys = append(keys, c.Tr("d details", "d 细节"))
 	}
-	if s.last.testToFix() != nil {
-		keys = append(keys, c.Tr("d details", "d 细节"), c.Tr("b browser", "b 浏览器"))
+	if failed != nil && repair.CanRepeat(failed) {
+		keys = append(keys, c.Tr("b browser", "b 浏览器"))
 	}
 	return keys
 }
@@ -193,11 +194,7 @@ func (s *examWatch) writeTask(b *strings.Builder, r *exerciseReport) {
 
 	copied, _ := rewrite.Read(s.g.source.Dir)
 	if unwritten := rewrite.Unwritten(copied); len(unwritten) > 0 {
-		list := c.Tr("Still to write:", "还没写的函数：")
-		for _, name := range unwritten {
-			list += "\n- " + c.Tr("%s (%s)", "%s（%s）", name, copied.MethodPlace(name))
-		}
-		r.writeText(b, list)
+		r.writeText(b, c.Tr("Still to write:", "还没写的函数：")+s.listMethods(copied, unwritten))
 	}
 
 	r.writeText(b, c.Tr("Rules so far:", "目前的规则："))
@@ -205,6 +202,14 @@ func (s *examWatch) writeTask(b *strings.Builder, r *exerciseReport) {
 	for _, exercise := range steps.All()[:s.after.Number] {
 		out.Text(fmt.Sprintf("%4d. ", exercise.Number), exercise.In(c.Lang).Rule)
 	}
+}
+
+// listMethods returns a Markdown list of methods and their places. Each item begins with a line break.
+func (s *examWatch) listMethods(copied steps.Files, names []string) (list string) {
+	for _, name := range names {
+		list += "\n- " + s.c.Tr("%s (%s)", "%s（%s）", name, copied.MethodPlace(name))
+	}
+	return list
 }
 
 // navigate handles the keys n (next), p (back), s (skip the rewrite), r (rewrite) and t (take over).

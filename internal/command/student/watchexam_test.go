@@ -1,8 +1,12 @@
 package student
 
 import (
+	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/learn/repair"
 	"github.com/raftlab/raftlab/internal/learn/steps"
 )
@@ -28,6 +32,27 @@ func TestBrokenRuleTakesNoProgressAway(t *testing.T) {
 		exam.last = watchResult{subject: exam, res: result("a"), brokenRule: c.brokenRule}
 		if got := exam.mayAdvance(); got != c.mayAdvance {
 			t.Errorf("%s: mayAdvance is %v", c.name, got)
+		}
+	}
+}
+
+func TestShortenedQuoteKeepsTheMistake(t *testing.T) {
+	for mistake := range 8 {
+		var lines []opening.Line
+		for i := range 8 {
+			lines = append(lines, opening.Line{
+				File: "raft/election.go", Line: 10 + i, Function: "RequestVote", Text: "rf.persist()",
+				Note: i18n.Verbatim(strings.Repeat("x=1, ", 20)),
+			})
+		}
+		lines[mistake].Text = "mistake()"
+		lines[mistake].IsPlace = true
+
+		for rows := 4; rows <= maxFailureRows; rows++ {
+			quote := fitQuote(lines, rows, report.Options{Width: 80})
+			if strings.Count(quote, "\n") > rows || !strings.Contains(quote, "mistake()") {
+				t.Errorf("want the mistake within %d rows, got:%s", rows, quote)
+			}
 		}
 	}
 }

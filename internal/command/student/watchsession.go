@@ -154,8 +154,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	r.retried = only != nil
 
 	// Don't search for warnings, such as data races, after a successful retry of the failed tests. A grading of all
-	// tests follows, and does that search.
-	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
+	// tests follows, and does that search. An exam that a broken rule has failed shows no warnings.
+	warns := r.err == nil && r.brokenRule == nil && !(r.retried && r.res.Status == grader.Passed)
 	later := warns && r.defersWarnings
 	if warns && !later {
 		r.err = g.findWarnings(ctx, r.program, r.res, run)
@@ -309,7 +309,7 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 			err = explain.Failures(ctx, s.last.program, s.last.explainable, o)
 			s.screen.Show(s.subject.page(), screen.Stay)
 		}
-	case key == 'b' && t != nil:
+	case key == 'b' && t != nil && repair.CanRepeat(t):
 		s.c.Print("Recording the run\n", "正在记录这次运行\n")
 		var p *report.ReplayPage
 		p, err = s.c.recordReplayPage(ctx, s.last.program, t, &grader.RunResult{Seed: t.Failure.Seed}, s.options())

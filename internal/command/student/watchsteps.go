@@ -90,6 +90,7 @@ func (w *stepsWatch) openExercise(n int) error {
 // on first use. Otherwise, or if no copy can be made, it tests the exercises' code.
 func (w *stepsWatch) openExam(after steps.Exercise, rewrites bool) {
 	exam := &examWatch{labWatch: labWatch{watchSession: w.watchSession}, steps: w, after: after}
+	exam.showsOwnCode = w.hintLevel >= 3 // like the solution of an exercise
 	if rewrites {
 		exam.refusal = after.Rewrite.Begin(w.g.source.Dir, w.c.Lang)
 		exam.rewrites = exam.refusal == nil

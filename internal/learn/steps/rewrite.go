@@ -48,6 +48,20 @@ func (r *Rewrite) In(lang string) Text {
 	return r.en
 }
 
+// Functions returns the names of the methods that the learner writes, or may write again as helpers.
+func (r *Rewrite) Functions() []string { return slices.Concat(r.Methods, r.Removed) }
+
+// OwnCode returns the source of those functions in the exercises' code, which is the exam's last hint.
+func (r *Rewrite) OwnCode(own Files) string {
+	var declarations []string
+	for _, name := range r.Functions() {
+		if m, ok := own.findMethod(name); ok {
+			declarations = append(declarations, own[m.file][m.start:m.end]+"\n")
+		}
+	}
+	return strings.Join(declarations, "\n")
+}
+
 // EmptyBody returns the body of a method that the learner has yet to write again.
 func EmptyBody(lang string) string {
 	return "{\n\t// " + i18n.New("EXAM: Write this function.", "EXAM: 请写出这个函数。").In(lang) + "\n\t\n}"
@@ -67,7 +81,7 @@ func (r *Rewrite) obstacle(own Files) error {
 				"无法开始重写，因为 %s 有语法错误。", file)
 		}
 	}
-	for _, name := range slices.Concat(r.Methods, r.Removed) {
+	for _, name := range r.Functions() {
 		if _, ok := own.findMethod(name); !ok {
 			return i18n.Errorf("The rewrite can't start, because your Raft has no method %s. If you renamed it, change the name back.",
 				"无法开始重写，因为你的 Raft 没有方法 %s。如果你改了它的名字，请改回来。", name)
@@ -164,7 +178,7 @@ func (r *Rewrite) Differing(dir string) (differing []Exercise) {
 
 	for _, s := range All() {
 		a, b := own.writtenCode(s), copied.writtenCode(s)
-		if a != "" && b != "" && a != b && !slices.Contains(slices.Concat(r.Methods, r.Removed), s.Method) {
+		if a != "" && b != "" && a != b && !slices.Contains(r.Functions(), s.Method) {
 			differing = append(differing, s)
 		}
 	}

@@ -169,3 +169,15 @@ func TestExamNames(t *testing.T) {
 		}
 	}
 }
+
+func TestTasksNameTheRemovedHelpers(t *testing.T) {
+	for _, s := range exams() {
+		for _, helper := range s.Rewrite.Removed {
+			for _, lang := range []string{"en", "zh"} {
+				if task := s.Rewrite.In(lang).Task; !strings.Contains(task, "`"+helper+"`") {
+					t.Errorf("the task doesn't name the removed helper %s:\n%s", helper, task)
+				}
+			}
+		}
+	}
+}

@@ -7,6 +7,7 @@ import type {
   Failure,
   Hover,
   Item,
+  OpeningLine,
   Problem,
   Race,
   ReportProblem,
@@ -106,6 +107,22 @@ export interface BlameQuestion {
   failed: { part: string; name: string; failure: FailureSummary }[];
   /** The failure that the grader diagnosed, including its cause. Undefined until the diagnosis has finished. */
   explained?: FailureSummary;
+}
+
+/** The failed test of an exam, and the names of the functions that the exam asks for. */
+export interface BriefQuestion {
+  test: { part: string; name: string; title: Text | undefined; failure: Failure };
+  functions: string[];
+}
+
+/** The grader's response to a BriefQuestion. It mirrors Brief in package internal/learn/repair. */
+export interface ExamBrief {
+  rule: Text;
+  sentence: Text;
+  lines?: OpeningLine[];
+  details: Failure;
+  /** Whether a replay of the run shows the failure. */
+  canRepeat: boolean;
 }
 
 /** The grader's response to a BlameQuestion. It mirrors Answer in package internal/learn/blame. */

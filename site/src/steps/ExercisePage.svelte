@@ -444,7 +444,9 @@
         <RewriteVerdict
           {lang}
           {failed}
+          methods={exam.rewrite.methods}
           stale={failed.files !== drafts.files}
+          onmethod={(name) => exam.showMethod(name, true)}
           ongo={(file, line) => pageState.showLine(file, line)}
           oncause={(opening) => failed.files === drafts.files && workbench.highlightFailure(opening)}
           onwatch={() => pageState.showFailedRun(failed)}

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The task of an exam's rewrite: the functions to write, with buttons that jump to them.
+  // The task of an exam's rewrite: the functions to write, with buttons that jump to them. The last hint is
+  // the code that the learner wrote for them in the exercises.
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import type { ExamState } from './examState.svelte.ts';
@@ -32,6 +33,14 @@
   {/each}
 </ul>
 <p>{t.onCopy}</p>
+{#if exam.ownCode}
+  {#key exam.rewrite}
+    <details class="own-code">
+      <summary>{t.ownCodeHint}</summary>
+      <pre>{exam.ownCode}</pre>
+    </details>
+  {/key}
+{/if}
 <p class="choices">
   <button type="button" class="link" onclick={() => exam.choose(false)}>{t.skipRewrite}</button>
   {#if exam.isBegun}
@@ -55,6 +64,19 @@
     background: var(--now-soft);
     border-radius: 8px;
     font-size: var(--s1);
+  }
+  .own-code {
+    font-size: var(--s1);
+  }
+  summary {
+    min-block-size: 24px;
+  }
+  pre {
+    font-family: var(--mono);
+    font-size: 0.75rem;
+    white-space: pre-wrap;
+    overflow-wrap: anywhere;
+    tab-size: 2;
   }
   .choices {
     display: grid;

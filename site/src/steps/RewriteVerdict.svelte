@@ -1,52 +1,85 @@
 <script lang="ts">
   // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
-  // card blames no exercise. It describes the failure of the lab's test, and links to the lines of its cause.
+  // card blames no exercise. It shows the rule, one sentence and the learner's function, which Go chooses (Brief in
+  // internal/learn/repair). The rest of the failure and its hints are folded.
+  import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Opening } from '../grader/api.ts';
+  import CodeQuote from '../player/CodeQuote.svelte';
   import FailureView from '../player/FailureView.svelte';
-  import { bareFailure } from '../workbench/bareFailure.ts';
-  import { canReplay, type RewriteFailure } from './examState.svelte.ts';
+  import { asSentence } from '../player/format.ts';
+  import type { RewriteFailure } from './examState.svelte.ts';
   import { exerciseMessages } from './messages.ts';
 
   interface Props {
     lang: Lang;
     failed: RewriteFailure;
+    /** The exam's methods. */
+    methods: string[];
     /** Whether the code was edited after the check. */
     stale: boolean;
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;
+    /** Opens one of the exam's methods in the editor. */
+    onmethod: (name: string) => void;
     /** Highlights the code that the failure quotes. */
     oncause: (opening: Opening) => void;
     /** Shows the failed run in the cluster pane. */
     onwatch: () => void;
   }
-  let { lang, failed, stale, ongo, oncause, onwatch }: Props = $props();
+  let { lang, failed, methods, stale, ongo, onmethod, oncause, onwatch }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
-  const { failure, unwritten, searching, test, headline } = $derived(failed);
+  const { brief, unwritten, searching } = $derived(failed);
+  const isWritten = $derived(unwritten.length === 0);
+
+  $effect(() => {
+    const { lines, details } = brief;
+    if (!lines || searching || !isWritten) return;
+
+    const line = lines.find((l) => l.isPlace) ?? lines[0]!;
+    untrack(() => oncause({ ...details.opening, line, code: [{ lines }] }));
+  });
 </script>
 
-<div class="card failed" class:wrong={unwritten.length === 0 && !stale} aria-busy={searching}>
-  <h2>{unwritten.length > 0 ? t.stillEmpty(unwritten) : (headline?.[lang] ?? t.testFails(test))}</h2>
-  {#if canReplay(failed)}
-    <button type="button" class="link" onclick={onwatch}>{t.watch}</button>
+<div class="card failed" class:wrong={isWritten && !stale} aria-busy={searching}>
+  <h2>{isWritten ? brief.rule[lang] : t.stillEmpty(unwritten)}</h2>
+  {#if isWritten}
+    <p class="sentence">{asSentence(brief.sentence[lang])}</p>
+    {#if searching}
+      <p class="small">{t.searching}</p>
+    {:else if brief.lines}
+      <div class="own"><CodeQuote {lang} quote={{ lines: brief.lines }} {ongo} /></div>
+    {:else}
+      <p class="own">
+        {t.lookAtOwn}
+        {#each methods as name (name)}
+          <button type="button" class="link" onclick={() => onmethod(name)}><code>{name}</code></button>
+        {/each}
+      </p>
+    {/if}
+    <details>
+      <summary class="small">{t.details}</summary>
+      <FailureView {lang} failure={brief.details} {searching} {ongo} />
+    </details>
   {/if}
-  <FailureView
-    {lang}
-    failure={unwritten.length > 0 ? bareFailure(failure) : failure}
-    {searching}
-    {ongo}
-    {oncause}
-  />
+  {#if brief.canRepeat}
+    <button type="button" class="link small" onclick={onwatch}>{t.watch}</button>
+  {/if}
 </div>
 
 <style>
-  /* The heading and the link share a row, which leaves more lines for the code. */
-  h2 {
-    display: inline;
-    padding-inline-end: 0.7rem;
+  .sentence {
+    overflow-wrap: anywhere;
   }
-  button {
+  .small {
+    font-size: var(--s1);
+  }
+  button,
+  summary {
     min-block-size: 24px;
+  }
+  .own button {
+    margin-inline-end: 0.7rem;
   }
 </style>

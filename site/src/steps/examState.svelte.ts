@@ -3,26 +3,28 @@
 // the rewrite takes the exam with the exercises' code, which pageState.svelte.ts handles.
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
-import type { Files, Result, Text } from '../grader/api.ts';
+import type { ExamBrief, Failure, Files, Result } from '../grader/api.ts';
 import type { Verdict } from '../workbench/workerPool.ts';
 import { type FailedRun, failedRuns } from './blame.ts';
 import type { CheckedPage, Layout } from './checkedPage.ts';
 import type { Exercise } from './exercises.ts';
 import { isUntouched } from './folder.ts';
-import { emptied, findDiffering, findObstacle, findUnwritten, type Obstacle, takenOver } from './rewrite.ts';
+import {
+  emptied,
+  findDiffering,
+  findObstacle,
+  findUnwritten,
+  functionsOf,
+  type Obstacle,
+  ownCode,
+  takenOver,
+} from './rewrite.ts';
 import { EXAM_SCENARIOS, IDLE_SCENARIO } from './scenarios.ts';
 import { findMethod, isRaftFile, lineAt } from './source.ts';
 
-/**
- * Reports whether the cluster pane can replay a run. The judge changes the requests of one script (see shortRequest in
- * internal/learn/repair), and a replay would deliver them unchanged, so it wouldn't show the failure.
- */
-export const canReplay = ({ test }: FailedRun): boolean => test !== 'rules_agreement/short_request';
-
 /** The first failed run of a rewrite's check. */
 export interface RewriteFailure extends FailedRun {
-  /** Set if the lab's tests passed, but the code breaks a rule or has a data race. */
-  headline: Text | undefined;
+  brief: ExamBrief;
   /** The files that were checked. */
   files: Files;
   /** The exam's methods that were still empty. */
@@ -68,6 +70,8 @@ export class ExamState {
     const { exerciseSet, drafts } = this.page;
     return this.isOpen ? findDiffering(this.rewrite, exerciseSet.steps, drafts.whole, drafts.files) : [];
   });
+  /** The exam's functions as the learner wrote them in the exercises. This is the last hint. */
+  readonly ownCode = $derived.by(() => ownCode(this.rewrite, this.page.drafts.whole));
 
   /** Returns to the exercises' code. The page calls this before it opens an item. */
   close(): void {
@@ -185,24 +189,31 @@ export class ExamState {
     if (this.page.scenarioRequest?.interactive)
       this.page.scenarioRequest = { scenario: IDLE_SCENARIO, interactive: false };
 
+    const { copy } = this.page.drafts;
     const unwritten = findUnwritten(this.rewrite, files);
-    const preliminary = {
-      ...run,
-      headline: verdict.headline,
-      files,
-      unwritten,
-      searching: unwritten.length === 0,
-    };
+    const brief = await this.summarize(run, run.failure, verdict);
+    if (this.page.drafts.copy !== copy) return;
+
+    const preliminary = { ...run, brief, files, unwritten, searching: unwritten.length === 0 };
     this.failed = preliminary;
     await tick();
     this.layout.showResult();
     if (!preliminary.searching) return;
 
-    if (canReplay(run)) this.page.loadFailedRun(run);
+    if (brief.canRepeat) this.page.loadFailedRun(run);
     const failure = (await verdict.withCause(run.index)) ?? run.failure;
     if (this.failed !== preliminary) return;
+    const explained = await this.summarize(run, failure, verdict);
+    if (this.failed !== preliminary) return;
 
-    this.failed = { ...preliminary, failure, searching: false };
-    this.page.workbench.controller?.explain(run.failure, failure);
+    this.failed = { ...preliminary, failure, brief: explained, searching: false };
+    this.page.workbench.controller?.explain(run.failure, explained.details);
+  }
+
+  private summarize(run: FailedRun, failure: Failure, { result }: Verdict): Promise<ExamBrief> {
+    const [part = '', name = ''] = run.test.split('/');
+    const title = result.parts.flatMap((p) => p.tests).find((t) => t.part === part && t.name === name)?.title;
+    const question = { test: { part, name, title, failure }, functions: functionsOf(this.rewrite) };
+    return this.page.workbench.downloads.workerPool!.brief(question);
   }
 }

@@ -11,6 +11,17 @@ export interface Obstacle {
   name: string;
 }
 
+/** Returns the names of the methods that the learner writes, or may write again as helpers. */
+export const functionsOf = (rewrite: Rewrite): string[] => [...rewrite.methods, ...rewrite.removed];
+
+/** Returns the source of those functions in the exercises' code, which is the exam's last hint. */
+export function ownCode(rewrite: Rewrite, own: Files): string {
+  return functionsOf(rewrite)
+    .flatMap((name) => findMethod(own, name) ?? [])
+    .map(({ file, start, end }) => own[file]!.slice(start, end))
+    .join('\n\n');
+}
+
 /** Checks that a copy of the files can be made. Without this check, a copy could keep the code that the exam asks for. */
 export function findObstacle(rewrite: Rewrite, files: Files): Obstacle | undefined {
   const broken = Object.keys(files)
@@ -18,7 +29,7 @@ export function findObstacle(rewrite: Rewrite, files: Files): Obstacle | undefin
     .find((file) => isRaftFile(file) && hasUnmatchedBrackets(files[file]!));
   if (broken) return { kind: 'syntax', name: broken };
 
-  const missing = [...rewrite.methods, ...rewrite.removed].find((name) => !findMethod(files, name));
+  const missing = functionsOf(rewrite).find((name) => !findMethod(files, name));
   return missing ? { kind: 'method', name: missing } : undefined;
 }
 
@@ -65,7 +76,7 @@ export function findUnwritten(rewrite: Rewrite, files: Files): string[] {
  * happens if the learner corrects an exercise after the copy was made. Spacing doesn't count.
  */
 export function findDiffering(rewrite: Rewrite, exercises: Exercise[], own: Files, copy: Files): Exercise[] {
-  const rewritten = [...rewrite.methods, ...rewrite.removed];
+  const rewritten = functionsOf(rewrite);
   return exercises.filter((s) => {
     const [a, b] = [own, copy].map(
       (files) => !isUntouched(s, files) && findGap(s, files)?.code.replace(/\s/g, ''),

@@ -17,9 +17,11 @@
 import {
   type BlameAnswer,
   type BlameQuestion,
+  type BriefQuestion,
   type CompiledProgram,
   type Counterexample,
   type EditorResponses,
+  type ExamBrief,
   type Failure,
   type Files,
   type Finding,
@@ -33,7 +35,6 @@ import {
   type Result,
   type Review,
   type Run,
-  type Text,
 } from '../grader/api.ts';
 import { GraderWorker } from '../grader/grader.ts';
 import { type EditorAssets, loadDocs, loadEditorAssets, type ProgressCallback } from '../grader/load.ts';
@@ -82,8 +83,6 @@ const silentListener: GradingListener = {
 /** The result of a finished grading, with methods that start the slower analyses on demand. */
 export interface Verdict extends CompiledProgram {
   result: Result;
-  /** The headline of an exam that fails although its tests pass. */
-  headline?: Text | undefined;
   runs: Run[];
   /** The outcome of each run, or undefined if the grading skipped the run. */
   outcomes: (Outcome | undefined)[];
@@ -138,7 +137,6 @@ interface LoadedProgram extends BuiltProgram {
 
 /** An exam's result after a broken rule or a data race has failed it. The Go package internal/learn/repair decides that. */
 interface BrokenRule {
-  headline: Text;
   result: Result;
   /** The grading's runs, followed by those of the exam's scripts. */
   runs: Run[];
@@ -263,6 +261,11 @@ export class WorkerPool {
    */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
     return this.editorWorker.callJson<BlameAnswer>('blame', JSON.stringify(question));
+  }
+
+  /** Returns the short explanation of an exam's failed test. Like `blame`, this uses the editor's worker. */
+  brief(question: BriefQuestion): Promise<ExamBrief> {
+    return this.editorWorker.callJson<ExamBrief>('brief', JSON.stringify(question));
   }
 
   /** Starts a new grader worker. The caller must terminate it. */
@@ -535,7 +538,6 @@ export class WorkerPool {
     let races: Promise<RaceCheck> | undefined;
     return {
       result: broken?.result ?? result,
-      headline: broken?.headline,
       runs: broken?.runs ?? program.runs,
       outcomes: counted,
       rawOutcomes,

@@ -50,7 +50,7 @@ test('a rewrite fails until it is right, survives a reload, and leaves the steps
 
   await type(ANSWER);
   await steps.check();
-  assert.match(await page.locator('.failed > h2').innerText(), /^The test election\/\w+ fails/);
+  await page.locator('.failed.wrong .own').waitFor();
 
   await page.reload();
   await type('\nreply.VoteGranted = true');
@@ -82,7 +82,7 @@ test('a failed rewrite quotes its line, marks it in the editor, and shows its ru
   await steps.fromWorkingCode();
   await type('reply.Term = rf.log[99].Term');
   await steps.check();
-  assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+.*reply\.Term = rf\.log/s);
+  assert.match(await page.locator('.failed .own').innerText(), /election\.go:\d+.*reply\.Term = rf\.log/s);
   await page.locator('.cm-wrong', { hasText: 'rf.log[99]' }).waitFor();
   await page.locator('.live[data-busy=false] [data-test^="election/"]').waitFor();
 });
@@ -93,9 +93,13 @@ test('a rewrite that passes the tests but breaks a rule fails with its line', as
 if rf.votedFor != nobody && rf.votedFor != args.CandidateId { return }
 rf.votedFor = args.CandidateId; reply.VoteGranted = true`);
   await steps.check();
-  assert.match(await page.locator('.failed .cause').innerText(), /election\.go:\d+/);
+  assert.match(await page.locator('.failed .own').innerText(), /election\.go:\d+/);
+  assert.equal(await page.locator('.failed .failure').isVisible(), false);
+  await page.locator('.failed summary').click();
   assert.equal(await page.innerText('.caption .is-cause'), await page.innerText('.failure > h2'));
-  assert.match(await page.innerText('.failed > h2'), /^The tests pass, but/);
+  assert.doesNotMatch(await page.innerText('.failed'), /later\.go/);
+  await page.locator('.own-code summary').click();
+  assert.match(await page.innerText('.own-code pre'), /func \(rf \*Raft\) RequestVote.*STEP 6/s);
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 0);
 });
 
@@ -112,7 +116,7 @@ test('a rewrite fails for a script, whose run the cluster shows, and then for a 
   await steps.press('Start the rewrite again');
   await type(`${ANSWER.replace('rf.mu.Lock(); defer rf.mu.Unlock(); ', '')}reply.VoteGranted = true`);
   await steps.check();
-  assert.equal(await page.innerText('.failed > h2'), 'The tests pass, but the server has a data race');
+  assert.equal(await page.innerText('.failed > h2'), 'The server has a data race');
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 0);
 });
 
