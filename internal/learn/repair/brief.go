@@ -39,8 +39,8 @@ const laterFile = "later.go"
 func Summarize(t *grader.TestResult, functions []string) Brief {
 	f := quotingOnly(t.Failure, func(file string) bool { return path.Base(file) != laterFile })
 	b := Brief{Rule: ruleOf(t), Sentence: f.Message, Details: opening.ForPage(f), CanRepeat: CanRepeat(t)}
-	if f.Cause.IsProven() && !f.Cause.What.IsZero() {
-		b.Sentence = f.Cause.What
+	if c := f.Cause; c != nil && !c.What.IsZero() && (c.IsProven() || c.IsStall()) {
+		b.Sentence = c.What // the quoted lines belong to this sentence
 	}
 	b.Lines = linesIn(b.Details.Opening.Code, functions)
 	return b
