@@ -209,11 +209,11 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 ## Generated files
 .PHONY: golden reports verdicts player pictures clean
 
-# The scripts of cmd/grade compare their reports with the stored ones, so those come first.
+# The scripts of cmd/grade print the stored reports and the clinic's studies, so those come first.
 golden: reports ## rewrite the expected outputs in testdata and in the guides
 	$(GO_TEST) ./raft ./grader/submission -update
-	$(GO_TEST) ./cmd/grade -run '^Test(Scripts|Tour|Guides)$$' -update
 	$(GO_TEST) ./internal/dev/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
+	$(GO_TEST) ./cmd/grade -run '^Test(Scripts|Tour|Guides)$$' -update
 
 # Only the packages that import internal/dev/golden know the flag -update.
 EXPLAINING = $$(git grep --untracked -l internal/dev/golden\" grader/report internal/explain | sed 's|\(.*\)/.*|./\1|' | uniq)
