@@ -7,7 +7,7 @@
 // internal/learn/casestudy explains the failing run, and internal/learn/repair decides whether a repair is correct.
 //
 // The folder runs contains a recording of each case's failing run, so that the website can open a case without the
-// compiler. The folder studies contains the events and the executed lines of those runs. To record both again:
+// compiler. To record the runs again:
 //
 //	go test -run TestClinicRuns ./internal/dev/acceptance -update
 package clinic
@@ -26,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-//go:embed cases/*.json server/*.txtar server/names.txt studies/*.json
+//go:embed cases/*.json server/*.txtar server/names.txt
 var files embed.FS
 
 // A Case is one broken server. The learner names the property that a failing run violates, finds the first forbidden
@@ -46,15 +46,14 @@ type Case struct {
 	Property string   `json:"property"` // the property that the run violates
 	Others   []string `json:"others"`   // other properties, offered as wrong answers
 
-	// Event is empty.
-	//
-	// Deprecated: All events are described from the run.
+	// Event describes the run's wrong step if the failure's timeline lacks it, and is empty otherwise. The clinic
+	// adds it to the timeline after the server's name, as in "server 0 votes for the old leader".
 	Event i18n.Text `json:"event,omitzero"`
 
-	// Clue selects the first forbidden event, which the learner must find. Clues selects the other events to choose from.
+	// Clue identifies the events in the failure's timeline that show the bug. The first forbidden event, which the
+	// learner must find, can be an earlier one that the timeline omits.
 	Clue   Clue      `json:"clue"`
-	Clues  []Clue    `json:"clues"`
-	Moment i18n.Text `json:"moment"` // explains why Raft forbids the event that Clue selects
+	Moment i18n.Text `json:"moment"` // explains what is wrong with the first forbidden event
 
 	// Broken is the buggy code, as whole lines, and File is the server's source file that contains them. Each element
 	// of Fixes is a replacement for those lines, and exactly one is correct.
@@ -66,8 +65,8 @@ type Case struct {
 	Rule    i18n.Text `json:"rule"`
 }
 
-// A Clue selects the Nth event of a run whose key matches the regular expression Match. Nth counts from 1, and the
-// clinic takes the first match if it is 0. Package internal/learn/casestudy defines the keys, such as "S2 asks term 3".
+// A Clue selects the Nth timeline event whose English text matches the regular expression Match. Nth counts from 1. If
+// it is 0, the clue selects every matching event.
 type Clue struct {
 	Match string `json:"match"`
 	Nth   int    `json:"nth,omitempty"`
@@ -80,8 +79,8 @@ type Fix struct {
 	Why     i18n.Text `json:"why"` // explains why the change works or fails
 }
 
-// Find returns the indexes of the events that the clue selects, or of all matches if Nth is 0. The parameter steps
-// contains the key of each event.
+// Find returns the indexes of the timeline events that the clue selects. The parameter steps contains the English text
+// of each event.
 func (c Clue) Find(steps []string) []int {
 	var found []int
 	for i, s := range steps {
@@ -112,9 +111,6 @@ func Load() ([]Case, error) {
 	}
 	return cases, errors.Join(errs...)
 }
-
-// Study returns the JSON with the events and the executed lines of the case's failing run.
-func (c *Case) Study() ([]byte, error) { return fs.ReadFile(files, "studies/"+c.Name+".json") }
 
 // Properties maps the name of each property in the cases to a one-sentence explanation.
 func Properties() (map[string]i18n.Text, error) {

@@ -103,6 +103,9 @@ func TestEveryCaseIsComplete(t *testing.T) {
 			}
 
 			texts := []i18n.Text{c.Title, c.Story, c.Moment, c.Rule}
+			if !c.Event.IsZero() {
+				texts = append(texts, c.Event)
+			}
 			for _, f := range c.Fixes {
 				texts = append(texts, f.Why)
 			}
@@ -177,7 +180,7 @@ func checkFixes(t *testing.T, c Case) {
 	}
 }
 
-// checkRun checks that a case's recorded run violates the case's property, and that its study is up to date.
+// checkRun checks that a case's recorded run violates the case's property.
 func checkRun(t *testing.T, c Case) {
 	f, err := os.Open("runs/" + c.Name + ".run")
 	if err != nil {
@@ -196,18 +199,6 @@ func checkRun(t *testing.T, c Case) {
 
 	if run.Failure.Property != c.Property {
 		t.Errorf("the recorded run breaks %s, not %s", run.Failure.Property, c.Property)
-	}
-
-	var study struct {
-		Events []struct{ Response i18n.Text }
-		Answer int
-		Hints  []i18n.Text
-	}
-	if err := json.Unmarshal([]byte(readFile(t, files, "studies/"+c.Name+".json")), &study); err != nil {
-		t.Fatal(err)
-	}
-	if len(study.Events) != len(c.Clues)+1 || study.Events[study.Answer].Response != c.Moment || study.Hints[0] != c.Rule {
-		t.Error("the study has other events or texts than the case: run `make golden`")
 	}
 }
 

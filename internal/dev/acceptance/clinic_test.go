@@ -62,7 +62,22 @@ func TestClinicRuns(t *testing.T) {
 				recordFailure(t, "../labs/clinic/runs/"+c.Name+".run", program, test)
 			}
 			checkStudy(t, c, program, grader.Run{Part: test.Part, Test: test.Name, Seed: c.Seed})
+			checkClue(t, c, program, test)
 		})
+	}
+}
+
+// checkClue checks that the timeline which grade clinic exports has an event that matches Case.Clue.
+func checkClue(t *testing.T, c clinic.Case, program *grader.Program, test *grader.TestResult) {
+	if err := casestudy.AddWrongStep(t.Context(), program, test, c.Event); err != nil {
+		t.Fatal(err)
+	}
+	var steps []string
+	for _, s := range test.Failure.Steps {
+		steps = append(steps, s.What.En)
+	}
+	if len(c.Clue.Find(steps)) == 0 {
+		t.Errorf("no step matches %+v:\n%s", c.Clue, strings.Join(steps, "\n"))
 	}
 }
 
@@ -85,7 +100,7 @@ func checkStudy(t *testing.T, c clinic.Case, program *grader.Program, run grader
 	if err := encoder.Encode(study); err != nil {
 		t.Fatal(err)
 	}
-	golden.Check(t, "../labs/clinic/studies/"+c.Name+".json", text.String())
+	golden.Check(t, "../internal/learn/casestudy/studies/"+c.Name+".json", text.String())
 }
 
 // checkEvents checks that the answer is the first forbidden event, and that the grader's diagnosis agrees with it.

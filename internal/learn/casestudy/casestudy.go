@@ -1,16 +1,17 @@
 // Package casestudy prepares the failing run of a case of the bug clinic (labs/clinic) for the clinic's method: name the
 // broken property, find the first forbidden event, and read the code that ran.
 //
-// "make golden" stores each [Study] in labs/clinic/studies, and both the grade command and the website show the stored
+// "make golden" stores each [Study] in the folder studies, and both the grade command and the website show the stored
 // one. The command can't study its own run, because another Go release gives a run with other times and leaders.
 //
-// A case only selects its events. Every sentence about an event is derived from the run, so that it is true of that
-// event. Unlike the grader's diagnosis, which must understand any program, this package relies on the names in the
-// clinic's own server.
+// The file choices.json only selects the events of each case. Every sentence about an event is derived from the run, so
+// that it is true of that event. Unlike the grader's diagnosis, which must understand any program, this package relies
+// on the names in the clinic's own server.
 package casestudy
 
 import (
 	"context"
+	"embed"
 	"encoding/json"
 	"fmt"
 	"path"
@@ -24,6 +25,9 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/labs/clinic"
 )
+
+//go:embed choices.json studies/*.json
+var files embed.FS
 
 // A Study has all that a case shows about its run. site/src/clinic/cases.ts mirrors it.
 type Study struct {
@@ -42,7 +46,7 @@ type Study struct {
 
 // An Event is one action of a server.
 type Event struct {
-	// Key identifies the event for a clinic.Clue, as in "S2 votes term 3 peer S0". It doesn't depend on any wording.
+	// Key identifies the event in choices.json, as in "S2 votes term 3 peer S0". It doesn't depend on any wording.
 	Key    string   `json:"-"`
 	Time   sim.Time `json:"time"`
 	Server int      `json:"server"`
@@ -59,12 +63,36 @@ type Event struct {
 
 // Load returns the stored study of c.
 func Load(c *clinic.Case) (*Study, error) {
-	data, err := c.Study()
-	if err != nil {
-		return nil, err
-	}
 	s := new(Study)
-	return s, json.Unmarshal(data, s)
+	return s, readJSON("studies/"+c.Name+".json", s)
+}
+
+// choices selects the events that a case offers. Each clue is matched against the keys of the run's events, and selects
+// the first match unless it has an Nth.
+type choices struct {
+	Forbidden clinic.Clue   `json:"forbidden"`
+	Others    []clinic.Clue `json:"others"`
+}
+
+// loadChoices returns the choices of c.
+func loadChoices(c *clinic.Case) (choices, error) {
+	var byName map[string]choices
+	if err := readJSON("choices.json", &byName); err != nil {
+		return choices{}, err
+	}
+	offered, ok := byName[c.Name]
+	if !ok {
+		return choices{}, fmt.Errorf("clinic case %s: choices.json selects no events for it", c.Name)
+	}
+	return offered, nil
+}
+
+func readJSON(name string, v any) error {
+	data, err := files.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(data, v)
 }
 
 // Of studies rec, which must be the failing run of c on the unchanged code of the case.
@@ -98,15 +126,19 @@ func (s *Study) Failure() *grader.Failure {
 	}
 }
 
-// selectEvents picks the events that the clues of c name.
+// selectEvents picks the events that c offers, and adds the response to each.
 func selectEvents(c *clinic.Case, all []Event) (*Study, error) {
+	offered, err := loadChoices(c)
+	if err != nil {
+		return nil, err
+	}
 	var keys []string
 	for _, e := range all {
 		keys = append(keys, e.Key)
 	}
 
 	var chosen []int
-	for _, clue := range slices.Concat([]clinic.Clue{c.Clue}, c.Clues) {
+	for _, clue := range slices.Concat([]clinic.Clue{offered.Forbidden}, offered.Others) {
 		found := clue.Find(keys)
 		if len(found) == 0 {
 			return nil, fmt.Errorf("clinic case %s: its run has no event %+v", c.Name, clue)

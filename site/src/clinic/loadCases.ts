@@ -1,4 +1,4 @@
-// Reads the cases of the bug clinic from labs/clinic when the website is built.
+// Reads the cases of the bug clinic from labs/clinic, and their studies, when the website is built.
 import type { Text } from '../lesson/scenarios.ts';
 import type { Case, Study } from './cases.ts';
 
@@ -24,7 +24,12 @@ export const RUN_URLS = new Map(
 
 /** The events and the executed lines of each case's failing run, by case name. */
 export const STUDIES = new Map(
-  byName(import.meta.glob<Study>('../../../labs/clinic/studies/*.json', { eager: true, import: 'default' })),
+  byName(
+    import.meta.glob<Study>('../../../internal/learn/casestudy/studies/*.json', {
+      eager: true,
+      import: 'default',
+    }),
+  ),
 );
 
 /** The description of each property that a run can violate, by property name. */
