@@ -15,26 +15,17 @@
     question: Question;
     lang: Lang;
     /**
-     * Whether the choices are events of a simulated run. If so, they keep their order, and picking any one of the
-     * correct choices is enough.
-     */
-    choicesAreEvents?: boolean;
-    /**
      * Whether the review page is asking the question again. If so, its "solved" state is neither shown nor stored.
      */
     isReview?: boolean;
-    /** Called for each submitted answer. `choice` is the index of the choice that the learner picked last. */
-    onanswer?: (right: boolean, choice: number) => void;
+    /** Called for each submitted answer. */
+    onanswer?: (right: boolean) => void;
   }
-  let { lesson, question, lang, choicesAreEvents = false, isReview = false, onanswer }: Props = $props();
+  let { lesson, question, lang, isReview = false, onanswer }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
-  const isMultiSelect = $derived(!choicesAreEvents && question.choices.filter((c) => c.correct).length > 1);
-  const order = $derived(
-    choicesAreEvents
-      ? question.choices.map((_, i) => i)
-      : shuffledIndexes(question.choices.length, question.id),
-  );
+  const isMultiSelect = $derived(question.choices.filter((c) => c.correct).length > 1);
+  const order = $derived(shuffledIndexes(question.choices.length, question.id));
   let ready = $state(false);
   onMount(() => {
     ready = true;
@@ -46,13 +37,12 @@
   /** The selection that was last submitted. It is null at first, and again as soon as the selection changes. */
   let submitted = $state<boolean[] | null>(null);
   let submittedNothing = $state(false);
-  let lastPicked = -1;
 
   /** The rating of the submitted answer, or null if there is none. The value is also a key in lessonMessages. */
   const verdict = $derived.by(() => {
     if (!submitted) return null;
     const wrong = question.choices.some((c, i) => submitted![i] && !c.correct);
-    const missing = !choicesAreEvents && question.choices.some((c, i) => !submitted![i] && c.correct);
+    const missing = question.choices.some((c, i) => !submitted![i] && c.correct);
     if (!wrong && !missing) return 'right';
     if (!isMultiSelect) return 'wrong';
     return wrong ? 'mixed' : 'partly';
@@ -64,7 +54,6 @@
     else picked = question.choices.map((_, k) => k === i);
     submitted = null;
     submittedNothing = false;
-    lastPicked = i;
   }
 
   /** Whether an arrow key is held down. The browser then "clicks" the radio button that gets the focus. */
@@ -99,7 +88,7 @@
     submitted = question.choices.map((_, i) => picked[i] ?? false);
     const right = verdict === 'right';
     if (right && !isReview) storedProgress.markDone(lesson, question.id);
-    onanswer?.(right, lastPicked);
+    onanswer?.(right);
   }
 </script>
 
