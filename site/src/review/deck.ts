@@ -4,9 +4,10 @@ import { getCollection } from 'astro:content';
 import { href } from '../base/i18n.ts';
 import type { Lang } from '../base/lang.ts';
 import { reindent } from '../clinic/cases.ts';
-import { CASES } from '../clinic/loadCases.ts';
+import { CASES, STUDIES } from '../clinic/loadCases.ts';
 import { clinicMessages } from '../clinic/messages.ts';
 import type { Question, Text } from '../lesson/scenarios.ts';
+import { asSentence } from '../player/format.ts';
 
 export interface Card {
   /** The title of the lesson, task or case that the card comes from. `href` links to it. */
@@ -56,13 +57,16 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
   }
 
   const m = clinicMessages(lang);
-  for (const [name, c] of CASES)
+  for (const [name, c] of CASES) {
+    // A story only says what the test does. The ending adds the symptom, and doesn't give away the repair.
+    const ending = asSentence(STUDIES.get(name)!.ending[lang]);
+    const prompt = [c.story[lang], ending, m.recall].join(m.between);
     cards[`clinic/${name}`] = {
       title: `${m.clinic}: ${c.title[lang]}`,
       href: href(lang, `clinic/${name}/`),
       question: buildQuestion(
         name,
-        `${c.story[lang]} ${m.recall}\n\`${reindent(c.broken)}\``,
+        `${prompt}\n\`${reindent(c.broken)}\``,
         c.fixes.map((f) => ({
           text: localize(`\`${reindent(f.code)}\``),
           correct: f.correct ?? false,
@@ -70,6 +74,7 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
         })),
       ),
     };
+  }
 
   return cards;
 }
