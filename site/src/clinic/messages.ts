@@ -22,7 +22,7 @@ const en = {
   forbidden: 'First forbidden event',
   right: 'Right.',
   wrong: 'Not this one',
-  read: 'The bug is in this function: a line is wrong, or missing. The values are those of the forbidden event.',
+  read: 'These lines ran in the forbidden event. The bug is in this function: code is wrong, missing or misplaced.',
   repair:
     'Repair the function in the editor, and test it. The names that you can use are listed below it. The rest of the server is correct.',
   hint: (n: number) => `Hint ${n}.`,
@@ -75,7 +75,7 @@ const zh: ClinicMessages = {
   forbidden: '第一个违规事件',
   right: '对。',
   wrong: '不是这个',
-  read: '错误就在这个函数里：有一行写错了，或者少了一行。这里的值取自那个违规事件。',
+  read: '违规事件发生时执行了下面这些行。错误就在这个函数里：有代码写错了、漏掉了，或者放错了位置。',
   repair: '在编辑器里修好这个函数，然后测试。函数下面列出了可用的名字。服务器的其余部分都是正确的。',
   hint: (n) => `提示 ${n}：`,
   nextHint: '看一个提示',
