@@ -6,6 +6,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/command/screen"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/learn/repair"
 	"github.com/raftlab/raftlab/internal/learn/steps"
@@ -32,6 +33,24 @@ func TestBrokenRuleTakesNoProgressAway(t *testing.T) {
 		exam.last = watchResult{subject: exam, res: result("a"), brokenRule: c.brokenRule}
 		if got := exam.mayAdvance(); got != c.mayAdvance {
 			t.Errorf("%s: mayAdvance is %v", c.name, got)
+		}
+	}
+}
+
+func TestMovesThatDontFitFollowTheHeadline(t *testing.T) {
+	page := screen.Page{Head: "Exam", More: "Space more"}
+	const needed = len(" p back   q quit   Space more")
+	for _, c := range []struct {
+		columns    int
+		head, keys string
+	}{
+		{0, "Exam", "p back   q quit"},
+		{needed, "Exam", "p back   q quit"},
+		{needed - 1, "Exam   p back", "q quit"},
+	} {
+		got := withKeys(page, []string{"p back"}, []string{"q quit"}, c.columns)
+		if got.Head != c.head || got.Keys != c.keys {
+			t.Errorf("%d columns: got %q and %q, expected %q and %q", c.columns, got.Head, got.Keys, c.head, c.keys)
 		}
 	}
 }

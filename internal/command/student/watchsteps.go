@@ -9,12 +9,14 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/command/screen"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/learn/steps"
 )
 
@@ -147,8 +149,24 @@ func (w *stepsWatch) newPage(head, body string, moves, others []string) screen.P
 		body += c.Tr("\nIn a terminal, grade watch has these keys:   %s\n", "\n在终端里，grade watch 有这些按键：  %s\n", list)
 	}
 
-	keys := append(append(moves, others...), c.Tr("q quit", "q 退出"))
-	return screen.Page{Head: head, Body: body, Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
+	page := screen.Page{Head: head, Body: body, More: c.Tr("Space more", "空格 更多")}
+	columns := 0
+	if w.screen != nil {
+		columns = cli.TerminalWidth(w.stdout)
+	}
+	return withKeys(page, moves, append(others, c.Tr("q quit", "q 退出")), columns)
+}
+
+// withKeys lists the keys in the bottom bar of p. If that bar would be cut off, as for a failed exam in 80 columns, the
+// moves follow the headline instead. A width of 0 columns has no limit.
+func withKeys(p screen.Page, moves, others []string, columns int) screen.Page {
+	const gap = "   "
+	p.Keys = strings.Join(slices.Concat(moves, others), gap)
+	if columns > 0 && wording.Width(" "+p.Keys+gap+p.More) > columns {
+		p.Head += gap + strings.Join(moves, gap)
+		p.Keys = strings.Join(others, gap)
+	}
+	return p
 }
 
 // pageText formats a page for output without the full-screen display.
