@@ -14,7 +14,7 @@ const en = {
   aboutSteps: (steps: number, exams: number) => `${steps} steps of a few lines each, and ${exams} exams.`,
   debug: 'Debug',
   debugIntro:
-    'Learn to trace a failure to its line of code. Practise on the broken servers of our bug clinic.',
+    'Learn to trace a failure to its line of code. Practice on the broken servers of our bug clinic.',
   startCases: 'Start case 1',
   allRepaired: 'You have repaired every server.',
   ownRaft: 'Have your own Raft?',
