@@ -40,33 +40,51 @@ def saved_vote(c):
 
 test(saved_vote, title = text("a server keeps its term and its vote after a crash", "崩溃之后，服务器仍保有它的任期和选票"), seeds = 4)
 
+def next_election(c, server):
+    """Waits until the server has asked for votes in a new term, and reports whether that has happened."""
+    term = c.term(server)
+    started = c.wait_until(lambda: c.term(server) > term, every = 1 * ms)
+    c.sleep(2 * ms)
+    return started
+
+def wins_after_restart(c, candidate):
+    """Restarts S2, and reports whether its reply elects the candidate. Returns None if that stays unknown."""
+    term = c.term(candidate)
+    boot(c, 2)
+    deliver(c, candidate, 2, "call", newest = True)
+    answered = deliver(c, 2, candidate, "reply", newest = True)
+    if not answered or c.term(candidate) > term or c.term(2) > term:
+        return None
+    return leads(c, candidate)
+
 def saved_free_vote(c):
-    if not two_candidates(c):
+    c.postpone([2])
+    hide(c, everyone(c))
+
+    # A server may refuse to vote right after a restart (§6), and a candidate may stop waiting for votes. So S0 must
+    # first win an election with the same timing, in which S2 doesn't know the term yet.
+    if not next_election(c, 0):
+        return
+    c.sleep(2 * MOMENT)
+    if not wins_after_restart(c, 0):
         return
     term = c.term(0)
-    deliver(c, 0, 2, "call", newest = True)
-    deliver(c, 2, 0, "reply")
-    if not leads(c, 0): # This design doesn't vote right after a restart (§6).
-        return
     c.crash(0)
 
-    # S2 learns the term of S1 from a reply, so it has no reason to vote and save again before it restarts.
+    # S2 votes for itself, and then learns the term of S1 from a reply. It has no reason to save again before it restarts.
     c.crash(2)
     c.wait_until(lambda: c.term(1) >= term + 5, within = 20 * s)
-    c.restart(2)
-    c.wait_until(lambda: c.term(2) > term, every = 1 * ms)
-    c.sleep(2 * ms)
+    boot(c, 2)
+    if not next_election(c, 2) or not next_election(c, 1):
+        return
+    term = c.term(1)
     deliver(c, 2, 1, "call", newest = True)
     deliver(c, 1, 2, "reply", newest = True)
-    term = c.term(1)
-    if c.term(2) != term:
+    if c.term(1) != term or c.term(2) != term:
         return
 
-    boot(c, 2)
-    deliver(c, 1, 2, "call", newest = True)
-    answered = deliver(c, 2, 1, "reply", newest = True)
     c.expect(
-        not answered or leads(c, 1) or c.term(1) > term or c.term(2) > term,
+        wins_after_restart(c, 1) != False,
         "Leader Elected",
         text("S2 hasn't voted in term %d, but after a restart it refuses the candidate S1", "S2 在任期 %d 还没有投过票，重启之后却拒绝了候选人 S1", term),
         server = 2,
