@@ -66,6 +66,7 @@ def random_timeouts(c):
         "Leader Elected",
         text("after a heartbeat, both followers always time out at the same moment, and split the vote", "收到心跳之后，两个跟随者总是在同一时刻超时，导致选票瓜分"),
         expected = text("each restart of the timer picks a random timeout", "每次重置计时器都选取一个随机的超时时间"),
+        found = text("the timeouts are equal in 20 of 20 tries", "20 次尝试中，超时时间每次都相同"),
     )
 
 test(random_timeouts, title = text("a heartbeat restarts the election timer with a random timeout", "心跳会用随机的超时时间重置选举计时器"), seeds = 1)
@@ -248,6 +249,7 @@ def reordered_replies(c):
         text("S1 and S2 have confirmed an entry, but S0 doesn't commit it after it has got an older reply of S1", "S1 和 S2 都确认了一个条目，但 S0 收到 S1 的一个更早的回复后，就不提交它了"),
         server = 0,
         expected = text("a late reply doesn't lower matchIndex", "迟到的回复不会降低 matchIndex"),
+        found = text("the entry is committed only if no late reply arrives", "只有在没有迟到的回复时，条目才会被提交"),
     )
 
 test(reordered_replies, title = text("matchIndex only rises in a term", "matchIndex 在一个任期内只增不减"), servers = 5, seeds = 1)

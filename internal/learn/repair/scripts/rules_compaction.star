@@ -110,6 +110,7 @@ def saved_own_snapshot(c):
         text("S0 got a snapshot from its service, but hasn't saved it after 5 s", "S0 从服务那里得到了快照，但 5 秒之后仍没有持久化"),
         server = 0,
         expected = text("Snapshot saves the snapshot together with the shorter log", "Snapshot 把快照和缩短后的日志一起持久化"),
+        found = text("the disk has no snapshot", "磁盘上没有快照"),
     )
 
 test(saved_own_snapshot, title = text("a server saves the service's snapshot", "服务器会持久化服务的快照"), seeds = 1)

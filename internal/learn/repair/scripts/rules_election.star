@@ -91,6 +91,7 @@ def reply_term(c):
         text("S0 is in term %d and has answered the candidate S2, but S2 is still in term %d", "S0 处于任期 %d，并已回复候选人 S2，但 S2 仍处于任期 %d", term, c.term(2)),
         server = 0,
         expected = text("reply.Term is the voter's current term, also in a refusal", "即使拒绝，reply.Term 也是投票者的当前任期"),
+        found = text("the candidate doesn't learn the voter's term from the reply", "候选人没有从回复里得知投票者的任期"),
     )
 
 test(reply_term, title = text("a reply carries the voter's term", "回复要带上投票者的任期"), seeds = 1)

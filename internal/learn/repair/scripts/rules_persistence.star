@@ -89,6 +89,7 @@ def saved_free_vote(c):
         text("S2 hasn't voted in term %d, but after a restart it refuses the candidate S1", "S2 在任期 %d 还没有投过票，重启之后却拒绝了候选人 S1", term),
         server = 2,
         expected = text("the free vote is saved together with the new term", "尚未投出的选票和新任期一起持久化"),
+        found = text("after the restart, the vote is taken", "重启之后，选票已被占用"),
     )
 
 test(saved_free_vote, title = text("a new term frees the vote, also on disk", "新任期会清空选票，磁盘上的也一样"))
@@ -120,6 +121,7 @@ def first_reply(c):
         text("S1 has saved and confirmed an entry, but S0 doesn't commit it, although two of three servers have it", "S1 已保存并确认了一个条目，三台服务器中已有两台拥有它，但 S0 没有提交它"),
         server = 0,
         expected = text("matchIndex rises to the last entry of the confirmed request", "matchIndex 升到被确认的请求的最后一个条目"),
+        found = text("the reply doesn't commit the entry", "这个回复没有让条目被提交"),
     )
 
 test(first_reply, title = text("a reply confirms all entries of its request", "回复确认它对应的请求里的全部条目"), seeds = 1)

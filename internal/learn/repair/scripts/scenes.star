@@ -132,6 +132,7 @@ def expect_old_leader_to_learn(c, server, method):
         text("S0 still leads term %d, although S%d is in term %d and answers its %s", "S0 仍是任期 %d 的领导者，尽管 S%d 已处于任期 %d，并且回复了它的 %s", c.term(0), server, term, method),
         server = 0,
         expected = text("the reply has the newer term, and S0 adopts it as a follower", "回复里带有更新的任期，S0 采用它并成为跟随者"),
+        found = text("S0 stays the leader of its old term", "S0 仍是旧任期的领导者"),
     )
 
 def go_on_without(c, server):
