@@ -22,6 +22,9 @@ type judge struct {
 }
 
 // findMistake judges a result without a failed test. It returns nil if the program breaks no rule and has no data race.
+//
+// The scripts are cheaper than the lab, but must come after it. A server with a plain bug, such as a wrong majority,
+// fails many scripts while they set up their situations, and their titles would name rules that it doesn't break.
 func (j judge) findMistake(ctx context.Context, lab *grader.Result) (_ *Verdict, err error) {
 	res := lab
 	// A broken rule comes with its line, which a failed script may lack. So the scripts run only if there is none yet.

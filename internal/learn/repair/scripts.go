@@ -66,17 +66,33 @@ func scriptSpec(parts []string) (spec grader.Spec) {
 	return spec
 }
 
-// addScripts runs the scripts for the parts of res, and returns a result with both.
+// addScripts runs the scripts for the parts of res, and returns a result with both. The verdict shows only the first
+// failed script, so the parts after it are left out.
 func (j judge) addScripts(ctx context.Context, res *grader.Result) (*grader.Result, error) {
-	var parts []string
+	both := *res
 	for _, part := range res.Parts {
-		parts = append(parts, part.Name)
+		spec := scriptSpec([]string{part.Name})
+		if spec.Parts == nil {
+			continue
+		}
+		scripts, err := j.runScripts(ctx, spec)
+		if err != nil {
+			return nil, err
+		}
+		both.Parts = slices.Concat(both.Parts, scripts.Parts)
+		if scripts.Status == grader.Failed {
+			break
+		}
 	}
-	runs, err := ScriptRuns(j.program, parts)
-	if err != nil || runs == nil {
-		return res, err
-	}
+	return recount(&both), nil
+}
 
+// runScripts returns the result of the scripts that spec selects.
+func (j judge) runScripts(ctx context.Context, spec grader.Spec) (*grader.Result, error) {
+	runs, err := j.program.Runs(spec)
+	if err != nil {
+		return nil, err
+	}
 	outcomes := make([]*grader.Outcome, len(runs))
 	for i, run := range runs {
 		outcomes[i], err = j.runScript(ctx, run)
@@ -84,14 +100,7 @@ func (j judge) addScripts(ctx context.Context, res *grader.Result) (*grader.Resu
 			return nil, err
 		}
 	}
-	scripts, err := j.program.Verdict(scriptSpec(parts), outcomes)
-	if err != nil {
-		return nil, err
-	}
-
-	both := *res
-	both.Parts = slices.Concat(res.Parts, scripts.Parts)
-	return recount(&both), nil
+	return j.program.Verdict(spec, outcomes)
 }
 
 // runScript executes one run of a script.
