@@ -23,6 +23,7 @@
 //   - The compiler merges and reorders small statements, so they can be missing or out of order.
 //   - Where two branches join, a block can have a line of the code that was skipped.
 //   - Variables are read only between blocks, and local variables are never read.
+//   - A log in a map is read like a slice, from its lowest index to its first gap.
 //   - A service's state lacks the contents of a sync.Map, and of large maps and slices that aren't about strings.
 //   - Reading memory depends on Go's private layout of types and maps, which a new Go release can change.
 //   - Recording stops at a limit, so a trace may cover only the beginning of a run. The limit counts work instead of

@@ -12,12 +12,14 @@ package exectrace
 import "reflect"
 
 // canBeHalfWritten reports whether one assignment to the variable can take more than one store.
-func (c *cell) canBeHalfWritten() bool { return c.kind == reflect.String || c.stride > 0 }
+func (c *cell) canBeHalfWritten() bool {
+	return c.kind == reflect.String || c.stride > 0 || c.keySize > 0
+}
 
 // readCell rereads a variable, and adds any change to the trace.
 func (s *tracedServer) readCell(m memory, c *cell, inAssignment bool) {
 	changed, numbers := c.update(m, s.address)
-	if changed {
+	if changed || numbers > 0 {
 		s.r.spend(1 + numbers*wordSize/bytesPerCost)
 	}
 

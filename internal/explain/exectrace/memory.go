@@ -24,16 +24,13 @@ import (
 // addresses read as zero.
 type memory struct{ host.Memory }
 
-// Byte offsets and sizes from Go's packages internal/abi and internal/runtime/maps. The first word of a type
-// descriptor is the size of the type.
+// Byte offsets and sizes from Go's package internal/abi. The first word of a type descriptor is the size of the type.
 const (
-	wordSize     = 8
-	typeKind     = 23 // in a type: its reflect.Kind
-	typeElem     = 48 // in a type: the element type; for a map the key type, and for a struct the package path
-	typeList     = 56 // in a type: a struct's fields, an interface's methods, or a map's element type
-	fieldSize    = 24 // size of a field descriptor, which holds a name, a type and an offset
-	mapGroup     = 16 // in a map: the pointer to its data; the next word is 0 if the data is a single group
-	mapGroupSize = 8  // number of entries in a group, the unit in which a map stores its data
+	wordSize  = 8
+	typeKind  = 23 // in a type: its reflect.Kind
+	typeElem  = 48 // in a type: the element type; for a map the key type, and for a struct the package path
+	typeList  = 56 // in a type: a struct's fields, an interface's methods, or a map's element type
+	fieldSize = 24 // size of a field descriptor, which holds a name, a type and an offset
 )
 
 // Limits for reading a server: the number of variables, the nesting depth of their types, and the size of a value.
@@ -92,16 +89,18 @@ type cell struct {
 	name       Variable
 	listRoute  route  // leads from the server to the slice or map; nil if the variable is in neither
 	stride     uint64 // size of a slice element in bytes; 0 for a map
-	valueRoute route  // leads to the value, starting at the server or at a slice element
+	valueRoute route  // leads to the value, starting at the server or at an element
 	kind       reflect.Kind
 	size       uint64
+	layout     mapLayout // for a map
+	keySize    uint64    // set for a map that is read like a slice, such as a log that is keyed by index
 	// optional is set for a pointer such as *int. A nil pointer is read as 0.
 	optional bool
 	// isText is set for a string that isn't in a slice. A byte slice has the same kind, but holds no text.
 	isText bool
 
 	value []int64 // never modified in place, because the Trace shares its elements
-	raw   []byte  // the slice's bytes at the last reading
+	raw   []byte  // the bytes of the slice or map at the last reading
 	text  string  // the beginning of the string, if isText is set
 	// isAbsent is set if a pointer on the way to a single value is nil. The value is then read as 0.
 	isAbsent bool
@@ -182,7 +181,15 @@ func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	case k == reflect.Map && f.kind(f.elem(t)) == reflect.Int && f.kind(f.word(t+typeList)) == reflect.Int:
 		c.name = c.name + "[]"
 		c.listRoute = c.valueRoute
+		c.layout = f.mapLayout(t)
 		f.cells = append(f.cells, &c)
+	case k == reflect.Map && f.mayBeLog(t):
+		c.name += "[]"
+		c.listRoute = c.valueRoute
+		c.valueRoute = route{0}
+		c.layout = f.mapLayout(t)
+		c.keySize = f.word(f.elem(t))
+		f.walk(f.word(t+typeList), c, depth+1)
 	}
 }
 
@@ -235,7 +242,8 @@ func (m memory) textPrefix(at uint64) []byte {
 	return m.readBytes(m.word(at), min(checksumBytes, m.word(at+wordSize)))
 }
 
-// update rereads the variable. It reports whether the value changed, and how many numbers it had to store.
+// update rereads the variable. It reports whether the value changed, and how many numbers it had to store or
+// to sort.
 func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	// The new value will be c.value[:keep] followed by the numbers in tail.
 	var buffer [mapGroupSize]int64
@@ -243,8 +251,17 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	switch {
 	case c.listRoute == nil: // a single value
 		tail = append(tail, c.read(m, server))
-	case c.stride == 0: // a map
-		tail = m.readSmallMap(m.word(m.follow(server, c.listRoute)), buffer[:])
+	case c.keySize > 0:
+		values, isFresh := c.rereadLogMap(m, m.word(m.follow(server, c.listRoute)))
+		if !isFresh {
+			return false, 0
+		}
+		if len(values) >= len(c.value) && slices.Equal(values[:len(c.value)], c.value) {
+			keep = len(c.value)
+		}
+		tail, cost = values[keep:], len(values)
+	case c.stride == 0: // a map from server IDs to numbers
+		tail = m.readSmallMap(c.layout, m.word(m.follow(server, c.listRoute)), buffer[:])
 	default:
 		header := m.follow(server, c.listRoute)
 		first := m.word(header)
@@ -266,7 +283,7 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	}
 
 	if slices.Equal(c.value[keep:], tail) {
-		return false, 0
+		return false, cost
 	}
 	if keep == 0 {
 		c.value = nil
@@ -276,23 +293,5 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	if c.isText {
 		c.text = string(m.textPrefix(m.follow(server, c.valueRoute)))
 	}
-	return true, len(tail)
-}
-
-// readSmallMap reads a map[int]int that is keyed by server ID. It stores each entry in values[key], and returns the
-// slice. Go keeps so small a map in a single group: eight control bytes followed by eight key/value slots. The result
-// is nil if the map is empty or has outgrown one group.
-func (m memory) readSmallMap(at uint64, values []int64) []int64 {
-	if m.word(at) == 0 || m.word(at+mapGroup+wordSize) != 0 {
-		return nil
-	}
-
-	group := m.word(at + mapGroup)
-	for i := range uint64(mapGroupSize) {
-		slot := group + mapGroupSize + 2*wordSize*i
-		if key := m.word(slot); m.integer(group+i, 1) >= 0 && key < mapGroupSize {
-			values[key] = m.integer(slot+wordSize, wordSize)
-		}
-	}
-	return values
+	return true, max(cost, len(tail))
 }

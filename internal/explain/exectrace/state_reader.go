@@ -17,14 +17,10 @@ import (
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 )
 
-// Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. There are more in memory.go.
+// Byte offsets and flags from Go's package internal/abi. There are more in memory.go.
 const (
 	pointerBytes  = 8  // in any type: the size of the prefix that can hold pointers
 	arrayLength   = 64 // in an array type: the length
-	mapGroupSpan  = 80 // in a map type: the group size, followed by the slot size, the element offset and the flags
-	indirectKey   = 4  // flag: slots hold pointers to the keys
-	indirectElem  = 8  // flag: slots hold pointers to the elements
-	tableGroups   = 16 // in a map's table: the pointer to the groups, followed by their number minus 1
 	embeddedField = 8  // flag in the first byte of a field's name
 )
 
@@ -45,8 +41,7 @@ type goType struct {
 	key, elem    uint64    // addresses of type descriptors
 	fields       []goField // empty for the structs of Raft and of libraries
 	hasMethods   bool      // for an interface
-
-	groupSize, slotSize, elemOffset, flags uint64 // for a map
+	layout       mapLayout // for a map
 }
 
 type goField struct {
@@ -79,10 +74,7 @@ func (r *stateReader) typeAt(t uint64) *goType {
 		g.hasMethods = r.word(t+typeList+wordSize) > 0
 	case reflect.Map:
 		g.key, g.elem = r.elem(t), r.word(t+typeList)
-		g.groupSize = r.word(t + mapGroupSpan)
-		g.slotSize = r.word(t + mapGroupSpan + wordSize)
-		g.elemOffset = r.word(t + mapGroupSpan + 2*wordSize)
-		g.flags = uint64(r.integer(t+mapGroupSpan+3*wordSize, 4))
+		g.layout = r.mapLayout(t)
 	case reflect.Struct:
 		g.fields = r.fieldsOf(t)
 	}
@@ -207,55 +199,24 @@ func (r *stateReader) readList(t, at, n uint64, old *Value, depth int) *Value {
 	return b.finish(List)
 }
 
-// readMap reads all entries of a map. Go stores them in groups of eight slots. A small map points directly to its only
-// group, and a large map points to a directory of tables with several groups each.
+// readMap reads all entries of a map.
 func (r *stateReader) readMap(g *goType, at uint64, old *Value, depth int) *Value {
-	b := builder{old: old, address: at}
-	n := r.word(at)
-	if n == 0 {
-		return b.finish(Map)
-	}
-	if n > maxParts && r.typeAt(g.key).kind != reflect.String {
+	if r.word(at) > maxParts && r.typeAt(g.key).kind != reflect.String {
 		return scalar(old, Unread, maxParts+1)
 	}
 
-	directory := r.word(at + mapGroup)
-	tables := r.word(at + mapGroup + wordSize)
-	if tables == 0 {
-		r.readGroup(g, directory, &b, depth)
-	}
-	for i := uint64(0); i < tables && r.work <= maxStateWork; i++ {
-		table := r.word(directory + i*wordSize)
+	b := builder{old: old, address: at}
+	for group := range r.groups(g.layout, at) {
 		r.work++
-		for k := uint64(0); k <= r.word(table+tableGroups+wordSize) && r.work <= maxStateWork; k++ {
-			r.readGroup(g, r.word(table+tableGroups)+k*g.groupSize, &b, depth)
+		if r.work > maxStateWork {
+			break
+		}
+		for key, elem := range r.slots(g.layout, group) {
+			step := r.readKey(g.key, key, b.nextStep(), depth)
+			b.add(step, r.read(g.elem, elem, b.previous(step), depth+1))
 		}
 	}
 	return b.finish(Map)
-}
-
-// readGroup reads the entries in one group of a map. A group begins with one control byte per slot, whose top bit is
-// set if the slot is unused.
-func (r *stateReader) readGroup(g *goType, group uint64, b *builder, depth int) {
-	r.work++
-	control := r.word(group)
-	for i := range uint64(mapGroupSize) {
-		if unused := control>>(8*i)&0x80 != 0; unused {
-			continue
-		}
-
-		keyAt := group + mapGroupSize + i*g.slotSize
-		elemAt := keyAt + g.elemOffset
-		if g.flags&indirectKey != 0 {
-			keyAt = r.word(keyAt)
-		}
-		if g.flags&indirectElem != 0 {
-			elemAt = r.word(elemAt)
-		}
-
-		step := r.readKey(g.key, keyAt, b.nextStep(), depth)
-		b.add(step, r.read(g.elem, elemAt, b.previous(step), depth+1))
-	}
 }
 
 // readKey returns the step for a map's key. It returns `likely` if that is the right step, to save an allocation.
