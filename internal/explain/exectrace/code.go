@@ -8,6 +8,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"slices"
 	"strings"
 
@@ -34,6 +35,8 @@ type Code struct {
 	// Channels maps the name of each field or parameter of channel type to the name of its element type, for example
 	// "applyCh" to "ApplyMsg".
 	Channels map[string]string
+	// Persisters has the name of each field whose type is the course's Persister, or a pointer to it.
+	Persisters map[string]bool
 
 	fset *token.FileSet
 	text map[string][]string // source lines, by File.Path
@@ -58,13 +61,14 @@ type Code struct {
 // Parse parses the files. It skips files with syntax errors.
 func Parse(files []File) *Code {
 	c := &Code{
-		Globals:   map[string]*ast.ValueSpec{},
-		Structs:   map[string][]*ast.Ident{},
-		Channels:  map[string]string{},
-		oneLiners: map[instrument.Line]*Statement{},
-		fset:      token.NewFileSet(),
-		text:      map[string][]string{},
-		byLine:    map[instrument.Line]*Statement{},
+		Globals:    map[string]*ast.ValueSpec{},
+		Structs:    map[string][]*ast.Ident{},
+		Channels:   map[string]string{},
+		Persisters: map[string]bool{"Persister": true}, // an embedded field has the name of its type
+		oneLiners:  map[instrument.Line]*Statement{},
+		fset:       token.NewFileSet(),
+		text:       map[string][]string{},
+		byLine:     map[instrument.Line]*Statement{},
 	}
 
 	for _, f := range files {
@@ -104,6 +108,11 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 		c.addChannels(s.Fields)
 		for _, field := range s.Fields.List {
 			c.Structs[t.Name.Name] = append(c.Structs[t.Name.Name], field.Names...)
+			for _, name := range field.Names {
+				if strings.TrimPrefix(types.ExprString(field.Type), "*") == "Persister" {
+					c.Persisters[name.Name] = true
+				}
+			}
 		}
 	}
 }

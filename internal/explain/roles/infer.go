@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
@@ -33,8 +34,8 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	var seen samples
 	for _, t := range traces {
 		seen.collect(t, messageSchema)
-		if len(t.Variables) > len(all) {
-			all = t.Variables
+		if own := withoutPersister(t); len(own) > len(all) {
+			all = own
 		}
 	}
 
@@ -64,6 +65,15 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	_, followsSnapshots := r.Layout.offsets[true]
 	r.logKnown = r.Layout.terms != "" && (followsSnapshots || !slices.ContainsFunc(traces, HasSnapshots))
 	return r
+}
+
+// withoutPersister returns the traced variables, except for the fields of the Persister. Until 2024, it is part of the
+// student's package, and its fields raftstate and snapshot would pass for the role and for Raft's own snapshot.
+func withoutPersister(t *exectrace.Trace) variables {
+	return slices.DeleteFunc(slices.Clone(t.Variables), func(v variable) bool {
+		owners := strings.Split(string(v), ".")
+		return slices.ContainsFunc(owners[:len(owners)-1], func(field string) bool { return t.Persisters[field] })
+	})
 }
 
 // inferRole finds the variable that has a particular value exactly when GetState reports that the server is the

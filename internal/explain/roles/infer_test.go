@@ -8,6 +8,18 @@ import (
 
 // Infer is also covered by the tests of package diagnosis, which infer all roles from handwritten execution traces.
 
+func TestThePersisterHasNoRole(t *testing.T) {
+	const source = "package raft\ntype Raft struct { disk *Persister; raftState int; snapshot []byte }"
+	trace := &exectrace.Trace{
+		Code:      exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte(source)}}),
+		Variables: []variable{"disk.raftstate", "disk.snapshot", "raftState", "snapshot"},
+	}
+	named := Infer([]*exectrace.Trace{trace}, nil).Named
+	if named.Role != "raftState" || named.Snapshot != "snapshot" {
+		t.Errorf("got the role %s and the snapshot %s, want Raft's own fields", named.Role, named.Snapshot)
+	}
+}
+
 func TestOneRunConfirmsNoRole(t *testing.T) {
 	// a and b are samples from two different runs.
 	a := sample{Trace: new(exectrace.Trace)}
