@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/explain/roles"
+	"github.com/raftlab/raftlab/internal/explain/timeline"
 )
 
 // A traceJob describes a run to repeat with line-by-line tracing, in order to explain a failure, or a remark about a
@@ -53,13 +54,18 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	if len(failed) > 0 && p.isServiceFlood(failed[0]) && (first < 0 || inService) {
 		flood, inService = failed[0], true
 	}
+	// A panic in a service's test never takes the trace away from another failure.
+	panics := p.servicePanics(failed)
+	if first < 0 && len(panics) > 0 && !p.stopsInRaft(panics[0].Failure) {
+		inService = true
+	}
 	if inService {
 		newTracer = p.newServiceTracer
 		needsTrace = p.needsServiceTrace
 	}
 
 	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTrace(t) })
-	if len(failed)+len(advised) == 0 && flood == nil {
+	if len(failed)+len(advised)+len(panics) == 0 && flood == nil {
 		return
 	}
 
@@ -84,6 +90,7 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	if flood != nil {
 		t.traceServiceFlood(ctx, flood)
 	}
+	t.traceServicePanics(ctx, panics)
 
 	// All traces share one work budget. Remarks about passing runs come last, and get only what the failures left
 	// over.
@@ -192,14 +199,16 @@ func (t *tracer) quote(c *Cause, test *script.Test, trace *exectrace.Trace) {
 func (t *tracer) causeOf(f *Failure, trace *exectrace.Trace) *Cause {
 	broken := check.Property(f.Property)
 	switch {
-	case f.isExplained() && !f.hasBadIndex():
+	case f.isExplained() && !f.hasOnlyStack():
 		return nil
 	case broken == check.NoDeadlock:
 		return diagnosis.Deadlock(trace, f.Stack, f.Server)
+	case f.hasOnlyStack() && !timeline.IsBadIndex(f.Found.En):
+		return diagnosis.Panic(trace, f.Cause)
 	}
 
 	f.Unread = t.roles.DescribeUnrecognized()
-	if f.hasBadIndex() {
+	if f.hasOnlyStack() {
 		return diagnosis.BadIndex(trace, t.roles, t.program.messageSchema(), f.Cause)
 	}
 	return diagnosis.Find(trace, t.roles, t.program.messageSchema(), f.symptom())

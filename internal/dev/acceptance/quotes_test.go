@@ -40,6 +40,10 @@ func TestPathsQuoteTheFaultyLine(t *testing.T) {
 		{"heartbeat-skips-term", "agreement/old_leader", "no-match", "if len(entries) > 0 && "},
 		{"saves-while-restoring", "persistence/crash_points", "entry-dropped", "rf.becomeFollower(term)"},
 		{"applier-gives-up", "compaction/unread", "apply-order", "select {"},
+		{"log-in-a-map", "agreement/reordered", "entry-dropped", "delete(rf.log, last)"},
+		{"assertion-too-strict", "compaction/basic", "stopped", "if index >= last {"},
+		{"index-panic-then-unlock", "agreement/basic", "stopped", "next := msg.CommandIndex + 1"},
+		{"recursion-never-ends", "compaction/basic", "stopped", "if index > rf.baseIndex {"},
 		{"long-log-ignores-snapshot", "compaction/diverged", "same-request", "if args.LastIncludedIndex <= "},
 	} {
 		t.Run(c.program, func(t *testing.T) {

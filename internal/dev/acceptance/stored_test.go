@@ -78,6 +78,7 @@ func storedCases() []storedCase {
 		{name: "kvsrv-missing-maybe", row: "bugs-kvsrv/clerk-hides-the-doubt", tests: "basic/answers"},
 		{name: "kvlock-stall", row: "bugs-kvlock/free-has-two-names"},
 		{name: "kvraft-stuck-submit", row: "bugs-kvraft/2025-Submit-waits-for-ever-for-an-entry-that-is-lost"},
+		{name: "kvraft-panic", row: "bugs-kvraft/2024-the-applier-sends-on-a-channel-that-the-handler-has-closed"},
 		{name: "shardkv-controller", row: "bugs-shardkv/configurations-share-a-map"},
 		{name: "shardkv-lost-data", row: "bugs-shardkv/shards-arrive-empty", tests: "shards/init_query"},
 		{name: "shardkv-late-write", row: "bugs-shardkv/shards-not-frozen"},

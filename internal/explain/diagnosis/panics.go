@@ -12,30 +12,50 @@ import (
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
 
-// BadIndex explains an "index out of range" panic. `stop` holds the panicking line and its callers, as returned by the
-// function Stopped.
-//
-// If the server damaged its log earlier and panics while reading the log, BadIndex blames the code that did the
-// damage. Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the
-// bad index.
-func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *Cause) *Cause {
-	r := newReplay(t, known, messageSchema, wrongSteps)
-	r.play()
+// Panic explains a panic or an exit. `stop` holds the line at which the program stopped and its callers, as returned by
+// the function Stopped. The result is a copy for which AddPaths quotes the way to that line, or nil if the trace ends
+// too early.
+func Panic(t *exectrace.Trace, stop *Cause) *Cause {
 	if t.Full {
-		return nil // the trace was cut off before the panic
+		return nil
 	}
 
-	stack := slices.Clone(stop.Lines)
-	panicking := r.At(stack[0].File, stack[0].Line)
-	at := r.Last(stop.Server, r.Since(stop.Time), r.now, func(s *statement) bool { return s == panicking })
-	if at >= 0 {
-		stack[0].spot = activity.Spot{At: at, Part: r.PartOn(panicking, stack[0].Line), IsFinal: true}
+	c := *stop
+	c.Lines = slices.Clone(stop.Lines)
+	if isFuncLine := t.At(c.Lines[0].File, c.Lines[0].Line) == nil; isFuncLine && len(c.Lines) > 1 {
+		// A stack overflows before the called function's first statement, so the call is the last one that ran.
+		c.Lines[1].Role = c.Lines[0].Role
+		c.Lines = c.Lines[1:]
 	}
+
+	first := &c.Lines[0]
+	panicking := t.At(first.File, first.Line)
+	at := t.Last(stop.Server, t.Since(stop.Time), len(t.Marks)-1, func(s *statement) bool { return s == panicking })
+	if at >= 0 {
+		first.spot = activity.Spot{At: at, Part: t.PartOn(panicking, first.Line), IsFinal: true}
+	}
+	return &c
+}
+
+// BadIndex is like Panic, for an index that is out of range in Raft.
+//
+// If the server damaged its log earlier and panics while reading the log, BadIndex blames the code that did the
+// damage. Otherwise it adds one more source line: the assignment that probably produced the bad index.
+func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *Cause) *Cause {
+	c := Panic(t, stop)
+	if c == nil {
+		return nil
+	}
+	stack := c.Lines
+	panicking, at := t.At(stack[0].File, stack[0].Line), stack[0].spot.At
+
+	r := newReplay(t, known, messageSchema, wrongSteps)
+	r.play()
 
 	// Ignore findings from the step that panicked, because it may have left the log half updated. For example, Snapshot
 	// may have cut the log without updating its first index yet, which looks like lost entries.
 	isUnfinished := func(f *finding) bool {
-		return at >= 0 && r.Marks[f.at].Goroutine == r.Marks[at].Goroutine && r.StepEnd(f.at) >= at
+		return at > 0 && r.Marks[f.at].Goroutine == r.Marks[at].Goroutine && r.StepEnd(f.at) >= at
 	}
 	damage := slices.DeleteFunc(r.findings, func(f *finding) bool {
 		damagesLog := slices.Contains([]*rule{entryDropped, oldSnapshot, logGap, entryLost}, f.rule)
@@ -48,10 +68,9 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 		return r.causeOf(f, kindWrong, append(firstLines(1, f.lines()), panics))
 	}
 
-	c := *stop
 	c.Lines = nil
 	c.addLines(slices.Concat(firstLines(2, stack), r.showLastJump(stop), stack))
-	return &c
+	return c
 }
 
 // indexNames returns the names that a panicking line may have computed its bad index from: those between its square
