@@ -1,6 +1,7 @@
 package acceptance
 
 import (
+	"regexp"
 	"testing"
 	"testing/fstest"
 
@@ -31,4 +32,14 @@ test(boots)`)},
 			t.Errorf("seed %d: %v", run.Seed, out.Failure.Message)
 		}
 	}
+}
+
+// The kit copies each snapshot of an rsm. If those copies kept the garbage collector from starting, a loop that takes
+// snapshots and drops them would run out of memory.
+func TestDroppedSnapshotsAreCollected(t *testing.T) {
+	t.Parallel()
+	checkAllPass(t, grade(t, setup{
+		Dir: writeCase(t, "rsm-snapshots-without-sleeping"), Lab: labNamed(t, "kvraft").Files(),
+		Match: regexp.MustCompile("^rsm_snapshots/bursts$"), Seed: 1, Seeds: 1,
+	}))
 }

@@ -111,6 +111,10 @@ func appendWrites(list []interface{}, v reflect.Value, depth int) []interface{} 
 }
 
 // update calls change in a critical section, if x is on.
+//
+// Copy a snapshot before the call. The garbage collector can't start inside a critical section, and Go tries to start
+// it only when an allocation needs a new block of memory. If a loop's copies in here are the ones that need the new
+// blocks, as with three copies of 2,500 bytes per iteration, the garbage is never collected.
 func (x *indexes) update(change func()) {
 	if x.on {
 		hide()
@@ -173,17 +177,19 @@ func (x *indexes) returned(w *submittedWrite, result interface{}) (index int) {
 
 // remember records a snapshot that the machine has produced or restored.
 func (x *indexes) remember(snapshot []byte, writes int, restored bool) {
+	state := machineState{string(snapshot), writes}
 	x.update(func() {
 		if len(x.states) == keptStates {
 			x.states = x.states[1:]
 		}
-		x.states = append(x.states, machineState{string(snapshot), writes})
+		x.states = append(x.states, state)
 		x.unrestored = x.unrestored && !restored
 	})
 }
 
 func (x *indexes) offer(index int, snapshot []byte) {
-	x.update(func() { x.offered, x.offeredIndex = string(snapshot), index })
+	copied := string(snapshot)
+	x.update(func() { x.offered, x.offeredIndex = copied, index })
 }
 
 // saving returns the index and the number of writes of a new snapshot that Raft is about to save for the rsm. So a
