@@ -125,10 +125,11 @@ var observerSentences = []causeSentence{
 			reply := c.requireReply(func(m *rpcMessage) bool { return m.accepts() && m.request.log().at(index).term == term })
 			c.require(c.disk(server, reply.position).at(index).term == kept && kept != term, "its disk has that other entry")
 		}},
-	{"snapshot-unsaved", "Server # has installed the snapshot up to index #, but it has not saved that snapshot.",
-		func(c *claim, server, index int) {
+	{"snapshot-unsaved", "Server # has installed the snapshot up to index #, but its saved snapshot and log end at index #.",
+		func(c *claim, server, index, last int) {
 			c.require(c.currentState().base == index, "it has the snapshot")
-			c.require(snapshotIndex(c.diskAt(server, c.time-1).snapshot) < index, "its disk lacks the snapshot")
+			disk := c.diskAt(server, c.time-1)
+			c.require(snapshotIndex(disk.snapshot)+len(disk.entries) == last && last < index, "its disk ends there")
 		}},
 
 	// Requests.

@@ -55,15 +55,16 @@ func (o *Observer) checkEntriesStored(c *schema.Call, previous int64) {
 	}
 }
 
-// checkSnapshotSaved reports a follower that builds on a snapshot that it has installed, but not saved. The
-// reply to InstallSnapshot is too early to tell: with CondInstallSnapshot, the save always comes later.
+// checkSnapshotSaved reports a follower that builds on a snapshot that it has installed, but that its disk lacks.
+// It may never have saved the snapshot, or a later save may have replaced it. The reply to InstallSnapshot is too early
+// to tell: with CondInstallSnapshot, the save always comes later.
 func (o *Observer) checkSnapshotSaved(c *schema.Call, previous int64) {
 	s := &o.servers[c.To]
 	missing := s.disk.log.known && s.disk.log.last() < s.lastSnapshot
 	if missing && previous == s.lastSnapshot && !s.paused && o.now-s.appliedAt > longestPause {
 		o.reportLog(SnapshotUnsaved, c.To, Evidence{Call: c}, i18n.Sprintf(
-			"Server %d has installed the snapshot up to index %d, but it has not saved that snapshot.",
-			"服务器 %d 安装了截至索引 %d 的快照，却还没有保存它。", c.To, s.lastSnapshot))
+			"Server %d has installed the snapshot up to index %d, but its saved snapshot and log end at index %d.",
+			"服务器 %d 安装了截至索引 %d 的快照，但它保存的快照和日志只到索引 %d。", c.To, s.lastSnapshot, s.disk.log.last()))
 	}
 }
 
