@@ -41,18 +41,18 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "kv-waits-for-heartbeat", lab: "kvraft", run: "service/speed", seed: 1,
 			message: "time for 200 operations", hint: "only when a timer fires",
-			conclusion: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
+			conclusion: "An operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
 		},
 		{
 			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
 			message: `client 0's Get("a") has not returned`, hint: "The leader replies",
 			evidence:   "non-default variable/field WrongLeader",
-			conclusion: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
+			conclusion: `The leader, server 1, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
 			name: "loop-variable", run: "election/reelection", seed: 1,
 			message: "no leader", hint: "Every peer must get its own call",
-			conclusion: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
+			conclusion: "All 30 calls of Raft.RequestVote from server 0 went to server 2, and none to the others.",
 		},
 		{
 			name: "apply-without-order", run: "persistence/churn", seed: 2,

@@ -96,7 +96,7 @@ func TestRepliesOfEarlierLeadersAreNotCounted(t *testing.T) {
 	}
 
 	x := r.tl.Explain(r.violate(check.ClientProgress, 3, -1), NewMessages(nil), nil)
-	if !strings.HasPrefix(x.Conclusion.En, "So server 2, the leader, replied 3 times") {
+	if !strings.HasPrefix(x.Conclusion.En, "The leader, server 2, replied 3 times") {
 		t.Errorf("got %q", x.Conclusion.En)
 	}
 }

@@ -85,8 +85,8 @@ func (x *explainer) checkSinglePeer() {
 	for _, c := range all {
 		if c.repeats && !c.others {
 			x.conclude(c.method, adviceOnePeer,
-				"So %v sent all its %d calls of %s to %v, and none to the others.",
-				"可见%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
+				"All %[2]d calls of %[3]s from %[1]v went to %[4]v, and none to the others.",
+				"%v 的 %d 次 %s 调用全部发给了%v，其他服务器一次也没有收到。", x.node(c.node), c.n, c.method, x.node(c.peer))
 			return
 		}
 	}
@@ -117,8 +117,8 @@ func (x *explainer) checkIgnoredReplies() {
 		}
 
 		x.conclude(reply.name, adviceIgnoredReply,
-			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
-			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
+			"The leader, %v, replied %d times to %v's %s%s, but %s did not return.",
+			"领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
 			x.node(reply.node), replies[reply.node], x.node(client), reply.name, x.messageText(reply),
 			shorten(string(x.events[o.invoked].data), maxDetail))
 		return
@@ -190,9 +190,9 @@ func (x *explainer) checkSlowOperations() {
 		return
 	}
 	x.conclude(method, adviceLateSend,
-		"So an operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
+		"An operation took %s on average. For %s of that, %v had the operation but sent nothing to the other "+
 			"servers until a timer fired.",
-		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
+		"一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
 		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
 }
 
