@@ -203,6 +203,7 @@ func TestPrintsKeepsLastLines(t *testing.T) {
 	print(1, "labgob error: lower-case field x of T in RPC or persist/snapshot will break your Raft\n")
 	r.at(4)
 	print(0, "panic: boom\n\ngoroutine 7 [running]:\n")
+	print(0, strings.Repeat("runtime.gopark()\n", maxPrints)) // more than is kept of a server's output
 	r.at(5)
 	print(1, "too late\n")
 

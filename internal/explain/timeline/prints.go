@@ -29,7 +29,34 @@ type outputChunk struct {
 	data []byte
 }
 
+// A lastWords holds a node's output up to a line that may begin the message of Go's runtime about a crash. That message
+// has the stacks of all goroutines, and is long enough to displace everything that the program itself printed.
+type lastWords struct {
+	t      sim.Time // when that line was printed
+	prints []outputChunk
+}
+
+// isCrashMessage reports whether Go's runtime can begin its message about a crash with this line.
+func isCrashMessage(line []byte) bool {
+	return bytes.HasPrefix(line, []byte("panic: ")) || bytes.HasPrefix(line, []byte("fatal error: ")) ||
+		bytes.HasPrefix(line, []byte("runtime: "))
+}
+
 func (n *node) addOutput(t sim.Time, data []byte) {
+	before := 0
+	for line := range bytes.Lines(data) {
+		if isCrashMessage(line) && (n.lastWords == nil || n.lastWords.t != t) {
+			n.addChunk(t, data[:before])
+			n.lastWords = &lastWords{t, slices.Clone(n.prints)}
+			n.addChunk(t, data[before:])
+			return
+		}
+		before += len(line)
+	}
+	n.addChunk(t, data)
+}
+
+func (n *node) addChunk(t sim.Time, data []byte) {
 	if len(data) > maxPrints {
 		data = data[len(data)-maxPrints:]
 	}
@@ -44,31 +71,27 @@ func (n *node) addOutput(t sim.Time, data []byte) {
 // Prints returns the last lines that each node printed up to time t. The lines are sorted by the time at which their
 // first byte was printed.
 //
-// If a server's program crashed, pass that server and its stack trace. The stack trace is then left out of the result,
-// because reports show it elsewhere.
+// If a server's program crashed, pass that server and its stack trace. The message of Go's runtime is then left out of
+// the result, because reports show its useful part elsewhere.
 func (tl *Timeline) Prints(t sim.Time, server int, stack string) []Print {
 	var all []Print
 	for i := range tl.nodes {
-		own := tl.nodes[i].lines(i, t)
-		if first, _, _ := strings.Cut(stack, "\n"); i == server && first != "" {
-			for k := len(own) - 1; k >= 0; k-- {
-				if strings.HasPrefix(own[k].Text, first) {
-					own = own[:k]
-					break
-				}
-			}
+		n := &tl.nodes[i]
+		prints := n.prints
+		if i == server && isCrashMessage([]byte(stack)) && n.lastWords != nil && n.lastWords.t == t {
+			prints = n.lastWords.prints
 		}
-		all = append(all, own...)
+		all = append(all, linesOf(prints, i, t)...)
 	}
 	slices.SortStableFunc(all, func(a, b Print) int { return cmp.Compare(a.Time, b.Time) })
 	return all
 }
 
-// lines returns the lines that a node printed up to a time.
-func (n *node) lines(server int, until sim.Time) []Print {
+// linesOf returns the lines that a node printed up to a time.
+func linesOf(prints []outputChunk, server int, until sim.Time) []Print {
 	var out []Print
 	open := false // the last line has no newline yet
-	for _, p := range n.prints {
+	for _, p := range prints {
 		if p.t > until {
 			break
 		}

@@ -67,9 +67,10 @@ type node struct {
 	incarnation int // the number of times that the node has booted
 	clockOffset sim.Time
 	prints      []outputChunk
-	printed     int    // total size of `prints`, in bytes
-	state       []byte // the last saved state
-	snapshot    []byte // the last saved snapshot
+	printed     int        // total size of `prints`, in bytes
+	lastWords   *lastWords // nil unless the output looks like a crash
+	state       []byte     // the last saved state
+	snapshot    []byte     // the last saved snapshot
 }
 
 // An event is a copy of a sim.Record that can matter for an explanation, together with its node's state.
