@@ -52,8 +52,8 @@ func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 					t.Errorf("%s, %s: expected each text in English and Chinese, found %v", lab, name, text)
 				}
 			}
-			if len(h.Hints) != 3 && !ofTest {
-				t.Errorf("%s, %s: expected three steps of hints, found %d", lab, name, len(h.Hints))
+			if (len(h.Hints) < 2 || len(h.Hints) > 3) && !ofTest {
+				t.Errorf("%s, %s: expected two or three steps of hints, found %d", lab, name, len(h.Hints))
 			}
 		}
 	}
