@@ -30,8 +30,8 @@ func (r *FailedRun) FitHints(x *timeline.Explanation, measured int) {
 		x.Steps = r.Timeline.Follow(r.Violation, r.Messages, unsure, unsure.Tries[len(unsure.Tries)-2:]...)
 		hints = []i18n.Text{hintLockMaybe}
 	case r.hasKind(check.Fault):
-		if x.Advice == nil && !r.stoppedInRaft() {
-			hints = faultHints[r.Violation.Property]
+		if x.Advice == nil && !r.stoppedInRaft() && (r.violates(check.Memory) || r.violates(check.NoExit)) {
+			hints = []i18n.Text{} // the default hints are about Raft
 		}
 	case r.violates(check.LogSize) && !r.Snapshots && r.sawPart(timeline.Compaction):
 		hints = []i18n.Text{hintNoSnapshots}
@@ -234,17 +234,6 @@ func (r *FailedRun) resultHints() []i18n.Text {
 		return []i18n.Text{hintWhenMaybe}
 	}
 	return nil
-}
-
-// faultHints maps failures such as panics and deadlocks to hints for a service. They replace the hints that a
-// service's lab inherits from the Raft lab.
-var faultHints = map[check.Property][]i18n.Text{
-	check.Memory: {i18n.New(
-		"Something keeps growing: a map, a queue or the number of goroutines. When an operation ends, remove its temporary state.",
-		"有东西在不断增长：某个 map、队列或 goroutine 的数量。操作结束时，要清理它用过的东西。")},
-	check.NoExit: {i18n.New(
-		"log.Fatal and os.Exit end the program. The last lines of its output usually show the reason.",
-		"log.Fatal 和 os.Exit 会结束程序。输出的最后几行通常能说明原因。")},
 }
 
 // Hints for package rsm.

@@ -33,9 +33,6 @@ var (
 			"把上面的回复与客户端返回的条件对照一下。"),
 	}
 	adviceSlow = []i18n.Text{
-		i18n.New("The operations return, but each takes too long. Find out where one operation "+
-			"spends its time.",
-			"操作都能返回，但每次耗时太长。看看一次操作的时间花在了哪里。"),
 		i18n.New("An operation needs one round trip from the client to the leader and one from the leader to a "+
 			"majority. Everything else is waiting.",
 			"一次操作只需要客户端与领导者之间、领导者与多数派之间各一个来回。除此之外都是等待。"),
@@ -58,9 +55,7 @@ var (
 			"such a loop, they pile up while a peer can't be reached.",
 			"不要在循环里重试失败的调用，下一次心跳本来就会重发。如果每次心跳都启动一个这样的循环，对方不可达时它们就会越积越多。"),
 	}
-	adviceNil = []i18n.Text{
-		i18n.New("Something is nil in the line where the program stops. It may come from a caller.",
-			"程序停止的那一行有一个值是 nil，它可能来自调用方。"),
+	adviceNilMap = []i18n.Text{
 		i18n.New("A server begins with a new struct, also after a restart. The function that creates it must make "+
 			"each of its maps, and restoring saved state must not leave one nil.",
 			"服务器从一个全新的结构体开始，重启后也一样。创建它的函数必须初始化其中的每个 map，恢复已保存的状态时也不能留下 nil。"),

@@ -462,9 +462,6 @@ func (x *explainer) addLastApplies() {
 	}
 }
 
-// nilAccess matches the messages of Go's runtime about a nil value, which have their own hints.
-var nilAccess = regexp.MustCompile("nil map|nil pointer")
-
 // usedVariableWarning matches labgob's warning about a field that already held a value.
 var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
 
@@ -502,8 +499,8 @@ func (x *explainer) explainFault() {
 		x.out.Advice = []i18n.Text{} // the failure's message already explains the mistake
 	case x.events[i].name != sim.FaultPanic || IsBadIndex(printed):
 		// Keep the property's general hints.
-	case nilAccess.MatchString(printed):
-		x.out.Advice = adviceNil
+	case strings.Contains(printed, "nil map"):
+		x.out.Advice = adviceNilMap
 	default:
 		x.out.Advice = []i18n.Text{} // the general hints are about indexes
 	}
