@@ -26,15 +26,14 @@ func TestAStallQuotesAtMost16Lines(t *testing.T) {
 		f.Activity = []grader.Activity{{
 			Node: 2, Peer: -1, MorePaths: 1,
 			Paths: []activity.Path{{Count: 9, Lines: slices.Repeat([]activity.SourceLine{line}, lines)}},
-			Waits: []activity.Wait{{Count: 3, Function: "ticker", At: line, State: i18n.Verbatim("sleeps")}},
 		}}
 
 		out := renderUnwrapped(report.Options{}, res)
 		if strings.Count(out, "if stuck") != quoted || strings.Contains(out, "\x1b") {
 			t.Errorf("%d lines: want %d quoted, and no escape sequence:\n%s", lines, quoted, out)
 		}
-		if !strings.Contains(out, "raft/a.go:1 3× ticker sleeps") || !strings.Contains(renderDetails(res), `grade debug --do "paths S2" --run`) {
-			t.Errorf("%d lines: want the waits and the command:\n%s", lines, out)
+		if !strings.Contains(renderDetails(res), `grade debug --do "paths S2" --run`) {
+			t.Errorf("%d lines: want the command:\n%s", lines, out)
 		}
 		if out := renderUnwrapped(report.Options{HideSeeds: true}, onlyFirstFailure(res)); strings.Contains(out, "grade debug") {
 			t.Errorf("the command gives a hidden seed away:\n%s", out)
@@ -195,7 +194,8 @@ func TestSummaryHasWaitsWhateverTheCause(t *testing.T) {
 			f := report.FixFirst(res).Failure
 			f.Property = property
 			f.Cause = cause
-			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []activity.Wait{{Count: 3, Function: "ticker"}}}}
+			locks := activity.Wait{Count: 3, Function: "ticker", At: activity.SourceLine{Text: "rf.mu.Lock()"}}
+			f.Activity = []grader.Activity{{Node: 2, Peer: -1, Waits: []activity.Wait{locks}}}
 
 			if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "3× ticker") {
 				t.Errorf("%s, %+v: want the waits in:\n%s", property, cause, out)

@@ -36,7 +36,7 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 
 	f.Activity = slices.Clone(f.Activity)
 	for i, a := range f.Activity {
-		f.Activity[i].Waits = diagnosis.RelevantWaits(a, f.Servers, f.Cause)
+		f.Activity[i].Waits = diagnosis.RelevantWaits(a)
 	}
 	return f
 }

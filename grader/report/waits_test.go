@@ -22,13 +22,14 @@ func TestIdleWaitsAreMarked(t *testing.T) {
 		{0, wait("clock", "rf.alarm <- true", activity.OnNilChannel), "clock"},
 		{0, wait("reader", "for m := range ch {", ""), ""},
 		{0, wait("unmade", "for m := range ch {", activity.OnNilChannel), "unmade"},
-		{0, wait("Submit", "time.Sleep(poll)", ""), "Submit"},
+		{0, wait("Submit", "time.Sleep(poll)", ""), ""},
 		{0, wait("locker", "rf.mu.Lock()", ""), "ticker locker"},
-		{3, wait("retry", "time.Sleep(poll)", ""), "ticker retry"},
+		{0, activity.Wait{Function: "ended"}, "ended"},
+		{3, wait("retry", "time.Sleep(poll)", ""), ""},
 	} {
 		nodes := []activity.Activity{{Node: c.node, Waits: []activity.Wait{wait("ticker", "time.Sleep(wait)", ""), c.other}}}
 		var shown []string
-		for _, w := range diagnosis.MarkIdleWaits(nodes, 3, nil)[0].Waits {
+		for _, w := range diagnosis.MarkIdleWaits(nodes)[0].Waits {
 			if !w.Idle {
 				shown = append(shown, w.Function)
 			}

@@ -91,7 +91,7 @@ type Wait struct {
 	State i18n.Text `json:"state"`
 	// Kind identifies the states that code must recognize, whatever the wording of State. It is "" for all others.
 	Kind WaitKind `json:"kind,omitempty"`
-	// Idle is true if the goroutines only sleep or wait for work, so that a short report omits them.
+	// Idle is true if a correct program may wait in the same way. Only a verbose report shows such a wait.
 	Idle bool `json:"idle,omitempty"`
 }
 
