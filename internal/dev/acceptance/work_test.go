@@ -88,7 +88,7 @@ func TestLargeGroupsMayWorkMore(t *testing.T) {
 }
 
 // The lab's test service/linearizable starts seven servers. In this program, each of them polls every millisecond, and
-// formats a string each time. The report must remark on the waste without deducting points.
+// formats a string each time. The result must record the waste without deducting points.
 func TestWastefulPollingIsAdvice(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{
