@@ -125,7 +125,7 @@ func TestWatchShowsProgress(t *testing.T) {
 	term := startInTerminal(t, "watch", "persistence/one_vote", dir)
 	term.awaitGrading("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
-	term.awaitGrading("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ", "PASSED")
+	term.awaitGrading("Since your last change: from 0 to ", "PASSED")
 	write(t, filepath.Join(dir, "raft", "election.go"), "syntax error")
 	term.awaitGrading("Testing", "No tests ran")
 	term.press("q", "\x1b[?1049l")

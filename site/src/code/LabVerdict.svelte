@@ -10,7 +10,7 @@
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
-  import CauseChanges from './CauseChanges.svelte';
+  import PointsChange from './PointsChange.svelte';
   import { encodeSubmission } from './submission.ts';
   import type { FailureActions } from './TestFailure.svelte';
   import TestList from './TestList.svelte';
@@ -168,7 +168,7 @@
   <TestList {lang} {grading} {lab} {problems} {stale} {expanded} {...actions} />
 {/if}
 {#if verdict && expanded}
-  <CauseChanges change={review?.change} busy={review === undefined} ongo={actions.ongo} />
+  <PointsChange change={review?.change} busy={review === undefined} />
 {/if}
 {#if expanded && races?.unchecked}
   <p><small>{races.unchecked[lang]}</small></p>

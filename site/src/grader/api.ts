@@ -64,13 +64,11 @@ export interface EditorResponses {
 }
 
 /**
- * Lists the causes of failures that are new or fixed since an earlier grading. This type mirrors Summary in the Go
- * package internal/explain/progress.
+ * Tells how the points have changed since an earlier grading. This type mirrors Summary in the Go package
+ * internal/explain/progress.
  */
 export interface ChangeSummary {
   head: string;
-  rows: { gone: boolean; label: string; place?: string; text: string }[];
-  note?: string;
 }
 
 /** The result of searching for the causes of all failures in a grading. */

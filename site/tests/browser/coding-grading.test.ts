@@ -119,7 +119,7 @@ test('data races come after the verdict, and are those that the command finds', 
   await page.locator('.cm-activeLine', { hasText: found[0]!.accesses![0].text }).waitFor();
 });
 
-test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
+test('advice leads to its line, and an edit shows how the points change', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
   await importFiles(page, withPlantedBug(correct, 'vote-not-saved').files);
   await selectTest('election/heartbeats');
@@ -129,12 +129,12 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
 
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
   assert.match(await runTests(page), /FAILED 1 test broke/);
-  assert.match(await change(), /from [\d.]+ to 0 points\s+new raft\/replication\.go:\d+ Server \d/);
+  assert.match(await change(), /from [\d.]+ to 0 points/);
 
   await importFiles(page, correct);
   assert.match(await runTests(page), /PASSED 1 more test passes, none broke/);
   const before = (await downloadSubmission()).text;
-  assert.match(await change(), /no longer seen AppendEntries Server \d/);
+  assert.match(await change(), /from 0 to [\d.]+ points/);
   assert.equal((await downloadSubmission()).text, before, 'the comparison changes no result');
 });
 
