@@ -74,7 +74,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 		if err != nil {
 			return nil, err
 		}
-		if chosen != co.Raft() || chosen != co.defaultLab() {
+		if chosen != co.defaultLab() {
 			choice.name = chosen.Name
 		}
 		if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && chosen == co.Raft() {
@@ -89,6 +89,9 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 
 	if dir, _ := chosen.Find(); dir != "" && dir != co.dir && len(dirs) <= 1 {
 		dirs = []string{folderArg(chosen.Open(), dir)}
+		if chosen != co.Raft() {
+			choice.name = chosen.Name // that folder may have another default
+		}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
 			chosen.Name, cli.Quote(c.archive.userPath(dir)))
 	}

@@ -63,6 +63,9 @@ func TestFolderDeterminesTheLab(t *testing.T) {
 		if choice.lab.Name != want.lab || !choice.note.IsZero() {
 			t.Errorf("%s: want %s without a note, got %s and %q", dir, want.lab, choice.lab.Name, choice.note.En)
 		}
+		if choice.name != "" {
+			t.Errorf("%s: suggested commands have --lab %s, although the folder selects that lab", dir, choice.name)
+		}
 
 		c.noteUngraded(choice)
 		if (want.afterPass == "" && said.Len() > 0) || !strings.Contains(said.String(), want.afterPass) {

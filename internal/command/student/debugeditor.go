@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
 )
 
@@ -97,7 +98,7 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	lab := program.Lab()
 	program.Close()
 
-	sandboxCommand := fmt.Sprintf("grade debug %s/%s --seed %d", failed.Part, failed.Test, failed.Seed)
+	sandboxCommand := "grade debug " + wording.RunArguments(failed.Part+"/"+failed.Test, failed.Seed)
 	if t.file != "" {
 		sandboxCommand = "grade debug " + cli.Quote(t.file)
 	}

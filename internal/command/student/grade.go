@@ -170,13 +170,13 @@ func (c *Commands) endWithoutVerdict(run *report.LiveProgress, err error) error 
 }
 
 // skipNeedlessRuns lets a failing grading end sooner, unless a flag asks for all outcomes. A test stops at its
-// first failing seed with --seeds, or if the student has chosen both the test and --seed, as suggested commands do.
+// first failing seed with --seeds, if the student has named it, as suggested commands do, or with both --run and --seed.
 // Without --seeds, the remaining tests are skipped if a failing server makes them slow.
 func (c *Commands) skipNeedlessRuns(g *grading, f *gradeFlags) {
 	if f.all || c.JSON {
 		return
 	}
-	g.spec.FailFast = g.seeds > 0 || (g.seed > 0 && g.spec.Match != nil)
+	g.spec.FailFast = g.seeds > 0 || g.namesTests || (g.seed > 0 && g.spec.Match != nil)
 	g.spec.StopEarly = g.seeds == 0 && f.save == "" && g.course == nil
 }
 

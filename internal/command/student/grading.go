@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/gotest"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
@@ -29,15 +30,16 @@ type grading struct {
 	showCause func(*grader.TestResult)
 
 	// The remaining fields are derived from the positional arguments and the course file.
-	lab       *grader.Lab
-	choice    *labChoice       // how the lab was chosen; nil for a saved failure or the reference Raft
-	labName   string           // the value of --lab in suggested commands; "" if they don't need the flag
-	langFlag  string           // --lang for suggested commands, from Session.LangFlag
-	dir       string           // the folder in the arguments, or ""
-	courseDir string           // the subfolder that the course file selects, or ""
-	archive   *unpackedArchive // the archive that dir is a copy of, or nil
-	source    submission.Source
-	spec      grader.Spec
+	lab        *grader.Lab
+	choice     *labChoice       // how the lab was chosen; nil for a saved failure or the reference Raft
+	labName    string           // the value of --lab in suggested commands; "" if they don't need the flag
+	langFlag   string           // --lang for suggested commands, from Session.LangFlag
+	dir        string           // the folder in the arguments, or ""
+	courseDir  string           // the subfolder that the course file selects, or ""
+	archive    *unpackedArchive // the archive that dir is a copy of, or nil
+	namesTests bool             // the arguments name single tests
+	source     submission.Source
+	spec       grader.Spec
 }
 
 // readArgs completes g from the positional arguments, which name parts, tests and the student's folder. If g.lab is
@@ -81,6 +83,8 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		return i18n.Errorf("name tests either as arguments or with --run, not both",
 			"请用参数或 --run 指定测试，不能两者都用")
 	}
+
+	g.namesTests = tests != ""
 
 	g.spec.Parts, g.dir, err = c.splitArgs(g, args)
 	if err != nil {
@@ -207,6 +211,8 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 		command = "grade lab check --run"
 	case isDir(name):
 		command = "grade --run"
+	case g.course == nil: // a course file may have another default seed
+		return g.withFlags("grade " + wording.RunArguments(name, t.Failure.Seed))
 	}
 	return g.withFlags(fmt.Sprintf("%s %s --seed %d", command, name, t.Failure.Seed))
 }

@@ -14,7 +14,6 @@ import (
 	"bytes"
 	"compress/gzip"
 	"encoding/json"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
@@ -48,7 +47,7 @@ func (g *Grading) Report(o report.Options) string {
 	}
 	o.Code, o.Hints = code, 1
 	o.Replay = func(t *grader.TestResult) string {
-		return fmt.Sprintf("grade %s/%s --seed %d", t.Part, t.Name, t.Failure.Seed)
+		return "grade " + wording.RunArguments(t.Part+"/"+t.Name, t.Failure.Seed)
 	}
 
 	var out strings.Builder

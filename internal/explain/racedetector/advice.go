@@ -22,7 +22,12 @@ func (r Race) Title() i18n.Text {
 }
 
 // Command returns the command that repeats the race.
-func (r Race) Command() string { return fmt.Sprintf("grade race %s --seed %d", r.Test, r.Seed) }
+func (r Race) Command() string {
+	if r.Seed == 1 { // the default
+		return "grade race " + r.Test
+	}
+	return fmt.Sprintf("grade race %s --seed %d", r.Test, r.Seed)
+}
 
 // FullAdvice returns the suggested fix. It adds the source lines that pass the variable to a message or a goroutine
 // (r.Shared), if any are known.

@@ -44,6 +44,15 @@ func Number(f float64) string {
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 
+// RunArguments returns the arguments that select a test and its first seed in a suggested command, such as
+// "agreement/basic --seed 2". Seed 1 is the default, and needs no flag.
+func RunArguments(test string, seed uint64) string {
+	if seed == 1 {
+		return test
+	}
+	return fmt.Sprintf("%s --seed %d", test, seed)
+}
+
 // SameWay returns a sentence that says that n tests fail in the same way, and ends with the given list of their names.
 func SameWay(n int, names string) i18n.Text {
 	return i18n.Sprintf("%d tests fail in the same way: %s", "%d 项测试以同样的方式失败：%s", n, names)

@@ -15,14 +15,18 @@ export interface Piece {
 
 /** Matches the flags that only select the student's lab. */
 const LAB_FLAGS = String.raw`(?: --(?:lab|raft) \w+)*`;
-const ONE_RUN = String.raw`(\w+/\w+) --seed (\d+)${LAB_FLAGS}`;
+/** Matches a test and its seed. A command omits the default seed, which is 1. */
+const ONE_RUN = String.raw`(\w+/\w+)(?: --seed (\d+))?${LAB_FLAGS}`;
 
 /** Splits a text at its links. `files` and `parts` list the checkout's paths and the names of the graded parts. */
 export function splitAtLinks(text: string, files: string[], parts: string[]): Piece[] {
-  const rules: [string, (a: string, b: string) => ReportLink | false][] = [
-    [`grade ${ONE_RUN}`, (test, seed) => ({ kind: 'test', test, seed: Number(seed) })],
-    [`grade (?:debug|view) .*?${ONE_RUN}`, (test, seed) => ({ kind: 'replay', test, seed: Number(seed) })],
-    [String.raw`grade\s+race(?: \w+/\w+ --seed \d+)?${LAB_FLAGS}`, () => ({ kind: 'races' })],
+  const rules: [string, (a: string, b: string | undefined) => ReportLink | false][] = [
+    [`grade ${ONE_RUN}`, (test, seed) => ({ kind: 'test', test, seed: Number(seed ?? 1) })],
+    [
+      `grade (?:debug|view) .*?${ONE_RUN}`,
+      (test, seed) => ({ kind: 'replay', test, seed: Number(seed ?? 1) }),
+    ],
+    [String.raw`grade\s+race(?: \w+/\w+(?: --seed \d+)?)?${LAB_FLAGS}`, () => ({ kind: 'races' })],
     [String.raw`grade\s+vet|--verbose`, () => ({ kind: 'verbose' })],
     [String.raw`grade\s+(\w+)`, (part) => parts.includes(part) && { kind: 'part', part }],
     [String.raw`--hints\s+(\d+)`, (hints) => ({ kind: 'hints', hints: Number(hints) })],
@@ -34,7 +38,7 @@ export function splitAtLinks(text: string, files: string[], parts: string[]): Pi
     [...text.matchAll(new RegExp(pattern, 'g'))].map((m) => ({
       at: m.index,
       text: m[0],
-      link: toLink(m[1]!, m[2]!),
+      link: toLink(m[1]!, m[2]),
     })),
   );
 
