@@ -63,8 +63,8 @@ func TestPathsQuoteTheFaultyLine(t *testing.T) {
 				t.Errorf("the paths lack %q", c.line)
 			}
 
-			// checkCauses expects VoteGranted to be a bool, so skip the program that declares it as a number.
-			if c.program != "vote-is-a-number" {
+			// checkCauses expects VoteGranted to be a bool, and the saved log to be a slice.
+			if c.program != "vote-is-a-number" && c.program != "log-in-a-map" {
 				checkCauses(t, p, failed, cause)
 			}
 		})
