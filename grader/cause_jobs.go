@@ -19,7 +19,6 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
 	"github.com/raftlab/raftlab/internal/explain/roles"
-	"github.com/raftlab/raftlab/internal/explain/timeline"
 )
 
 // A traceJob describes a run to repeat with line-by-line tracing, in order to explain a failure, or a remark about a
@@ -123,7 +122,7 @@ func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 	}
 
 	for i, job := range tracedJobs {
-		if t.roles == nil && !t.service {
+		if t.roles == nil && !t.service && !job.failure.needsOnlyPath() {
 			t.roles = new(roles.Roles) // stays empty if inferRoles panics
 			job.failure.analyze(func() { t.roles = t.inferRoles(ctx, job, traces) })
 		}
@@ -203,7 +202,7 @@ func (t *tracer) causeOf(f *Failure, trace *exectrace.Trace) *Cause {
 		return nil
 	case broken == check.NoDeadlock:
 		return diagnosis.Deadlock(trace, f.Stack, f.Server)
-	case f.hasOnlyStack() && !timeline.IsBadIndex(f.Found.En):
+	case f.needsOnlyPath():
 		return diagnosis.Panic(trace, f.Cause)
 	}
 
