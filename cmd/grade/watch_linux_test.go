@@ -79,6 +79,20 @@ func (term *terminal) press(keys, want string) {
 	term.await(want)
 }
 
+// resize changes the terminal's height.
+func (term *terminal) resize(rows uint16) {
+	term.t.Helper()
+	conn, err := term.user.SyscallConn() // Fd would disable the deadline in await
+	if err == nil {
+		conn.Control(func(fd uintptr) {
+			err = unix.IoctlSetWinsize(int(fd), unix.TIOCSWINSZ, &unix.Winsize{Row: rows, Col: 80})
+		})
+	}
+	if err != nil {
+		term.t.Fatal(err)
+	}
+}
+
 // awaitGrading waits for a grading to end, and then checks that its output contains the given texts in order. It
 // doesn't wait for the texts themselves, because the test would then hang if the output were wrong.
 func (term *terminal) awaitGrading(want ...string) {
@@ -109,9 +123,21 @@ func TestWatchKeysForFailure(t *testing.T) {
 
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
 	term.awaitGrading("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
-	term.press("d", "election/initial")
+	term.press("d", "grade debug")
 	term.press("q", "\x1b[?1049l") // this escape sequence leaves the full-screen display
-	term.await("Event log")
+	term.await("What happened")
+}
+
+func TestWatchKeepsTheMarkedLineOnASmallScreen(t *testing.T) {
+	t.Parallel()
+	term := startInTerminal(t, "watch", "persistence/one_vote", "../../grader/testdata/example-bug")
+	term.awaitGrading()
+	term.resize(18)
+	term.await("tests: 0/1")
+	if screen := term.await("q quit"); !strings.Contains(screen, "▶") {
+		t.Errorf("the marked line is not on the screen:\n%q", screen)
+	}
+	term.press("q", "\x1b[?1049l")
 }
 
 func TestWatchShowsProgress(t *testing.T) {

@@ -162,7 +162,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 	} else {
 		r.writeClues(f, o)
 	}
-	r.writeCode(f, r.fitAbove(words, quotes, place))
+	r.writeCode(f, r.fitAbove(words, f, quotes, place))
 	io.WriteString(r.w, words)
 }
 

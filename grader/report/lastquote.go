@@ -4,6 +4,7 @@ package report
 // directly above the words. A place is a text such as "raft/raft.go:42", or "" if the failure has none.
 
 import (
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -75,7 +76,7 @@ func functionLast(lines []opening.Line, place string) []opening.Line {
 
 // fitAbove cuts the lines below the place in a result of placeLast, until the place fits on the screen together with
 // the words. Earlier lines merely scroll away.
-func (r *Report) fitAbove(words string, quotes []opening.Quote, place string) []opening.Quote {
+func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quote, place string) []opening.Quote {
 	if len(quotes) == 0 || r.end.Rows == 0 {
 		return quotes
 	}
@@ -83,11 +84,9 @@ func (r *Report) fitAbove(words string, quotes []opening.Quote, place string) []
 	at := indexOfPlace(q.Lines, place)
 	fits := func() bool {
 		// The row of the heading stands for that of the shell's prompt.
-		code := r.render(func(r *Report) {
-			r.quote("  ", q.Lines[at:])
-			r.writeSentence(q.Sends, r.style.plain)
-		})
-		return strings.Count(code+words, "\n") <= r.end.Rows
+		rest := opening.Quote{Lines: q.Lines[at:], Whole: q.Lines[at:], Sends: q.Sends}
+		code := r.render(func(r *Report) { r.writeCode(f, []opening.Quote{rest}) })
+		return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.end.Rows
 	}
 
 	for at >= 0 && len(q.Lines) > at+1 && !fits() {
@@ -96,4 +95,15 @@ func (r *Report) fitAbove(words string, quotes []opening.Quote, place string) []
 		q.Lines[at].AlsoRan = slices.Concat([]string{strconv.Itoa(cut.Line)}, q.Lines[at].AlsoRan)
 	}
 	return quotes
+}
+
+// colorCode matches the escape sequence that sets a text's style.
+var colorCode = regexp.MustCompile(`\x1b\[[0-9;]*m`)
+
+// countRows returns the number of rows that a text takes in a terminal, which breaks a long command or path.
+func (r *Report) countRows(text string) (rows int) {
+	for line := range strings.Lines(colorCode.ReplaceAllString(text, "")) {
+		rows += 1 + max(0, width(strings.TrimSuffix(line, "\n"))-1)/r.opts.Width
+	}
+	return rows
 }

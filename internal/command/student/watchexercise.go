@@ -89,7 +89,7 @@ func (s *exerciseWatch) page() screen.Page {
 			report.New(&b, s.options()).Error(s.last.err)
 		}
 		failed := s.last.testToFix()
-		if failed != nil && s.f.show.Verbose {
+		if failed != nil && (s.showsDetails || s.f.show.Verbose) {
 			report.New(&b, s.options()).Failure(failed)
 		}
 		r.writeUnsolved(&b)

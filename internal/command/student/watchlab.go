@@ -106,15 +106,31 @@ func (s *labWatch) formatReport(order reportOrder) string {
 	end := &wording.Ending{
 		Writer: &b, Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
 	}
-	r := report.New(&b, s.options())
-	if order == fromEnd {
-		r = report.New(end, s.options())
+	if s.screen != nil {
+		end.Rows = s.screen.BodyRows()
 	}
 
-	showsRetry := order == fromEnd && s.last.retried && s.last.testToFix() != nil
+	o, failed := s.options(), s.last.testToFix()
+	if s.showsDetails && failed == nil {
+		o.Verbose = true // without a failure, the details are the list of all tests
+	}
+	r := report.New(&b, o)
+	if order == fromEnd {
+		r = report.New(end, o)
+	}
+
+	showsRetry := order == fromEnd && s.last.retried && failed != nil
 	switch {
 	case s.last.err != nil:
 		r.Error(s.last.err)
+	case s.showsDetails && failed != nil && order == fromTop:
+		r.Failure(failed)
+	case s.showsDetails && failed != nil:
+		// This is the report that the command after "Run it" prints, but without the points of the single test.
+		end.Summary = s.c.Tr("Details of one test (d goes back)", "一项测试的细节（按 d 返回）")
+		alone := s.last.res.Only(func(t *grader.TestResult) bool { return t.Failure == failed.Failure })
+		alone.Further = nil
+		r.Result(withElapsed(alone, s.last.elapsed))
 	case showsRetry || s.hasWholeResult():
 		if showsRetry {
 			// A summary replaces the points of the retried tests, which the student could mistake for the full grade.

@@ -39,6 +39,8 @@ type watchSession struct {
 	// firstCause is the first explained failure of the grading in progress, or nil. If it is set, the screen shows
 	// this failure instead of the last result.
 	firstCause *grader.TestResult
+	// showsDetails is toggled by the key d.
+	showsDetails bool
 }
 
 // A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching the stages
@@ -269,6 +271,16 @@ func (s *watchSession) announce(what watchEvent, n int) {
 		c.Print("\nThey pass with the same seeds. Running everything:\n", "\n它们在相同的种子下通过了。现在运行全部测试：\n")
 	case what == eventWaiting:
 		c.Print("\nWaiting for changes in %s (Ctrl-C to stop)\n", "\n等待 %s 中的改动（按 Ctrl-C 退出）\n", s.g.source.Dir)
+		s.refit()
+	}
+}
+
+// refit formats the page again, because the room for it has changed. A long status message takes several rows.
+func (s *watchSession) refit() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.screen != nil {
+		s.screen.Show(s.subject.page(), screen.Stay)
 	}
 }
 
@@ -297,18 +309,12 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 			s.screen.Show(s.subject.page(), screen.Change)
 		}
 	case key == 'd' && s.last.res != nil:
-		s.f.show.Verbose = !s.f.show.Verbose
+		s.showsDetails = !s.showsDetails
 		at := screen.Start
-		if s.f.show.Verbose {
-			at = screen.Change // the end of a report looks the same with and without details
+		if s.showsDetails && (t == nil || !s.subject.page().FromEnd) {
+			at = screen.Change // the details are in the middle of the page
 		}
 		s.screen.Show(s.subject.page(), at)
-		// The details include the time at which the failure became unavoidable. Compute it on first use.
-		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil && s.last.brokenRule == nil {
-			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}
-			err = explain.Failures(ctx, s.last.program, s.last.explainable, o)
-			s.screen.Show(s.subject.page(), screen.Stay)
-		}
 	case key == 'b' && t != nil:
 		s.c.Print("Recording the run\n", "正在记录这次运行\n")
 		var p *report.ReplayPage

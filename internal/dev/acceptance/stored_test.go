@@ -55,6 +55,7 @@ func storedCases() []storedCase {
 		{name: "stall-skeleton", files: skeleton, tests: "election/initial|agreement/basic"},
 		{name: "deadlock", row: "bugs/lock-held-during-call", tests: "election/initial"},
 		{name: "panic", row: "bugs/cut-without-offset", tests: "election/initial"},
+		{name: "panic-with-values", files: fromCase("commit-index-not-restored"), tests: "compaction/(all_crash|basic)"},
 		{name: "exit", row: "bugs/fatal-on-lost-call"},
 		{name: "limit-rpcs", row: "bugs/heartbeats-too-often"},
 		{name: "limit-log", row: "bugs/log-not-cut", tests: "election/initial"},
