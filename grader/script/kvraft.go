@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"go.starlark.net/starlark"
@@ -83,23 +82,9 @@ func (r *runner) clerkCall(o *history.Operation, within duration, texts ...strin
 		return nil
 	}
 
-	allowed := []string{"OK", "ErrNoKey"}
-	if o.Op == "put" {
-		allowed = []string{"OK", "ErrVersion", "ErrNoKey", "ErrMaybe"}
+	if v := o.CheckError(); v != nil {
+		return r.violate(v)
 	}
-	if !o.Unjudged && !slices.Contains(allowed, o.Err) {
-		return r.violate(&check.Violation{
-			Property: check.Linearizability, Server: -1, Peer: -1,
-			Message: i18n.Sprintf(
-				"client %d's %s returned the error %q",
-				"客户端 %d 的 %s 返回错误 %q", o.Client, o.CallText(), o.Err),
-			Expected: i18n.Sprintf(
-				"one of %s; after any other error the clerk must retry",
-				"%s 之一；遇到其他错误，clerk 必须重试", strings.Join(allowed, ", ")),
-			Found: i18n.Verbatim(strconv.Quote(o.Err)),
-		})
-	}
-
 	if v := r.putLoops.add(o); v != nil {
 		return r.violate(v)
 	}

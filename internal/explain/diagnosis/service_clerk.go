@@ -46,7 +46,7 @@ type mismatch struct {
 
 // findClerkResult looks for the last operation on the failed key whose result doesn't follow from its replies.
 func (r *FailedRun) findClerkResult(x *timeline.Explanation) *Cause {
-	failed := cmp.Or(r.failedOperation(), r.abandonedOperation())
+	failed := cmp.Or(r.loneOperation(), r.failedOperation(), r.abandonedOperation())
 	visible := r.visiblePuts()
 	for _, o := range slices.Backward(r.operationsNamed("Get", "Put")) {
 		// Only an earlier Put with a definite result can make a later operation look wrong.
@@ -56,6 +56,16 @@ func (r *FailedRun) findClerkResult(x *timeline.Explanation) *Cause {
 		}
 		if m := r.compareWithReplies(o, visible[o]); m != nil {
 			return r.blameClerk(x, o, m)
+		}
+	}
+	return nil
+}
+
+// loneOperation returns the only operation that the violation names, or nil. A test may check it long after its return.
+func (r *FailedRun) loneOperation() *operation {
+	for _, o := range r.Operations {
+		if named := r.Violation.History; len(named) == 1 && named[0].ID == o.ID {
+			return o
 		}
 	}
 	return nil

@@ -9,7 +9,7 @@
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
 //  4. Find the first row that no correct service shows, and that can cause the failure (marks.go, restores.go and
 //     encoded.go). If there is none, find the row that conflicts with the failing operation (facts.go and answers.go),
-//     or that keeps too much (size.go).
+//     or that keeps too much (size.go). An operation that is wrong by itself needs no such row (alone.go).
 //  5. Choose the rows to show (choose.go), and quote that row's code (code.go, deliveries.go) with its values
 //     (conditions.go).
 //
@@ -163,6 +163,8 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 		return b.finish(b.describeLeftover()), nil
 	case t.Full || r.failed == nil:
 		return nil, mistake
+	case focus == nil && r.isWrongAlone():
+		return b.describeAlone(), nil
 	case mistake == nil:
 		focus = cmp.Or(b.findFact(), focus)
 	case f.Property == check.ClientProgress && !r.isSharded():

@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -124,7 +125,11 @@ func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) 
 	case "acquire":
 		return h.lock(o.Key).checkAcquire(o)
 	case "get":
-		return h.checkRead(o, before, finished)
+		// A Get that returns an error such as ErrMaybe has read nothing, so its version and value only seem wrong. If they
+		// happen to fit, the lab's test or Linearize rejects the error.
+		if v := h.checkRead(o, before, finished); v != nil {
+			return cmp.Or(o.CheckError(), v)
+		}
 	}
 	return nil
 }

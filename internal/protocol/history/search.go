@@ -212,6 +212,9 @@ func (h *History) Linearize() (v *check.Violation, undecided []string) {
 				"每个操作在调用与返回之间的某一时刻生效"),
 			Found: i18n.Verbatim(strings.Join(rows, "\n")), History: sortedByCall(ops...),
 		}
+		if len(ops) == 1 {
+			explainAlone(v, ops[0], byKey[k])
+		}
 	}
 	return v, undecided
 }
