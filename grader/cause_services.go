@@ -66,7 +66,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if !symptom.RaftErred {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			Property: symptom.Property, Decode: symptom.Decode,
+			StuckSince: f.StuckSince, Property: symptom.Property, Decode: symptom.Decode,
 		})
 		symptom.HasHistory = f.KeyHistory != nil
 	}

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"errors"
 	"strings"
 	"testing"
 
@@ -66,6 +67,21 @@ func TestOnlyTheSameFailureOnTheReferenceRaftPointsToTheService(t *testing.T) {
 		noteFailureOnReference(result, onReference)
 		if got := result.Failure.KeyEvidence; len(got) != want {
 			t.Errorf("stuck operation %d: got %v, want %d notes", onReference.StuckOperation, got, want)
+		}
+	}
+}
+
+func TestAPlaceInTheServiceNeedsNoComparison(t *testing.T) {
+	for place, want := range map[string]bool{"src/kvraft1/server.go:7": false, "src/raft1/log.go:7": true, "": true} {
+		isBuilt := false
+		build := func() (*grader.Program, error) {
+			isBuilt = true
+			return nil, errors.ErrUnsupported
+		}
+		f := &grader.Failure{Property: string(check.ClientProgress), Servers: 3, Code: place}
+		compareRafts(t.Context(), &grader.TestResult{Failure: f}, Options{OnReference: build})
+		if isBuilt != want {
+			t.Errorf("with the place %q, building on the reference Raft is %t, want %t", place, isBuilt, want)
 		}
 	}
 }

@@ -79,6 +79,7 @@ func storedCases() []storedCase {
 		{name: "kvsrv-missing-maybe", row: "bugs-kvsrv/clerk-hides-the-doubt", tests: "basic/answers"},
 		{name: "kvlock-stall", row: "bugs-kvlock/free-has-two-names"},
 		{name: "kvraft-stuck-submit", row: "bugs-kvraft/2025-Submit-waits-for-ever-for-an-entry-that-is-lost"},
+		{name: "kvraft-slow", lab: "kvraft", files: fromCase("raft-applier-polls"), tests: "service/speed"},
 		{name: "kvraft-wrong-alone", lab: "kvraft", files: fromCase("get-drops-its-error"), tests: "snapshots/recover"},
 		{name: "shardkv-wrong-error", lab: "shardkv", files: fromCase("frozen-get-returns-maybe"),
 			tests: "shards/one_clerk_unreliable"},

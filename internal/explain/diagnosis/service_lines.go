@@ -137,16 +137,9 @@ func (r *serviceRun) showMakeLock(o *clientOp) []Line {
 	}))
 }
 
-// showStuckOperation returns the last condition that the client of operation o tested, or the call that blocks it.
-func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
+// showStuckLock returns the last condition that a stuck Acquire or Release tested, and the lines that set what it tests.
+func (r *serviceRun) showStuckLock(o *clientOp) []Line {
 	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, len(r.Marks), o.includes))
-	if o.isLockOp() {
-		decision = firstLines(1, append(r.showHelperDecision(o), decision...))
-		return slices.Concat(decision, r.showRelease(o), r.showMakeLock(o))
-	}
-
-	if n := len(o.tries); n > 0 && o.tries[n-1].Returned < 0 && r.isLongAgo(o.tries[n-1].Sent) {
-		return r.show(roleSends, r.findInOperation(o, calling("Call")))
-	}
-	return decision
+	decision = firstLines(1, append(r.showHelperDecision(o), decision...))
+	return slices.Concat(decision, r.showRelease(o), r.showMakeLock(o))
 }

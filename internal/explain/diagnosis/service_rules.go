@@ -265,8 +265,8 @@ func (r *serviceRun) mayBeProposed(c *try) bool {
 }
 
 // The remaining rules supply only source lines, because the failure's own message already describes the problem.
-// answerSource and clientWaits skip sharded services. In those, a result usually goes wrong when a shard moves, far
-// from the lines that handle the request.
+// Without a sentence, those lines are not the failure's place. answerSource skips sharded services. In those, a result
+// usually goes wrong when a shard moves, far from the lines that handle the request.
 
 // answerSource shows the lines with which a handler gave the wrong result, unless the key's history does.
 var answerSource = &rule{
@@ -280,13 +280,12 @@ var answerSource = &rule{
 	},
 }
 
-// handlerLoops shows the loop in which a handler keeps calling Start, if the trace has reached its size limit. A
-// complete trace doesn't need this rule, because the report then quotes the handler's whole path.
+// handlerLoops shows the loop in which a handler keeps calling Start, although Raft delivers its commands.
 var handlerLoops = &rule{
 	name: "handler-loops",
 	checkService: func(r serviceContext) *finding {
 		const minStarts = 50
-		if !r.Full || r.symptom.Property != check.ClientProgress {
+		if r.symptom.Property != check.ClientProgress {
 			return nil
 		}
 
@@ -315,14 +314,15 @@ func (r *serviceRun) findCallInLoop(at int) int {
 	return at
 }
 
-// clientWaits shows the lines at which a stuck client decides to try again.
+// clientWaits shows the lines at which a stuck Acquire or Release decides to try again. The loop of a Get or a Put is
+// usually correct, so the history of its key quotes it only with evidence.
 var clientWaits = &rule{
 	name: "client-waits",
 	checkService: func(r serviceContext) *finding {
 		o := r.stuckOperation()
-		if o == nil || r.symptom.Groups > 1 {
+		if o == nil || !o.isLockOp() {
 			return nil
 		}
-		return r.newFinding(o.begin, i18n.Text{}, r.showStuckOperation(o))
+		return r.newFinding(o.begin, i18n.Text{}, r.showStuckLock(o))
 	},
 }

@@ -34,7 +34,7 @@ func (b *builder) describeAlone() *History {
 	r := b.failedRow()
 	rows := []*row{r}
 	if c := r.call; c != nil {
-		r.code = slices.Concat(b.findDecision(c), b.findReplyWrite(c))
+		r.code = slices.Concat(b.findReplyWrite(c), b.findDecision(c))
 		if last := b.lastChangeIn(c.request.Peer, c.answered); last != nil {
 			b.describeChange(last)
 			rows = []*row{last, r}

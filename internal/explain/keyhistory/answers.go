@@ -50,7 +50,7 @@ func (s *scope) findLostWrite() *operation {
 // findSource returns the change behind the failing operation's result, or nil. That is the change that removed the lost
 // write, or else the last one before the answer.
 func (b *builder) findSource() *row {
-	if b.failed == nil || b.failed.end < 0 || b.isSharded() || b.lastAnswer(b.failed) == nil {
+	if b.failed == nil || b.onlyWaits(b.failed) || b.isSharded() || b.lastAnswer(b.failed) == nil {
 		return nil
 	}
 
@@ -191,7 +191,7 @@ func (b *builder) quoteBehindGet(f *finding) {
 	case write != nil:
 		// There is no sentence about this write, because the service may keep its keys where the trace can't see them.
 		f.row, f.related, b.source = write, append(f.related, get), nil
-		write.code = b.findAcknowledgment(write.call)
+		write.code, write.isContext = b.findAcknowledgment(write.call), true
 	case b.isSuspectGet(get.call):
 		get.code = b.findDecision(get.call)
 	}
@@ -213,8 +213,13 @@ func (b *builder) findAcknowledgment(write *call) []int {
 	if b.deliveryFor(write) != nil {
 		return b.findDecision(write)
 	}
-	ran := b.statementsBetween(b.Marks[write.answered].Goroutine, write.arrived, write.answered)
-	return validPositions(b.find(ran, func(s *statement) bool { return decides(s) && !isBookkeeping(s) }))
+	return b.findLastCondition(write)
+}
+
+// findLastCondition returns the last condition that the handler of a request evaluated before its reply.
+func (r *run) findLastCondition(c *call) []int {
+	ran := r.statementsBetween(r.Marks[c.answered].Goroutine, c.arrived, c.answered)
+	return validPositions(r.find(ran, func(s *statement) bool { return decides(s) && !isBookkeeping(s) }))
 }
 
 // isSuspectGet reports whether there is evidence against the code that answered a Get: it bypassed the log, the key

@@ -4,6 +4,7 @@ package keyhistory
 // chooses the few that a short report shows.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -19,11 +20,19 @@ const (
 	detailedRows = 40
 )
 
-// failedRow returns the row of the failing operation or, if that has no key, of the last operation. It may be nil.
+// failedRow returns the row of the failing operation, or nil. A Query has no row, so it gets that of the last operation,
+// preferably of one that has returned. A controller that the test has cut off is still running, but is not at fault.
 func (b *builder) failedRow() *row {
-	return b.lastRow(func(r *row) bool {
-		return r.operation != nil && b.failed != nil && (r.operation == b.failed || !b.failed.hasKey)
-	})
+	if b.failed == nil {
+		return nil
+	}
+	own := b.lastRow(func(r *row) bool { return r.operation == b.failed })
+	if b.failed.hasKey || b.failed.end < 0 {
+		return own
+	}
+	return cmp.Or(
+		b.lastRow(func(r *row) bool { return r.operation != nil && r.operation.end >= 0 }),
+		b.lastRow(func(r *row) bool { return r.operation != nil }))
 }
 
 // finish returns the history around the row of f. If f is nil, that is the row of the failing operation.
@@ -38,7 +47,7 @@ func (b *builder) finish(f *finding) *History {
 	if f.row.change != nil {
 		f.row.call = b.findRequestFor(f.row)
 	}
-	if f.row == b.failedRow() && f.row.code == nil && b.isAnsweredGet(f.row) {
+	if f.row == b.failedRow() && f.row.code == nil && b.isAnsweredGet(f.row) && !b.onlyWaits(b.failed) {
 		b.quoteBehindGet(f)
 	} else {
 		f.row.code = b.findCode(f.row)
@@ -60,12 +69,16 @@ func (b *builder) finish(f *finding) *History {
 	})
 	b.describeChanges()
 
-	h := &History{Title: b.title(), Rows: b.format(f)}
-	if f.kind.IsWrongStep() {
+	h := &History{Title: b.title()}
+	switch {
+	case f.kind.IsWrongStep():
 		h.Heading = i18n.Sprintf("A rule is broken, at %s", "违反了一条规则（%s）", seconds(b.Time(f.row.at)))
-	} else if !f.reason.IsZero() {
+	case !f.reason.IsZero():
 		h.fact = capitalize(f.reason)
+	case b.onlyWaits(b.failed):
+		h.fact = b.describeStages(b.failed)
 	}
+	h.Rows = b.format(f)
 	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {
 		h.Notes = []i18n.Text{i18n.Sprintf("The history ends at %s. The operation was still waiting at %s.",
 			"历史记录到 %s 为止。到 %s 时，这个操作仍在等待。", seconds(b.End), seconds(b.failure.Time))}
@@ -226,6 +239,9 @@ func (b *builder) format(f *finding) (rows []Row) {
 		omitted = 0
 		if r == f.row {
 			b.addCode(&out, r.code, r.call)
+			if !r.isContext && len(r.code) > 0 {
+				rankFirst(out.Lines, b.lineAt(r.code[0]))
+			}
 			if f.kind.IsWrongStep() {
 				out.Mark = capitalize(f.reason)
 			} else if !f.reason.IsZero() {
@@ -241,6 +257,13 @@ func (b *builder) format(f *finding) (rows []Row) {
 		rows = append(rows, out)
 	}
 	return rows
+}
+
+// rankFirst gives the rank 1 to the line that a sentence is about. The other lines of a row begin at 2.
+func rankFirst(lines []Line, subject Line) {
+	if i := slices.IndexFunc(lines, func(l Line) bool { return l.Place() == subject.Place() && !l.IsDetail }); i >= 0 {
+		lines[i].Rank = 1
+	}
 }
 
 func capitalize(t i18n.Text) i18n.Text {
@@ -288,7 +311,7 @@ func (s *scope) addCode(out *Row, code []int, c *call) {
 			}
 			out.Lines = append(out.Lines, Line{
 				File: l.File, Line: l.Line, Function: l.Function, Text: l.Text, Path: i,
-				Indent: l.Indent, Rank: l.Rank, IsDetail: l.IsDetail, Values: i18n.Join(values, comma),
+				Indent: l.Indent, Rank: l.Rank + 1, IsDetail: l.IsDetail, Values: i18n.Join(values, comma),
 			})
 		}
 		if p.MoreLines > 0 {

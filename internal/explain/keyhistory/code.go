@@ -203,9 +203,11 @@ func (b *builder) findCode(r *row) []int {
 		return append(b.findDecision(c), b.findReaction(r.tries)...)
 	case r.tries != nil && b.isAnswered(c):
 		return b.findDecision(c)
+	case b.isStuck(r.tries) && c.operation != nil && !b.isSenderSuspect(r.tries):
+		return nil
 	case r.tries != nil && c.operation != nil:
 		return append(r.code, b.findClientDecisions(c.operation, r.at, c.sent)...)
-	case r.code != nil || r.operation == nil:
+	case r.code != nil || r.operation == nil || b.onlyWaits(r.operation):
 		return r.code
 	case c != nil && b.isAnswered(c):
 		return b.findDecision(c)

@@ -9,6 +9,8 @@ import (
 	"strconv"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/exectrace"
+	"github.com/raftlab/raftlab/internal/explain/shards"
 )
 
 // findFact returns the most specific fact about the failure, or nil. Causes come before their usual consequences.
@@ -16,7 +18,8 @@ func (b *builder) findFact() *finding {
 	checks := []func() *finding{b.findRivalMove, b.findEarlyPublication}
 	switch {
 	case b.failed.end < 0:
-		checks = append(checks, b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal)
+		checks = append(checks, b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal,
+			b.findSkippedLeader, b.findRepeatedAnswer)
 	case b.failed.hasKey:
 		checks = append(checks, b.findDroppedWrite, b.findUnstoredWrite, b.findMissingValue)
 	default:
@@ -122,7 +125,8 @@ func (b *builder) findEarlyPublication() *finding {
 		if last != nil { // the controller left the shard between that request and its next one
 			from, to = last.call.sent, b.nextRequest(last.call)
 		}
-		s.row.code = append(b.findClientDecisions(o, from, to), s.row.code...)
+		s.row.isContext = len(s.row.code) == 0 // the Put that publishes was not found
+		s.row.code = append(s.row.code, b.findClientDecisions(o, from, to)...)
 		return &finding{row: s.row, related: []*row{last}, reason: i18n.Sprintf(
 			"%v publishes configuration %d, but shard %d has not moved from group %d to group %d.",
 			"%v 发布了配置 %d，但分片 %d 还没有从组 %d 迁到组 %d。", s.row.who, s.config.Num, b.shard, old.owner, s.owner)}
@@ -171,6 +175,7 @@ func (b *builder) findStuckRequest() *finding {
 		return nil // the answer changes just before the trace ends
 	}
 
+	r.isContext = true // the sender may be right to repeat its request, and the group to refuse it
 	outcome := i18n.New("no leader answers", "没有领导者回复")
 	if b.isAnswered(c) {
 		outcome = i18n.Sprintf("the answer remains %s", "回复始终是 %s", b.formatMessage(c.reply))
@@ -202,6 +207,7 @@ func (b *builder) findRefusal() *finding {
 	toOwner := func(c *call) bool { return b.groupNumber(b.groupOf(c.request.Peer)) == owner }
 	given := i18n.Sprintf("Configuration %d gives shard %d to group %d", "配置 %d 把分片 %d 分给组 %d", config.Num, b.shard, owner)
 
+	r.isContext = true
 	switch c := r.call; {
 	case len(recent) < manyTimes || owner == 0:
 	case !slices.ContainsFunc(recent, toOwner):
@@ -214,14 +220,35 @@ func (b *builder) findRefusal() *finding {
 			given, o.method(), b.formatMessage(c.reply))}
 		f.related = []*row{b.lastChangeIn(server, r.at), b.lastRow(func(r *row) bool { return b.goesTo(r, owner) })}
 		r.details = append(r.details, b.describeState(server, c.answered))
-		if change := f.related[0]; change != nil && b.staysAlone(change) {
-			f.row, change.code = change, b.findOrigin(change.change)
-		} else if !b.layout.Since2025 && !b.hasConfig(server, config.Num) {
-			r.code = append(b.findDecision(c), b.findPolling(server)...)
-		}
+		b.quoteBehindRefusal(f, config)
 		return f
 	}
 	return nil
+}
+
+// quoteBehindRefusal chooses the code for a finding about an owner that refuses its shard. The check that refuses usually
+// just reads the shard's state, so the code that has left the shard in that state matters more.
+func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
+	refusal := f.row
+	server := refusal.call.request.Peer
+	lastOfShard := b.lastRow(func(r *row) bool {
+		return r.change != nil && r.change.group == b.groupOf(server) && !r.change.onlyConfig()
+	})
+	takesNumber := func(v *variable, _, after *exectrace.Value) bool {
+		return b.layout.Since2025 && !v.ofKey && after != nil && after.Kind == exectrace.Number && int(after.Number) == config.Num
+	}
+
+	switch last := b.lastChangeIn(server, refusal.at); {
+	case last != nil && b.staysAlone(last):
+		f.row, last.code, last.isContext = last, b.findOrigin(last.change), true
+	case lastOfShard == nil || slices.Contains(b.writes(), lastOfShard):
+		// The shard is in the state in which the group served it, or the trace doesn't show that state.
+		refusal.code = b.findDecision(refusal.call)
+	case lastOfShard.change.stored() != "" || lastOfShard.change.has(takesNumber):
+		b.source = lastOfShard // the shard has arrived, but isn't served
+	case !b.layout.Since2025 && !b.hasConfig(server, config.Num):
+		refusal.code = b.findPolling(server)
+	}
 }
 
 func (s *scope) hasConfig(server, number int) bool {

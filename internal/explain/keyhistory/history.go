@@ -8,7 +8,7 @@
 //  2. Find the variables that belong to the key or its shard (variables.go).
 //  3. Make a row for each change of those variables (changes.go), and for each related request (requests.go).
 //  4. Find the first row that no correct service shows, and that can cause the failure (marks.go, restores.go and
-//     encoded.go). If there is none, find the row that conflicts with the failing operation (facts.go and answers.go),
+//     encoded.go). If there is none, find the row that conflicts with the failing operation (facts.go, answers.go, waits.go),
 //     or that keeps too much (size.go). An operation that is wrong by itself needs no such row (alone.go).
 //  5. Choose the rows to show (choose.go), and quote that row's code (code.go, deliveries.go) with its values
 //     (conditions.go).
@@ -46,8 +46,8 @@ type History struct {
 	fact i18n.Text
 }
 
-// Fact returns the sentence about the row that conflicts with the failing operation, if no row has a Mark. It is empty
-// if h is nil, or if no such row was found.
+// Fact returns the sentence about the row that conflicts with the failing operation, if no row has a Mark. Without such a
+// row, it tells how far a stuck or slow operation got. It is empty if h is nil, or if neither is known.
 func Fact(h *History) i18n.Text { return cmp.Or(h, new(History)).fact }
 
 // A Row is one event of a History.
@@ -75,7 +75,8 @@ type Line struct {
 	Text string `json:"text,omitempty"`
 	// Path numbers the paths of a row from 0, because their lines share one list.
 	Path int `json:"path,omitempty"`
-	// Indent, Rank and IsDetail are those of an activity.SourceLine.
+	// Indent, Rank and IsDetail are those of an activity.SourceLine. But only the statement that the history's sentence
+	// is about has the Rank 1.
 	Indent   int  `json:"indent,omitempty"`
 	Rank     int  `json:"rank,omitempty"`
 	IsDetail bool `json:"isDetail,omitempty"`
@@ -130,12 +131,14 @@ type Failure struct {
 	Time            sim.Time
 	Operations      []check.Operation // the operations that contradict each other, if any
 	Stuck           uint64            // the ID of the operation that never returned, or 0
+	StuckSince      sim.Time          // the time from which nothing in the test holds up that operation
 	Property        check.Property
 	Decode          func(message []byte) []payload.Value
 }
 
 // Build returns the history of the key that a failure is about, and the first mistake in it. Either may be nil.
-// There is no history if the failure is about a lock, or if the trace ends too early.
+// There is no history if the failure is about a lock, or if the trace ends before the failing operation. For a stuck
+// operation, its beginning is enough.
 func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	r := newRun(t, f)
 	s := &scope{run: r, shard: -1, variables: map[string]*variable{}, constants: activity.FindConstants(r.Code)}
@@ -161,8 +164,11 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 	switch {
 	case f.Property == check.LogSize:
 		return b.finish(b.describeLeftover()), nil
-	case t.Full || r.failed == nil:
+	case r.failed == nil || (t.Full && f.Stuck == 0):
 		return nil, mistake
+	case t.Full && mistake == nil && t.End <= f.StuckSince:
+		// A clerk that retries without a pause has filled the trace. Its rows are true, but the operation still had a
+		// reason to wait at their end, so none of them conflicts with it.
 	case focus == nil && r.isWrongAlone():
 		return b.describeAlone(), nil
 	case mistake == nil:
@@ -177,7 +183,7 @@ func Build(t *exectrace.Trace, f Failure) (*History, *Mistake) {
 type builder struct {
 	*scope
 	lost    *operation // the write that the failing Get lacks, or nil
-	source  *row       // the change behind a wrong answer that no finding explains, or nil
+	source  *row       // the change behind a wrong answer or a refusal, or nil
 	rows    []*row
 	changes []*row          // the rows that have a change, in chronological order
 	stores  []*storedConfig // in chronological order
@@ -193,6 +199,7 @@ type row struct {
 	code    []int // the positions of the statements to show
 
 	essential bool       // the short report shows the row
+	isContext bool       // the code may help, but the history's sentence is not about its first statement
 	isRestart bool       // the row shows that a group or server goes down or comes back
 	change    *change    // nil unless the row shows a change of variables
 	operation *operation // nil unless the row shows the end of an operation

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 	"github.com/raftlab/raftlab/internal/explain/exectrace"
 )
@@ -33,6 +34,7 @@ func (c historyCase) check(t *testing.T, s *script) {
 }
 
 // formatHistory prints all texts of a history. A row begins with "!" if it has a mark, or with "." if it is minor.
+// The line that is read first has a "▶".
 func formatHistory(h *History, lang string) string {
 	var b strings.Builder
 	line := func(prefix string, texts ...i18n.Text) {
@@ -61,6 +63,9 @@ func formatHistory(h *History, lang string) string {
 		line("      ", r.Details...)
 		for _, l := range r.Lines {
 			text := fmt.Sprintf("      %s %s | %s  %s", l.Place(), l.Function, l.Text, l.Values.In(lang))
+			if l.Rank == 1 {
+				text = "    ▶" + text[5:]
+			}
 			fmt.Fprintln(&b, strings.TrimRight(text, " |"))
 		}
 	}
@@ -108,7 +113,41 @@ func TestHistoriesOfOneGroup(t *testing.T) {
 		}
 	}
 
+	// stuckGet lets the clerk ask server n in vain.
+	stuckGet := func(s *script, n int, h handler) {
+		s.put(0, "<a>")
+		c := s.begin(clerk, "Get", key)
+		c.repeat(n, args{Op: "Get", Key: key}, h)
+		c.stall()
+	}
+
 	for _, c := range []historyCase{
+		{"missing-key-is-found", Unknown, func(s *script) {
+			s.restart(0, nil)
+			get := s.get(0)
+			s.put(0, "<a>")
+			s.fail(check.Linearizability, get)
+		}},
+		{"operation-is-slow", Unknown, func(s *script) {
+			s.put(0, "<a>")
+			s.fail(check.ClientProgress)
+		}},
+		{"raft-delivers-too-late", Unknown, func(s *script) {
+			stuckGet(s, 0, func(g exectrace.Scripted, _ int, a args) reply {
+				s.start(g, a)
+				return reply{Err: "ErrWrongLeader"}
+			})
+		}},
+		{"clerk-skips-the-leader", Unknown, func(s *script) {
+			stuckGet(s, 1, func(exectrace.Scripted, int, args) reply { return reply{Err: "ErrWrongLeader"} })
+		}},
+		{"clerk-ignores-the-result", Unknown, func(s *script) { stuckGet(s, 0, s.commit) }},
+		{"leader-refuses-without-raft", Unknown, func(s *script) {
+			stuckGet(s, 0, func(g exectrace.Scripted, _ int, _ args) reply {
+				s.run(g, "if args.Seq <=", "reply.Err = OK")
+				return reply{Err: "ErrWrongLeader"}
+			})
+		}},
 		{"snapshot-not-restored", NotRestored, func(s *script) {
 			afterRestart(s, func(exectrace.Scripted, *service) {})
 		}},
@@ -278,6 +317,26 @@ func TestHistoriesOfShards(t *testing.T) {
 		{"owner-refuses", Unknown, func(s *script) {
 			s.begin(controller, "ChangeConfigTo").ask(1, "Freeze", 2, nil)
 			stuckGet(s, 1)
+		}},
+		{"shard-arrives-unserved", Unknown, func(s *script) {
+			s.move(2, 1, 2)
+			s.corrupt(2, func(kv *service) { kv.shards[0].Serves = false })
+			stuckGet(s, 2)
+		}},
+		{"busy-clerk-fills-the-trace", Unknown, func(s *script) {
+			s.move(2, 1, 2)
+			stuckGet(s, 1)
+			s.Trace().Full = true
+			s.failure.Time += 20 * sim.Second
+		}},
+		{"replaced-controller-still-runs", Unknown, func(s *script) {
+			s.begin(controller, "ChangeConfigTo").ask(1, "Freeze", 2, nil)
+			successor := s.begin(rival, "InitController")
+			successor.query()
+			successor.end("")
+			query := s.begin(clerk, "Query")
+			query.query()
+			s.fail(check.ShardAssignment, query.end("1"))
 		}},
 		{"shard-never-deleted", Unknown, func(s *script) {
 			s.put(1, strings.Repeat("<large>", 20))

@@ -23,6 +23,9 @@ func (r *run) indexMessages() {
 		switch rec := r.Record(at); {
 		case rec == nil:
 		case rec.Kind == sim.RecObserve:
+			if rec.Status.Role == sim.Leader && !r.leads[rec.Node] {
+				r.leadsSince[rec.Node] = rec.T
+			}
 			r.leads[rec.Node] = rec.Status.Role == sim.Leader
 		case rec.Kind == sim.RecCrash:
 			delete(r.leads, rec.Node)
@@ -432,6 +435,9 @@ func (b *builder) controllerRow(o *operation) *row {
 	case o.end < 0:
 		r.at = len(b.Marks) - 1
 		r.what = i18n.Sprintf("%s has been running since %s", "%s 从 %s 起一直在运行", o.method(), seconds(b.Time(o.begin)))
+		if recent := o.calls[max(0, len(o.calls)-manyTimes):]; len(recent) > 0 && b.isCutOff(recent) {
+			r.what = r.what.Add(i18n.New(", and the test has cut its links", "，测试切断了它的链路"))
+		}
 	}
 	return r
 }

@@ -28,6 +28,7 @@ type run struct {
 	entries    [][]*turn          // by server: the turns of the goroutines that read applyCh
 	lives      [][]*life          // by server
 	leads      map[int]bool       // by server: whether it considers itself leader at the end
+	leadsSince map[int]sim.Time   // by server: when it last became the leader
 	saved      map[int]sim.Record // by server: its last save
 	ran        map[int32][]int    // by goroutine: the positions of its statements
 
@@ -88,7 +89,7 @@ type life struct {
 func newRun(t *exectrace.Trace, f Failure) *run {
 	r := &run{
 		Trace: t, failure: f, states: t.States(), turnOf: map[int]*turn{}, ran: map[int32][]int{}, leads: map[int]bool{},
-		entries: make([][]*turn, f.Servers), lives: make([][]*life, f.Servers),
+		leadsSince: map[int]sim.Time{}, entries: make([][]*turn, f.Servers), lives: make([][]*life, f.Servers),
 	}
 	r.failure.Decode = cached(f.Decode)
 	r.indexMessages()

@@ -315,11 +315,7 @@ type handler func(g exectrace.Scripted, n int, a args) reply
 
 // commit is the correct handler. It passes the request through the log of n's group.
 func (s *script) commit(g exectrace.Scripted, n int, a args) reply {
-	s.index++
-	s.run(g, `if args.Op == "Get"`, "if args.Seq <=", "kv.rf.Start(")
-	start := &exectrace.Start{At: s.position(), Command: valueOf(reflect.ValueOf(a)), Index: s.index}
-	s.Trace().Log.Starts = append(s.Trace().Log.Starts, start)
-
+	s.start(g, a)
 	r := s.apply(n, a)
 	for peer := range servers {
 		if peer != n && s.failure.Groups == 1 {
@@ -328,6 +324,16 @@ func (s *script) commit(g exectrace.Scripted, n int, a args) reply {
 	}
 	s.run(g, "*reply = <-")
 	return r
+}
+
+// start runs the handler up to its call of Start.
+func (s *script) start(g exectrace.Scripted, a args) {
+	s.index++
+	s.run(g, `if args.Op == "Get"`, "if args.Seq <=", "kv.rf.Start(")
+	start := &exectrace.Start{
+		At: s.position(), Command: valueOf(reflect.ValueOf(a)), Returned: true, Index: s.index, IsLeader: true,
+	}
+	s.Trace().Log.Starts = append(s.Trace().Log.Starts, start)
 }
 
 // A client is a node that works on an operation.

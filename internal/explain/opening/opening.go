@@ -155,15 +155,26 @@ func property(f *grader.Failure) i18n.Text {
 }
 
 // Place returns the most relevant position in the student's code, such as "raft/raft.go:42", or "" if none is known.
+// It is always the statement that a sentence is about. Other code may be quoted, but gets no mark.
 func Place(f *grader.Failure) string {
-	switch lines := Leads(f); {
+	lines := Leads(f)
+	isFromHistory := CauseLines(f.Cause) == nil && !ShowsStall(f)
+	switch {
 	case lines == nil:
 		return f.Code
-	case CauseLines(f.Cause) == nil && !ShowsStall(f) && conclusion(f).IsZero():
-		return "" // the history found nothing wrong, and only quotes the code that answered
-	default:
-		return lines[0].Place()
+	case isFromHistory && (conclusion(f).IsZero() || lines[0].rank > 1):
+		return ""
+	case !isFromHistory && hasOnlyLines(f):
+		return ""
 	}
+	return lines[0].Place()
+}
+
+// hasOnlyLines reports whether the cause of a service's failure has no sentence, and only shows the code that waited or
+// answered.
+func hasOnlyLines(f *grader.Failure) bool {
+	c := f.Cause
+	return f.Servers > 0 && c != nil && c.What.IsZero() && (c.IsStall() || c.Kind == "answer")
 }
 
 // Leads returns the lines of f's cause, or else those of a flood's path or of the history of its key. The paths of a

@@ -67,6 +67,10 @@ func TestChoices(t *testing.T) {
 			"keyHistory": {"rows": [{"lines": [{"file": "a.go", "line": 3, "text": "refuse()"}]}]}`, line, "<nil>"},
 		{"no line from a history that finds nothing", answer, line, "<nil>"},
 		{"the line of a history's fact", answer + `, "conclusion": "lacks x"`, line, "[a.go 3 false]"},
+		{"no line from code that the fact is not about", `"conclusion": "refuses", "keyHistory": {"rows": [
+			{"lines": [{"file": "a.go", "line": 3, "text": "install()", "rank": 2}]}]}`, line, "<nil>"},
+		{"no line from a service's cause without a sentence", `"servers": 1,
+			"cause": {"kind": "stall", "lines": [{"file": "lock.go", "line": 3}]}`, line, "<nil>"},
 		{"a malformed place", `"code": "12"`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},
