@@ -76,7 +76,7 @@
       activity={a}
       name={nodeName(a.node)}
       open={!f.opening.proven}
-      isQuoted={!!f.opening.code}
+      foldsPaths={!!f.opening.code || !!f.servers}
       {ongo}
     />
   {/each}

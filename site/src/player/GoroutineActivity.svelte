@@ -15,18 +15,18 @@
     name: string;
     /** Whether the sections start out expanded. */
     open: boolean;
-    /** Whether the failure's opening quotes code. It then has the paths that matter, so these start out folded. */
-    isQuoted: boolean;
+    /** Whether the paths start out folded, because the opening or the history of a key has the code that matters. */
+    foldsPaths: boolean;
     /** Opens a line of the student's code. */
     ongo: ((file: string, line: number) => void) | undefined;
   }
-  let { lang, activity: a, name, open, isQuoted, ongo }: Props = $props();
+  let { lang, activity: a, name, open, foldsPaths, ongo }: Props = $props();
   const texts = $derived(reportMessages(lang));
 </script>
 
 <div class="activity">
   {#if a.paths}
-    <details open={open && !isQuoted}>
+    <details open={open && !foldsPaths}>
       <summary>{texts.paths(name, (a.since / 1e9).toFixed(3))}</summary>
       {#each a.paths as path (path)}
         {@const title = verbatim(`${path.count}× ${path.title[lang]}`)}
