@@ -49,7 +49,9 @@ func (t *tracer) costKind(f *Failure) check.Kind {
 // explainService sets the cause and the key's history in a test's failure.
 func (t *tracer) explainService(result *TestResult, test *script.Test, trace *exectrace.Trace) {
 	f := result.Failure
-	if f.isExplained() {
+	// A sentence about the requests of a stuck client doesn't tell whose code is at fault, but the history may.
+	needsHistory := f.StuckOperation != 0 && f.Cause == nil && f.KeyHistory == nil
+	if f.isExplained() && !needsHistory {
 		return // f.Steps was chosen to go with the cause
 	}
 

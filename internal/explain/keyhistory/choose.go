@@ -77,6 +77,9 @@ func (b *builder) finish(f *finding) *History {
 		h.fact = capitalize(f.reason)
 	case b.onlyWaits(b.failed):
 		h.fact = b.describeStages(b.failed)
+		if !h.fact.IsZero() {
+			f.row.details = append(f.row.details, h.fact)
+		}
 	}
 	h.Rows = b.format(f)
 	if b.failure.Stuck != 0 && b.failure.Time-b.End > sim.Second {

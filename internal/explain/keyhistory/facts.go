@@ -241,10 +241,9 @@ func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
 	switch last := b.lastChangeIn(server, refusal.at); {
 	case last != nil && b.staysAlone(last):
 		f.row, last.code, last.isContext = last, b.findOrigin(last.change), true
-	case lastOfShard == nil || slices.Contains(b.writes(), lastOfShard):
-		// The shard is in the state in which the group served it, or the trace doesn't show that state.
-		refusal.code = b.findDecision(refusal.call)
-	case lastOfShard.change.stored() != "" || lastOfShard.change.has(takesNumber):
+	case slices.Contains(b.writes(), lastOfShard):
+		refusal.code = b.findDecision(refusal.call) // the shard is still in the state in which the group served it
+	case lastOfShard != nil && (lastOfShard.change.stored() != "" || lastOfShard.change.has(takesNumber)):
 		b.source = lastOfShard // the shard has arrived, but isn't served
 	case !b.layout.Since2025 && !b.hasConfig(server, config.Num):
 		refusal.code = b.findPolling(server)

@@ -40,7 +40,10 @@ func (b *builder) findSkippedLeader() *finding {
 		return nil
 	}
 
-	r.code, r.isContext = b.findClientDecisions(b.failed, skipping[0].sent, r.at), true
+	// If the clerk changes its state between the tries, that is its choice of the next server.
+	from := skipping[0].sent
+	choice := b.Last(r.node, from, r.at, func(s *statement) bool { return s.MayChangeState() && s.Call("Call") == nil })
+	r.code, r.isContext = append(validPositions(choice), b.findClientDecisions(b.failed, from, r.at)...), true
 	return &finding{row: r, reason: i18n.Sprintf(
 		"%v has been the leader since %s, but %v has sent its last %d requests to other servers.",
 		"%v 从 %s 起一直是领导者，但%v 最近的 %d 个请求都发给了其他服务器。",
