@@ -198,6 +198,9 @@ func (b *builder) findCode(r *row) []int {
 	case r.change != nil:
 		writes := b.findWrites(r.change)
 		return slices.Concat(writes, r.code, b.findGuard(r.change.turn, writes))
+	case b.isStuck(r.tries) && b.isAnswered(c) && b.isBehindSender(c):
+		// A group is right to refuse a request from a configuration that it hasn't reached. It should get there, though.
+		return b.findPolling(c.request.Peer)
 	case b.isStuck(r.tries) && b.isAnswered(c):
 		// The answer may be right. The mistake is then in the sender's reaction to it.
 		return append(b.findDecision(c), b.findReaction(r.tries)...)

@@ -250,9 +250,23 @@ func (b *builder) quoteBehindRefusal(f *finding, config *shards.Config) {
 	}
 }
 
+// finalConfigNumber returns the number of a server's configuration at the end, or nil if it is unknown.
+func (s *scope) finalConfigNumber(server int) *exectrace.Value {
+	return s.stateAt(server, len(s.Marks))[s.variables[s.config+".Num"]]
+}
+
 func (s *scope) hasConfig(server, number int) bool {
-	v := s.stateAt(server, len(s.Marks))[s.variables[s.config+".Num"]]
+	v := s.finalConfigNumber(server)
 	return v != nil && int(v.Number) == number
+}
+
+// isBehindSender reports whether a request between two groups goes to the one with the older configuration.
+func (s *scope) isBehindSender(c *call) bool {
+	if !s.storesKeys(c.request.Node) {
+		return false
+	}
+	sender, receiver := s.finalConfigNumber(c.request.Node), s.finalConfigNumber(c.request.Peer)
+	return sender != nil && receiver != nil && receiver.Number < sender.Number
 }
 
 // findOldState finds a server that refuses the stuck operation because it lacks its group's last change.

@@ -9,6 +9,7 @@ package opening
 
 import (
 	"cmp"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
@@ -161,13 +163,23 @@ func Place(f *grader.Failure) string {
 	isFromHistory := CauseLines(f.Cause) == nil && !ShowsStall(f)
 	switch {
 	case lines == nil:
-		return f.Code
+		return StoppedAt(f)
 	case isFromHistory && (conclusion(f).IsZero() || lines[0].rank > 1):
 		return ""
 	case !isFromHistory && hasOnlyLines(f):
 		return ""
 	}
 	return lines[0].Place()
+}
+
+// StoppedAt returns the position at which the program was stopped, or "" if that says nothing about the failure. Busy
+// clerks make Raft do most of a service's work, so the budget for work usually runs out in a correct Raft.
+func StoppedAt(f *grader.Failure) string {
+	isInRaft := courseyear.IsFolderOf(path.Base(path.Dir(f.Code)), "raft")
+	if f.Servers > 0 && f.Property == string(check.Work) && isInRaft {
+		return ""
+	}
+	return f.Code
 }
 
 // hasOnlyLines reports whether the cause of a service's failure has no sentence, and only shows the code that waited or

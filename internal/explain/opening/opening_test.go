@@ -71,6 +71,8 @@ func TestChoices(t *testing.T) {
 			{"lines": [{"file": "a.go", "line": 3, "text": "install()", "rank": 2}]}]}`, line, "<nil>"},
 		{"no line from a service's cause without a sentence", `"servers": 1,
 			"cause": {"kind": "stall", "lines": [{"file": "lock.go", "line": 3}]}`, line, "<nil>"},
+		{"no line in the Raft of a busy service", `"property": "Work", "servers": 3, "code": "raft/a.go:3"`, line, "<nil>"},
+		{"the line of a busy service", `"property": "Work", "servers": 3, "code": "kv/a.go:3"`, line, "[kv/a.go 3 false]"},
 		{"a malformed place", `"code": "12"`, line, "<nil>"},
 		{"no line from a hint", `"hints": ["see raft/log.go:3"]`, line, "<nil>"},
 		{"a proof", wrongStep, proven, "true"},
