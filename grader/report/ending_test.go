@@ -185,14 +185,14 @@ func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
 	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \([^)]*: 1\d, .* 10 │`)
 }
 
-func TestAStallWithoutACauseHasNoPlace(t *testing.T) {
+func TestAStalledServiceWithoutACauseHasNoCodeAndNoPlace(t *testing.T) {
 	for _, o := range []report.Options{{}, {Verbose: true}} {
 		res := withTests(0, 0)
 		f := res.Parts[0].Tests[0].Failure
 		paths := []activity.Path{pathThrough("send", 5, 6), pathThrough("retry", 41, 42)}
 		f.Servers, f.Activity = 3, []grader.Activity{{Node: 3, Peer: -1, Paths: paths}}
 		out := renderResultForTerminal(o, res)
-		checkReport(t, oneLine(out), `in retry .* in send .* failed: symptom 0`, `!▶ +\d+ │`)
+		checkReport(t, oneLine(out), `failed: symptom 0`, `!in retry`, `!in send`, `!▶ +\d+ │`)
 		checkReport(t, closingBlock(out), `!\.go:`)
 	}
 }

@@ -89,7 +89,8 @@ func TestADetailedReportKeepsAPathThatAddsALine(t *testing.T) {
 	for name, fields := range map[string]string{
 		"of a cause": `"cause": {"lines": [{"line": 3}], "paths": [` + path + `]},
 			"keyHistory": {"rows": [{"lines": [` + line(1) + `]}]}`,
-		"of a stall": `"servers": 3, "activity": [{"paths": [{"lines": [` + line(1) + `]}]}, {"node": 1, "paths": [` + path + `]}]`,
+		"of a stall": `"cause": {"kind": "stall"},
+			"activity": [{"paths": [{"lines": [` + line(1) + `]}]}, {"node": 1, "paths": [` + path + `]}]`,
 	} {
 		for _, all := range []bool{false, true} {
 			if got := (Line{Line: 2}).isIn(Lines(Code(parse(t, fields), all))); got != all {
