@@ -133,10 +133,8 @@ func TestWatchKeepsTheMarkedLineOnASmallScreen(t *testing.T) {
 	term := startInTerminal(t, "watch", "persistence/one_vote", "../../grader/testdata/example-bug")
 	term.awaitGrading()
 	term.resize(18)
-	term.await("tests: 0/1")
-	if screen := term.await("q quit"); !strings.Contains(screen, "▶") {
-		t.Errorf("the marked line is not on the screen:\n%q", screen)
-	}
+	term.await("tests: 0/1") // a new size draws all rows again
+	term.await("▶")
 	term.press("q", "\x1b[?1049l")
 }
 
