@@ -19,7 +19,7 @@ func (b *builder) findFact() *finding {
 	switch {
 	case b.failed.end < 0:
 		checks = append(checks, b.findOldState, b.findStuckRequest, b.findUnfinishedChange, b.findRefusal,
-			b.findSkippedLeader, b.findRepeatedAnswer)
+			b.findSkippedLeader, b.findRepeatedAnswer, b.findLoopOnStore)
 	case b.failed.hasKey:
 		checks = append(checks, b.findDroppedWrite, b.findUnstoredWrite, b.findMissingValue)
 	default:

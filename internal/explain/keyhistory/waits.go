@@ -137,6 +137,35 @@ func (b *builder) findRepeatedAnswer() *finding {
 	return &finding{row: r, reason: reason}
 }
 
+// findLoopOnStore finds a stuck controller or clerk that waits for no group. It only keeps asking the store of the
+// configurations, which answers.
+func (b *builder) findLoopOnStore() *finding {
+	o, r, config := b.failed, b.failedRow(), b.newestConfig()
+	if r == nil || !b.isSharded() || (o.hasKey && (config == nil || config.OwnerOf(b.shard) == 0)) {
+		return nil // a clerk is right to wait until its shard has an owner
+	}
+
+	answered := 0
+	for _, c := range o.calls {
+		switch {
+		case b.End-c.request.T > patience:
+		case b.storesKeys(c.request.Peer):
+			return nil
+		case c.returned >= 0 && b.isAnswered(c):
+			answered++
+		}
+	}
+	if answered < manyTimes {
+		return nil
+	}
+
+	r.code, r.isContext = b.findClientDecisions(o, o.begin, r.at), true
+	return &finding{row: r, reason: i18n.Sprintf(
+		"Since %s, %v has sent no request to a group. The store of the configurations has answered it %d times, but its %s goes on.",
+		"从 %s 起，%v 没有向任何组发送请求。保存配置的服务回复了它 %d 次，但它的 %s 仍不返回。",
+		seconds(max(b.End-patience, b.Time(o.begin))), r.who, answered, o.method())}
+}
+
 // findStart returns the call of Start that the handler of c made, or nil. A goroutine that proposes for all handlers
 // doesn't tell which request a command is for.
 func (r *run) findStart(c *call) *exectrace.Start {
