@@ -101,10 +101,9 @@ func TestAStalledServiceShowsItsSymptomAndThenItsLine(t *testing.T) {
 
 	var status strings.Builder
 	var shown []string
-	run := report.New(&status, report.Options{}).Start(&status, false)
 	g := &grading{lab: lab, source: source, showCause: func(t *grader.TestResult) {
 		status.Reset()
-		run.FirstCause(t)
+		report.New(&status, report.Options{}).FirstCause(t)
 		shown = append(shown, status.String())
 	}}
 	g.explainEarly(t.Context(), p, earlyFailure{test: copyFailure(report.FixFirst(res)), awaited: true})
