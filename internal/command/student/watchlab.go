@@ -144,9 +144,6 @@ func (s *labWatch) formatReport(order reportOrder) string {
 			}
 		}
 		r.Result(withElapsed(s.last.res, s.last.elapsed))
-		if order == fromEnd {
-			s.last.change.Write(&b, s.options())
-		}
 		if !showsRetry {
 			s.writeNotes(&b)
 		}
@@ -179,16 +176,10 @@ func (s *labWatch) environmentNote() string {
 
 // summarizeChange returns the effect of the last edit in one line, or "" if it had none.
 func (s *labWatch) summarizeChange() string {
-	change := s.last.change
-	summary := change.Summary(s.c.Lang)
-	switch {
-	case summary == nil:
-		return ""
-	case len(summary.Rows) == 0:
+	if summary := s.last.change.Summary(s.c.Lang); summary != nil {
 		return summary.Head
 	}
-	return s.c.Tr("%s (causes gone: %d, new: %d)", "%s（不再出现的原因 %d 个，新出现的 %d 个）",
-		summary.Head, len(change.Gone), len(change.New))
+	return ""
 }
 
 // headline sums up the last result in a line.

@@ -29,8 +29,6 @@ type Change struct {
 	// From is the old score, and To is the new score. If the scores are not comparable, both fields hold the new
 	// score. That happens if no earlier grading ran the same tests, or if the new grading lacks a verdict for a test.
 	From, To float64
-
-	Gone, New []struct{} // always empty
 }
 
 // Add remembers a result, and compares it with the gradings from before the program last changed.
@@ -66,8 +64,6 @@ func (tr *Tracker) Add(res *grader.Result) Change {
 // A Summary is the text of a Change in one language.
 type Summary struct {
 	Head string `json:"head"`
-
-	Rows []struct{} `json:"-"` // always empty
 }
 
 // Summary describes the change. It returns nil if the points are the same.
