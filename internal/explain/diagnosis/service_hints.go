@@ -230,7 +230,7 @@ func (r *FailedRun) resultHints() []i18n.Text {
 		return nil
 	case o.Err == "" && o.Tries != nil && o.Tries[len(o.Tries)-1].Heard:
 		return []i18n.Text{hintSetErr}
-	case o.Err == "ErrMaybe":
+	case o.Name == "Put" && o.Err == "ErrMaybe":
 		return []i18n.Text{hintWhenMaybe}
 	}
 	return nil
