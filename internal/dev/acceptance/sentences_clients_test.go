@@ -189,7 +189,7 @@ var clientSentences = []causeSentence{
 	{"last-copy", "Server # removes the last copy of the key's value.", (*claim).requireStep},
 	{"late-write", "The group of server # hands the shard over, and then still writes to the key. Either the shard leaves " +
 		"too early, or the write comes too late.", (*claim).requireStep},
-	{"number-goes-back", "Server # goes back to an older configuration.", (*claim).requireStep},
+	{"number-goes-back", "Server # goes back to the number of an older configuration.", (*claim).requireStep},
 	{"one-replica", "Server # changes the replicated state on its own, outside of the log.", (*claim).requireStep},
 	{"older-config", "Controller # replaces the current configuration by an older one.",
 		func(c *claim, _ int) {

@@ -44,8 +44,8 @@ var markRules = []*rule{
 			"had applied the change, or the write lacks a check of the shard at the time when it is applied.",
 		"组要先停止为分片提供服务，再交出数据。要么是数据交出得太早，组还没有应用这次变更；要么是应用写入时没有检查分片。")),
 	markRule("number-goes-back", keyhistory.NumberGoesBack, titleNumberGoesBack, i18n.New(
-		"Server %d goes back to an older configuration.",
-		"服务器 %d 退回到了更旧的配置。"), hintOldRequests),
+		"Server %d goes back to the number of an older configuration.",
+		"服务器 %d 退回到了更旧的配置编号。"), hintOldRequests),
 	markRule("older-config", keyhistory.OlderConfig, titleNumberGoesBack, i18n.New(
 		"Controller %d replaces the current configuration by an older one.",
 		"控制器 %d 用更旧的配置覆盖了当前配置。"), i18n.New(

@@ -70,6 +70,6 @@ var (
 		id: "wrong-restore", en: "The service's state isn't restored from the snapshot", zh: "没有从快照正确恢复服务的状态",
 	}
 	titleNumberGoesBack = title{
-		id: "number-goes-back", en: "An older configuration replaces a newer one", zh: "旧配置覆盖了新配置",
+		id: "number-goes-back", en: "A newer configuration number is replaced by an older one", zh: "较新的配置编号被较旧的覆盖了",
 	}
 )
