@@ -177,6 +177,10 @@ func (x *indexes) returned(w *submittedWrite, result interface{}) (index int) {
 
 // remember records a snapshot that the machine has produced or restored.
 func (x *indexes) remember(snapshot []byte, writes int, restored bool) {
+	if !x.on {
+		return // a needless copy would count as the student's work
+	}
+
 	state := machineState{string(snapshot), writes}
 	x.update(func() {
 		if len(x.states) == keptStates {
