@@ -169,14 +169,18 @@ func (c *Commands) endWithoutVerdict(run *report.LiveProgress, err error) error 
 	return cli.NoVerdict(err)
 }
 
-// skipNeedlessRuns lets a failing grading end sooner, unless a flag asks for all outcomes. A test stops at its
-// first failing seed with --seeds, if the student has named it, as suggested commands do, or with both --run and --seed.
-// Without --seeds, the remaining tests are skipped if a failing server makes them slow.
+// skipNeedlessRuns lets a failing grading end sooner, unless a flag asks for all outcomes. A test stops at its first
+// failing seed with --seeds, or if the student repeats it, as suggested commands do. Without --seeds, the remaining
+// tests are skipped if a failing server makes them slow.
 func (c *Commands) skipNeedlessRuns(g *grading, f *gradeFlags) {
 	if f.all || c.JSON {
 		return
 	}
-	g.spec.FailFast = g.seeds > 0 || g.namesTests || (g.seed > 0 && g.spec.Match != nil)
+
+	// Suggested commands omit --seed 1, except with a course file. A result that is stored keeps all its runs.
+	impliesSeed := g.namesTests && g.course == nil && f.save == "" && f.html == ""
+	repeatsTest := g.spec.Match != nil && (g.seed > 0 || impliesSeed)
+	g.spec.FailFast = g.seeds > 0 || repeatsTest
 	g.spec.StopEarly = g.seeds == 0 && f.save == "" && g.course == nil
 }
 
