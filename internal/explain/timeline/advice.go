@@ -32,14 +32,14 @@ var (
 		i18n.New("Compare the reply above with the condition under which your client returns.",
 			"把上面的回复与客户端返回的条件对照一下。"),
 	}
-	adviceSlow = []i18n.Text{
-		i18n.New("An operation needs one round trip from the client to the leader and one from the leader to a "+
+	hintRoundTrips = i18n.New(
+		"An operation needs one round trip from the client to the leader and one from the leader to a "+
 			"majority. Everything else is waiting.",
-			"一次操作只需要客户端与领导者之间、领导者与多数派之间各一个来回。除此之外都是等待。"),
-		i18n.New("Look for a time.Sleep in a loop that waits for a result, and for a goroutine that only acts "+
+		"一次操作只需要客户端与领导者之间、领导者与多数派之间各一个来回。除此之外都是等待。")
+	hintSleeps = i18n.New(
+		"Look for a time.Sleep in a loop that waits for a result, and for a goroutine that only acts "+
 			"when a timer fires.",
-			"检查等待结果的循环里是否有 time.Sleep，以及是否有只在定时器触发时才工作的 goroutine。"),
-	}
+		"检查等待结果的循环里是否有 time.Sleep，以及是否有只在定时器触发时才工作的 goroutine。")
 	adviceLateSend = []i18n.Text{
 		i18n.New("Start adds the command to the leader's log, but the followers get it only when a timer fires, "+
 			"such as the one for heartbeats.",

@@ -79,7 +79,7 @@ func TestOneStuckOperationDoesNotMakeAllSlow(t *testing.T) {
 		r.invoke(3, "Get()")
 
 		x := r.tl.Explain(r.at(3000).violate(check.ClientProgress, 3, -1), NewMessages(nil), nil)
-		if slices.Equal(x.Advice, adviceSlow) != slow {
+		if slices.Contains(x.Advice, hintSleeps) != slow {
 			t.Errorf("%d ms: got the hints %v", ms, x.Advice)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/protocol/schema"
 )
@@ -151,7 +152,10 @@ func (x *explainer) checkSlowOperations() {
 	}
 
 	if x.out.Conclusion.IsZero() {
-		x.out.Advice = adviceSlow
+		x.out.Advice = []i18n.Text{hintRoundTrips, hintSleeps}
+		if x.servers == 1 { // there is neither a leader nor a majority
+			x.out.Advice = []i18n.Text{hintSleeps}
+		}
 	}
 
 	// The loop computes these values for the n operations that it examines:
