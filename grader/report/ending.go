@@ -67,6 +67,7 @@ func (r *Report) endWithResult(res *grader.Result) {
 		if c.word != "" { // a lone sentence needs no space above it
 			end.printf("\n")
 		}
+		end.writeRemark()
 		end.writeClosing(c)
 	case problems[0].Example == nil:
 		end.endWithWarning(res, problems[0], c)

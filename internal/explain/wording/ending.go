@@ -36,7 +36,7 @@ type Ending struct {
 	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points either.
 	// It is for a command that runs too few tests for a grade.
 	Summary string
-	// Remark is a further row above the verdict. It repeats a note that the first problem pushes off the screen.
+	// Remark is a further row above the verdict. For example, it tells how the points have changed.
 	Remark string
 	// HiddenTests is the number of tests that a course file hides, and that the points therefore don't cover.
 	HiddenTests int
