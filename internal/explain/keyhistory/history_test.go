@@ -113,7 +113,7 @@ func TestHistoriesOfOneGroup(t *testing.T) {
 		}
 	}
 
-	// stuckGet lets the clerk ask server n in vain.
+	// stuckGet lets the clerk ask server n without success.
 	stuckGet := func(s *script, n int, h handler) {
 		s.put(0, "<a>")
 		c := s.begin(clerk, "Get", key)

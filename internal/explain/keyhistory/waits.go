@@ -95,7 +95,8 @@ func (s *scope) isSenderSuspect(tries []*call) bool {
 }
 
 // findRepeatedAnswer finds a stuck operation that gets the same reply from a leader again and again. If that reply is a
-// result, the clerk should have returned it. If it is a refusal, the handler is suspect, unless it waited for Raft in vain.
+// result, the clerk should have returned it. If it is a refusal, the handler is suspect, unless Raft never delivered
+// the command.
 func (b *builder) findRepeatedAnswer() *finding {
 	answers := slices.DeleteFunc(b.requestsOf(b.failed), func(c *call) bool { return !c.byLeader || c.returned < 0 })
 	if !b.failed.hasKey || len(answers) == 0 {
