@@ -49,7 +49,9 @@ func (t *tracer) costKind(f *Failure) check.Kind {
 // explainService sets the cause and the key's history in a test's failure.
 func (t *tracer) explainService(result *TestResult, test *script.Test, trace *exectrace.Trace) {
 	f := result.Failure
-	if f.isExplained() {
+	// A sentence about the requests of a stuck client doesn't tell whose code is at fault, but the history may.
+	needsHistory := f.StuckOperation != 0 && f.Cause == nil && f.KeyHistory == nil
+	if f.isExplained() && !needsHistory {
 		return // f.Steps was chosen to go with the cause
 	}
 
@@ -66,7 +68,7 @@ func (t *tracer) explainService(result *TestResult, test *script.Test, trace *ex
 	if !symptom.RaftErred {
 		f.KeyHistory, symptom.Mistake = keyhistory.Build(trace, keyhistory.Failure{
 			Servers: test.Servers, Groups: test.Groups(), Time: f.Time, Operations: f.History, Stuck: f.StuckOperation,
-			Property: symptom.Property, Decode: symptom.Decode,
+			StuckSince: f.StuckSince, Property: symptom.Property, Decode: symptom.Decode,
 		})
 		symptom.HasHistory = f.KeyHistory != nil
 	}
