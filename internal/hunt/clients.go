@@ -127,8 +127,9 @@ func oldLeader(g *generator) {
 	g.add(Action{Op: HealAll})
 }
 
-// clientDeadline allows for clients that first have to finish earlier operations or wait for a lease to expire.
-const clientDeadline = 15 * sim.Second
+// clientDeadline is the tests' time limit for an operation. It also allows for clients that first have to finish
+// earlier operations or wait for a lease to expire.
+const clientDeadline = 20 * sim.Second
 
 // addServiceAssertions asserts that every client gets its results after the faults end.
 func (g *generator) addServiceAssertions() {
@@ -138,7 +139,11 @@ func (g *generator) addServiceAssertions() {
 		return
 	}
 
-	for i := range g.scenario.Clients {
+	workers := g.scenario.Clients
+	if g.scenario.Service.CourseNetwork {
+		g.addWriter()
+	}
+	for i := range workers {
 		g.clientResult(i, "append", fmt.Sprintf(`"a", "<end %d>"`, i), clientDeadline)
 		g.clientResult(i, "get", `"a"`, clientDeadline)
 		g.clientResult(i, "get", `"b"`, clientDeadline)
@@ -153,6 +158,18 @@ func (g *generator) addServiceAssertions() {
 		// Allow twice MaxRaftState, as the lab's tests do, plus some room for one or two more entries.
 		g.add(Action{Op: ShortLog, Value: 2*g.scenario.MaxRaftState + 500})
 	}
+}
+
+// addWriter adds a client that keeps writing another key in the background, as in the endings of the lab's tests. MIT
+// allows a deposed leader to keep a request until it applies an entry at the request's index.
+func (g *generator) addWriter() {
+	const pause = 400 * sim.Millisecond
+	writer := NodeRef{N: g.scenario.Clients}
+	g.scenario.Clients++
+
+	g.wait(sim.Second) // the writer itself must not reach a leader that has yet to learn of the new term
+	g.add(Action{Op: ClientCall, A: writer, What: "append", Text: `"other", "<other.%d>" % i`,
+		Count: int(2 * clientDeadline / pause), By: pause})
 }
 
 // addLockAssertions asserts that every client of a lock service can acquire and release locks after the faults end.

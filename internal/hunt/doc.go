@@ -13,10 +13,13 @@
 //
 // Each random scenario uses only a few kinds of faults (swarm testing), because servers rarely make progress under all
 // kinds at once. The search does not steer toward unvisited states, because a new state says little about how close a
-// bug is. It does not check the RPC budgets of the lab's tests either.
+// bug is.
+//
+// Half of the seeds yield a second scenario, which also pauses goroutines, freezes servers, or calls Start in bursts.
+// It runs if the first one passes. Keeping the two apart lets a seed name the same faults in every release.
 //
 // A service on top of Raft, such as a key/value store, also faces lost replies, restarts of all servers, and a leader
-// that only the clients can reach. After the faults end, each client must get its answers within 15 s.
+// that only the clients can reach. After the faults end, each client must get its answers within 20 s.
 //
 // # Shrinking
 //

@@ -12,8 +12,18 @@ import (
 //
 // The parameter `service` describes a service on top of Raft, whose clients then send the commands. For plain Raft, it
 // is zero and its Model is "". If `snapshots` is false, the servers take no snapshots.
+//
+// Users name a scenario by its seed, so a change must not alter what Generate draws. New faults belong into a second
+// scenario, like those of generateScheduling.
 func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
-	g := &generator{rng: sim.NewRNG(seed, 77)}
+	g := newGenerator(sim.NewRNG(seed, 77), service, snapshots)
+	g.choosePatterns(1+g.intN(4), g.nemeses())
+	return g.generate()
+}
+
+// newGenerator draws the settings of a cluster.
+func newGenerator(rng *sim.RNG, service script.Service, snapshots bool) *generator {
+	g := &generator{rng: rng}
 	g.scenario = &Scenario{
 		Seed: g.rng.Uint64() >> 1, Servers: pick(g, 3, 3, 3, 3, 5, 5, 4, 7),
 		ServerConfig: script.ServerConfig{Preempt: g.intN(3), SnapshotEvery: pick(g, 0, 0, 0, 3, 5, 10)},
@@ -24,28 +34,40 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	}
 	g.snapshotEvery = g.scenario.SnapshotEvery
 
-	available := nemeses
 	if service.Model != "" {
 		g.useService()
-		available = slices.Concat(available, clientNemeses)
 	}
 	g.maxPause = pick(g, 20*sim.Millisecond, 60*sim.Millisecond, 200*sim.Millisecond, 600*sim.Millisecond)
+	return g
+}
 
-	// Choose one to four fault patterns.
-	var kinds []func(*generator)
-	for n := 1 + g.intN(4); len(kinds) < n; {
+// nemeses returns the fault patterns that disturb links and disks.
+func (g *generator) nemeses() []nemesis {
+	if g.scenario.Service.Model != "" {
+		return slices.Concat(nemeses, clientNemeses)
+	}
+	return nemeses
+}
+
+// choosePatterns adds n of the available fault patterns to g.patterns.
+func (g *generator) choosePatterns(n int, available []nemesis) {
+	for n > 0 {
 		pattern := pick(g, available...)
 		if g.rng.Chance(pattern.probability) && (!pattern.needsSnapshots || g.snapshotEvery > 0) {
-			kinds = append(kinds, pattern.generate)
+			g.patterns = append(g.patterns, pattern.generate)
 			g.scenario.Servers = max(g.scenario.Servers, pick(g, 3, pattern.servers))
+			n--
 		}
 	}
+}
 
+// generate adds all actions to the scenario, and returns it.
+func (g *generator) generate() *Scenario {
 	// Apply the chosen patterns up to 15 times in all, mixed with commands and quiet periods.
 	g.wait(sim.Time(200+g.intN(700)) * sim.Millisecond)
 	for n := 4 + g.intN(12); n > 0 && len(g.scenario.Actions) < maxActions; n-- {
 		g.findLeader()
-		pick(g, kinds...)(g)
+		pick(g, g.patterns...)(g)
 		if g.rng.Chance(0.4) {
 			g.start(leader, 1+g.intN(3))
 		}
@@ -114,7 +136,10 @@ type generator struct {
 	snapshotEvery int      // number of commands between snapshots, or 0
 	maxPause      sim.Time // upper limit of short pauses
 	lastValue     int      // counter that makes commands and written values unique
+	burstCommands int      // number of commands in the bursts so far
 	pause         sim.Time // pause before the next action
+
+	patterns []func(*generator) // the fault patterns that this scenario uses
 }
 
 // leader refers to the server that the latest FindLeader action found. It keeps referring to that server even after

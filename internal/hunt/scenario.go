@@ -45,6 +45,7 @@ type Action struct {
 	Count  int       // the number of commands, client operations or delayed messages; 0 counts as 1
 	Size   int       // for Start: send generated commands of this size, unless it is 0
 	NoWait bool      // for Start: do not wait for the server's Start method to return
+	Advice bool      // for Stable, IdleTraffic and ShortLog: a miss is only advice, unless a long log has no snapshot
 	Value  int       // the command of Start and Commit, or the limit of IdleTraffic and ShortLog
 	Text   string    // a line of Starlark, the arguments of a client operation, or a string command
 }
@@ -54,7 +55,7 @@ type Action struct {
 type Op string
 
 // In the comments below, A, B, By, Count, Group, Value and What are fields of the Action. The faults and commands come
-// first. The second block contains mainly the assertions, which are allowed only after EndFaults.
+// first. The last block contains mainly the assertions, which are allowed only after EndFaults.
 const (
 	FindLeader    Op = "look" // look up the leader for later actions; use A if there is none
 	Crash         Op = "crash"
@@ -79,6 +80,10 @@ const (
 	HealReplies   Op = "hear" // undo CutReplies
 	Start         Op = "start"
 	ClientCall    Op = "ask" // start an operation of client A without waiting for its result
+
+	Freeze            Op = "freeze"             // stop A for the duration By, as under SIGSTOP
+	HoldGoroutines    Op = "hold_goroutines"    // let all servers pause single goroutines for up to 4.5 s
+	ReleaseGoroutines Op = "release goroutines" // undo HoldGoroutines
 
 	EndFaults    Op = "calm"          // end all faults within Group, and cut off the other servers
 	HasLeader    Op = "wait_leader"   // Group elects a leader within By
@@ -212,6 +217,12 @@ func (a *Action) lines(servers int) []string {
 	case KeepRunning:
 		return one("[c.sleep(10 * ms) or c.up(%s) or c.restart(%s) for _ in range(%d)]", a.A, a.A,
 			a.By/(10*sim.Millisecond))
+	case Freeze:
+		return one("c.freeze(%s, %s)", a.A, script.DurationText(a.By))
+	case HoldGoroutines:
+		return one("c.hold_goroutines()")
+	case ReleaseGoroutines:
+		return one("c.hold_goroutines(False)")
 	case CrashOn:
 		return []string{a.crashLine()}
 	case Cut, Heal:
@@ -231,10 +242,7 @@ func (a *Action) lines(servers int) []string {
 	case Start:
 		return []string{a.startLine()}
 	case ClientCall:
-		if a.Count > 1 {
-			return one("[c.%s(%s, %s, wait = False) for i in range(%d)]", a.What, a.A, a.Text, a.Count)
-		}
-		return one("c.%s(%s, %s, wait = False)", a.What, a.A, a.Text)
+		return []string{a.clientCallLine()}
 	case ClientResult:
 		return one("c.%s(%s, %s, within = %s)", a.What, a.A, a.Text, script.DurationText(a.By))
 	case EndFaults:
@@ -251,22 +259,33 @@ func (a *Action) lines(servers int) []string {
 		}
 		return one("c.commit(%d, servers = %d, within = %s)", a.Value, n, script.DurationText(a.By))
 	case Stable:
-		return one("c.stable_leader(during = %s)", script.DurationText(a.By))
+		return one("c.stable_leader(during = %s%s)", script.DurationText(a.By), a.harmArgument())
 	case IdleTraffic:
 		return []string{
 			"before = c.rpcs()", "c.sleep(1 * s)",
 			fmt.Sprintf(`c.budget("RPC Budget", "RPCs in a second without faults or commands", `+
-				`c.rpcs() - before, %d, "RPCs")`, a.Value),
+				`c.rpcs() - before, %d, "RPCs"%s)`, a.Value, a.harmArgument()),
 		}
 	case ShortLog:
 		return one(`[c.budget("Log Size", "saved state of server %%d without its snapshot" %% i, c.state_size(i), `+
-			`%d, "bytes") for i in %s]`, a.Value, formatGroupOrAll(a.Group))
+			`%d, "bytes"%s) for i in %s]`, a.Value, a.harmArgument(), formatGroupOrAll(a.Group))
 	case Wait:
 		return nil
 	case Line:
 		return []string{a.Text}
 	}
 	panic("hunt: an action without a line: " + string(a.Op))
+}
+
+// harmArgument returns the last argument of an assertion that is only advice, with its comma, or "".
+func (a *Action) harmArgument() string {
+	switch {
+	case !a.Advice:
+		return ""
+	case a.Op == ShortLog:
+		return ", harm = c.snapshot_size(i) == 0"
+	}
+	return ", harm = False"
 }
 
 func (a *Action) crashLine() string {
@@ -303,6 +322,18 @@ func (a *Action) delayLine() string {
 		more += fmt.Sprintf(", count = %d", a.Count)
 	}
 	return fmt.Sprintf("c.hold(%s, %s, %q, by = %s%s)", a.A, a.B, a.What, script.DurationText(a.By), more)
+}
+
+func (a *Action) clientCallLine() string {
+	call := fmt.Sprintf("c.%s(%s, %s, wait = False)", a.What, a.A, a.Text)
+	switch {
+	case a.By > 0:
+		return fmt.Sprintf("c.spawn(lambda: [%s or c.sleep(%s) for i in range(%d)])",
+			call, script.DurationText(a.By), max(a.Count, 1))
+	case a.Count > 1:
+		return fmt.Sprintf("[%s for i in range(%d)]", call, a.Count)
+	}
+	return call
 }
 
 func (a *Action) startLine() string {

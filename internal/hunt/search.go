@@ -30,6 +30,11 @@ type Options struct {
 	NoSnapshots bool
 	Service     script.Service // the service on top of Raft; zero for plain Raft
 	Habits      wire.Habits    // the habits of MIT's tester on which the servers may rely
+	// OnlyHarm makes harmless violations only advice, and allows more time, as in the extra tests of a lab with
+	// script.Lab.OnlyHarm.
+	OnlyHarm bool
+	// OwnPanic is passed on to script.RunConfig. It recognizes a watchdog that mistakes a pause for a deadlock.
+	OwnPanic func(stack string) bool
 	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
 	// concurrently.
 	Progress func(scenarios int)
@@ -88,24 +93,22 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		next++
 		mu.Unlock()
 
-		sc := Generate(ScenarioSeed(o.Seed, i), o.Service, !o.NoSnapshots)
-		sc.Habits = o.Habits
-		out := sc.Run(runCtx, o.Factory())
+		found, virtual, err := o.runIndex(runCtx, i)
 
 		mu.Lock()
 		defer mu.Unlock()
-		if errors.Is(out.Err, script.ErrCancelled) && groupCtx.Err() == nil {
+		if errors.Is(err, script.ErrCancelled) && groupCtx.Err() == nil {
 			return nil // the time is up
 		}
-		if out.Violation != nil && (result.Found == nil || result.Found.Index > i) {
-			result.Found = &Found{Scenario: sc, Index: i, Violation: out.Violation}
+		if found != nil && (result.Found == nil || result.Found.Index > i) {
+			result.Found = found
 		}
 		result.Scenarios++
-		result.Virtual += out.Virtual
+		result.Virtual += virtual
 		if o.Progress != nil {
 			o.Progress(result.Scenarios)
 		}
-		return out.Err
+		return err
 	}
 
 	for {
@@ -119,6 +122,57 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	}
 	err := g.Wait()
 	return result, cmp.Or(ctx.Err(), err)
+}
+
+// runIndex runs the scenarios with the index i until one fails. It also returns their total virtual time.
+func (o *Options) runIndex(ctx context.Context, i int) (found *Found, virtual sim.Time, err error) {
+	for _, sc := range o.scenarios(i) {
+		out := sc.run(ctx, script.RunConfig{Factory: o.Factory(), OwnPanic: o.OwnPanic})
+		virtual += out.Virtual
+		if out.Violation != nil {
+			return &Found{Scenario: sc, Index: i, Violation: out.Violation}, virtual, out.Err
+		}
+		if out.Err != nil {
+			return nil, virtual, out.Err
+		}
+	}
+	return nil, virtual, nil
+}
+
+// scenarios returns the one or two scenarios with the index i. Users see them as one.
+func (o *Options) scenarios(i int) []*Scenario {
+	seed := ScenarioSeed(o.Seed, i)
+	all := []*Scenario{Generate(seed, o.Service, !o.NoSnapshots)}
+	if second := generateScheduling(seed, o.Service, !o.NoSnapshots); second != nil {
+		all = append(all, second)
+	}
+
+	for _, sc := range all {
+		sc.Habits = o.Habits
+		if o.OnlyHarm {
+			sc.allowHarmless()
+		}
+	}
+	return all
+}
+
+// stallLimit is the time that the extra tests of a lab with script.Lab.OnlyHarm allow for an election or a commit.
+const stallLimit = 20 * sim.Second
+
+// allowHarmless makes the scenario fail only for harm. The time limits have to be spelled out, because the default
+// limits in a scenario file are the strict ones.
+func (sc *Scenario) allowHarmless() {
+	sc.OnlyHarm = true
+	for i := range sc.Actions {
+		switch a := &sc.Actions[i]; a.Op {
+		case HasLeader, Commit:
+			a.By = stallLimit
+		case Stable, IdleTraffic:
+			a.Advice = true
+		case ShortLog:
+			a.Advice = sc.Service.Model == "" // a service has to keep to its maxraftstate
+		}
+	}
 }
 
 // Run converts the scenario to Starlark source, and runs that source. So saving the source and replaying it later

@@ -469,6 +469,10 @@ func (s *Shrinker) simplifyActions() {
 		case AwaitElection, KeepRunning:
 			change(func(a *Action) { *a = Action{Pause: a.Pause + a.By, At: a.At, Op: Wait} })
 			change(func(a *Action) { a.By = a.By / 2 / (10 * sim.Millisecond) * (10 * sim.Millisecond) })
+		case Freeze:
+			if half := a.By / 2 / sim.Millisecond * sim.Millisecond; half > 0 {
+				change(func(a *Action) { a.By = half })
+			}
 		case DelayNext:
 			if a.Skip > 0 {
 				change(func(a *Action) { a.Skip = 0 })
