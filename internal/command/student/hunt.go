@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // huntTime is the default duration of a hunt.
@@ -40,24 +41,27 @@ func (c *Commands) HuntCommand() *cobra.Command {
 	var f huntFlags
 	cmd := &cobra.Command{
 		Use:   "hunt [DIR] [flags]",
-		Short: c.Tr("Search for bugs with random faults", "用随机故障寻找错误"),
+		Short: c.Tr("Search for bugs with random faults (not for shardkv)", "用随机故障寻找错误（不支持 shardkv）"),
 		Long: c.Tr(`Run the server in DIR in random scenarios until a property breaks. A scenario crashes
 servers in the middle of a step, cuts links in one direction, and duplicates, delays
-and reorders messages. Then the faults stop, and a healthy majority must elect a leader
-and commit. With --lab kv, lock or kvraft, simulated clients send requests, and the
-results must be linearizable.
+and reorders messages. It also pauses goroutines, freezes servers, and sends bursts of
+commands. Then the faults stop, and a healthy majority must elect a leader and commit.
+With --lab kv, lock or kvraft, simulated clients send requests, and the results must be
+linearizable. hunt doesn't support shardkv, kvsrv or kvlock.
 
-hunt shrinks the first failing scenario to a short script, shows it, and writes it to a
-file.
+Like the tests, hunt ignores harmless mistakes. It shrinks the first failing scenario to
+a short script, writes that to a file, and explains the failure.
 
 --seed and a scenario's number determine what happens in it. --time only limits how
 many scenarios run. The same code, --seed and --scenarios give the same result on every
 machine.`,
 			`在随机场景中运行 DIR 里的服务器，直到某个性质被破坏。场景会让服务器在一步中途崩溃，单向
-切断链路，并重复、延迟和打乱消息。随后故障停止，健康的多数派必须选出领导者并提交日志。使用
---lab kv、lock 或 kvraft 时，由模拟的客户端发送请求，结果必须满足线性一致性。
+切断链路，重复、延迟和打乱消息，还会暂停 goroutine、冻结服务器、同时发送大量命令。随后故障
+停止，健康的多数派必须选出领导者并提交日志。使用 --lab kv、lock 或 kvraft 时，由模拟的客户端
+发送请求，结果必须满足线性一致性。hunt 不支持 shardkv、kvsrv 和 kvlock。
 
-hunt 会把第一个失败的场景缩减成简短的脚本，显示出来并写入文件。
+与测试一样，hunt 会忽略无害的错误。它把第一个失败的场景缩减成简短的脚本，写入文件，并解释失败
+的原因。
 
 场景的内容由 --seed 和场景编号决定，--time 只限制运行多少个场景。代码、--seed 和
 --scenarios 相同，在任何机器上结果都相同。`),
@@ -126,9 +130,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 
 	res, err := grader.Hunt(ctx, program, h, g.options(run))
 	if err == nil && res.Found != nil {
-		o := explain.Options{
-			Variables: true, PointOfNoReturn: f.show.Verbose, Saved: res.Found.Reproducer, Work: g.options(run),
-		}
+		o := c.detailsFor(f.show)
+		o.Saved, o.Work = res.Found.Reproducer, g.options(run)
 		err = explain.Failures(ctx, program, explain.Alone(res.Found.Test), g.withEvidence(ctx, program, o))
 	}
 	run.Stop()
@@ -167,17 +170,13 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 		return err
 	}
 
-	out := c.HumanOutput()
+	summary := c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file)
+	result := withElapsed(explain.Alone(found.Test), time.Since(c.Started))
+	result.Status = found.Test.Status
+
+	// Only the event log tells which faults the scenario contains.
 	f.show.Replay = g.fileReplayCommand(file, dirs)
-	c.Report(out, f.show).Failure(found.Test)
-	fmt.Fprintln(out)
-	if found.Actions == found.ActionsBefore {
-		// The whole script would push the report off the screen.
-		fmt.Fprint(out, c.Tr("  Found in scenario %d.  Script: %s\n", "  在第 %d 个场景中发现。  脚本：%s\n", found.Scenario, file))
-		return nil
-	}
-	c.printScript(out, c.Tr("Found in scenario %d, and shrunk from %d actions to %d.",
-		"在第 %d 个场景中发现，从 %d 个动作缩减到 %d 个。", found.Scenario, found.ActionsBefore, found.Actions), file, found.Script)
+	c.FinalReport(f.show, wording.Ending{Summary: summary, ShowsEvents: true}).Result(result)
 	return nil
 }
 
