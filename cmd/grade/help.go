@@ -127,7 +127,8 @@ func (c *commands) setHelp(root *cobra.Command, mainGroups []*cobra.Group) {
 	moreHelp := c.Tr("More: grade help COMMAND, grade help flags, grade help commands (instructors)",
 		"更多：grade help 命令、grade help flags、grade help commands（含教师用的命令）")
 	synopsis := usage + "{{.UseLine}}\n{{.Example}}\n\n"
-	root.SetUsageTemplate(synopsis + listGroups(root, mainGroups) + moreHelp + "\n")
+	groups := strings.TrimSuffix(listGroups(root, mainGroups), "\n") // a screen has no room for the last blank line
+	root.SetUsageTemplate(synopsis + groups + moreHelp + "\n")
 
 	writeHelp := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {

@@ -64,12 +64,12 @@ func (c *commands) root() *cobra.Command {
 	addGroup(root, afterFailure, c.student.ViewCommand(), c.student.DebugCommand())
 	addFlagRow(root, afterFailure, "--prints", c.Tr("Show what your code prints in that run", "显示你的代码在这次运行中的输出"))
 	beforeSubmitting := c.Tr("Before you submit:", "提交之前：")
-	addGroup(root, beforeSubmitting, c.student.RaceCommand(), c.student.VetCommand())
+	addGroup(root, beforeSubmitting, c.student.RaceCommand(), c.student.VetCommand(), c.student.HuntCommand())
 	addFlagRow(root, beforeSubmitting, "--seeds 20", c.Tr("Run each test with 20 seeds", "每项测试运行 20 个种子"))
 	mainGroups := root.Groups()
 
 	addGroup(root, c.Tr("Other tools:", "其他工具："), c.student.ClinicCommand(), c.student.ReplayCommand(),
-		c.student.BuildCommand(), c.student.SoakCommand(), c.student.HuntCommand())
+		c.student.BuildCommand(), c.student.SoakCommand())
 	batch := c.instructor.BatchCommand()
 	batch.AddCommand(c.instructor.WorkerCommand(), c.instructor.MergeCommand(), c.instructor.VerifyCommand(),
 		c.instructor.GradescopeCommand())
