@@ -15,7 +15,8 @@ import (
 // Saved scripts name the command that found them, such as "grade hunt --seed 14, in scenario 14".
 func TestANumberNamesTheSameFaultsAsInRelease013(t *testing.T) {
 	timeLimit := regexp.MustCompile(`within = [^)]*`)
-	for model, want := range map[string]string{"": "373a2762f0e5aefb", "kv": "5582a2f9e2bbf22e", "lock": "587479a6ea3c033a"} {
+	released := map[string]string{"": "373a2762f0e5aefb", "kv": "5582a2f9e2bbf22e", "lock": "587479a6ea3c033a"}
+	for model, want := range released {
 		hash := sha256.New()
 		for i := range 200 {
 			sc := Generate(ScenarioSeed(14, i), script.Service{Lab: model, Model: model}, true)

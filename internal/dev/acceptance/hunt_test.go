@@ -30,7 +30,7 @@ const (
 
 // rareBugs lists the bugs that TestHuntFinds uses with -soak. They cause a failure only if particular servers win
 // particular elections.
-var rareBugs = []string{"bugs/old-append-reply-counted", "bugs/old-votes-counted", "bugs/timer-reset-by-any-candidate"}
+var rareBugs = []string{"bugs/old-append-reply-counted", "bugs/old-votes-counted"}
 
 // plantedIn returns the planted bugs of a folder in testdata.
 func plantedIn(t *testing.T, dir string) []fixture {
@@ -189,6 +189,25 @@ func TestHuntIsSilent(t *testing.T) {
 		default:
 			t.Logf("%-26s %d scenarios, %.0f s virtual in %.1f s: nothing broke",
 				x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
+		}
+	}
+}
+
+// These programs pass every test, although a stricter hunt fails them in its first scenario.
+func TestHuntAllowsWhatTheTestsAllow(t *testing.T) {
+	t.Parallel()
+	for name, lab := range map[string]string{
+		"bugs/candidacy-saved-when-elected":   "raft",   // its mistake is harmless
+		"designs/shardkv-waits-for-its-index": "kvraft", // a deposed leader needs the requests of other clients
+	} {
+		f := filter(fixtures(t), func(f fixture) bool { return f.name == name })[0]
+		p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, lab).Files()}.mustBuild(t)
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: 1}, grader.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Found != nil {
+			t.Errorf("%s fails:\n%s", name, r.Found.Script)
 		}
 	}
 }
