@@ -3,18 +3,17 @@
 # They follow the randomized test, so groups 1 and 2 exist, and at least one of them has joined. Client 0 changes the
 # configuration, and the last two clients write while another one waits.
 
-load("kv/busy.star", "cut_between")
+load("kv/busy.star", "cut_between", "find_leader")
+load("kv/comeback.star", "elect")
 load("kv/ending.star", "end_round", "finish", "finish_call")
 load("kv/freeze.star", "may_freeze")
 load("kv/pauses.star", "long_pauses")
 load("kv/spare_links.star", "cut_off_followers", "first_operations", "spare_links")
 load("kv/walk.star", "lose_replies", "request", "retry")
-load("work.star", "GROUP", "KEYS", "PATIENCE", "SETTLE", "ending_with_each", "gid", "group", "joins", "leaves", "query", "raft_groups")
+load("walk.star", "newcomers", "workers")
+load("work.star", "GROUP", "KEYS", "PATIENCE", "SETTLE", "ending_with_each", "gid", "group", "join", "joins", "leaves", "owner_in", "query", "raft_groups", "read_config", "shard_of")
 
 PAUSES = 12 * s # Until 2024, polls make the controller's log longer, and each further second more expensive.
-
-def workers(c):
-    return range(1, c.clients - 2)
 
 def after_fault(c, rescue = []):
     return ending_with_each(c, {1: c.clients - 2, 2: c.clients - 1}, rescue)
@@ -56,9 +55,19 @@ def retries_after_moves(c): # Catches a move that loses records of the table of 
         finish(c, after_fault(c), retry(c, [r for r in requests if moves[r.client] == n], range(c.servers)))
     end_round(c, after_fault(c))
 
-def fresh_operations(c, suffix):
-    keys = {i: "%s.%s%d" % (c.pick(KEYS), suffix, i) for i in workers(c)[:6]} # Stalled clerks cost much work.
-    return first_operations(c, keys, new_clerks = not c.versions) # Since 2025, the IDs of new clerks could collide.
+def fresh_operations(c, keys):
+    """Returns the first operation of each newcomer, on one of these keys."""
+    # Since 2025, the IDs of new clerks could collide. But only one round has newcomers then, so their clerks are unused.
+    return first_operations(c, {i: c.pick(keys) for i in newcomers(c)}, new_clerks = not c.versions)
+
+def replace_first_leaders(c, groups):
+    """Replaces each leader that is the first server of its group, because most new clerks would ask no follower.
+
+    No request may be in flight. It could wait at the deposed leader, which the next round cuts off.
+    """
+    for servers in groups:
+        if find_leader(c, servers) == servers[0]:
+            elect(c, servers, servers[1])
 
 def general_rounds(c):
     if not may_freeze(c, group(1)): # This skips the rounds for a service that they make exceed its limit on work.
@@ -75,6 +84,14 @@ def general_rounds(c):
             controller["gave up"] = not move(c)
             controller["moves"] = False
 
+    def move_and_ask(): # A follower that is cut off misses the move, so it knows nothing of the keys that have arrived.
+        before = read_config(c, within = PATIENCE).shards
+        try_move()
+        after = read_config(c, within = PATIENCE).shards
+        shards = {key + ".lonely": shard_of(c, key + ".lonely") for key in KEYS}
+        moved = [key for key, shard in shards.items() if owner_in(before, shard) != owner_in(after, shard)]
+        join([c.spawn(operation) for operation in fresh_operations(c, moved or list(shards))])
+
     def end(tasks, reads = []):
         c.heal()
         c.wait_until(lambda: not (c.versions and controller["moves"]), within = 10 * s)
@@ -90,9 +107,11 @@ def general_rounds(c):
     c.round(retries_after_moves, c)
     if not c.versions: # Since 2025, the groups never call each other or the store.
         spare_links(c, groups, text("no shard has to move, and the groups can't reach each other or the controller",
-            "没有分片需要移动，各组之间以及各组与控制器之间都联系不到"), separate_groups, fresh_operations(c, "apart"), end)
-    spare_links(c, groups, text("while shards move, one follower of each group can't reach its peers",
-        "分片移动期间，每个组都有一个跟随者联系不到同组的服务器"),
-        lambda: cut_off_followers(c, groups), [try_move] + fresh_operations(c, "lonely"), end)
+            "没有分片需要移动，各组之间以及各组与控制器之间都联系不到"), separate_groups,
+            fresh_operations(c, [key + ".apart" for key in KEYS]), end)
+    replace_first_leaders(c, [group(1), group(2)]) # All moves have ended, but the groups still poll the controller.
+    spare_links(c, groups, text("during and after a move of shards, one follower of each group can't reach its peers",
+        "分片移动期间及之后，每个组都有一个跟随者联系不到同组的服务器"),
+        lambda: cut_off_followers(c, groups), [move_and_ask], end)
     if not controller["gave up"]:
         long_pauses(c, {i: c.pick(KEYS) for i in workers(c)}, PAUSES, end, background = [try_move])

@@ -4,6 +4,15 @@ load("kv/ending.star", "end_round", "finish_call", "settle")
 load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
 load("work.star", "KEYS", "ending_with_each", "gid", "group", "joins", "leaves", "owner", "visible_id")
 
+NEWCOMERS = 6 # Stalled clerks cost much work, so there are only two for each kind of operation.
+
+def workers(c):
+    return range(1, c.clients - 2 - NEWCOMERS)
+
+def newcomers(c):
+    """Returns the clients that stay idle until a round with spare links, so that their clerks know no leader."""
+    return range(c.clients - 2 - NEWCOMERS, c.clients - 2)
+
 def leader_of(c, number):
     """Returns a group's leader. If none is elected, it returns any server, because the next operation fails anyway."""
     c.wait_until(lambda: c.leader(among = group(number)) != None)
@@ -48,7 +57,7 @@ def random_walk(c):
     """In each round, one server per group (the heir) misses a shard move. It catches up, leads, and gets retries.
 
     Client 0 keeps working. Client 1 keeps an old configuration. The last two clients write while another one waits.
-    The replies to the other clients are lost.
+    The replies to some other workers are lost.
     """
     old, new = 1, 2
     writers = {1: c.clients - 2, 2: c.clients - 1}
@@ -59,7 +68,7 @@ def random_walk(c):
 
     joins(c, old, first = True)
     step(append_all, c, KEYS, "first")
-    for i in range(1, writers[1]):
+    for i in workers(c):
         step(c.append, i, KEYS[i], "<known>")
 
     for n, leaving in enumerate(c.shuffle(["old", "new"])):
