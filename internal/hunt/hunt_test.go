@@ -33,11 +33,6 @@ func referenceServers() sim.Factory {
 	})
 }
 
-// unmetered adapts f for Shrinker.Servers, and reports that the servers used no fuel (CPU work).
-func unmetered(f func() sim.Factory) func() (sim.Factory, func() uint64) {
-	return func() (sim.Factory, func() uint64) { return f(), func() uint64 { return 0 } }
-}
-
 // withoutDisk returns servers that do not save anything.
 func withoutDisk() sim.Factory {
 	whole := referenceServers()
@@ -108,7 +103,7 @@ func TestScenarioDependsOnlyOnSeed(t *testing.T) {
 func TestResultDoesNotDependOnWorkers(t *testing.T) {
 	var scripts []string
 	for _, workers := range []int{1, 3} {
-		s, err := Search(t.Context(), Options{Factory: withoutDisk, Seed: 1, Scenarios: 200, Workers: workers})
+		s, err := Search(t.Context(), Options{Servers: unmetered(withoutDisk), Seed: 1, Scenarios: 200, Workers: workers})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -145,7 +140,7 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 // The limit on fuel (CPU work) stops the Shrinker even in the middle of a batch of parallel runs. The result must be
 // the same for any number of workers.
 func TestShrinkingStopsAtFuelLimit(t *testing.T) {
-	found, err := Search(t.Context(), Options{Factory: withoutDisk, Seed: 1, Scenarios: 200, Workers: 1})
+	found, err := Search(t.Context(), Options{Servers: unmetered(withoutDisk), Seed: 1, Scenarios: 200, Workers: 1})
 	if err != nil || found.Found == nil {
 		t.Fatalf("nothing found in servers without a disk: %v", err)
 	}
@@ -153,7 +148,7 @@ func TestShrinkingStopsAtFuelLimit(t *testing.T) {
 	var scripts []string
 	for _, workers := range []int{1, 4} {
 		sh := Shrinker{Property: found.Found.Violation.Property, Workers: workers,
-			Servers: func() (sim.Factory, func() uint64) {
+			Servers: func(*script.Test) (sim.Factory, func() uint64) {
 				return withoutDisk(), func() uint64 { return maxFuel / 10 }
 			}}
 		// Each run uses a tenth of maxFuel, and the first run is not counted. So there are at most 11 runs.
@@ -353,7 +348,7 @@ func TestAShrunkScenarioLeavesTimeForALease(t *testing.T) {
 		Servers: 3, Clients: 1, Net: sim.Reliable, Service: script.Service{Lab: "lock", Model: "lock"},
 		Actions: []Action{{Op: EndFaults}, {Op: ClientResult, What: "acquire", Text: `"a"`, By: sim.Second}},
 	}
-	out := sc.run(t.Context(), script.RunConfig{Factory: servers()})
+	out := sc.Run(t.Context(), servers())
 	if out.Violation == nil {
 		t.Fatalf("an idle service passes (error: %v)", out.Err)
 	}

@@ -25,6 +25,8 @@ type Scenario struct {
 	Clients  int            // number of clients of the service
 	OnlyHarm bool           // some violations are only remarks, and don't fail the run; see script.Lab.OnlyHarm
 	Actions  []Action
+
+	WorkPerFollower bool // the limit on work grows with the cluster; see script.Test.WorkLimit
 }
 
 // Action is a fault, a command or an assertion, together with the pause that precedes it. Op determines which of the
@@ -178,6 +180,9 @@ func (sc *Scenario) Script(head string, breaks check.Property) string {
 	}
 	if sc.OnlyHarm {
 		b.WriteString(", only_harm = True")
+	}
+	if sc.WorkPerFollower && sc.Servers > 3 {
+		b.WriteString(", work_per_follower = True")
 	}
 	if breaks != "" {
 		fmt.Fprintf(&b, ", breaks = %q", string(breaks))

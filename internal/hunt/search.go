@@ -15,10 +15,13 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
+// Servers returns a factory for the servers of one run of t, and a function that returns the fuel they have used. Fuel
+// is the sandbox's deterministic measure of CPU work, and its limit depends on t.
+type Servers func(t *script.Test) (factory sim.Factory, fuelUsed func() uint64)
+
 // Options configure a search.
 type Options struct {
-	// Factory returns a factory for the servers of one scenario.
-	Factory func() sim.Factory
+	Servers Servers
 	Seed    uint64
 	First   int // index of the first scenario
 	// Scenarios and Time limit the number of scenarios and the wall-clock time. Zero means no limit. The search always
@@ -127,7 +130,7 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 // runIndex runs the scenarios with the index i until one fails. It also returns their total virtual time.
 func (o *Options) runIndex(ctx context.Context, i int) (found *Found, virtual sim.Time, err error) {
 	for _, sc := range o.scenarios(i) {
-		out := sc.run(ctx, script.RunConfig{Factory: o.Factory(), OwnPanic: o.OwnPanic})
+		out, _ := sc.run(ctx, o.Servers, script.RunConfig{OwnPanic: o.OwnPanic})
 		virtual += out.Virtual
 		if out.Violation != nil {
 			return &Found{Scenario: sc, Index: i, Violation: out.Violation}, virtual, out.Err
@@ -149,6 +152,7 @@ func (o *Options) scenarios(i int) []*Scenario {
 
 	for _, sc := range all {
 		sc.Habits = o.Habits
+		sc.WorkPerFollower = true // the generator draws up to nine servers, whatever the lab's tests use
 		if o.OnlyHarm {
 			sc.allowHarmless()
 		}
@@ -177,15 +181,26 @@ func (sc *Scenario) allowHarmless() {
 
 // Run converts the scenario to Starlark source, and runs that source. So saving the source and replaying it later
 // gives the same run.
-func (sc *Scenario) Run(ctx context.Context, servers sim.Factory, watch ...sim.Watcher) *script.Outcome {
-	return sc.run(ctx, script.RunConfig{Factory: servers, Watch: watch})
+func (sc *Scenario) Run(ctx context.Context, factory sim.Factory, watch ...sim.Watcher) *script.Outcome {
+	out, _ := sc.run(ctx, unmetered(func() sim.Factory { return factory }), script.RunConfig{Watch: watch})
+	return out
 }
 
-func (sc *Scenario) run(ctx context.Context, c script.RunConfig) *script.Outcome {
+// run is like Run, and also returns the fuel that the servers have used.
+func (sc *Scenario) run(ctx context.Context, servers Servers, c script.RunConfig) (*script.Outcome, uint64) {
 	lab, test, err := script.LoadScenario("scenario.star", []byte(sc.Script("", "")))
 	if err != nil {
-		return &script.Outcome{Err: err}
+		return &script.Outcome{Err: err}, 0
 	}
+
+	factory, fuelUsed := servers(test)
+	c.Factory = factory
 	c.Cancelled = func() bool { return ctx.Err() != nil }
-	return lab.Run(test, c)
+	out := lab.Run(test, c)
+	return out, fuelUsed()
+}
+
+// unmetered adapts servers that run outside the sandbox, and so use no fuel.
+func unmetered(newFactory func() sim.Factory) Servers {
+	return func(*script.Test) (sim.Factory, func() uint64) { return newFactory(), func() uint64 { return 0 } }
 }

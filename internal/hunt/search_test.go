@@ -7,6 +7,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs"
@@ -56,7 +58,7 @@ func TestSchedulingFaultsEndBeforeEachAssertion(t *testing.T) {
 }
 
 func TestTheReferencePassesSchedulingFaults(t *testing.T) {
-	s, err := Search(t.Context(), Options{Factory: referenceServers, Seed: 3, Scenarios: 40, OnlyHarm: true})
+	s, err := Search(t.Context(), Options{Servers: unmetered(referenceServers), Seed: 3, Scenarios: 40, OnlyHarm: true})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -80,6 +82,22 @@ func TestAScenarioAllowsAsMuchTimeAsAnExtraTest(t *testing.T) {
 	got := sc.Run(t.Context(), idleServers).Violation
 	if got == nil || want == nil || got.Time/sim.Second != want.Time/sim.Second {
 		t.Errorf("the scenario fails with %+v, but the test %s with %+v", got, extra.Name, want)
+	}
+}
+
+func TestTheLimitOnWorkGrowsWithTheCluster(t *testing.T) {
+	limits := map[int]int64{}
+	servers := func(test *script.Test) (sim.Factory, func() uint64) {
+		limits[test.Servers] = test.WorkLimit(100)
+		return unmetered(referenceServers)(test)
+	}
+	if _, err := Search(t.Context(), Options{Servers: servers, Seed: 3, Scenarios: 40}); err != nil {
+		t.Fatal(err)
+	}
+
+	want := map[int]int64{3: 100, 4: 150, 5: 200, 7: 300, 9: 400}
+	if diff := cmp.Diff(want, limits); diff != "" {
+		t.Errorf("the limits for each number of servers (-want +got):\n%s", diff)
 	}
 }
 

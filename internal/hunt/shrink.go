@@ -20,9 +20,7 @@ import (
 // Shrinker simplifies a failing scenario (a sequence of faults and requests). It keeps each simplification after which
 // the servers still violate the same property.
 type Shrinker struct {
-	// Servers returns a factory for the servers of one run, and a function that returns the fuel they used. Fuel is
-	// the sandbox's deterministic measure of CPU work.
-	Servers  func() (factory sim.Factory, fuelUsed func() uint64)
+	Servers  Servers
 	Property check.Property
 	Workers  int // number of parallel runs, at least 1
 	Runs     int // maximum number of runs; default 600
@@ -68,8 +66,7 @@ func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, er
 		s.Runs = 600
 	}
 
-	factory, _ := s.Servers()
-	out := sc.run(ctx, script.RunConfig{Factory: factory, OwnPanic: s.OwnPanic})
+	out, _ := sc.run(ctx, s.Servers, script.RunConfig{OwnPanic: s.OwnPanic})
 	switch {
 	case out.Err != nil:
 		return sc, s.runs, out.Err
@@ -187,9 +184,9 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 // the cost of the runs.
 func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 	var cost work
-	run := func(servers sim.Factory) (check.Property, error) {
-		out := sc.run(s.ctx, script.RunConfig{Factory: servers, OwnPanic: s.OwnPanic})
-		cost.steps += out.Steps
+	run := func(servers Servers) (check.Property, error) {
+		out, fuel := sc.run(s.ctx, servers, script.RunConfig{OwnPanic: s.OwnPanic})
+		cost.add(work{steps: out.Steps, fuel: fuel})
 
 		// A simplified scenario can have a script error, for example if it waits for something that can no longer
 		// happen. Such a run counts as passed.
@@ -203,15 +200,13 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 		return out.Violation.Property, nil
 	}
 
-	factory, fuelUsed := s.Servers()
-	p, err := run(factory)
-	cost.fuel = fuelUsed()
+	p, err := run(s.Servers)
 	if err != nil || p != s.Property {
 		return false, cost, err
 	}
 
 	if s.Correct != nil {
-		if p, err := run(s.Correct()); err != nil || p != "" {
+		if p, err := run(unmetered(s.Correct)); err != nil || p != "" {
 			return false, cost, err
 		}
 	}
