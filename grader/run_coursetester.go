@@ -104,6 +104,15 @@ func (p *Program) advisoryChecks(t *script.Test) (checks []tester.Check) {
 	return checks
 }
 
+// mayApplyIndex0 reports whether none of the program's tests fails it for applying the entry at index 0. That is so for
+// a service of MIT's course, and for the years in which Raft has no snapshots.
+func (p *Program) mayApplyIndex0() bool {
+	forbids := func(t *script.Test) bool { return !slices.Contains(p.advisoryChecks(t), tester.Placeholder) }
+	return !slices.ContainsFunc(p.lab.Parts, func(part *script.Part) bool {
+		return !p.isAbsent(part) && slices.ContainsFunc(part.Tests, forbids)
+	})
+}
+
 // judgeAsCourse returns the outcome that counts for a failed run. That is `failed`, unless the test has `like` and
 // passes without the checks that the course's tester lacks. It may set failed.Latent, or add evidence to the failure.
 func (p *Program) judgeAsCourse(

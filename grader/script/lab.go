@@ -151,6 +151,7 @@ type Test struct {
 	years           yearRange
 	pauseEvery      int  // goroutines get long pauses if the seed is a multiple of this number; 0 means never
 	skipMaxLog      bool // the test is exempt from Lab.MaxLog
+	allowsIndex0    bool // applying the placeholder at index 0 is only advice; for scenario files with OnlyHarm
 	fn              *starlark.Function
 	workPerFollower bool // copy of Lab.workPerFollower
 }

@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -353,6 +354,9 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 		config.SlowPolls = true
 		settings.AllowRollback = options.AllowRollback
 		settings.Tolerate = options.Tolerate
+		if t.allowsIndex0 {
+			settings.Tolerate = append(slices.Clip(settings.Tolerate), tester.Placeholder)
+		}
 		settings.Harmless = func(v *check.Violation) {
 			r.advise(v)
 			r.addFaultTarget(v)

@@ -65,7 +65,7 @@ func (ld *loader) declareScenario(
 		"course_network?", &ld.lab.Service.CourseNetwork,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
 		"group_size?", &t.Config.GroupSize, "only_harm?", &t.OnlyHarm, "habits?", &habits,
-		"service?", &service, "work_per_follower?", &t.workPerFollower); err != nil {
+		"service?", &service, "work_per_follower?", &t.workPerFollower, "allow_index_0?", &t.allowsIndex0); err != nil {
 		return nil, err
 	}
 

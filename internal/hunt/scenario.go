@@ -27,6 +27,7 @@ type Scenario struct {
 	Actions  []Action
 
 	WorkPerFollower bool // the limit on work grows with the cluster; see script.Test.WorkLimit
+	AllowIndex0     bool // with OnlyHarm, applying the placeholder at index 0 is only a remark
 }
 
 // Action is a fault, a command or an assertion, together with the pause that precedes it. Op determines which of the
@@ -180,6 +181,9 @@ func (sc *Scenario) Script(head string, breaks check.Property) string {
 	}
 	if sc.OnlyHarm {
 		b.WriteString(", only_harm = True")
+	}
+	if sc.AllowIndex0 {
+		b.WriteString(", allow_index_0 = True")
 	}
 	if sc.WorkPerFollower && sc.Servers > 3 {
 		b.WriteString(", work_per_follower = True")

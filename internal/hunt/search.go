@@ -36,6 +36,8 @@ type Options struct {
 	// OnlyHarm makes harmless violations only advice, and allows more time, as in the extra tests of a lab with
 	// script.Lab.OnlyHarm.
 	OnlyHarm bool
+	// AllowIndex0 counts it among the harmless violations if a server applies the placeholder at index 0.
+	AllowIndex0 bool
 	// OwnPanic is passed on to script.RunConfig. It recognizes a watchdog that mistakes a pause for a deadlock.
 	OwnPanic func(stack string) bool
 	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
@@ -152,6 +154,7 @@ func (o *Options) scenarios(i int) []*Scenario {
 
 	for _, sc := range all {
 		sc.Habits = o.Habits
+		sc.AllowIndex0 = o.AllowIndex0
 		sc.WorkPerFollower = true // the generator draws up to nine servers, whatever the lab's tests use
 		if o.OnlyHarm {
 			sc.allowHarmless()

@@ -212,6 +212,24 @@ func TestHuntAllowsWhatTheTestsAllow(t *testing.T) {
 	}
 }
 
+// Only the tests with snapshots fail a Raft that applies index 0, and 2020 has none.
+func TestHuntAllowsIndex0IfAllTestsDo(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]grader.Status{
+		"applies-placeholder":         grader.Failed,
+		"applies-placeholder-in-2020": grader.Passed,
+	} {
+		p := setup{Dir: writeCase(t, name)}.mustBuild(t)
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: 1}, grader.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r.Status != want {
+			t.Errorf("%s: the hunt has the status %v, want %v", name, r.Status, want)
+		}
+	}
+}
+
 // The failures of testdata/example-bug depend on the exact time at which a message arrives. grader.Shrink must still
 // reduce each failing run to a short script.
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
