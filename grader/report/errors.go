@@ -60,7 +60,8 @@ func (r *Report) Error(err error) {
 		r.writeText("    ", sanitize(se.Msg), r.style.plain)
 	case errors.Is(err, grader.ErrNoTests):
 		r.writeHeadline(r.tr("No tests to run", "没有可运行的测试"))
-		r.writeText("  ", sanitize(strings.TrimPrefix(err.Error(), grader.ErrNoTests.Error()+": ")), r.style.plain)
+		reason := strings.TrimPrefix(r.localize(i18n.Message(err)), grader.ErrNoTests.Error()+": ")
+		r.writeText("  ", reason, r.style.plain)
 	default:
 		r.writeHeadline(r.tr("The grader failed", "评分器出错"))
 		r.writeText("  ", strings.TrimPrefix(r.localize(i18n.Message(err)), grader.ErrEngine.Error()+": "), r.style.plain)
