@@ -170,13 +170,15 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 		return err
 	}
 
-	summary := c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file)
 	result := withElapsed(explain.Alone(found.Test), time.Since(c.Started))
 	result.Status = found.Test.Status
 
-	// Only the event log tells which faults the scenario contains.
 	f.show.Replay = g.fileReplayCommand(file, dirs)
-	c.FinalReport(f.show, wording.Ending{Summary: summary, ShowsEvents: true}).Result(result)
+	c.FinalReport(f.show, wording.Ending{
+		ShowsEvents: true, // only the event log tells which faults the scenario contains
+		Remark:      c.Tr("After a fix: %s", "修复之后：%s", f.show.Replay(found.Test)),
+		Summary:     c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file),
+	}).Result(result)
 	return nil
 }
 
