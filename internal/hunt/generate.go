@@ -13,7 +13,7 @@ import (
 // The parameter `service` describes a service on top of Raft, whose clients then send the commands. For plain Raft, it
 // is zero and its Model is "". If `snapshots` is false, the servers take no snapshots.
 //
-// Users name a scenario by its seed, so a change must not alter what Generate draws. New faults belong into a second
+// Users name a scenario by its seed, so a change must not alter what Generate draws. New faults belong in a second
 // scenario, like those of generateScheduling.
 func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	g := newGenerator(sim.NewRNG(seed, 77), service, snapshots)

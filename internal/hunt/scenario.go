@@ -48,7 +48,7 @@ type Action struct {
 	Count  int       // the number of commands, client operations or delayed messages; 0 counts as 1
 	Size   int       // for Start: send generated commands of this size, unless it is 0
 	NoWait bool      // for Start: do not wait for the server's Start method to return
-	Advice bool      // for Stable, IdleTraffic and ShortLog: a miss is only advice, unless a long log has no snapshot
+	Advice bool      // for Stable, IdleTraffic and ShortLog: a violation is only advice; see harmArgument
 	Value  int       // the command of Start and Commit, or the limit of IdleTraffic and ShortLog
 	Text   string    // a line of Starlark, the arguments of a client operation, or a string command
 }
@@ -82,7 +82,7 @@ const (
 	CutReplies    Op = "deaf" // drop messages from server A to client B
 	HealReplies   Op = "hear" // undo CutReplies
 	Start         Op = "start"
-	ClientCall    Op = "ask" // start an operation of client A without waiting for its result
+	ClientCall    Op = "ask" // start Count operations of client A, By apart, without waiting for the results
 
 	Freeze            Op = "freeze"             // stop A for the duration By, as under SIGSTOP
 	HoldGoroutines    Op = "hold_goroutines"    // let all servers pause single goroutines for up to 4.5 s
@@ -286,7 +286,8 @@ func (a *Action) lines(servers int) []string {
 	panic("hunt: an action without a line: " + string(a.Op))
 }
 
-// harmArgument returns the last argument of an assertion that is only advice, with its comma, or "".
+// harmArgument returns the last argument of an assertion that is only advice, with its comma, or "". As in
+// the tests, a long log still fails if the server has no snapshot at all.
 func (a *Action) harmArgument() string {
 	switch {
 	case !a.Advice:
