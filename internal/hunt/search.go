@@ -15,10 +15,13 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
+// Servers returns a factory for the servers of one run of t, and a function that returns the fuel they have used. Fuel
+// is the sandbox's deterministic measure of CPU work, and its limit depends on t.
+type Servers func(t *script.Test) (factory sim.Factory, fuelUsed func() uint64)
+
 // Options configure a search.
 type Options struct {
-	// Factory returns a factory for the servers of one scenario.
-	Factory func() sim.Factory
+	Servers Servers
 	Seed    uint64
 	First   int // index of the first scenario
 	// Scenarios and Time limit the number of scenarios and the wall-clock time. Zero means no limit. The search always
@@ -30,6 +33,13 @@ type Options struct {
 	NoSnapshots bool
 	Service     script.Service // the service on top of Raft; zero for plain Raft
 	Habits      wire.Habits    // the habits of MIT's tester on which the servers may rely
+	// OnlyHarm makes harmless violations only advice, and allows more time, as in the extra tests of a lab with
+	// script.Lab.OnlyHarm.
+	OnlyHarm bool
+	// AllowIndex0 counts it among the harmless violations if a server applies the placeholder at index 0.
+	AllowIndex0 bool
+	// OwnPanic is passed on to script.RunConfig. It recognizes a watchdog that mistakes a pause for a deadlock.
+	OwnPanic func(stack string) bool
 	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
 	// concurrently.
 	Progress func(scenarios int)
@@ -88,24 +98,22 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		next++
 		mu.Unlock()
 
-		sc := Generate(ScenarioSeed(o.Seed, i), o.Service, !o.NoSnapshots)
-		sc.Habits = o.Habits
-		out := sc.Run(runCtx, o.Factory())
+		found, virtual, err := o.runIndex(runCtx, i)
 
 		mu.Lock()
 		defer mu.Unlock()
-		if errors.Is(out.Err, script.ErrCancelled) && groupCtx.Err() == nil {
+		if errors.Is(err, script.ErrCancelled) && groupCtx.Err() == nil {
 			return nil // the time is up
 		}
-		if out.Violation != nil && (result.Found == nil || result.Found.Index > i) {
-			result.Found = &Found{Scenario: sc, Index: i, Violation: out.Violation}
+		if found != nil && (result.Found == nil || result.Found.Index > i) {
+			result.Found = found
 		}
 		result.Scenarios++
-		result.Virtual += out.Virtual
+		result.Virtual += virtual
 		if o.Progress != nil {
 			o.Progress(result.Scenarios)
 		}
-		return out.Err
+		return err
 	}
 
 	for {
@@ -121,17 +129,81 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	return result, cmp.Or(ctx.Err(), err)
 }
 
-// Run converts the scenario to Starlark source, and runs that source. So saving the source and replaying it later
-// gives the same run.
-func (sc *Scenario) Run(ctx context.Context, servers sim.Factory, watch ...sim.Watcher) *script.Outcome {
-	return sc.run(ctx, script.RunConfig{Factory: servers, Watch: watch})
+// runIndex runs the scenarios with the index i until one fails. It also returns their total virtual time.
+func (o *Options) runIndex(ctx context.Context, i int) (found *Found, virtual sim.Time, err error) {
+	for _, sc := range o.scenarios(i) {
+		out, _ := sc.run(ctx, o.Servers, script.RunConfig{OwnPanic: o.OwnPanic})
+		virtual += out.Virtual
+		if out.Violation != nil {
+			return &Found{Scenario: sc, Index: i, Violation: out.Violation}, virtual, out.Err
+		}
+		if out.Err != nil {
+			return nil, virtual, out.Err
+		}
+	}
+	return nil, virtual, nil
 }
 
-func (sc *Scenario) run(ctx context.Context, c script.RunConfig) *script.Outcome {
+// scenarios returns the one or two scenarios with the index i. Users see them as one.
+func (o *Options) scenarios(i int) []*Scenario {
+	seed := ScenarioSeed(o.Seed, i)
+	all := []*Scenario{Generate(seed, o.Service, !o.NoSnapshots)}
+	if second := generateScheduling(seed, o.Service, !o.NoSnapshots); second != nil {
+		all = append(all, second)
+	}
+
+	for _, sc := range all {
+		sc.Habits = o.Habits
+		sc.AllowIndex0 = o.AllowIndex0
+		sc.WorkPerFollower = true // the generator draws up to nine servers, whatever the lab's tests use
+		if o.OnlyHarm {
+			sc.allowHarmless()
+		}
+	}
+	return all
+}
+
+// stallLimit is the time that the extra tests of a lab with script.Lab.OnlyHarm allow for an election or a commit.
+const stallLimit = 20 * sim.Second
+
+// allowHarmless makes the scenario fail only for harm. The time limits have to be spelled out, because the default
+// limits in a scenario file are the strict ones.
+func (sc *Scenario) allowHarmless() {
+	sc.OnlyHarm = true
+	for i := range sc.Actions {
+		switch a := &sc.Actions[i]; a.Op {
+		case HasLeader, Commit:
+			a.By = stallLimit
+		case Stable, IdleTraffic:
+			a.Advice = true
+		case ShortLog:
+			a.Advice = sc.Service.Model == "" // a service has to keep to its maxraftstate
+		}
+	}
+}
+
+// Run converts the scenario to Starlark source, and runs that source. So saving the source and replaying it later
+// gives the same run.
+func (sc *Scenario) Run(ctx context.Context, factory sim.Factory, watch ...sim.Watcher) *script.Outcome {
+	out, _ := sc.run(ctx, unmetered(func() sim.Factory { return factory }), script.RunConfig{Watch: watch})
+	return out
+}
+
+// run is like Run, and also returns the fuel that the servers have used.
+func (sc *Scenario) run(ctx context.Context, servers Servers, c script.RunConfig) (*script.Outcome, uint64) {
 	lab, test, err := script.LoadScenario("scenario.star", []byte(sc.Script("", "")))
 	if err != nil {
-		return &script.Outcome{Err: err}
+		return &script.Outcome{Err: err}, 0
 	}
+
+	factory, fuelUsed := servers(test)
+	c.Factory = factory
 	c.Cancelled = func() bool { return ctx.Err() != nil }
-	return lab.Run(test, c)
+	out := lab.Run(test, c)
+	return out, fuelUsed()
+}
+
+// unmetered adapts servers that run outside the sandbox, and so use no fuel.
+func unmetered(newFactory func() sim.Factory) Servers {
+	return func(*script.Test) (sim.Factory, func() uint64) { return newFactory(), func() uint64 { return 0 } }
 }
