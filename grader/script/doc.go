@@ -45,7 +45,7 @@
 // Since 2025, a shard's move is a short sequence of one client's requests, and so are the operations of a lock. Their
 // tests enumerate the faults instead of sampling them, with one round for each request, fault and concurrent event
 // (labs/kv/sweep.star). A failure names its round, which the grader then repeats alone (see [RunConfig.OnlyRound]).
-// The rounds of kvraft and shardkv share one ending (labs/kv/ending.star). docs/faults.md lists the exceptions.
+// The rounds of kvraft and shardkv share one ending. labs/kv/ending.star describes it, and lists the exceptions.
 //
 // # Targeted faults
 //

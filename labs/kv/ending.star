@@ -1,5 +1,5 @@
 # In the extra tests of kvraft and shardkv, a round that disturbs links or servers ends through `end_round`, so they all
-# demand the same progress. docs/faults.md lists the exceptions. Course tests keep the endings of MIT's tests.
+# demand the same progress. Course tests keep the endings of MIT's tests.
 #
 # An ending may do only what MIT's rules promise to a service:
 #
@@ -7,6 +7,14 @@
 #   - Another client writes, because a deposed leader may keep a request until it applies an entry at that index.
 #   - It restarts servers only at the very end. A restarted server answers "wrong leader", which would rescue a clerk
 #     that keeps asking a dead leader, or a group that has left.
+#
+# So a handler that only waits for its log index usually passes the extra tests. It fails only if its server handles an
+# RPC that moves a shard, and happens to lose its leadership meanwhile. Such a handler is still a bug, and hangs in
+# kvraft's course tests with partitions, as it does at MIT.
+#
+# There are exceptions. No other client writes in rsm/crash and rsm_snapshots/bursts, in rounds that only lose messages,
+# during the checks between two rounds, or in the lab kv's walks and faults/old_leader. Until 2024, shards/interrupted
+# first waits in silence (shardkv/drift.star), but a service that recovers only after another write loses no points.
 
 load("sweep.star", "start_task")
 

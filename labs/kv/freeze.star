@@ -3,6 +3,8 @@
 # A server that continues gets its overdue timers and waiting messages at once, and its goroutines overtake each other.
 # That catches code which assumes that nothing happens between two of its steps. For example, a leader is deposed
 # between GetState and Start, an entry is applied before its handler waits for it, or a timeout races with the result.
+#
+# No round freezes an idle leader. To freeze a server at another moment, add a plan to PLANS.
 
 load("busy.star", "BUSY_LIMIT", "PERIOD", "RIVAL", "STEADY", "find_leader", "restart_all")
 load("comeback.star", "elect")
