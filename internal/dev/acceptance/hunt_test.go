@@ -193,7 +193,8 @@ func TestHuntIsSilent(t *testing.T) {
 	}
 }
 
-// These programs pass every test, although a stricter hunt fails them in its first scenario.
+// A stricter hunt fails these programs in its first scenario, for something that the tests allow. The service is valid
+// only without snapshots: a later scenario rightly fails it, as kvraft's tests do, when a snapshot skips its index.
 func TestHuntAllowsWhatTheTestsAllow(t *testing.T) {
 	t.Parallel()
 	for name, lab := range map[string]string{
