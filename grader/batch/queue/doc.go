@@ -19,6 +19,9 @@
 // KEY identifies a job by its submission and its settings. GRADER is a hash of the grader's version and the Go
 // release, so a worker never takes a job for another version.
 //
+// With several NATS servers, the administrator creates the stream and the object stores, with three replicas. The
+// stream needs work queue retention, one message per subject, and "discard new" per subject.
+//
 // # Failures
 //
 // Workers, senders and the server may die at any time. Each job has its own subject, which holds at most one message,
