@@ -12,6 +12,11 @@
 //
 // A check reports only what no valid design does. GetState may lag behind a server's term, a save may lag behind its
 // log, and handlers may run in any order. So most checks skip a moment at which one of these could matter.
+// A leader may save an entry while it sends it, and a follower may apply any entry that is committed.
+//
+// Some rules have no check here, and only their consequences fail a test. Variables such as nextIndex and matchIndex
+// aren't visible, and GetState doesn't tell a candidate from a follower. Any single request may be a retry or carry any
+// number of entries, any single reply may be slow, and the paper sets no interval for heartbeats.
 //
 // # Targeted fault injection
 //
@@ -28,7 +33,11 @@
 //
 // Every program has its own message types and disk format. The Observer decodes both with package schema, and
 // recognizes saved log entries by the values of their commands. It reports nothing about data that it cannot decode,
-// and tests must then inject their faults blindly.
+// and tests must then inject their faults blindly. It doesn't decode a snapshot that is sent in chunks. It compares logs
+// only once a program saves them, and the checks by index need a plain list of entries without no-ops.
+//
+// The checks end at a violation, or when a test freezes a server or begins to pause goroutines for seconds. Such a run
+// omits the wrong steps that only cost time, such as TermIgnored.
 //
 // # Coverage
 //
