@@ -97,7 +97,7 @@ type Part struct {
 	Title    i18n.Text
 	Points   float64
 	// Requires lists the functions that the part needs, such as "MakeRSM". The grader skips the part if the student's
-	// code lacks one of them.
+	// course year lacks one of them.
 	Requires []string
 	Tests    []*Test
 	// File is the file that declares the part, such as "election.star".
