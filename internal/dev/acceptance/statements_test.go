@@ -424,13 +424,13 @@ var statements = []statement{
 	}),
 
 	// Conclusions about runs that make no progress.
-	newStatement("So N sent all its # calls of METHOD to N, and none to the others.", func(c *traceChecker) bool {
-		calls := func(r *sim.Record) bool { return isCall(r, c.words[2]) }
-		return c.count(sim.RecSend, c.number(0), calls) == c.number(1) &&
-			c.count(sim.RecSend, c.number(0),
-				func(r *sim.Record) bool { return calls(r) && r.Peer == c.number(3) }) == c.number(1)
+	newStatement("All # calls of METHOD from N went to N, and none to the others.", func(c *traceChecker) bool {
+		calls := func(r *sim.Record) bool { return isCall(r, c.words[1]) }
+		return c.count(sim.RecSend, c.number(2), calls) == c.number(0) &&
+			c.count(sim.RecSend, c.number(2),
+				func(r *sim.Record) bool { return calls(r) && r.Peer == c.number(3) }) == c.number(0)
 	}),
-	newStatement("So N, the leader, replied # times to N's M, but ANY did not return.", func(c *traceChecker) bool {
+	newStatement("The leader, N, replied # times to N's M, but ANY did not return.", func(c *traceChecker) bool {
 		return c.count(sim.RecReceive, c.number(2),
 			func(r *sim.Record) bool { return isReply(c.findSend(r.ID), c.words[3]) }) >= c.number(1)
 	}),
