@@ -39,9 +39,13 @@ func TestAHandlerIsToldWhatBecameOfItsResult(t *testing.T) {
 func TestARaftThatAppliesNothingIsBlamed(t *testing.T) {
 	t.Parallel()
 	files := checkout("kvraft2025").with(`rf\.applyCh <- msg`, "if msg.CommandIndex < 0 { $0 }")
-	for _, test := range []string{"rsm/basic", "service/basic"} {
+	// The report must also show that the stall began at the start of the run.
+	for test, start := range map[string]string{
+		"rsm/basic":     `0\.\d+ s +server \d calls Submit`,
+		"service/basic": `waiting since 0\.\d+ s`,
+	} {
 		failed := diagnosisCase{run: "kvraft " + test, wantText: "Raft delivers nothing", files: files}.check(t)
-		checkText(t, briefReport(failed, "en"), `check your Raft first`, `since 0\.\d+ s`)
+		checkText(t, briefReport(failed, "en"), `check your Raft first`, start)
 	}
 }
 
