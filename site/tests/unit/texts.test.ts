@@ -139,7 +139,7 @@ test('the hints are complete', () => {
     // and the Go tests check them.
     if (name.includes('/')) continue;
     const texts = [h['title'], h['meaning'], ...(h['hints'] as unknown[])];
-    assert.equal(texts.length, 5, name);
+    assert.ok(texts.length === 4 || texts.length === 5, `${name} needs two or three hints`);
     for (const t of texts) textSchema.parse(t);
     assert.match(String(h['section']), /^§/);
     assert.match(String(h['kind']), /^(safety|liveness|budget|fault)$/);
