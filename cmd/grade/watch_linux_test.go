@@ -190,3 +190,22 @@ func TestWatchLeadsThroughSteps(t *testing.T) {
 		t.Errorf("the folder is at step %d: %v", n, err)
 	}
 }
+
+func TestWatchShowsTheDetailsOfAnExam(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	startInTerminal(t, "init", "--step", "10", dir).await("grade watch")
+	write(t, filepath.Join(dir, "raft-step.txt"), "9\n")
+
+	term := startInTerminal(t, "watch", "--seeds", "1", dir)
+	term.awaitGrading("n exam")
+	term.press("n", "s skip")
+	term.awaitGrading()
+
+	file := filepath.Join(dir, "exams", "election", "election.go")
+	code, _ := os.ReadFile(file)
+	write(t, file, strings.Replace(string(code), "// EXAM: Write this function.", "reply.VoteGranted = true", 1))
+	term.awaitGrading("FAILED", "d details")
+	term.press("d", "──") // only the details have a heading
+	term.press("q", "\x1b[?1049l")
+}

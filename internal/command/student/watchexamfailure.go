@@ -37,7 +37,7 @@ func (s *examWatch) writeFailure(b *strings.Builder, r *exerciseReport, t *grade
 	}
 
 	switch {
-	case r.options.Verbose:
+	case s.showsDetails || r.options.Verbose:
 		shown := *t
 		shown.Failure = brief.Details.Failure
 		o := r.options
