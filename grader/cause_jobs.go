@@ -53,13 +53,18 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	if len(failed) > 0 && p.isServiceFlood(failed[0]) && (first < 0 || inService) {
 		flood, inService = failed[0], true
 	}
+	// A panic in a service's test never takes the trace away from another failure.
+	panics := p.servicePanics(failed)
+	if first < 0 && len(panics) > 0 && !p.stopsInRaft(panics[0].Failure) {
+		inService = true
+	}
 	if inService {
 		newTracer = p.newServiceTracer
 		needsTrace = p.needsServiceTrace
 	}
 
 	failed = slices.DeleteFunc(slices.Clone(failed), func(t *TestResult) bool { return !needsTrace(t) })
-	if len(failed)+len(advised) == 0 && flood == nil {
+	if len(failed)+len(advised)+len(panics) == 0 && flood == nil {
 		return
 	}
 
@@ -84,6 +89,7 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	if flood != nil {
 		t.traceServiceFlood(ctx, flood)
 	}
+	t.traceServicePanics(ctx, panics)
 
 	// All traces share one work budget. Remarks about passing runs come last, and get only what the failures left
 	// over.
@@ -116,7 +122,7 @@ func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 	}
 
 	for i, job := range tracedJobs {
-		if t.roles == nil && !t.service {
+		if t.roles == nil && !t.service && !job.failure.needsOnlyPath() {
 			t.roles = new(roles.Roles) // stays empty if inferRoles panics
 			job.failure.analyze(func() { t.roles = t.inferRoles(ctx, job, traces) })
 		}
@@ -192,14 +198,16 @@ func (t *tracer) quote(c *Cause, test *script.Test, trace *exectrace.Trace) {
 func (t *tracer) causeOf(f *Failure, trace *exectrace.Trace) *Cause {
 	broken := check.Property(f.Property)
 	switch {
-	case f.isExplained() && !f.hasBadIndex():
+	case f.isExplained() && !f.hasOnlyStack():
 		return nil
 	case broken == check.NoDeadlock:
 		return diagnosis.Deadlock(trace, f.Stack, f.Server)
+	case f.needsOnlyPath():
+		return diagnosis.Panic(trace, f.Cause)
 	}
 
 	f.Unread = t.roles.DescribeUnrecognized()
-	if f.hasBadIndex() {
+	if f.hasOnlyStack() {
 		return diagnosis.BadIndex(trace, t.roles, t.program.messageSchema(), f.Cause)
 	}
 	return diagnosis.Find(trace, t.roles, t.program.messageSchema(), f.symptom())

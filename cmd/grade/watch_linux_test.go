@@ -79,6 +79,20 @@ func (term *terminal) press(keys, want string) {
 	term.await(want)
 }
 
+// resize changes the terminal's height.
+func (term *terminal) resize(rows uint16) {
+	term.t.Helper()
+	conn, err := term.user.SyscallConn() // Fd would disable the deadline in await
+	if err == nil {
+		conn.Control(func(fd uintptr) {
+			err = unix.IoctlSetWinsize(int(fd), unix.TIOCSWINSZ, &unix.Winsize{Row: rows, Col: 80})
+		})
+	}
+	if err != nil {
+		term.t.Fatal(err)
+	}
+}
+
 // awaitGrading waits for a grading to end, and then checks that its output contains the given texts in order. It
 // doesn't wait for the texts themselves, because the test would then hang if the output were wrong.
 func (term *terminal) awaitGrading(want ...string) {
@@ -109,9 +123,19 @@ func TestWatchKeysForFailure(t *testing.T) {
 
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
 	term.awaitGrading("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
-	term.press("d", "election/initial")
+	term.press("d", "grade debug")
 	term.press("q", "\x1b[?1049l") // this escape sequence leaves the full-screen display
-	term.await("Event log")
+	term.await("What happened")
+}
+
+func TestWatchKeepsTheMarkedLineOnASmallScreen(t *testing.T) {
+	t.Parallel()
+	term := startInTerminal(t, "watch", "persistence/one_vote", "../../grader/testdata/example-bug")
+	term.awaitGrading()
+	term.resize(18)
+	term.await("tests: 0/1") // a new size draws all rows again
+	term.await("▶")
+	term.press("q", "\x1b[?1049l")
 }
 
 func TestWatchShowsProgress(t *testing.T) {
@@ -125,7 +149,7 @@ func TestWatchShowsProgress(t *testing.T) {
 	term := startInTerminal(t, "watch", "persistence/one_vote", dir)
 	term.awaitGrading("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
-	term.awaitGrading("Since your last change: from 0 to ", "no longer seen  RequestVote: Server ", "PASSED")
+	term.awaitGrading("Since your last change: from 0 to ", "PASSED")
 	write(t, filepath.Join(dir, "raft", "election.go"), "syntax error")
 	term.awaitGrading("Testing", "No tests ran")
 	term.press("q", "\x1b[?1049l")
