@@ -8,6 +8,8 @@ export function whenSearchOpens(createInterface: () => Promise<void>): void {
     observer.disconnect();
     await pageLoading!.waitFor(createInterface());
     dialog.querySelector('input')?.focus();
+    const { announceSearchResults } = await import('./searchAnnouncements.ts');
+    announceSearchResults(dialog);
   };
   const observer = new MutationObserver(load);
   observer.observe(dialog, { attributeFilter: ['open'] });

@@ -1,6 +1,8 @@
 <script lang="ts">
-  // Shows a checkout's year and parts, lets the student choose tests and seeds, and shows the progress.
   import { tick, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  // Shows a checkout's year and parts, lets the student choose tests and seeds, and shows the progress.
+  import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { checkoutMessages } from './messages.ts';
   import Results from './Results.svelte';
@@ -36,6 +38,8 @@
     });
   });
 
+  $effect(() => announce(error?.text ?? ''));
+
   function onsubmit(e: SubmitEvent): void {
     e.preventDefault();
     void session.run();
@@ -63,6 +67,7 @@
 <div class="about">
   <p class="name">{source.name}</p>
   {#if contents}
+    <Announce text={`${source.name}. ${contents.year ? m.year : m.ownLayout} ${contents.year ?? ''}`} />
     <details>
       <summary>{contents.year ? m.year : m.ownLayout} <b class="year">{contents.year}</b></summary>
       <p class="remark">{contents.why[lang]}</p>
@@ -124,7 +129,7 @@
       {/if}
     {/if}
 
-    <p class="remark" role="status" class:sr-only={report && !session.busy}>
+    <p class="remark" class:sr-only={report && !session.busy}>
       {status}{session.busy ? '…' : ''}
     </p>
     {#if session.busy}
@@ -139,7 +144,7 @@
   </form>
 
   {#if error}
-    <div class="error" role="alert">
+    <div class="error">
       <p>{error.text}</p>
       {#each error.details ?? [] as detail}
         <p class="remark">{detail}</p>

@@ -1,8 +1,9 @@
 <script lang="ts">
-  // Shows everything that the servers printed in one run, as `grade --prints` does. The component reads its props only
-  // once, so wrap it in {#key run}.
   import Anser from 'anser';
   import { onMount } from 'svelte';
+  // Shows everything that the servers printed in one run, as `grade --prints` does. The component reads its props only
+  // once, so wrap it in {#key run}.
+  import Announce from '../base/Announce.svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { CompiledProgram, Run } from '../grader/api.ts';
@@ -40,7 +41,8 @@
 
 <div class="prints" aria-busy={!output && !error}>
   {#if error}
-    <p role="alert">{m.engineFailed} {error}</p>
+    <p>{m.engineFailed} {error}</p>
+    <Announce text="{m.engineFailed} {error}" />
   {:else if !output}
     <p>{m.repeating}…</p>
   {:else if !output.text}
@@ -55,7 +57,8 @@
       >
         {m.savePrints}
       </button>
-      <p class="remark" role="status">
+      <Announce text={filter && m.lineCount(matching.length, lines.length)} />
+      <p class="remark">
         {m.lineCount(matching.length, lines.length)}
         {output.omittedLines > 0 ? m.omittedLines(output.omittedLines) : ''}
       </p>

@@ -1,8 +1,11 @@
 <script lang="ts">
-  // Shows a grading of a checkout: the verdict, and tabs for the tests, the problems, one run and the text report.
+  import Announce from '../base/Announce.svelte';
+  import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
   import ProblemList from '../workbench/ProblemList.svelte';
+  // Shows a grading of a checkout: the verdict, and tabs for the tests, the problems, one run and the text report.
+  import { spokenError, spokenFirstProblem, spokenSentences } from '../workbench/spokenVerdict.ts';
   import TestReplay from '../workbench/TestReplay.svelte';
   import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';
   import { checkoutMessages } from './messages.ts';
@@ -72,6 +75,10 @@
     if (tab === 'replay') replayed = run;
   });
 
+  $effect(() => {
+    if (grading.error) announceVerdict(spokenError(lang, grading.error));
+  });
+
   let opened = $state.raw<{ file: string; line: number }>();
   let panel: HTMLElement;
 
@@ -119,6 +126,11 @@
 
 {#if verdict}
   {@const { result } = verdict}
+  <Announce
+    text={spokenSentences(lang, countLabel(m, result), result.status === 'not graded' && m.notGraded)}
+    isVerdict
+  />
+  <Announce text={spokenFirstProblem(lang, analysis?.problems ?? [])} />
   <div class="strip verdict" data-status={result.status}>
     <h2>{countLabel(m, result)}</h2>
     {#if stoppedEarly(result)}

@@ -323,7 +323,7 @@
 {/snippet}
 
 {#snippet loading(status: string)}
-  <p class="loading" role="status">{status}</p>
+  <p class="loading" role={loadError ? 'alert' : undefined}>{status}</p>
 {/snippet}
 
 {#snippet solved(status: string)}

@@ -1,11 +1,10 @@
 <script lang="ts">
-  // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
-  // compiles that function with the rest of the server, and starts a RepairCheck.
   import { onMount, tick, untrack } from 'svelte';
   import en from '../../../labs/clinic/server/names.txt?raw';
   import zh from '../../../labs/clinic/server/names.zh.txt?raw';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import shortArchive from '../../../labs/clinic/server/short.txtar?raw';
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure, Files } from '../grader/api.ts';
   import { CancelledError } from '../grader/workerClient.ts';
@@ -18,6 +17,9 @@
   import { codeMessages } from '../workbench/messages.ts';
   import type { Panes } from '../workbench/panes.svelte.ts';
   import RepairVersions from '../workbench/RepairVersions.svelte';
+  // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
+  // compiles that function with the rest of the server, and starts a RepairCheck.
+  import { spokenFailure, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';
   import { Workbench } from '../workbench/workbench.svelte.ts';
@@ -189,20 +191,27 @@
   {#snippet notices()}
     {#if stored.hasUnsavedEdits}
       <p class="told bad">{cm.repairNotSaved}</p>
+      <Announce text={cm.repairNotSaved} />
     {/if}
     {#if errorText}
       <p class="told">{errorText}</p>
+      <Announce text={errorText} />
     {/if}
   {/snippet}
-  <div role="status">
+  <div>
     {#if check.progress !== undefined}
+      <Announce text={spokenSentences(lang, m.ownTestPasses, m.checkingOthers)} isVerdict />
       <div class="card" data-verdict="pending" {@attach scrollIntoView}>
         <h2>{m.ownTestPasses}</h2>
-        <!-- The surrounding element is a live region, which would announce each change of the progress. -->
+        <!-- Some screen readers announce each change of a progress bar. -->
         <p><progress value={check.progress} aria-hidden="true"></progress> {m.checkingOthers}</p>
       </div>
     {:else if check.verdict?.failed}
       {@const { part, name: test, failure } = check.verdict.failed}
+      <Announce
+        text={spokenFailure(lang, check.verdict.headline[lang], inEditor(failure).opening)}
+        isVerdict
+      />
       <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
         <h2>{check.verdict.headline[lang]} <code>{part}/{test}</code></h2>
         <FailureView
@@ -213,11 +222,13 @@
         />
       </div>
     {:else if check.verdict}
+      <Announce text={check.verdict.headline[lang]} isVerdict />
       <div class="card passed" data-verdict="passed" {@attach scrollIntoView}>
         <h2>{check.verdict.headline[lang]}</h2>
         {@render fixExplanation()}
       </div>
     {:else if grading.verdict && ownFailure && verdictIsCurrent && !grading.phase}
+      <Announce text={spokenFailure(lang, m.stillFails, bareFailure(ownFailure).opening)} isVerdict />
       <div class="card wrong" data-verdict="failed" {@attach scrollIntoView}>
         <h2>{m.stillFails}</h2>
         <FailureView {lang} failure={bareFailure(ownFailure)} />

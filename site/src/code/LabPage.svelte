@@ -1,4 +1,6 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   // The page for one part of a lab, such as leader election in the Raft lab. It shows the part's handout, the editor
   // with the last test results, and a live cluster that runs the learner's code.
   //
@@ -10,7 +12,7 @@
   // - LabVerdict shows the test results, using TestList and TestFailure.
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
   // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
-  import { onMount } from 'svelte';
+  import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { readSetting, writeSetting } from '../base/settings.ts';
   import type { Edit, Files, Lab, Opening } from '../grader/api.ts';
@@ -180,6 +182,9 @@
   $effect(() => {
     if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
+
+  // Each notice is a new object, so the same text is announced again.
+  $effect(() => announce(notice?.text ?? ''));
 
   function showError(text: string): void {
     notice = { text, bad: true };
@@ -644,7 +649,9 @@
           </p>
         {/if}
         {#if project.cannotSave}
-          <p class="told bad" role="alert">{project.saveStatus === 'failed' ? m.notSaved : m.newerPage}</p>
+          {@const warning = project.saveStatus === 'failed' ? m.notSaved : m.newerPage}
+          <p class="told bad">{warning}</p>
+          <Announce text={warning} />
         {/if}
       {/snippet}
       <div class="grading" bind:this={result}>
@@ -705,7 +712,7 @@
       />
     {/key}
   {/if}
-  <span class="aside problems" role="status">
+  <span class="aside problems">
     {#if checker.lastValidSource || checker.problems.length > 0}
       {checker.problems.length > 0 ? m.problems(checker.problems.length) : m.noProblems}
     {/if}

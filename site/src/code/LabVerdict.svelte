@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the list of
-  // problems. "Full report" adds the list of tests, the failure's details and a button to save a submission.
+  import Announce from '../base/Announce.svelte';
+  import { announce } from '../base/announce.ts';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Finding, Lab, Review } from '../grader/api.ts';
@@ -9,6 +9,9 @@
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
+  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the list of
+  // problems. "Full report" adds the list of tests, the failure's details and a button to save a submission.
+  import { spokenFirstProblem, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
   import PointsChange from './PointsChange.svelte';
   import { encodeSubmission } from './submission.ts';
@@ -56,6 +59,8 @@
     testChanges = countTestChanges(earlierResults, reviewed.options, reviewed.result);
     void reviewed.review().then((found) => {
       if (reviewed === verdict) review = found ?? null;
+      // The search takes a while, so the headline doesn't wait for it. After an edit, the line may have moved.
+      if (reviewed === verdict && !stale) announce(spokenFirstProblem(lang, found?.result.problems ?? []));
       return grading.findRaces(reviewed);
     });
   });
@@ -106,8 +111,9 @@
   </details>
 {:else if huntResult}
   <p>{m.huntNothing(huntResult.scenarios)}</p>
+  <Announce text={m.huntNothing(huntResult.scenarios)} isVerdict />
 {/if}
-<div role="status">
+<div>
   {#if verdict}
     {@const { result } = verdict}
     {@const count = countLabel(m, result)}
@@ -126,6 +132,15 @@
       stale && m.stale,
       result.status === 'failed' && review === undefined && m.listingProblems,
     ].filter(Boolean)}
+    <Announce
+      text={spokenSentences(
+        lang,
+        changed && m.gain(testChanges.fixed, testChanges.broke),
+        count,
+        ungraded && m.notGraded,
+      )}
+      isVerdict
+    />
     <div
       class="card verdict"
       class:passed={result.status === 'passed'}

@@ -9,10 +9,12 @@
 
 <script lang="ts">
   // A box at the top of the editor that asks for the name of a file or an identifier.
+  import { announce } from '../base/announce.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
 
   let { m, request, onclose }: { m: CodeMessages; request: NameRequest; onclose: () => void } = $props();
 
+  const uid = $props.id();
   let form: HTMLFormElement;
   let input: HTMLInputElement;
   let error = $state<string>();
@@ -35,7 +37,8 @@
     busy = true;
     error = await request.accept(input.value.trim()).catch(String);
     busy = false;
-    if (!error) onclose();
+    if (error) announce(error);
+    else onclose();
   }
 </script>
 
@@ -53,11 +56,12 @@
       autocomplete="off"
       autocapitalize="off"
       spellcheck="false"
+      aria-describedby={uid}
       aria-invalid={Boolean(error)}
       oninput={() => (error = undefined)}
     >
   </label>
-  <p role="alert" class:error>{error ?? m.nameKeys}</p>
+  <p id={uid} class:error>{error ?? m.nameKeys}</p>
 </form>
 
 <style>

@@ -11,7 +11,7 @@
   let { change, busy }: Props = $props();
 </script>
 
-<div class="change" aria-live="polite" aria-busy={busy}>
+<div class="change" aria-busy={busy}>
   {#if change}
     <strong>{change.head}</strong>
   {/if}

@@ -6,6 +6,7 @@
   // 3. Download the trace as a file.
   //
   // SharedRunPage opens all three forms.
+  import { announce } from '../base/announce.ts';
   import { copyText } from '../base/clipboard.ts';
   import { download } from '../base/download.ts';
   import { href } from '../base/i18n.ts';
@@ -70,17 +71,19 @@
             uploaded.until.toLocaleDateString(lang === 'zh' ? 'zh-CN' : 'en', { dateStyle: 'long' }),
           )
         : m.whole(copied);
+      announce(`${m.theLink} ${status}`);
       return;
     }
 
     download(`${name.replace(/[^\w.-]+/g, '-')}.trace`, trace as Uint8Array<ArrayBuffer>, TRACE_TYPE);
     savedAsFile = true;
+    announce(`${m.file} ${m.page}`);
   }
 </script>
 
 <div class="share">
   <button type="button" onclick={share} disabled={busy}>{m.share}</button> <small>{m.what}</small>
-  <p role="status">
+  <p>
     {#if link}
       <a class="short" href={link}>{isShortLink ? link : m.theLink}</a> {status}
     {:else if savedAsFile}

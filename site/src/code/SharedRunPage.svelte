@@ -1,7 +1,8 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   // The page that replays a shared run. The run's trace comes from a short link, from a link that contains the whole
   // trace, or from a file that the visitor opens. ShareRunButton creates all three forms.
-  import { onMount } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { decodeTraceLink, LinkError } from '../cluster/share.ts';
@@ -165,7 +166,8 @@
   <label class="btn open">{m.open} <input type="file" accept=".trace" onchange={openPickedFile}></label>
 </p>
 {#if notice}
-  <p class="notice" role="status">{notice}</p>
+  <p class="notice">{notice}</p>
+  <Announce text={notice} />
 {/if}
 {#if run}
   {@const { header, history, model } = run}
@@ -175,7 +177,7 @@
     {/if}
   </p>
   {#if downloadStatus}
-    <p class="notice" role="status">{downloadStatus}</p>
+    <p class="notice">{downloadStatus}</p>
   {:else if header.module && decoderSize && !isDecoding && !decoded}
     <p><button type="button" class="btn" onclick={() => decode(trace!)}>{m.decode(decoderSize)}</button></p>
   {/if}

@@ -104,7 +104,7 @@
 <figure bind:this={figure} aria-label={m.cluster} data-live={session ? '' : undefined}>
   <HeroCluster {lang} {frame} onpress={session && press} />
   <figcaption>
-    <!-- Screen readers announce caption changes only after the visitor has pressed a server. -->
+    <!-- The caption speaks only after a press on a server. As a live region, it adds no script to the home page. -->
     <p class="caption" aria-live={hasInteracted ? 'polite' : 'off'}>{captionOf(m, frame)}</p>
     <p class="hint">
       {#if failure}

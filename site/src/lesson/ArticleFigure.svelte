@@ -1,11 +1,6 @@
 <script lang="ts">
-  // A figure of the article: a story's sentences next to the lessons' stage. It plays once when it comes into view. The
-  // reader can step through it, or act on the cluster, which then runs freely until the reader returns to the story.
-  // The bar at the bottom (VariantBar.svelte) changes to the figure's variant: the same story without one of Raft's
-  // rules, or another ending that answers a question.
-  //
-  // article.css gives the figure a size that doesn't depend on its state, so the text around it never moves.
   import { onMount, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
   import { asActionTarget, LiveSession, runActions } from '../cluster/session.ts';
@@ -14,6 +9,13 @@
   import type { Figure } from './article.ts';
   import { articleMessages } from './articleMessages.ts';
   import { type FigureText, ruleOffAnchor, sentencesOf } from './articleText.ts';
+  // A figure of the article: a story's sentences next to the lessons' stage. It plays once when it comes into view. The
+  // reader can step through it, or act on the cluster, which then runs freely until the reader returns to the story.
+  // The bar at the bottom (VariantBar.svelte) changes to the figure's variant: the same story without one of Raft's
+  // rules, or another ending that answers a question.
+  //
+  // article.css gives the figure a size that doesn't depend on its state, so the text around it never moves.
+  import { plainText } from './inlineMarkdown.ts';
   import LessonStage from './LessonStage.svelte';
   import { renderRichText } from './mentions.ts';
   import { parseTimedAction, scriptOf } from './scenarios.ts';
@@ -52,6 +54,8 @@
   /** The first figure can stand next to the introduction, where it is centred before the reader reaches its section. */
   let isSectionCentred = $state(false);
   let wasOperated = $state(false);
+  /** Whether the reader has used a control of the figure. A link that turns its rule off doesn't count. */
+  let speaks = $state(false);
   /** A figure that only peeks into the window doesn't start by itself, because the reader is still in the text. */
   const mayPlay = $derived(wasOperated ? isVisible : isCentred && isSectionCentred);
   /** Whether the story plays through all its sentences, only to the end of the current one, or not at all. */
@@ -63,6 +67,7 @@
 
   const { current, atSentenceEnd } = $derived(story);
   const isOver = $derived(story.time >= story.end);
+  const hasEnded = $derived(showsVariant && isOver && story.ready && !story.interrupted);
   const isMoving = $derived(story.interrupted ? running : story.playing || (mode === 'all' && !isOver));
   /** Each cluster needs a simulator's memory, so a distant figure keeps its own only if the reader has changed it. */
   const needsCluster = $derived(isNear || story.interrupted);
@@ -227,6 +232,7 @@
 
     // The focus may be on a message or in a menu, which the next sentence removes.
     nextButton.focus({ preventScroll: true });
+    speaks = true;
     goTo(current + step);
   }
 </script>
@@ -245,6 +251,7 @@
   data-cluster={story.ready ? 'on' : undefined}
   data-playing={story.playing || running || undefined}
   onkeydowncapture={onKey}
+  onclickcapture={() => (speaks = true)}
 >
   <div class="lesson-stage">
     {#if session}
@@ -270,7 +277,7 @@
       />
     {:else if error}
       <div class="fallback">
-        <p role="alert">{error}</p>
+        <p>{error}</p>
         <img src={stillUrl(still)} alt={still.alt}>
       </div>
     {:else}
@@ -291,6 +298,8 @@
             aria-current={isShown && i === current && !story.interrupted ? 'step' : undefined}
             onclick={() => goTo(i)}
           >
+            <!-- Chromium would report a number from CSS to screen readers again in each frame of any figure. -->
+            <span class="number" data-pagefind-ignore>{i + 1}</span>
             <span>{@html renderRichText(sentence)}</span>
           </button>
         </li>
@@ -317,14 +326,17 @@
     >
       {story.interrupted ? m.resume : m.next}
     </button>
-    <p class="sr-only" aria-live="polite">{@html wasOperated ? renderRichText(sentences[current]!) : ''}</p>
   </div>
+  {#if speaks}
+    <Announce text={error || plainText(sentences[current] ?? '')} />
+    <Announce text={hasEnded ? plainText(text.variant.outcome) : ''} />
+  {/if}
   <VariantBar
     {lang}
     {hasSwitch}
     variant={text.variant}
     isActive={showsVariant}
-    hasEnded={showsVariant && isOver && story.ready && !story.interrupted}
+    {hasEnded}
     ontoggle={toggleVariant}
   />
 </figure>

@@ -1,8 +1,9 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   // Repeats the experiment in Figure 16 of the Raft paper: how long is a cluster without a leader, for several ranges
   // of election timeouts? The trials run in a web worker, and the chart and table grow as results arrive. A lesson
   // embeds this component with the directive ::figure16.
-  import { onMount } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { ClusterWorker, NoWasmError } from '../cluster/api.ts';
   import { playgroundMessages } from '../playground/messages.ts';
@@ -33,6 +34,8 @@
   /** The two inputs of the "Add a range" form, in ms. */
   let min = $state(300);
   let max = $state(600);
+  /** Whether the learner has started trials. Those that start by themselves end in silence. */
+  let wasOperated = $state(false);
   let root: HTMLElement;
   let cluster: ClusterWorker | null = null;
 
@@ -73,13 +76,14 @@
   onMount(() => {
     ready = true;
 
-    // Start when the figure first scrolls into view. The trials continue if it scrolls out again.
+    // Start when the figure first scrolls into view. The trials continue if it scrolls out again. With reduced
+    // motion, they wait for the button.
     const observer = new IntersectionObserver((entries) => {
       if (!entries.some((s) => s.isIntersecting)) return;
       observer.disconnect();
       void runTrials();
     });
-    observer.observe(root);
+    if (!matchMedia('(prefers-reduced-motion: reduce)').matches) observer.observe(root);
 
     return () => {
       observer.disconnect();
@@ -237,6 +241,7 @@
     novalidate
     onsubmit={(e) => {
       e.preventDefault();
+      wasOperated = true;
       addRange();
     }}
   >
@@ -244,13 +249,14 @@
       type="button"
       disabled={!ready || complete}
       onclick={() => {
+        wasOperated = true;
         if (running) running = false;
         else void runTrials();
       }}
     >
       {running ? m.stopTrials : m.runTrials}
     </button>
-    <span role="status">{complete ? m.trialsDone : running ? m.trialsRun : ready ? m.trialsStand : ''}</span>
+    <span>{complete ? m.trialsDone : running ? m.trialsRun : ready ? m.trialsStand : ''}</span>
     <span class="row">
       {m.addRange}
       <label>{m.least} <input type="number" min="4" max="5000" bind:value={min}></label>
@@ -258,6 +264,8 @@
       <button disabled={!ready}>{m.add}</button>
     </span>
   </form>
-  <p role="alert">{rangeError}</p>
+  <p class="range-error">{rangeError}</p>
+  <Announce text={rangeError} />
+  <Announce text={wasOperated && complete ? m.trialsDone : ''} />
   <p class="quiet">{m.figureNote}</p>
 </figure>

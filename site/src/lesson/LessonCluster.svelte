@@ -1,15 +1,17 @@
 <script lang="ts">
+  import { onMount, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import { LoadError } from '../base/fetchFile.ts';
   // The cluster view next to a lesson's text. It shows the simulated cluster of `lessonState` in a LessonStage, and
   // adds the subtitles of stories, which are narrated animations, and the success message of a solved task.
   //
   // During a task, it also moves the keyboard focus to the control that the learner needs next.
-  import { onMount, untrack } from 'svelte';
-  import { LoadError } from '../base/fetchFile.ts';
+  import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import { playgroundMessages } from '../playground/messages.ts';
   import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
-  import { renderInlineMarkdown } from './inlineMarkdown.ts';
+  import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';
   import type LessonStage from './LessonStage.svelte';
   import { highlightMentionedNodes } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
@@ -98,8 +100,7 @@
       return;
     }
 
-    nextBlock.tabIndex = -1;
-    nextBlock.focus({ preventScroll: true });
+    focusText(nextBlock);
     nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
@@ -167,6 +168,10 @@
 <svelte:window onkeydowncapture={(e) => focus.onKey(e)} onpointerdowncapture={() => focus.onPointer()} />
 <svelte:document onpointerover={highlightMentionedNodes} onfocusin={highlightMentionedNodes} />
 
+{#if solvedTask}
+  <Announce text="{solvedTask.won.title[lang]} {plainText(solvedTask.won.text[lang])}" isVerdict />
+{/if}
+
 {#snippet subtitle()}
   {#if lessonState.story}
     <Subtitle
@@ -181,7 +186,7 @@
 
 {#snippet success()}
   {#if solvedTask}
-    <div class="won" role="status">
+    <div class="won">
       <div>
         <h2>{solvedTask.won.title[lang]}</h2>
         <p>{@html renderInlineMarkdown(solvedTask.won.text[lang])}</p>

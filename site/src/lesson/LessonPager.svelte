@@ -1,11 +1,13 @@
 <script lang="ts">
+  import { onMount, tick } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   // The navigation bar below a lesson's text: "Back", "Next", and a marker for each page. All pages are already in the
   // HTML, and this component chooses the visible one. Without JavaScript, they appear one below the other. CSS classes
   // and URL fragments call a page a "scene".
   //
   // A page consists of blocks: paragraphs, questions, tasks and stories. A story is a narrated animation, and "Next"
   // steps through its sentences before turning the page.
-  import { onMount, tick } from 'svelte';
+  import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import { findPageByHash, findResumePage, type Page } from './pages.ts';
@@ -80,6 +82,9 @@
    * "Skip".
    */
   let reminder = $state.raw<HTMLElement | null>(null);
+  const reminderText = $derived(
+    reminder ? (reminder.querySelector('.steps') ? m.openTask : m.openQuestion) : '',
+  );
   const sentence = $derived(lessonState.story?.current);
   $effect(() => {
     // Reading these values reruns the effect, so any progress of the learner clears the reminder.
@@ -101,8 +106,7 @@
   /** Focuses a block and scrolls it into view. */
   async function reveal(block: HTMLElement): Promise<void> {
     await tick();
-    block.tabIndex = -1;
-    block.focus({ preventScroll: true });
+    focusText(block);
     // On a phone, there is only room for a prediction's question and choices.
     (block.querySelector('.prediction fieldset') ?? block).scrollIntoView({ block: 'nearest' });
   }
@@ -115,16 +119,23 @@
     const pane = document.querySelector('.lesson > .text')!;
     const view = pane.getBoundingClientRect();
     const end = limit?.getBoundingClientRect().top ?? Infinity;
-    const unread = [...pane.querySelectorAll('.lesson-scene.open :is(.words > *, .sentence[aria-current])')]
-      .map((block) => block.getBoundingClientRect())
-      .find(({ height, top, bottom }) => height > 0 && bottom > view.bottom + 1 && top < end);
+    const texts = pane.querySelectorAll<HTMLElement>(
+      '.lesson-scene.open :is(.words > *, .sentence[aria-current])',
+    );
+    const unread = [...texts].find((text) => {
+      const { height, top, bottom } = text.getBoundingClientRect();
+      return height > 0 && bottom > view.bottom + 1 && top < end;
+    });
     if (!unread) return false;
 
     // Bring the start of the text to the top. If it is there already, the text is taller than the pane.
-    const toStart = unread.top - view.top - SCROLL_OVERLAP;
+    const toStart = unread.getBoundingClientRect().top - view.top - SCROLL_OVERLAP;
     const before = pane.scrollTop;
     pane.scrollBy(0, toStart > SCROLL_OVERLAP ? toStart : view.height - 2 * SCROLL_OVERLAP);
-    return pane.scrollTop > before;
+    if (pane.scrollTop <= before) return false;
+
+    focusText(unread);
+    return true;
   }
 
   /**
@@ -213,16 +224,24 @@
   function goToPage(i: number, atTask = false): void {
     history.replaceState(null, '', pageHash(i));
     showPage(i, atTask);
-    focusText();
+    focusPage();
   }
 
   /**
    * Moves the focus to the start of the page's text. The text precedes the navigation bar in the DOM, so a keyboard
    * user would otherwise have to tab through the whole cluster view to reach the text.
    */
-  function focusText(): void {
-    if (presenter) presenter.show(0);
-    else document.querySelector<HTMLElement>('.lesson > .text')?.focus({ preventScroll: true });
+  function focusPage(): void {
+    if (presenter) {
+      presenter.show(0);
+      return;
+    }
+    const texts = document.querySelectorAll<HTMLElement>(
+      '.lesson-scene.open :is(h2, h3, .words > *, .sentence, legend)',
+    );
+    focusText(
+      [...texts].find((text) => text.offsetParent) ?? document.querySelector<HTMLElement>('.lesson > .text'),
+    );
   }
 
   /** The slide-by-slide presentation, while a teacher uses "Present". */
@@ -285,7 +304,7 @@
     // A link such as "Skip to content" names no page, and must not reset the story or the task.
     if (location.hash !== '' && linkedPage() < 0) return;
     openFromUrl();
-    focusText();
+    focusPage();
   }
 
   onMount(() => {
@@ -305,9 +324,8 @@
   data-done={ready ? doneCount : undefined}
   data-ready={ready || undefined}
 >
-  <p class="reminder" role="status">
-    {reminder ? (reminder.querySelector('.steps') ? m.openTask : m.openQuestion) : ''}
-  </p>
+  <p class="reminder">{reminderText}</p>
+  <Announce text={reminderText} />
   <a
     class="step"
     href={pageIndex > 0 ? pageHash(pageIndex - 1) : previousHref}

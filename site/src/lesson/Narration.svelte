@@ -1,8 +1,12 @@
 <script lang="ts">
+  import { onMount, tick, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import { announce } from '../base/announce.ts';
+  import { focusText } from '../base/focusText.ts';
+  import type { Lang } from '../base/lang.ts';
   // Shows the sentences of a story in a lesson's text. A story is a narrated animation of the cluster. Its sentences
   // appear one by one as they play, and a click on a sentence replays it.
-  import { onMount, tick } from 'svelte';
-  import type { Lang } from '../base/lang.ts';
+  import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
@@ -43,6 +47,33 @@
       target?.scrollIntoView({ block: 'nearest' });
     });
   });
+
+  // A story is silent until the learner moves through it. Its first sentence is read with the page's text.
+  let before: { story: typeof story; current: number; finished: boolean } | undefined;
+  $effect(() => {
+    const previous = before;
+    before = { story, current, finished };
+    if (!story || story !== previous?.story || !untrack(() => story.hasNavigated)) return;
+
+    const newSentence = current === previous.current ? '' : plainText(sentences[current] ?? '');
+    if (finished && !previous.finished) void readOn(newSentence);
+    else announce(newSentence);
+  });
+
+  /** Leads to the text that the story's end reveals. `unheard` is the last sentence, if it appears at the same time. */
+  async function readOn(unheard: string): Promise<void> {
+    await tick();
+    const following = box.parentElement!.nextElementSibling;
+    if (!(following instanceof HTMLElement && following.matches('.words'))) return announce(unheard);
+
+    const isReading = document.activeElement?.matches('.scenes .next, .lesson > .text *');
+    if (!isReading) return announce(`${unheard} ${following.innerText}`);
+    if (!unheard) return focusText(following);
+
+    // A screen reader speaks the focus before any announcement, so this keeps the order of the texts.
+    focusText(box.querySelector<HTMLElement>('li:last-child > .sentence'));
+    announce(following.innerText);
+  }
 
   function predict(sentence: number, choice: number): void {
     story!.predictions[sentence] = choice;
@@ -98,7 +129,8 @@
     {/each}
   </ol>
   {#if story?.interrupted}
-    <p class="aside" role="status">
+    <Announce text={m.takenOver} />
+    <p class="aside">
       {m.takenOver}
       <button type="button" onclick={resume}>{m.resumeStory}</button>
     </p>

@@ -1,7 +1,9 @@
 <script lang="ts">
+  import Announce from '../base/Announce.svelte';
+  import type { Lang } from '../base/lang.ts';
   // Asks the learner to predict what the cluster will do, and later compares the answer with the outcome. Tasks and
   // stories both use it.
-  import type { Lang } from '../base/lang.ts';
+  import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import type { Prediction } from './schema.ts';
@@ -24,6 +26,7 @@
   const m = $derived(lessonMessages(lang));
   const { prompt, choices } = $derived(prediction);
   const chosenAnswer = $derived(chosen === undefined ? undefined : choices[chosen]);
+  const answer = $derived(choices.find((c) => c.correct)!.text[lang]);
   let box: HTMLElement;
 
   function choose(choice: number): void {
@@ -44,7 +47,7 @@
       {/each}
     </fieldset>
   {:else}
-    <p class="expected" aria-live="polite">
+    <p class="expected">
       {@html renderRichText(prompt[lang])}
       {#if chosenAnswer}
         <br><b>{m.youExpect}</b> {@html renderRichText(chosenAnswer.text[lang])}
@@ -52,8 +55,11 @@
       {#if revealed && chosenAnswer?.correct}
         <br><b>{m.asExpected}</b>
       {:else if revealed}
-        <br><b>{m.inFact}</b> {@html renderRichText(choices.find((c) => c.correct)!.text[lang])}
+        <br><b>{m.inFact}</b> {@html renderRichText(answer)}
       {/if}
     </p>
+    {#if revealed && chosenAnswer}
+      <Announce text={chosenAnswer.correct ? m.asExpected : `${m.inFact} ${plainText(answer)}`} />
+    {/if}
   {/if}
 </div>

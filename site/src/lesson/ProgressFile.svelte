@@ -1,6 +1,7 @@
 <script lang="ts">
-  // The buttons on the list of lessons that save and open a backup. Opening one adds to the existing progress.
   import { onMount } from 'svelte';
+  // The buttons on the list of lessons that save and open a backup. Opening one adds to the existing progress.
+  import { announce } from '../base/announce.ts';
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';
   import { type AllCode, adoptCode } from '../storage/allCode.ts';
@@ -33,6 +34,7 @@
     const { text, bad } = await openBackup(lang, file, skeletonHashes, adopt);
     importMessage = text;
     importFailed = bad;
+    announce(text);
 
     // Clear the input, so that choosing the same file again fires another change event.
     input.value = '';
@@ -63,7 +65,7 @@
       aria-label={m.open}
     >
   </div>
-  <p role="status" class:bad={importFailed}>{importMessage}</p>
+  <p class="imported" class:bad={importFailed}>{importMessage}</p>
   {#if resumePath}
     <p><a href={href(lang, resumePath)}>{m.resume}</a></p>
   {/if}

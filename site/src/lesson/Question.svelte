@@ -1,9 +1,10 @@
 <script lang="ts">
+  import { onMount } from 'svelte';
   // A multiple-choice question, used in lessons, the bug clinic and the review. After an answer, it explains why each
   // picked choice is right or wrong.
-  import { onMount } from 'svelte';
+  import { announce, announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
-  import { renderInlineMarkdown } from './inlineMarkdown.ts';
+  import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';
   import { lessonMessages } from './messages.ts';
   import type { Question } from './scenarios.ts';
   import { shuffledIndexes } from './shuffle.ts';
@@ -83,9 +84,15 @@
 
   function check(): void {
     submittedNothing = !picked.some((p) => p);
-    if (submittedNothing) return;
+    if (submittedNothing) {
+      announce(m.chooseFirst);
+      return;
+    }
 
     submitted = question.choices.map((_, i) => picked[i] ?? false);
+    const reasons = order.filter((i) => picked[i]).map((i) => plainText(question.choices[i]!.why[lang]));
+    announceVerdict([verdictText, ...reasons].join(' '));
+
     const right = verdict === 'right';
     if (right && !isReview) storedProgress.markDone(lesson, question.id);
     onanswer?.(right);
@@ -132,7 +139,7 @@
             >
             <span>{@html renderInlineMarkdown(c.text[lang])}</span>
           </label>
-          <div aria-live="polite">
+          <div>
             {#if submitted?.[i]}
               <p class="why">
                 <span aria-hidden="true">{c.correct ? '✓' : '✗'}</span>
@@ -147,7 +154,7 @@
       {#if isMultiSelect || usedArrows}
         <button class="btn" disabled={!ready}>{m.check}</button>
       {/if}
-      <strong class="verdict" role="status">{submittedNothing ? m.chooseFirst : verdictText}</strong>
+      <strong class="verdict">{submittedNothing ? m.chooseFirst : verdictText}</strong>
     </div>
   </form>
 </section>

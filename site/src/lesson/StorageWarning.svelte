@@ -1,5 +1,6 @@
 <script lang="ts">
   // Warns the learner if their progress can't be saved in this browser. Otherwise it renders nothing.
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
   import { storedProgress } from './storedProgress.svelte.ts';
@@ -8,5 +9,7 @@
 </script>
 
 {#if storedProgress.storageError}
-  <p role="status">{lessonMessages(lang).notKept[storedProgress.storageError]}</p>
+  {@const warning = lessonMessages(lang).notKept[storedProgress.storageError]}
+  <p>{warning}</p>
+  <Announce text={warning} />
 {/if}

@@ -50,7 +50,7 @@
   <button type="button" title={control.label} aria-label={control.label} onclick={() => control.press()}>
     <svg viewBox="0 0 20 20" aria-hidden="true"><path d={control.icon} /></svg>
   </button>
-  <p aria-live="polite" aria-atomic="true">{@html renderRichText(sentences[story.current] ?? '')}</p>
+  <p>{@html renderRichText(sentences[story.current] ?? '')}</p>
   {#if hasLogs}
     <ul class="key" aria-hidden="true">
       <li class="committed">{playerMessages(lang).entryCommitted}</li>

@@ -1,15 +1,17 @@
 <script lang="ts">
+  import { onMount, tick } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
+  import { scoreReferenceSolution } from './challengeScore.ts';
+  import { explainMistake } from './explainMistake.ts';
   // A task in a lesson's text. The learner first predicts an outcome, and then follows a checklist in the cluster view
   // to find out. A challenge is a task with neither a prediction nor a checklist. This component only displays the
   // task; `lessonState` runs and checks it.
   //
   // The text after a task gives away the outcome. lesson.css hides that text until the attribute data-over is set,
   // which happens when the task is solved, watched or skipped.
-  import { onMount, tick } from 'svelte';
-  import type { Lang } from '../base/lang.ts';
-  import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
-  import { scoreReferenceSolution } from './challengeScore.ts';
-  import { explainMistake } from './explainMistake.ts';
+  import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
@@ -70,9 +72,11 @@
   );
   const explanation = $derived(mistake ? explainMistake(mistake, subgoals[completed]!, lang) : '');
 
+  /** Whether the learner has begun the task. It is silent until then. */
+  const isRunning = $derived(active && (lessonState.started || predictedChoice !== undefined));
   /** What a screen reader says as the task advances. The focus moves to the cluster, past the visible instructions. */
   const announcement = $derived.by(() => {
-    if (!active || !unlocked || lessonState.narrating) return '';
+    if (!isRunning || !unlocked || lessonState.narrating) return '';
     const item = task.challenge ? '' : (subgoals[completed]?.say?.[lang] ?? '');
     return completed === 0 ? `${task.text[lang]} ${item}` : item;
   });
@@ -128,7 +132,7 @@
       onchoose={choose}
     />
   {/if}
-  <p class="sr-only" aria-live="polite" aria-atomic="true">{@html renderRichText(announcement)}</p>
+  <Announce text={plainText(announcement)} />
   {#if unlocked}
     <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}
@@ -165,9 +169,11 @@
       </ol>
     {/if}
     {#if active && lessonState.rewound}
-      <p class="again" role="alert">{m.rewound}</p>
+      <p class="again">{m.rewound}</p>
+      <Announce text={m.rewound} />
     {:else if mistake}
-      <p class="again setback" role={mistake.final ? 'alert' : 'status'}>
+      <Announce text={plainText(explanation)} isVerdict />
+      <p class="again setback">
         {@html renderRichText(explanation)}
         <button type="button" onclick={() => lessonState.undoMistake()}>{m.goBack}</button>
       </p>
@@ -175,7 +181,8 @@
       !lessonState.showingSolution &&
       !lessonState.playing &&
       task.goal.steps[completed]?.pause}
-      <p class="quiet" role="status">{m.paused}</p>
+      <p class="quiet">{m.paused}</p>
+      <Announce text={isRunning ? m.paused : ''} />
     {/if}
     {#if active &&
       completed === 0 &&
@@ -187,7 +194,8 @@
       <p class="quiet">{m.howTo}</p>
     {/if}
     {#if active && lessonState.stuck && !mistake}
-      <p class="again" role="status">{m.stuck}</p>
+      <p class="again">{m.stuck}</p>
+      <Announce text={m.stuck} />
     {/if}
     {#if active && lessonState.waitProgress}
       {@const { done: waited, all } = lessonState.waitProgress}
@@ -199,7 +207,8 @@
       </p>
     {/if}
     {#if active && !lessonState.showingSolution && lessonState.goalRestarted}
-      <p class="again" role="status">{m.startedOver}</p>
+      <p class="again">{m.startedOver}</p>
+      <Announce text={m.startedOver} />
     {/if}
   {/if}
   {#if task.challenge && learnerSolution}
@@ -260,7 +269,8 @@
     <p class="quiet">{m.solving}</p>
   {/if}
   {#if active && lessonState.solutionError}
-    <p role="alert">{m.solutionFailed(lessonState.solutionError)}</p>
+    <p>{m.solutionFailed(lessonState.solutionError)}</p>
+    <Announce text={m.solutionFailed(lessonState.solutionError)} />
   {/if}
 </section>
 

@@ -39,7 +39,7 @@
   {/if}
   <!-- All remarks share one cell, which is as high as the longest one. -->
   <div class="remarks">
-    <p class="remark" role="status">{@html renderRichText(remark)}</p>
+    <p class="remark">{@html renderRichText(remark)}</p>
     {#each [...hints, variant.outcome] as other (other)}
       <p class="spacer">{@html renderRichText(other)}</p>
     {/each}

@@ -14,3 +14,11 @@ export function renderInlineMarkdown(text: string): string {
     )
     .join('');
 }
+
+/** Removes the marks that renderInlineMarkdown converts, for a text that is only spoken. */
+export function plainText(text: string): string {
+  return text
+    .split('`')
+    .map((part, i) => (i % 2 === 1 ? part : part.replace(/(\*\*?)([^*]+)\1/g, '$2')))
+    .join('');
+}

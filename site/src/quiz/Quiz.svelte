@@ -103,7 +103,7 @@
       <button class="btn main">{m.finish}</button>
     </form>
   {:else if quiz.before}
-    <p role="status" tabindex="-1" bind:this={start}>
+    <p tabindex="-1" bind:this={start}>
       <strong>
         {quiz.after
           ? m.gained(quiz.before.right.length, quiz.after.right.length, quiz.after.of)

@@ -82,7 +82,7 @@
       </p>
     {/if}
   {:else}
-    <p role="status" tabindex="-1" bind:this={start}>
+    <p tabindex="-1" bind:this={start}>
       {queue.length > 0 ? m.finished(results.filter(Boolean).length, queue.length) : m.none}
     </p>
     {#if stillDue.length > 0}

@@ -1,7 +1,11 @@
 <script lang="ts">
   // Shows that the tests of the earlier exercises are still running, or that one of them failed. Both can concern an
   // exercise that the learner has already left.
+  import { untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
+  import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import { checkMessages } from './checkMessages.ts';
   import type { Exercise } from './exercises.ts';
   import FailureMessage from './FailureMessage.svelte';
@@ -21,6 +25,11 @@
     const isDone = pageState.items.some((s) => s.name === name && pageState.isDone(s));
     return isDone ? m.brokenLate(number) : m.failedLate(number);
   }
+
+  $effect(() => {
+    const failed = late?.exercise;
+    if (failed) untrack(() => announceVerdict(spokenSentences(lang, headline(failed), m.earlierTestFails)));
+  });
 </script>
 
 {#if late}
@@ -49,8 +58,11 @@
   {/if}
 {/if}
 {#if running}
+  <Announce
+    text={background.leaving ? `${m.checkingEarlier(running.exercise.number)} ${m.leavingSoon}` : ''}
+  />
   <p class="earlier-tests">
-    <!-- The surrounding element is a live region, which would announce each change of the progress. -->
+    <!-- Some screen readers announce each change of a progress bar. -->
     <progress value={background.progress} aria-hidden="true"></progress>
     <span>{m.checkingEarlier(running.exercise.number)} {background.leaving ? m.leavingSoon : ''}</span>
   </p>

@@ -1,4 +1,5 @@
 <script lang="ts">
+  import { onMount, tick, untrack } from 'svelte';
   // The page "Raft in steps", on which the learner writes Raft in a series of small exercises. It shows the open
   // exercise's task, the editor with the result of the last check, and a live cluster that runs the learner's code.
   //
@@ -6,7 +7,7 @@
   // which the learner tries to break the finished cluster. This component renders the exercises, the exams and the
   // finale, and manages the keyboard focus. The state and the logic are in pageState.svelte.ts, and for an exam's
   // rewrite in examState.svelte.ts.
-  import { onMount, tick, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -164,9 +165,10 @@
   // pressed, so at the end of the scenario, focus the suggested next action (class "now").
   $effect(() => {
     if (!(passed || showingFinale)) return;
-    if (pausedRunner?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
+    if (pausedRunner?.state === 'asking')
+      void moveFocus('body, .next, .finale > .text, .finale > .text h2', '.prompt .now');
     else if (pausedRunner || (passed && noSuccessScenario))
-      void moveFocus('body, .finale > .text', ':is(a, button).now');
+      void moveFocus('body, .finale > .text, .finale > .text h2', ':is(a, button).now');
   });
 
   // In the editor, highlight the gap of the displayed exercise: the lines for the learner to fill in.
@@ -416,12 +418,14 @@
       {/if}
       {#if drafts.storageFailed}
         <p class="told bad">{m.notSaved}</p>
+        <Announce text={m.notSaved} />
       {/if}
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
+        <Announce text={pageState.notice} />
       {/if}
     {/snippet}
-    <div role="status" bind:this={result}>
+    <div bind:this={result}>
       <EarlierTests {lang} {pageState} />
       {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
@@ -452,8 +456,10 @@
           onwatch={() => pageState.showFailedRun(failed)}
         />
       {:else if passed}
+        {@const headline = drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}
+        <Announce text={headline} isVerdict />
         <div class="card passed">
-          <h2>{drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}</h2>
+          <h2>{headline}</h2>
           <p class="onward">
             {@render nextButton()}
             {#if !isExam && !noSuccessScenario && pausedRunner?.state !== 'done'}

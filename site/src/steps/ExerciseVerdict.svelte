@@ -1,10 +1,13 @@
 <script lang="ts">
-  // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
-  // describes the failure, and links to the lines involved.
+  import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
-  import type { Blame } from './blame.ts';
+  // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
+  // describes the failure, and links to the lines involved.
+  import { asSentence } from '../player/format.ts';
+  import { placeOf, spokenPlace, spokenSentences } from '../workbench/spokenVerdict.ts';
+  import { type Blame, blamedCode } from './blame.ts';
   import { checkMessages } from './checkMessages.ts';
   import type { Exercise } from './exercises.ts';
   import FailureMessage from './FailureMessage.svelte';
@@ -73,6 +76,25 @@
   const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
   /** The failure's hints assume a complete Raft, so they are offered only in exams. */
   const offersHints = $derived(currentNumber === 0 && !fromUnitTest);
+
+  /**
+   * The number of the exercise that the spoken verdict was about. Each check gets a new card, which refines its verdict
+   * several times. That is news only if it points to another exercise.
+   */
+  let spokenNumber: number | undefined;
+  $effect(() => {
+    const number = blamed.provisional ? currentNumber : (exercise?.number ?? currentNumber);
+    if (searching || number === spokenNumber) return;
+
+    spokenNumber = number;
+    announceVerdict(spokenSentences(lang, headline, ...spokenDetails()));
+  });
+
+  function spokenDetails(): string[] {
+    if (unwritten) return [t.writeIt(exercise!.number)];
+    const place = placeOf({ code: blamedCode(blamed, files) });
+    return [asSentence(blamed.failure.message[lang]), spokenPlace(lang, place)];
+  }
 
   function goToLine(file: string, line: number): void {
     if (exercise && blamed.lines.length > 0) ongo(exercise, line);

@@ -3,6 +3,7 @@
   // crash the leader, split the network and cut the power. This pane checks off these three trials, and shows the
   // offers that the terminal's finale has too, such as running the code as real processes. A visitor who opens a share
   // link sees the finale too, with different texts.
+  import { announce } from '../base/announce.ts';
   import { copyText } from '../base/clipboard.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
@@ -98,6 +99,7 @@
     const copied = await copyText(newLink);
     link = await newLink.catch(() => '');
     shareStatus = link ? t.shared(copied) : t.tooLong;
+    announce(link ? `${t.link} ${shareStatus}` : shareStatus);
   }
 </script>
 
@@ -108,7 +110,7 @@
 
 {#snippet downloadNotice()}
   {#if notice}
-    <p role="alert"><b>{notice}</b></p>
+    <p><b>{notice}</b></p>
   {/if}
 {/snippet}
 
@@ -164,7 +166,7 @@
     <button type="button" class="btn" onclick={share}>{t.share}</button>
     <a href={codeHref}>{t.readCode}</a>
   </p>
-  <p role="status">
+  <p>
     {#if link}
       <a href={link}>{t.link}</a>
     {/if}

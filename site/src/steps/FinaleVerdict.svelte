@@ -1,7 +1,9 @@
 <script lang="ts">
-  // The finale's note on the lab's tests: they are running, have passed or have failed.
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { asSentence } from '../player/format.ts';
+  // The finale's note on the lab's tests: they are running, have passed or have failed.
+  import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import type { FinaleText } from './exercises.ts';
   import type { FinaleTests } from './finaleTests.svelte.ts';
   import { exerciseMessages } from './messages.ts';
@@ -18,8 +20,12 @@
   const t = $derived(exerciseMessages(lang));
 </script>
 
-<div class="finale-tests" role="status" data-state={tests.state}>
+<div class="finale-tests" data-state={tests.state}>
   {#if tests.state === 'failed'}
+    <Announce
+      text={spokenSentences(lang, words.unproven, tests.reason && asSentence(tests.reason[lang]))}
+      isVerdict
+    />
     <div class="card wrong">
       <p>{words.unproven}</p>
       <p>{t.onlyCopyTested}</p>
@@ -29,10 +35,11 @@
       <p><button type="button" class="btn" onclick={oncheck}>{t.findMistake}</button></p>
     </div>
   {:else if tests.state === 'passed'}
+    <Announce text={words.passed} isVerdict />
     <p class="note">✓ {words.passed}</p>
   {:else if tests.state === 'running'}
     <p class="note">
-      <!-- The live region would announce each change of the progress. -->
+      <!-- Some screen readers announce each change of a progress bar. -->
       <progress value={tests.progress} aria-hidden="true"></progress>
       {words.testing}
     </p>

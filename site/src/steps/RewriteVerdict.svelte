@@ -1,13 +1,15 @@
 <script lang="ts">
-  // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
-  // card blames no exercise. It shows the rule, one sentence and the learner's function, which Go chooses (Brief in
-  // internal/learn/repair). The rest of the failure and its hints are folded.
   import { untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Opening } from '../grader/api.ts';
   import CodeQuote from '../player/CodeQuote.svelte';
   import FailureView from '../player/FailureView.svelte';
   import { asSentence } from '../player/format.ts';
+  // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
+  // card blames no exercise. It shows the rule, one sentence and the learner's function, which Go chooses (Brief in
+  // internal/learn/repair). The rest of the failure and its hints are folded.
+  import { placeOf, spokenPlace, spokenSentences } from '../workbench/spokenVerdict.ts';
   import type { RewriteFailure } from './examState.svelte.ts';
   import { exerciseMessages } from './messages.ts';
 
@@ -33,6 +35,19 @@
   const { brief, unwritten, searching } = $derived(failed);
   const isWritten = $derived(unwritten.length === 0);
 
+  const spoken = $derived.by(() => {
+    if (!isWritten) return t.stillEmpty(unwritten);
+    if (searching) return '';
+
+    const place = placeOf({ code: [{ lines: brief.lines ?? [] }] });
+    return spokenSentences(
+      lang,
+      brief.rule[lang],
+      asSentence(brief.sentence[lang]),
+      spokenPlace(lang, place),
+    );
+  });
+
   $effect(() => {
     const { lines, details } = brief;
     if (!lines || searching || !isWritten) return;
@@ -42,6 +57,7 @@
   });
 </script>
 
+<Announce text={spoken} isVerdict />
 <div class="card failed" class:wrong={isWritten && !stale} aria-busy={searching}>
   <h2>{isWritten ? brief.rule[lang] : t.stillEmpty(unwritten)}</h2>
   {#if isWritten}

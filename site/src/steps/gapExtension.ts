@@ -165,6 +165,7 @@ const gapTheme = EditorView.theme({
     boxShadow: 'inset 3px 0 var(--t1)',
   },
   '.cm-mark, .cm-mark span': { color: 'var(--quiet)' },
+  '@media (forced-colors: active)': { '.cm-line.cm-gap': { borderLeft: '3px solid' } },
   '.cm-gap.cm-mark': { fontWeight: 700 },
   '.cm-line.cm-gap.cm-lit': { backgroundColor: 'color-mix(in srgb, var(--now) 20%, transparent)' },
   '.cm-fold': {

@@ -1,8 +1,9 @@
 <script lang="ts">
-  // The layout of the exercise page, the lab pages and the bug clinic. It has three resizable panes: the task's
-  // text, the editor and the cluster. A navigation bar leads to the other exercises, lab parts or cases.
   import { onMount, type Snippet, tick } from 'svelte';
   import type { ClassValue } from 'svelte/elements';
+  // The layout of the exercise page, the lab pages and the bug clinic. It has three resizable panes: the task's
+  // text, the editor and the cluster. A navigation bar leads to the other exercises, lab parts or cases.
+  import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Panes } from './panes.svelte.ts';
   import Splitter from './Splitter.svelte';
@@ -95,10 +96,9 @@
 
     textPane!.scrollTo(0, 0);
 
-    // If a button such as "Next" has the keyboard focus, that button is about to be removed. Move the focus to the new
-    // text.
-    if (document.activeElement?.matches('.now, .next'))
-      void tick().then(() => textPane!.focus({ preventScroll: true }));
+    // If a button such as "Next" has opened the text, the learner reads on at its heading.
+    if (document.activeElement?.matches('.now, .next, .stops > a'))
+      void tick().then(() => focusText(textPane!.querySelector('h2')));
   }
 
   function openItem(index: number): void {

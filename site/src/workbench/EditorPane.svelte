@@ -1,13 +1,15 @@
 <script lang="ts">
-  // The middle pane of CodingLayout. From top to bottom, it shows the files' tabs, the editor, the toolbar that
-  // runs the tests, and one pane for errors, notices and results.
   import { onMount, type Snippet, untrack } from 'svelte';
+  import { announceVerdict } from '../base/announce.ts';
   import type { Problem } from '../grader/api.ts';
   import Icon from './Icon.svelte';
   import { codeMessages, MODIFIER_KEY } from './messages.ts';
   import Problems from './Problems.svelte';
   import type { PaneName, Panes } from './panes.svelte.ts';
   import Splitter from './Splitter.svelte';
+  // The middle pane of CodingLayout. From top to bottom, it shows the files' tabs, the editor, the toolbar that
+  // runs the tests, and one pane for errors, notices and results.
+  import { spokenError } from './spokenVerdict.ts';
   import type { Workbench } from './workbench.svelte.ts';
 
   interface Props {
@@ -55,6 +57,10 @@
   });
   $effect(() => {
     if (hasErrors || isRunning) result?.scrollTo(0, 0);
+  });
+
+  $effect(() => {
+    if (grading.error) announceVerdict(spokenError(host.lang, grading.error));
   });
 
   function goTo(file: string, line: number): void {
@@ -157,7 +163,7 @@
   aria-label={m.result}
   bind:this={result}
 >
-  <div class="notices" role="status">{@render notices()}</div>
+  <div class="notices">{@render notices()}</div>
   {#if missingFeatures.length > 0}
     <p class="told bad" role="alert">{m.missing(missingFeatures.join(', '))}</p>
   {:else if downloads.shownError}
@@ -169,7 +175,7 @@
   {#if grading.error &&
     (grading.error.problems.length === 0 || grading.graded?.version === host.source().version)}
     {@const { title, text } = grading.error}
-    <div class="told bad refused" role="alert">
+    <div class="told bad refused">
       <b>{title}</b>
       <p>{text}</p>
       {#each grading.error.problems.filter(

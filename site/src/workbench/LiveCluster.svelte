@@ -1,8 +1,6 @@
 <script lang="ts">
-  // The cluster pane of the exercise page and the lab pages. It compiles the learner's code after each edit that
-  // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
-  // recording or a placeholder.
   import { type Snippet, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
   import { type Files, GraderError } from '../grader/api.ts';
@@ -15,6 +13,10 @@
   import { fetchRecording } from '../livecluster/recording.ts';
   import type { SourceSnapshot } from './checker.svelte.ts';
   import { codeMessages } from './messages.ts';
+  // The cluster pane of the exercise page and the lab pages. It compiles the learner's code after each edit that
+  // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
+  // recording or a placeholder.
+  import { spokenHighlight } from './spokenVerdict.ts';
   import type { Workbench } from './workbench.svelte.ts';
 
   interface Props {
@@ -135,6 +137,8 @@
     return checker.problems.length > 0 ? m.clusterWaits : '';
   });
 
+  let linesThatRan = $state('');
+
   /**
    * Highlights the code for the event that is selected in the player. A file is skipped if the learner edited it after
    * the program was compiled, because its line numbers may have changed.
@@ -145,16 +149,18 @@
 
     const isUnchanged = ({ file }: { file: string }): boolean =>
       activeRun?.program.options.files?.[file] === files[file];
-    workbench.highlight(
+    const shown =
       highlight && isUnchanged(highlight.main)
         ? {
             ...highlight,
             spans: highlight.spans.filter(isUnchanged),
             notes: highlight.notes.filter(isUnchanged),
           }
-        : undefined,
-      focus,
-    );
+        : undefined;
+    // A scenario also highlights lines, while the learner works elsewhere.
+    const isAskedFor = focus || document.activeElement?.closest('.live .raftlab-player');
+    linesThatRan = shown && isAskedFor ? spokenHighlight(lang, shown) : '';
+    workbench.highlight(shown, focus);
   }
 
   /** Moves the player to just after the trace record with the given index. */
@@ -163,6 +169,7 @@
   }
 </script>
 
+<Announce text={linesThatRan} />
 <div
   class="live"
   data-shows={controller?.runCount ?? 0}

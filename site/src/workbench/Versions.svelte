@@ -1,6 +1,7 @@
 <script lang="ts">
   // The button "Versions" of a coding page, and its dialog. The dialog lists the saved versions, compares one with the
   // current code, and restores it. It doesn't depend on the page's layout.
+  import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import { changedFiles } from '../storage/files.ts';
@@ -161,7 +162,9 @@
         </button>
       </div>
     {:else}
-      <p class="empty" role="status">{unreadable ? m.unreadable : versions ? m.none : m.loading}</p>
+      {@const reason = unreadable ? m.unreadable : versions && m.none}
+      <p class="empty">{reason || m.loading}</p>
+      <Announce text={reason || ''} />
     {/if}
   </DiffDialog>
 {/if}

@@ -265,6 +265,9 @@ export interface EditorHooks extends LanguageHooks {
   fix(fix: Fix): void;
 }
 
+/** A page has at most one Editor. */
+const DESCRIPTION_ID = 'editor-description';
+
 export class Editor {
   readonly view: EditorView;
   /** The path of the open file, or '' if there is none. */
@@ -280,10 +283,17 @@ export class Editor {
   /** The editor's name for screen readers. */
   private readonly label: string;
 
-  constructor(parent: HTMLElement, label: string, hooks: EditorHooks) {
+  constructor(parent: HTMLElement, label: string, description: string, hooks: EditorHooks) {
     this.hooks = hooks;
     this.label = label;
     this.view = new EditorView({ parent: parent });
+    parent.append(
+      Object.assign(document.createElement('span'), {
+        id: DESCRIPTION_ID,
+        hidden: true,
+        textContent: description,
+      }),
+    );
     this.themeWatcher.observe(document.documentElement, { attributeFilter: ['data-theme'] });
   }
 
@@ -342,7 +352,11 @@ export class Editor {
       }),
       // A dropped file is for the page to import. By default, CodeMirror would also paste its text.
       EditorView.domEventHandlers({ drop: (e) => Boolean(e.dataTransfer?.files.length) }),
-      EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
+      EditorView.contentAttributes.of({
+        'aria-label': `${this.label}: ${path}`,
+        'aria-describedby': DESCRIPTION_ID,
+        tabindex: '0',
+      }),
       this.themeCompartment.of(colorTheme()),
       baseTheme,
       EditorView.updateListener.of((u) => {

@@ -31,6 +31,11 @@ export const lineHighlight = [
       backgroundColor: 'var(--broken-soft)',
       boxShadow: 'inset 3px 0 var(--broken)',
     },
+    // Forced colors remove backgrounds and shadows.
+    '@media (forced-colors: active)': {
+      '.cm-line.cm-lit': { outline: '1px dashed', outlineOffset: '-1px' },
+      '.cm-line.cm-wrong': { outline: '2px solid', outlineOffset: '-2px' },
+    },
     '.cm-note': {
       display: 'inline-block',
       marginLeft: '1em',

@@ -110,7 +110,7 @@ export class Workbench {
   /** Creates the editor and starts the downloads. Returns a function that destroys the editor and the web workers. */
   mount(parent: HTMLElement): () => void {
     const { host } = this;
-    this.editor = new Editor(parent, this.m.editor, {
+    this.editor = new Editor(parent, this.m.editor, this.m.keyLeave, {
       changed: (file, text) => {
         host.write(file, text);
         this.stopRehearsal();

@@ -64,7 +64,8 @@ async function openPage(t: TestContext, path: string) {
   return { site, ...(await site.open(path)) };
 }
 
-const waitForAlert = (page: Page, hasText: string) => page.getByRole('alert').filter({ hasText }).waitFor();
+const waitForAlert = (page: Page, hasText: string) =>
+  page.locator('.results > .error, [role=alert]').filter({ hasText }).waitFor();
 
 /** Returns the output of the grade command. */
 function grade(dir: string, ...args: string[]): string {
@@ -418,7 +419,9 @@ test('archives and a browser without folder handles give a copy of the checkout'
   await waitForAlert(page, '不支持 MapReduce');
   const raft = 'package raft; func Make() {}';
   await drop(page, cli.folder({ 'a/raft/raft.go': raft, 'b/raft/raft.go': raft }));
-  await page.locator('[role=alert] > :first-child', { hasText: '有几个文件夹含有 package raft' }).waitFor();
+  await page
+    .locator('.results > .error > :first-child', { hasText: '有几个文件夹含有 package raft' })
+    .waitFor();
   assert.deepEqual(errors, []);
 });
 

@@ -196,7 +196,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   const link = (await page.getAttribute('a.short', 'href'))!;
   assert.match(link, /\/run\/#t1\.[\w-]+$/);
   assert.ok(link.length < MAX_LINK_LENGTH);
-  assert.match(await page.locator('.share [role=status]').innerText(), /^The link .*contains the whole run/);
+  assert.match(await page.locator('.share > p').innerText(), /^The link .*contains the whole run/);
 
   const other = await openSite({ serviceWorkers: 'block' });
   try {
@@ -220,7 +220,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
       await opened.page.evaluate((f) => {
         location.hash = f;
       }, fragment);
-      await opened.page.locator('[role=status]', { hasText: says }).waitFor();
+      await opened.page.locator('p.notice', { hasText: says }).waitFor();
     }
     assert.deepEqual(opened.errors, []);
   } finally {
@@ -310,7 +310,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
 
   const file = await captureDownload(page, () => button('Share this run').click());
   assert.match(file.name, /^service-concurrent-\d+\.trace$/);
-  assert.match(await page.locator('.share [role=status]').innerText(), /does not fit into a link/);
+  assert.match(await page.locator('.share > p').innerText(), /does not fit into a link/);
   const { hash } = decodeTrace(file.bytes);
 
   const runs = await site.open('run/');
@@ -319,7 +319,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     mimeType: 'application/octet-stream',
     buffer: Buffer.from('no trace'),
   });
-  await runs.page.waitForSelector('[role=status]:has-text("not a raftlab trace")');
+  await runs.page.waitForSelector('p.notice:has-text("not a raftlab trace")');
 
   await runs.page.setInputFiles('input[type=file]', {
     name: file.name,

@@ -1,8 +1,11 @@
 // Tests the lessons and the review with the keyboard, and in the small window that 200 % zoom leaves.
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Locator } from 'playwright-core';
+import { plainText } from '../../src/lesson/inlineMarkdown.ts';
 import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
+import { readLesson } from '../unit/course.ts';
 import { findOverflow } from './accessibility.ts';
 import { openEmpty, openSite } from './browser.ts';
 import { playStory } from './lessons.ts';
@@ -30,7 +33,7 @@ test('arrow keys submit no answer, Enter and Space do, and the focus follows the
 
   for (const [key, focused] of [
     ['Enter', 'h2'],
-    ['Space', '[role=status]'],
+    ['Space', 'p'],
   ] as const) {
     await page.locator('[data-question][data-ready] [type=radio]').first().focus();
     const before = await stored();
@@ -40,7 +43,7 @@ test('arrow keys submit no answer, Enter and Space do, and the focus follows the
     assert.equal(await stored(), before);
 
     await page.keyboard.press(key);
-    await page.waitForSelector('.choice:has(:focus) [aria-live] .why');
+    await page.waitForSelector('.choice:has(:focus) .why');
     assert.notEqual(await stored(), before);
 
     const next = page.getByRole('button', { name: 'Next' });
@@ -60,8 +63,9 @@ test('the instructions that follow a prediction are announced', async () => {
   const page = await openWithProgress('lessons/00-crash-the-leader/', []);
   await page.waitForSelector('[data-cluster=on]');
   await playStory(page);
-  const announcement = page.locator('.task.mine > [aria-live]');
-  assert.equal(await announcement.textContent(), '');
+  const announcement = page.locator('[data-announcements]');
+  const { text } = readLesson('00-crash-the-leader').tasks[0]!;
+  assert.equal(await announcement.filter({ hasText: plainText(text.en) }).count(), 0);
 
   await page.locator('.task.mine .choice').first().press('Enter');
   const item = await page.innerText('.task.mine .next .item');

@@ -143,7 +143,7 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   await task.getByText('the cluster is paused for this action').waitFor();
   await act(2, 'Crash');
   await act(0, 'Crash');
-  assert.match(await task.getByRole('alert').innerText(), /You did “Crash S2”, but the list says “Crash S0/);
+  assert.match(await task.locator('.setback').innerText(), /You did “Crash S2”, but the list says “Crash S0/);
   assert.equal(await task.locator('.steps .on').count(), 0);
 
   await task.getByRole('button', { name: 'Go back' }).click();
@@ -360,7 +360,7 @@ test('progress can be exported and imported, and invalid files are refused witho
       buffer: Buffer.from(text),
     });
     await page.waitForFunction(
-      (p) => new RegExp(p).test(document.querySelector('[data-keep] [role=status]')?.textContent ?? ''),
+      (p) => new RegExp(p).test(document.querySelector('[data-keep] .imported')?.textContent ?? ''),
       says.source,
     );
   }

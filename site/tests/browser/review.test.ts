@@ -49,7 +49,7 @@ test('a learner takes the quiz twice, and the file with the progress has both re
   await page.waitForSelector('[data-quiz=before] li:first-child input:focus');
   page.once('dialog', (dialog) => dialog.accept());
   await page.getByRole('button', { name: 'Finish' }).click();
-  await page.waitForSelector('[data-quiz=done] [role=status]:focus');
+  await page.waitForSelector('[data-quiz=done] p:focus');
   await page.getByRole('button', { name: 'Answer the questions again' }).click();
   for (const q of quiz)
     await page.getByLabel(q.choices.find((c) => c.correct)!.text.en, { exact: true }).check();

@@ -221,7 +221,7 @@ describe('a learner on a laptop', () => {
 
     await page.locator('.passed').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
-    await page.locator('.text:focus').waitFor();
+    await page.locator('.text h2:focus').waitFor();
     for (const help of ['Hint 1', 'Hint 2', 'Pseudocode', 'Solution']) await steps.press(help);
     await page.locator('.text pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
   });

@@ -189,7 +189,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
         mimeType: 'application/json',
         buffer: Buffer.from(r.progressFile),
       });
-      await page.locator('[data-keep] [role=status]', { hasText: 'its progress was added' }).waitFor();
+      await page.locator('[data-keep] .imported', { hasText: 'its progress was added' }).waitFor();
 
       const { bytes } = await captureDownload(page, () => press(page, 'Save a backup'));
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };

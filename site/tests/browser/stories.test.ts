@@ -78,7 +78,7 @@ test('the arrow keys move through a story, which is announced, and names light u
   const lit = () => page.locator('[data-lit]').evaluateAll((all) => all.map((e) => e.dataset['name']));
   for (let i = 0; i < 2; i++) await page.keyboard.press('ArrowRight');
   await page.waitForSelector('[data-name=S4].leader');
-  assert.match(await page.innerText('.subtitle [aria-live]'), /S4 wins term 2/);
+  await page.locator('[data-announcements]', { hasText: 'S4 wins term 2' }).waitFor();
   await page.keyboard.press('ArrowLeft');
   await page.waitForSelector('[data-name=S0].leader');
 

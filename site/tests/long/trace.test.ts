@@ -29,7 +29,7 @@ test('the player opens a trace from a short link and from a file', async () => {
     mimeType: 'application/octet-stream',
     buffer: Buffer.from('no trace'),
   });
-  await page.waitForSelector('[role=status]:has-text("not a raftlab trace")');
+  await page.waitForSelector('p.notice:has-text("not a raftlab trace")');
 
   await page.setInputFiles('input[type=file]', {
     name: 'x.trace',

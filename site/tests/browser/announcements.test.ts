@@ -1,0 +1,132 @@
+// Compares all that a screen reader is told on a page with tests/fixtures/announcements. UPDATE=1 rewrites those files.
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { recordAnnouncements, takeAnnouncements } from './announcements.ts';
+import { openSite, type Site } from './browser.ts';
+import { openCoding, PART_1, readFolder, root, runTests, waitForCompiler } from './coding.ts';
+import { exercisePage, STEP_1 } from './steps.ts';
+
+/** The clusters' own captions and prompts are left out, because they depend on the playback's timing. */
+const WITHOUT_CLUSTER = '.desk > .cluster { display: none !important }';
+
+async function openRecordedSite(t: TestContext): Promise<Site> {
+  const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
+  t.after(() => site.close());
+  await recordAnnouncements(site);
+  return site;
+}
+
+/** A list of the learner's actions, each with what was announced after it. */
+class Transcript {
+  private text = '';
+  private readonly page: Page;
+
+  constructor(page: Page) {
+    this.page = page;
+  }
+
+  /** Notes the announcements, once they contain `last`. */
+  async note(action: string, last = ''): Promise<void> {
+    this.text += `${action}\n  says: ${(await takeAnnouncements(this.page, last)) || '(nothing)'}\n`;
+  }
+
+  async noteFocus(): Promise<void> {
+    this.text += `  focus: ${(await this.page.innerText(':focus')).replace(/\s+/g, ' ')}\n`;
+  }
+
+  compare(name: string): void {
+    const file = new URL(`../fixtures/announcements/${name}.txt`, import.meta.url);
+    if (process.env['UPDATE']) writeFileSync(file, this.text);
+    assert.equal(this.text, readFileSync(file, 'utf8'));
+  }
+}
+
+test('a step speaks each verdict once, and is silent while the learner types', async (t) => {
+  const { page } = await (await openRecordedSite(t)).open('steps/');
+  await page.addStyleTag({ content: WITHOUT_CLUSTER });
+  const step = exercisePage(page);
+  const heard = new Transcript(page);
+
+  await step.write('rf.role = candidat');
+  await page.locator('.result .list', { hasText: 'candidat' }).waitFor();
+  await heard.note('Type a mistake');
+  const description = await page.getAttribute('.cm-content', 'aria-describedby');
+  assert.equal(await page.textContent(`#${description}`), 'Leave the editor: Esc, then Tab');
+
+  for (const action of ['Check', 'Check again']) {
+    await step.press('Check');
+    await heard.note(action, 'candidat');
+  }
+  await step.write(STEP_1.replace('rf.currentTerm++\n', ''));
+  for (const action of ['Check a wrong answer', 'Check again']) {
+    await step.check();
+    await heard.note(action);
+  }
+  await step.write(STEP_1);
+  await step.check();
+  await heard.note('Check the right answer');
+  await page.locator('.passed .next').press('Enter');
+  await heard.note('Next');
+  await heard.noteFocus();
+  heard.compare('step');
+});
+
+for (const [lang, folder] of Object.entries({ en: '', zh: 'zh/' })) {
+  test(`a lesson speaks only after “Next”, which leads to the new text (${lang})`, async (t) => {
+    const { page } = await (await openRecordedSite(t)).open(`${folder}lessons/03-majority/`);
+    await page.waitForSelector('.lesson-scene.open .narration[data-ready]');
+    const heard = new Transcript(page);
+    await heard.note('Open');
+
+    while (await page.locator('[data-scene].open').evaluate((scene) => !scene.previousElementSibling)) {
+      await page.press('.scenes .next', 'Enter');
+      await heard.note('Next');
+      await heard.noteFocus();
+    }
+    heard.compare(`lesson.${lang}`);
+  });
+}
+
+test('a lab speaks its verdict, and then the first failure with its place', async (t) => {
+  const files = {
+    ...readFolder(`${root}labs/raft/skeleton`),
+    'raft/raft.go': PART_1.replace('rf.currentTerm++', ''),
+  };
+  const { page } = await openCoding(await openRecordedSite(t), 'code/election/', files);
+  await page.addStyleTag({ content: WITHOUT_CLUSTER });
+  const heard = new Transcript(page);
+  await waitForCompiler(page);
+  await heard.note('Open');
+
+  for (const action of ['Run', 'Run again']) {
+    await runTests(page);
+    await page.waitForSelector('.problem-heading');
+    await heard.note(action);
+  }
+  heard.compare('lab');
+});
+
+test('a figure of the article speaks only after it was operated, and the search speaks its count', async (t) => {
+  const { page } = await (await openRecordedSite(t)).open('lessons/short/');
+  const figure = page.locator('figure.live:has([role=switch])').first();
+  const heard = new Transcript(page);
+  await figure.scrollIntoViewIfNeeded();
+  await figure.and(page.locator('[data-cluster=on]')).waitFor();
+  await heard.note('Scroll to a figure');
+
+  await figure.getByRole('switch').press('Enter');
+  await figure.and(page.locator('[data-cluster=on]')).waitFor();
+  await heard.note('Turn the rule off');
+  while (await figure.locator('.next[aria-disabled=false]').count()) {
+    await figure.locator('.next').press('Enter');
+    await heard.note('Next');
+  }
+  heard.compare('article');
+
+  await page.keyboard.press('Control+k');
+  await page.locator('dialog input:focus').pressSequentially('vote');
+  const count = await takeAnnouncements(page, 'for vote');
+  assert.equal(count, await page.innerText('.pagefind-ui__message'));
+});
