@@ -75,8 +75,9 @@
     if (tab === 'replay') replayed = run;
   });
 
+  // The session reports the errors that aren't about the student's code.
   $effect(() => {
-    if (grading.error) announceVerdict(spokenError(lang, grading.error));
+    if (grading.error?.problems.length) announceVerdict(spokenError(lang, grading.error));
   });
 
   let opened = $state.raw<{ file: string; line: number }>();

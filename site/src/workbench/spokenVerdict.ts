@@ -58,7 +58,12 @@ export function spokenFirstProblem(lang: Lang, problems: ReportProblem[]): strin
   if (!first) return '';
 
   const label = codeMessages(lang).failureLabel(first.name ?? first.tests[0]!);
-  return spokenSentences(lang, label, first.title[lang], spokenPlace(lang, first.line) || first.where?.[lang]);
+  return spokenSentences(
+    lang,
+    label,
+    first.title[lang],
+    spokenPlace(lang, first.line) || first.where?.[lang],
+  );
 }
 
 /** Lists the lines that handled an event, and the notes at their ends. */

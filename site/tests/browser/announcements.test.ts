@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { recordAnnouncements, takeAnnouncements } from './announcements.ts';
 import { openSite, type Site } from './browser.ts';
-import { openCoding, PART_1, readFolder, root, runTests, waitForCompiler } from './coding.ts';
+import { PART_1, runTests, waitForCompiler } from './coding.ts';
 import { exercisePage, STEP_1 } from './steps.ts';
 
 /** The clusters' own captions and prompts are left out, because they depend on the playback's timing. */
@@ -38,7 +38,7 @@ class Transcript {
 
   compare(name: string): void {
     const file = new URL(`../fixtures/announcements/${name}.txt`, import.meta.url);
-    if (process.env['UPDATE']) writeFileSync(file, this.text);
+    if (process.env['UPDATE'] === '1') writeFileSync(file, this.text);
     assert.equal(this.text, readFileSync(file, 'utf8'));
   }
 }
@@ -90,15 +90,13 @@ for (const [lang, folder] of Object.entries({ en: '', zh: 'zh/' })) {
 }
 
 test('a lab speaks its verdict, and then the first failure with its place', async (t) => {
-  const files = {
-    ...readFolder(`${root}labs/raft/skeleton`),
-    'raft/raft.go': PART_1.replace('rf.currentTerm++', ''),
-  };
-  const { page } = await openCoding(await openRecordedSite(t), 'code/election/', files);
+  const { page } = await (await openRecordedSite(t)).open('code/election/');
   await page.addStyleTag({ content: WITHOUT_CLUSTER });
   const heard = new Transcript(page);
   await waitForCompiler(page);
-  await heard.note('Open');
+  await page.locator('.cm-content').press('ControlOrMeta+a');
+  await page.keyboard.insertText(PART_1.replace('rf.votedFor = args.Candidate', ''));
+  await heard.note('Open the page, and paste code with a bug');
 
   for (const action of ['Run', 'Run again']) {
     await runTests(page);

@@ -8,7 +8,8 @@ declare global {
 }
 
 /** Records the announcements of every tab that opens later. */
-export const recordAnnouncements = (site: Site): Promise<unknown> => site.context.addInitScript(recordLiveRegions);
+export const recordAnnouncements = (site: Site): Promise<unknown> =>
+  site.context.addInitScript(recordLiveRegions);
 
 /** Runs in the page. It also hears regions other than that of announce.ts, so that a test notices a new one. */
 function recordLiveRegions(): void {
