@@ -348,6 +348,8 @@ export class Editor {
       EditorView.domEventObservers({
         keyup(e, view) {
           if (e.key === 'Escape') view.setTabFocusMode(60_000);
+          // The browser doesn't scroll to an editor that Tab focuses, if its hidden first lines lie in the window.
+          if (e.key === 'Tab') view.dispatch({ scrollIntoView: true });
         },
       }),
       // A dropped file is for the page to import. By default, CodeMirror would also paste its text.
