@@ -130,6 +130,7 @@
     <input type="file" hidden accept=".zip,.gz,.tgz,.tar" bind:this={archiveInput} onchange={onArchive}>
   </div>
   {#if badDrop}
+    <!-- As an alert, this adds no script to a page that a visitor may only read. -->
     <p role="alert">{m.dropOne}</p>
   {/if}
   {#if source}

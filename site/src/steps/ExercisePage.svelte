@@ -21,6 +21,7 @@
   import { codeMessages } from '../workbench/messages.ts';
   import ProblemList from '../workbench/ProblemList.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
+  import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
@@ -457,7 +458,7 @@
         />
       {:else if passed}
         {@const headline = drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}
-        <Announce text={headline} isVerdict />
+        <Announce text={spokenSentences(lang, headline)} isVerdict />
         <div class="card passed">
           <h2>{headline}</h2>
           <p class="onward">
