@@ -232,6 +232,10 @@
         bind:selected
         suggestedAction={lessonState.suggestedAction}
         until={Math.min(lessonState.pauseTime, lessonState.waitProgress?.end ?? Infinity)}
+        taskRuns={lessonState.task !== null &&
+          lessonState.started &&
+          !lessonState.goalReached &&
+          !lessonState.minimalControls}
         fastForward={lessonState.helpRequested || lessonState.waitProgress !== null}
         quickActions={lessonState.task ? quickActionsFor(lessonState.task) : defaultQuickActions}
         customCaption={narrating
