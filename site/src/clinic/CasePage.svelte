@@ -420,6 +420,16 @@
       position: static;
     }
   }
+  /* A low window, as at 400 % zoom, has no room for both the run and the questions, so the run scrolls away. */
+  @media (max-width: 36rem) and (max-height: 30rem) {
+    :global(.repair[data-without="write"] > .cluster:not(:has(.raftlab-player.details))) {
+      --cluster-on-phone: 26rem;
+      position: static;
+    }
+    :global(.repair[data-without="write"]) {
+      scroll-padding-block-start: 0;
+    }
+  }
   .loading {
     margin: 2rem;
   }
