@@ -6,7 +6,9 @@
   // - links from events to the lines of code that caused them.
   //
   // Times are virtual nanoseconds. The component reads `activeRun` only once, so wrap it in {#key activeRun}.
-  import { onMount, type Snippet, untrack } from 'svelte';
+  import { onMount, type Snippet, tick, untrack } from 'svelte';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { announce } from '../base/announce.ts';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
@@ -24,6 +26,7 @@
   import { liveClusterMessages } from './messages.ts';
   import type { CodeHighlight } from './model.ts';
   import ScenarioPrompt from './ScenarioPrompt.svelte';
+  import { describeHighlight } from './spoken.ts';
   import VariablePicker from './VariablePicker.svelte';
   import './livecluster.css';
 
@@ -52,7 +55,7 @@
 
   let player: InteractivePlayer;
   // svelte-ignore state_referenced_locally
-  let playing = $state(activeRun.autoplay);
+  let playing = $state(activeRun.autoplay && !prefersReducedMotion.current);
   /**
    * The first event of the run that changed because of the learner's last code edit, or null if no event changed. It
    * appears as a note above the cluster until the next action.
@@ -109,6 +112,10 @@
       ? runner!.pauseTime
       : Infinity,
   );
+  /** With reduced motion, a guided scenario opens at the prompt to which it would have played. */
+  // svelte-ignore state_referenced_locally
+  const startTime =
+    activeRun.autoplay && !playing && promptTime < Infinity ? promptTime : activeRun.startTime;
   const showsPrompt = $derived(
     runner?.interactive ? controller.time >= promptTime : controller.time === promptTime,
   );
@@ -156,15 +163,20 @@
       model.quotedCode = quotedCodeByRecord(model, explained);
       const record = markCause(model, explained);
       // A learner who has started to explore the run keeps their place.
-      if (record >= 0 && !playing && controller.time === activeRun.startTime) seekRecord(record);
+      if (record >= 0 && !playing && controller.time === startTime) seekRecord(record);
     });
   });
+
+  /** Whether the learner has continued or replayed the guided scenario. The pressed button takes the focus away. */
+  let isScenarioStarted = $state(false);
+  const tell = (text: string): void => player?.tell(text);
 
   /**
    * Continues the guided scenario. The callback `run` simulates up to the next prompt or the result. Playback then
    * starts at the time `from`.
    */
   async function continueScenario(from: number, run: () => Promise<void>): Promise<void> {
+    isScenarioStarted = true;
     playing = false;
     await run();
     seek(from);
@@ -182,6 +194,7 @@
   }
 
   function replay(): void {
+    isScenarioStarted = true;
     seek(runner!.firstPromptTime ?? 0);
     playing = true;
   }
@@ -209,7 +222,9 @@
 
     controller.checkScenario().then(
       (f) => {
-        if (checkedViolation === violation) failure = f;
+        if (checkedViolation !== violation) return;
+        failure = f;
+        if (f) tell(asSentence(f.message[lang]));
       },
       // If the replay fails, the note still names the violated property.
       () => undefined,
@@ -247,7 +262,19 @@
    */
   export function goToRecord(record: number, field = '', codeRequested = false): void {
     player.goToRecord(record);
-    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), codeRequested);
+    if (model.record(record)?.step) void showCode(model.highlightAt(record, field), codeRequested);
+  }
+
+  /** Highlights the code that the learner asked for, and says which lines ran. */
+  async function showCode(highlight: CodeHighlight | undefined, codeRequested: boolean): Promise<void> {
+    if (!onhighlight) return;
+    onhighlight(highlight, codeRequested);
+    // The report already quotes the lines of a failure.
+    if (!highlight || highlight.explainsFailure) return;
+
+    // The event's caption is spoken first.
+    await tick();
+    announce(describeHighlight(m, highlight));
   }
 
   export function pause(): void {
@@ -267,7 +294,7 @@
       if (model.findHandlerStep(picked.message, at) < 0) await session.runTo(controller.time + 3e8);
       step = model.findHandlerStep(picked.message, at);
     }
-    onhighlight?.(model.highlightAt(step), false);
+    await showCode(model.highlightAt(step), false);
   }
 </script>
 
@@ -299,13 +326,14 @@
 {#snippet scenarioCaption()}
   {@const { pendingPrompt, scenario, interactive } = runner!}
   {#if pendingPrompt}
-    <ScenarioPrompt kind="question" text={runner!.resolveAliases(pendingPrompt.text[lang])}>
+    <ScenarioPrompt {tell} kind="question" text={runner!.resolveAliases(pendingPrompt.text[lang])}>
       <button type="button" class="now" onclick={acceptPrompt}>
         {runner!.resolveAliases(pendingPrompt.button[lang])}
       </button>
     </ScenarioPrompt>
   {:else if interactive}
     <ScenarioPrompt
+      {tell}
       kind="won"
       title={scenario.title?.[lang]}
       text={runner!.resolveAliases(scenario.resultText![lang])}
@@ -313,7 +341,7 @@
       {@render nextButtons?.()}
     </ScenarioPrompt>
   {:else}
-    <ScenarioPrompt kind="problem" text={runner!.resolveAliases(scenario.resultText![lang])}>
+    <ScenarioPrompt {tell} kind="problem" text={runner!.resolveAliases(scenario.resultText![lang])}>
       <button type="button" onclick={replay}>{m.replay}</button>
     </ScenarioPrompt>
   {/if}
@@ -382,7 +410,7 @@
   data-scene={runner?.state}
   data-aim={promptTarget}
 >
-  <div class="notes" aria-live="polite">
+  <div class="notes">
     {#if difference}
       {@const { t, old, now, step } = difference}
       <p class="difference">
@@ -439,7 +467,8 @@
     {quickActions}
     {leadingTools}
     {menuItems}
-    startTime={activeRun.startTime}
+    {startTime}
+    taskRuns={isScenarioStarted && followsScenario}
     pauseWhenIdle={!test && controller.time >= (promptTime < Infinity ? promptTime : 0)}
     until={promptTime}
     customCaption={showsPrompt ? scenarioCaption : undefined}

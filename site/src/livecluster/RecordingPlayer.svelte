@@ -3,6 +3,7 @@
   // for ProgramPlayer until the learner's own code runs. The component reads `recording` only once, so wrap it in
   // {#key recording}.
   import { type Snippet, untrack } from 'svelte';
+  import { prefersReducedMotion } from 'svelte/motion';
   import type { Lang } from '../base/lang.ts';
   import Player from '../player/Player.svelte';
   import { Kind } from '../player/trace.ts';
@@ -24,7 +25,7 @@
 
   /**
    * The real time that the playback takes if the recording contains no messages. Only the servers' timers move in that
-   * case. The player would skip over them as idle time, so this component plays at a constant speed instead.
+   * case. The player would skip over them as idle time, so it plays at a constant speed instead.
    */
   const SILENT_RUN_MS = 5000;
 
@@ -34,6 +35,7 @@
   const model = new ProgramModel(serverMapping.length, 0);
   model.append(records, end);
   const hasMessages = records.some((r) => r.kind === Kind.Send);
+  const pace = hasMessages ? 'normal' : String((end - begin) / (SILENT_RUN_MS * 1e6));
 
   let player: Player | undefined = $state();
   /** The playhead, which is the virtual time on display, in nanoseconds. */
@@ -49,7 +51,8 @@
    * other captions, so the result text is visible from the start.
    */
   const showsResult = $derived(time >= end || model.marks.length === 0);
-  let frame = 0;
+  /** Whether the learner has asked for the playback. */
+  let isRequested = $state(false);
 
   function seek(t: number): void {
     player?.seek(Math.min(t, end));
@@ -57,23 +60,21 @@
 
   function play(): void {
     seek(begin);
-    if (hasMessages) playing = true;
-    else playAtConstantSpeed();
+    playing = true;
   }
 
-  function playAtConstantSpeed(): void {
-    const start = performance.now();
-    const move = (): void => {
-      seek(begin + ((end - begin) * (performance.now() - start)) / SILENT_RUN_MS);
-      if (time < end) frame = requestAnimationFrame(move);
-    };
-    cancelAnimationFrame(frame);
-    move();
+  function replay(): void {
+    isRequested = true;
+    play();
+  }
+
+  function setPlaying(value: boolean): void {
+    if (value && time >= end) play();
+    else playing = value;
   }
 
   $effect(() => {
-    if (visible && !matchMedia('(prefers-reduced-motion: reduce)').matches) untrack(play);
-    return () => cancelAnimationFrame(frame);
+    if (visible && !prefersReducedMotion.current) untrack(play);
   });
 
   // Stop at the scenario's end. The recording is longer than the scenario, because the player needs the arrival times
@@ -86,8 +87,12 @@
 </script>
 
 {#snippet result()}
-  <ScenarioPrompt kind="problem" text={resolveAliases(scenario.resultText![lang], serverMapping)}>
-    <button type="button" onclick={play}>{m.replay}</button>
+  <ScenarioPrompt
+    kind="problem"
+    text={resolveAliases(scenario.resultText![lang], serverMapping)}
+    tell={(text) => player?.tell(text)}
+  >
+    <button type="button" onclick={replay}>{m.replay}</button>
   </ScenarioPrompt>
 {/snippet}
 
@@ -100,8 +105,10 @@
     fill
     details={false}
     until={end}
+    {pace}
+    taskRuns={isRequested}
     customCaption={showsResult ? result : undefined}
-    bind:playing
+    bind:playing={() => playing, setPlaying}
     bind:time
     bind:at
   />

@@ -11,20 +11,36 @@
      * 'problem' describes the result of a scenario that played by itself, such as the problem that an exercise solves.
      */
     kind: 'question' | 'won' | 'problem';
+    /** Speaks the text, if the learner attends to the cluster. */
+    tell: (text: string) => void;
     /** The buttons next to the text. */
     children: Snippet;
   }
-  let { title, text, kind, children }: Props = $props();
+  let { title, text, kind, tell, children }: Props = $props();
+
+  const uid = $props.id();
+  let buttons: HTMLElement;
+
+  // The page may move the focus to a button. A screen reader then reads the text as the name of the buttons' group.
+  $effect(() => {
+    const words = `${title ?? ''} ${text}`;
+    const frame = requestAnimationFrame(() => {
+      if (!buttons.contains(document.activeElement)) tell(words);
+    });
+    return () => cancelAnimationFrame(frame);
+  });
 </script>
 
-<div class="prompt {kind}" role="status">
-  <div class="words">
+<div class="prompt {kind}">
+  <div class="words" id="{uid}-words">
     {#if title}
       <h2>{title}</h2>
     {/if}
     <p>{text}</p>
   </div>
-  <div class="buttons">{@render children()}</div>
+  <div class="buttons" role="group" aria-labelledby="{uid}-words" bind:this={buttons}>
+    {@render children()}
+  </div>
 </div>
 
 <style>

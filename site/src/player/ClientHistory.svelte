@@ -255,4 +255,9 @@
   .broken .bar i {
     background: var(--broken);
   }
+  @media (forced-colors: active) {
+    .bar {
+      forced-color-adjust: none;
+    }
+  }
 </style>

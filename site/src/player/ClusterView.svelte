@@ -36,6 +36,7 @@
   import StagePointers from './StagePointers.svelte';
   import StageScenery from './StageScenery.svelte';
   import { sceneryBoxes, sceneryFontSize } from './scenery.ts';
+  import { describeCuts } from './spoken.ts';
   import { getStage, type Spotlight } from './stage.ts';
   import { onActivationKey, onSyntheticClick, StageGestures } from './stageGestures.svelte.ts';
   import { placeLabels } from './stageLabels.ts';
@@ -131,6 +132,12 @@
       stage?.layOut(cuts, view) ??
       computeStageLayout(servers, model.clients, cuts, view, model.hasLogs, model.groupSize)
     );
+  });
+  /** The cut links of each node, for screen readers. */
+  const cutTexts = $derived.by(() => {
+    void cutsKey;
+    const { nodes, cut } = untrack(() => cluster);
+    return nodes.map((_, i) => describeCuts(m, model, cut, i));
   });
   const aligned = $derived(layout.arrangement === 'rows');
   const scenery = $derived(stage?.scenery(cluster, layout) ?? {});
@@ -242,7 +249,7 @@
   /** Returns the description of node i for screen readers. */
   function describeNode(i: number, n: NodeState): string {
     const name = nodeName(model, i);
-    if (i >= servers) return `${name}: ${describeLastOperation(i)}`;
+    if (i >= servers) return [`${name}: ${describeLastOperation(i)}`, ...cutTexts[i]!].join(', ');
 
     let role: string;
     if (n.incarnation === 0) role = m.notStarted;
@@ -255,6 +262,7 @@
       parts.push(groupName(m, groupNumber(Math.floor(i / model.groupSize), model.run?.shards)));
     if (n.observed || n.term > 0) parts.push(`${m.term} ${n.term}`);
     if (n.up && n.full && n.vote >= 0) parts.push(m.votedFor(nodeName(model, n.vote)));
+    parts.push(...cutTexts[i]!);
     if (n.full || n.logRead) parts.push(describeLog(m, n));
     for (const event of failure?.events ?? []) if (event.node === i) parts.push(event.lines.join(' '));
     const nextIndex = stageLogs[i]?.nextIndex;

@@ -51,9 +51,10 @@
       {/if}
     </div>
     {#if text}
-      <!-- A keyboard can scroll long lines only if the element takes the focus. -->
+      <!-- A keyboard can scroll long lines only if the element takes the focus. Without a label, the element would
+        be named after its contents, which a screen reader then repeats at every line. -->
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <div class="listing" tabindex="0">
+      <div class="listing" tabindex="0" role="group" aria-label={reportMessages(lang).quotedCode}>
         {#each lines as l, j (j)}
           <div
             class="quoted"

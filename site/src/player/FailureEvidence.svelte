@@ -112,7 +112,7 @@
     <details {open}>
       <summary>{title}</summary>
       <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
-      <pre tabindex="0">{text}</pre>
+      <pre tabindex="0" role="group" aria-label={title}>{text}</pre>
     </details>
   {/if}
 {/snippet}

@@ -235,4 +235,10 @@
   .none {
     color: var(--quiet);
   }
+  @media (forced-colors: active) {
+    /* An entry's fill shows its term, and whether it is committed. */
+    td button {
+      forced-color-adjust: none;
+    }
+  }
 </style>

@@ -9,6 +9,7 @@
   import type { PlayerMessages } from './messages.ts';
   import type { Mark, MarkKind, Model } from './model.ts';
   import { eventCaption } from './playback.ts';
+  import { missingStop } from './spoken.ts';
   import { Kind } from './trace.ts';
 
   interface Props {
@@ -55,6 +56,7 @@
     onpace,
   }: Props = $props();
 
+  const uid = $props.id();
   let timelineRect = $state<DOMRectReadOnly>();
   const width = $derived(Math.round(timelineRect?.width ?? 0));
   let helpOpen = $state(false);
@@ -62,8 +64,6 @@
 
   const currentEvent = $derived(keyEvents[pastEventCount - 1]);
   const caption = $derived(currentEvent ? eventCaption(m, model, currentEvent) : { what: m.begin, why: '' });
-
-  const fullStop = $derived(/[\p{L}\p{N}”)]$/u.test(caption.what) ? m.stop : '');
 
   /**
    * The playback speeds. 'slow', 'normal' and 'fast' pause at each key event. A number selects a constant speed, in
@@ -155,13 +155,31 @@
     }
     return list;
   });
+  const bandText = ({ name, term }: { name: string; term: number }): string =>
+    term > 0 ? m.leads(name, term) : name;
+
+  /** The number of bands that the timeline's description lists for screen readers. */
+  const MAX_DESCRIBED_BANDS = 6;
+  const pastBands = $derived(bands.filter((band) => band.from < pastEventCount));
+  const bandsDescription = $derived(
+    pastBands
+      .slice(-MAX_DESCRIBED_BANDS)
+      .map((band) => bandText(band) + m.stop)
+      .join(' '),
+  );
+  /** A screen reader speaks each new value of the focused timeline, so the value doesn't follow a running clock. */
+  const valueText = $derived.by(() => {
+    const position = m.timeValue(formatMilliseconds(playing ? (currentEvent?.t ?? 0) : time));
+    const band = pastBands.at(-1);
+    return band && (band.to < 0 || band.to >= pastEventCount) ? `${position}, ${bandText(band)}` : position;
+  });
 </script>
 
-<div class="dock" class:with-news={customCaption}>
+<div class="dock" class:with-news={customCaption} class:playing>
   {#if customCaption}
     {@render customCaption()}
   {:else}
-    <p class="caption" aria-live="polite" aria-atomic="true">
+    <p class="caption">
       {#if statusText}
         {statusText}
       {:else if currentEvent?.kind === 'broken'}
@@ -169,7 +187,7 @@
       {:else if currentEvent?.cause}
         <span class="violation is-cause">{caption.what}</span>
       {:else}
-        <b>{caption.what}{fullStop}</b> {caption.why}
+        <b>{caption.what}{missingStop(m, caption.what)}</b> {caption.why}
       {/if}
     </p>
   {/if}
@@ -221,7 +239,7 @@
                 <rect x={eventX(r.from)} y="4" width={until - eventX(r.from)} height="18" rx="4" />
               {/if}
               {#if until - eventX(r.from) > 90}
-                <text x={eventX(r.from) + 8} y="17.5">{r.term > 0 ? m.leads(r.name, r.term) : r.name}</text>
+                <text x={eventX(r.from) + 8} y="17.5">{bandText(r)}</text>
               {/if}
             </g>
           {/each}
@@ -255,7 +273,8 @@
     <input
       type="range"
       aria-label={m.time}
-      aria-valuetext={m.timeValue(formatMilliseconds(time))}
+      aria-valuetext={valueText}
+      aria-describedby="{uid}-bands"
       min="0"
       max={keyEvents.length}
       value={pastEventCount}
@@ -263,11 +282,12 @@
       style:width="{eventSpacing * keyEvents.length + 16}px"
       oninput={(e) => ongo(Number(e.currentTarget.value) - 1)}
     >
+    <span id="{uid}-bands" hidden>{bandsDescription}</span>
   </div>
   <details class="more" bind:open={menuOpen}>
     <summary title={m.more}>
-      <span class="clock">{formatMilliseconds(time)} ms</span> <span aria-hidden="true">⋯</span
-      ><span class="sr-only">{m.more}</span>
+      <span class="clock" aria-hidden={playing}>{formatMilliseconds(time)} ms</span>
+      <span aria-hidden="true">⋯</span><span class="sr-only">{m.more}</span>
     </summary>
     {#if menuOpen}
       <div class="menu floating">
@@ -487,7 +507,8 @@
       padding-inline: 1rem;
     }
     .more,
-    .with-news > :is(.transport, .time) {
+    .with-news > .time,
+    .with-news:where(:not(.playing)) > .transport:where(:not(:focus-within)) {
       display: none;
     }
     .caption {

@@ -7,6 +7,7 @@
   // - model.ts reconstructs the cluster's state after any record. For a student's code, decodedRun.ts and variables.ts
   //   add the contents of messages and variables.
   // - playback.ts paces the playback by key events, such as elections, because messages are too fast to see.
+  // - narrator.ts paces the speech for screen readers, and spoken.ts words it.
   // - ClusterView draws the cluster, PlaybackBar the caption and the timeline, and DetailsPanel the tabs.
   // - StudentPlayer adds a tab with the state of a student's servers.
   // - Replay puts FailureView and FailureEvidence next to that player. Report and embed.ts form the HTML replay.
@@ -16,8 +17,9 @@
   //
   // This folder may import only from ../base. Both folders are also bundled into grader/report/player/player.html.
   // That file is committed, so run `make player` after changing either folder.
-  import { type Snippet, untrack } from 'svelte';
-  import { MediaQuery } from 'svelte/reactivity';
+  import { onDestroy, type Snippet, untrack } from 'svelte';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { announce } from '../base/announce.ts';
   import type { FailureLabel } from '../base/go.d.ts';
   import type { Lang } from '../base/lang.ts';
   import ClusterView from './ClusterView.svelte';
@@ -28,6 +30,7 @@
   import { failureSpotlight, findLogEvidence } from './failureSpotlight.ts';
   import { playerMessages } from './messages.ts';
   import type { ClusterState, Mark, MarkKind, Model } from './model.ts';
+  import { Narrator } from './narrator.ts';
   import PlaybackBar from './PlaybackBar.svelte';
   import {
     eventCaption,
@@ -37,6 +40,7 @@
     nextEventIndex,
     Pacer,
   } from './playback.ts';
+  import { spokenCaption } from './spoken.ts';
   import { getStage, type Spotlight } from './stage.ts';
   import type { PanelTab, PickedItem } from './view.ts';
   import './tokens.css';
@@ -56,6 +60,13 @@
     /** The source of further records. Absent for a recorded run. */
     live?: LiveSource | undefined;
     playing?: boolean;
+    /**
+     * The playback speed. 'slow', 'normal' and 'fast' pause at each key event. A number, such as '0.1', selects a
+     * constant speed in virtual seconds per real second.
+     */
+    pace?: string;
+    /** Whether a task that the learner has started is running. The player then speaks even without the focus. */
+    taskRuns?: boolean;
     /** Whether to pause automatically when the cluster becomes idle. */
     pauseWhenIdle?: boolean;
     /**
@@ -106,6 +117,8 @@
     lang,
     live,
     playing = $bindable(false),
+    pace = $bindable('normal'),
+    taskRuns = false,
     pauseWhenIdle = false,
     until = Infinity,
     fastForward = false,
@@ -140,12 +153,6 @@
   let follow = $state<{ index: number; term: number } | null>(null);
   /** The term that the views highlight, or 0. */
   let followTerm = $state(0);
-  const reducedMotion = new MediaQuery('(prefers-reduced-motion: reduce)');
-  /**
-   * The playback speed. 'slow', 'normal' and 'fast' pause at each key event. A number, such as '0.1', selects a
-   * constant speed in virtual seconds per real second.
-   */
-  let pace = $state('normal');
   /** If not empty, this text replaces the caption of the latest key event. */
   let statusText = $state('');
   /** The furthest playback position so far, in ns. */
@@ -186,6 +193,7 @@
     return keyEventsOf(model);
   });
   const pastEventCount = $derived(nextEventIndex(keyEvents, at));
+  const currentEvent = $derived(keyEvents[pastEventCount - 1]);
   /**
    * The number of key events on the timeline. For a running cluster, the simulation is ahead of the playback, and the
    * timeline omits the events that were not played yet.
@@ -218,8 +226,7 @@
   const litViolation = $derived.by(() => {
     if (model.failureMessage || model.failedAt !== undefined)
       return keyEvents.find((k) => k.kind === 'broken');
-    const latest = keyEvents[pastEventCount - 1];
-    return keyEvents.findLast((k) => k.kind === 'broken' && k.at < at && k.t === latest?.t);
+    return keyEvents.findLast((k) => k.kind === 'broken' && k.at < at && k.t === currentEvent?.t);
   });
   const evidence = $derived(litViolation && findLogEvidence(m, model, litViolation.at));
   const nodeLabels = $derived(locateLabels(model, labels ?? [], lang));
@@ -253,6 +260,55 @@
   });
   $effect(() => {
     atLatest = time >= furthestTime;
+  });
+
+  let root: HTMLElement | undefined = $state();
+
+  /** Reports whether the learner attends to this cluster. A learner who types never does. */
+  function isListening(): boolean {
+    const focused = document.activeElement;
+    if (!focused || focused.matches(':read-write')) return false;
+    return taskRuns || (root?.contains(focused) ?? false);
+  }
+  const narrator = new Narrator(isListening, announce);
+  onDestroy(() => narrator.close());
+
+  /** Speaks the page's news about this cluster, if the learner attends to it. */
+  export function tell(text: string): void {
+    narrator.tellNow(text);
+  }
+
+  /** The kinds of events that are spoken late rather than skipped, if speech can't keep up with the playback. */
+  const MAJOR_KINDS: MarkKind[] = ['elected', 'committed', 'crash', 'restart', 'network', 'broken', 'fault'];
+
+  function speakEvent(keyEvent: Mark): void {
+    const text = spokenCaption(m, model, keyEvent, playing);
+    speakCaption(text, MAJOR_KINDS.includes(keyEvent.kind) ? keyEvent.kind : '');
+  }
+
+  function speakCaption(text: string, topic = ''): void {
+    // In a paused player, only the learner changes the caption, so they also set the pace.
+    if (playing) narrator.tell(text, topic);
+    else narrator.tellNow(text, topic);
+  }
+
+  /** The caption and the banner with which the player opens are not news. */
+  let hasOpened = false;
+  $effect(() => {
+    void [statusText, currentEvent];
+    untrack(() => {
+      if (!hasOpened || customCaption) return;
+      if (statusText) speakCaption(statusText);
+      else if (currentEvent) speakEvent(currentEvent);
+      else speakCaption(m.begin + m.stop);
+    });
+  });
+  $effect(() => {
+    void violation;
+    untrack(() => {
+      if (hasOpened && violation && !customCaption) speakEvent(violation);
+    });
+    hasOpened = true;
   });
 
   /** Moves the playback position to time t, in ns. */
@@ -293,6 +349,7 @@
     const wasOpen = reasonOpenAt === at;
     goToRecord(mark.at);
     reasonOpenAt = wasOpen ? -1 : at;
+    if (!wasOpen) speakEvent(mark);
   }
 
   /** Updates the player after the page changed the model, and resets furthestTime to the playback position. */
@@ -516,6 +573,7 @@
 <div class="raftlab-frame" class:fill>
   <!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions -->
   <section
+    bind:this={root}
     class="raftlab-player not-content"
     class:fill
     class:details
@@ -531,7 +589,7 @@
         state={cluster}
         t={time}
         lostMessageNs={4e7}
-        reducedMotion={reducedMotion.current}
+        reducedMotion={prefersReducedMotion.current}
         paused={!playing}
         {selected}
         {selectedMessage}
@@ -548,14 +606,14 @@
         {@render tools?.()}
         {#if violation}
           {@const { what, why } = eventCaption(m, model, violation)}
-          <p class="broken" role="alert">
+          <p class="broken">
             <button type="button" onclick={() => showFailure(violation)}>
               ✸
               <span>{m.brokenBanner(what, Math.round((model.failedAt ?? violation.t) / 1e6))}</span>
             </button>
           </p>
           {#if customCaption && reasonOpenAt === at}
-            <p class="reason" role="status"><b>{what}{m.stop}</b> {why}</p>
+            <p class="reason"><b>{what}{m.stop}</b> {why}</p>
           {/if}
         {/if}
       </div>

@@ -122,7 +122,7 @@
           bind:selected
         />
       {:else}
-        <div class="placeholder" role="status">{@render placeholder?.()}</div>
+        <div class="placeholder">{@render placeholder?.()}</div>
       {/if}
     </div>
   </div>

@@ -1,6 +1,7 @@
 <script lang="ts">
   // The content of the HTML replay, the page that `grade view` writes for one run of a test. It shows the verdict, the
   // failure's details, the player, the test's source, and the commands that the test submitted.
+  import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import type { DecodedRun, RunInfo } from './decodedRun.ts';
   import { formatMilliseconds, nodeName } from './describe.ts';
@@ -70,6 +71,7 @@
     try {
       await navigator.clipboard.writeText(info.again ?? '');
       copied = true;
+      announce(texts.copied);
     } catch {
       // The browser may deny clipboard access to a local file. The user can still select the text.
       copied = false;
@@ -86,7 +88,7 @@
     </h1>
     <div class="langs">
       {#each ['en', 'zh'] as const as l (l)}
-        <button type="button" aria-pressed={lang === l} onclick={() => (lang = l)}>
+        <button type="button" lang={l} aria-pressed={lang === l} onclick={() => (lang = l)}>
           {l === 'en' ? 'English' : '中文'}
         </button>
       {/each}
@@ -133,7 +135,9 @@
       <pre
         class="source"
         tabindex="0"
-      >{#each sourceExcerpt as l (l.n)}<span class:now={l.n === testLine?.line}><i>{String(l.n).padStart(4)}</i> {l.text}
+        role="group"
+        aria-label={texts.quotedCode}
+      >{#each sourceExcerpt as l (l.n)}<span class:now={l.n === testLine?.line} aria-current={l.n === testLine?.line ? 'step' : undefined}><i>{String(l.n).padStart(4)}</i> {l.text}
 </span>{/each}</pre>
     </details>
     {#if run.proposals.length > 0}
@@ -257,6 +261,8 @@
     gap: 0.25rem;
   }
   button {
+    min-block-size: 24px;
+    min-inline-size: 24px;
     font: inherit;
     font-size: 0.85rem;
     color: inherit;

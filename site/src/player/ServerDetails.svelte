@@ -107,6 +107,8 @@
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <pre
             tabindex="0"
+            role="group"
+            aria-label={texts.output}
           >{#each printed as p (p)}{@const r = model.record(p)!}<span class:old={at - p > 2000}>{formatMilliseconds(r.t)}  {r.kind === Kind.Note ? `${r.name} ${formatBytes(r.data)}` : new TextDecoder().decode(r.data).trimEnd()}
 </span>{/each}</pre>
         {/if}

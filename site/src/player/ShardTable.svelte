@@ -66,4 +66,10 @@
   .moving {
     background: var(--now-soft);
   }
+  @media (forced-colors: active) {
+    .moving {
+      outline: 2px solid Highlight;
+      outline-offset: -2px;
+    }
+  }
 </style>

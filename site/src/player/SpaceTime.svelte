@@ -1,12 +1,13 @@
 <script lang="ts">
   // The "Space-time" tab of the details panel. Time runs to the right, each node is a horizontal line, and each
   // message is a line from its sender to its receiver. The diagram uses a canvas, because there can be thousands of
-  // messages. The event list provides the same information for screen readers.
+  // messages. A screen reader gets the servers' lines as sentences, and finds the messages in the event list.
   import { formatMilliseconds, localOperationText, nodeName, resultText } from './describe.ts';
   import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
   import { type Model, sentMessage } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
+  import { describeServerLines } from './spaceTimeText.ts';
   import { Kind, MsgKind, Role } from './trace.ts';
 
   interface Props {
@@ -57,6 +58,12 @@
   const windowStart = $derived(Math.max(0, t - windowNs * 0.8));
   const x = (time: number) => LEFT + ((time - windowStart) / windowNs) * (canvasWidth - LEFT);
   const y = (node: number) => TOP + ROW_HEIGHT * (node + 0.5);
+
+  const serverLines = $derived.by(() => {
+    void version;
+    const first = Math.max(model.first, model.countAt(windowStart));
+    return describeServerLines(m, model, first, model.countAt(windowStart + windowNs));
+  });
 
   /** The maximum number of messages to draw. More would be unreadable. */
   const MAX_MESSAGES = 6000;
@@ -319,9 +326,9 @@
     bind:value={zoom}
     aria-valuetext={m.timeValue(formatMilliseconds(windowNs))}
   >
-  <output>{m.timeValue((windowNs / 1e6).toFixed(0))}</output>
+  <span aria-hidden="true">{m.timeValue((windowNs / 1e6).toFixed(0))}</span>
 </label>
-<div bind:clientWidth={canvasWidth}>
+<div class="diagram" bind:clientWidth={canvasWidth}>
   <!-- svelte-ignore a11y_click_events_have_key_events, a11y_no_noninteractive_element_interactions, a11y_no_interactive_element_to_noninteractive_role -->
   <canvas
     bind:this={canvas}
@@ -330,9 +337,17 @@
     aria-label={m.spaceTime}
     onclick={seek}
   ></canvas>
+  <ul class="sr-only">
+    {#each serverLines as line, i (i)}
+      <li>{line}</li>
+    {/each}
+  </ul>
 </div>
 
 <style>
+  .diagram {
+    position: relative;
+  }
   canvas {
     width: 100%;
     display: block;

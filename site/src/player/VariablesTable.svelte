@@ -160,4 +160,10 @@
   .unsaved {
     color: var(--broken);
   }
+  @media (forced-colors: active) {
+    .changed {
+      outline: 2px solid Highlight;
+      outline-offset: -2px;
+    }
+  }
 </style>

@@ -49,6 +49,19 @@ const en = {
   } as Partial<Record<string, string>>,
   divided: (groups: string) => `The network is divided: ${groups}`,
   healed: 'All links work again',
+  /** The cut links of a node, for screen readers. The parameter is a list of servers. */
+  cuts: {
+    both: (servers: string) => `cut off from ${servers}`,
+    outgoing: (servers: string) => `can’t send to ${servers}`,
+    incoming: (servers: string) => `can’t receive from ${servers}`,
+  },
+  isCutOff: (n: string, servers: string) => `${n} is cut off from ${servers}`,
+  dividedInto: (groups: string[]) =>
+    `The network is divided into ${groups.length} parts: ${groups.join('; ')}`,
+  /** A server's line in the space-time diagram, for screen readers. */
+  serverLine: (n: string, states: string[]) => `${n}: ${states.join(', then ')}.`,
+  roleInTerm: (role: string, term: number) => `${role} in term ${term}`,
+  since: (state: string, ms: string) => `${state} from ${ms} ms`,
   leads: (n: string, term: number) => `${n} leads term ${term}`,
   /** The short labels of events on the timeline. */
   short: {
@@ -380,6 +393,16 @@ const zh: PlayerMessages = {
   },
   divided: (groups) => `网络被分成：${groups}`,
   healed: '所有链路都恢复了',
+  cuts: {
+    both: (servers) => `与 ${servers} 断开`,
+    outgoing: (servers) => `无法向 ${servers} 发送消息`,
+    incoming: (servers) => `收不到 ${servers} 的消息`,
+  },
+  isCutOff: (n, servers) => `${n} 与 ${servers} 断开`,
+  dividedInto: (groups) => `网络被分成 ${groups.length} 个部分：${groups.join('；')}`,
+  serverLine: (n, states) => `${n}：${states.join('，然后')}。`,
+  roleInTerm: (role, term) => `${role}（任期 ${term}）`,
+  since: (state, ms) => `从 ${ms} 毫秒起为${state}`,
   leads: (n, term) => `${n} 是任期 ${term} 的领导者`,
   short: {
     elected: (n) => `${n} 当选`,

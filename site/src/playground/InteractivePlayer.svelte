@@ -5,6 +5,7 @@
   //
   // An action is a line of text such as "crash S1". It takes effect at the playhead, the virtual time on display.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
+  import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { ActionError, PanicError } from '../cluster/api.ts';
   import type { LiveSession, TimedAction } from '../cluster/session.ts';
@@ -24,6 +25,7 @@
     ComponentProps<typeof Player>,
     | 'details'
     | 'pauseWhenIdle'
+    | 'taskRuns'
     | 'panel'
     | 'view'
     | 'onpick'
@@ -172,6 +174,17 @@
     player?.goToRecord(record);
   }
 
+  /** Speaks the page's news about this cluster, if the learner attends to it. */
+  export function tell(text: string): void {
+    player?.tell(text);
+  }
+
+  function showStatus(text: string, isRefusal = false): void {
+    statusText = text;
+    refused = isRefusal;
+    announce(text);
+  }
+
   /** Pauses at virtual time t, and makes the player treat t as the present instead of a point in the past. */
   export function pauseAt(t: number): void {
     playing = false;
@@ -193,8 +206,7 @@
       await session.act(line, time < model.end ? time : Infinity);
       time = session.actions.at(-1)?.at ?? time;
       at = model.countAt(time);
-      statusText = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
-      refused = false;
+      showStatus(m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line))));
       player?.resumeIfIdle();
 
       // Close the action menu, because it would cover the action's effects. The menu stays open if the user is on the
@@ -211,8 +223,7 @@
     } catch (e) {
       if (e instanceof PanicError) return; // PanicNotice reports it
       if (!(e instanceof ActionError)) throw e;
-      statusText = e.isUnresolvedName ? m.nobody : m.actionFailed(e.message);
-      refused = true;
+      showStatus(e.isUnresolvedName ? m.nobody : m.actionFailed(e.message), true);
     } finally {
       pendingAction = '';
     }
@@ -242,8 +253,7 @@
     time = Math.min(action.at, model.end);
     at = model.countAt(time);
     player?.refresh();
-    statusText = formatStatus(actionText(m, action.line));
-    refused = false;
+    showStatus(formatStatus(actionText(m, action.line)));
   }
 
   /** A lesson's tasks move one border from place to place, so there a new partition replaces the old one. */
@@ -333,7 +343,7 @@
     {#if !atLatest && startTime === undefined}
       <p class="fork">{m.forks}</p>
     {/if}
-    <p class="said" class:refused role="status">{statusText}</p>
+    <p class="said" class:refused>{statusText}</p>
   </div>
 {/snippet}
 

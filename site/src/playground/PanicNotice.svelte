@@ -1,5 +1,6 @@
 <script lang="ts">
   // Covers the top of the cluster after the simulator panicked, and offers two ways to continue.
+  import { announce } from '../base/announce.ts';
   import type { PlaygroundMessages } from './messages.ts';
 
   interface Props {
@@ -11,9 +12,11 @@
     onreset: () => void;
   }
   let { m, reason, onundo, onreset }: Props = $props();
+
+  $effect(() => announce(m.panicked));
 </script>
 
-<div class="panic" role="alert">
+<div class="panic">
   <p>{m.panicked}</p>
   <p><code lang="en">{reason}</code></p>
   {#if onundo}

@@ -7,6 +7,8 @@
   // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
   // the default cluster (scenarios.ts).
   import { onMount } from 'svelte';
+  import { prefersReducedMotion } from 'svelte/motion';
+  import { announce } from '../base/announce.ts';
   import { copyText } from '../base/clipboard.ts';
   import { LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';
@@ -47,7 +49,7 @@
   let errorText = $state('');
   /** Whether `errorText` is about a download. The link or the saved run must then stay, so that a reload opens it. */
   let downloadFailed = false;
-  let playing = $state(true);
+  let playing = $state(false);
   /** The initial playhead in virtual nanoseconds, or undefined for the session's current time. */
   let startTime = $state<number | undefined>(undefined);
   /** The index of the chosen preset in `scenarios`, or -1 for free play. */
@@ -56,6 +58,9 @@
   let time = $state(0);
   /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
   let untouched = $state(false);
+
+  $effect(() => announce(notice));
+  $effect(() => announce(errorText));
 
   /**
    * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. The callback `prepare`
@@ -102,7 +107,7 @@
   /** Opens the preset with index i, or the default cluster if i is -1. */
   async function openPreset(i: number): Promise<void> {
     dropLink();
-    playing = true;
+    playing = !prefersReducedMotion.current;
     scenario = i;
 
     const chosen = scenarios[i];
@@ -117,7 +122,7 @@
 
   async function openEmpty(): Promise<void> {
     dropLink();
-    playing = true;
+    playing = !prefersReducedMotion.current;
     scenario = -1;
     await open(emptyClusterScript(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
@@ -143,7 +148,7 @@
     const saved = loadRun();
     if (!saved) return false;
 
-    playing = saved.playing;
+    playing = saved.playing && !prefersReducedMotion.current;
     scenario = saved.scenario;
     const opened = await open(saved.script, async (created) => {
       created.freezeActions(saved.given);
@@ -281,7 +286,7 @@
 
 <div class="playground">
   {#if notice}
-    <p class="notice" role="status">
+    <p class="notice">
       {notice}{#if shortUrl}
         {' '}<a class="short" href={shortUrl}>{shortUrl}</a>
       {/if}
@@ -289,7 +294,7 @@
     </p>
   {/if}
   {#if errorText}
-    <p class="notice" role="alert">{errorText}</p>
+    <p class="notice">{errorText}</p>
   {:else if session}
     {#key session}
       <InteractivePlayer

@@ -81,7 +81,7 @@
               oninput={(e) => (dragged = { name: r.name, i, value: e.currentTarget.valueAsNumber })}
               onchange={(e) => setRangeEnd(r.name, i, Number(e.currentTarget.value))}
             >
-            <output>{shownNumber(r.name, i)} {m.ms}</output>
+            <span class="value" aria-hidden="true">{shownNumber(r.name, i)} {m.ms}</span>
           </label>
         {/each}
       </div>
@@ -99,7 +99,7 @@
         oninput={(e) => (dragged = { name: 'heartbeatMs', i: 0, value: e.currentTarget.valueAsNumber })}
         onchange={(e) => onset(`set heartbeatMs ${e.currentTarget.value}`)}
       >
-      <output>{shownNumber('heartbeatMs')} {m.ms}</output>
+      <span class="value" aria-hidden="true">{shownNumber('heartbeatMs')} {m.ms}</span>
     </label>
   {/if}
   <label class="setting">
@@ -114,7 +114,7 @@
       oninput={(e) => (dragged = { name: 'loss', i: 0, value: e.currentTarget.valueAsNumber })}
       onchange={(e) => onset(`set loss ${e.currentTarget.value}`)}
     >
-    <output>{Math.round(shownNumber('loss') * 100)} %</output>
+    <span class="value" aria-hidden="true">{Math.round(shownNumber('loss') * 100)} %</span>
   </label>
   {#if kind === 'raft'}
     <label class="setting">
@@ -185,7 +185,7 @@
   select {
     grid-column: span 2;
   }
-  output {
+  .value {
     text-align: end;
     white-space: nowrap;
   }

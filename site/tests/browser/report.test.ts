@@ -43,6 +43,14 @@ test('the first screen has the cause next to the stage, which marks the cause’
   await page.close();
 });
 
+test('a quote of code has a short name, and each button is large enough', async () => {
+  const { page } = await views.open('election');
+  await page.getByRole('group', { name: 'Code', exact: true }).first().waitFor();
+  assert.equal(await page.locator(':is(pre, .listing)[tabindex]:not([aria-label])').count(), 0);
+  assert.deepEqual(await findAxeViolations(page, { rules: ['target-size'] }), []);
+  await page.close();
+});
+
 test('a service’s stage marks the server that answered, and labels only the clients that matter', async () => {
   const failure = views.writeService('read-from-leaders-map', 'kv', 'faults/lossy');
   const { page, errors } = await views.open('read-from-leaders-map');
