@@ -324,7 +324,7 @@ type classTexts struct {
 	Lecture, Mistakes, Mistake, Watch, Help     string
 	HelpWhy, Tests, Test, Passed, Changes       string
 	Better, Worse, Student, Points, Reason, All string
-	Similar, SimilarWhy, Interview              string
+	Similar, SimilarWhy, Interview, Verdict     string
 	Unresolved, UnresolvedWhy, Notes, Hardest   string
 }
 
@@ -337,7 +337,7 @@ var classEnglish = classTexts{
 	Tests: "Tests", Test: "Test", Passed: "Passed", Changes: "Changes since the last batch",
 	Better: "Better", Worse: "Worse",
 	Student: "Student", Points: "Points", Reason: "Reason", All: "All students",
-	Interview: "Questions", Similar: "Similar programs",
+	Verdict: "Result", Interview: "Questions", Similar: "Similar programs",
 	SimilarWhy: "These programs have matching code. Names, comments and the order of functions don't count. " +
 		"It doesn't say who wrote the code, or whether working together was allowed, so talk to the students first. " +
 		"Copies that were rewritten are not found.",
@@ -351,7 +351,7 @@ var classChinese = classTexts{
 	Help: "需要帮助的学生", HelpWhy: "没有结果，或者扣分前的得分不到一半的学生",
 	Tests: "测试", Test: "测试", Passed: "通过", Changes: "与上次批次相比", Better: "提高", Worse: "下降",
 	Student: "学生", Points: "分数", Reason: "原因", All: "全部学生",
-	Interview: "面谈题目", Similar: "相似的程序",
+	Verdict: "结果", Interview: "面谈题目", Similar: "相似的程序",
 	SimilarWhy: "这些程序有雷同的代码。比较时不看命名、注释和函数的顺序。这并不说明代码是谁写的，也不说明是否允许合作，" +
 		"所以请先和学生谈一谈。重写过的抄袭无法发现。",
 	Unresolved: "待核对的问题", UnresolvedWhy: "公布成绩之前，请先核对这些问题。",

@@ -211,3 +211,19 @@ func TestClassReportFoldsTheTestsByPart(t *testing.T) {
 		t.Errorf("parts (-want +got):\n%s", diff)
 	}
 }
+
+func TestClassReportHasAMainLandmarkAndNamesEachColumn(t *testing.T) {
+	emptyHeader := regexp.MustCompile(`<th( [^>]*)?>(<span[^>]*></span>)?\s*<(th|tr|/table)`)
+	for _, lang := range []string{"en", "zh"} {
+		var page strings.Builder
+		if err := WriteClass(&page, ClassOf("Raft", sampleClass(lang))); err != nil {
+			t.Fatal(err)
+		}
+		if n := strings.Count(page.String(), "<main>"); n != 1 {
+			t.Errorf("%s: the page has %d main elements, want 1", lang, n)
+		}
+		if header := emptyHeader.FindString(page.String()); header != "" {
+			t.Errorf("%s: a column has no name: %s", lang, header)
+		}
+	}
+}
