@@ -137,7 +137,11 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 
 	b.listFile(name)
 	_, err := b.runStep(b.archiveStep(name, parcels), func() (stepResult, error) {
-		pack := func(out io.Writer) error { return s.packFeedback(lms.NewFeedbackWriter(out, system), parcels) }
+		pack := func(out io.Writer) error {
+			w := lms.NewFeedbackWriter(out, system)
+			w.Lang = v.lang
+			return s.packFeedback(w, parcels)
+		}
 		return stepResult{}, disk.Create(filepath.Join(s.dir, name), pack)
 	})
 	return err
