@@ -95,7 +95,7 @@
 >
   {#snippet placeholder()}
     {#if error}
-      {texts.notRecorded(error)}
+      <span role="alert">{texts.notRecorded(error)}</span>
       <button type="button" onclick={() => (error = '')}>{texts.retry}</button>
     {:else if awaitsRequest}
       <button type="button" onclick={() => (isRequested = true)}>{codeMessages(lang).replayAnyway}</button>
