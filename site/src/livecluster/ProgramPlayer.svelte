@@ -6,9 +6,8 @@
   // - links from events to the lines of code that caused them.
   //
   // Times are virtual nanoseconds. The component reads `activeRun` only once, so wrap it in {#key activeRun}.
-  import { onMount, type Snippet, tick, untrack } from 'svelte';
+  import { onMount, type Snippet, untrack } from 'svelte';
   import { prefersReducedMotion } from 'svelte/motion';
-  import { announce } from '../base/announce.ts';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from '../grader/api.ts';
@@ -26,7 +25,6 @@
   import { liveClusterMessages } from './messages.ts';
   import type { CodeHighlight } from './model.ts';
   import ScenarioPrompt from './ScenarioPrompt.svelte';
-  import { describeHighlight } from './spoken.ts';
   import VariablePicker from './VariablePicker.svelte';
   import './livecluster.css';
 
@@ -262,19 +260,7 @@
    */
   export function goToRecord(record: number, field = '', codeRequested = false): void {
     player.goToRecord(record);
-    if (model.record(record)?.step) void showCode(model.highlightAt(record, field), codeRequested);
-  }
-
-  /** Highlights the code that the learner asked for, and says which lines ran. */
-  async function showCode(highlight: CodeHighlight | undefined, codeRequested: boolean): Promise<void> {
-    if (!onhighlight) return;
-    onhighlight(highlight, codeRequested);
-    // The report already quotes the lines of a failure.
-    if (!highlight || highlight.explainsFailure) return;
-
-    // The event's caption is spoken first.
-    await tick();
-    announce(describeHighlight(m, highlight));
+    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), codeRequested);
   }
 
   export function pause(): void {
@@ -294,7 +280,7 @@
       if (model.findHandlerStep(picked.message, at) < 0) await session.runTo(controller.time + 3e8);
       step = model.findHandlerStep(picked.message, at);
     }
-    await showCode(model.highlightAt(step), false);
+    onhighlight?.(model.highlightAt(step), false);
   }
 </script>
 

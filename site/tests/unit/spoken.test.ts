@@ -1,8 +1,6 @@
 // Tests what the player says to a screen reader, and at which pace.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { liveClusterMessages } from '../../src/livecluster/messages.ts';
-import { describeHighlight } from '../../src/livecluster/spoken.ts';
 import { playerMessages } from '../../src/player/messages.ts';
 import { Model } from '../../src/player/model.ts';
 import { Narrator } from '../../src/player/narrator.ts';
@@ -96,13 +94,4 @@ test('the space-time diagram names the roles and terms of each server', () => {
     'S1: follower in term 1, then candidate in term 2 from 150.00 ms, then leader in term 2 from 170.00 ms.',
     'S2: up, then down from 200.00 ms.',
   ]);
-});
-
-test('the lines that ran are said as ranges, and each change once', () => {
-  const spans = [12, 13, 14, 20, 10].map((line) => ({ file: 'raft.go', from: line, to: line }));
-  const notes = [20, 10].map((line) => ({ file: 'raft.go', line, text: 'currentTerm: 1 → 2' }));
-  assert.equal(
-    describeHighlight(liveClusterMessages('en'), { spans, notes, main: spans[0]! }),
-    'Lines that ran in raft.go: 10, 12 to 14, 20. Line 20 sets currentTerm: 1 → 2.',
-  );
 });
