@@ -98,6 +98,8 @@
     tools?: Snippet | undefined;
     /** Replaces the caption below the cluster view. */
     customCaption?: Snippet | undefined;
+    /** Whether events are spoken. By default they aren't while `customCaption` tells the story instead. */
+    speaksEvents?: boolean;
     /**
      * Content to show in the first tab instead of the log table. It is used for a student's servers, which don't
      * report their logs. The snippet `body` receives the cluster's state and the number of records played.
@@ -133,6 +135,7 @@
     actions,
     tools,
     customCaption,
+    speaksEvents,
     panel,
     view = $bindable('logs'),
     fill = false,
@@ -292,21 +295,28 @@
     else narrator.tellNow(text, topic);
   }
 
+  const isSpeaking = $derived(speaksEvents ?? !customCaption);
+  /** The event of the previous caption. It returns after an idle period, but is no longer news. */
+  let previousEvent: Mark | undefined;
   /** The caption and the banner with which the player opens are not news. */
   let hasOpened = false;
   $effect(() => {
     void [statusText, currentEvent];
     untrack(() => {
-      if (!hasOpened || customCaption) return;
-      if (statusText) speakCaption(statusText);
-      else if (currentEvent) speakEvent(currentEvent);
-      else speakCaption(m.begin + m.stop);
+      const isNewEvent = currentEvent !== previousEvent;
+      previousEvent = currentEvent;
+      if (!hasOpened || !isSpeaking) return;
+
+      if (!playing && statusText) speakCaption(statusText);
+      else if (currentEvent && (isNewEvent || !playing)) speakEvent(currentEvent);
+      else if (!playing) speakCaption(m.begin + m.stop);
+      else if (pacer.idle) speakCaption(statusText);
     });
   });
   $effect(() => {
     void violation;
     untrack(() => {
-      if (hasOpened && violation && !customCaption) speakEvent(violation);
+      if (hasOpened && violation && isSpeaking) speakEvent(violation);
     });
     hasOpened = true;
   });

@@ -10,7 +10,9 @@
   import { ActionError, PanicError } from '../cluster/api.ts';
   import type { LiveSession, TimedAction } from '../cluster/session.ts';
   import { nodeName } from '../player/describe.ts';
+  import { playerMessages } from '../player/messages.ts';
   import Player from '../player/Player.svelte';
+  import { missingStop } from '../player/spoken.ts';
   import { getStage } from '../player/stage.ts';
   import ActionMenu from './ActionMenu.svelte';
   import ClusterMenu from './ClusterMenu.svelte';
@@ -26,6 +28,7 @@
     | 'details'
     | 'pauseWhenIdle'
     | 'taskRuns'
+    | 'speaksEvents'
     | 'panel'
     | 'view'
     | 'onpick'
@@ -182,7 +185,7 @@
   function showStatus(text: string, isRefusal = false): void {
     statusText = text;
     refused = isRefusal;
-    announce(text);
+    announce(text + missingStop(playerMessages(lang), text));
   }
 
   /** Pauses at virtual time t, and makes the player treat t as the present instead of a point in the past. */

@@ -60,7 +60,6 @@
   let untouched = $state(false);
 
   $effect(() => announce(notice));
-  $effect(() => announce(errorText));
 
   /**
    * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. The callback `prepare`
@@ -294,7 +293,7 @@
     </p>
   {/if}
   {#if errorText}
-    <p class="notice">{errorText}</p>
+    <p class="notice" role="alert">{errorText}</p>
   {:else if session}
     {#key session}
       <InteractivePlayer
@@ -302,6 +301,7 @@
         {lang}
         bind:playing
         {startTime}
+        speaksEvents
         {leadingTools}
         {menuItems}
         onplayhead={(_, t) => (time = t)}

@@ -43,7 +43,7 @@ test('without WebAssembly the page says so', async () => {
   const bare = await site.context.newPage();
   await bare.addInitScript('delete globalThis.WebAssembly');
   await bare.goto(`${site.url}playground/`);
-  await bare.waitForSelector('.notice:has-text("WebAssembly")');
+  await bare.waitForSelector('[role=alert]:has-text("WebAssembly")');
   await bare.close();
 });
 
@@ -51,6 +51,6 @@ test('without the wasm file the page says what is missing', async () => {
   const page = await site.context.newPage();
   await page.route('**/cluster.wasm', (r) => r.fulfill({ status: 404, body: 'gone' }));
   await page.goto(`${site.url}zh/playground/`);
-  await page.waitForSelector('.notice:has-text("cluster.wasm")');
+  await page.waitForSelector('[role=alert]:has-text("cluster.wasm")');
   await page.close();
 });
