@@ -14,6 +14,7 @@ const TYPING_PAUSE_MS = 1000;
 let waiting: string[] = [];
 let isScheduled = false;
 let typingUntil = 0;
+let previous = '';
 
 // Node.js has no such function when it prerenders a page.
 globalThis.addEventListener?.('keydown', noteTyping, true);
@@ -60,7 +61,10 @@ function speak(): void {
   if (waiting.length === 0) return;
 
   const news = document.createElement('p');
-  news.textContent = waiting.join(' ');
+  const text = waiting.join(' ');
+  // Orca drops a text that equals the previous one, however old that is. A no-break space makes them differ.
+  news.textContent = text === previous ? `${text}\u00a0` : text;
+  previous = news.textContent;
   waiting = [];
   findRegion().append(news);
   setTimeout(() => news.remove(), KEEP_MS);
