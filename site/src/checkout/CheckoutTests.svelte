@@ -1,7 +1,7 @@
 <script lang="ts">
+  // Shows a checkout's year and parts, lets the student choose tests and seeds, and shows the progress.
   import { tick, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
-  // Shows a checkout's year and parts, lets the student choose tests and seeds, and shows the progress.
   import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { checkoutMessages } from './messages.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import Anser from 'anser';
-  import { onMount } from 'svelte';
   // Shows everything that the servers printed in one run, as `grade --prints` does. The component reads its props only
   // once, so wrap it in {#key run}.
+  import Anser from 'anser';
+  import { onMount } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';

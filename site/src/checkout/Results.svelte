@@ -1,10 +1,10 @@
 <script lang="ts">
+  // Shows a grading of a checkout: the verdict, and tabs for the tests, the problems, one run and the text report.
   import Announce from '../base/Announce.svelte';
   import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import ProblemHeading from '../workbench/ProblemHeading.svelte';
   import ProblemList from '../workbench/ProblemList.svelte';
-  // Shows a grading of a checkout: the verdict, and tabs for the tests, the problems, one run and the text report.
   import { spokenError, spokenFirstProblem, spokenSentences } from '../workbench/spokenVerdict.ts';
   import TestReplay from '../workbench/TestReplay.svelte';
   import { countLabel, formatPoints, shownRunOf, stoppedEarly } from '../workbench/testRows.ts';

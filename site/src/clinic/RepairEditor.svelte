@@ -1,4 +1,6 @@
 <script lang="ts">
+  // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
+  // compiles that function with the rest of the server, and starts a RepairCheck.
   import { onMount, tick, untrack } from 'svelte';
   import en from '../../../labs/clinic/server/names.txt?raw';
   import zh from '../../../labs/clinic/server/names.zh.txt?raw';
@@ -17,8 +19,6 @@
   import { codeMessages } from '../workbench/messages.ts';
   import type { Panes } from '../workbench/panes.svelte.ts';
   import RepairVersions from '../workbench/RepairVersions.svelte';
-  // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
-  // compiles that function with the rest of the server, and starts a RepairCheck.
   import { spokenFailure, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { StoredRepair } from '../workbench/storedRepair.svelte.ts';
   import { parseTxtar } from '../workbench/txtar.ts';

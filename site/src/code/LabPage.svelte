@@ -1,6 +1,4 @@
 <script lang="ts">
-  import { onMount } from 'svelte';
-  import Announce from '../base/Announce.svelte';
   // The page for one part of a lab, such as leader election in the Raft lab. It shows the part's handout, the editor
   // with the last test results, and a live cluster that runs the learner's code.
   //
@@ -12,6 +10,8 @@
   // - LabVerdict shows the test results, using TestList and TestFailure.
   // - handoutLoader.ts reads the handouts and skeletons when the site is built.
   // - SharedRunPage is a separate page. It replays a failed run that was shared with ShareRunButton.
+  import { onMount } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import { announce } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { readSetting, writeSetting } from '../base/settings.ts';

@@ -1,4 +1,6 @@
 <script lang="ts">
+  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the list of
+  // problems. "Full report" adds the list of tests, the failure's details and a button to save a submission.
   import Announce from '../base/Announce.svelte';
   import { announce } from '../base/announce.ts';
   import { download } from '../base/download.ts';
@@ -9,8 +11,6 @@
   import type { Grading } from '../workbench/grading.svelte.ts';
   import { nextPage, partOfPage } from '../workbench/labs.ts';
   import type { CodeMessages } from '../workbench/messages.ts';
-  // The test results below the editor of a lab page. By default, it shows the number of passed tests and the list of
-  // problems. "Full report" adds the list of tests, the failure's details and a button to save a submission.
   import { spokenFirstProblem, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { countLabel, formatPoints, stoppedEarly } from '../workbench/testRows.ts';
   import PointsChange from './PointsChange.svelte';

@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { onMount } from 'svelte';
   // The page that replays a shared run. The run's trace comes from a short link, from a link that contains the whole
   // trace, or from a file that the visitor opens. ShareRunButton creates all three forms.
+  import { onMount } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import { formatMegabytes, LoadError } from '../base/fetchFile.ts';
   import type { Lang } from '../base/lang.ts';

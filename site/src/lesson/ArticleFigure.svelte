@@ -1,4 +1,10 @@
 <script lang="ts">
+  // A figure of the article: a story's sentences next to the lessons' stage. It plays once when it comes into view. The
+  // reader can step through it, or act on the cluster, which then runs freely until the reader returns to the story.
+  // The bar at the bottom (VariantBar.svelte) changes to the figure's variant: the same story without one of Raft's
+  // rules, or another ending that answers a question.
+  //
+  // article.css gives the figure a size that doesn't depend on its state, so the text around it never moves.
   import { onMount, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
@@ -9,12 +15,6 @@
   import type { Figure } from './article.ts';
   import { articleMessages } from './articleMessages.ts';
   import { type FigureText, ruleOffAnchor, sentencesOf } from './articleText.ts';
-  // A figure of the article: a story's sentences next to the lessons' stage. It plays once when it comes into view. The
-  // reader can step through it, or act on the cluster, which then runs freely until the reader returns to the story.
-  // The bar at the bottom (VariantBar.svelte) changes to the figure's variant: the same story without one of Raft's
-  // rules, or another ending that answers a question.
-  //
-  // article.css gives the figure a size that doesn't depend on its state, so the text around it never moves.
   import { plainText } from './inlineMarkdown.ts';
   import LessonStage from './LessonStage.svelte';
   import { renderRichText } from './mentions.ts';

@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { onMount } from 'svelte';
   // Repeats the experiment in Figure 16 of the Raft paper: how long is a cluster without a leader, for several ranges
   // of election timeouts? The trials run in a web worker, and the chart and table grow as results arrive. A lesson
   // embeds this component with the directive ::figure16.
+  import { onMount } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { ClusterWorker, NoWasmError } from '../cluster/api.ts';

@@ -1,11 +1,11 @@
 <script lang="ts">
-  import { onMount, untrack } from 'svelte';
-  import Announce from '../base/Announce.svelte';
-  import { LoadError } from '../base/fetchFile.ts';
   // The cluster view next to a lesson's text. It shows the simulated cluster of `lessonState` in a LessonStage, and
   // adds the subtitles of stories, which are narrated animations, and the success message of a solved task.
   //
   // During a task, it also moves the keyboard focus to the control that the learner needs next.
+  import { onMount, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import { LoadError } from '../base/fetchFile.ts';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';

@@ -1,12 +1,12 @@
 <script lang="ts">
-  import { onMount, tick } from 'svelte';
-  import Announce from '../base/Announce.svelte';
   // The navigation bar below a lesson's text: "Back", "Next", and a marker for each page. All pages are already in the
   // HTML, and this component chooses the visible one. Without JavaScript, they appear one below the other. CSS classes
   // and URL fragments call a page a "scene".
   //
   // A page consists of blocks: paragraphs, questions, tasks and stories. A story is a narrated animation, and "Next"
   // steps through its sentences before turning the page.
+  import { onMount, tick } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';

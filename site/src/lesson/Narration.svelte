@@ -1,11 +1,11 @@
 <script lang="ts">
+  // Shows the sentences of a story in a lesson's text. A story is a narrated animation of the cluster. Its sentences
+  // appear one by one as they play, and a click on a sentence replays it.
   import { onMount, tick, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import { announce } from '../base/announce.ts';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
-  // Shows the sentences of a story in a lesson's text. A story is a narrated animation of the cluster. Its sentences
-  // appear one by one as they play, and a click on a sentence replays it.
   import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';

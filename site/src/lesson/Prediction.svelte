@@ -1,8 +1,8 @@
 <script lang="ts">
-  import Announce from '../base/Announce.svelte';
-  import type { Lang } from '../base/lang.ts';
   // Asks the learner to predict what the cluster will do, and later compares the answer with the outcome. Tasks and
   // stories both use it.
+  import Announce from '../base/Announce.svelte';
+  import type { Lang } from '../base/lang.ts';
   import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';

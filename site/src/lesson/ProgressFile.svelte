@@ -1,6 +1,6 @@
 <script lang="ts">
-  import { onMount } from 'svelte';
   // The buttons on the list of lessons that save and open a backup. Opening one adds to the existing progress.
+  import { onMount } from 'svelte';
   import { announce } from '../base/announce.ts';
   import { href } from '../base/i18n.ts';
   import type { Lang } from '../base/lang.ts';

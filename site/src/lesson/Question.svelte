@@ -1,7 +1,7 @@
 <script lang="ts">
-  import { onMount } from 'svelte';
   // A multiple-choice question, used in lessons, the bug clinic and the review. After an answer, it explains why each
   // picked choice is right or wrong.
+  import { onMount } from 'svelte';
   import { announce, announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';

@@ -1,16 +1,16 @@
 <script lang="ts">
-  import { onMount, tick } from 'svelte';
-  import Announce from '../base/Announce.svelte';
-  import type { Lang } from '../base/lang.ts';
-  import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
-  import { scoreReferenceSolution } from './challengeScore.ts';
-  import { explainMistake } from './explainMistake.ts';
   // A task in a lesson's text. The learner first predicts an outcome, and then follows a checklist in the cluster view
   // to find out. A challenge is a task with neither a prediction nor a checklist. This component only displays the
   // task; `lessonState` runs and checks it.
   //
   // The text after a task gives away the outcome. lesson.css hides that text until the attribute data-over is set,
   // which happens when the task is solved, watched or skipped.
+  import { onMount, tick } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import type { Lang } from '../base/lang.ts';
+  import { actionTextWithRoles, playgroundMessages } from '../playground/messages.ts';
+  import { scoreReferenceSolution } from './challengeScore.ts';
+  import { explainMistake } from './explainMistake.ts';
   import { plainText } from './inlineMarkdown.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';

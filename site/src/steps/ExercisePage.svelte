@@ -1,5 +1,4 @@
 <script lang="ts">
-  import { onMount, tick, untrack } from 'svelte';
   // The page "Raft in steps", on which the learner writes Raft in a series of small exercises. It shows the open
   // exercise's task, the editor with the result of the last check, and a live cluster that runs the learner's code.
   //
@@ -7,6 +6,7 @@
   // which the learner tries to break the finished cluster. This component renders the exercises, the exams and the
   // finale, and manages the keyboard focus. The state and the logic are in pageState.svelte.ts, and for an exam's
   // rewrite in examState.svelte.ts.
+  import { onMount, tick, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';

@@ -1,10 +1,10 @@
 <script lang="ts">
+  // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
+  // describes the failure, and links to the lines involved.
   import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
-  // The card that the exercise page shows after a failed check. It names the exercise that contains the mistake,
-  // describes the failure, and links to the lines involved.
   import { asSentence } from '../player/format.ts';
   import { placeOf, spokenPlace, spokenSentences } from '../workbench/spokenVerdict.ts';
   import { type Blame, blamedCode } from './blame.ts';

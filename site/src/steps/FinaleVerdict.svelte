@@ -1,8 +1,8 @@
 <script lang="ts">
+  // The finale's note on the lab's tests: they are running, have passed or have failed.
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
   import { asSentence } from '../player/format.ts';
-  // The finale's note on the lab's tests: they are running, have passed or have failed.
   import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import type { FinaleText } from './exercises.ts';
   import type { FinaleTests } from './finaleTests.svelte.ts';

@@ -1,4 +1,7 @@
 <script lang="ts">
+  // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
+  // card blames no exercise. It shows the rule, one sentence and the learner's function, which Go chooses (Brief in
+  // internal/learn/repair). The rest of the failure and its hints are folded.
   import { untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import type { Lang } from '../base/lang.ts';
@@ -6,9 +9,6 @@
   import CodeQuote from '../player/CodeQuote.svelte';
   import FailureView from '../player/FailureView.svelte';
   import { asSentence } from '../player/format.ts';
-  // The card that the exercise page shows after an exam's rewrite has failed. The design is the learner's own, so the
-  // card blames no exercise. It shows the rule, one sentence and the learner's function, which Go chooses (Brief in
-  // internal/learn/repair). The rest of the failure and its hints are folded.
   import { placeOf, spokenPlace, spokenSentences } from '../workbench/spokenVerdict.ts';
   import type { RewriteFailure } from './examState.svelte.ts';
   import { exerciseMessages } from './messages.ts';

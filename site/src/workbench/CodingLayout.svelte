@@ -1,8 +1,8 @@
 <script lang="ts">
-  import { onMount, type Snippet, tick } from 'svelte';
-  import type { ClassValue } from 'svelte/elements';
   // The layout of the exercise page, the lab pages and the bug clinic. It has three resizable panes: the task's
   // text, the editor and the cluster. A navigation bar leads to the other exercises, lab parts or cases.
+  import { onMount, type Snippet, tick } from 'svelte';
+  import type { ClassValue } from 'svelte/elements';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Panes } from './panes.svelte.ts';

@@ -1,4 +1,6 @@
 <script lang="ts">
+  // The middle pane of CodingLayout. From top to bottom, it shows the files' tabs, the editor, the toolbar that
+  // runs the tests, and one pane for errors, notices and results.
   import { onMount, type Snippet, untrack } from 'svelte';
   import { announceVerdict } from '../base/announce.ts';
   import type { Problem } from '../grader/api.ts';
@@ -7,8 +9,6 @@
   import Problems from './Problems.svelte';
   import type { PaneName, Panes } from './panes.svelte.ts';
   import Splitter from './Splitter.svelte';
-  // The middle pane of CodingLayout. From top to bottom, it shows the files' tabs, the editor, the toolbar that
-  // runs the tests, and one pane for errors, notices and results.
   import { spokenError } from './spokenVerdict.ts';
   import type { Workbench } from './workbench.svelte.ts';
 

@@ -1,4 +1,7 @@
 <script lang="ts">
+  // The cluster pane of the exercise page and the lab pages. It compiles the learner's code after each edit that
+  // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
+  // recording or a placeholder.
   import { type Snippet, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
   import { LoadError } from '../base/fetchFile.ts';
@@ -13,9 +16,6 @@
   import { fetchRecording } from '../livecluster/recording.ts';
   import type { SourceSnapshot } from './checker.svelte.ts';
   import { codeMessages } from './messages.ts';
-  // The cluster pane of the exercise page and the lab pages. It compiles the learner's code after each edit that
-  // passes the type check, and runs the program in a simulated cluster. Until the first program is ready, it shows a
-  // recording or a placeholder.
   import { spokenHighlight } from './spokenVerdict.ts';
   import type { Workbench } from './workbench.svelte.ts';
 
