@@ -134,7 +134,8 @@
     </p>
     {#if session.busy}
       {#if progress}
-        <progress aria-label={status} value={progress.done} max={progress.total}></progress>
+        <!-- Some screen readers announce each change of a progress bar. -->
+        <progress value={progress.done} max={progress.total} aria-hidden="true"></progress>
         <span class="remark">{progress.text}</span>
       {/if}
       {#if contents && !report}

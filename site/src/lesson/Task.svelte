@@ -200,8 +200,9 @@
     {#if active && lessonState.waitProgress}
       {@const { done: waited, all } = lessonState.waitProgress}
       <p class="waiting">
+        <!-- Some screen readers announce each change of a progress bar. -->
         <label
-          ><progress max={all} value={waited}></progress>
+          ><progress max={all} value={waited} aria-hidden="true"></progress>
           {m.waited((waited / 1e9).toFixed(1), all / 1e9)}</label
         >
       </p>

@@ -127,7 +127,8 @@
       {/if}
     </button>
     {#if grading.phase}
-      <progress max={grading.total || 1} value={grading.done} aria-label={m.phaseCheck}></progress>
+      <!-- Some screen readers announce each change of a progress bar. -->
+      <progress max={grading.total || 1} value={grading.done} aria-hidden="true"></progress>
       <span>{grading.statusText}</span>
     {:else}
       {@render options?.()}

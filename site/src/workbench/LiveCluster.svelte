@@ -233,11 +233,8 @@
         : (showRetry && downloads.shownError) || m.clusterSoon}
     </p>
     {#if downloads.fetching}
-      <progress
-        max={downloads.fetching.total}
-        value={downloads.fetching.done}
-        aria-label={workbench.downloadStatus}
-      ></progress>
+      <!-- Some screen readers announce each change of a progress bar. -->
+      <progress max={downloads.fetching.total} value={downloads.fetching.done} aria-hidden="true"></progress>
       <small>{workbench.downloadStatus}</small>
     {/if}
     {#if downloads.shownError && showRetry}
