@@ -8,6 +8,7 @@
   // rewrite in examState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
   import Announce from '../base/Announce.svelte';
+  import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -157,9 +158,22 @@
       untrack(() => grading.findRaces(grading.verdict!));
   });
 
-  // After a passed check, move the keyboard focus to the "Next" button, even if the editor has the focus.
+  const passedHeadline = $derived(
+    drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number),
+  );
+
+  /**
+   * Moves the keyboard focus to the "Next" button, even if the editor has the focus. A screen reader speaks the focus
+   * before any announcement, so the button's name begins with the verdict.
+   */
+  async function presentPass(): Promise<void> {
+    await moveFocus('body, .cm-content', '.next');
+    if (!document.activeElement?.matches('.passed .next'))
+      announceVerdict(spokenSentences(lang, passedHeadline));
+  }
+
   $effect(() => {
-    if (passed) void moveFocus('body, .cm-content', '.next');
+    if (passed) void presentPass();
   });
 
   // When the scenario prompts the learner to act, focus the prompt's button. That button disappears once it is
@@ -238,7 +252,7 @@
   {/snippet}
 </CodingLayout>
 
-{#snippet nextButton()}
+{#snippet nextButton(verdict?: string)}
   {#if showingFinale}
     <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
@@ -246,6 +260,7 @@
       class="btn next"
       class:now={!pageState.hasPendingPrompts}
       href={nextLink.href}
+      aria-label={verdict && spokenSentences(lang, verdict, t.next(nextLink.label))}
       onclick={(e) => pageState.followNextLink(e)}
       >{t.next(nextLink.label)}</a
     >
@@ -457,12 +472,10 @@
           onwatch={() => pageState.showFailedRun(failed)}
         />
       {:else if passed}
-        {@const headline = drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}
-        <Announce text={spokenSentences(lang, headline)} isVerdict />
         <div class="card passed">
-          <h2>{headline}</h2>
+          <h2>{passedHeadline}</h2>
           <p class="onward">
-            {@render nextButton()}
+            {@render nextButton(passedHeadline)}
             {#if !isExam && !noSuccessScenario && pausedRunner?.state !== 'done'}
               {t.tryIt}
             {/if}
