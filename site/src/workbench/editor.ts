@@ -5,6 +5,7 @@ import {
   acceptCompletion,
   closeBrackets,
   closeBracketsKeymap,
+  closeCompletion,
   completionKeymap,
 } from '@codemirror/autocomplete';
 import {
@@ -330,7 +331,11 @@ export class Editor {
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
-        bindKey('Mod-Enter', () => this.hooks.run()),
+        bindKey('Mod-Enter', () => {
+          // When the list closes, a screen reader reads the editor again. That must not delay the verdict.
+          closeCompletion(this.view);
+          this.hooks.run();
+        }),
         bindKey('Mod-s', () => this.hooks.format()),
         bindKey('Shift-Alt-f', () => this.hooks.format()),
         ...closeBracketsKeymap,
