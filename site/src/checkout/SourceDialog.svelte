@@ -13,6 +13,7 @@
     onclose(): void;
   }
   let { lang, file, line, text, onclose }: Props = $props();
+  const uid = $props.id();
   const m = $derived(checkoutMessages(lang));
 
   function show(box: HTMLElement): (() => void) | undefined {
@@ -24,8 +25,9 @@
 
 <dialog aria-label="{file}:{line}" closedby="any" {onclose}>
   <form method="dialog">
-    <p><b>{file}:{line}</b> <span>{text === undefined ? m.notYourFile : m.readOnly}</span></p>
-    <button type="submit" class="btn">{m.close}</button>
+    <p id={uid}><b>{file}:{line}</b> <span>{text === undefined ? m.notYourFile : m.readOnly}</span></p>
+    <!-- When the dialog opens, Orca speaks only this button, which has the focus. -->
+    <button type="submit" class="btn" aria-describedby={uid}>{m.close}</button>
   </form>
   <div {@attach show}></div>
 </dialog>

@@ -13,6 +13,7 @@
   }
   let { lang, title, onclose, children }: Props = $props();
 
+  const uid = $props.id();
   let dialog: HTMLDialogElement;
 
   export function close(): void {
@@ -22,8 +23,9 @@
 
 <dialog bind:this={dialog} aria-label={title} {onclose} {@attach (d) => d.showModal()}>
   <div class="top">
-    <h2>{title}</h2>
-    <button type="button" class="btn" onclick={close}>{versionMessages(lang).close}</button>
+    <h2 id={uid}>{title}</h2>
+    <!-- When the dialog opens, Orca speaks only this button, which has the focus. -->
+    <button type="button" class="btn" aria-describedby={uid} onclick={close}>{versionMessages(lang).close}</button>
   </div>
   {@render children()}
 </dialog>
