@@ -8,6 +8,7 @@
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
+  import { announce } from '../base/announce.ts';
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import { type Lang, verbatim } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -136,6 +137,8 @@
     showsEnding = true;
     void showRecord(findViolation(failingRun!) ?? failingRun!.count - 1);
     void reveal(() => ending);
+    // Orca doesn't read a focused text that has taken the place of the focused button.
+    announce(asSentence(message));
   }
 
   async function showRecord(record: number): Promise<void> {

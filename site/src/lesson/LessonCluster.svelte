@@ -8,6 +8,7 @@
   import { LoadError } from '../base/fetchFile.ts';
   import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
+  import { playerMessages } from '../player/messages.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import { playgroundMessages } from '../playground/messages.ts';
   import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
@@ -92,14 +93,16 @@
 
   /** Closes the success message, and scrolls to the text after the task. If no text follows, presses "Next". */
   function readOn(task: string): void {
-    dismissedTaskId = task;
     const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
     const nextBlock = blocks[blocks.findIndex((block) => block.dataset['task'] === task) + 1];
     if (!nextBlock) {
+      dismissedTaskId = task;
       document.querySelector<HTMLElement>('.scenes .next')?.click();
       return;
     }
 
+    // Orca doesn't speak the new focus if the pressed button disappears in the same frame.
+    requestAnimationFrame(() => setTimeout(() => (dismissedTaskId = task)));
     focusText(nextBlock);
     nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
@@ -169,7 +172,8 @@
 <svelte:document onpointerover={highlightMentionedNodes} onfocusin={highlightMentionedNodes} />
 
 {#if solvedTask}
-  <Announce text="{solvedTask.won.title[lang]} {plainText(solvedTask.won.text[lang])}" isVerdict />
+  {@const { title, text } = solvedTask.won}
+  <Announce text="{title[lang]}{playerMessages(lang).stop} {plainText(text[lang])}" isVerdict />
 {/if}
 
 {#snippet subtitle()}
