@@ -8,9 +8,6 @@ import { openSite, type Site } from './browser.ts';
 import { PART_1, runTests, waitForCompiler } from './coding.ts';
 import { exercisePage, STEP_1 } from './steps.ts';
 
-/** The clusters' own captions and prompts are left out, because they depend on the playback's timing. */
-const WITHOUT_CLUSTER = '.desk > .cluster { display: none !important }';
-
 async function openRecordedSite(t: TestContext): Promise<Site> {
   const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
   t.after(() => site.close());
@@ -33,7 +30,9 @@ class Transcript {
   }
 
   async noteFocus(): Promise<void> {
-    this.text += `  focus: ${(await this.page.innerText(':focus')).replace(/\s+/g, ' ')}\n`;
+    const name =
+      (await this.page.getAttribute(':focus', 'aria-label')) ?? (await this.page.innerText(':focus'));
+    this.text += `  focus: ${name.replace(/\s+/g, ' ')}\n`;
   }
 
   compare(name: string): void {
@@ -45,7 +44,6 @@ class Transcript {
 
 test('a step speaks each verdict once, and is silent while the learner types', async (t) => {
   const { page } = await (await openRecordedSite(t)).open('steps/');
-  await page.addStyleTag({ content: WITHOUT_CLUSTER });
   const step = exercisePage(page);
   const heard = new Transcript(page);
 
@@ -67,6 +65,7 @@ test('a step speaks each verdict once, and is silent while the learner types', a
   await step.write(STEP_1);
   await step.check();
   await heard.note('Check the right answer');
+  await heard.noteFocus();
   await page.locator('.passed .next').press('Enter');
   await heard.note('Next');
   await heard.noteFocus();
@@ -91,7 +90,6 @@ for (const [lang, folder] of Object.entries({ en: '', zh: 'zh/' })) {
 
 test('a lab speaks its verdict, and then the first failure with its place', async (t) => {
   const { page } = await (await openRecordedSite(t)).open('code/election/');
-  await page.addStyleTag({ content: WITHOUT_CLUSTER });
   const heard = new Transcript(page);
   await waitForCompiler(page);
   await page.locator('.cm-content').press('ControlOrMeta+a');
