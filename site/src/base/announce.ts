@@ -1,7 +1,7 @@
 // Tells a screen reader the news of a page, such as a verdict. All news goes through one hidden live region, as plain
 // text. A screen reader would read a visible region with markup in pieces, or out of order.
 //
-// A component can use Announce.svelte. A failure to load stays a role="alert" of its own: it is one plain sentence,
+// A component can use Announce.svelte. A load error keeps its role="alert" element: it is one plain sentence,
 // and must be heard even if this file didn't arrive.
 
 /** A screen reader notices new text only in a region that it already knows, so a new region stays empty this long. */

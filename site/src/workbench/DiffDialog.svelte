@@ -25,7 +25,9 @@
   <div class="top">
     <h2 id={uid}>{title}</h2>
     <!-- When the dialog opens, Orca speaks only this button, which has the focus. -->
-    <button type="button" class="btn" aria-describedby={uid} onclick={close}>{versionMessages(lang).close}</button>
+    <button type="button" class="btn" aria-describedby={uid} onclick={close}>
+      {versionMessages(lang).close}
+    </button>
   </div>
   {@render children()}
 </dialog>
