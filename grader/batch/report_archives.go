@@ -5,6 +5,8 @@ package batch
 
 import (
 	"cmp"
+	"fmt"
+	"html"
 	"io"
 	"os"
 	"path"
@@ -137,11 +139,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 
 	b.listFile(name)
 	_, err := b.runStep(b.archiveStep(name, parcels), func() (stepResult, error) {
-		pack := func(out io.Writer) error {
-			w := lms.NewFeedbackWriter(out, system)
-			w.Lang = v.lang
-			return s.packFeedback(w, parcels)
-		}
+		pack := func(out io.Writer) error { return s.packFeedback(out, system, parcels, v.lang) }
 		return stepResult{}, disk.Create(filepath.Join(s.dir, name), pack)
 	})
 	return err
@@ -155,8 +153,9 @@ type feedbackParcel struct {
 	replayPage  string // the path of the first reader's feedback.html, or "" if the parcel has no page
 }
 
-// packFeedback adds the parcels to an archive, and closes it.
-func (s *Store) packFeedback(w *lms.FeedbackWriter, parcels []feedbackParcel) (err error) {
+// packFeedback writes an archive with the parcels, whose texts are in the language lang.
+func (s *Store) packFeedback(out io.Writer, system lms.System, parcels []feedbackParcel, lang string) (err error) {
+	w := lms.NewFeedbackWriter(out, system)
 	for _, p := range parcels {
 		if p.text == nil {
 			p.text, err = os.ReadFile(filepath.Join(s.dir, "students", p.firstReader.ID, "feedback.txt"))
@@ -165,12 +164,26 @@ func (s *Store) packFeedback(w *lms.FeedbackWriter, parcels []feedbackParcel) (e
 		if p.replayPage != "" && err == nil {
 			page, err = os.ReadFile(filepath.Join(s.dir, filepath.FromSlash(p.replayPage)))
 		}
+		if page == nil && system == lms.Moodle { // every student gets a page there, which replaces an outdated replay
+			page = textPage(string(p.text), lang)
+		}
 		files := []lms.File{{Path: p.to.file, Name: p.to.file}}
 		if err := cmp.Or(err, w.Add(p.to.name, p.to.number, files, p.text, page)); err != nil {
 			return err
 		}
 	}
 	return w.Close()
+}
+
+// textPage returns an HTML page that shows a plain text. The text's first line is the title, and a screen reader
+// chooses its voice by lang.
+func textPage(text, lang string) []byte {
+	const page = `<!doctype html><html lang="%s"><meta charset="utf-8">
+<meta name="viewport" content="width=device-width"><title>%s</title>
+<main><pre style="white-space: pre-wrap; overflow-wrap: anywhere">%s</pre></main>
+`
+	title, _, _ := strings.Cut(text, "\n")
+	return fmt.Appendf(nil, page, html.EscapeString(cmp.Or(lang, "en")), html.EscapeString(title), html.EscapeString(text))
 }
 
 // teamGrade returns the grade to show in feedback that a whole team receives. It omits adjustments for individual

@@ -6,7 +6,6 @@ import (
 	"bytes"
 	"cmp"
 	"compress/gzip"
-	"fmt"
 	"html"
 	"io"
 	"path"
@@ -22,9 +21,6 @@ var FeedbackSystems = []System{Canvas, Moodle}
 
 // A FeedbackWriter writes a zip archive with each student's feedback, for upload to Canvas or Moodle.
 type FeedbackWriter struct {
-	// Lang is the language of the feedback, "en" by default. A screen reader chooses its voice by it.
-	Lang string
-
 	system  System
 	zip     *zip.Writer
 	written map[string]bool // the files and folders that are already in the archive
@@ -32,7 +28,7 @@ type FeedbackWriter struct {
 
 // NewFeedbackWriter returns a writer for one of the FeedbackSystems. Close it at the end.
 func NewFeedbackWriter(w io.Writer, system System) *FeedbackWriter {
-	return &FeedbackWriter{system: system, zip: zip.NewWriter(w), written: make(map[string]bool)}
+	return &FeedbackWriter{system, zip.NewWriter(w), make(map[string]bool)}
 }
 
 // Close writes the end of the archive.
@@ -43,7 +39,7 @@ func (f *FeedbackWriter) Close() error { return f.zip.Close() }
 func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page []byte) error {
 	// Moodle never deletes a feedback file, so overwrite the replay of a failure that the student has fixed since.
 	if page == nil && f.system == Moodle {
-		page = textPage(string(text), cmp.Or(f.Lang, "en"))
+		page = []byte(`<!doctype html><meta charset="utf-8"><pre>` + html.EscapeString(string(text)) + "</pre>\n")
 	}
 	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: zipEpoch}}
 	if page != nil {
@@ -85,16 +81,6 @@ func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page [
 		text = data
 	}
 	return f.zip.AddFS(fstest.MapFS{fileName: {Data: text, ModTime: zipEpoch}})
-}
-
-// textPage returns an HTML page that shows a plain text. The text's first line is the title.
-func textPage(text, lang string) []byte {
-	const page = `<!doctype html><html lang="%s"><meta charset="utf-8">
-<meta name="viewport" content="width=device-width"><title>%s</title>
-<main><pre style="white-space: pre-wrap; overflow-wrap: anywhere">%s</pre></main>
-`
-	title, _, _ := strings.Cut(text, "\n")
-	return fmt.Appendf(nil, page, html.EscapeString(lang), html.EscapeString(title), html.EscapeString(text))
 }
 
 // zipEpoch is the earliest time that a zip can store. All files get this time, so that archives are reproducible.

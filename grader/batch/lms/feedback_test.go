@@ -51,14 +51,10 @@ func TestFeedbackForMoodle(t *testing.T) {
 		}
 	}
 
-	const wantPage = `<!doctype html><html lang="en"><meta charset="utf-8">
-<meta name="viewport" content="width=device-width"><title>well &lt;done&gt;</title>
-<main><pre style="white-space: pre-wrap; overflow-wrap: anywhere">well &lt;done&gt;</pre></main>
-`
 	got := unzip(t, b.Bytes())
 	for name, want := range map[string]string{
 		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well <done>",
-		"Ada Lovelace_9812_assignfeedback_file_/feedback.html":   wantPage,
+		"Ada Lovelace_9812_assignfeedback_file_/feedback.html":   "<!doctype html><meta charset=\"utf-8\"><pre>well &lt;done&gt;</pre>\n",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.txt":  "two leaders",
 		"Bob 7 Smith .._9813_assignfeedback_file_/feedback.html": "<html>",
 	} {
