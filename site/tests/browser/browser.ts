@@ -11,6 +11,7 @@ import {
   type Response,
 } from 'playwright-core';
 import { serve } from '../../scripts/serve.mjs';
+import { removeAnnouncements } from './spokenCopies.ts';
 
 /** The path of Chromium, or undefined if it is not installed. .ci/chromium checks the same paths. */
 export const EXECUTABLE = [
@@ -96,6 +97,7 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
   const browser = await chromium.connect(shared?.browser ?? own!.wsEndpoint());
   const context = await browser.newContext({ viewport: DEFAULT_VIEWPORT, ...options });
   context.setDefaultTimeout(TIMEOUT_MS);
+  await context.addInitScript(removeAnnouncements);
 
   return {
     url,

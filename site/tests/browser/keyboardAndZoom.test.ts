@@ -9,6 +9,7 @@ import { readLesson } from '../unit/course.ts';
 import { findOverflow } from './accessibility.ts';
 import { openEmpty, openSite } from './browser.ts';
 import { playStory } from './lessons.ts';
+import { keepAnnouncements } from './spokenCopies.ts';
 
 /** A window of 1440×800 pixels at 200 % zoom. */
 const ZOOMED = { width: 720, height: 400 };
@@ -61,6 +62,7 @@ test('arrow keys submit no answer, Enter and Space do, and the focus follows the
 
 test('the instructions that follow a prediction are announced', async () => {
   const page = await openWithProgress('lessons/00-crash-the-leader/', []);
+  await keepAnnouncements(page);
   await page.waitForSelector('[data-cluster=on]');
   await playStory(page);
   const announcement = page.locator('[data-announcements]');

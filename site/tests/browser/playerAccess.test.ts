@@ -2,11 +2,13 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import type { Page } from 'playwright-core';
+import { recordAnnouncements } from './announcements.ts';
 import { openSite } from './browser.ts';
 import { openLink, player, startLink } from './playground.ts';
 
 const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
 after(() => site.close());
+await recordAnnouncements(site);
 
 const announcements = (page: Page) => page.locator('[data-announcements] p');
 

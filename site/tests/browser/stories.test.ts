@@ -10,6 +10,7 @@ import { openEmpty, openSite, type Site } from './browser.ts';
 import { playStory, waitForTaskEnd } from './lessons.ts';
 import { PHONE } from './pages.ts';
 import { setPace } from './playground.ts';
+import { keepAnnouncements } from './spokenCopies.ts';
 
 let site: Site;
 before(async () => {
@@ -75,6 +76,7 @@ test('the first sentence plays at once, and a story can be paused', async (t) =>
 
 test('the arrow keys move through a story, which is announced, and names light up', async (t) => {
   const page = await open(t, FIGURE_8);
+  await keepAnnouncements(page);
   const lit = () => page.locator('[data-lit]').evaluateAll((all) => all.map((e) => e.dataset['name']));
   for (let i = 0; i < 2; i++) await page.keyboard.press('ArrowRight');
   await page.waitForSelector('[data-name=S4].leader');

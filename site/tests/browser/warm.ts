@@ -19,6 +19,7 @@ import {
   sharedServers,
   TIMEOUT_MS,
 } from './browser.ts';
+import { removeAnnouncements } from './spokenCopies.ts';
 
 /** A folder in the profile that exists while a test uses the browser. Only one process can succeed in creating it. */
 const LOCK = 'borrowed';
@@ -80,6 +81,7 @@ async function reset(context: BrowserContext, url: string): Promise<void> {
   const devTools = await context.newCDPSession(holder);
   const { origin } = new URL(url);
   await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: LEARNERS_STORAGE });
+  await context.addInitScript(removeAnnouncements);
   await context.addInitScript(() => {
     if (navigator.serviceWorker) navigator.serviceWorker.register = () => new Promise(() => undefined);
   });
