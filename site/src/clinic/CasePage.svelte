@@ -8,6 +8,7 @@
   // the buggy function, and RepairedRun then plays a test on the learner's code. cases.ts declares the format of
   // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
+  import { announce } from '../base/announce.ts';
   import { fetchGzippedText } from '../base/fetchFile.ts';
   import { type Lang, verbatim } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -136,6 +137,8 @@
     showsEnding = true;
     void showRecord(findViolation(failingRun!) ?? failingRun!.count - 1);
     void reveal(() => ending);
+    // Orca doesn't read a focused text that has taken the place of the focused button.
+    announce(asSentence(message));
   }
 
   async function showRecord(record: number): Promise<void> {
@@ -323,7 +326,7 @@
 {/snippet}
 
 {#snippet loading(status: string)}
-  <p class="loading" role="status">{status}</p>
+  <p class="loading" role={loadError ? 'alert' : undefined}>{status}</p>
 {/snippet}
 
 {#snippet solved(status: string)}
@@ -418,6 +421,16 @@
     :global(.repair > .cluster:has(.raftlab-player.details)) {
       --cluster-on-phone: 42rem;
       position: static;
+    }
+  }
+  /* A low window, as at 400 % zoom, has no room for both the run and the questions, so the run scrolls away. */
+  @media (max-width: 36rem) and (max-height: 30rem) {
+    :global(.repair[data-without="write"] > .cluster:not(:has(.raftlab-player.details))) {
+      --cluster-on-phone: 26rem;
+      position: static;
+    }
+    :global(.repair[data-without="write"]) {
+      scroll-padding-block-start: 0;
     }
   }
   .loading {

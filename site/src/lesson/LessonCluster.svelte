@@ -4,12 +4,15 @@
   //
   // During a task, it also moves the keyboard focus to the control that the learner needs next.
   import { onMount, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
   import { LoadError } from '../base/fetchFile.ts';
+  import { focusText } from '../base/focusText.ts';
   import type { Lang } from '../base/lang.ts';
+  import { playerMessages } from '../player/messages.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import { playgroundMessages } from '../playground/messages.ts';
   import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
-  import { renderInlineMarkdown } from './inlineMarkdown.ts';
+  import { plainText, renderInlineMarkdown } from './inlineMarkdown.ts';
   import type LessonStage from './LessonStage.svelte';
   import { highlightMentionedNodes } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
@@ -90,16 +93,17 @@
 
   /** Closes the success message, and scrolls to the text after the task. If no text follows, presses "Next". */
   function readOn(task: string): void {
-    dismissedTaskId = task;
     const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
     const nextBlock = blocks[blocks.findIndex((block) => block.dataset['task'] === task) + 1];
     if (!nextBlock) {
+      dismissedTaskId = task;
       document.querySelector<HTMLElement>('.scenes .next')?.click();
       return;
     }
 
-    nextBlock.tabIndex = -1;
-    nextBlock.focus({ preventScroll: true });
+    // Orca doesn't speak the new focus if the pressed button disappears in the same frame.
+    requestAnimationFrame(() => setTimeout(() => (dismissedTaskId = task)));
+    focusText(nextBlock);
     nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
@@ -167,6 +171,11 @@
 <svelte:window onkeydowncapture={(e) => focus.onKey(e)} onpointerdowncapture={() => focus.onPointer()} />
 <svelte:document onpointerover={highlightMentionedNodes} onfocusin={highlightMentionedNodes} />
 
+{#if solvedTask}
+  {@const { title, text } = solvedTask.won}
+  <Announce text="{title[lang]}{playerMessages(lang).stop} {plainText(text[lang])}" isVerdict />
+{/if}
+
 {#snippet subtitle()}
   {#if lessonState.story}
     <Subtitle
@@ -181,7 +190,7 @@
 
 {#snippet success()}
   {#if solvedTask}
-    <div class="won" role="status">
+    <div class="won">
       <div>
         <h2>{solvedTask.won.title[lang]}</h2>
         <p>{@html renderInlineMarkdown(solvedTask.won.text[lang])}</p>
@@ -232,6 +241,10 @@
         bind:selected
         suggestedAction={lessonState.suggestedAction}
         until={Math.min(lessonState.pauseTime, lessonState.waitProgress?.end ?? Infinity)}
+        taskRuns={lessonState.task !== null &&
+          lessonState.started &&
+          !lessonState.goalReached &&
+          !lessonState.minimalControls}
         fastForward={lessonState.helpRequested || lessonState.waitProgress !== null}
         quickActions={lessonState.task ? quickActionsFor(lessonState.task) : defaultQuickActions}
         customCaption={narrating

@@ -7,6 +7,8 @@
   // finale, and manages the keyboard focus. The state and the logic are in pageState.svelte.ts, and for an exam's
   // rewrite in examState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
+  import Announce from '../base/Announce.svelte';
+  import { announceVerdict } from '../base/announce.ts';
   import type { Lang } from '../base/lang.ts';
   import BackupOffer from '../lesson/BackupOffer.svelte';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -20,6 +22,7 @@
   import { codeMessages } from '../workbench/messages.ts';
   import ProblemList from '../workbench/ProblemList.svelte';
   import { Panes } from '../workbench/panes.svelte.ts';
+  import { spokenSentences } from '../workbench/spokenVerdict.ts';
   import Versions from '../workbench/Versions.svelte';
   import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
@@ -155,18 +158,32 @@
       untrack(() => grading.findRaces(grading.verdict!));
   });
 
-  // After a passed check, move the keyboard focus to the "Next" button, even if the editor has the focus.
+  const passedHeadline = $derived(
+    drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number),
+  );
+
+  /**
+   * Moves the keyboard focus to the "Next" button, even if the editor has the focus. A screen reader speaks the focus
+   * before any announcement, so the button's name begins with the verdict.
+   */
+  async function presentPass(): Promise<void> {
+    await moveFocus('body, .cm-content', '.next');
+    if (!document.activeElement?.matches('.passed .next'))
+      announceVerdict(spokenSentences(lang, passedHeadline));
+  }
+
   $effect(() => {
-    if (passed) void moveFocus('body, .cm-content', '.next');
+    if (passed) void presentPass();
   });
 
   // When the scenario prompts the learner to act, focus the prompt's button. That button disappears once it is
   // pressed, so at the end of the scenario, focus the suggested next action (class "now").
   $effect(() => {
     if (!(passed || showingFinale)) return;
-    if (pausedRunner?.state === 'asking') void moveFocus('body, .next, .finale > .text', '.prompt .now');
+    if (pausedRunner?.state === 'asking')
+      void moveFocus('body, .next, .finale > .text, .finale > .text h2', '.prompt .now');
     else if (pausedRunner || (passed && noSuccessScenario))
-      void moveFocus('body, .finale > .text', ':is(a, button).now');
+      void moveFocus('body, .finale > .text, .finale > .text h2', ':is(a, button).now');
   });
 
   // In the editor, highlight the gap of the displayed exercise: the lines for the learner to fill in.
@@ -235,7 +252,7 @@
   {/snippet}
 </CodingLayout>
 
-{#snippet nextButton()}
+{#snippet nextButton(verdict?: string)}
   {#if showingFinale}
     <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
@@ -243,6 +260,7 @@
       class="btn next"
       class:now={!pageState.hasPendingPrompts}
       href={nextLink.href}
+      aria-label={verdict && spokenSentences(lang, verdict, t.next(nextLink.label))}
       onclick={(e) => pageState.followNextLink(e)}
       >{t.next(nextLink.label)}</a
     >
@@ -416,12 +434,14 @@
       {/if}
       {#if drafts.storageFailed}
         <p class="told bad">{m.notSaved}</p>
+        <Announce text={m.notSaved} />
       {/if}
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
+        <Announce text={pageState.notice} />
       {/if}
     {/snippet}
-    <div role="status" bind:this={result}>
+    <div bind:this={result}>
       <EarlierTests {lang} {pageState} />
       {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
@@ -453,9 +473,9 @@
         />
       {:else if passed}
         <div class="card passed">
-          <h2>{drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}</h2>
+          <h2>{passedHeadline}</h2>
           <p class="onward">
-            {@render nextButton()}
+            {@render nextButton(passedHeadline)}
             {#if !isExam && !noSuccessScenario && pausedRunner?.state !== 'done'}
               {t.tryIt}
             {/if}

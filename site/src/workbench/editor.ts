@@ -5,6 +5,7 @@ import {
   acceptCompletion,
   closeBrackets,
   closeBracketsKeymap,
+  closeCompletion,
   completionKeymap,
 } from '@codemirror/autocomplete';
 import {
@@ -265,6 +266,9 @@ export interface EditorHooks extends LanguageHooks {
   fix(fix: Fix): void;
 }
 
+/** A page has at most one Editor. */
+const DESCRIPTION_ID = 'editor-description';
+
 export class Editor {
   readonly view: EditorView;
   /** The path of the open file, or '' if there is none. */
@@ -280,10 +284,17 @@ export class Editor {
   /** The editor's name for screen readers. */
   private readonly label: string;
 
-  constructor(parent: HTMLElement, label: string, hooks: EditorHooks) {
+  constructor(parent: HTMLElement, label: string, description: string, hooks: EditorHooks) {
     this.hooks = hooks;
     this.label = label;
     this.view = new EditorView({ parent: parent });
+    parent.append(
+      Object.assign(document.createElement('span'), {
+        id: DESCRIPTION_ID,
+        hidden: true,
+        textContent: description,
+      }),
+    );
     this.themeWatcher.observe(document.documentElement, { attributeFilter: ['data-theme'] });
   }
 
@@ -320,7 +331,11 @@ export class Editor {
       indentUnit.of('\t'),
       path.endsWith('.go') ? [go(), languageFeatures(this.hooks)] : [],
       keymap.of([
-        bindKey('Mod-Enter', () => this.hooks.run()),
+        bindKey('Mod-Enter', () => {
+          // When the list closes, a screen reader reads the editor again. That must not delay the verdict.
+          closeCompletion(this.view);
+          this.hooks.run();
+        }),
         bindKey('Mod-s', () => this.hooks.format()),
         bindKey('Shift-Alt-f', () => this.hooks.format()),
         ...closeBracketsKeymap,
@@ -338,11 +353,17 @@ export class Editor {
       EditorView.domEventObservers({
         keyup(e, view) {
           if (e.key === 'Escape') view.setTabFocusMode(60_000);
+          // The browser doesn't scroll to an editor that Tab focuses, if its hidden first lines lie in the window.
+          if (e.key === 'Tab') view.dispatch({ scrollIntoView: true });
         },
       }),
       // A dropped file is for the page to import. By default, CodeMirror would also paste its text.
       EditorView.domEventHandlers({ drop: (e) => Boolean(e.dataTransfer?.files.length) }),
-      EditorView.contentAttributes.of({ 'aria-label': `${this.label}: ${path}`, tabindex: '0' }),
+      EditorView.contentAttributes.of({
+        'aria-label': `${this.label}: ${path}`,
+        'aria-describedby': DESCRIPTION_ID,
+        tabindex: '0',
+      }),
       this.themeCompartment.of(colorTheme()),
       baseTheme,
       EditorView.updateListener.of((u) => {
