@@ -12,8 +12,17 @@ import { openWarmSite } from './warm.ts';
 const raft = readFolder(`${root}grader/testdata/correct`);
 const service = { ...raft, ...readFolder(`${root}grader/testdata/correct-kv`) };
 
-/** Runs a failing test on its lab page and in the terminal, and compares the two. */
-async function compare(t: TestContext, files: Files, lab: string, name: string): Promise<Page> {
+/**
+ * Runs a failing test on its lab page and in the terminal, and compares the two. If the page shows the text `meanwhile`
+ * during the grading, the cause must already be there.
+ */
+async function compare(
+  t: TestContext,
+  files: Files,
+  lab: string,
+  name: string,
+  meanwhile = '',
+): Promise<Page> {
   const cli = new Cli();
   t.after(() => cli.close());
   const result = cli.json(cli.folder(files), '--lab', lab, '--run', `^${name}$`);
@@ -24,9 +33,7 @@ async function compare(t: TestContext, files: Files, lab: string, name: string):
   await waitForCompiler(page);
   await page.locator('select.what').selectOption(name);
   await page.getByRole('button', { name: 'Run', exact: true }).click();
-  // A service's cause doesn't wait for the second build.
-  if (lab === 'kv')
-    await page.locator('.failure:has(.cause)', { hasText: 'Trying the reference Raft' }).waitFor();
+  if (meanwhile) await page.locator('.failure:has(.cause)', { hasText: meanwhile }).waitFor();
   await page.locator('.verdict').waitFor();
 
   await assertOpeningVisible(page, result.parts.flatMap((p) => p.tests)[0]!.failure!);
@@ -43,10 +50,10 @@ test('an ignored error from Decode is right below the message', async (t) => {
   assert.match(await page.innerText('.failure > h2 + p'), /decoding into local type/);
 });
 
-test('a service’s bug also shows on the reference Raft, and the stage marks the server that answered', async (t) => {
+test('a service’s bug with a place needs no reference Raft, and the stage marks the server that answered', async (t) => {
   const { files } = withPlantedBug(service, 'read-from-leaders-map', 'bugs-kv');
   const page = await compare(t, files, 'kv', 'faults/lossy');
-  assert.match(await page.innerText('.failure > h2 + p'), /reference Raft \([A-Z]/);
+  assert.doesNotMatch(await page.innerText('.failure'), /reference Raft/);
   const [, server] = /Server (\d) answers/.exec(await page.innerText('.cause'))!;
   await page.locator('.caption .is-cause').waitFor();
   await page.locator('.cm-activeLine', { hasText: 'kv.change(*op)' }).waitFor();
@@ -59,6 +66,7 @@ test('a service’s bug also shows on the reference Raft, and the stage marks th
 
 test('the learner of a correct service hears that their Raft may be at fault', async (t) => {
   const apply = raft['raft/apply.go']!.replace('rf.applyCh <- msg', '_ = msg');
-  const page = await compare(t, { ...service, 'raft/apply.go': apply }, 'kv', 'service/basic');
+  const files = { ...service, 'raft/apply.go': apply };
+  const page = await compare(t, files, 'kv', 'service/basic', 'Trying the reference Raft');
   assert.ok((await page.innerText('.failure > h2 + p')).includes(storedEvidence('kv-stuck-raft')));
 });
