@@ -270,5 +270,5 @@ func listStages(stages []i18n.Text) i18n.Text {
 	if last == 0 {
 		return stages[0]
 	}
-	return i18n.Sprintf("%v, and %v", "%v，%v", i18n.Join(stages[:last], comma), stages[last])
+	return i18n.Sprintf("%v, and %v", "%v，然后%v", i18n.Join(stages[:last], comma), stages[last])
 }
