@@ -1,6 +1,7 @@
 // Package goruntime lists everything that raftlab needs from the private parts of Go: the runtime symbols that
-// the sandbox uses (symbols.go), the runtime functions that the race detector watches (hooks.go), and patches
-// of the standard library for native builds and for the debugger (patch.go).
+// the sandbox uses (symbols.go), the runtime functions that the race detector watches (hooks.go), the names of
+// the runtime's errors in a panic's output (panics.go), and patches of the standard library for native builds and for
+// the debugger (patch.go).
 //
 // Any Go release can break these dependencies. The tests compare the symbols and patches with the installed
 // release, and the script .ci/other-go runs the tests with another release.
