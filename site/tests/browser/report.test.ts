@@ -173,16 +173,15 @@ test('a click on a timeline event moves the player to its time', async () => {
   await page.close();
 });
 
-test('the report of a stall shows its key’s history and blocked goroutines without scrolling', async () => {
+test('the report of a stall shows its key’s history without scrolling, and blames no waiting code', async () => {
   views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
-  const [server, client] = await page.locator('.activity').allTextContents();
-  assert.match(server!, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*channel/);
-  assert.match(client!, /Where C\d waits/);
-  for (const part of ['.key-history', '.cause .quoted']) {
-    const box = await page.locator(part).first().boundingBox();
-    assert.ok(box!.y < page.viewportSize()!.height, part);
-  }
+  const activity = (await page.locator('.activity').allTextContents()).join('\n');
+  assert.match(activity, /What S\d does[\s\S]*kv\.rf\.Start[\s\S]*<-w\.ch/);
+  assert.doesNotMatch(activity, /Where [SC]\d waits/, 'a correct service waits at the same lines');
+  const box = await page.locator('.key-history').boundingBox();
+  assert.ok(box!.y < page.viewportSize()!.height);
+  assert.equal(await page.locator('.cause .quoted').count(), 0, 'the code that only waits is not a cause');
   assert.doesNotMatch(await page.innerText('[role=tabpanel]'), /dump/);
 
   await page.setViewportSize(PHONE);
