@@ -62,8 +62,9 @@
             class:panics={l.panics}
             data-place="{l.file}:{l.line}"
           >
-            <span class="number">{markOf(l)}{l.line}</span>
-            <span class="statement">
+            <!-- Without a role, these texts would belong to the group, whose role Orca then repeats after each one. -->
+            <span class="number" role="paragraph">{markOf(l)}{l.line}</span>
+            <span class="statement" role="paragraph">
               <code>{l.text}</code>
               {#if l.note}
                 <span class="quiet">{l.note[lang]}</span>

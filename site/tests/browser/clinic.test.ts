@@ -108,6 +108,11 @@ test('looking at an event submits nothing, and the focus follows each click', as
   await press(events[answer]!.what.en);
   await press(m.submit);
   await page.locator('[data-code] .quoted', { hasText: 'args.Term=1' }).waitFor();
+  // Orca would say "panel, clickable" after each text that lies directly in the group.
+  assert.doesNotMatch(
+    await page.locator('[data-code] .listing').first().ariaSnapshot(),
+    /^ {2}- (?!paragraph)/m,
+  );
   await page.locator('.cm-line', { hasText: 'rf.matchAndStore' }).waitFor();
   await focused('.moment');
   assert.doesNotMatch(
