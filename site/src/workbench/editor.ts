@@ -120,6 +120,8 @@ const baseTheme = EditorView.theme({
     color: 'var(--on-ink)',
   },
   '.cm-completionDetail': { opacity: 0.75 },
+  // This separator is only spoken. Without it, the name "mu" and its type would be one word, "musync.Mutex".
+  '.cm-completionDetail::before': { content: '"" / " "' },
   '.cm-completionInfo, .cm-meaning': { maxWidth: '32rem', padding: '0.4rem 0.6rem', whiteSpace: 'pre-line' },
   '.cm-meaning pre': { margin: 0, whiteSpace: 'pre-wrap', fontWeight: 600 },
   '.cm-panels': { backgroundColor: 'var(--sl-color-bg-nav)', color: 'var(--sl-color-text)' },

@@ -132,6 +132,8 @@ test('Tab accepts a completion, and Format fixes the imports', async (t) => {
   await page.locator('.cm-line', { hasText: 'unused' }).click();
   await page.keyboard.type('\nrf.persiste');
   await page.locator('.cm-tooltip-autocomplete:not(.cm-tooltip-autocomplete-disabled) li').first().waitFor();
+  // A screen reader speaks the name and the type as separate words.
+  assert.match(await page.locator('.cm-tooltip-autocomplete li').first().ariaSnapshot(), /"persister +\S/);
   // CodeMirror ignores keys in the first 75 ms of a list, which the typist can't have seen yet.
   await page.clock.setSystemTime(Date.now() + 1000);
   await page.keyboard.press('Tab');
