@@ -385,6 +385,9 @@ export class Editor {
    * until the stored code has loaded. Undoing that change would overwrite the learner's work.
    */
   show(path: string, text: string): void {
+    // Setting a state redraws every line. A screen reader would read the cursor's line as new text, before a verdict.
+    if (path === this.path && changesTo(this.view.state, text).empty) return;
+
     if (this.path) this.states.set(this.path, { state: this.view.state, scroll: this.view.scrollSnapshot() });
 
     this.path = path;

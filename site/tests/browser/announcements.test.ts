@@ -62,6 +62,12 @@ test('a step speaks each verdict once, and is silent while the learner types', a
     await step.check();
     await heard.note(action);
   }
+  // Orca reads the cursor's line before the verdict if that line is drawn again.
+  const line = await page.locator('.cm-activeLine').elementHandle();
+  await step.check();
+  assert.ok(await line!.evaluate((l) => l.isConnected), 'the verdict has redrawn the cursor’s line');
+  await heard.note('Check a third time');
+
   await step.write(STEP_1);
   await step.check();
   await heard.note('Check the right answer');
