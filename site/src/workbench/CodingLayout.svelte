@@ -96,8 +96,9 @@
 
     textPane!.scrollTo(0, 0);
 
-    // If a button such as "Next" has opened the text, the learner reads on at its heading.
-    if (document.activeElement?.matches('.now, .next, .stops > a'))
+    // If a button such as "Next" has opened the text, the learner reads on at its heading. A button in the old text,
+    // such as "Skip the rewrite", is about to disappear.
+    if (document.activeElement?.matches('.now, .next, .stops > a, .desk > .text :is(a, button)'))
       void tick().then(() => focusText(textPane!.querySelector('h2')));
   }
 

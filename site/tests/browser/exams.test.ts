@@ -127,6 +127,8 @@ test('a rewrite can be skipped or begun again, and comes back from a zip', async
 
   await steps.skipRewrite();
   await editorShows('STEP 9');
+  // The button is gone, so a screen reader reads on at the heading.
+  await page.locator('.text h2:focus').waitFor();
   await steps.press('Write this chapter’s functions yourself');
   await editorShows('my attempt');
 
