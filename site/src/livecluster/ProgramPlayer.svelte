@@ -323,6 +323,7 @@
       kind="won"
       title={scenario.title?.[lang]}
       text={runner!.resolveAliases(scenario.resultText![lang])}
+      spoken={runner!.spokenResult(lang)}
     >
       {@render nextButtons?.()}
     </ScenarioPrompt>

@@ -6,6 +6,8 @@
   interface Props {
     title?: string | undefined;
     text: string;
+    /** The title and the text as sentences for a screen reader. Without a title, that is the text. */
+    spoken?: string;
     /**
      * 'question' asks the learner to perform an action. 'won' reports that the learner completed the scenario.
      * 'problem' describes the result of a scenario that played by itself, such as the problem that an exercise solves.
@@ -16,16 +18,18 @@
     /** The buttons next to the text. */
     children: Snippet;
   }
-  let { title, text, kind, tell, children }: Props = $props();
+  let { title, text, spoken = text, kind, tell, children }: Props = $props();
 
   const uid = $props.id();
   let buttons: HTMLElement;
 
-  // The page may move the focus to a button. A screen reader then reads the text as the name of the buttons' group.
+  // The page may move the focus to a button. A screen reader then reads the text as the name of the buttons' group. If
+  // that button is outside the prompt, the page begins its name with the text.
   $effect(() => {
-    const words = `${title ?? ''} ${text}`;
+    const words = spoken;
     const frame = requestAnimationFrame(() => {
-      if (!buttons.contains(document.activeElement)) tell(words);
+      const focused = document.activeElement;
+      if (!buttons.contains(focused) && !focused?.ariaLabel?.startsWith(words)) tell(words);
     });
     return () => cancelAnimationFrame(frame);
   });

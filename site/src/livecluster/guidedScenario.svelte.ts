@@ -4,9 +4,12 @@
 // The instructions wait for states instead of fixed times, so a scenario works with any program. The scenario's result
 // text is shown only if the cluster really reaches the final state.
 
+import type { Lang } from '../base/lang.ts';
 import type { LiveSession } from '../cluster/session.ts';
 import type { Text } from '../grader/api.ts';
+import { playerMessages } from '../player/messages.ts';
 import type { ClusterState, NodeState } from '../player/model.ts';
+import { missingStop } from '../player/spoken.ts';
 import { Kind } from '../player/trace.ts';
 import type { ProgramModel } from './model.ts';
 
@@ -124,6 +127,13 @@ export class ScenarioRunner {
   /** Replaces aliases such as $A in `text`, using the current server mapping. */
   resolveAliases(text: string): string {
     return resolveAliases(text, this.serverMapping);
+  }
+
+  /** Returns the result's title and text, with a full stop between them, at which a screen reader pauses. */
+  spokenResult(lang: Lang): string {
+    const title = this.scenario.title?.[lang] ?? '';
+    const text = this.resolveAliases(this.scenario.resultText?.[lang] ?? '');
+    return `${title}${missingStop(playerMessages(lang), title)} ${text}`.trim();
   }
 
   /**

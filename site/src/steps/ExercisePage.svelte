@@ -115,13 +115,21 @@
   /**
    * Moves the keyboard focus to the element that matches the selector `to`, but only if the focused element matches
    * `from`. If the learner put the focus anywhere else, it stays there.
+   *
+   * A screen reader speaks the focus before any announcement. So the element's name begins with `verdict`, until the
+   * focus leaves it.
    */
-  async function moveFocus(from: string, to: string): Promise<void> {
+  async function moveFocus(from: string, to: string, verdict = ''): Promise<void> {
     await tick();
     if (!document.activeElement?.matches(from)) return;
 
-    // On a phone, scrolling would move the cluster out of view. A keyboard user must see the focus in any case.
     const target = document.querySelector<HTMLElement>(`.desk ${to}`);
+    if (target && verdict) {
+      target.ariaLabel = spokenSentences(lang, verdict, target.innerText);
+      target.addEventListener('blur', () => target.removeAttribute('aria-label'), { once: true });
+    }
+
+    // On a phone, scrolling would move the cluster out of view. A keyboard user must see the focus in any case.
     target?.focus({ preventScroll: true });
     if (panes.columns > 1 || target?.matches(':focus-visible')) target?.scrollIntoView({ block: 'nearest' });
   }
@@ -162,12 +170,9 @@
     drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number),
   );
 
-  /**
-   * Moves the keyboard focus to the "Next" button, even if the editor has the focus. A screen reader speaks the focus
-   * before any announcement, so the button's name begins with the verdict.
-   */
+  /** Moves the keyboard focus to the "Next" button, even if the editor has the focus. */
   async function presentPass(): Promise<void> {
-    await moveFocus('body, .cm-content', '.next');
+    await moveFocus('body, .cm-content', '.next', passedHeadline);
     if (!document.activeElement?.matches('.passed .next'))
       announceVerdict(spokenSentences(lang, passedHeadline));
   }
@@ -183,7 +188,11 @@
     if (pausedRunner?.state === 'asking')
       void moveFocus('body, .next, .finale > .text, .finale > .text h2', '.prompt .now');
     else if (pausedRunner || (passed && noSuccessScenario))
-      void moveFocus('body, .finale > .text, .finale > .text h2', ':is(a, button).now');
+      void moveFocus(
+        'body, .finale > .text, .finale > .text h2',
+        ':is(a, button).now',
+        pausedRunner?.spokenResult(lang),
+      );
   });
 
   // In the editor, highlight the gap of the displayed exercise: the lines for the learner to fill in.
@@ -252,7 +261,7 @@
   {/snippet}
 </CodingLayout>
 
-{#snippet nextButton(verdict?: string)}
+{#snippet nextButton()}
   {#if showingFinale}
     <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
@@ -260,7 +269,6 @@
       class="btn next"
       class:now={!pageState.hasPendingPrompts}
       href={nextLink.href}
-      aria-label={verdict && spokenSentences(lang, verdict, t.next(nextLink.label))}
       onclick={(e) => pageState.followNextLink(e)}
       >{t.next(nextLink.label)}</a
     >
@@ -475,7 +483,7 @@
         <div class="card passed">
           <h2>{passedHeadline}</h2>
           <p class="onward">
-            {@render nextButton(passedHeadline)}
+            {@render nextButton()}
             {#if !isExam && !noSuccessScenario && pausedRunner?.state !== 'done'}
               {t.tryIt}
             {/if}

@@ -78,6 +78,24 @@ test('a step speaks each verdict once, and is silent while the learner types', a
   heard.compare('step');
 });
 
+test('a pass and then the scenario’s result are each spoken once, before “Next”', async (t) => {
+  const { page } = await (await openRecordedSite(t)).open('steps/#exam-election');
+  const step = exercisePage(page);
+  await step.fromWorkingCode();
+  await step.skipRewrite();
+  await step.check();
+  await step.act();
+
+  await page.locator('.passed .next:focus').waitFor();
+  assert.doesNotMatch(await takeAnnouncements(page), /passed the exam|survives two crashes/);
+  assert.match(
+    (await page.getAttribute(':focus', 'aria-label')) ?? '',
+    /^Your cluster survives two crashes\. Three of five [^.]*\. Next: Step 10\.$/,
+  );
+  await page.keyboard.press('Tab');
+  await page.getByRole('link', { name: 'Next: Step 10', exact: true }).waitFor();
+});
+
 for (const [lang, folder] of Object.entries({ en: '', zh: 'zh/' })) {
   test(`a lesson speaks only after “Next”, which leads to the new text (${lang})`, async (t) => {
     const { page } = await (await openRecordedSite(t)).open(`${folder}lessons/03-majority/`);

@@ -211,7 +211,9 @@ test('the finale congratulates at once, and runs the last tests while the learne
   assert.deepEqual(await findAxeViolations(page), []);
 
   await page.locator('.card .command', { hasText: finale.runCommand }).waitFor();
-  const zip = fromZip((await captureDownload(page, () => steps.press('Download it'))).bytes);
+  // The button has got the focus, so its name begins with the scenario's result.
+  const download = page.getByRole('button', { name: /^Nothing was lost\. .* Download it\.$/ });
+  const zip = fromZip((await captureDownload(page, () => download.click())).bytes);
   assert.equal(zip['raft/election.go'], own['raft/election.go']);
   assert.ok('main.go' in zip, 'the download has the program for that command');
 
