@@ -120,6 +120,8 @@ const baseTheme = EditorView.theme({
     color: 'var(--on-ink)',
   },
   '.cm-completionDetail': { opacity: 0.75 },
+  // This separator is only spoken. Without it, the name "mu" and its type would be one word, "musync.Mutex".
+  '.cm-completionDetail::before': { content: '"" / " "' },
   '.cm-completionInfo, .cm-meaning': { maxWidth: '32rem', padding: '0.4rem 0.6rem', whiteSpace: 'pre-line' },
   '.cm-meaning pre': { margin: 0, whiteSpace: 'pre-wrap', fontWeight: 600 },
   '.cm-panels': { backgroundColor: 'var(--sl-color-bg-nav)', color: 'var(--sl-color-text)' },
@@ -383,6 +385,9 @@ export class Editor {
    * until the stored code has loaded. Undoing that change would overwrite the learner's work.
    */
   show(path: string, text: string): void {
+    // Setting a state redraws every line. A screen reader would read the cursor's line as new text, before a verdict.
+    if (path === this.path && changesTo(this.view.state, text).empty) return;
+
     if (this.path) this.states.set(this.path, { state: this.view.state, scroll: this.view.scrollSnapshot() });
 
     this.path = path;

@@ -62,6 +62,12 @@ test('a step speaks each verdict once, and is silent while the learner types', a
     await step.check();
     await heard.note(action);
   }
+  // Orca reads the cursor's line before the verdict if that line is drawn again.
+  const line = await page.locator('.cm-activeLine').elementHandle();
+  await step.check();
+  assert.ok(await line!.evaluate((l) => l.isConnected), 'the verdict has redrawn the cursor’s line');
+  await heard.note('Check a third time');
+
   await step.write(STEP_1);
   await step.check();
   await heard.note('Check the right answer');
@@ -70,6 +76,24 @@ test('a step speaks each verdict once, and is silent while the learner types', a
   await heard.note('Next');
   await heard.noteFocus();
   heard.compare('step');
+});
+
+test('a pass and then the scenario’s result are each spoken once, before “Next”', async (t) => {
+  const { page } = await (await openRecordedSite(t)).open('steps/#exam-election');
+  const step = exercisePage(page);
+  await step.fromWorkingCode();
+  await step.skipRewrite();
+  await step.check();
+  await step.act();
+
+  await page.locator('.passed .next:focus').waitFor();
+  assert.doesNotMatch(await takeAnnouncements(page), /passed the exam|survives two crashes/);
+  assert.match(
+    (await page.getAttribute(':focus', 'aria-label')) ?? '',
+    /^Your cluster survives two crashes\. Three of five [^.]*\. Next: Step 10\.$/,
+  );
+  await page.keyboard.press('Tab');
+  await page.getByRole('link', { name: 'Next: Step 10', exact: true }).waitFor();
 });
 
 for (const [lang, folder] of Object.entries({ en: '', zh: 'zh/' })) {
