@@ -5,11 +5,11 @@ import "strings"
 // rawPanics lists how Go starts to print a runtime error whose text it had no time to format, and that text. This
 // happens if a deferred call ends the program during the panic, typically by unlocking a mutex that isn't locked.
 //
-// These are no regular expressions, because the website's simulator would then have to include package regexp.
+// The table uses prefixes, because package regexp would make the website's simulator a tenth larger.
 var rawPanics = []struct {
 	prefix   string
 	text     string
-	isQuoted bool // whether the rest of the text follows the prefix, instead of an address
+	isQuoted bool // whether a quoted message follows the prefix, instead of an address
 }{
 	{prefix: "(runtime.boundsError) 0x", text: "runtime error: index or slice bounds out of range"},
 	{prefix: "(runtime.errorAddressString) 0x", text: "runtime error: invalid memory address or nil pointer dereference"},

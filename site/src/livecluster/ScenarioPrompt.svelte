@@ -6,7 +6,7 @@
   interface Props {
     title?: string | undefined;
     text: string;
-    /** The title and the text as sentences for a screen reader. Without a title, that is the text. */
+    /** The sentences for a screen reader. They default to `text`, so pass them if there is a title. */
     spoken?: string;
     /**
      * 'question' asks the learner to perform an action. 'won' reports that the learner completed the scenario.
@@ -23,8 +23,8 @@
   const uid = $props.id();
   let buttons: HTMLElement;
 
-  // The page may move the focus to a button. A screen reader then reads the text as the name of the buttons' group. If
-  // that button is outside the prompt, the page begins its name with the text.
+  // Don't speak the text twice. If one of the prompt's buttons has the focus, a screen reader reads the text as the name
+  // of their group. If ExercisePage has focused another button, that button's label begins with the text.
   $effect(() => {
     const words = spoken;
     const frame = requestAnimationFrame(() => {

@@ -78,7 +78,7 @@ test('a step speaks each verdict once, and is silent while the learner types', a
   heard.compare('step');
 });
 
-test('a pass and then the scenario’s result are each spoken once, before “Next”', async (t) => {
+test('a scenario’s result is spoken once, before “Next”, and the pass isn’t repeated', async (t) => {
   const { page } = await (await openRecordedSite(t)).open('steps/#exam-election');
   const step = exercisePage(page);
   await step.fromWorkingCode();
