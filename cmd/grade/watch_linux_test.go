@@ -205,7 +205,7 @@ func TestWatchShowsTheDetailsOfAnExam(t *testing.T) {
 	file := filepath.Join(dir, "exams", "election", "election.go")
 	code, _ := os.ReadFile(file)
 	write(t, file, strings.Replace(string(code), "// EXAM: Write this function.", "reply.VoteGranted = true", 1))
-	term.awaitGrading("FAILED", "d details")
+	term.awaitGrading("What happened", "d details")
 	term.press("d", "──") // only the details have a heading
 	term.press("q", "\x1b[?1049l")
 }
