@@ -33,7 +33,7 @@ func (s *examWatch) prepare(
 	if len(s.unwritten()) > 0 {
 		// The tests would fail, and the page shows only the task anyway. So don't make the learner wait.
 		g.spec.FailFast = true
-		return s.quietly(g, run)
+		return s.gradeWithEmptyMethods(g, run)
 	}
 	g.lab = repair.ExamLab(g.lab)
 	grade := s.labWatch.prepare(g, retry, run)
@@ -54,10 +54,12 @@ func (s *examWatch) prepare(
 // compare does nothing. An exam only passes or fails, so there is no partial progress to show.
 func (s *examWatch) compare(*watchResult) {}
 
-// quietly returns a function that grades without explaining or logging the failures.
-func (s *examWatch) quietly(g *grading, run *report.LiveProgress) func(context.Context, explain.Options) watchResult {
+// gradeWithEmptyMethods returns a function that grades without explaining or logging the failures.
+func (s *examWatch) gradeWithEmptyMethods(
+	g *grading, run *report.LiveProgress,
+) func(context.Context, explain.Options) watchResult {
 	return func(ctx context.Context, _ explain.Options) watchResult {
-		r := watchResult{defersWarnings: true}
+		r := watchResult{defersWarnings: true, hadEmptyMethods: true}
 		r.program, r.err = g.build(ctx, run)
 		if r.err == nil {
 			r.res, r.err = grader.Grade(ctx, r.program, g.spec, g.exerciseOptions(run))
@@ -155,7 +157,7 @@ func (s *examWatch) writeUnpassed(b *strings.Builder, r *exerciseReport) (keys [
 	switch {
 	case failed != nil:
 		s.writeFailure(b, r, failed)
-	case s.last.subject == s && (s.last.err != nil || len(s.unwritten()) == 0):
+	case s.last.subject == s && (s.last.err != nil || !s.last.hadEmptyMethods):
 		// The code doesn't build, or the tests have no verdict.
 		b.WriteString("\n" + s.labWatch.formatReport(fromTop))
 		s.writeTask(b, r)

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/screen"
@@ -33,6 +34,20 @@ func TestBrokenRuleTakesNoProgressAway(t *testing.T) {
 		exam.last = watchResult{subject: exam, res: result("a"), brokenRule: c.brokenRule}
 		if got := exam.mayAdvance(); got != c.mayAdvance {
 			t.Errorf("%s: mayAdvance is %v", c.name, got)
+		}
+	}
+}
+
+func TestFailureOfEmptyMethodsStaysHiddenOnceTheyAreWritten(t *testing.T) {
+	res := result("a")
+	res.Parts[0].Tests[0].Failure = &grader.Failure{}
+	for _, hadEmptyMethods := range []bool{false, true} {
+		session := &watchSession{g: &grading{}}
+		session.g.source.Dir = t.TempDir() // no method in this folder is empty
+		exam := &examWatch{labWatch: labWatch{watchSession: session}, after: steps.All()[8], rewrites: true}
+		exam.last = watchResult{subject: exam, res: res, explainable: res, hadEmptyMethods: hadEmptyMethods}
+		if hidden := exam.failedTest() == nil; hidden != hadEmptyMethods {
+			t.Errorf("hadEmptyMethods is %v, but hidden is %v", hadEmptyMethods, hidden)
 		}
 	}
 }

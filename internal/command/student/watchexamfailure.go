@@ -21,7 +21,7 @@ const maxFailureRows = 20
 
 // failedTest returns the failure to show, or nil. While a method is empty, the task is all that the learner needs.
 func (s *examWatch) failedTest() *grader.TestResult {
-	if s.last.subject != s || len(s.unwritten()) > 0 {
+	if s.last.subject != s || s.last.hadEmptyMethods {
 		return nil
 	}
 	return s.last.testToFix()

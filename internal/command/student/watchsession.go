@@ -79,6 +79,9 @@ type watchResult struct {
 	extraHints     int             // the number of hints revealed in addition to --hints
 
 	unlisted *submission.Error // a build error that no test in res has
+	// hadEmptyMethods is set if an exam was graded before the learner had written all its methods. The files may have
+	// changed since, so they can't tell.
+	hadEmptyMethods bool
 }
 
 // testToFix returns the test to fix first, or nil.
