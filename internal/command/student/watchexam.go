@@ -54,7 +54,8 @@ func (s *examWatch) prepare(
 // compare does nothing. An exam only passes or fails, so there is no partial progress to show.
 func (s *examWatch) compare(*watchResult) {}
 
-// gradeWithEmptyMethods returns a function that grades without explaining or logging the failures.
+// gradeWithEmptyMethods returns the grading function for an exam in which a method is still empty. That function
+// doesn't explain or log the failures, because the page won't show them.
 func (s *examWatch) gradeWithEmptyMethods(
 	g *grading, run *report.LiveProgress,
 ) func(context.Context, explain.Options) watchResult {

@@ -79,8 +79,8 @@ type watchResult struct {
 	extraHints     int             // the number of hints revealed in addition to --hints
 
 	unlisted *submission.Error // a build error that no test in res has
-	// hadEmptyMethods is set if an exam was graded before the learner had written all its methods. The files may have
-	// changed since, so they can't tell.
+	// hadEmptyMethods is set if one of the exam's methods was still empty when this grading started. The learner may
+	// have written the method since then.
 	hadEmptyMethods bool
 }
 
