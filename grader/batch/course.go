@@ -76,7 +76,7 @@ type Course struct {
 	// email address.
 	Students map[string]*StudentRules `toml:"students"`
 
-	// ReplaceGrades lets an upload replace grades that are already in the learning management system (LMS). It is a
+	// ReplaceGrades lets an upload replace grades of unknown origin in the learning management system (LMS). It is a
 	// one-time decision, so it can't be set in the course file, which also applies to all later commands.
 	ReplaceGrades bool `toml:"-"`
 	// ReplaceOnly names the students whose grades in the LMS may be replaced, or is "all". These students also get a

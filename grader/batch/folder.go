@@ -323,6 +323,8 @@ type lmsBook struct {
 	exportID    string            // a hash of the export; "" for a newly created grade book
 }
 
+func (b lmsBook) isExported() bool { return b.exportID != "" }
+
 // A bookRow is a student in the exported grade book of an LMS.
 type bookRow struct {
 	*roster.Student

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // GradeBook contains the grades of all students in a results folder. Report stores it as grades.json.
@@ -43,6 +44,8 @@ type GradeBook struct {
 	Repeated []i18n.Text `json:"-"`
 	// Uploads are the files with grades for learning management systems.
 	Uploads []*Upload `json:"uploads,omitempty"`
+	// Waiting describes what the uploads leave out until the open questions are resolved.
+	Waiting semester.Waiting `json:"waiting"`
 	// Files lists the files that Report wrote, sorted and relative to the results folder. A * stands for each
 	// student's ID, as in "students/*/feedback.txt".
 	Files []string `json:"-"`
@@ -71,8 +74,6 @@ type reportOptions struct {
 	skipsUnchanged bool
 	// passesFreeDaysOn is set if the caller carries the free late days to the next lab, so the review needn't ask for them.
 	passesFreeDaysOn bool
-	// comparesSettings is set if the caller warns about changed settings that need a regrade, so the review needn't.
-	comparesSettings bool
 }
 
 // listFile adds a name to b.Files, unless it is already there.
@@ -266,4 +267,6 @@ type StudentChange struct {
 	ID string `json:"id"`
 	lms.Change
 	Nothing bool `json:"nothing,omitempty"` // the student submitted nothing, so the new grade is 0
+	// Doubted marks a row that is in the file despite an open question, because an earlier release had written it.
+	Doubted bool `json:"doubted,omitempty"`
 }

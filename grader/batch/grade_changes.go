@@ -11,8 +11,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 // Change describes how a command changed a student's final points.
@@ -30,10 +32,21 @@ type Change struct {
 type pastBook struct {
 	Students []pastGrade `json:"students"`
 
-	// These two fields are unexported, so that they are left out when Store.Erase rewrites the file. They could
+	// These fields are unexported, so that they are left out when Store.Erase rewrites the file. They could
 	// mention the student whose data is being erased.
 	notes   []i18n.Text
 	uploads []Upload
+	waiting *semester.Waiting // nil if the release that wrote the file held no rows back
+}
+
+// hasDoubtedRow reports whether a row is unchanged since a release up to 0.14 wrote it for upload. Those releases
+// delivered rows regardless of open questions, and a stored folder keeps them. p may be nil.
+func (p *pastBook) hasDoubtedRow(system lms.System, id string, row lms.Change) bool {
+	if p == nil {
+		return false
+	}
+	isRow := func(s StudentChange) bool { return s.ID == id && s.Change == row && (p.waiting == nil || s.Doubted) }
+	return slices.ContainsFunc(p.uploads, func(u Upload) bool { return u.System == system && slices.ContainsFunc(u.Students, isRow) })
 }
 
 // A pastGrade is a student's Grade in a pastBook.
@@ -82,7 +95,7 @@ func (s *Store) readPastBook(name string) *pastBook {
 		return b
 	}
 
-	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads}
+	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads, "waiting": &b.waiting}
 	// Consume the bracket that closes the students, and then decode the remaining fields.
 	for _, err := d.Token(); err == nil && d.More(); {
 		key, _ := d.Token() // if Token fails, Decode fails too and ends the loop

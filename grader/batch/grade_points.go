@@ -45,6 +45,8 @@ type Grade struct {
 	countedParts    []countedPart   // one for each graded part; nil if the verdict is Ungraded
 	rejectedAttempt *Grade          // the last attempt, if it could not be fully tested and an earlier one counts
 	partsNotDue     []string        // the parts that aren't due yet, which the feedback omits; set by Report
+	inDoubt         bool            // the answer to an open question may change the points; set by Report
+	reportWaits     bool            // the feedback archives leave the student out, because of an open question; set by Report
 
 	record     *Record     // the attempt's stored result; nil after dropRecords
 	lab        *grader.Lab // the version of the lab that the attempt was graded with

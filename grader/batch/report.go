@@ -46,7 +46,10 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	}
 
 	r := b.newReview(states)
-	if err := r.run(lab, past, now); err != nil {
+	if err := r.checkGrades(lab, past, now); err != nil {
+		return nil, err
+	}
+	if err := r.finish(r.draftUploads(past, now)); err != nil {
 		return nil, err
 	}
 	if err := s.writeReviewStates(r.states); err != nil {
@@ -191,10 +194,9 @@ func (b *GradeBook) setPrevious(past *pastBook) {
 	}
 }
 
-// run writes the upload files, and adds a warning to r.Unresolved for each grade that may be wrong. Afterwards,
-// r.states has what the next command must remember. `lab` is the lab that a regrade would use, and `past` is the
-// previous grade book, or nil.
-func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
+// checkGrades asks a question about each grade that may be wrong. `lab` is the lab that a regrade would use, and `past` is
+// the previous grade book, or nil.
+func (r *review) checkGrades(lab *grader.Lab, past *pastBook, now time.Time) error {
 	for _, g := range r.Students {
 		g.partsNotDue = r.folder.partsNotDue(g, now)
 	}
@@ -205,23 +207,9 @@ func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
 	r.checkYear()
 	r.checkLoweredGrades(past) // resets r.states, so it must precede all questions about single students
 
-	uploads, err := r.writeUploads(past, now)
-	if err != nil {
-		return err
-	}
-	r.noteGrades(past)
-	if !r.options.passesFreeDaysOn {
-		r.noteFreshFreeDays(past)
-	}
-	r.noteFixedFreeDays(past)
-
-	r.checkUploads(uploads)
 	r.checkSettings(lab, now)
 	r.checkTables()
 	r.checkFreeDays()
-	if r.checkCourse != nil {
-		r.checkCourse(r)
-	}
 	r.checkPeople()
 	r.checkMissingCode()
 	r.checkUnreadable()
@@ -236,6 +224,20 @@ func (r *review) run(lab *grader.Lab, past *pastBook, now time.Time) error {
 	r.checkTimes()
 	r.checkClones()
 	r.checkParts()
+	return nil
+}
+
+// finish ends the review after its last question. It writes the uploads, and adds the notes that need no answer.
+// Afterwards, r.states has what the next command must remember.
+func (r *review) finish(u *uploader) error {
+	if err := u.write(); err != nil {
+		return err
+	}
+	r.noteGrades(u.past)
+	if !r.options.passesFreeDaysOn {
+		r.noteFreshFreeDays(u.past)
+	}
+	r.noteFixedFreeDays(u.past)
 	r.keepNotesOfUngraded()
 	return nil
 }

@@ -90,9 +90,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 	readers := make(map[feedbackAddress][]*Grade)
 	used := false // whether anyone submitted through this LMS
 	for _, g := range b.Students {
-		// Ungraded students get no feedback yet. The exception is a submission in which the grader could not tell
-		// which code to grade, because the student can fix that problem.
-		pending := g.Verdict == Ungraded && !g.record.Unrecognized
+		pending := g.Verdict == Ungraded || g.reportWaits
 		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""
 		wanted, hasRow := b.getsReport[bookRow{g.student, system}]

@@ -203,6 +203,9 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	for _, n := range b.Unresolved {
 		class.Unresolved = append(class.Unresolved, n.In(v.lang))
 	}
+	if b.Waiting.Students != nil {
+		class.Notes = append(class.Notes, b.Waiting.Text().In(v.lang))
+	}
 
 	writeClass := func(w *bytes.Buffer) error { return export.WriteClass(w, class) }
 	if err := s.writeOrRemove(b, "report.html", "", true, writeClass); err != nil {

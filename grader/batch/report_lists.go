@@ -24,6 +24,9 @@ func (s *Store) writeLists(b *GradeBook) error {
 		for _, note := range b.Unresolved {
 			fmt.Fprintln(w, note.In(b.folder.course.Feedback.Lang))
 		}
+		if b.Waiting.Students != nil {
+			fmt.Fprintln(w, b.Waiting.Text().In(b.folder.course.Feedback.Lang))
+		}
 		return nil
 	})
 }

@@ -111,7 +111,7 @@ func (b *GradeBook) archiveStep(name string, parcels []feedbackParcel) step {
 // classStep describes exportClass.
 func (b *GradeBook) classStep() step {
 	inputs := func(h *hasher) {
-		h.add(b.stamps.settings, b.options.heading, b.Scope(), b.Notes, b.Unresolved)
+		h.add(b.stamps.settings, b.options.heading, b.Scope(), b.Notes, b.Unresolved, b.Waiting)
 		for _, g := range b.Students {
 			h.add(b.stampOf(g), g.previousFinal)
 		}

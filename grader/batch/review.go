@@ -13,17 +13,18 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
-// A review collects warnings ("notes") that a grade may be wrong, during one call of Report. Each note is shown again
-// after every command, until the instructor fixes its cause or accepts it with --confirm.
+// A review collects the open questions about grades that may be wrong, during one call of Report. Each question is asked
+// again after every command, until the instructor fixes its cause or accepts it with --confirm. Meanwhile, the uploads
+// leave out the students whom it may affect.
 type review struct {
 	*GradeBook
-	storedStates, states map[string]reviewState // by student ID, before and after this command
-	confirmedIDs         map[string]bool        // the IDs of the students named with --confirm
-
-	checkCourse func(*review) // asks the questions that arise only in a course; may be nil
+	storedStates, states map[string]reviewState   // by student ID, before and after this command
+	confirmedIDs         map[string]bool          // the IDs of the students named with --confirm
+	inDoubt              map[*roster.Student]bool // the students whose grades an open question may affect
 }
 
 // wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
@@ -36,6 +37,7 @@ func (b *GradeBook) newReview(stored map[string]reviewState) *review {
 		storedStates: stored,
 		states:       make(map[string]reviewState),
 		confirmedIDs: make(map[string]bool),
+		inDoubt:      make(map[*roster.Student]bool),
 	}
 	for _, name := range b.folder.course.Confirm {
 		if student, _ := b.folder.Find(name); student != nil { // ambiguityError already rejected unknown names
@@ -63,6 +65,12 @@ func (r *review) isConfirmed(studentID, noteID, subject string) bool {
 // wasAsked reports whether the previous command has shown a warning, or found it confirmed.
 func (r *review) wasAsked(studentID, noteID, subject string) bool {
 	return hasKey(r.storedStates[studentID].Notes, noteKey(noteID, subject))
+}
+
+// wasOpen reports whether the previous command has left a question open.
+func (r *review) wasOpen(studentID, noteID, subject string) bool {
+	accepted, shown := r.storedStates[studentID].Notes[noteKey(noteID, subject)]
+	return shown && !accepted
 }
 
 // updateConfirmation records that the warning noteID applies to a student, and reports whether the instructor accepted
@@ -100,8 +108,33 @@ func (r *review) confirmHint(ids ...string) i18n.Text {
 	return i18n.Sprintf(". If it is right: %s", "。确认无误：%s", r.confirmFlag(ids...))
 }
 
-// noteAssumption adds a note that lists the students whose grades rest on an unconfirmed assumption.
+// noteAssumption adds a question that lists the students whose grades rest on an unconfirmed assumption.
 func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjectOf subjectFunc) {
+	open, hint := r.unconfirmed(noteID, subjectOf)
+	r.noteStudents(message, remedy.Add(hint), open)
+}
+
+// noteWiderAssumption is like noteAssumption, for an assumption that may also affect the students whom othersOf returns
+// for the listed ones. The question names these too.
+func (r *review) noteWiderAssumption(
+	noteID string, message, remedy i18n.Text, subjectOf subjectFunc, othersOf func([]*roster.Student) []*roster.Student,
+) {
+	open, hint := r.unconfirmed(noteID, subjectOf)
+	listed, list := r.listStudents(open)
+	if listed == nil {
+		return
+	}
+
+	others := othersOf(listed)
+	if others != nil {
+		remedy = remedy.Add(i18n.Sprintf(". This also holds back the grades of %s", "。这也会暂缓 %s 的成绩", formatStudents(others...)))
+	}
+	r.askAbout(append(listed, others...), i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, list, remedy.Add(hint)))
+}
+
+// unconfirmed records that a question applies to the students for whom subjectOf returns a nonempty text. It returns a
+// subjectFunc for those among them whose question is still open, and the sentence that says how to confirm it.
+func (r *review) unconfirmed(noteID string, subjectOf subjectFunc) (open subjectFunc, hint i18n.Text) {
 	var ids []string
 	subjects := make(map[*Grade]string)
 	for _, g := range r.Students {
@@ -110,7 +143,7 @@ func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjec
 			subjects[g] = text
 		}
 	}
-	r.noteStudents(message, remedy.Add(r.confirmHint(ids...)), func(g *Grade) string { return subjects[g] })
+	return func(g *Grade) string { return subjects[g] }, r.confirmHint(ids...)
 }
 
 // keepConfirmations is for a warning that this command doesn't show. It copies the warning's stored state to the new
@@ -140,34 +173,34 @@ func (r *review) keepNotesOfUngraded() {
 	}
 }
 
-// noteStudents adds a warning that lists the students for whom subjectOf returns a nonempty text. It doesn't check for
+// noteStudents adds a question that lists the students for whom subjectOf returns a nonempty text. It doesn't check for
 // --confirm, so it suits problems that must be fixed, such as a missing submission time.
 func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) {
-	var students []i18n.Text
+	if students, list := r.listStudents(subjectOf); students != nil {
+		r.askAbout(students, i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, list, remedy))
+	}
+}
+
+// listStudents returns the students for whom subjectOf returns a nonempty text, and a list of them with these texts.
+func (r *review) listStudents(subjectOf subjectFunc) (students []*roster.Student, list i18n.Text) {
+	var items []i18n.Text
 	for _, g := range r.Students {
 		text := subjectOf(g)
 		if text == "" {
 			continue
 		}
+		students = append(students, g.student)
 
 		// If the text is a list of submission IDs, put the word "attempt" before it. subjectOf can't add that word
 		// itself: confirmations are stored under a hash of its text, so changing the text would lose them.
 		first, _, _ := strings.Cut(text, " ")
 		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
-			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", formatStudents(g.student), text))
+			items = append(items, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", formatStudents(g.student), text))
 		} else {
-			students = append(students, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), text))
+			items = append(items, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), text))
 		}
 	}
-
-	if students != nil {
-		r.addUnresolved(i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, i18n.Join(students, comma), remedy))
-	}
-}
-
-func (b *GradeBook) addUnresolved(note i18n.Text) {
-	b.Notes = append(b.Notes, note)
-	b.Unresolved = append(b.Unresolved, note)
+	return students, i18n.Join(items, comma)
 }
 
 // noteGrades adds informational notes, which need no confirmation.

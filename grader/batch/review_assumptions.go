@@ -99,7 +99,7 @@ func (r *review) checkPeople() {
 		remedy = remedy.Add(i18n.New(`. For a teacher, or a student who has left, write "yes" in the roster's column "dropped"`,
 			`。如果是教师或已退课的人，请在学生名单的 "dropped" 列里写上 "yes"`))
 	}
-	r.noteAssumption("stranger",
+	r.noteWiderAssumption("stranger",
 		i18n.New("A row matches nobody in the grade book or the downloads, so it counts as another student",
 			"有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
 		remedy,
@@ -108,7 +108,8 @@ func (r *review) checkPeople() {
 				return ""
 			}
 			return g.student.Assumptions[roster.UnmatchedRow]
-		})
+		},
+		r.mayBeMistakenFor)
 
 	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas",
@@ -222,13 +223,15 @@ func (f *folder) needsRepacking(g *Grade) bool {
 func (r *review) checkUnreadable() {
 	f := r.folder
 	var unrecognized []i18n.Text
+	var students []*roster.Student
 	for _, g := range r.Students {
 		if g.Verdict == Ungraded && g.record.Unrecognized && !g.isUnsupported() && !f.needsRepacking(g) && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
+			students = append(students, g.student)
 		}
 	}
 	if unrecognized != nil {
-		r.addUnresolved(i18n.Sprintf(
+		r.askAbout(students, i18n.Sprintf(
 			`Not graded, because it is unclear which code to grade: %s. Ask for another submission, or set the student's points in the course file. `+
 				`If everyone has the lab in the same folder, name it there, such as folder = "lab3", and add --regrade. `+
 				`If your course doesn't use MIT's interface, see docs/instructors/other-courses.md`,
@@ -351,7 +354,7 @@ func (r *review) checkEarlierAttempts() {
 	}
 
 	if !r.updateConfirmation(wholeClass, "no-earlier-attempts", setting) {
-		r.addUnresolved(i18n.Sprintf(
+		r.askAboutClass(i18n.Sprintf(
 			"Grades may be too low, because earlier attempts count with %s, but the merged folders have only one download. "+
 				"If there were earlier downloads, grade them too, oldest first, and keep the results folders between runs",
 			"成绩可能偏低：设置了 %s，之前的提交也可以计分，但合并的文件夹里只有一次下载的提交。"+

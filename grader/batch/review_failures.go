@@ -141,7 +141,7 @@ func (g *Grade) isUnsupported() bool {
 // cause this on purpose, so the note stays until they have a grade.
 func (r *review) checkUnsupported() {
 	var examples []*Record
-	students := make(map[i18n.Text][]i18n.Text) // by reason
+	students := make(map[i18n.Text][]*roster.Student) // by reason
 	for _, g := range r.Students {
 		if !g.isUnsupported() {
 			continue
@@ -150,17 +150,17 @@ func (r *review) checkUnsupported() {
 		if students[reason] == nil {
 			examples = append(examples, g.record)
 		}
-		students[reason] = append(students[reason], i18n.Verbatim(formatStudents(g.student)))
+		students[reason] = append(students[reason], g.student)
 	}
 
 	oneLine := func(s string) string { return strings.ReplaceAll(s, "\n", " ") }
 	for _, record := range examples {
 		advice := i18n.New(oneLine(record.Advice.In("en")), oneLine(record.Advice.In("zh")))
-		r.addUnresolved(i18n.Sprintf(
+		r.askAbout(students[record.Reason], i18n.Sprintf(
 			"Not graded: %s (%v). %v. Then add --regrade. In a batch, the course year is the course file's setting edition. "+
 				"If the student changed the course's files, ask for another submission, or set their attempt or points in the course file",
 			"没有评分：%s（%v）。%v。然后加上 --regrade。批量评分时，课程年份由课程文件的 edition 设置。"+
 				"如果是学生改动了课程的文件，请让其重新提交，或在课程文件里设置其 attempt 或 points",
-			i18n.Join(students[record.Reason], comma), record.Reason, advice))
+			formatStudents(students[record.Reason]...), record.Reason, advice))
 	}
 }

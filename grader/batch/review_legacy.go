@@ -35,7 +35,7 @@ func (r *review) checkLegacyNames() (misread []string) {
 			"请在课程文件里加上 edition = %q，并用 --course 给出。%v", course.Profile, remedy)
 	}
 	if err := names.ambiguous; err != nil {
-		r.addUnresolved(i18n.Sprintf("All grades may be wrong: %v, and add --regrade",
+		r.askAboutClass(i18n.Sprintf("All grades may be wrong: %v, and add --regrade",
 			"所有成绩都可能有误：%v，并加上 --regrade", err.Message()))
 		return nil
 	}
@@ -71,7 +71,8 @@ func (r *review) checkLegacyNames() (misread []string) {
 		return format(g) + " → " + format(right)
 	})
 	if len(r.Unresolved) == notes && affectsLaterWork {
-		r.addUnresolved(i18n.Sprintf("Later submissions may get wrong grades, because %v. %v",
+		// No grade is wrong yet. Once one is, the question above names it.
+		r.askAbout(nil, i18n.Sprintf("Later submissions may get wrong grades, because %v. %v",
 			"之后的提交可能得到错误的成绩，因为%v。%v", cause, remedy))
 	}
 	return misread

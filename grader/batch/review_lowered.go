@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // checkLoweredGrades warns about each student whose grade is lower than after an earlier command, and updates the
@@ -39,6 +40,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	var lowered []i18n.Text
 	var ids []string
+	var students []*roster.Student
 	for _, g := range r.Students {
 		if g.Verdict == Ungraded {
 			continue
@@ -46,7 +48,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		var drops []i18n.Text
 		r.states[g.ID], drops = r.states[g.ID].updateBest(g, len(c.deadlines) > 0)
 		if drops != nil {
-			ids = append(ids, g.ID)
+			ids, students = append(ids, g.ID), append(students, g.student)
 			lowered = append(lowered, i18n.Sprintf(
 				"%s (%s)",
 				"%s（%s）", formatStudents(g.student), i18n.Join(drops, semicolon)))
@@ -54,7 +56,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 
 	if lowered != nil {
-		r.addUnresolved(i18n.Sprintf(
+		r.askAbout(students, i18n.Sprintf(
 			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: %s",
 			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：%s", i18n.Join(lowered, comma), r.confirmFlag(ids...)))
 	}

@@ -27,17 +27,11 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 	a := f.assignment
 	c := f.course
 	if c.wasEdited() {
-		r.addUnresolved(i18n.Sprintf(
+		r.askAboutClass(i18n.Sprintf(
 			"%s has changed. The results folder uses its own copy until you pass the file with --course",
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
-	if !r.options.comparesSettings {
-		if changes := f.spec.changes(f.unappliedSpec(current)); changes != nil {
-			r.addUnresolved(i18n.Sprintf(
-				"No effect, because everyone gets the tests and settings of the first batch: your changes to %s. Preview them with --regrade, and use them with --regrade=accept",
-				"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
-		}
-	}
+	r.checkUnappliedSettings(current)
 	r.checkRules()
 	misread := r.checkLegacyNames()
 
@@ -56,9 +50,29 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			return isMisread || r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
 		})
 		if len(finding.Keys) > 0 {
-			r.addUnresolved(finding.Message().Add(r.confirmHint()))
+			r.askAboutClass(finding.Message().Add(r.confirmHint()))
 		}
 	}
+}
+
+// checkUnappliedSettings lists the instructor's changes to how the tests run. The question can be confirmed, because a
+// finished lab may share its tests or its settings with a later one.
+func (r *review) checkUnappliedSettings(current *grader.Lab) {
+	wanted := r.folder.unappliedSpec(current)
+	changes := r.folder.spec.changes(wanted)
+	if changes == nil || r.updateConfirmation(wholeClass, "unapplied-settings", new(wanted.settings()).Key("")) {
+		return
+	}
+
+	preview := i18n.New("add --regrade", "加上 --regrade")
+	if lab := r.options.confirmScope; lab != "" {
+		preview = i18n.Sprintf("run grade batch COURSE/%s --regrade with your --out", "运行 grade batch COURSE/%s --regrade 并加上你的 --out", lab)
+	}
+	r.askAboutClass(i18n.Sprintf(
+		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+
+			"To preview them, %v, and then use --regrade=accept. To keep the lab as it is: %s",
+		"没有效果，因为这个实验沿用第一次评分时的测试和设置：你对%s的修改。要预览新成绩，请%v，然后用 --regrade=accept 采用。要保持不变：%s",
+		i18n.Join(changes, comma), preview, r.confirmFlag()))
 }
 
 // unappliedSpec returns f.spec with the instructor's changes to how the tests run, such as their seeds and limits. A

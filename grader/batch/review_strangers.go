@@ -25,15 +25,6 @@ func strangerSubject(s *roster.Student) string {
 	return strings.Join(labels, " ")
 }
 
-// strangersWithCode returns the people in a course's lab who submitted, but whom no roster lists. It omits those whose
-// question is confirmed.
-func (r *review) strangersWithCode() []*roster.Student {
-	return slices.DeleteFunc(slices.Clone(r.folder.Students), func(s *roster.Student) bool {
-		isStranger := r.folder.course.ofSemester && s.Removed && !s.IsListed() && !isTestStudent(s)
-		return !isStranger || s.Attempts == nil || r.isConfirmed(s.ID, strangerNote, strangerSubject(s))
-	})
-}
-
 // hasAnonymousWorksheet reports whether the newest worksheet from Moodle names nobody, and no table matches its
 // participants with enrolled students.
 func (f *folder) hasAnonymousWorksheet() bool {

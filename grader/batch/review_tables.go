@@ -34,7 +34,7 @@ func (r *review) checkTables() {
 		// A confirmation doesn't cover an edited version of the file.
 		subject := file.Contents + strings.Join(file.Tables[0].UnusedColumns, ",")
 		if reason.En != "" && !r.updateConfirmation(wholeClass, "unused-table", subject) {
-			r.addUnresolved(i18n.Sprintf("%s: %s, or withdraw the file", "%s：%s，或撤回该文件",
+			r.askAboutClass(i18n.Sprintf("%s: %s, or withdraw the file", "%s：%s，或撤回该文件",
 				name, reason).Add(r.confirmHint()))
 		}
 	}

@@ -529,12 +529,20 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 	book.options = reportOptions{
 		heading:      strings.TrimPrefix(l.semester.shared.Title+" · "+l.files.Name, " · "),
 		confirmScope: l.files.Name,
-		ownsFolder:   true, skipsUnchanged: true, passesFreeDaysOn: true, comparesSettings: true,
+		ownsFolder:   true, skipsUnchanged: true, passesFreeDaysOn: true,
 	}
 	f.confirmedVanished = l.vanished
 	r := book.newReview(l.history.reviewStates(book, l.renewed))
-	r.checkCourse = l.review
-	if err := r.run(l.batch.o.Lab, past, request.Now); err != nil {
+	if err := r.checkGrades(l.batch.o.Lab, past, request.Now); err != nil {
+		return err
+	}
+	l.review(r)
+	for _, g := range book.Students {
+		g.inDoubt = r.inDoubt[g.student] // the questions about uploads can't change the points
+	}
+	uploads := r.draftUploads(past, request.Now)
+	l.checkForgottenUploads(uploads)
+	if err := r.finish(uploads); err != nil {
 		return err
 	}
 	l.history.setReviewStates(r.states)

@@ -15,29 +15,12 @@ import (
 func (l *labRun) review(r *review) {
 	l.semester.roster.checkStrangers(r)
 	l.checkDroppedInTables(r)
-	l.checkUnappliedSettings(r)
 	l.checkSecretSeed(r)
 	l.checkRepeatedFiles(r)
 	l.checkLaterTimes(r)
 	l.checkGitFiles(r)
 	l.checkNewTeams(r)
 	l.semester.roster.checkUnspentDays(r)
-}
-
-// checkUnappliedSettings lists the instructor's changes to how the tests run. The question can be confirmed, because a
-// finished lab may share its tests or its settings with a later one.
-func (l *labRun) checkUnappliedSettings(r *review) {
-	wanted := r.folder.unappliedSpec(l.batch.o.Lab)
-	changes := l.spec.changes(wanted)
-	if changes == nil || r.updateConfirmation(wholeClass, "unapplied-settings", new(wanted.settings()).Key("")) {
-		return
-	}
-	r.addUnresolved(i18n.Sprintf(
-		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+
-			"To preview them, run grade batch COURSE/%s --regrade with your --out. To keep the lab as it is: %s",
-		"没有效果，因为这个实验沿用第一次评分时的测试和设置：你对%s的修改。"+
-			"要预览新成绩，请运行 grade batch COURSE/%s --regrade 并加上你的 --out。要保持不变：%s",
-		i18n.Join(changes, comma), l.files.Name, r.confirmFlag()))
 }
 
 // checkSecretSeed warns if later labs have the same secret seed. This lab's feedback shows it after the deadline.
@@ -55,7 +38,7 @@ func (l *labRun) checkSecretSeed(r *review) {
 		}
 	}
 	if names != nil {
-		r.addUnresolved(i18n.Sprintf(
+		r.askAboutClass(i18n.Sprintf(
 			"The feedback reveals the secret seed of %s, because it is the same. Set another seeds.first_env in each lab's course file",
 			"反馈会泄露 %s 的保密种子，因为它们的种子相同。请在每个实验的课程文件里设置不同的 seeds.first_env",
 			strings.Join(names, ", ")).Add(r.confirmHint()))
@@ -115,7 +98,7 @@ func (l *labRun) checkGitFiles(r *review) {
 		}
 	}
 	if files != nil {
-		r.addUnresolved(i18n.Sprintf(
+		r.askAboutClass(i18n.Sprintf(
 			"Git may leave out or change students' code, and so give other grades in a clone, because of %s. "+
 				"Replace those students' folders with zips. If you don't keep the course in Git: --confirm %s",
 			"由于 %s，Git 可能漏掉或改动学生的代码，使克隆里的成绩不同。"+
@@ -145,18 +128,20 @@ func (l *labRun) checkNewTeams(r *review) {
 		})
 }
 
-// checkUnspentDays lists the students who use free late days that an earlier lab may take once it has their grade.
+// checkUnspentDays lists the students whose grades depend on free late days that an earlier lab may still take or return,
+// because an open question affects them there.
 func (c *courseRoster) checkUnspentDays(r *review) {
 	earlier := make(map[string]string) // by student ID
-	for i, lab := range c.ungradedIn {
+	for i, lab := range c.inDoubtIn {
 		earlier[r.folder.StudentOf(&c.list.Rows[i].Person).ID] = lab
 	}
 	r.noteStudents(
-		i18n.New("These students use free late days that an earlier lab may still need, because they have no grade there",
-			"这些学生用掉的免罚迟交天数可能还要用于之前的实验，因为他们在那里还没有成绩"),
+		i18n.New("These students need free late days, whose number depends on an open question in an earlier lab",
+			"这些学生需要免罚迟交天数，而剩余天数取决于之前实验里尚未解决的问题"),
 		i18n.New("Resolve that lab's question first", "请先解决那个实验的问题"),
 		func(g *Grade) string {
-			if g.freeDaysUsed == 0 {
+			total := r.folder.course.startingBalance(g.student).Total
+			if g.freeDaysUsed == 0 && !(g.penalized && isPositive(total)) {
 				return ""
 			}
 			return earlier[g.ID]

@@ -28,8 +28,8 @@ type courseRoster struct {
 	class *roster.Roster // derived from the roster alone
 	// enrolled has the rows that aren't marked in the column "dropped", by Person.Key.
 	enrolled map[string]bool
-	// ungradedIn has the last lab so far in which a student is not graded, by the index of the student's row.
-	ungradedIn map[int]string
+	// inDoubtIn has the last lab so far in which a student's use of free days is unsettled, by the index of the student's row.
+	inDoubtIn map[int]string
 }
 
 func (s *semesterRun) readRoster() (*courseRoster, error) {
@@ -65,7 +65,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 
 	// If the roster is an export of the grade book, it is too old to base an upload on, so only its rows are kept.
 	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
-	r := &courseRoster{notes: class.Notes, ungradedIn: make(map[int]string)}
+	r := &courseRoster{notes: class.Notes, inDoubtIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
 	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
 
@@ -143,9 +143,9 @@ func (r *courseRoster) removal(class *roster.Roster) ledger.Entry {
 // spendFreeDays deducts the free late days that a lab has used. A student who has no grade yet has used none.
 func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 	used := make(map[*roster.Student]int)
-	ungraded := make(map[*roster.Student]bool)
+	unsettled := make(map[*roster.Student]bool)
 	for _, g := range b.Students {
-		ungraded[g.student] = g.Verdict == Ungraded
+		unsettled[g.student] = g.Verdict == Ungraded || (g.inDoubt && b.folder.course.hasLatePenalty())
 		used[g.student] = g.freeDaysUsed
 	}
 	for i := range r.list.Rows {
@@ -154,8 +154,8 @@ func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 		start := b.folder.course.startingBalance(s)
 		row.FreeDays = new(start.Left - used[s])
 		row.TotalFreeDays = start.Total
-		if ungraded[s] {
-			r.ungradedIn[i] = lab
+		if unsettled[s] {
+			r.inDoubtIn[i] = lab
 		}
 	}
 }
@@ -222,8 +222,7 @@ func (c *courseRoster) checkStrangers(r *review) {
 
 	var people []i18n.Text
 	var ids []string
-	var affected []*roster.Student
-	hasCode := false
+	var strangers []*roster.Student
 	members := c.members(r.folder.Roster)
 	for _, s := range r.folder.Students {
 		if _, listed := members[s]; listed || isTestStudent(s) {
@@ -235,8 +234,7 @@ func (c *courseRoster) checkStrangers(r *review) {
 		if !r.updateConfirmation(s.ID, strangerNote, strangerSubject(s)) {
 			people = append(people, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(s), files[s]))
 			ids = append(ids, s.ID)
-			affected = append(affected, s.Mates...)
-			hasCode = hasCode || s.Attempts != nil
+			strangers = append(strangers, s)
 		}
 	}
 	if people == nil {
@@ -244,7 +242,7 @@ func (c *courseRoster) checkStrangers(r *review) {
 	}
 
 	if r.folder.hasAnonymousWorksheet() {
-		r.addUnresolved(i18n.New(
+		r.askAboutClass(i18n.New(
 			"Nobody has points, because the worksheet is anonymous. Choose Reveal student identities in Moodle, and download both files again",
 			"评分表是匿名的，所以没有人得分。请在 Moodle 里选择 Reveal student identities，再重新下载两个文件"))
 		return
@@ -252,17 +250,15 @@ func (c *courseRoster) checkStrangers(r *review) {
 
 	question := i18n.Sprintf("Not in the roster, so they get no grade: %s. ", "不在学生名单里，所以没有成绩：%s。", i18n.Join(people, comma))
 	// If the deleted row named the team, nothing shows any more who shared the code.
-	losers := slices.DeleteFunc(enrolledStudents(r.folder.Roster), func(s *roster.Student) bool {
-		return !slices.Contains(affected, s) && !(hasCode && s.Attempts == nil)
+	others := r.mayBeMistakenFor(strangers)
+	losers := r.studentsWhere(func(g *Grade) bool {
+		isMate := func(s *roster.Student) bool { return slices.Contains(s.Mates, g.student) }
+		return slices.Contains(others, g.student) || slices.ContainsFunc(strangers, isMate)
 	})
-	if len(losers) > 0 {
-		question = question.Add(i18n.Sprintf("Their teammates, and students without a submission, may lose points as a result: %s. ",
-			"这些学生是他们的队友或者没有提交，可能因此失分：%s。", formatStudents(losers...)))
+	if losers != nil {
+		question = question.Add(i18n.Sprintf("This holds back the grades of %s. ", "这会暂缓 %s 的成绩。", formatStudents(losers...)))
 	}
-	if len(losers) > 0 && len(r.Uploads) > 0 && len(r.strangersWithCode()) > 0 {
-		question = question.Add(i18n.New("For now, the upload gives no 0 for a missing submission. ", "上传文件暂时不给没有提交的学生 0 分。"))
-	}
-	r.addUnresolved(question.Add(i18n.Sprintf(
+	r.askAbout(losers, question.Add(i18n.Sprintf(
 		`If someone has left the course, keep their row, and write "yes" in its column "dropped". If someone is a student `+
 			"under another name, correct the name, or add it to the student's row. If nobody is affected: %s",
 		`如果有人已经退课，请保留其所在的行，并在 "dropped" 列里写上 "yes"。如果有人是某名学生的另一个名称，`+

@@ -47,35 +47,59 @@ func downloadOf(path string) string {
 
 // describeUploads adds to the lab's outcome whether the upload files are needed, and which grades they leave out.
 func (l *labRun) describeUploads(b *GradeBook) {
-	l.outcome.SameUploads = b.Uploads != nil
-	omitted := make(map[string]bool) // the students without a row
+	l.outcome.Waiting = b.Waiting
+	l.outcome.SameUploads = b.Uploads != nil && b.Waiting.Rows == 0
 	for _, u := range b.Uploads {
 		for _, s := range u.Students {
-			omitted[s.ID] = s.Outcome == lms.Kept || s.Outcome == lms.Unchanged
-			l.outcome.SameUploads = l.outcome.SameUploads && omitted[s.ID]
+			l.outcome.SameUploads = l.outcome.SameUploads && !s.HasRow()
 			if s.Outcome == lms.Kept {
 				l.outcome.Kept = append(l.outcome.Kept, semester.KeptGrade{Student: s.ID, Old: s.Old, New: s.New})
 			}
 		}
 	}
-	l.warnOfForgottenUploads(omitted)
 }
 
-// warnOfForgottenUploads names the students for whom the last upload file in the results had a grade that the history
-// lacks, as after "git revert". It only warns, because the course's questions must be the same in every clone.
-func (l *labRun) warnOfForgottenUploads(omitted map[string]bool) {
-	var ids []string
-	for _, u := range cmp.Or(l.store.readPastBook("grades.json"), &pastBook{}).uploads {
-		for _, s := range u.Students {
-			if omitted[s.ID] && s.Outcome == lms.Changed && !l.history.Students[s.ID].Review.Uploads.contains(u.System, s.New) {
-				ids = append(ids, s.ID)
+// checkForgottenUploads asks about the students for whom the last upload file in the results had a grade that the history
+// lacks, as after "git revert". The LMS may have that grade, and no row would correct it.
+func (l *labRun) checkForgottenUploads(u *uploader) {
+	const noteID = "forgotten-upload"
+	results := cmp.Or(l.store.readPastBook("grades.json"), &pastBook{})
+	for _, system := range uploadSystems {
+		written := make(map[string]lms.Change) // by student ID
+		for _, file := range results.uploads {
+			for _, s := range file.Students {
+				if file.System == system && s.HasRow() && !u.histories[s.ID].contains(system, s.New) {
+					written[s.ID] = s.Change
+				}
 			}
 		}
+		drafted := make(map[string]lms.Change)
+		for _, s := range u.draftedRows(system) {
+			drafted[s.ID] = s.Change
+		}
+
+		u.noteAssumption(noteID,
+			i18n.New("An earlier file had other grades for these students, but history.json has no record of it",
+				"之前的文件给这些学生的成绩不同，但 history.json 里没有记录"),
+			i18n.Sprintf("If you uploaded it, add --replace-grades=%s", "如果已经上传，请加上 --replace-grades=%s",
+				semester.ScopedNames(l.files.Name, []string{"STUDENT"})),
+			func(g *Grade) string {
+				now := drafted[g.ID]
+				was, isForgotten := written[g.ID]
+				// This run replaces the results, so only the history can keep the question open.
+				wasOpen := u.wasOpen(g.ID, noteID, string(system))
+				if now.HasRow() || !(wasOpen || (isForgotten && mayHaveReached(was, now))) {
+					return ""
+				}
+				return string(system)
+			})
 	}
-	if ids != nil {
-		l.batch.notify(i18n.Sprintf(
-			"Warning: an earlier file had other grades for %s, which history.json lacks. If you uploaded it, add --replace-grades=%s",
-			"警告：之前的文件给 %s 的成绩不同，而 history.json 里没有记录。如果已经上传，请加上 --replace-grades=%s",
-			joinFirstTen(ids), semester.ScopedNames(l.files.Name, ids)))
-	}
+}
+
+// mayHaveReached reports whether the LMS may have the grade of an earlier row instead of the current one. The export
+// shows that grade, or it still shows the grade from before that row. Any other value means that the history is newer
+// than the results, as after "git pull".
+func mayHaveReached(earlier, current lms.Change) bool {
+	shown := normalizeGrade(current.Old)
+	return earlier.New != current.New && (shown == earlier.New || shown == normalizeGrade(earlier.Old))
 }

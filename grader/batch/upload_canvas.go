@@ -18,46 +18,49 @@ func (u *uploader) canvasGradesGroups() bool {
 	return slices.ContainsFunc(u.Students, func(g *Grade) bool { return g.student.CanvasGroup() != "" })
 }
 
-// checkUnknownGroups withholds the grades of the students who have neither a file nor a team, if Canvas grades groups.
-// They may be members of a group that submitted, whose grade their 0 would replace.
+// checkUnknownGroups lists the students who have neither a file nor a team, if Canvas grades groups. They
+// may be members of any group that submitted. Their 0 would then replace the group's grade, and the group's row would
+// replace theirs.
 func (u *uploader) checkUnknownGroups() {
 	if !u.canvasGradesGroups() {
 		return
 	}
-	const noteID, subject = "unknown-group", string(lms.Canvas)
-	u.noteAssumption(noteID,
-		i18n.New("Some files seem to be named after groups, so the upload leaves out the students without a file or a team",
-			"有些文件似乎以小组命名，所以上传文件不含既没有文件也没有小组的学生"),
+	u.noteWiderAssumption("unknown-group",
+		i18n.New("Some files seem to be named after groups, but these students have neither a file nor a team",
+			"有些文件似乎以小组命名，但这些学生既没有文件也没有小组"),
 		i18n.New("Add a roster with the columns name and team", "请添加带有 name 和 team 两列的学生名单"),
 		func(g *Grade) string {
 			if s := g.student; g.Path != "" || s.Team != "" || s.Numbers[lms.Canvas] == "" {
 				return ""
 			}
-			u.withoutZero[g.student] = u.withoutZero[g.student] || !u.isConfirmed(g.ID, noteID, subject)
-			return subject
+			return string(lms.Canvas)
+		},
+		func([]*roster.Student) []*roster.Student {
+			return u.studentsWhere(func(g *Grade) bool { return g.student.CanvasGroup() != "" })
 		})
 }
 
 // checkGroupGrades lists the members of groups in Canvas who should have different grades after an upload.
-func (u *uploader) checkGroupGrades(files []*Upload) {
-	if !u.canvasGradesGroups() {
+func (u *uploader) checkGroupGrades(rows []StudentChange) {
+	if rows == nil || !u.canvasGradesGroups() {
 		return
 	}
 	after := make(map[string]string) // by student ID
-	for _, file := range files {
-		for _, s := range file.Students {
-			if s.Outcome != lms.Kept {
-				after[s.ID] = s.New
-			} else if s.Old != "EX" && s.Old != "N/A" { // a group's grade doesn't reach these members
-				after[s.ID] = normalizeGrade(s.Old)
-			}
+	for s := range u.notDue {
+		after[s.ID] = "-" // the student should have no grade yet
+	}
+	for _, s := range rows {
+		if s.Outcome != lms.Kept {
+			after[s.ID] = s.New
+		} else if s.Old != "EX" && s.Old != "N/A" { // a group's grade doesn't reach these members
+			after[s.ID] = normalizeGrade(s.Old)
 		}
 	}
 	u.noteAssumption("one-grade-per-group",
 		i18n.New("Canvas gives a whole group one grade, but these teammates' grades differ",
 			"Canvas 给整个小组同一个成绩，但这些队友的成绩不同"),
-		i18n.New("Before you upload, edit the assignment, and turn on Assign Grades to Each Student Individually",
-			"上传之前，请编辑作业，打开 Assign Grades to Each Student Individually"),
+		i18n.New("Edit the assignment, and turn on Assign Grades to Each Student Individually",
+			"请编辑作业，打开 Assign Grades to Each Student Individually"),
 		func(g *Grade) string {
 			differs := func(s *roster.Student) bool { return after[s.ID] != "" && after[s.ID] != after[g.ID] }
 			if !slices.ContainsFunc(g.student.Mates, differs) {
@@ -78,7 +81,7 @@ func (u *uploader) checkAssignment(file *Upload) {
 	ask := func(noteID, en, zh string) {
 		question := i18n.Sprintf(en, zh, column).Add(u.confirmHint())
 		if !u.updateConfirmation(wholeClass, noteID, column) && !slices.Contains(u.Unresolved, question) {
-			u.addUnresolved(question)
+			u.askAboutClass(question)
 		}
 	}
 

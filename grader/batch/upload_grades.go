@@ -2,7 +2,10 @@ package batch
 
 // This file writes the CSV files with which the instructor uploads the grades to a learning management system (LMS),
 // either Canvas or Moodle. It fills in the grade books that the instructor exported from the LMS, or creates a new
-// grade book if there is no export. Existing grades in the LMS are replaced only on request.
+// grade book if there is no export.
+//
+// The uploads are drafted with all grades, because some questions are about the files as a whole. They are written only
+// after the last question, without the rows that any question puts in doubt.
 
 import (
 	"bytes"
@@ -80,37 +83,47 @@ type uploader struct {
 	selected   map[*roster.Student]bool // the students that Course.ReplaceOnly names
 	replaceAll bool                     // whether Course.ReplaceOnly contains "all"
 
+	past      *pastBook                // the previous grade book, or nil
 	histories map[string]uploadHistory // by student ID
-	// These two maps describe the grades that someone may have entered in the LMS by hand. The upload keeps the grades
-	// in `edited` ("85 ≠ 80"), and replaces the grades in `overwritten` ("85 → 80").
-	edited, overwritten map[*roster.Student]string
+	drafts    map[lms.System][]*draft  // one for each grade book of an LMS, the newest first
+
+	// These three maps describe the grades that someone may have entered in the LMS by hand. The upload keeps the grades
+	// in `edited` and `unexplained` ("85 ≠ 80"), and replaces the grades in `overwritten` ("85 → 80").
+	edited, unexplained, overwritten map[*roster.Student]string
 	// keptPoints has the points from earlier uploads that stay in the LMS, although the student now has no submission.
 	keptPoints map[bookRow]float64
 	reopened   map[*roster.Student]string // the grades that are left out, because they would use up an attempt in Moodle
 	oldReports map[*roster.Student]string // the changed grades whose comment in Moodle has an earlier report
 
-	// withoutZero is the set of students who have no submission, but get no 0 while a question about that is open.
-	withoutZero map[*roster.Student]bool
-	failed      []lms.System // the systems for which an upload file could not be built
+	notDue     map[*roster.Student]bool   // the students who get no 0 yet, because they can still submit
+	earlyZeros map[*roster.Student]string // the LMS in which such a student may have a 0 from an earlier upload
+	released   map[*roster.Student]bool   // the students in doubt whose rows don't wait (see pastBook.hasDoubtedRow)
 }
 
-// writeUploads writes the upload files for Canvas and Moodle, sets r.Uploads, and deletes outdated upload files. It
-// returns the uploader, so that checkUploads can report the problems that were found.
-func (r *review) writeUploads(past *pastBook, now time.Time) (*uploader, error) {
-	b, s := r.GradeBook, r.folder.store
+// A draft is the upload for one grade book, before the rows in doubt are held back.
+type draft struct {
+	book   lmsBook
+	grades []*lms.Grade // by the book's rows; nil for a row to leave out
+	file   *Upload
+}
+
+// draftUploads drafts the upload files for Canvas and Moodle, and asks the questions about them.
+func (r *review) draftUploads(past *pastBook, now time.Time) *uploader {
+	f := r.folder
 	u := &uploader{
-		review: r, now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
-		withoutZero: make(map[*roster.Student]bool), keptPoints: make(map[bookRow]float64),
+		review: r, now: now, past: past, histories: f.store.uploadHistories(f, r.storedStates, past),
+		drafts: make(map[lms.System][]*draft), keptPoints: make(map[bookRow]float64),
 		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
 		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
 		reopened: make(map[*roster.Student]string), oldReports: make(map[*roster.Student]string),
+		unexplained: make(map[*roster.Student]string), earlyZeros: make(map[*roster.Student]string),
+		notDue: make(map[*roster.Student]bool), released: make(map[*roster.Student]bool),
 	}
-	b.getsReport = make(map[bookRow]bool)
-	for _, g := range b.Students {
+	for _, g := range r.Students {
 		u.grades[g.student] = g
 	}
-	for _, name := range b.folder.course.ReplaceOnly {
-		student, _ := b.folder.Find(name) // unknown names were already rejected, so nil means "all"
+	for _, name := range f.course.ReplaceOnly {
+		student, _ := f.Find(name) // unknown names were already rejected, so nil means "all"
 		if student == nil {
 			u.replaceAll = true
 		} else {
@@ -121,40 +134,84 @@ func (r *review) writeUploads(past *pastBook, now time.Time) (*uploader, error) 
 	matchErr := u.checkUnmatched()
 	u.checkUnknownGroups()
 	for _, system := range uploadSystems {
-		u.addUploads(system, matchErr)
-	}
-
-	for _, file := range b.Uploads {
-		b.listFile(file.File)
-		if err := disk.Write(filepath.Join(s.dir, file.File), file.CSV); err != nil {
-			return nil, err
+		if u.draftFiles(system, matchErr) {
+			u.checkOmittedGrades(system)
 		}
 	}
-
-	return u, s.removeOutdatedUploads(u)
+	u.checkGroupGrades(u.draftedRows(lms.Canvas))
+	u.checkOldGrades()
+	return u
 }
 
-// removeOutdatedUploads deletes the upload files that this command didn't write. If a file for an LMS could not be
-// built, the earlier files for that LMS stay, and a warning names them.
-func (s *Store) removeOutdatedUploads(u *uploader) error {
-	entries, err := os.ReadDir(s.dir)
-	var kept []string
-	for _, e := range entries {
-		failed := func(system lms.System) bool { return strings.HasPrefix(e.Name(), uploadStem(system)) }
-		switch {
-		case !isUpload(e.Name()) || slices.Contains(u.Files, e.Name()):
-		case slices.ContainsFunc(u.failed, failed) && !u.options.ownsFolder:
-			kept = append(kept, e.Name())
-		default:
-			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
+// draftedRows returns the changes in all drafts for an LMS.
+func (u *uploader) draftedRows(system lms.System) (all []StudentChange) {
+	for _, d := range u.drafts[system] {
+		all = append(all, d.file.Students...)
+	}
+	return all
+}
+
+// write writes the upload files without the rows in doubt, and deletes the outdated files. It sets u.Uploads and
+// u.Waiting, and adds the written grades to u.states. No question may be asked afterwards.
+func (u *uploader) write() error {
+	u.getsReport = make(map[bookRow]bool)
+	for _, system := range uploadSystems {
+		if u.drafts[system] != nil {
+			u.addUploads(system)
+		}
+	}
+	for _, g := range u.Students {
+		g.reportWaits = u.waits(g.student)
+	}
+	u.noteRows()
+	for id, history := range u.histories {
+		if len(history) > 0 {
+			state := u.states[id]
+			state.Uploads = history
+			u.states[id] = state
 		}
 	}
 
-	if kept != nil {
-		u.addUnresolved(i18n.Sprintf("An earlier command wrote %s, so its grades may be out of date",
-			"%s 是之前的命令写出的，其中的成绩可能已经过时", strings.Join(kept, ", ")))
+	dir := u.folder.store.dir
+	for _, file := range u.Uploads {
+		u.listFile(file.File)
+		if err := disk.Write(filepath.Join(dir, file.File), file.CSV); err != nil {
+			return err
+		}
+	}
+
+	entries, err := os.ReadDir(dir)
+	for _, e := range entries {
+		if isUpload(e.Name()) && !slices.Contains(u.Files, e.Name()) {
+			err = cmp.Or(err, disk.Remove(filepath.Join(dir, e.Name())))
+		}
 	}
 	return err
+}
+
+// noteRows names the students who get no 0 yet, and those whose grades --replace-grades replaces although we didn't
+// upload them. Neither needs an answer.
+func (u *uploader) noteRows() {
+	var notDue, replaced []string
+	for _, g := range u.Students {
+		if u.notDue[g.student] {
+			notDue = append(notDue, formatStudents(g.student))
+		}
+		if change := u.overwritten[g.student]; change != "" && !g.reportWaits {
+			replaced = append(replaced, formatStudents(g.student)+" ("+change+")")
+		}
+	}
+	if notDue != nil {
+		u.Notes = append(u.Notes, i18n.Sprintf("The upload has no 0 yet for the students who can still submit without a penalty: %s",
+			"这些学生现在提交仍不扣分，所以上传文件暂时不给他们 0 分：%s", joinFirstTen(notDue)))
+	}
+	if replaced != nil {
+		u.Notes = append(u.Notes, i18n.Sprintf(
+			"The upload replaces grades that someone may have entered in the grade book: %s. "+
+				"To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
+			"上传会替换一些可能是手工录入成绩册的成绩：%s。"+
+				"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS", strings.Join(replaced, ", ")))
+	}
 }
 
 // uploadStem returns the start of the names of all upload files for an LMS.
@@ -162,62 +219,71 @@ func uploadStem(system lms.System) string { return "grades-" + strings.ToLower(s
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
-// addUploads adds the files for one LMS to u.Uploads. matchErr is not nil if a student may be listed under another
-// name, and would wrongly get 0 points. The instructor then gets a note instead of the files.
-func (u *uploader) addUploads(system lms.System, matchErr error) {
-	stem := uploadStem(system)
+// draftFiles adds the drafts for one LMS to u.drafts, and reports whether that succeeded for all its grade books.
+// matchErr is not nil if a student may be listed under another name, and would wrongly get 0 points. The instructor then
+// gets a question instead of the files.
+func (u *uploader) draftFiles(system lms.System, matchErr error) (complete bool) {
+	name := uploadStem(system) + ".csv"
 	books := booksOf(u.folder.Roster, system)
-	exported := books != nil
-	if !exported {
+	if books == nil {
 		b := u.createBook(system)
 		if b.students == nil {
-			return
+			return true
 		}
 		books = []lmsBook{b}
 	}
 
-	var all, selected []*Upload
-	refilled := false
-	for _, b := range books {
+	complete = true
+	for i, b := range books {
 		grades, err := u.decideGrades(b)
 		err = cmp.Or(err, matchErr)
-		if err != nil {
-			u.failed = append(u.failed, system)
-		}
-		if err != nil && all == nil {
-			u.addUnresolved(i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
-			return
+		if err != nil && i == 0 {
+			u.askAboutClass(i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", name, err))
+			return false
 		} else if err != nil {
-			u.addUnresolved(i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
-				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
+			u.askAbout(b.students, i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
+				"%s 缺少较早的成绩册里的学生，例如 %s：%v", name, b.students[0].ID, err))
+			complete = false
 			continue
 		}
 
-		file := u.buildFile(b, grades)
-		refilled = u.record(b, file) || refilled
-		if exported && system == lms.Canvas {
-			u.checkAssignment(file)
+		d := &draft{book: b, grades: grades, file: u.buildFile(b, grades)}
+		u.drafts[system] = append(u.drafts[system], d)
+		u.findOldReports(d)
+		if b.isExported() && system == lms.Canvas {
+			u.checkAssignment(d.file)
 		}
+	}
+	return complete
+}
+
+// addUploads turns the drafts for one LMS into files, and adds them to u.Uploads.
+func (u *uploader) addUploads(system lms.System) {
+	stem := uploadStem(system)
+	var all, selected []*Upload
+	refilled := false
+	for _, d := range u.drafts[system] {
+		u.holdBack(d)
+		file := u.buildFile(d.book, d.grades)
+		refilled = u.record(d.book, file) || refilled
 		all = addUpload(all, file, stem)
 
 		// The students whose grades the instructor chose to replace (Course.ReplaceOnly) also get a separate file.
-		for i, s := range b.students {
+		for i, s := range d.book.students {
 			if !u.selected[s] {
-				grades[i] = nil
+				d.grades[i] = nil
 			}
 		}
-		if file := u.buildFile(b, grades); file.Students != nil {
+		if file := u.buildFile(d.book, d.grades); file.Students != nil {
 			selected = addUpload(selected, file, stem+"-selected")
 		}
 	}
 
-	if refilled || (exported && !books[0].inLastInput) {
+	newest := u.drafts[system][0].book
+	if refilled || (newest.isExported() && !newest.inLastInput) {
 		u.Notes = append(u.Notes, oldExportNotes[system])
 	}
-	u.notePoints(all[0], exported)
-	if system == lms.Canvas {
-		u.checkGroupGrades(all)
-	}
+	u.notePoints(all[0], newest.isExported())
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
 }
 
@@ -334,7 +400,7 @@ func (u *uploader) dropRepeatedRows(b lmsBook, old []lms.Change, grades []*lms.G
 			grades[chosen] = grade
 			continue
 		}
-		u.addUnresolved(i18n.Sprintf(
+		u.askAbout([]*roster.Student{s}, i18n.Sprintf(
 			"The upload leaves out %s, who has several rows with different grades in the grade book (%s). Export the grade book again",
 			"上传文件不含 %s，因为该学生在成绩册里有多行，而且成绩不同（%s）。请重新导出成绩册", people[i].Name, strings.Join(cells, ", ")))
 	}
@@ -357,7 +423,8 @@ func (u *uploader) buildFile(b lmsBook, grades []*lms.Grade) *Upload {
 	file := &Upload{System: b.System, Upload: *out}
 	for i, change := range out.Changes {
 		if s := b.students[i]; change.Outcome != "" {
-			file.Students = append(file.Students, StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork()})
+			file.Students = append(file.Students,
+				StudentChange{ID: s.ID, Change: change, Nothing: !u.grades[s].hasWork(), Doubted: u.released[s]})
 		}
 	}
 	slices.SortStableFunc(file.Students, func(x, y StudentChange) int { return strings.Compare(x.ID, y.ID) })
@@ -381,98 +448,13 @@ func withOffsets(book lms.GradeBook, zone *time.Location) *lms.GradeBook {
 	return &book
 }
 
-// decideRow returns a version of `grade` to upload for a student, or nil.
-func (u *uploader) decideRow(b lmsBook, s *roster.Student, grade *lms.Grade, old oldGrade) *lms.Grade {
-	h := u.histories[s.ID]
-	switch {
-	case old.status.IsReopened() && !u.selected[s]:
-		// The row would grade the new, empty attempt, after which Moodle may open the next one.
-		if all := h[b.System]; len(all) == 0 || formatNumber(all[len(all)-1].Points) != old.New {
-			u.reopened[s] = old.New
-		}
-		return nil
-	case old.Outcome == lms.Unchanged && !u.withoutZero[s]:
-		grade.Replace = u.selected[s] || h.mayDiffer(b, old.Change)
-	case !u.grades[s].hasWork() || u.withoutZero[s]:
-		return u.decideZero(b, s, grade, old)
-	case old.Outcome == lms.Kept && !old.Final:
-		grade.Replace = u.decideReplacement(b, s, old)
-	}
-	return grade
-}
-
-// hasWork reports whether the student submitted something, or has points from the course file.
-func (g *Grade) hasWork() bool { return g.Path != "" || g.hasPersonalPoints() }
-
-// An oldGrade describes a student's cell in an exported grade book.
-type oldGrade struct {
-	lms.Change
-	assignment string // the result of assignmentKey
-	status     roster.MoodleStatus
-}
-
-// decideZero returns the grade to upload for a student who has no submission: a version of `zero`, or nil. If the LMS
-// keeps points from an earlier upload, it adds them to u.keptPoints.
-func (u *uploader) decideZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade) *lms.Grade {
-	if old.Outcome == lms.Kept && !old.Final && !u.withoutZero[s] && u.mayReplaceWithZero(b, s, old) {
-		zero.Replace = u.decideReplacement(b, s, old)
-		if zero.Replace && !u.selected[s] && u.histories[s.ID].provenance(b, old.assignment, old.Old) != fromUpload {
-			u.overwritten[s] = old.Old + " → " + old.New // even with --replace-grades=all
-		}
-	} else if (u.withoutZero[s] && old.Outcome != lms.Kept) || u.now.Before(u.grades[s].Extension) {
-		zero = nil
-	} else {
-		zero.Submitted = false
-	}
-
-	if old.Outcome == lms.Kept && (zero == nil || !zero.Replace) {
-		u.keptPoints[bookRow{s, b.System}] = u.histories[s.ID].pointsInLMS(b, old.Old)
-	}
-	return zero
-}
-
-// mayReplaceWithZero reports whether the upload may replace the grade in the LMS of a student who has no submission.
-// Such a grade was usually entered by hand, for example after an oral exam, so even --replace-grades=all keeps it. The
-// exceptions are a student whom the instructor names, and a grade from a recent upload file, for example because the
-// student was in the wrong team.
-func (u *uploader) mayReplaceWithZero(b lmsBook, s *roster.Student, old oldGrade) bool {
-	h := u.histories[s.ID]
-	if u.selected[s] || h.wroteRecently(b, old.assignment, old.Old) {
-		return true
-	}
-	if h.hasPoints(b.System) && h.pointsInLMS(b, old.Old) == 0 {
-		u.edited[s] = old.Old + " ≠ " + old.New
-	}
-	return false
-}
-
-// decideReplacement reports whether the upload replaces a student's existing grade in the LMS. If the grade may have
-// been entered by hand, and Course.ReplaceOnly doesn't cover the student, it adds the student to u.edited or
-// u.overwritten.
-func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change oldGrade) bool {
-	if u.selected[s] || u.replaceAll {
-		return true
-	}
-
-	replace := u.folder.course.ReplaceGrades
-	switch from := u.histories[s.ID].provenance(b, change.assignment, change.Old); {
-	case from == editedInLMS:
-		u.edited[s] = change.Old + " ≠ " + change.New
-		return false
-	case from == uncertain && replace:
-		u.overwritten[s] = change.Old + " → " + change.New
-	}
-	return replace
-}
-
 // record adds the grades in an upload file to the histories, and decides who gets a report. It returns true if an
 // earlier batch already wrote different grades into the same export b. The instructor probably uploaded those grades,
 // so b no longer shows what the LMS contains.
 func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 	filled, differs := false, false
-	comments := roster.WorksheetColumn(b.GradeBook, "Feedback comments")
-	for i, p := range b.People() {
-		s, change := b.students[i], file.Changes[i]
+	for i, s := range b.students {
+		change := file.Changes[i]
 		if u.grades[s] == nil || u.grades[s].Verdict == Ungraded {
 			continue
 		}
@@ -488,11 +470,18 @@ func (u *uploader) record(b lmsBook, file *Upload) (refilled bool) {
 		needsReport := u.grades[s].Path != "" || (b.System == lms.Moodle && h.hasPoints(b.System))
 		row := bookRow{s, b.System}
 		u.getsReport[row] = u.getsReport[row] || (hasNewGrade && needsReport)
-		if change.Outcome == lms.Changed && reportInComment.MatchString(comments[p.Number]) {
-			u.oldReports[s] = change.Old + " → " + change.New
-		}
 	}
 	return filled && differs
+}
+
+// findOldReports adds the grades that a draft changes to u.oldReports, if their comment in Moodle has a report.
+func (u *uploader) findOldReports(d *draft) {
+	comments := roster.WorksheetColumn(d.book.GradeBook, "Feedback comments")
+	for i, p := range d.book.People() {
+		if change := d.file.Changes[i]; change.Outcome == lms.Changed && reportInComment.MatchString(comments[p.Number]) {
+			u.oldReports[d.book.students[i]] = change.Old + " → " + change.New
+		}
+	}
 }
 
 // reportInComment matches the reports that the releases up to 0.13 uploaded as comments to Moodle. The export

@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -105,18 +104,18 @@ func (h uploadHistory) mayDiffer(b lmsBook, change lms.Change) bool {
 	})
 }
 
-// pointsInLMS returns the points from an upload file that the LMS may still have, or 0. `cell` is the student's grade
-// in the export b.
-func (h uploadHistory) pointsInLMS(b lmsBook, cell string) float64 {
+// mayBeInLMS returns the points from upload files that the LMS may have now. `cell` is the student's grade in the export
+// b.
+func (h uploadHistory) mayBeInLMS(b lmsBook, cell string) (points []float64) {
 	all := h[b.System]
 	if i := slices.IndexFunc(all, func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }); i >= 0 {
-		return all[i].Points
+		points = append(points, all[i].Points)
 	}
 	// An export can't show a grade that was written into it.
 	if n := len(all); n > 0 && all[n-1].Export == b.exportID {
-		return all[n-1].Points
+		points = append(points, all[n-1].Points)
 	}
-	return 0
+	return points
 }
 
 // contains reports whether any upload file had the grade that a cell of the grade book shows.
@@ -229,101 +228,6 @@ func (f *folder) renamedStudents() func(id string) *roster.Student {
 		}
 		return nil
 	}
-}
-
-// checkUploads warns the instructor about the upload files: grades that were edited by hand, and grades that the
-// files leave out. It also remembers the written grades for the next command.
-func (r *review) checkUploads(u *uploader) {
-	for id, history := range u.histories {
-		if len(history) > 0 {
-			state := r.states[id]
-			state.Uploads = history
-			r.states[id] = state
-		}
-	}
-
-	edited := func(g *Grade) string { return u.edited[g.student] }
-	if r.folder.course.ReplaceGrades || u.replaceAll {
-		remedy := i18n.New(
-			"To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
-			"要替换它，请再加上 --replace-grades=STUDENTS。要在这里也采用它，请在课程文件里设置该学生的 points")
-		if slices.ContainsFunc(r.Students, func(g *Grade) bool { return g.Late && edited(g) != "" }) {
-			remedy = i18n.New("For late work, the cause may be Canvas's late policy. ", "迟交的作业也可能是被 Canvas 的迟交规则扣了分。").Add(remedy)
-		}
-		r.noteAssumption("edited-in-lms",
-			i18n.New("Edited in the grade book since an upload, so the edited grade stays", "上传之后在成绩册里被改过，所以保留改过的成绩"),
-			remedy, edited)
-	} else {
-		r.keepConfirmations("edited-in-lms", edited)
-	}
-	r.noteStudents(i18n.New(
-		"The upload replaces grades that someone may have entered in the grade book",
-		"上传会替换一些可能是手工录入成绩册的成绩"),
-		i18n.New("To keep one, set the student's points in the course file, or name only the others: --replace-grades=STUDENTS",
-			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
-		func(g *Grade) string { return u.overwritten[g.student] })
-	r.noteAssumption("reopened",
-		i18n.New("Moodle has reopened the attempt, so the upload leaves out the grade", "Moodle 重新开放了提交，所以上传文件不含该成绩"),
-		i18n.New("To grade the new, empty attempt with it: --replace-grades=STUDENTS",
-			"要把它记在新的空白提交上：--replace-grades=STUDENTS"),
-		func(g *Grade) string { return u.reopened[g.student] })
-	r.noteAssumption("old-report",
-		i18n.New("The grade changes, but the comment in Moodle has an earlier report", "成绩变了，但 Moodle 的评语里还是之前的报告"),
-		i18n.New("After the upload, delete that report from the comment", "请在上传之后从评语里删除那份报告"),
-		func(g *Grade) string { return u.oldReports[g.student] })
-
-	for _, system := range uploadSystems {
-		r.checkOmittedGrades(u, system)
-	}
-}
-
-// checkOmittedGrades lists two kinds of students for whom the upload files of an LMS have no new grade: those who lost
-// their submission after an upload gave them points, and those whose files in the download have no user ID.
-func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
-	if slices.Contains(u.failed, system) {
-		return // another note says that the whole file is missing
-	}
-	uploaded := make(map[string]bool)
-	for _, file := range r.Uploads {
-		for _, s := range file.Students {
-			uploaded[s.ID] = uploaded[s.ID] || file.System == system
-		}
-	}
-
-	students := make(map[string]*roster.Student)
-	for _, s := range r.folder.Students {
-		students[s.ID] = s
-	}
-	var stale, ids []string
-	for _, id := range slices.Sorted(maps.Keys(u.histories)) {
-		written := u.histories[id][system]
-		s := students[id]
-		hasNothing := s == nil || (!s.Removed && len(s.Attempts) == 0 && u.edited[s] == "")
-		points := u.keptPoints[bookRow{s, system}]
-		if points == 0 && !uploaded[id] && hasNothing && len(written) > 0 {
-			points = written[len(written)-1].Points
-		}
-		if text := id + " (" + formatNumber(points) + ")"; points != 0 && !r.updateConfirmation(id, "stale-upload", text) {
-			stale, ids = append(stale, text), append(ids, id)
-		}
-	}
-	if stale != nil {
-		r.addUnresolved(i18n.Sprintf(
-			"An earlier file for %s gave points to students who now have no submission: %s. If you uploaded it, add a new export of the grade book, and grade with --replace-grades. "+
-				"If the grade stays even then, it may have been entered by hand. To replace it anyway: --replace-grades=STUDENTS",
-			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请重新导出并添加成绩册，再加上 --replace-grades 评分。"+
-				"如果成绩仍然保留，它可能是手工录入的。要一并替换：--replace-grades=STUDENTS",
-			system, strings.Join(stale, ", ")).Add(r.confirmHint(ids...)))
-	}
-
-	if len(r.folder.Books) > 0 {
-		return // checkUnmatched lists the students who are in no exported grade book
-	}
-	r.noteAssumption("no-user-id",
-		i18n.Sprintf("No upload file has these grades, because the download from %s has no user IDs for them",
-			"%s 的下载文件里没有这些学生的用户编号，所以上传文件里没有他们的成绩", system),
-		i18n.New("Add the exported grade book", "请添加导出的成绩册"),
-		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.System == system && !uploaded[g.ID] }))
 }
 
 // importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`

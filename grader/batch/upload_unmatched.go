@@ -66,45 +66,23 @@ func unmatchedError(s *roster.Student, row bookRow, c *Course) error {
 		s.ID, row.system, cmp.Or(row.Name, row.ID), c.leavingRemedy(s.ID))
 }
 
-// checkUnmatched lists the students whose grades are in no upload file. It withholds the zeros of the students who may
-// have submitted that code, or who submitted according to the LMS. It returns the error of findUnmatched.
+// checkUnmatched lists the students whose grades are in no upload file. It returns the error of findUnmatched.
 func (u *uploader) checkUnmatched() error {
-	const noteID = "not-in-grade-book"
 	unmatched, err := findUnmatched(u.folder.Roster, u.folder.course)
 	if err != nil {
 		return err
 	}
-	unclaimed := slices.DeleteFunc(slices.Clone(unmatched), func(s *roster.Student) bool {
-		return isTestStudent(s) || u.isConfirmed(s.ID, noteID, s.Attempts[0].Label)
-	})
-	unclaimed = append(unclaimed, u.strangersWithCode()...)
-
-	var waiting []string
-	for _, g := range u.Students {
-		mayBeTheirs := func(s *roster.Student) bool { return !roster.ListedApart(s, g.student) }
-		if !g.hasWork() && slices.ContainsFunc(unclaimed, mayBeTheirs) {
-			u.withoutZero[g.student] = true
-			waiting = append(waiting, formatStudents(g.student))
-		}
-		if file := u.missingCode(g); file != "" && !g.hasWork() && !u.isConfirmed(g.ID, missingCodeNote, file) {
-			u.withoutZero[g.student] = true
-		}
-	}
-
-	remedy := i18n.New(
-		"Export the grade book again when it has them. If it has one under another name, put both names into one row of a roster",
-		"等成绩册里有了他们，再重新导出。如果成绩册里用的是别的名称，请在学生名单里把两个名称写在同一行")
-	if waiting != nil {
-		remedy = remedy.Add(i18n.Sprintf(". Until you do that or confirm, the upload has no 0 for: %s",
-			"。在你这样做或确认之前，上传文件不会给这些学生 0 分：%s", joinFirstTen(waiting)))
-	}
-	u.noteAssumption(noteID,
-		i18n.New("These students submitted, but are not in the grade book", "这些学生提交了作业，但不在成绩册里"), remedy,
+	u.noteWiderAssumption("not-in-grade-book",
+		i18n.New("These students submitted, but are not in the grade book", "这些学生提交了作业，但不在成绩册里"),
+		i18n.New(
+			"Export the grade book again when it has them. If it has one under another name, put both names into one row of a roster",
+			"等成绩册里有了他们，再重新导出。如果成绩册里用的是别的名称，请在学生名单里把两个名称写在同一行"),
 		func(g *Grade) string {
 			if !slices.Contains(unmatched, g.student) {
 				return ""
 			}
 			return g.student.Attempts[0].Label
-		})
+		},
+		u.mayBeMistakenFor)
 	return nil
 }

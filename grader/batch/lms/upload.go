@@ -52,6 +52,9 @@ type Change struct {
 	Final bool `json:"final,omitempty"`
 }
 
+// HasRow reports whether the upload file has a row for the change.
+func (c Change) HasRow() bool { return c.Outcome == New || c.Outcome == Changed }
+
 // Upload is a grade book that is ready for upload.
 type Upload struct {
 	CSV        []byte   `json:"-"`
@@ -136,7 +139,7 @@ func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, 
 		}
 		c := decideChange(t, p.row, col, grades[i], u.Max, replace)
 		u.Changes[i] = c
-		if c.Outcome != New && c.Outcome != Changed {
+		if !c.HasRow() {
 			continue
 		}
 

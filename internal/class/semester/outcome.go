@@ -61,6 +61,7 @@ type LabOutcome struct {
 	// SameUploads means that the upload files have no rows, because each grade equals the export's or is in Kept.
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
+	Waiting     Waiting     `json:"waiting,omitzero"`
 }
 
 // A KeptGrade is a student whom the upload leaves out, because the export of the grade book has another grade, such as
@@ -164,6 +165,9 @@ func (o *Outcome) QuestionsText() []byte {
 	var b bytes.Buffer
 	for _, q := range questions {
 		fmt.Fprintln(&b, q.In(o.Lang))
+	}
+	if w := o.Waiting(); w.Students != nil {
+		fmt.Fprintln(&b, w.Text().In(o.Lang))
 	}
 	return b.Bytes()
 }

@@ -45,6 +45,9 @@ func (o *Outcome) writeQuestions(p *page) {
 	}
 	p.heading(i18n.Sprintf("Open questions: %d", "待解决的问题：%d 个", len(items)))
 	p.list(items, QuestionsFile)
+	if w := o.Waiting(); w.Students != nil {
+		p.paragraph(w.Summary())
+	}
 	if len(items) > 1 {
 		p.paragraph(ScopeOfConfirm())
 	}
@@ -76,10 +79,9 @@ func (o *Outcome) writeKept(p *page) {
 	p.heading(i18n.Sprintf("Grades that the uploads leave out: %d", "上传文件不含的成绩：%d 个", len(items)))
 	p.list(items, "grade batch --json")
 	p.paragraph(i18n.New(
-		"The table below has the new grades, even for an excused student. If you have uploaded them since, save a new export. "+
-			"Otherwise add --replace-grades=LAB, or --replace-grades=LAB/STUDENT for a grade that you edited.",
-		"下面的表格里是新成绩，免交的学生也不例外。如果此后已经上传过，请重新导出成绩册并保存。"+
-			"否则请加上 --replace-grades=LAB；对于你手动改过的成绩，请写 --replace-grades=LAB/STUDENT。"))
+		"The table below has the new grades, even for an excused student. "+
+			"To replace a grade that no upload gave, add --replace-grades=LAB/STUDENT.",
+		"下面的表格里是新成绩，免交的学生也不例外。要替换不是由上传写入的成绩，请加上 --replace-grades=LAB/STUDENT。"))
 }
 
 func (o *Outcome) writeChanges(p *page) {

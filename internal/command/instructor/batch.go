@@ -50,8 +50,8 @@ func (c *Commands) BatchCommand() *cobra.Command {
 		Long: c.Tr(`Grade the submissions of a class. Pass the download from Canvas, Moodle, Gradescope,
 Blackboard or Classroom 50 as it is, or a folder with one folder or archive per student.
 
-Also pass the exported grade book to get it filled in for upload. Existing grades
-are kept, unless you add --replace-grades. Add a roster to include names, groups
+Also pass the exported grade book to get it filled in for upload. An upload corrects the
+grades from earlier uploads, and keeps all others. Add a roster to include names, groups
 and students who submitted nothing. It can come from one of these systems, or be a CSV
 or .xlsx file with some of the columns student, name, email, team, path, commit, folder
 and submitted.
@@ -81,7 +81,7 @@ that lab's folder instead of the course.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
 可以直接使用；也可以给出一个文件夹，其中每个学生一个文件夹或压缩包。
 
-如果加上导出的成绩册，grade 会填好成绩，供你上传。已有的成绩会保留，除非加上 --replace-grades。
+如果加上导出的成绩册，grade 会填好成绩，供你上传。上传会更正之前上传的成绩，保留其他成绩。
 再加上学生名单，就有姓名和小组，没有提交的学生也会列出。名单可以来自这些系统，也可以是 CSV 或
 .xlsx 文件，包含 student、name、email、team、path、commit、folder 和 submitted 中的几列。
 
@@ -521,13 +521,14 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		return cmp.Or(cli.WriteJSON(c.Stdout, struct {
 			Out string `json:"out"`
 			*batch.Summary
-			Class      batch.Class     `json:"class"`
-			Missing    []string        `json:"missing,omitempty"`
-			Notes      []i18n.Text     `json:"notes,omitempty"`
-			Unresolved []i18n.Text     `json:"unresolved,omitempty"`
-			Uploads    []*batch.Upload `json:"uploads,omitempty"`
-			Files      []string        `json:"files"` // relative to Out; students/*/ means every student's folder
-		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files}), exit)
+			Class      batch.Class      `json:"class"`
+			Missing    []string         `json:"missing,omitempty"`
+			Notes      []i18n.Text      `json:"notes,omitempty"`
+			Unresolved []i18n.Text      `json:"unresolved,omitempty"`
+			Uploads    []*batch.Upload  `json:"uploads,omitempty"`
+			Waiting    semester.Waiting `json:"waiting,omitzero"`
+			Files      []string         `json:"files"` // relative to Out; students/*/ means every student's folder
+		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Waiting, book.Files}), exit)
 	}
 
 	if s.Changes != nil {
@@ -556,6 +557,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
 	}
 	c.printNextSteps(store.Dir(), book)
+	c.printWaiting(book.Waiting)
 	return exit
 }
 

@@ -194,6 +194,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	if r.Erase != "" {
 		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(t.out).In(c.Lang)))
 	}
+	c.printWaiting(o.Waiting())
 	return exit
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
 )
 
@@ -41,9 +42,9 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
 	fl.StringSliceVar(&f.replace, "replace-grades", nil,
-		c.Tr("let an upload replace grades in the grade book, except those edited there since an upload\n"+
+		c.Tr("also replace the grades in the grade book that no upload gave, except those edited there since an upload\n"+
 			"replace the grades of these `STUDENTS`, even edited ones (separated by commas, or all)",
-			"上传时替换成绩册里已有的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
+			"同时替换成绩册里不是由上传写入的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 	fl.StringSliceVar(&f.confirm, "confirm", nil,
 		c.Tr("confirm the lowered grades and assumptions that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
@@ -232,7 +233,7 @@ func (c *Commands) printUnresolved(notes []i18n.Text) {
 		return
 	}
 
-	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
+	c.Print("Open questions (also in unresolved.txt):\n", "待解决的问题（也写在 unresolved.txt 里）：\n")
 	for _, n := range notes {
 		words := strings.Split(n.In(c.Lang), " ")
 		// Shorten a long warning in the middle, where it lists the students. Keep the end, which tells the instructor
@@ -243,6 +244,13 @@ func (c *Commands) printUnresolved(notes []i18n.Text) {
 		fmt.Fprintf(c.Stdout, "  %s\n", cli.Printable(strings.Join(words, " ")))
 	}
 	fmt.Fprintln(c.Stdout)
+}
+
+// printWaiting ends a run by saying what the open questions keep out of the uploads, if anything.
+func (c *Commands) printWaiting(w semester.Waiting) {
+	if w.Students != nil {
+		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(w.Summary().In(c.Lang)))
+	}
 }
 
 // printNextSteps ends a batch with the files in the results folder `dir` that the instructor should open and upload.
