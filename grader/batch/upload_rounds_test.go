@@ -21,15 +21,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
 var uploadSeeds = flag.Int("uploads", 40, "play the rounds of uploads with this many seeds; with -short, a fifth of them")
 
-// TestUploadRounds checks what the LMS has after each upload. Every grade and report is right, or a question names the
-// student. In an ordinary class, which has no groups and no unusual settings, they are right without exception, and only
-// an edited or a lowered grade causes a question.
+// TestUploadRounds checks what the LMS has after each upload of an instructor who passes no flag. An upload delivers no
+// wrong grade. Every grade and report is right, was edited by hand, or belongs to a student whom unresolved.txt names.
+// In an ordinary class, which has no groups and no unusual settings, that file names nobody without a cause.
 func TestUploadRounds(t *testing.T) {
 	seeds := *uploadSeeds
 	if testing.Short() {
@@ -46,7 +45,7 @@ func TestUploadRounds(t *testing.T) {
 	}
 }
 
-// An uploadPlay is a class, its LMS, and an instructor who follows the guide, but acts on no question.
+// An uploadPlay is a class, its LMS, and an instructor who follows the guide, and confirms no question.
 type uploadPlay struct {
 	*lmsClass
 	random *rand.Rand
@@ -60,12 +59,23 @@ type uploadPlay struct {
 	inputs    []string // the newest files, for a batch without a course
 	round     int
 	mustFetch bool // the LMS has changed in a way that calls for new files
+	now       time.Time
+	freeDays  int
 
-	appeals  map[*lmsUser]int    // the points in the course file
-	edits    map[*lmsUser]string // the grades that a teacher has typed
-	comments map[*lmsUser]string // the comments that a teacher has written
-	best     map[*lmsUser]float64
-	mayAsk   bool // a grade was edited or lowered, or Canvas gave a 0 for missing work
+	appeals    map[*lmsUser]int    // the points in the course file
+	extensions map[*lmsUser]int    // in days
+	edits      map[*lmsUser]string // the grades that a teacher has typed
+	comments   map[*lmsUser]string // the comments that a teacher has written
+	automatic  map[*lmsUser]bool   // Canvas has given a 0 for missing work
+	best       map[*lmsUser]float64
+
+	// The instructor's mistakes, which last until a round corrects them.
+	wrongHeader bool     // the column of the extensions has a name that grade doesn't know
+	misspelled  *lmsUser // in the table of extensions
+	untimed     *lmsUser // missing from the table of times
+
+	// mayAsk has the students who have given cause for a question, such as a lowered grade.
+	mayAsk map[*lmsUser]bool
 }
 
 func newUploadPlay(t *testing.T, seed uint64) *uploadPlay {
@@ -74,8 +84,11 @@ func newUploadPlay(t *testing.T, seed uint64) *uploadPlay {
 		lmsClass: &lmsClass{T: t}, random: r, dir: t.TempDir(), isCourse: r.IntN(2) == 0, ordinary: true,
 		zone: "America/New_York", appeals: make(map[*lmsUser]int), edits: make(map[*lmsUser]string),
 		comments: make(map[*lmsUser]string), best: make(map[*lmsUser]float64),
+		extensions: make(map[*lmsUser]int), automatic: make(map[*lmsUser]bool),
+		mayAsk: make(map[*lmsUser]bool), freeDays: []int{0, 0, 3}[r.IntN(3)],
 	}
 	p.due = time.Date(2026, 10, 1, 23, 59, 0, 0, p.location(p.zone))
+	p.now = time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 	hasGroups := r.IntN(2) == 0
 	for i, name := range []string{"Ada Adler", "Bob Brandt", "Cyd Castro", "Dev Dorsey", "Eve Engel", "Fay Fuchs"} {
 		u := &lmsUser{id: 812 + i}
@@ -102,7 +115,7 @@ func newUploadPlay(t *testing.T, seed uint64) *uploadPlay {
 		p.ordinary = p.ordinary && !m.reopens && !m.allowsNewer
 		p.system, p.lms = "moodle", m
 	}
-	t.Logf("course: %v, groups: %v, LMS: %+v", p.isCourse, hasGroups, p.lms)
+	t.Logf("course: %v, groups: %v, free days: %d, LMS: %+v", p.isCourse, hasGroups, p.freeDays, p.lms)
 
 	writeFiles(t, p.dir, tinyTests)
 	p.write("semester.toml", nil)
@@ -151,9 +164,13 @@ func (p *uploadPlay) playRound() {
 	if p.round == 1 {
 		p.submitFirst()
 	}
+	if p.random.IntN(2) == 0 {
+		p.correctMistakes()
+	}
 	for range p.random.IntN(4) {
 		p.change()
 	}
+	p.advanceClock()
 	// Moodle needs a new worksheet for each upload. For Canvas, an appeal alone needs no new export.
 	fetches := p.mustFetch || p.system == "moodle" || p.random.IntN(2) == 0
 	if fetches {
@@ -171,27 +188,47 @@ func (p *uploadPlay) playRound() {
 		raced = p.groupOf(u)
 	}
 
-	received := make(map[*lmsUser]int)
+	before := make(map[*lmsUser]lmsUser)
 	for _, u := range p.users {
-		received[u] = len(u.reports)
+		before[u] = *u
 	}
 	p.upload()
+	ids := p.studentIDs()
 	isNamed := func(u *lmsUser) bool {
-		return !p.ordinary && strings.Contains(strings.ToLower(questions), strings.ToLower(u.last))
+		return regexp.MustCompile(`(?i)` + u.last + `|\b` + regexp.QuoteMeta(cmp.Or(ids[u], u.last)) + `\b`).MatchString(questions)
 	}
 	for _, u := range p.users {
-		p.checkWithoutExcuse(u, u.reports[received[u]:])
-		if !isNamed(u) {
+		newReports := u.reports[len(before[u].reports):]
+		p.checkWithoutExcuse(u, newReports)
+		if !isNamed(u) || u.grade != before[u].grade {
 			p.checkGrade(u)
 		}
 		// A group shares its report, so a question about any member covers it.
-		if !slices.ContainsFunc(p.groupOf(u), isNamed) && !slices.Contains(raced, u) {
-			p.checkReport(u, len(u.reports) > received[u])
+		if (!slices.ContainsFunc(p.groupOf(u), isNamed) || len(newReports) > 0) && !slices.Contains(raced, u) {
+			p.checkReport(u, len(newReports) > 0)
+		}
+		if p.ordinary && isNamed(u) && !p.mayAsk[u] && !p.wrongHeader && p.misspelled == nil {
+			p.Errorf("question: %s is named without a cause", u.name())
 		}
 	}
-	if p.ordinary && !p.mayAsk && questions != "" {
+	if p.ordinary && questions != "" && len(p.mayAsk) == 0 && !p.wrongHeader && p.misspelled == nil {
 		p.Error("question: an ordinary class gets one")
 	}
+}
+
+// advanceClock moves to a midnight at least two days later, after all submissions.
+func (p *uploadPlay) advanceClock() {
+	p.now = p.now.AddDate(0, 0, 2)
+	for slices.ContainsFunc(p.users, func(u *lmsUser) bool { return u.work != nil && u.work.at.After(p.now) }) {
+		p.now = p.now.AddDate(0, 0, 1)
+	}
+	p.Log("it is ", p.now)
+}
+
+func (p *uploadPlay) correctMistakes() {
+	p.Log("the tables are corrected")
+	p.mustFetch = p.mustFetch || p.untimed != nil
+	p.wrongHeader, p.misspelled, p.untimed = false, nil, nil
 }
 
 // submitFirst lets most students submit. Canvas's policy for missing work may give 0 to the others.
@@ -204,7 +241,8 @@ func (p *uploadPlay) submitFirst() {
 	if p.system == "canvas" && p.random.IntN(3) == 0 {
 		for _, u := range p.users {
 			if u.work == nil {
-				u.grade, p.mayAsk = "0", true
+				u.grade, p.mayAsk[u] = "0", true
+				p.automatic[u] = true
 			}
 		}
 	}
@@ -237,7 +275,7 @@ func (p *uploadPlay) submit(u *lmsUser) {
 // change makes something happen between two uploads.
 func (p *uploadPlay) change() {
 	u := p.anyUser()
-	switch p.random.IntN(8) {
+	switch p.random.IntN(11) {
 	case 0, 1:
 		p.submit(u)
 	case 2, 3:
@@ -247,8 +285,7 @@ func (p *uploadPlay) change() {
 		clear(p.appeals)
 		p.Log("the appeals are withdrawn")
 	case 6:
-		// Before the first upload, nothing tells an edited grade from one that --replace-grades should replace.
-		if p.round > 1 && !u.ungraded {
+		if !u.ungraded {
 			p.edit(u)
 		}
 	case 7:
@@ -257,7 +294,49 @@ func (p *uploadPlay) change() {
 			p.comments[u] = u.comment
 			p.Logf("%s gets a comment", u.name())
 		}
+	case 8, 9:
+		p.extend(u)
+	case 10:
+		if p.system == "canvas" && p.round > 1 && p.untimed == nil {
+			p.submit(u)
+			p.untimed, p.mayAsk[u] = u, true
+			p.Logf("%s has no time", u.name())
+		}
 	}
+}
+
+// extend grants an extension that ends soon, or one that outlasts all rounds. The instructor may enter it wrongly.
+func (p *uploadPlay) extend(u *lmsUser) {
+	p.extensions[u] = max(p.extensions[u], []int{3, 30}[p.random.IntN(2)])
+	p.Logf("%s gets %d more days", u.name(), p.extensions[u])
+	if u.work == nil && p.round > 1 {
+		p.mayAsk[u] = true // the LMS may have our 0
+	}
+	switch p.random.IntN(6) {
+	case 0:
+		p.wrongHeader = true
+	case 1:
+		p.misspelled = u
+	}
+}
+
+// writeExtensions writes the table of extensions, and returns its path.
+func (p *uploadPlay) writeExtensions() string {
+	rows := [][]string{{"name", "extended until"}}
+	if p.wrongHeader {
+		rows[0][1] = "new due date"
+	}
+	for _, u := range p.users {
+		name := u.name()
+		if u == p.misspelled {
+			name = "Zed Zorn"
+		}
+		if days := p.extensions[u]; days > 0 {
+			rows = append(rows, []string{name, p.due.AddDate(0, 0, days).Format(time.RFC3339)})
+		}
+	}
+	p.Logf("extensions: %q", rows)
+	return p.write("lab1/extensions.csv", csvOf(rows))
 }
 
 // edit types a grade into the LMS that no upload has.
@@ -272,7 +351,7 @@ func (p *uploadPlay) edit(u *lmsUser) {
 			p.edits[mate] = grade
 		}
 	}
-	p.mustFetch, p.mayAsk = true, true
+	p.mustFetch = true
 	p.Logf("%s gets %s by hand", u.name(), grade)
 }
 
@@ -297,7 +376,7 @@ func (p *uploadPlay) fetch() {
 
 	times := [][]string{{"canvas_user_id", "submitted"}}
 	for _, u := range p.users {
-		if u.work != nil {
+		if u.work != nil && (p.untimed == nil || u.work != p.untimed.work) {
 			times = append(times, []string{strconv.Itoa(u.id), u.work.at.Format(time.RFC3339)})
 		}
 	}
@@ -307,34 +386,59 @@ func (p *uploadPlay) fetch() {
 	}
 }
 
-// grade runs a batch with --replace-grades, and returns the open questions.
+// grade runs a batch, and returns unresolved.txt.
 func (p *uploadPlay) grade() string {
-	settings := fmt.Sprintf("lab = '../tests'\ntime_zone = %q\ndue = 2026-10-01T23:59:59\nlate.per_day = 10\n", p.zone)
+	settings := fmt.Sprintf("lab = '../tests'\ntime_zone = %q\ndue = 2026-10-01T23:59:59\nlate = {per_day = 10, free_days = %d}\n",
+		p.zone, p.freeDays)
 	for _, u := range p.users {
 		if points, ok := p.appeals[u]; ok {
 			settings += fmt.Sprintf("students.%q = {points = %d, reason = 'appeal'}\n", u.name(), points)
 		}
-		p.mayAsk = p.mayAsk || p.points(u) < p.best[u]
+		// A mistake in the extensions lowers a grade for a while, or leaves a wrong 0.
+		if p.points(u) < p.best[u] || (p.extensions[u] > 0 && (p.wrongHeader || u == p.misspelled)) {
+			p.mayAsk[u] = true
+		}
 		p.best[u] = max(p.best[u], p.points(u))
 	}
-	courseFile := p.write("lab1/grade.toml", []byte(settings))
-
-	var questions []i18n.Text
-	if p.isCourse {
-		replace := func(_ *Options, r *semester.Request) { r.ReplaceGrades = true }
-		o, err := gradeCourse(p.dir, filepath.Join(p.dir, "results"), replace)
-		if err != nil {
-			p.Fatal("error: ", err)
-		}
-		questions = o.Questions()
-	} else {
-		b, err := runCommand(filepath.Join(p.dir, "results", "lab1"), append(p.inputs, courseFile, "--replace-grades")...)
-		if err != nil {
-			p.Fatal("error: ", err)
-		}
-		questions, p.inputs = b.Unresolved, nil
+	p.inputs = append(p.inputs, p.write("lab1/grade.toml", []byte(settings)))
+	if len(p.extensions) > 0 {
+		p.inputs = append(p.inputs, p.writeExtensions())
 	}
-	return i18n.Join(questions, i18n.Verbatim("\n")).En
+
+	results := filepath.Join(p.dir, "results")
+	var err error
+	if p.isCourse {
+		_, err = gradeCourse(p.dir, results, func(_ *Options, r *semester.Request) { r.Now = p.now })
+	} else {
+		results = filepath.Join(results, "lab1")
+		_, err = runCommand(results, append(p.inputs, "--on="+p.now.Format(time.DateOnly))...)
+	}
+	if err != nil {
+		p.Fatal("error: ", err)
+	}
+	p.inputs = nil
+	questions, _ := os.ReadFile(filepath.Join(results, "unresolved.txt")) // it is missing if no question is open
+	return string(questions)
+}
+
+// studentIDs returns the names in the first column of grades.csv. Some are numbers, or come from a group's file.
+func (p *uploadPlay) studentIDs() map[*lmsUser]string {
+	data, err := os.ReadFile(filepath.Join(p.dir, "results", "lab1", "grades.csv"))
+	if err != nil {
+		p.Fatal(err)
+	}
+	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(data, []byte("\ufeff")))).ReadAll()
+	if err != nil {
+		p.Fatal(err)
+	}
+
+	ids := make(map[*lmsUser]string)
+	for _, u := range p.users {
+		if i := slices.IndexFunc(rows, func(row []string) bool { return strings.Contains(row[1], u.last) }); i >= 0 {
+			ids[u] = rows[i][0]
+		}
+	}
+	return ids
 }
 
 // upload imports the grades, and then the feedback.
@@ -353,12 +457,21 @@ func (p *uploadPlay) upload() {
 	}
 }
 
+// lastFreeMoment returns the time until which a student's group can submit without a penalty.
+func (p *uploadPlay) lastFreeMoment(u *lmsUser) time.Time {
+	days := 0
+	for _, mate := range p.groupOf(u) {
+		days = max(days, p.extensions[mate])
+	}
+	return p.due.AddDate(0, 0, days+p.freeDays)
+}
+
 // teamPoints returns the points of a student's last submission, out of 100.
 func (p *uploadPlay) teamPoints(u *lmsUser) float64 {
 	if u.work == nil {
 		return 0
 	}
-	lateDays := max(0, math.Ceil(u.work.at.Sub(p.due).Hours()/24))
+	lateDays := max(0, math.Ceil(u.work.at.Sub(p.lastFreeMoment(u)).Hours()/24))
 	return (25 - 2.5*lateDays) * float64(strings.Count(u.work.code, "+"))
 }
 
@@ -371,6 +484,12 @@ func (p *uploadPlay) points(u *lmsUser) float64 {
 }
 
 func (p *uploadPlay) rightGrade(u *lmsUser) string {
+	if _, hasAppeal := p.appeals[u]; u.work == nil && !hasAppeal && p.now.Before(p.lastFreeMoment(u)) {
+		if p.automatic[u] && u.grade == "0" {
+			return "0" // Canvas's policy has decided that
+		}
+		return p.edits[u]
+	}
 	return cmp.Or(p.edits[u], formatNumber(p.points(u)*lmsMax/100))
 }
 
