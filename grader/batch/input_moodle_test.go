@@ -60,7 +60,7 @@ func TestCourseAsksOnceAboutAnAnonymousWorksheet(t *testing.T) {
 	}
 	o := c.grade()
 	c.expectQuestion(o, "Reveal student identities")
-	if questions := o.Questions(); len(questions) != 1 {
+	if questions := o.Labs[0].Questions; len(questions) != 1 {
 		t.Errorf("expected one question, got %v", questions)
 	}
 }

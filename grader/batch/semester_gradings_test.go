@@ -120,7 +120,7 @@ func TestCourseRegradesOnlyTheNamedLab(t *testing.T) {
 	checkSameFiles(t, snapshot(t, c.dir), before)
 
 	c.grade(onlyLab2, regrade(AcceptRegrade))
-	o := c.grade(gradeNothing)
+	o := c.grade(gradeNothing, confirm("lab1")) // lab1 stays as it is
 	c.expectTable(o, "ada,100,60,160,2", "bob,100,54,154,0")
 	if len(o.Labs[1].Questions) > 0 {
 		t.Errorf("expected no question in the regraded lab, got %v", o.Labs[1].Questions)

@@ -88,6 +88,12 @@ func (c *testCourse) grade(adjust ...func(*Options, *semester.Request)) *semeste
 	if err := os.RemoveAll(c.out); err != nil {
 		c.Fatal(err)
 	}
+	return c.gradeIntoOldResults(adjust...)
+}
+
+// gradeIntoOldResults is like grade, but keeps the results folder of the previous run.
+func (c *testCourse) gradeIntoOldResults(adjust ...func(*Options, *semester.Request)) *semester.Outcome {
+	c.Helper()
 	o, err := gradeCourse(c.dir, c.out, adjust...)
 	if err != nil {
 		c.Fatal(err)
@@ -275,7 +281,7 @@ func TestCourseAfterAnEdit(t *testing.T) {
 		"a link instead of code": {files{"lab2/week1/bob/lab": "EMPTY", "lab2/week1/bob/README.md": ""},
 			ada, "bob,100,,,0", "lab is an empty folder", ""},
 		"no grade in an earlier lab": {files{"lab1/week1/bob/lab/raft/raft.go": pointer},
-			ada, "bob,,100,,1", "lab2: These students use free late days that an earlier lab may still need", ""},
+			ada, "bob,,100,,1", "lab2: These students need free late days", ""},
 		"teams in the roster": {
 			files{"lab2/week1/bob": "DELETE", "lab2/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
 				"roster.csv": "student,team\nada,red\nbob,red\n"},
@@ -362,7 +368,7 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 
 			c.edit(map[string]string{"roster.csv": regexp.MustCompile(`.*MARK\n`).ReplaceAllString(roster, "")})
 			o = c.grade()
-			c.expectQuestion(o, "may lose points as a result: bob.")
+			c.expectQuestion(o, "holds back the grades of bob.")
 			c.expectQuestion(o, `If nobody is affected: --confirm "lab1/`)
 		})
 	}
@@ -486,7 +492,7 @@ func TestCourseUploadsOnlyCalculatedGrades(t *testing.T) {
 }
 
 // Reverting a commit also reverts the history, which is the only record of an upload.
-func TestCourseWarnsOfARevertedUpload(t *testing.T) {
+func TestCourseAsksAboutARevertedUpload(t *testing.T) {
 	c := newTestCourse(t)
 	c.edit(map[string]string{"lab1/book.csv": canvasExport + "100"})
 	c.grade()
@@ -495,18 +501,36 @@ func TestCourseWarnsOfARevertedUpload(t *testing.T) {
 		commit[name] = c.read(c.dir, name)
 	}
 	c.edit(map[string]string{"lab1/grade.toml": ">>students.bob = {points = 0, reason = 'copied'}"})
-	c.grade(func(_ *Options, r *semester.Request) { r.ReplaceGrades = true })
+	c.grade()
 
 	c.edit(commit)
-	var told string
-	_, err := gradeCourse(c.dir, c.out, func(o *Options, _ *semester.Request) { o.Tell = func(m i18n.Text) { told += m.En } })
-	if err != nil || !strings.Contains(told, "--replace-grades=lab1/bob") {
-		t.Errorf("expected a warning with the flag for Bob, got %q, %v", told, err)
+	for range 2 { // the first run replaces the results that knew of the upload
+		c.expectQuestion(c.gradeIntoOldResults(), "history.json has no record of it: bob")
 	}
-	c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/bob"} })
+	if o := c.grade(func(_ *Options, r *semester.Request) { r.ReplaceOnly = []string{"lab1/bob"} }); o.Questions() != nil {
+		t.Errorf("expected that naming Bob closes the question, got %v", o.Questions())
+	}
 	if upload := c.read(c.out, "lab1", "grades-canvas.csv"); !strings.Contains(upload, "bob,A,100") {
 		t.Errorf("expected that Bob's grade is sent again, got:\n%s", upload)
 	}
+}
+
+// After "git pull", the history can lack an uploaded grade because a colleague's run has superseded it.
+func TestCourseAcceptsAHistoryThatIsNewerThanItsResults(t *testing.T) {
+	c := newTestCourse(t)
+	c.edit(map[string]string{"lab1/book.csv": canvasExport})
+	c.grade()
+
+	for _, edit := range []map[string]string{
+		{"lab1/book.csv": canvasExport + "100", "lab1/grade.toml": ">>students.bob = {points = 70, reason = 'copied'}"},
+		{"lab1/book.csv": canvasExport + "70"},
+	} {
+		c.edit(edit)
+		if _, err := gradeCourse(c.dir, c.out+"-colleague"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c.expectQuestion(c.gradeIntoOldResults(), "")
 }
 
 func TestCourseRejectsFlagsOfUnclearScope(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 func newStampedCourse(t *testing.T) (c *modelCourse, dir, out string) {
 	c = &modelCourse{enrolled: [classSize]bool{true, true}, interviews: true}
 	for i, name := range []string{"lab1", "lab2"} {
-		d := &modelDownload{uploads: []modelUpload{{0, -2, 1, 0}, {1, -1, 2, 0}}}
+		d := &modelDownload{uploads: []modelUpload{{0, -2 - i, 1, 0}, {1, -1 - i, 2, 0}}} // the hour is in the file name
 		c.labs = append(c.labs, &modelLab{name: name, month: time.October + time.Month(i), canvas: true,
 			team: [classSize]int{0, 1, 2, 3, 4}, downloads: []*modelDownload{d}})
 	}
@@ -169,6 +169,7 @@ func TestStampsKnowAllFieldsOfAGrade(t *testing.T) {
 			"lab course " + // follow from the settings and the record
 			"replayPage replayTest interviewPage " + // in stepResult
 			"previousFinal " + // in classStep
+			"inDoubt reportWaits " + // reach archiveStep through its list of parcels, or no step at all
 			"freeDaysUsed penalized teamFinal deadlines student attempt countedParts", // not read by a student's step
 		reflect.TypeFor[TestGrade](): "record " + // in addGrade
 			"floorPoints unsafe result buildError", // follow from the settings and the record

@@ -63,8 +63,11 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 	return nil
 }
 
+// afterAllDeadlines is a time at which no student in any test can still submit.
+var afterAllDeadlines = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+
 // gradeClass runs a batch with passingExecutor. It returns a text with the grades, the notes, and each upload file
-// with its changes.
+// with its changes. If rows wait, it names their students, and shows the files after --confirm all.
 func gradeClass(t testing.TB, course *Course, out string, args ...string) string {
 	t.Helper()
 	o := mockOptions(t, out)
@@ -82,7 +85,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	b, err := Report(o.Store, course, o.Lab, time.Time{}, nil)
+	b, err := Report(o.Store, course, o.Lab, afterAllDeadlines, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,6 +100,18 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	}
 	for _, n := range b.Notes {
 		fmt.Fprintf(&s, "note: %s\n", n.En)
+	}
+	if b.Waiting.Students != nil {
+		fmt.Fprintf(&s, "waiting until --confirm all: %s\n", strings.Join(b.Waiting.Students, ", "))
+		confirmed := *course
+		confirmed.Confirm = []string{everyone}
+		b, err = Report(o.Store, &confirmed, o.Lab, afterAllDeadlines, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if b.Waiting.Students != nil {
+		fmt.Fprintf(&s, "still waiting: %s\n", strings.Join(b.Waiting.Students, ", "))
 	}
 	for _, u := range b.Uploads {
 		fmt.Fprintf(&s, "\n%s, %s\n", u.File, u.Assignment)
