@@ -23,9 +23,9 @@ func TestSearchOrder(t *testing.T) {
 	}
 }
 
-// Each release in the changelog's table is frozen, or else an edit in labs/ would change it. So is each heading, except
-// the first. That is "Unreleased", or the release that is being tagged, which has no commit to list yet.
-func TestEveryEarlierReleaseIsFrozen(t *testing.T) {
+// A lab can declare each release in the changelog. The newest one stands for the files in labs/, and the archive has all
+// others. The first heading is "Unreleased", or the release that is being tagged, which has no commit to list yet.
+func TestLabsCanDeclareEveryRelease(t *testing.T) {
 	changelog, err := os.ReadFile("../../../CHANGELOG.md")
 	if err != nil {
 		t.Fatal(err)
@@ -36,8 +36,8 @@ func TestEveryEarlierReleaseIsFrozen(t *testing.T) {
 		t.Errorf("the changelog's table has %d releases, want at least %d", len(rows), len(headings)-1)
 	}
 	for _, release := range append(rows, headings[1:]...) {
-		if !slices.Contains(SearchOrder(Default), release[1]) {
-			t.Errorf("release %s isn't frozen: see docs/maintaining.md", release[1])
+		if !slices.Contains(Releases(), release[1]) {
+			t.Errorf("releases.txt lacks release %s: see docs/maintaining.md", release[1])
 		}
 	}
 
