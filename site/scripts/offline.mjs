@@ -31,14 +31,16 @@ export default function offline(base) {
         );
         // The lessons can be built without the toolchain.
         const index = files.find((f) => /^toolchain\/\w+\/sizes\.json$/.test(f));
-        const precacheUrls = files
-          .filter((f) => PRECACHED.test(f) && !NOT_PRECACHED.test(f))
-          .map((f) => base + f.replace(/(^|\/)index\.html$/, '$1'));
+        const urlOf = (f) => base + f.replace(/(^|\/)index\.html$/, '$1');
+        const isPrecached = (f) => PRECACHED.test(f) && !NOT_PRECACHED.test(f);
+        // Pages store the toolchain themselves, and a Brotli copy is served under the URL of its original.
+        const requested = files.filter((f) => !f.startsWith('toolchain/') && !f.endsWith('.br'));
         const code = readFileSync(new URL('./sw.js', import.meta.url), 'utf8')
           .replace("'BUILD'", JSON.stringify(sum.digest('hex').slice(0, 16)))
           .replace("['TOOLCHAIN']", JSON.stringify([...toolchainFolders]))
           .replace("'INDEX'", JSON.stringify(index ? base + index : ''))
-          .replace("['FIRST']", JSON.stringify(precacheUrls));
+          .replace("['FIRST']", JSON.stringify(requested.filter(isPrecached).map(urlOf)))
+          .replace("['LATER']", JSON.stringify(requested.filter((f) => !isPrecached(f)).map(urlOf)));
         writeFileSync(`${root}/sw.js`, code);
       },
     },

@@ -1,5 +1,8 @@
 // The service worker that makes the website work offline. At build time, scripts/offline.mjs replaces the placeholder
-// values of the next four constants.
+// values of the next five constants.
+//
+// The scope may also contain a course's own pages, or another copy of the website. So the service worker answers only
+// for its build's files, and deletes only its own caches.
 //
 // A new release takes over as soon as it is downloaded, so that a reload always gets it. Open tabs keep running their
 // own release, because they ask for its files by hashed URLs, and its cache stays until the last of these tabs is gone.
@@ -7,19 +10,74 @@ const BUILD_HASH = 'BUILD';
 const TOOLCHAIN_FOLDERS = ['TOOLCHAIN'];
 const TOOLCHAIN_INDEX_URL = 'INDEX';
 const PRECACHE_URLS = ['FIRST'];
+const CACHE_ON_USE_URLS = ['LATER'];
 
-const SITE_CACHE = `raftlab-${BUILD_HASH}`;
+const pathOf = (url) => new URL(url, self.location).pathname;
+
+/** The website's folder on the host, such as "/raftlab/". */
+const SCOPE = pathOf('./');
+const BUILD_PATHS = new Set([...PRECACHE_URLS, ...CACHE_ON_USE_URLS].map(pathOf));
+
+/** No path contains a space, so the prefix of "/" doesn't match the caches of "/raftlab/". */
+const CACHE_PREFIX = `raftlab ${SCOPE} `;
+const SITE_CACHE = CACHE_PREFIX + BUILD_HASH;
 /** All releases share this cache, which src/grader/storedFiles.ts fills and reads. */
-const TOOLCHAIN_CACHE = 'raftlab-toolchain';
+const TOOLCHAIN_CACHE = `${CACHE_PREFIX}toolchain`;
+/** Visitors may still have caches whose names lack the scope. Such a cache can belong to any copy on the host. */
+const UNSCOPED_SITE_CACHE = /^raftlab-(big-)?[0-9a-f]+$/;
+const UNSCOPED_TOOLCHAIN_CACHE = 'raftlab-toolchain';
 /** The cache entry with the IDs of the tabs that were open when this release took over. */
 const OLD_TABS = 'old-tabs.json';
 
-/** Matches the files that may come from any release's cache, because no release reuses their URLs. */
-const VERSIONED = /\/(_astro|wasm|toolchain)\//;
+/**
+ * Matches the files that may come from any release's cache, because no release reuses their URLs. The first group is
+ * the folder of the website that has the file.
+ */
+const VERSIONED = /^(.*\/)(_astro|wasm|toolchain)\//;
 const SCRIPT_OR_STYLE = /\/_astro\/.*\.(js|css)$/;
 const HASHED_TOOLCHAIN = /\/toolchain\/([0-9a-f]{16})\//;
 /** Matches the downloads that a coding page needs, in the releases whose toolchain had no hashed URLs. */
 const UNHASHED_TOOLCHAIN = /\/toolchain\/(sizes\.json|go\/(export|objects|kit|more)\.)/;
+
+const isOwnVersioned = (path) => VERSIONED.exec(path)?.[1] === SCOPE;
+
+/** Reports whether a path belongs to this build, or to an earlier release that an open tab may still run. */
+const isOwn = (path) => BUILD_PATHS.has(path) || isOwnVersioned(path);
+
+/** Returns the paths in a cache, without creating that cache. */
+async function listPaths(cacheName) {
+  if (!(await caches.has(cacheName))) return [];
+  const cache = await caches.open(cacheName);
+  return (await cache.keys()).map((request) => pathOf(request.url));
+}
+
+/**
+ * Returns the names of the unscoped site caches that this copy of the website has filled. The cache of the copy at "/"
+ * may also contain files of a copy at "/raftlab/", so the shortest folder is the owner. A failed installation leaves an
+ * empty cache, which any copy may delete.
+ */
+async function findUnscopedSiteCaches() {
+  const own = [];
+  for (const name of await caches.keys()) {
+    if (!UNSCOPED_SITE_CACHE.test(name)) continue;
+    const folders = (await listPaths(name)).flatMap((path) => VERSIONED.exec(path)?.[1] ?? []);
+    const [owner = SCOPE] = folders.sort((a, b) => a.length - b.length);
+    if (owner === SCOPE) own.push(name);
+  }
+  return own;
+}
+
+/**
+ * Deletes the host's other pages from the unscoped site caches. Their service worker stores every page in its scope, and
+ * it stays active for as long as this release's installation is postponed.
+ */
+async function deleteForeignPages() {
+  for (const name of await findUnscopedSiteCaches()) {
+    const cache = await caches.open(name);
+    for (const path of await listPaths(name))
+      if (!isOwn(path) && path !== pathOf(OLD_TABS)) await cache.delete(path);
+  }
+}
 
 const openTabs = async () =>
   (await self.clients.matchAll({ includeUncontrolled: true })).map((tab) => tab.id);
@@ -32,19 +90,21 @@ const nameOf = (url) =>
     .replace(/(-\d+\.part)?(\.gz)?$/, '');
 
 /**
- * Returns the URLs of this release's toolchain files of which the visitor has only an older version. The URLs come
- * from the index, because a host's copy of the website may have split or compressed the files.
+ * Returns the URLs of this release's toolchain files that TOOLCHAIN_CACHE lacks, although the visitor has used some
+ * version of them. The URLs come from the index, because a host's copy of the website may have split or compressed the
+ * files.
  */
-async function findNewVersions(toolchain) {
-  const stored = (await toolchain.keys()).map((request) => new URL(request.url).pathname);
-  if (stored.length === 0 || !TOOLCHAIN_INDEX_URL) return [];
+async function findMissingFiles() {
+  const stored = await listPaths(TOOLCHAIN_CACHE);
+  const used = [...stored, ...(await listPaths(UNSCOPED_TOOLCHAIN_CACHE)).filter(isOwnVersioned)];
+  if (used.length === 0 || !TOOLCHAIN_INDEX_URL) return [];
 
   const { files } = await (await fetch(TOOLCHAIN_INDEX_URL)).json();
   const parts = Object.values(files).flatMap((file) => file.parts);
-  const urls = parts.map((part) => new URL(part.path, self.location).pathname);
+  const urls = [...parts.map((part) => part.path), TOOLCHAIN_INDEX_URL].map(pathOf);
 
-  const usedNames = new Set(stored.map(nameOf));
-  return [...urls, TOOLCHAIN_INDEX_URL].filter((url) => usedNames.has(nameOf(url)) && !stored.includes(url));
+  const usedNames = new Set(used.map(nameOf));
+  return urls.filter((url) => usedNames.has(nameOf(url)) && !stored.includes(url));
 }
 
 /**
@@ -53,22 +113,28 @@ async function findNewVersions(toolchain) {
  */
 async function renewToolchain() {
   const toolchain = await caches.open(TOOLCHAIN_CACHE);
-  const newVersions = await findNewVersions(toolchain);
-  if (newVersions.length > 0 && navigator.connection?.saveData) {
+  const missing = await findMissingFiles();
+  const unscoped = await listPaths(UNSCOPED_TOOLCHAIN_CACHE);
+  const needsDownload = missing.some((url) => !unscoped.includes(url));
+  if (needsDownload && navigator.connection?.saveData) {
     if (self.registration.active) throw new Error('The update is postponed, because the browser saves data.');
     return; // there is no previous release to keep
   }
 
   try {
-    for (const url of newVersions) await toolchain.add(url);
+    for (const url of missing) {
+      const copy = await caches.match(url, { cacheName: UNSCOPED_TOOLCHAIN_CACHE, ignoreVary: true });
+      await (copy ? toolchain.put(url, copy) : toolchain.add(url));
+    }
   } catch (e) {
     if (e.name !== 'QuotaExceededError') throw e;
     // There is no room for two toolchains, so no later attempt would succeed. Update without the offline toolchain.
-    for (const url of newVersions) await toolchain.delete(url);
+    for (const url of missing) await toolchain.delete(url);
   }
 }
 
 async function install() {
+  await deleteForeignPages();
   await renewToolchain();
   const cache = await caches.open(SITE_CACHE);
   // addAll is atomic: if any download fails, nothing is cached and the installation fails.
@@ -82,6 +148,19 @@ async function activate() {
   await cache.put(OLD_TABS, new Response(JSON.stringify(await openTabs())));
 }
 
+/** Deletes this copy's files from the unscoped caches, and leaves those of the host's other copies. */
+async function deleteUnscopedFiles() {
+  for (const name of await findUnscopedSiteCaches()) await caches.delete(name);
+
+  const paths = await listPaths(UNSCOPED_TOOLCHAIN_CACHE);
+  if (paths.every(isOwnVersioned)) {
+    await caches.delete(UNSCOPED_TOOLCHAIN_CACHE);
+    return;
+  }
+  const shared = await caches.open(UNSCOPED_TOOLCHAIN_CACHE);
+  for (const path of paths.filter(isOwnVersioned)) await shared.delete(path);
+}
+
 /** Deletes the files of other releases, once no tab can need them. */
 async function deleteOldReleases() {
   const cache = await caches.open(SITE_CACHE);
@@ -92,8 +171,9 @@ async function deleteOldReleases() {
   // One of the caches may belong to an even newer release. That release will clean up instead.
   if (self.registration.installing || self.registration.waiting) return;
   for (const name of names)
-    if (name.startsWith('raftlab-') && name !== SITE_CACHE && name !== TOOLCHAIN_CACHE)
+    if (name.startsWith(CACHE_PREFIX) && name !== SITE_CACHE && name !== TOOLCHAIN_CACHE)
       await caches.delete(name);
+  await deleteUnscopedFiles();
 
   const toolchain = await caches.open(TOOLCHAIN_CACHE);
   for (const request of await toolchain.keys())
@@ -116,9 +196,9 @@ async function store(path, response) {
   await cache.put(path, response);
 }
 
-/** Serves a request from the cache if possible. Otherwise it fetches the file and caches it. */
+/** Serves a request from the cache if possible. Otherwise it fetches the file, and caches it if this build has it. */
 async function respond(e, path) {
-  const cacheName = VERSIONED.test(path) ? undefined : SITE_CACHE;
+  const cacheName = isOwnVersioned(path) ? undefined : SITE_CACHE;
   // If the browser's storage is damaged, the website must still work online.
   const cached = await caches.match(path, { cacheName, ignoreVary: true }).catch(() => undefined);
   if (cached) return cached;
@@ -130,7 +210,7 @@ async function respond(e, path) {
   // are gone. Every reload would get that page again. Unregistering lets the next page install a fresh copy.
   if (response.status === 404 && SCRIPT_OR_STYLE.test(path)) e.waitUntil(self.registration.unregister());
   // Ignore a failed write, for example on a full disk. The next visit then downloads the file again.
-  if (response.ok && response.type === 'basic')
+  if (BUILD_PATHS.has(path) && response.ok && response.type === 'basic')
     e.waitUntil(store(path, response.clone()).catch(() => undefined));
   return response;
 }
@@ -140,11 +220,9 @@ self.addEventListener('activate', (e) => e.waitUntil(activate()));
 self.addEventListener('fetch', (e) => {
   const { origin, pathname } = new URL(e.request.url);
   if (e.request.method !== 'GET' || origin !== self.location.origin) return;
+  if (e.request.mode === 'navigate') e.waitUntil(deleteOldReleases());
+
   // Pages store the toolchain themselves, because Chromium caches no machine code for a service worker's responses.
   if (HASHED_TOOLCHAIN.test(pathname)) return;
-  // These routes belong to the Cloudflare Worker that stores shared runs. They are not static files.
-  if (/^\/(api|s)\//.test(pathname)) return;
-
-  e.respondWith(respond(e, pathname));
-  if (e.request.mode === 'navigate') e.waitUntil(deleteOldReleases());
+  if (isOwn(pathname)) e.respondWith(respond(e, pathname));
 });

@@ -2,7 +2,6 @@
 // copy is never out of date, and using it needs no network. scripts/sw.js deletes the files of earlier releases.
 import { fetchOk, waitForNetwork } from '../base/fetchFile.ts';
 
-const CACHE_NAME = 'raftlab-toolchain';
 /** How long to wait for the HTTP cache, which blocks while another tab downloads the same file. */
 const HTTP_CACHE_TIMEOUT_MS = 1000;
 
@@ -13,7 +12,9 @@ async function openCache(): Promise<Cache | undefined> {
   // The URLs of the development server have no hashes.
   if (import.meta.env.DEV) return undefined;
   try {
-    return await caches.open(CACHE_NAME);
+    // The name must equal TOOLCHAIN_CACHE in scripts/sw.js.
+    const scope = new URL(import.meta.env.BASE_URL, location.href).pathname;
+    return await caches.open(`raftlab ${scope} toolchain`);
   } catch {
     return undefined;
   }
