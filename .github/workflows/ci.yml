@@ -10,7 +10,7 @@ jobs:
       fail-fast: false
       matrix:
         share: [1, 2, 3]
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
@@ -29,7 +29,7 @@ jobs:
   other-systems:
     strategy:
       matrix:
-        os: [macos-latest, windows-latest]
+        os: [macos-26, windows-2025]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:

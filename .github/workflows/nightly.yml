@@ -11,7 +11,7 @@ jobs:
   test-all:
     uses: ./.github/workflows/test-all.yml
   soak:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 350
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
@@ -24,5 +24,5 @@ jobs:
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user-static # for .ci/arm64
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user # for .ci/arm64
       - run: make soak MINUTES=240
