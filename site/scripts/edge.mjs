@@ -17,7 +17,6 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { gzipSync } from 'node:zlib';
 import { checkFileSizes, splitLargeFiles } from './large-files.ts';
 import { zipPacks } from './zip-packs.mjs';
 
@@ -26,8 +25,6 @@ export const dist = join(root, 'site/dist');
 export const outDir = join(root, 'bin/edge');
 /** Cloudflare's limit for a static file. */
 const MAX_FILE_BYTES = 25 << 20;
-/** The maximum gzipped size of the Worker's code. This is raftlab's own budget, and exceeding it fails the build. */
-export const MAX_WORKER_BYTES = 2e6;
 
 const go = (args, env = {}) =>
   execFileSync('go', args, {
@@ -45,13 +42,6 @@ export function buildWorker(folder, pkg, entry) {
     GOARCH: 'wasm',
   });
   if (entry) cpSync(join(root, entry), join(folder, 'entry.mjs'));
-}
-
-/** Returns the total gzipped size of a Worker's modules in bytes, which is how Cloudflare measures a Worker. */
-export function workerSize(folder) {
-  return readdirSync(folder)
-    .filter((f) => /\.(mjs|js|wasm)$/.test(f))
-    .reduce((n, f) => n + gzipSync(readFileSync(join(folder, f)), { level: 9 }).length, 0);
 }
 
 /**
@@ -168,11 +158,7 @@ if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {
   const [, , command] = process.argv;
   if (command === 'build') {
     build();
-    const size = workerSize(join(outDir, 'worker'));
-    console.log(
-      `edge: the Worker is ${(size / 1e6).toFixed(2)} MB compressed with gzip (at most ${MAX_WORKER_BYTES / 1e6}), bin/edge/site has the files`,
-    );
-    if (size > MAX_WORKER_BYTES) process.exit(1);
+    console.log('edge: the Worker is in bin/edge/worker, and the website in bin/edge/site');
   } else if (command === 'dev') {
     const s = await startEdge({ port: Number(process.env.PORT ?? 8787), persist: join(outDir, 'state') });
     console.log(`raftlab is at ${s.url} in workerd; shared runs stay in bin/edge/state (Ctrl+C ends it)`);

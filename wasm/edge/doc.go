@@ -9,6 +9,4 @@
 // The entry point is the JavaScript file entry.mjs, which starts Go only for paths below /api/ and /s/. Cloudflare
 // serves the website's static files without Go. The website can also be hosted without a Cloudflare Worker, and its
 // file share.json tells the browser whether there is one.
-//
-// Cloudflare limits the code's size, so "make edge" checks that it stays below 2 MB when compressed.
 package main

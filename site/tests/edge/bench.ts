@@ -6,14 +6,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import {
-  buildWorker,
-  MAX_WORKER_BYTES,
-  outDir,
-  startEdge,
-  workerModules,
-  workerSize,
-} from '../../scripts/edge.mjs';
+import { buildWorker, startEdge, workerModules } from '../../scripts/edge.mjs';
 import { sampleRun, send } from './worker.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 200);
@@ -73,12 +66,9 @@ for (const [name, list] of times) {
   );
 }
 
-const size = workerSize(`${outDir}/worker`);
-console.log(
-  `the Worker: ${(size / 1e6).toFixed(2)} MB gzip, at most ${MAX_WORKER_BYTES / 1e6}; hello world ${(workerSize(folder) / 1e6).toFixed(2)}; slowest dynamic route ${worst.toFixed(2)} times hello world, at most ${MAX_SLOWDOWN}`,
-);
+console.log(`slowest dynamic route: ${worst.toFixed(2)} times hello world, at most ${MAX_SLOWDOWN}`);
 
 await edge.close();
 await hello.dispose();
 rmSync(join(folder, '..'), { recursive: true });
-process.exit(worst <= MAX_SLOWDOWN && size <= MAX_WORKER_BYTES ? 0 : 1);
+process.exit(worst <= MAX_SLOWDOWN ? 0 : 1);

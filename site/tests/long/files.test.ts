@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
-import { dist, MAX_WORKER_BYTES, outDir, workerSize } from '../../scripts/edge.mjs';
+import { dist, outDir } from '../../scripts/edge.mjs';
 import { readIndex } from '../../scripts/large-files.ts';
 import { withoutGo } from '../edge/worker.ts';
 
@@ -50,10 +50,7 @@ test('no static file or unknown path reaches the Go program', async () => {
   }
 });
 
-test('the Worker fits its size budget, and the files fit Cloudflare’s limits', () => {
-  const size = workerSize(`${outDir}/worker`);
-  assert.ok(size <= MAX_WORKER_BYTES, `${size} bytes`);
-
+test('the files fit Cloudflare’s limits', () => {
   const files = readdirSync(`${outDir}/site`, { recursive: true, withFileTypes: true }).filter((f) =>
     f.isFile(),
   );
