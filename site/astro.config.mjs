@@ -11,7 +11,7 @@ import offline from './scripts/offline.mjs';
 import patchSearch from './scripts/patch-search.mjs';
 import realCluster from './scripts/real-cluster.ts';
 
-// The website works on any static host. To serve it from a subfolder, set SITE_BASE:
+// The website consists of static files. To serve it from a subfolder, set SITE_BASE:
 //   SITE_BASE=/raftlab/ npm run build
 const base = (process.env.SITE_BASE ?? '/').replace(/\/?$/, '/');
 
