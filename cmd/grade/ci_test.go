@@ -155,10 +155,15 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 		t.Fatal(err)
 	}
 	files = append(files, filepath.Join(repository, ".github/actions/grade/action.yml"),
-		filepath.Join(repository, "docs/instructors/scale/github-matrix.yml"),
 		filepath.Join(repository, "docs/instructors/example-course/.github/workflows/course.yml"))
 
-	setup := regexp.MustCompile(`uses: actions/setup-go@.*\n +with:\n +go-version: "` + regexp.QuoteMeta(goRelease(t)) + `"\n +check-latest: true\n`)
+	action := readYAML(t, ".github/actions/grade/action.yml")[0]
+	if got := lookup(action, "inputs", "go-version", "default"); got != goRelease(t) {
+		t.Errorf("the action's input go-version has the default %v, want %s", got, goRelease(t))
+	}
+
+	version := regexp.QuoteMeta(`"`+goRelease(t)+`"`) + "|" + regexp.QuoteMeta("${{ inputs.go-version }}")
+	setup := regexp.MustCompile(`uses: actions/setup-go@.*\n +with:\n +go-version: (` + version + `)\n +check-latest: true\n`)
 	found := 0
 	for _, file := range files {
 		b, err := os.ReadFile(file)

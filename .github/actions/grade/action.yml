@@ -32,6 +32,9 @@ inputs:
   fail-on-error:
     description: Fail the step if a test fails (true or false).
     default: 'true'
+  go-version:
+    description: The Go release that builds grade and the graded code, 1.26 or 1.27. It must be at least the version in the code's go.mod.
+    default: '1.26'
 outputs:
   result:
     description: The result for autograding-grading-reporter, in base64.
@@ -44,7 +47,7 @@ runs:
   steps:
     - uses: actions/setup-go@v7
       with:
-        go-version: "1.26"
+        go-version: ${{ inputs.go-version }}
         check-latest: true
         cache: false # setup-go would key its cache on the student's go.sum
     - name: Find Go's caches
