@@ -21,11 +21,11 @@ import (
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 )
 
-// installAdvice tells the user to install Go. It names a release that works for every command of grade, although some
+// installAdvice tells the user to install Go. It names the releases that work for every command of grade, although some
 // commands also accept older releases.
 var installAdvice = i18n.New(
-	"Install Go 1.26 or newer from https://go.dev/dl/ and open a new terminal.",
-	"请从 https://go.dev/dl/ 安装 Go 1.26 或更新的版本，并打开新的终端。")
+	"Install Go 1.26 or 1.27 from https://go.dev/dl/ and open a new terminal.",
+	"请从 https://go.dev/dl/ 安装 Go 1.26 或 1.27，并打开新的终端。")
 
 var (
 	errOld           = errors.New("the Go release is too old")
