@@ -7,7 +7,7 @@ export GOTOOLCHAIN = local
 GO_ENV = GOTOOLCHAIN=$(GOTOOLCHAIN) $(GO) env
 export GOROOT := $(shell $(GO_ENV) GOROOT)
 ifeq ($(GOROOT),)
-$(error Install Go 1.26 or newer: https://go.dev/dl)
+$(error Install Go 1.26 or 1.27: https://go.dev/dl)
 endif
 
 # Go compares PWD with GOWORK as text, but the shell's PWD may contain a symbolic link, or on macOS differ in case.
@@ -151,7 +151,7 @@ lint: site/node_modules ## run the linters, and check formatting, wording (.ci/w
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
 	@rm -rf bin/workflow; mkdir -p bin/workflow/.git; $(GO) run ./cmd/grade init --ci github bin/workflow >/dev/null
-	$(GO) run $(ACTIONLINT) .github/workflows/*.yml docs/instructors/scale/github-matrix.yml \
+	$(GO) run $(ACTIONLINT) .github/workflows/*.yml \
 		docs/instructors/example-course/.github/workflows/course.yml bin/workflow/.github/workflows/*.yml
 
 typecheck: site ## type-check the website, after a build that generates Astro's types

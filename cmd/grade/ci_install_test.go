@@ -32,23 +32,14 @@ func fakeFork(t *testing.T, program string) string {
 	return "file://" + dir
 }
 
-// useGrade is a command that runs the grade which a template has installed.
-const useGrade = `"$GOBIN/grade" --lab kvraft`
-
-// gitLabInstallScripts returns the scripts of the GitLab templates that install grade, and then run it.
-func gitLabInstallScripts(t *testing.T) []string {
+// gitLabInstallScript returns the script of the GitLab template, which installs grade and then runs it.
+func gitLabInstallScript(t *testing.T) string {
 	t.Helper()
-	join := func(lines any) (script string) {
-		for _, line := range lines.([]any) {
-			script += line.(string) + "\n"
-		}
-		return script
+	script := "command() { false; }\n" // hides a grade that is already installed
+	for _, line := range lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade", "script").([]any) {
+		script += line.(string) + "\n"
 	}
-	return []string{
-		"command() { false; }\n" + // hides a grade that is already installed
-			join(lookup(readYAML(t, ".ci/gitlab.yml")[1], "grade", "script")),
-		join(lookup(readYAML(t, "docs/instructors/scale/gitlab-matrix.yml")[0], ".grade", "before_script")) + useGrade,
-	}
+	return script
 }
 
 // installAndGrade runs a template's script with additional environment variables. It reports whether the script ran
@@ -65,20 +56,13 @@ func installAndGrade(t *testing.T, script string, env ...string) (graded bool, o
 	return err == nil && strings.Contains(string(out), "--lab kvraft"), out
 }
 
-func TestTemplatesInstallFromAnyRepository(t *testing.T) {
-	scripts := gitLabInstallScripts(t)
-	for _, job := range []string{"share", "merge"} {
-		steps := lookup(readYAML(t, "docs/instructors/scale/github-matrix.yml")[0], "jobs", job, "steps").([]any)
-		scripts = append(scripts, lookup(steps[2], "run").(string)+useGrade)
-	}
-
+func TestGitLabTemplateInstallsFromAnyRepository(t *testing.T) {
+	script := gitLabInstallScript(t)
 	fork := fakeFork(t, "/bin/echo")
-	for _, script := range scripts {
-		for version, exists := range map[string]bool{"main": true, "v9.9.9": false} {
-			graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+fork, "GRADE_VERSION="+version, "GIT_ALLOW_PROTOCOL=file")
-			if graded != exists {
-				t.Errorf("version %s: graded is %v, expected %v\n%s\n%s", version, graded, exists, out, script)
-			}
+	for version, exists := range map[string]bool{"main": true, "v9.9.9": false} {
+		graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+fork, "GRADE_VERSION="+version, "GIT_ALLOW_PROTOCOL=file")
+		if graded != exists {
+			t.Errorf("version %s: graded is %v, expected %v\n%s\n%s", version, graded, exists, out, script)
 		}
 	}
 }
@@ -103,16 +87,15 @@ func servePrivately(t *testing.T, dir, allowed string) string {
 	return server.URL
 }
 
-func TestGitLabTemplatesLogInOnlyToTheirOwnServer(t *testing.T) {
+func TestGitLabTemplateLogsInOnlyToItsOwnServer(t *testing.T) {
 	private := servePrivately(t, strings.TrimPrefix(fakeFork(t, "/bin/echo"), "file://"), "gitlab-ci-token")
-	for _, script := range gitLabInstallScripts(t) {
-		for server, want := range map[string]bool{private: true, "https://gitlab.example.org": false} {
-			graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+private, "GRADE_VERSION=main",
-				"CI_SERVER_URL="+server, "CI_JOB_TOKEN=made-up", "no_proxy=127.0.0.1",
-				"GIT_TERMINAL_PROMPT=0", "GIT_ASKPASS=", "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
-			if graded != want {
-				t.Errorf("job on %s: graded is %v, expected %v\n%s\n%s", server, graded, want, out, script)
-			}
+	script := gitLabInstallScript(t)
+	for server, want := range map[string]bool{private: true, "https://gitlab.example.org": false} {
+		graded, out := installAndGrade(t, script, "GRADE_REPOSITORY="+private, "GRADE_VERSION=main",
+			"CI_SERVER_URL="+server, "CI_JOB_TOKEN=made-up", "no_proxy=127.0.0.1",
+			"GIT_TERMINAL_PROMPT=0", "GIT_ASKPASS=", "GIT_CONFIG_GLOBAL="+os.DevNull, "GIT_CONFIG_NOSYSTEM=1")
+		if graded != want {
+			t.Errorf("job on %s: graded is %v, expected %v\n%s\n%s", server, graded, want, out, script)
 		}
 	}
 }

@@ -2,8 +2,8 @@
 
 package main
 
-// This file tests the examples in docs/instructors/scale, which spread grade batch over several machines with GitHub,
-// GitLab, Slurm or Kubernetes.
+// This file tests the examples in docs/instructors/scale, which spread grade batch over several machines with Slurm
+// or Kubernetes.
 
 import (
 	"bytes"
@@ -132,11 +132,10 @@ func (c *scaleFolder) try(t *testing.T, env []string, name string, args ...strin
 }
 
 // checkMerge runs an example's command for the merge. With all shards, it must deliver the expected grades. If one
-// shard is lost or was killed early, it must deliver the other grades, and fail with a message.
+// shard is lost or was killed early, it must fail, and deliver no grades.
 func (c *scaleFolder) checkMerge(t *testing.T, env []string, lostShard string, command ...string) {
 	t.Helper()
-	const lost = "a share was lost"
-	if code, out := c.try(t, env, command[0], command[1:]...); code != cli.ExitInternal || strings.Contains(out, lost) {
+	if code, out := c.try(t, env, command[0], command[1:]...); code != cli.ExitInternal {
 		t.Errorf("with all shards: exit code %d\n%s", code, out)
 	}
 	if csv := c.takeGrades(t, "results"); csv != c.csv {
@@ -156,11 +155,11 @@ func (c *scaleFolder) checkMerge(t *testing.T, env []string, lostShard string, c
 		if _, err := os.Stat(filepath.Join(c.dir, lostShard, "batch.json")); (err == nil) != loss.saved {
 			t.Errorf("%+v: batch.json: %v", loss, err)
 		}
-		if code, out := c.try(t, env, command[0], command[1:]...); code != 1 || !strings.Contains(out, lost) {
+		if code, out := c.try(t, env, command[0], command[1:]...); code != cli.ExitUsage {
 			t.Errorf("%+v: exit code %d\n%s", loss, code, out)
 		}
-		if csv := c.takeGrades(t, "results"); !strings.Contains(csv, "nothing to grade") {
-			t.Errorf("%+v: grades.csv is\n%s", loss, csv)
+		if csv, err := os.ReadFile(filepath.Join(c.dir, "results", "grades.csv")); err == nil {
+			t.Errorf("%+v: the failed merge wrote grades.csv:\n%s", loss, csv)
 		}
 	}
 	c.removeShards(t)
@@ -323,51 +322,6 @@ func (n node) step(name string) string {
 func TestScaleFilesWork(t *testing.T) {
 	tier.Long(t)
 	c := newScaleFolder(t)
-
-	t.Run("github", func(t *testing.T) {
-		jobs := readScaleFile(t, "github-matrix.yml")[0].at("jobs")
-		share := jobs.at("share")
-		shards := share.at("strategy", "matrix", "shard").list()
-		c.runShards(t, len(shards), func(i int) []string {
-			return []string{fmt.Sprintf("SHARD=%d", shards[i-1].number()), fmt.Sprintf("SHARDS=%d", len(shards))}
-		}, "bash", "-eo", "pipefail", "-c", share.step("grade"))
-		merge := jobs.at("merge")
-		c.checkMerge(t, nil, "shard-2", "bash", "-eo", "pipefail", "-c", merge.step("merge"))
-
-		// A green job must not hide the open questions, here about the unclear submission.
-		c.runShards(t, 1, func(int) []string { return []string{"SHARD=1", "SHARDS=1"} }, "bash", "-ec", share.step("grade"))
-		if _, out := c.try(t, nil, "bash", "-ec", merge.step("merge")); !strings.Contains(out, "\n::warning::") {
-			t.Errorf("expected a warning about unresolved.txt:\n%s", out)
-		}
-		c.check(t)
-		c.removeShards(t)
-
-		// A single artifact is extracted without an enclosing folder, so each must contain its shard's folder.
-		share.at("steps", 4, "with", "path").expect("shard-*")
-		if merge.at("steps", 3, "with", "merge-multiple").v != true {
-			t.Error("the artifacts are not extracted into one folder")
-		}
-
-		// By default, GitHub skips a job or a step after a failure.
-		merge.at("if").expect("${{ !cancelled() }}")
-		for _, job := range []node{share, merge} {
-			steps := job.at("steps").list()
-			steps[len(steps)-1].at("if").expect("always()")
-		}
-	})
-
-	t.Run("gitlab", func(t *testing.T) {
-		f := readScaleFile(t, "gitlab-matrix.yml")[0]
-		n := f.at("share", "parallel").number()
-		c.runShards(t, n, func(i int) []string {
-			return []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}
-		}, "sh", "-ec", strings.Join(f.at("share", "script").words(), "\n"))
-		c.checkMerge(t, nil, "shard-2", "sh", "-ec", strings.Join(f.at("merge", "script").words(), "\n"))
-
-		f.at("merge", "when").expect("always")
-		f.at("merge", "artifacts", "when").expect("always")
-		f.at("share", "artifacts", "when").expect("always")
-	})
 
 	t.Run("slurm", func(t *testing.T) {
 		script, err := filepath.Abs("../../docs/instructors/scale/slurm.sh")

@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,7 +24,7 @@ import (
 // Merge adds the submissions, rosters and results of other results folders to s, and returns the number of new
 // results. The folders can come from different versions of the grader, but must have the same tests and settings.
 // Grading is deterministic, so it is an error if two folders have different final results for the same code, settings
-// and grader.
+// and grader. It is also an error if a shard is missing or a batch is unfinished, and s then stays unchanged.
 //
 // s keeps its course file and its list of removed students. If s is empty, it adopts both from the other folders, as
 // far as those folders agree. Remaining differences are reported to the callback that was passed to [Store.Lock].
@@ -81,6 +82,9 @@ func Merge(s *Store, dirs []string) (int, error) {
 		newEntries := slices.Concat(old.log, imported).EntriesToMerge(other.log, knownPath(absolutePath(dir)), empty)
 		imported = append(imported, newEntries...)
 	}
+	if err := checkComplete(append([]*folder{old}, others...)); err != nil {
+		return 0, err
+	}
 	imported = append(imported, old.log.UndoMergeWithdrawals(logs)...)
 
 	log := old.log.Embed(ledger.Entry{Home: home}, imported, time.Now())
@@ -112,6 +116,48 @@ func Merge(s *Store, dirs []string) (int, error) {
 	}
 	announceNewTeams(old, now, s.notify)
 	return n, now.save()
+}
+
+// checkComplete returns an error if a batch in one of the folders planned a grading whose result no folder has. Each
+// shard plans the gradings of the whole class, so any shard reveals that another one is missing.
+//
+// An attempt that no batch planned to grade is no error. It may count only under the merged folder's course file, for
+// example with attempts = "best", and the next batch then grades it.
+func checkComplete(folders []*folder) error {
+	isGraded := func(s *roster.Student, a *roster.Attempt) bool {
+		return slices.ContainsFunc(folders, func(f *folder) bool {
+			if f.spec == nil {
+				return false
+			}
+			_, record := f.entry(s, a)
+			return record != nil
+		})
+	}
+
+	missing := make(map[string]bool)
+	for _, f := range folders {
+		for _, s := range enrolledStudents(f.Roster) {
+			for _, a := range f.candidates(s) {
+				planned := a != nil && f.recordKeys[a.Submission] != nil && f.store.hasSubmission(a.Submission)
+				if planned && !isGraded(s, a) {
+					missing[s.ID] = true
+				}
+			}
+		}
+	}
+	if len(missing) == 0 {
+		return nil
+	}
+
+	ids := slices.Sorted(maps.Keys(missing))
+	if len(ids) > 10 {
+		ids = append(ids[:10], "…")
+	}
+	return i18n.Errorf(
+		"nothing was merged, because a shard is missing or a batch is unfinished. Students without a result (%d): %s. "+
+			"Run each unfinished batch again, and then name the folders of all shards in one merge",
+		"没有合并任何结果，因为缺少分片，或有批量评分尚未完成。没有结果的学生（%d 名）：%s。"+
+			"请重新运行未完成的批量评分，然后在一次 merge 里给出所有分片的文件夹", len(missing), strings.Join(ids, ", "))
 }
 
 // removedEverywhere returns the students of a merged class who are enrolled in none of the folders.

@@ -229,14 +229,9 @@ func TestBatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Merge(store, shards[:2]); err != nil {
-		t.Fatal(err)
+	if _, err := Merge(store, shards[:2]); err == nil {
+		t.Error("a merge without the third shard succeeded")
 	}
-	book, err = MakeGradeBook(store, o.Course, o.Lab)
-	if err != nil || len(book.Missing) == 0 {
-		t.Errorf("without the third shard nothing is missing: %v", err)
-	}
-
 	if _, err := Merge(store, shards); err != nil {
 		t.Fatal(err)
 	}

@@ -71,8 +71,8 @@ metadata:
   labels: {step: merge}
 spec:
   backoffLimit: 2
-  podFailurePolicy: # another try can't supply missing grades
-    rules: [{action: FailJob, onExitCodes: {operator: In, values: [1, 4]}}]
+  podFailurePolicy: # another try can't help if a share is missing (2), or a submission is "not graded" (4)
+    rules: [{action: FailJob, onExitCodes: {operator: In, values: [2, 4]}}]
   template:
     metadata:
       labels: {app: grade}
@@ -85,16 +85,7 @@ spec:
           image: registry.example/grade:1
           workingDir: /course
           command: ["sh", "-euc"]
-          args:
-            - |
-              # A share that died at its start has no batch.json.
-              shares=$(for file in shards/*/batch.json; do dirname "$file"; done)
-              grade batch merge --out results --course grade.toml $shares || code=$?
-              case $(grade batch merge --out results --json) in *'"missing":'*)
-                echo "The results are incomplete, because a share was lost. Run it again." >&2
-                exit 1
-              esac
-              exit "${code:-0}" # 4 if a submission is "not graded"
+          args: ["exec grade batch merge --out results --course grade.toml shards/*"]
           env:
             - {name: TMPDIR, value: /scratch}
             - {name: HOME, value: /scratch}

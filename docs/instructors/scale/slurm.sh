@@ -24,14 +24,7 @@ if [ -z "${SLURM_JOB_ID:-}" ]; then # on the login node
 	# Merge after failed tasks too. A task also fails if one of its submissions is "not graded".
 	sbatch --dependency="afterany:${job%%;*}" --cpus-per-task=1 --output=grade-merge-%j.log "$0" merge
 elif [ "${1:-}" = merge ]; then
-	# A share that died at its start has no batch.json.
-	shares=$(for file in shards/*/batch.json; do dirname "$file"; done)
-	grade batch merge --out results --course grade.toml $shares || code=$?
-	case $(grade batch merge --out results --json) in *'"missing":'*)
-		echo "The results are incomplete, because a share was lost. Run it again." >&2
-		exit 1
-	esac
-	exit "${code:-0}" # 4 if a submission is "not graded"
+	grade batch merge --out results --course grade.toml shards/*
 else
 	# Shares start at 1, but the array may start anywhere.
 	share=$((SLURM_ARRAY_TASK_ID - SLURM_ARRAY_TASK_MIN + 1))
