@@ -130,6 +130,12 @@ func Time(s string) (t time.Time, local string, err error) {
 		}
 	}
 
+	if m := slashDate.FindStringSubmatch(text); m != nil && len(m[3]) == 2 {
+		return time.Time{}, "", i18n.Errorf(
+			"can't tell which number in %q is the year. Write the year first, with four digits",
+			"无法确定 %q 里哪个数是年份。请把四位数的年份写在最前面", s)
+	}
+
 	switch len(found) {
 	case 0:
 		return time.Time{}, "", i18n.Errorf(
