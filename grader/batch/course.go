@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"maps"
 	"math"
-	"os"
 	"path"
 	"path/filepath"
 	"reflect"
@@ -20,6 +19,8 @@ import (
 
 	"github.com/pelletier/go-toml/v2"
 	"golang.org/x/mod/module"
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/raftlab/raftlab/grader"
@@ -28,7 +29,6 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
-	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/labs"
@@ -64,6 +64,9 @@ type Course struct {
 	Attempts string `toml:"attempts"` // the attempt that counts: "last" (the default) or "best"
 	Groups   string `toml:"groups"`   // whether groups in rosters are "teams" or "sections"; "" to detect it
 	Folder   string `toml:"folder"`   // the lab's folder inside each submission; "" to detect it
+	// Encoding, such as "windows-1252" or "gbk", applies to the CSV files that are not in UTF-8 or UTF-16. If it is "",
+	// those files are refused.
+	Encoding string `toml:"encoding"`
 
 	Seeds    SeedRules          `toml:"seeds"`
 	Points   map[string]float64 `toml:"points"` // by "part" or "part/test"
@@ -95,7 +98,7 @@ type Course struct {
 	zone        *time.Location       // nil without a TimeZone
 	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
 	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
-	ofSemester  bool                 // the file belongs to a lab of a course folder
+	ofSemester  bool                 // the file belongs to a course folder
 	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
 	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
 }
@@ -238,32 +241,29 @@ func ReadCourse(name string) (*Course, error) {
 	if shared := semester.SharedSettingsOf(name); shared != "" {
 		return readCourseOfLab(name, shared)
 	}
-	b, err := readCourseFile(name)
+	text, err := readCourseFile(name)
 	if err != nil {
 		return nil, err
 	}
-	c, err := ParseCourse(name, b)
+	c, err := ParseCourse(name, []byte(text))
 	if err == nil {
-		text, _, _ := table.Text(b) // ParseCourse has checked it
 		c.file = &ledger.Course{Source: absolutePath(name), Text: text}
 	}
 	return c, err
 }
 
-func readCourseFile(name string) ([]byte, error) {
-	b, err := os.ReadFile(name)
+func readCourseFile(name string) (string, error) {
+	text, err := coursefile.Read(name)
 	if err != nil {
-		return nil, &CourseError{File: name, Msg: i18n.Sprintf(
-			"cannot read the course file: %v",
-			"无法读取课程文件：%v", intake.Cause(err))}
+		return "", &CourseError{File: name, Msg: i18n.Message(err)}
 	}
-	return b, nil
+	return text, nil
 }
 
 // decodeCourse checks the syntax, the keys and the types of a course file, but not its values. It also returns the
 // file's text, as lineOf expects it.
 func decodeCourse(name string, b []byte) (*Course, []byte, error) {
-	text, _, err := table.Text(b)
+	text, err := coursefile.Text(b)
 	if err != nil {
 		return nil, nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
@@ -471,8 +471,24 @@ func (c *Course) check() error {
 		}
 	}
 
+	if c.Encoding != "" {
+		if _, err := c.tableEncoding(); err != nil {
+			return err
+		}
+	}
 	_, err := c.limits()
 	return err
+}
+
+// tableEncoding returns the encoding that c.Encoding names.
+func (c *Course) tableEncoding() (encoding.Encoding, error) {
+	e, err := htmlindex.Get(c.Encoding)
+	if err != nil {
+		return nil, &CourseError{Key: "encoding", Msg: i18n.Sprintf(
+			"expected an encoding such as windows-1252, gbk or shift_jis, found %q",
+			"应为编码的名称，例如 gbk、big5 或 windows-1252，实为 %q", c.Encoding)}
+	}
+	return e, nil
 }
 
 // isOutOfRange reports whether x is set and lies outside [least, most]. NaN is out of range.

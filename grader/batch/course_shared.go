@@ -18,7 +18,7 @@ func readSettingsFile(name string) (c *Course, text []byte, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	c, text, err = decodeCourse(name, data)
+	c, text, err = decodeCourse(name, []byte(data))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -40,6 +40,7 @@ func readSharedSettings(name string) (*Course, error) {
 			"this setting belongs to a single lab. Move it into that lab's %s",
 			"这项设置只属于某一个实验。请把它移到该实验的 %s 里", semester.CourseFile)}
 	}
+	c.ofSemester = true
 	return c, nil
 }
 

@@ -6,7 +6,6 @@ package batch
 
 import (
 	"cmp"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -61,7 +60,12 @@ var errEmptyTable = i18n.Errorf("there are no students in the table. To take bac
 //   - an exported grade book, or a roster (see [ReadRoster])
 //
 // The result includes every student in a grade book or a roster, even without a submission.
-func FindStudents(args []string) (*Class, error) {
+func FindStudents(args []string) (*Class, error) { return findStudents(args, new(Course)) }
+
+// FindStudents is like the function [FindStudents], but also reads tables in the course's encoding.
+func (c *Course) FindStudents(args []string) (*Class, error) { return findStudents(args, c) }
+
+func findStudents(args []string, course *Course) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
 	downloads := areDownloads(args)
 	seen := make(map[string]bool)
@@ -82,7 +86,7 @@ func FindStudents(args []string) (*Class, error) {
 		case info.IsDir():
 			err = c.addFolder(arg)
 		case slices.Contains(semester.TableSuffixes, strings.ToLower(filepath.Ext(arg))):
-			err = c.addTable(arg)
+			err = c.addTable(arg, course)
 		case archive.ByName(arg) != "":
 			err = c.addArchive(arg, downloads)
 		default:
@@ -277,29 +281,20 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 }
 
 // addTable adds the students of a roster or an exported grade book.
-func (c *Class) addTable(name string) error {
+func (c *Class) addTable(name string, course *Course) error {
 	fail := func(err error) error { return i18n.Errorf("%s: %v", "%s：%v", name, err) }
 	f, err := os.Open(name)
 	if err != nil {
 		return err
 	}
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, table.MaxSize+1))
-	if err != nil {
-		return fail(err)
-	}
 
-	book, t, err := lms.ReadTable(b)
+	book, t, err := course.readTable(f)
 	if err != nil {
 		return fail(err)
 	}
 	c.lastTable = t
 	defer c.noteTable(name, t) // deferred, because parsing the rows adds notes to t
-	if t.Sample != "" {
-		c.Notes = append(c.Notes, i18n.Sprintf(
-			"%s is not in UTF-8. It was read as %s, with texts such as %q. If that is wrong, save it as UTF-8",
-			"%s 不是 UTF-8，已按 %s 读取，例如 %q。如果不对，请另存为 UTF-8", filepath.Base(name), t.CodePage, t.Sample))
-	}
 
 	if book != nil {
 		if len(book.People()) == 0 {

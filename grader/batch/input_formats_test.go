@@ -6,9 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/unicode/norm"
 
@@ -21,8 +18,6 @@ var textForms = map[string]func(string) string{
 	"UTF-8 with a mark":   func(s string) string { return "\ufeff" + s },
 	"UTF-16":              encoded(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String),
 	"UTF-16, big-endian":  encoded(unicode.UTF16(unicode.BigEndian, unicode.UseBOM).NewEncoder().String),
-	"UTF-16, unmarked":    encoded(unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM).NewEncoder().String),
-	"Windows-1252":        encoded(charmap.Windows1252.NewEncoder().String),
 	"Windows line ends":   func(s string) string { return strings.ReplaceAll(s, "\n", "\r\n") },
 	"old Mac line ends":   func(s string) string { return strings.ReplaceAll(s, "\n", "\r") },
 	"no last line end":    func(s string) string { return strings.TrimSuffix(s, "\n") },
@@ -135,34 +130,6 @@ func TestForms(t *testing.T) {
 					t.Errorf("%s, %s: %v\n%v\nexpected\n%v", c.name, form, err, got, want)
 				}
 			}
-		}
-	}
-}
-
-// GB18030, which Chinese Excel writes, is decoded. Unsupported code pages are an error, because they would garble the
-// names.
-func TestEncodings(t *testing.T) {
-	const list = "student,name\nming,李明\nna,王喆\n"
-	b, err := simplifiedchinese.GB18030.NewEncoder().String(list)
-	if err != nil {
-		t.Fatal(err)
-	}
-	all, err := ReadRoster(strings.NewReader(b), ".")
-	if err != nil {
-		t.Errorf("GB18030: got the error %v, want none", err)
-	} else if d := cmp.Diff([]string{"李明", "王喆"}, []string{all[0].Name, all[1].Name}); d != "" {
-		t.Errorf("GB18030: each student's Name (-want +got):\n%s", d)
-	}
-
-	for name, code := range map[string]*charmap.Charmap{
-		"Michał": charmap.Windows1250, "Иван Петров": charmap.Windows1251, "Γιώργος": charmap.Windows1253, "Ömer Çağrı Şahin": charmap.Windows1254,
-	} {
-		b, err := code.NewEncoder().String("student,name\na,Ada\nb," + name + "\n")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if all, err := ReadRoster(strings.NewReader(b), "."); err == nil || !strings.Contains(err.Error(), "line 3: ") {
-			t.Errorf("%s: %v, %v", name, all, err)
 		}
 	}
 }

@@ -141,7 +141,7 @@ func (r *review) checkStaleFreeDays() {
 
 	for _, source := range slices.Sorted(maps.Keys(stored)) {
 		path := f.currentPath(source)
-		current := rereadLateDays(path)
+		current := r.folder.course.rereadLateDays(path)
 		if current == nil || current.Hash() == stored[source].Hash() {
 			continue
 		}
@@ -175,10 +175,10 @@ func (f *folder) currentPath(source string) string {
 // rereadLateDays returns the current contents of a table of late days. The table is empty if the file is no longer
 // valid, or if its results folder no longer writes it. Any other missing file yields nil, because it may only be on
 // another machine.
-func rereadLateDays(path string) *ledger.Table {
+func (c *Course) rereadLateDays(path string) *ledger.Table {
 	var class Class
 	switch exists := isRegularFile(path); {
-	case exists && class.addTable(path) == nil:
+	case exists && class.addTable(path, c) == nil:
 		return &class.tables[0]
 	case exists, filepath.Base(path) == lateDaysFile && isRegularFile(filepath.Join(filepath.Dir(path), "batch.json")):
 		return &ledger.Table{List: true}

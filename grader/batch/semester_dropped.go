@@ -18,7 +18,7 @@ func (l *labRun) checkDroppedInTables(r *review) {
 
 	markedIn := make(map[*roster.Student]string)
 	for _, name := range tables {
-		class, _ := readTableOfLab(name) // findInputs has reported any error
+		class, _ := l.readTable(name) // findInputs has reported any error
 		if class == nil || class.tables[0].Book != nil {
 			continue
 		}

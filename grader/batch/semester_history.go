@@ -16,11 +16,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/textfile"
 )
 
 // historyFormat is the version of a history's JSON form. Format 1 lacks the times of the attempts, and the free days
@@ -54,9 +54,9 @@ func readHistory(path string) (*history, error) {
 	}
 
 	var h history
-	text, _, err := table.Text(data)
+	text, err := textfile.Decode(data)
 	if err == nil {
-		err = json.Unmarshal([]byte(text), &h)
+		err = json.Unmarshal([]byte(textfile.Clean(text)), &h)
 	}
 	if err == nil && (h.Format < 1 || h.Students == nil) {
 		err = i18n.Errorf("it lacks the keys format and students", "缺少 format 和 students")

@@ -21,7 +21,7 @@ func (l *labRun) findInputs() (all []*ledger.Input, err error) {
 	// override those in the downloads.
 	var teams, others []string
 	for _, name := range l.files.Tables {
-		switch class, err := readTableOfLab(name); {
+		switch class, err := l.readTable(name); {
 		case err != nil:
 			return nil, err
 		case class == nil:
@@ -46,7 +46,7 @@ func (l *labRun) findInputs() (all []*ledger.Input, err error) {
 		if len(args) == 0 {
 			continue
 		}
-		class, err := FindStudents(args)
+		class, err := l.course.FindStudents(args)
 		if err != nil {
 			return nil, err
 		}
@@ -60,10 +60,10 @@ func (l *labRun) findInputs() (all []*ledger.Input, err error) {
 	return all, nil
 }
 
-// readTableOfLab reads a single table. It returns nil if the table has no rows, as after the last extension was deleted.
-func readTableOfLab(name string) (*Class, error) {
+// readTable reads a single table. It returns nil if the table has no rows, as after the last extension was deleted.
+func (l *labRun) readTable(name string) (*Class, error) {
 	var class Class
-	switch err := class.addTable(name); {
+	switch err := class.addTable(name, l.course); {
 	case errors.Is(err, errEmptyTable):
 		return nil, nil
 	case err != nil:
@@ -77,7 +77,7 @@ func readTableOfLab(name string) (*Class, error) {
 func (l *labRun) argumentsOf(d *semester.Download) ([]string, error) {
 	var tables, named []string
 	for _, name := range d.Tables {
-		class, err := readTableOfLab(name)
+		class, err := l.readTable(name)
 		if err != nil {
 			return nil, err
 		}

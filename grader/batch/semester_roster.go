@@ -35,7 +35,7 @@ type courseRoster struct {
 func (s *semesterRun) readRoster() (*courseRoster, error) {
 	name := s.course.Roster
 	var class Class
-	if err := class.addTable(name); errors.Is(err, errEmptyTable) {
+	if err := class.addTable(name, s.shared); errors.Is(err, errEmptyTable) {
 		return nil, i18n.Errorf("%s has no students", "%s 里没有学生", name)
 	} else if err != nil {
 		return nil, err

@@ -3,7 +3,6 @@ package batch
 import (
 	"bytes"
 	"context"
-	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,9 +14,11 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
-var update = flag.Bool("update", false, "rewrite what is expected in testdata/uploads, and the verdicts on hostile submissions")
+// update rewrites the golden files, what is expected in testdata/uploads, and the verdicts on hostile submissions.
+var update = golden.Update
 
 // passingExecutor is a fake Executor that awards all points, or 96.28% if the code contains the word "bug". Code that
 // contains the word "machine" gets the verdict Ungraded.
@@ -68,7 +69,7 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 func gradeClass(t testing.TB, course *Course, out string, args ...string) string {
 	t.Helper()
 	o := mockOptions(t, out)
-	class, err := FindStudents(args)
+	class, err := course.FindStudents(args)
 	if err == nil {
 		_, err = class.CheckUpload(course, o.Lab)
 	}

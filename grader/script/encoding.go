@@ -3,11 +3,10 @@ package script
 // This file accepts Starlark files in the forms in which editors save them.
 
 import (
-	"bytes"
-	"encoding/binary"
 	"regexp"
 	"strings"
-	"unicode/utf16"
+
+	"github.com/raftlab/raftlab/internal/textfile"
 )
 
 // pastedMarkup matches the lines that open and close a Markdown code block, and a terminal's color codes.
@@ -19,7 +18,7 @@ var pastedMarkup = regexp.MustCompile("(?m)^```.*$|\x1b\\[[0-9;]*m")
 // A file that parses gets no such repair. A lab is identified by the hash of its text, so a needless change would make
 // stored results appear to come from another lab.
 func repairSource(file string, src []byte) []byte {
-	text := strings.TrimPrefix(decodeUTF16(src), "\ufeff")
+	text, _ := textfile.Decode(src) // Starlark accepts invalid bytes in a comment, and stored labs may have some
 	repaired := strings.NewReplacer("\ufeff", "", "\x00", "", "\x1a", "", "\u00a0", " ").Replace(text)
 	if strings.Contains(repaired, "```") || strings.Contains(repaired, "\x1b") { // the regular expression is slow
 		repaired = pastedMarkup.ReplaceAllString(repaired, "")
@@ -31,23 +30,4 @@ func repairSource(file string, src []byte) []byte {
 		return []byte(text)
 	}
 	return []byte(repaired)
-}
-
-// decodeUTF16 converts src to UTF-8 if it starts with a byte order mark of UTF-16. Otherwise it returns src as it is.
-func decodeUTF16(src []byte) string {
-	var order binary.ByteOrder
-	switch {
-	case bytes.HasPrefix(src, []byte("\xff\xfe")):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(src, []byte("\xfe\xff")):
-		order = binary.BigEndian
-	default:
-		return string(src)
-	}
-
-	units := make([]uint16, len(src)/2)
-	for i := range units {
-		units[i] = order.Uint16(src[2*i:])
-	}
-	return string(utf16.Decode(units))
 }

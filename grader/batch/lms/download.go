@@ -11,9 +11,11 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/textfile"
 )
 
 // This file splits a download, the folder or archive with a whole class's work, into submissions. Each file's name
@@ -310,8 +312,12 @@ func readReceipt(fsys fs.FS, name string) (fullName, user string) {
 	defer f.Close()
 
 	b, _ := io.ReadAll(io.LimitReader(f, 4096)) // on an error, the caller falls back on the file name
-	text, _, _ := table.Text(b)
-	line, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	// Only the first line must be valid. The limit may have cut a later character in two.
+	text, _ := textfile.Decode(b)
+	line, _, _ := strings.Cut(strings.TrimSpace(textfile.Clean(text)), "\n")
+	if !utf8.ValidString(line) {
+		return "", ""
+	}
 	_, line, _ = strings.Cut(strings.Replace(line, "：", ":", 1), ":")
 	line, ok := strings.CutSuffix(table.Clean(line), ")")
 	i := strings.LastIndex(line, "(")

@@ -2,8 +2,8 @@
 // by hand. It serves raftlab itself, and is not meant for use by other modules.
 //
 // The package doesn't know the meaning of a table. The caller describes the expected columns with a [Kind], and [Read]
-// returns a [Table]. Read accepts .xlsx and CSV, detects the encoding and the separator, and skips titles and totals.
-// [Number], [ID] and [Time] parse cells. [Text] decodes a file that is not a table.
+// returns a [Table]. Read accepts .xlsx and CSV, detects the separator, and skips titles and totals. [Number], [ID] and
+// [Time] parse cells.
 //
 // Placeholders such as "-", "n/a" and "#N/A" count as empty, and a merged cell counts for each of its rows. Skipped
 // sheets and rows are listed in Table.Notes. If an expected column contains a spreadsheet error such as #REF!, or a

@@ -9,10 +9,16 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/textfile"
 )
 
 // MaxSize is the largest file that Read accepts, in bytes.
 const MaxSize = 16 << 20
+
+// maxRows is the most rows that Read accepts, apart from empty ones. It allows 3,000 students 30 attempts each.
+const maxRows = 100_000
+
+var errTooManyRows = i18n.Errorf("the table has more rows than the limit of %d", "表格的行数超过了 %d 行的上限", maxRows)
 
 // A Kind describes a type of table, such as a Canvas grade book, by its columns.
 type Kind struct {
@@ -37,9 +43,6 @@ type Table struct {
 	Kind   *Kind
 	Header []string // the cells of the header row, without extra white space
 	Rows   []Row
-	// CodePage is the encoding that was guessed. Sample is a non-ASCII cell, with which the user can check the guess.
-	// Both are "" for a Unicode file.
-	CodePage, Sample string
 	// Notes tells the user which parts of the file were ignored, or needed an assumption.
 	Notes []i18n.Text
 
@@ -71,20 +74,25 @@ func (t *Table) Get(r Row, key string) string {
 	return ""
 }
 
-// Read parses a CSV file or an .xlsx workbook. It tries the kinds in order, and uses the first one whose header it
-// finds.
+// Read parses an .xlsx workbook, or a CSV file in UTF-8 or UTF-16. It tries the kinds in order, and uses the first one
+// whose header it finds.
 func Read(b []byte, kinds ...*Kind) (*Table, error) {
-	if len(b) > MaxSize {
-		return nil, i18n.Errorf("the table has %d bytes; the limit is %d", "表格有 %d 字节；上限为 %d", len(b), MaxSize)
-	}
-	if bytes.HasPrefix(b, []byte("PK\x03\x04")) {
+	switch {
+	case len(b) > MaxSize:
+		return nil, i18n.Errorf("the table is larger than the limit of %d MiB", "表格超过了 %d MiB 的上限", MaxSize>>20)
+	case bytes.HasPrefix(b, []byte("PK\x03\x04")):
 		return readWorkbook(b, kinds)
+	case bytes.HasPrefix(b, []byte("\xd0\xcf\x11\xe0")): // .xls
+		return nil, i18n.Errorf(
+			"this is a spreadsheet, not a text file. Save it as \"CSV UTF-8\"",
+			"这是电子表格，不是文本文件。请另存为“CSV UTF-8”")
 	}
 
-	text, codePage, err := Text(b)
+	text, err := textfile.Decode(b)
 	if err != nil {
-		return nil, err
+		return nil, i18n.Errorf(`%v. Save the file as "CSV UTF-8"`, "%v。请把文件另存为“CSV UTF-8”", err)
 	}
+	text = textfile.Clean(text)
 	if strings.TrimSpace(text) == "" {
 		return nil, i18n.Errorf("the file is empty", "文件是空的")
 	}
@@ -98,11 +106,11 @@ func Read(b []byte, kinds ...*Kind) (*Table, error) {
 			separators = []rune(sep)[:1]
 		}
 	}
-	return readText(text, codePage, separators, kinds)
+	return readText(text, separators, kinds)
 }
 
 // readText parses CSV text. It tries each separator, and uses the one with which it recognizes the most column names.
-func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, error) {
+func readText(text string, separators []rune, kinds []*Kind) (*Table, error) {
 	for _, kind := range kinds {
 		var best *Table
 		var separator rune
@@ -116,11 +124,13 @@ func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, 
 		}
 
 		if best != nil {
-			rows, err := parse(text, separator, -1)
+			rows, err := parse(text, separator, maxRows+1)
 			if err != nil {
 				return nil, err
 			}
-			best.CodePage = codePage
+			if len(rows) > maxRows {
+				return nil, errTooManyRows
+			}
 			return best, best.load(rows, line)
 		}
 	}
@@ -243,14 +253,6 @@ func (t *Table) readRows(rows []Row) error {
 			r.Cells = append(r.Cells, "")
 		}
 
-		if t.CodePage != "" && t.Sample == "" {
-			for _, c := range r.Cells {
-				if strings.ContainsFunc(c, func(r rune) bool { return r >= 0x80 }) {
-					t.Sample = Clean(c)
-					break
-				}
-			}
-		}
 		t.Rows = append(t.Rows, r)
 	}
 
@@ -291,8 +293,8 @@ func firstRows(text string, separator rune, n int) []Row {
 	return rows
 }
 
-// parse returns the first n rows of CSV text, or all rows if n is negative. It tolerates a stray quotation mark inside
-// a cell. An unclosed quotation mark is an error, because it would swallow the following rows.
+// parse returns the first n rows of CSV text that aren't empty. It tolerates a stray quotation mark inside a cell.
+// An unclosed quotation mark is an error, because it would swallow the following rows.
 func parse(text string, separator rune, n int) ([]Row, error) {
 	rows, err := parseAll(text, separator, n, false)
 	var parseErr *csv.ParseError
@@ -327,8 +329,15 @@ func parseAll(text string, separator rune, n int, lazy bool) (rows []Row, err er
 		if err != nil {
 			return rows, err
 		}
+		if !hasContent(cells) { // Excel may export a million such rows if a whole column is formatted
+			continue
+		}
 		line, _ := r.FieldPos(0)
 		rows = append(rows, Row{line, cells})
 	}
 	return rows, nil
+}
+
+func hasContent(cells []string) bool {
+	return slices.ContainsFunc(cells, func(c string) bool { return c != "" })
 }

@@ -4,6 +4,8 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
+	"errors"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -40,6 +42,10 @@ func TestOneDateOrdersItsColumn(t *testing.T) {
 		"a,10/1/2026 21:40\nb,10/13/2026 9:05":                    "a 2026-10-01T21:40:00 b 2026-10-13T09:05:00",
 		"a,10/1/2026 21:40\nb,13/01/2026 9:05":                    "a 2026-01-10T21:40:00 b 2026-01-13T09:05:00",
 		"a,10/1/26 9:40 PM\nb,10/13/26 9:05 AM":                   "a 2026-10-01T21:40:00 b 2026-10-13T09:05:00",
+		"a,26/10/01 21:40\nb,26/10/03 9:05":                       "which number",
+		"a,13/10/2026 21:40\nb,26/10/03 9:05":                     "which number",
+		"a,10/13/26 21:40\nb,26/10/03 9:05":                       "which number",
+		"a,10/1/26 21:40":                                         "which number",
 		"a,10/1/2026 21:40\nb,10/2/2026 9:05":                     "Write the year first",
 		"a,10/1/2026 21:40\nb,10/13/2026 9:05\nc,13/10/2026 9:05": "Write the year first",
 	} {
@@ -103,5 +109,33 @@ func TestUnreadableWorkbooks(t *testing.T) {
 		if got := readTimes(b.Bytes()); !strings.Contains(got, want) {
 			t.Errorf("%d bytes: %s, expected %s", size, got, want)
 		}
+	}
+}
+
+func TestEmptyRowsDontCountTowardTheLimit(t *testing.T) {
+	text := "id\n" + strings.Repeat("a\n,\n", maxRows-1)
+	if _, err := Read([]byte(text), times); err != nil {
+		t.Errorf("at the limit: %v", err)
+	}
+	if _, err := Read([]byte(text+"a\n"), times); !errors.Is(err, errTooManyRows) {
+		t.Errorf("past the limit: got the error %v, want %v", err, errTooManyRows)
+	}
+}
+
+func TestWorkbookWithTooManyRows(t *testing.T) {
+	f := excelize.NewFile()
+	w, err := f.NewStreamWriter("Sheet1")
+	for y := 1; y <= maxRows+1 && err == nil; y++ {
+		err = w.SetRow("A"+strconv.Itoa(y), []any{y})
+	}
+	var b bytes.Buffer
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := cmp.Or(w.Flush(), f.Write(&b)); err != nil {
+		t.Fatal(err)
+	}
+	if got := readTimes(b.Bytes()); got != errTooManyRows.Error() {
+		t.Errorf("got %.100s, want %v", got, errTooManyRows)
 	}
 }

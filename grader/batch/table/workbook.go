@@ -41,7 +41,7 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 
 		s, err := readSheet(f, name)
 		if err != nil {
-			return nil, errWorkbook(err)
+			return nil, err
 		}
 		switch t, err := s.findTable(kinds); {
 		case t == nil:
@@ -70,7 +70,8 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 }
 
 func errTooLarge(sheet string) error {
-	return i18n.Errorf("the sheet %q is too large", "工作表 %q 太大", sheet)
+	return i18n.Errorf("the sheet %q has more text than the limit of %d MiB", "工作表 %q 的文本超过了 %d MiB 的上限",
+		sheet, MaxSize>>20)
 }
 
 func errWorkbook(err error) error {
@@ -87,7 +88,7 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	}
 	props, err := f.GetWorkbookProps()
 	if err != nil {
-		return nil, err
+		return nil, errWorkbook(err)
 	}
 
 	s := &sheet{file: f, name: name, rows: make([]Row, len(all))}
@@ -112,29 +113,42 @@ func readSheet(f *excelize.File, name string) (*sheet, error) {
 	return s, nil
 }
 
-// sheetCells returns the raw cells of a sheet by row. It fails if they exceed maxCells or MaxSize.
+// sheetCells returns the raw cells of a sheet by row. It fails if they exceed maxRows, maxCells or MaxSize.
 func sheetCells(f *excelize.File, sheet string) (all [][]string, err error) {
 	rows, err := f.Rows(sheet)
 	if err != nil {
-		return nil, err
+		return nil, errWorkbook(err)
 	}
 	defer rows.Close()
 
-	for count, size := 0, 0; rows.Next(); {
+	for filledRows, count, size := 0, 0, 0; rows.Next(); {
 		cells, err := rows.Columns(excelize.Options{RawCellValue: true})
 		if err != nil {
-			return nil, err
+			return nil, errWorkbook(err)
 		}
 		for _, c := range cells {
 			size += len(c) // cells can share one stored string, so the file's size doesn't bound this sum
 		}
 		count += 1 + len(cells)
-		if count > maxCells || size > MaxSize {
+		if hasContent(cells) {
+			filledRows++
+		}
+
+		switch {
+		case filledRows > maxRows:
+			return nil, errTooManyRows
+		case count > maxCells:
+			return nil, i18n.Errorf("the sheet %q has more cells than the limit of %d", "工作表 %q 的单元格超过了 %d 个的上限",
+				sheet, maxCells)
+		case size > MaxSize:
 			return nil, errTooLarge(sheet)
 		}
 		all = append(all, cells)
 	}
-	return all, rows.Error()
+	if err := rows.Error(); err != nil {
+		return nil, errWorkbook(err)
+	}
+	return all, nil
 }
 
 // literal matches the quoted text, colors and locales in an Excel number format.

@@ -4,14 +4,12 @@ package semester
 
 import (
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/pelletier/go-toml/v2"
 
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
 )
 
@@ -56,12 +54,13 @@ func CapitalizedSetting(settings coursefile.Settings) string {
 	return ""
 }
 
-// CourseText returns the contents of a course file. If the file belongs to a lab of a course, the result is a course
+// CourseText returns the text of a course file. If the file belongs to a lab of a course, the result is a course
 // file that also has the shared settings, and so works anywhere.
 func CourseText(courseFile string) ([]byte, error) {
 	sharedFile := SharedSettingsOf(courseFile)
 	if sharedFile == "" {
-		return os.ReadFile(courseFile)
+		text, err := coursefile.Read(courseFile)
+		return []byte(text), err
 	}
 	shared, err := readSettings(sharedFile)
 	if err != nil {
@@ -95,11 +94,7 @@ func merge(shared, own map[string]any) map[string]any {
 }
 
 func readSettings(file string) (coursefile.Settings, error) {
-	data, err := os.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	text, _, err := table.Text(data)
+	text, err := coursefile.Read(file)
 	if err != nil {
 		return nil, err
 	}

@@ -229,7 +229,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 
 	class := &batch.Class{}
 	if len(args) > 0 {
-		class, err = batch.FindStudents(args)
+		class, err = r.courseOfInput(&f.bookFlags).FindStudents(args)
 		if err != nil {
 			return err
 		}

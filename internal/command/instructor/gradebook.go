@@ -106,6 +106,17 @@ func (c *Commands) openLabFor(r *resultsFolder, f *bookFlags) (*grader.Lab, erro
 	return lab, err
 }
 
+// courseOfInput returns the course whose encoding applies to the command's tables. They are read before the results
+// folder is created and locked, so that a mistake in them leaves nothing behind.
+func (r *resultsFolder) courseOfInput(f *bookFlags) *batch.Course {
+	if f.course == "" {
+		if stored, err := r.store.Course(); err == nil { // loadStoredSettings reports the error
+			return stored
+		}
+	}
+	return r.course
+}
+
 // lockResults creates the results folder if necessary, and locks it. It waits while another command holds the lock.
 func (c *Commands) lockResults(ctx context.Context, r *resultsFolder) error {
 	store, err := batch.OpenStore(r.store.Dir())
