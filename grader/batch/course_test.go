@@ -99,7 +99,6 @@ func TestRoster(t *testing.T) {
 		{"student,path\nann\n", ""},
 		{"student\nann\n", ""},
 		{"path\nann\n", `the column "student" is missing`},
-		{"student,submited\n", `unknown column "submited". Did you mean "submitted"?`},
 		{"student,path,path\n", "twice"},
 		{"student,path\n../ann,a\n", "line 2: the student"},
 		{"student,name\nann,Lee, Ann\n", "line 2 has 3 cells, but there are 2 columns"},

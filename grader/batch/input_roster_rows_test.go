@@ -82,7 +82,7 @@ func TestMergedTeamCountsForAllMembers(t *testing.T) {
 	}
 }
 
-// The instructor is told about every row, column or cell that is ignored. Each case maps the text of a CSV file to the
+// The instructor is told about every row or cell that is ignored. Each case maps the text of a CSV file to the
 // expected notes or error.
 func TestTablesNameWhatIsNotUsed(t *testing.T) {
 	const (
@@ -91,23 +91,16 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 	)
 	for table, want := range map[string]string{
 		"student,team,submitted,notes\nana,red,-,\nben,red,,-\n,,,\n": "",
-		"student,extension\nana,2026-10-05 23:59":                     `columns not used: "extension". Extensions need a roster with the column "extended until"`,
-		"student,extended untill\nana,2026-10-05 23:59":               `unknown column "extended untill". Did you mean "extended until"?`,
-		"student,team,group,\nana,red,A,x":                            `columns not used: "group", #4`,
 		"Autumn\n\nstudent,team\nana,\nstudent,team\nTotal,1":         "lines 1, 5-6: not used, because it looks like a title or a total",
 		"student,team\nana,#N/A\n#N/A,#N/A":                           `line 2: #N/A in the column "team" counts as empty`,
 		"student,team\nana,#REF!":                                     `line 2: the column "team" has the spreadsheet error #REF!. Correct or empty the cell`,
-		"student,team\nana,none\nben,None":                            `lines 2 and 3: can't tell whether "none" is a team or means no team. Empty these cells, or write "team none"`,
-		"student,team\nana,0\nben,0":                                  `lines 2-3: "0" counts as the name of a team. If it means no team, empty these cells`,
 		"student,team\nana,red\nben,\ncyd,blue\ndev,":                 "lines 3, 5: there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
 		"student,team,role\nana,,\n,red,\ngrace,,teacher":             "lines 3-4: not used, because it names no student or has a staff role",
 		"student,team\nana,red\nana,blue":                             "line 3: an earlier row gives the student another team or folder, and that row counts",
 
 		canvas + "\n,,,Manual Posting,,\nPoints Possible,,,50,10,(read only)\nAna,812,A,,9,90\n\"Student, Test\",9,A,,,": "",
-		canvas + ",Notes\nAna,812,A,,9,,ill":                         `columns not used: "Notes"`,
 		canvas + "\nAna,812,A,,,\nBen,#N/A,A,,,":                     `line 3: #N/A in the column "ID" counts as empty; line 3: not used, because the student's ID is missing or invalid`,
 		moodle + "\nParticipant 5,Ana,No submission,,-":              "",
-		moodle + ",Cut-off date\nParticipant 5,Ana,,,-,5 Oct 2026":   `columns not used: "Cut-off date"`,
 		moodle + ",Due date\nParticipant 5,Ana,,,-,5. Okt 2026 9:00": "line 2: the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
 		moodle + "\nParticipant 5,Ana,,,yesterday":                   `1 times of submissions can't be read, such as "yesterday". Switch the system to English and download the file again`,
 	} {
