@@ -99,8 +99,9 @@ func ReadRoster(r io.Reader, dir string) ([]Student, error) {
 
 // studentsInRoster parses the rows of a roster. Paths are relative to dir.
 func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
-	if err := checkColumnSpelling(t); err != nil {
-		return nil, err
+	if t.Column("total free days") >= 0 && t.Column("free days") < 0 {
+		return nil, i18n.Errorf("the column %q needs the column %q. Add it, or check its spelling",
+			"列 %q 必须和列 %q 一起使用。请添加该列，或检查它的拼写", totalFreeDaysColumn, freeDaysColumn)
 	}
 
 	var all []Student
@@ -156,7 +157,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 			all[i].LocalTime = s.LocalTime
 		}
 	}
-	return all, rows.report(t)
+	rows.report(t)
+	return all, nil
 }
 
 // repositoryPage matches the path of a page in a repository on GitHub or GitLab, and captures the repository's path.
@@ -179,56 +181,6 @@ func repositoryIn(link string) string {
 // mixesZones reports whether the first submission time lacks a time zone and the second has one. The two can't be
 // compared here, because the course's time zone is not known yet.
 func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.IsZero() }
-
-// checkColumnSpelling returns an error if a header looks like a misspelling of a missing column. For example, ignoring
-// a column "submited" would silently make every student on time.
-func checkColumnSpelling(t *table.Table) error {
-	if t.Column("total free days") >= 0 && t.Column("free days") < 0 {
-		return i18n.Errorf("the column %q needs the column %q. Add it, or check its spelling",
-			"列 %q 必须和列 %q 一起使用。请添加该列，或检查它的拼写", totalFreeDaysColumn, freeDaysColumn)
-	}
-	for _, h := range t.Header {
-		for _, name := range []string{"student", "email", "commit", "folder", "submitted", "group"} {
-			if t.Column(name) < 0 && differByTypo(table.Fold(h), name) {
-				return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, name)
-			}
-		}
-		if t.Column("extension") < 0 && differByTypo(table.Fold(h), "extendeduntil") {
-			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, "extended until")
-		}
-		if t.Column("free days") < 0 && differByTypo(table.Fold(h), table.Fold(freeDaysColumn)) {
-			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, freeDaysColumn)
-		}
-		if t.Column("total free days") < 0 && differByTypo(table.Fold(h), table.Fold(totalFreeDaysColumn)) {
-			return i18n.Errorf("unknown column %q. Did you mean %q?", "未知的列 %q。是否应为 %q？", h, totalFreeDaysColumn)
-		}
-	}
-	return nil
-}
-
-// differByTypo reports whether two strings differ by exactly one added or missing letter, or by one swap of adjacent
-// letters.
-func differByTypo(a, b string) bool {
-	if a == b {
-		return false
-	}
-	if len(a) > len(b) {
-		a, b = b, a
-	}
-
-	i := 0
-	for i < len(a) && a[i] == b[i] {
-		i++
-	}
-	switch len(b) - len(a) {
-	case 0:
-		swapped := i+2 <= len(a) && a[i] == b[i+1] && a[i+1] == b[i]
-		return swapped && a[i+2:] == b[i+2:]
-	case 1:
-		return a[i:] == b[i+1:]
-	}
-	return false
-}
 
 // staffRoles are the words in a roster's role column that mark a person as staff.
 var staffRoles = []string{

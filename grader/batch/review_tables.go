@@ -1,21 +1,23 @@
 package batch
 
-// This file warns the instructor about tables whose data changes no grade, such as a roster with the column "new due
-// date" instead of "extended until".
+// This file asks about tables that may have been misread. No list of words can cover everything that people write into
+// a table, so each question is about an effect: data that changes no grade, work that doesn't count, or a time that is
+// far from the deadline.
 
 import (
 	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
-// checkTables lists the tables that have no effect, or whose extensions have none. It looks only at the latest version
-// of each file.
+// checkTables asks the questions about tables. It looks only at the latest version of each file.
 func (r *review) checkTables() {
 	latest := make(map[string]*ledger.File)
 	for _, e := range r.folder.log.Effective() {
@@ -23,47 +25,161 @@ func (r *review) checkTables() {
 			latest[file.Source] = file
 		}
 	}
-
 	for _, source := range slices.Sorted(maps.Keys(latest)) {
-		file := latest[source]
-		if len(file.Tables) != 1 {
-			continue
+		if file := latest[source]; len(file.Tables) == 1 {
+			r.checkUnusedTimes(file)
+			r.checkUnusedColumns(file)
 		}
-		name := filepath.Base(source)
-		reason := r.folder.explainNoEffect(file)
-		// A confirmation doesn't cover an edited version of the file.
-		subject := file.Contents + strings.Join(file.Tables[0].UnusedColumns, ",")
-		if reason.En != "" && !r.updateConfirmation(wholeClass, "unused-table", subject) {
-			r.addUnresolved(i18n.Sprintf("%s: %s, or withdraw the file", "%s：%s，或撤回该文件",
-				name, reason).Add(r.confirmHint()))
-		}
+	}
+
+	r.checkReplacedWork()
+	r.checkDistantTimes()
+}
+
+const (
+	unusedTableNote  = "unused-table"
+	unusedColumnNote = "unused-column"
+)
+
+// unusedTableSubject changes with every edit of the table, so that a confirmation covers only one version.
+func unusedTableSubject(file *ledger.File) string {
+	return file.Contents + strings.Join(file.Tables[0].UnusedColumns, ",")
+}
+
+// unusedColumnSubject has neither the table's rows nor its folder. A confirmation therefore survives an edit, and
+// covers next week's table of the same name.
+func unusedColumnSubject(source, column string) string { return filepath.Base(source) + ": " + column }
+
+// checkUnusedTimes asks about a table of names and times that has no effect, because the course has no deadline.
+func (r *review) checkUnusedTimes(file *ledger.File) {
+	f, t := r.folder, file.Tables[0]
+	hasOtherData := file.Attempts != nil || t.Grouping != "" || t.HasExtensions() || t.HasFreeDays || namesCommits(*t)
+	if !t.List || !t.HasTimes() || hasOtherData || f.course.hasDeadline() {
+		return
+	}
+	if f.ordersAttempts(file) || f.identifiesStudents(file) {
+		return
+	}
+	if !r.updateConfirmation(wholeClass, unusedTableNote, unusedTableSubject(file)) {
+		r.addUnresolved(i18n.Sprintf(
+			"%s: no effect, because no course file sets a deadline. Set due in the course file, or withdraw the file",
+			"%s：没有效果，因为没有课程文件设置截止时间。请在课程文件里设置 due，或撤回该文件",
+			filepath.Base(file.Source)).Add(r.confirmHint()))
 	}
 }
 
-// explainNoEffect returns the reason why a table's data is not used, followed by a remedy. It returns an empty text if
-// the table has an effect. The file must have exactly one table.
-func (f *folder) explainNoEffect(file *ledger.File) i18n.Text {
+// checkUnusedColumns asks about the filled columns that the grader doesn't read. It can't tell whom they affect: a
+// column of teams or of free days changes the grades of students whose own cell is empty.
+func (r *review) checkUnusedColumns(file *ledger.File) {
 	t := file.Tables[0]
-	unused := strings.Join(t.UnusedColumns, ", ")
-	namesAndTimes := t.List && file.Attempts == nil && t.Grouping == "" && !t.HasExtensions() && !namesCommits(*t)
-
-	switch {
-	case t.UnusedExtensions:
-		return i18n.Sprintf(
-			`no effect on deadlines, because these columns are not used: %s. Extensions need a roster with the column "extended until". Add one`,
-			`不影响截止时间，因为这些列没有使用：%s。延期要写在学生名单的 "extended until" 列里。请添加这样的名单`, unused)
-	case !namesAndTimes || t.HasFreeDays:
-	case t.HasTimes():
-		if !f.course.hasDeadline() && !f.ordersAttempts(file) && !f.identifiesStudents(file) {
-			return i18n.New("no effect, because no course file sets a deadline. Set due in the course file",
-				"没有效果，因为没有课程文件设置截止时间。请在课程文件里设置 due")
-		}
-	case unused != "" && !f.identifiesStudents(file):
-		return i18n.Sprintf(
-			`no effect, because these columns are not used: %s. Rename a column to "submitted", "team" or "extended until"`,
-			`没有效果，因为这些列没有使用：%s。请把列名改为 "submitted"、"team" 或 "extended until"`, unused)
+	if t.UnusedColumns == nil {
+		return
 	}
-	return i18n.Text{}
+	var open []string
+	for _, column := range lms.WithoutStandardColumns(t.UnusedColumns, t.Book) {
+		if !r.updateConfirmation(wholeClass, unusedColumnNote, unusedColumnSubject(file.Source, column)) {
+			open = append(open, column)
+		}
+	}
+
+	// A stored confirmation that the whole table has no effect also covers its columns.
+	subject := unusedTableSubject(file)
+	isAccepted := r.wasAsked(wholeClass, unusedTableNote, subject) && r.updateConfirmation(wholeClass, unusedTableNote, subject)
+	if open == nil || isAccepted {
+		return
+	}
+
+	remedy := i18n.New(
+		`If one should change grades, rename it to "team", "submitted", "extended until" or "free days left"`,
+		`如果其中某一列应当影响成绩，请把列名改为 "team"、"submitted"、"extended until" 或 "free days left"`)
+	if t.Book != nil {
+		remedy = i18n.New(
+			`If one should change grades, move it into a roster with the column "student", and name it "team", "submitted", "extended until" or "free days left"`,
+			`如果其中某一列应当影响成绩，请把它移到含有 "student" 列的学生名单里，并命名为 "team"、"submitted"、"extended until" 或 "free days left"`)
+	}
+	r.addUnresolved(i18n.Sprintf(
+		"%s: these columns are not used: %s. %s. If none should: %s",
+		"%s：这些列没有使用：%s。%s。如果它们都不影响成绩：%s",
+		filepath.Base(file.Source), joinFirstTen(open), remedy, r.confirmFlag()))
+}
+
+// checkReplacedWork lists the teams in which one member's code replaces another's from the same download. They may be
+// no team at all, but students who share a word such as "unassigned" in the column "team".
+func (r *review) checkReplacedWork() {
+	r.noteAssumption("replaced-work",
+		i18n.New("Members of a team submitted different code, so somebody's own work doesn't count. These attempts count instead",
+			"同一小组的成员提交了不同的代码，所以有人自己的作业没有计分。计分的是这些提交"),
+		i18n.New("If they are no team, empty their cells in the column of teams. ", "如果他们不是一个小组，请清空小组列里他们的单元格。").
+			Add(chooseAttemptRemedy),
+		func(g *Grade) string {
+			if r.folder.choosesAttempt(g) || r.folder.setsPoints(g) {
+				return ""
+			}
+			var all []string
+			for _, a := range r.folder.replacingAttempts(g) {
+				all = append(all, a.Label+", "+a.TeamName)
+			}
+			return strings.Join(all, "; ")
+		})
+}
+
+// replacingAttempts returns the attempts that count for a student, and that came in one download with the code of a
+// member whose work counts for no part.
+func (f *folder) replacingAttempts(g *Grade) []*roster.Attempt {
+	var counted []*roster.Attempt
+	for _, a := range g.student.Attempts {
+		if g.partsOf(a) != nil {
+			counted = append(counted, a)
+		}
+	}
+
+	lost := slices.DeleteFunc(slices.Clone(f.attemptsWithCode(g.student)), func(a *roster.Attempt) bool {
+		isCovered := func(c *roster.Attempt) bool { return c.Author() == a.Author() || c.Submission == a.Submission }
+		return a.Author() == nil || a.TeamSet || slices.ContainsFunc(counted, isCovered)
+	})
+	return slices.DeleteFunc(counted, func(c *roster.Attempt) bool {
+		return c.TeamSet || !slices.ContainsFunc(lost, c.CompetesWith)
+	})
+}
+
+// farFromDeadline is more than a lab is usually open, and less than the error of a mistyped year.
+const farFromDeadline = 90 * 24 * time.Hour
+
+// checkDistantTimes lists the submission times and extensions that are months from every deadline. It includes the
+// attempts that don't count, because a wrong year makes the newest attempt look like the oldest.
+func (r *review) checkDistantTimes() {
+	c := r.folder.course
+	regular := c.allDeadlines()
+	if len(regular) == 0 {
+		return
+	}
+	isFar := func(t time.Time, deadlines []time.Time) bool {
+		isNear := func(due time.Time) bool { return t.Sub(due).Abs() <= farFromDeadline }
+		return !t.IsZero() && !slices.ContainsFunc(deadlines, isNear)
+	}
+
+	r.noteAssumption("distant-time",
+		i18n.New("A submission time or an extension is more than 90 days from the deadline", "提交时间或延期与截止时间相差 90 天以上"),
+		i18n.New("Check the year and the order of day and month, also in the deadline", "请检查年份以及月和日的顺序，截止时间也要检查"),
+		func(g *Grade) string {
+			timesMatter := c.needsTimes() || len(g.student.Attempts) > 1
+			if !timesMatter || r.folder.setsPoints(g) {
+				return ""
+			}
+
+			var far []string
+			for _, a := range g.student.Attempts {
+				if at, _ := c.resolveTime(a.When()); isFar(at, slices.Concat(regular, g.deadlines)) {
+					far = append(far, a.Label+", "+c.formatTime(at))
+				}
+			}
+			for _, extended := range g.deadlines {
+				if isFar(extended, regular) {
+					far = append(far, c.formatTime(extended))
+				}
+			}
+			return strings.Join(slices.Compact(far), "; ")
+		})
 }
 
 // ordersAttempts reports whether a table dates an attempt of a student who has several.

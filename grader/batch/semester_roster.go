@@ -43,7 +43,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 
 	t := class.tables[0]
 	fromMoodle := t.Book != nil && t.Book.System == lms.Moodle // its participant numbers hold for one assignment
-	if fromMoodle || t.HasTimes() || t.HasExtensions() || t.UnusedExtensions || namesCommits(t) || class.attempts != nil {
+	if fromMoodle || t.HasTimes() || t.HasExtensions() || namesCommits(t) || class.attempts != nil {
 		return nil, i18n.Errorf(
 			"%s applies to all labs, so it can't be a worksheet or have times, extensions, paths or commits. "+
 				"Put those into a table in the lab's folder",
@@ -67,6 +67,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
 	r := &courseRoster{notes: class.Notes, ungradedIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
+	r.list.UnusedColumns = t.UnusedColumns
 	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
 
 	var err error

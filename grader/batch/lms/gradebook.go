@@ -43,7 +43,7 @@ type Person struct {
 }
 
 // ReadTable reads a grade book or a roster. For a roster, the returned grade book is nil. The table's Notes list the
-// rows and columns that were ignored.
+// rows that were ignored.
 func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	t, err := table.Read(b, canvasTable, moodleTable, classroomTable, ClassList)
 	_, undecoded := errors.AsType[*textfile.EncodingError](err)
@@ -53,7 +53,6 @@ func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	} else if err != nil {
 		return nil, t, err
 	}
-	noteColumns(t)
 	if t.Kind == ClassList {
 		return nil, t, nil
 	}

@@ -195,10 +195,8 @@ type Table struct {
 	// CarriedOver means that the table also has a column for Row.TotalFreeDays, as the table of late days does that an
 	// earlier lab's batch writes. It lists that lab's class, so it doesn't bring removed students back.
 	CarriedOver bool `json:"carriedOver,omitempty"`
-	// UnusedColumns names the columns whose data was ignored. UnusedExtensions means that one of them seems to contain
-	// extensions.
-	UnusedColumns    []string `json:"unusedColumns,omitempty"`
-	UnusedExtensions bool     `json:"unusedExtensions,omitempty"`
+	// UnusedColumns names the columns whose data was ignored.
+	UnusedColumns []string `json:"unusedColumns,omitempty"`
 
 	hash string // caches Hash; "" before the first call
 }
@@ -211,7 +209,6 @@ func (t *Table) Hash() string {
 		contents.Source = ""
 		contents.List = false
 		contents.UnusedColumns = nil
-		contents.UnusedExtensions = false
 		t.hash = Hash(encode(contents))
 	}
 	return t.hash

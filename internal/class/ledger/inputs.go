@@ -384,13 +384,29 @@ func (l Log) Repeats(in *Input) bool {
 		return true
 	}
 
-	return !r.lastInputCorrects && slices.ContainsFunc(r.log[:len(l)], func(e *Entry) bool {
+	if r.lastInputCorrects || slices.ContainsFunc(in.Files(), r.log[:len(l)].hasOtherUnusedColumns) {
+		return false
+	}
+	return slices.ContainsFunc(r.log[:len(l)], func(e *Entry) bool {
 		sameFile := func(a, b *File) bool { return a.Source == b.Source && a.Contents == b.Contents }
 		sameHistory := func(a, b Attempt) bool { return a.Committed.Equal(b.Committed) && a.WorkTree == b.WorkTree }
 		return slices.EqualFunc(e.Input.Files(), in.Files(), sameFile) &&
 			slices.EqualFunc(e.Input.Attempts, in.Attempts, sameHistory) &&
 			slices.Equal(e.Input.Unused, in.Unused) && slices.Equal(e.Input.Notes, in.Notes)
 	})
+}
+
+// hasOtherUnusedColumns reports whether the instructor has added or deleted only unused columns since a table was last
+// passed. That leaves File.Contents as it is, but opens or closes a question.
+func (l Log) hasOtherUnusedColumns(file *File) bool {
+	for _, e := range slices.Backward(l) {
+		if old := e.Input.findFile(file.Source); old != nil && old.Contents == file.Contents {
+			return !slices.EqualFunc(old.Tables, file.Tables, func(a, b *Table) bool {
+				return slices.Equal(a.UnusedColumns, b.UnusedColumns)
+			})
+		}
+	}
+	return false
 }
 
 // HasOneMergedDownload reports whether all submissions were merged in from other results folders, and all commands that

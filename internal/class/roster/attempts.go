@@ -110,6 +110,17 @@ func (a *Attempt) EntryIndex() int { return a.entry }
 // Author returns the student who submitted the attempt, or nil if the submission is named after a team.
 func (a *Attempt) Author() *Student { return a.author }
 
+// CompetesWith reports whether two attempts are from one team that a table defines, and whether the input of one
+// command contains both.
+func (a *Attempt) CompetesWith(other *Attempt) bool {
+	if a.group == nil || a.group != other.group || !a.group.isTeam {
+		return false
+	}
+	return slices.ContainsFunc(a.occurrences, func(x *occurrence) bool {
+		return slices.ContainsFunc(other.occurrences, func(y *occurrence) bool { return x.entry == y.entry })
+	})
+}
+
 // compareAttempts returns -1 if the first attempt was submitted before the second, +1 if it was submitted later, and 0
 // for a tie or an unknown order.
 func compareAttempts(a, b *Attempt) int {

@@ -46,6 +46,8 @@
 // Roster:
 //
 //   - A student who is missing from a newer grade book of their section is still in the class.
+//   - Students with the same word in the column of teams are a team, even if one download has different code by them.
+//   - A time is right, even if it is months from the deadline.
 //   - A change of teams doesn't apply to earlier attempts.
 //   - If tables disagree about who submitted a commit, it counts for everyone whom one of them names.
 //   - A student who submitted in several repositories has the attempts of all of them.
