@@ -35,7 +35,7 @@ type courseRoster struct {
 func (s *semesterRun) readRoster() (*courseRoster, error) {
 	name := s.course.Roster
 	var class Class
-	if err := class.addTable(name); errors.Is(err, errEmptyTable) {
+	if err := class.addTable(name, s.shared); errors.Is(err, errEmptyTable) {
 		return nil, i18n.Errorf("%s has no students", "%s 里没有学生", name)
 	} else if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 
 	t := class.tables[0]
 	fromMoodle := t.Book != nil && t.Book.System == lms.Moodle // its participant numbers hold for one assignment
-	if fromMoodle || t.HasTimes() || t.HasExtensions() || t.UnusedExtensions || namesCommits(t) || class.attempts != nil {
+	if fromMoodle || t.HasTimes() || t.HasExtensions() || namesCommits(t) || class.attempts != nil {
 		return nil, i18n.Errorf(
 			"%s applies to all labs, so it can't be a worksheet or have times, extensions, paths or commits. "+
 				"Put those into a table in the lab's folder",
@@ -67,6 +67,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
 	r := &courseRoster{notes: class.Notes, inDoubtIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
+	r.list.UnusedColumns = t.UnusedColumns
 	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
 
 	var err error
