@@ -9,23 +9,21 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"golang.org/x/text/width"
 )
 
-// wideRunes holds the ranges of runes that take two columns in a terminal.
-var wideRunes = &unicode.RangeTable{
-	R16: []unicode.Range16{
-		{0x1100, 0x115f, 1}, {0x2e80, 0x303e, 1}, {0x3041, 0x33ff, 1}, {0x3400, 0x4dbf, 1},
-		{0x4e00, 0x9fff, 1}, {0xa000, 0xa4cf, 1}, {0xac00, 0xd7a3, 1}, {0xf900, 0xfaff, 1},
-		{0xfe30, 0xfe6f, 1}, {0xff00, 0xff60, 1}, {0xffe0, 0xffe6, 1},
-	},
-	R32: []unicode.Range32{{0x1f300, 0x1f64f, 1}, {0x1f900, 0x1f9ff, 1}, {0x20000, 0x3fffd, 1}},
+// isWide reports whether a rune takes two columns in a terminal, as Chinese characters and most emoji do.
+func isWide(r rune) bool {
+	kind := width.LookupRune(r).Kind()
+	return kind == width.EastAsianWide || kind == width.EastAsianFullwidth
 }
 
 func runeWidth(r rune) int {
 	switch {
 	case unicode.In(r, unicode.Mn, unicode.Me):
 		return 0
-	case unicode.Is(wideRunes, r):
+	case isWide(r):
 		return 2
 	}
 	return 1
@@ -48,7 +46,7 @@ func SplitWords(s string) []string {
 	var last rune
 	for i, r := range s {
 		breaks := space && r != ' '
-		nextToWide := unicode.Is(wideRunes, r) || unicode.Is(wideRunes, last)
+		nextToWide := isWide(r) || isWide(last)
 		if nextToWide && last != 0 && r != ' ' {
 			breaks = breaks || (!isClosingPunctuation(r) && !isOpeningPunctuation(last))
 		}
