@@ -5,20 +5,21 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // pathAdvice explains how to repair PATH if the command "grade" doesn't start the installed file. Otherwise it returns
-// "". `system` is a value of GOOS, and `shell` is the path of the user's shell.
-func pathAdvice(installed, system, shell string) string {
+// "". `system` is a value of GOOS, and `userShell` is the path of the user's shell.
+func pathAdvice(installed, system, userShell string) string {
 	dir := filepath.Dir(installed)
 	found, err := exec.LookPath("grade")
 	switch {
 	case err != nil:
-		return fmt.Sprintf("your shell won't find grade, because %s is not in PATH.\n%s", dir, howToAdd(dir, system, shell))
+		return fmt.Sprintf("your shell won't find grade, because %s is not in PATH.\n%s", dir, howToAdd(dir, system, userShell))
 	case !isSameFile(found, installed):
 		return fmt.Sprintf("your shell finds another grade first: %s\nDelete that file if it is an older release.\n"+
-			"Otherwise, put %s first in PATH.\n%s", found, dir, howToAdd(dir, system, shell))
+			"Otherwise, put %s first in PATH.\n%s", found, dir, howToAdd(dir, system, userShell))
 	}
 	return ""
 }
@@ -30,14 +31,14 @@ func isSameFile(a, b string) bool {
 }
 
 // howToAdd explains how to put dir into PATH for all later terminals.
-func howToAdd(dir, system, shell string) string {
+func howToAdd(dir, system, userShell string) string {
 	if system == "windows" {
 		return `Open "Edit environment variables for your account", add that folder to Path, and open a new terminal.`
 	}
 
-	quoted := "'" + strings.ReplaceAll(dir, "'", `'\''`) + "'"
+	quoted := shell.Quote(dir)
 	file := "~/.profile"
-	switch filepath.Base(shell) {
+	switch filepath.Base(userShell) {
 	case "fish":
 		return "Run this command:\n\n    fish_add_path " + quoted
 	case "zsh":

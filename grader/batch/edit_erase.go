@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Erase removes a student's names, table rows, exceptions, code and results from every file of the folder. It first
@@ -181,8 +182,9 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 	for _, p := range e.fullRoster.Persons(s) {
 		if other := e.StudentOf(&p); other != nil {
 			return nil, i18n.Errorf(
-				"%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
-				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %[2]q", name, other.ID)
+				"%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %s",
+				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %s",
+				name, other.ID, shell.Quote(other.ID))
 		}
 	}
 	return s, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -50,9 +51,9 @@ func (f *folder) checkMisreadParts(other *folder) error {
 		return nil
 	}
 	return i18n.Errorf(
-		"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %[1]s --regrade=accept",
-		"%s 评分的部分与 %s 不同，当初的版本可能误解了这些部分的名称。请先重新评分：grade batch --out %[1]s --regrade=accept",
-		f.store.dir, other.store.dir)
+		"%s has other parts than %s, and its release may have misread their names. Regrade it first: grade batch --out %s --regrade=accept",
+		"%s 评分的部分与 %s 不同，当初的版本可能误解了这些部分的名称。请先重新评分：grade batch --out %s --regrade=accept",
+		f.store.dir, other.store.dir, shell.Quote(f.store.dir))
 }
 
 // evidence returns the course's evidence, together with each student's latest attempt that can count.

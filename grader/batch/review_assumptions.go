@@ -12,6 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // This file lists the assumptions that a grade can rest on when the input is unclear, for example that a roster row
@@ -88,7 +90,10 @@ func (c *Course) leavingRemedy(student string) i18n.Text {
 		return i18n.New(`If the student has left the course, write "yes" in the roster's column "dropped"`,
 			`如果该学生已退课，请在学生名单的 "dropped" 列里写上 "yes"`)
 	}
-	return i18n.Sprintf("If the student has left the course: --remove %q", "如果该学生已退课：--remove %q", student)
+	if semester.IsSplitByFlags(student) {
+		student = "STUDENT"
+	}
+	return i18n.Sprintf("If the student has left the course: --remove %s", "如果该学生已退课：--remove %s", shell.Quote(student))
 }
 
 // checkPeople lists the assumptions about the students' identities and teams.

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // checkImports lists the students with a refused import, and the setting that allows all their modules.
@@ -63,7 +64,7 @@ func allowModulesRemedy(allowed []string, versions map[string]string) i18n.Text 
 	var placeholder i18n.Text
 	for _, name := range slices.Sorted(maps.Keys(versions)) {
 		quoted = append(quoted, strconv.Quote(name+"@"+cmp.Or(versions[name], "VERSION")))
-		toFetch = append(toFetch, name+"@"+cmp.Or(versions[name], "latest"))
+		toFetch = append(toFetch, shell.Quote(name+"@"+cmp.Or(versions[name], "latest")))
 		if versions[name] == "" {
 			placeholder = i18n.New(". Replace VERSION with the version that go get prints", "。请把 VERSION 换成 go get 显示的版本")
 		}

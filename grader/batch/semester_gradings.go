@@ -33,6 +33,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // storedFiles returns the files of the lab's stored gradings, as in "records/KEY.json". It skips other files, such as
@@ -221,7 +222,7 @@ func (l *labRun) checkSuccessors() error {
 
 // regradeCommand returns the command that previews a regrade of this lab alone.
 func (l *labRun) regradeCommand() string {
-	return fmt.Sprintf("grade batch %s --out %s --regrade", l.files.Dir, l.semester.o.Store.dir)
+	return fmt.Sprintf("grade batch %s --out %s --regrade", shell.Quote(l.files.Dir), shell.Quote(l.semester.o.Store.dir))
 }
 
 // writeGradings makes the stored gradings equal to l.kept, and reports whether that changed a file.

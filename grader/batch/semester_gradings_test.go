@@ -293,7 +293,7 @@ func TestCourseErasesNothingUnderAnUnknownName(t *testing.T) {
 		return func(_ *Options, r *semester.Request) { r.Erase = name }
 	}
 	c.expectError(`stores nothing about "nobody"`, erase("nobody"))
-	c.expectError(`--erase "bob"`, erase("Bob Two"))
+	c.expectError("--erase bob.", erase("Bob Two"))
 
 	// His name would delete his grading, but leave his entry in the history.
 	c.edit(map[string]string{"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE",

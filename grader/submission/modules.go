@@ -27,6 +27,7 @@ import (
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
 	"github.com/raftlab/raftlab/internal/sandbox/limits"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // moduleResolver finds the packages of other modules.
@@ -305,8 +306,8 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		case m.allowList != nil:
 			// The instructor allowed this module but did not download it, so the student is not at fault.
 			return notFound(Toolchain, reason, i18n.Sprintf(
-				"Run: go mod download %s@%s",
-				"请运行：go mod download %s@%s", from, version))
+				"Run: go mod download %s",
+				"请运行：go mod download %s", shell.Quote(from+"@"+version)))
 		}
 		return notFound(Compile, reason, m.fetchAdvice(importPath))
 	}
@@ -322,7 +323,6 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 // fails for that reason, as "go mod tidy" and a plain "go mod vendor" do.
 func (m *moduleResolver) requireAdvice(importPath string) i18n.Text {
 	if module.CheckImportPath(importPath) != nil {
-		// An instructor may paste the command into a shell, so it must not contain arbitrary text from a submission.
 		return i18n.New("Correct the import path.", "请改正导入路径。")
 	}
 	if m.layout.edition.GoMod == "" {
@@ -331,7 +331,7 @@ func (m *moduleResolver) requireAdvice(importPath string) i18n.Text {
 			"Your code has no go.mod. Use the standard library, or copy the code that you need into your own package.",
 			"你的代码没有 go.mod。请使用标准库，或把需要的代码复制到你自己的包里。")
 	}
-	return runAtGoMod("go get " + importPath)
+	return runAtGoMod("go get " + shell.Quote(importPath))
 }
 
 // fetchAdvice tells the student how to get the missing files of a package.

@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // usualDirs returns the relative paths at which a package is expected, such as raft, raft1, src/raft1 and src/raft.
@@ -111,7 +112,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	}
 	e.Problems[0].Advice = i18n.Sprintf(
 		"Choose the one to grade, for example: grade %s",
-		"请选择要评分的那一个，例如：grade %s", f.displayPath(found[0]))
+		"请选择要评分的那一个，例如：grade %s", shell.Quote(f.displayPath(found[0])))
 	return "", e
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // These are the header and the cells of the roster's column "dropped", normalized with table.Fold.
@@ -43,13 +44,13 @@ func ErasingSteps(id, dir, out string) i18n.Text {
 	return i18n.Sprintf(`the course's files still name %s, and grade never edits them. To erase the student:
   1. Delete the student from the roster in %s, and from every download, table and %s there.
      If teammates share a submission, save it under a teammate's name.
-  2. Run this command again with --erase %[1]q. It deletes the student's entries in %[4]s,
+  2. Run this command again with --erase %[6]s. It deletes the student's entries in %[4]s,
      and every stored grading whose code is no longer in a download.
 Then: %v`, `课程的文件里仍有 %s，而 grade 从不修改这些文件。要抹除该学生：
   1. 从 %s 的学生名单，以及其中所有的下载文件、表格和 %s 里删除该学生。
      如果提交是与队友共有的，请改用队友的名称保存。
-  2. 用 --erase %[1]q 再运行一次这条命令。它会删除 %[4]s 里该学生的条目，以及代码已不在任何下载文件里的评分记录。
-然后：%v`, id, Name(dir), CourseFile, HistoryFile, RemainingCopies(out))
+  2. 用 --erase %[6]s 再运行一次这条命令。它会删除 %[4]s 里该学生的条目，以及代码已不在任何下载文件里的评分记录。
+然后：%v`, id, Name(dir), CourseFile, HistoryFile, RemainingCopies(out), shell.Quote(id))
 }
 
 // RemainingCopies lists the places that still have the data of an erased student.

@@ -4,13 +4,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"runtime"
 	"strings"
 	"unicode"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain/wording"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Tr formats the English text en or the Chinese text zh, depending on the session's language.
@@ -105,25 +105,5 @@ func Printable(s string) string {
 	}, s)
 }
 
-// Quote quotes s if necessary, so that it can be pasted into the shells of this system.
-func Quote(s string) string { return quoteFor(runtime.GOOS, s) }
-
-// quoteFor quotes s for cmd.exe and PowerShell on Windows, and for sh, fish and PowerShell elsewhere.
-func quoteFor(system, s string) string {
-	special := " \t\n'\"$`*?[]{}()<>|&;!#~^,"
-	if system != "windows" {
-		special += `\`
-	}
-
-	switch {
-	case !strings.ContainsAny(s, special) && !strings.HasPrefix(s, "@"):
-		return s
-	case system == "windows":
-		// A backslash at the end, which PowerShell's completion adds to a folder, would escape the closing quote.
-		backslashes := s[len(strings.TrimRight(s, `\`)):]
-		return `"` + s + backslashes + `"`
-	case strings.Contains(s, "'") && !strings.ContainsAny(s, "\"$`\\!"):
-		return `"` + s + `"` // the shells disagree on how to write an apostrophe inside single quotes
-	}
-	return "'" + strings.ReplaceAll(s, "'", `'\''`) + "'"
-}
+// Quote is [shell.Quote].
+func Quote(s string) string { return shell.Quote(s) }

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // A courseTarget is the course that a command is about.
@@ -38,7 +39,7 @@ func findCourse(args []string, f *bookFlags) (*courseTarget, error) {
 		if course := semester.CourseOfLab(arg); course != "" {
 			if f.regrade == "" || (t.dir != "" && semester.Relative(t.dir, course) != ".") {
 				return nil, i18n.Errorf("%s is a lab of a course, whose labs are graded together. Run: grade batch %s",
-					"%s 是一门课程里的实验，而课程的各个实验要一起评分。请运行：grade batch %s", arg, cli.Quote(course))
+					"%s 是一门课程里的实验，而课程的各个实验要一起评分。请运行：grade batch %s", arg, shell.Quote(course))
 			}
 			t.dir = course
 			t.regraded = append(t.regraded, semester.Relative(course, arg))
@@ -123,7 +124,7 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 	}
 	if !semester.IsCourse(t.dir) {
 		return i18n.Errorf("%s has the results of the course %s, which is no longer there. Run: grade batch COURSE --out %s",
-			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, semester.Name(t.dir), cli.Quote(t.out))
+			"%s 里是课程 %s 的结果，但该课程已不在原处。请运行：grade batch COURSE --out %s", f.out, semester.Name(t.dir), shell.Quote(t.out))
 	}
 
 	formats, err := c.parseFormats(f.formats)
@@ -272,11 +273,12 @@ func (c *Commands) printNoUpload(dir, lab string, book *batch.GradeBook, replace
 	}
 
 	// The plain flag has kept these grades as edited, so they can only be replaced by name.
+	value := shell.Quote(lab)
 	if replaceGrades {
-		lab = semester.ScopedNames(lab, replaceable)
+		value = semester.ScopedNames(lab, replaceable)
 	}
 	c.Print("%s has no grades to upload, unless you add --replace-grades=%s.\n",
-		"%s 没有成绩需要上传，除非加上 --replace-grades=%s。\n", cli.Printable(dir), cli.Printable(lab))
+		"%s 没有成绩需要上传，除非加上 --replace-grades=%s。\n", cli.Printable(dir), cli.Printable(value))
 }
 
 // explainInCourse implements --explain for a course. It reads the results of the last run, and changes no files.
@@ -292,7 +294,7 @@ func (c *Commands) explainInCourse(f *batchFlags, t *courseTarget) error {
 	marker := semester.ReadMarker(t.out)
 	if marker == nil || marker.Labs == nil {
 		return i18n.Errorf("%s has no grades to explain. First run: grade batch %s --out %s",
-			"%s 里没有可以解释的成绩。请先运行：grade batch %s --out %s", t.out, cli.Quote(t.dir), cli.Quote(t.out))
+			"%s 里没有可以解释的成绩。请先运行：grade batch %s --out %s", t.out, shell.Quote(t.dir), shell.Quote(t.out))
 	}
 
 	var lines []i18n.Text

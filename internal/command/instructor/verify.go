@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -302,5 +303,5 @@ func errNoResult(file string, err error) error {
 
 func errNeedFolder(file string) error {
 	return i18n.Errorf("%s does not contain the submission. Name its folder: grade batch verify %s DIR",
-		"%s 里没有提交的代码。请给出它的文件夹：grade batch verify %s DIR", file, file)
+		"%s 里没有提交的代码。请给出它的文件夹：grade batch verify %s DIR", file, shell.Quote(file))
 }

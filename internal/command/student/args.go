@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // testNamed returns the test with a full name such as election/initial or 3A/initial, or nil if there is none.
@@ -124,9 +125,9 @@ func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir str
 		info, statErr := os.Stat(arg)
 		switch {
 		case part != nil && statErr == nil && info.IsDir():
-			return nil, "", i18n.Errorf("%s is a part of the lab and a folder: write %s for the folder, or --run ^%s/ for the part",
-				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run ^%s/",
-				arg, "."+string(filepath.Separator)+arg, part.Name)
+			return nil, "", i18n.Errorf("%s is a part of the lab and a folder: write %s for the folder, or --run %s for the part",
+				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run %s",
+				arg, shell.Quote("."+string(filepath.Separator)+arg), shell.Quote("^"+part.Name+"/"))
 		case part != nil:
 			// Keep the name as typed instead of part.Name, because the meaning of an alias such as 3A can depend on
 			// the year of the MIT course.
@@ -193,7 +194,7 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 	case word == "hint" || word == "hints":
 		return c.DidYouMean("--hints 3")
 	case matchesGoTest(lab, word):
-		return c.DidYouMean("--run " + word)
+		return c.DidYouMean("--run " + shell.Quote(word))
 	case strings.EqualFold(strings.TrimRight(word, "0123456789"), "lab"):
 		// A word such as lab3 refers to an assignment. It is not a typo of the command "grade lab".
 		return ""
@@ -205,14 +206,14 @@ func (c *Commands) suggest(lab *grader.Lab, word string) string {
 	}
 	for _, w := range words {
 		if cli.IsTypo(strings.ToLower(word), w) {
-			return c.DidYouMean(w)
+			return c.DidYouMean(shell.Quote(w))
 		}
 	}
 
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
 			if strings.EqualFold(word, t.Name) || cli.IsTypo(word, p.Name+"/"+t.Name) {
-				return c.DidYouMean("--run " + p.Name + "/" + t.Name)
+				return c.DidYouMean("--run " + shell.Quote(p.Name+"/"+t.Name))
 			}
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/progress"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/explain/wording"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // A labWatch grades and displays a lab's tests for grade watch. It implements watchSubject for all folders except
@@ -162,7 +163,7 @@ func (s *labWatch) writeNotes(b *strings.Builder) {
 	b.WriteString(s.c.bundledLabLine(s.g))
 	b.WriteString(s.c.hiddenTestsLine(s.last.hidden))
 	if next := s.nextPart(); next != "" {
-		b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+next)))
+		b.WriteString(s.c.Tr("  Next part: %s\n", "  下一部分：%s\n", s.g.withFlags("grade watch "+shell.Quote(next))))
 	}
 	b.WriteString(s.c.nextLabLine(s.g, s.last.res))
 }

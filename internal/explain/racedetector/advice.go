@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Title returns a heading for the race.
@@ -24,9 +25,9 @@ func (r Race) Title() i18n.Text {
 // Command returns the command that repeats the race.
 func (r Race) Command() string {
 	if r.Seed == 1 { // the default
-		return "grade race " + r.Test
+		return "grade race " + shell.Quote(r.Test)
 	}
-	return fmt.Sprintf("grade race %s --seed %d", r.Test, r.Seed)
+	return fmt.Sprintf("grade race %s --seed %d", shell.Quote(r.Test), r.Seed)
 }
 
 // FullAdvice returns the suggested fix. It adds the source lines that pass the variable to a message or a goroutine

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/internal/protocol/propertyname"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Comma separates the items of a list.
@@ -48,9 +49,9 @@ func Number(f float64) string {
 // "agreement/basic --seed 2". Seed 1 is the default, and needs no flag.
 func RunArguments(test string, seed uint64) string {
 	if seed == 1 {
-		return test
+		return shell.Quote(test)
 	}
-	return fmt.Sprintf("%s --seed %d", test, seed)
+	return fmt.Sprintf("%s --seed %d", shell.Quote(test), seed)
 }
 
 // SameWay returns a sentence that says that n tests fail in the same way, and ends with the given list of their names.
