@@ -26,6 +26,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/lab/frozen"
 	"github.com/raftlab/raftlab/internal/lab/score"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // ReproducerFormat is the version of a Reproducer's file format.
@@ -330,37 +331,44 @@ func (r *Reproducer) WriteTo(w io.Writer) (int64, error) {
 // ReadReproducer parses and validates an archive written by [Reproducer.WriteTo]. The input may be untrusted.
 func ReadReproducer(b []byte) (*Reproducer, error) {
 	if len(b) > maxReproducer {
-		return nil, fmt.Errorf("expected a saved failure of at most %d MiB, found %d", maxReproducer>>20, len(b)>>20)
+		return nil, fmt.Errorf("expected a saved failure of at most %s, found %s",
+			limits.Size(maxReproducer), limits.Size(int64(len(b))))
 	}
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
 	if err != nil {
 		return nil, fmt.Errorf("expected a saved failure (a zip file that grade --save wrote): %v", err)
 	}
 	if len(z.File) > maxReproducerFiles {
-		return nil, fmt.Errorf("expected at most %d files in a saved failure, found %d", maxReproducerFiles, len(z.File))
+		files := make(limits.Usage)
+		for _, f := range z.File {
+			files[f.Name]++
+		}
+		return nil, fmt.Errorf("expected at most %d files in a saved failure, found %d, most of them in %s",
+			maxReproducerFiles, len(z.File), files.Most())
 	}
 
 	r := &Reproducer{files: map[string][]byte{}}
 	var head []byte
 	total := int64(maxReproducerTotal) // bytes that may still be unpacked
-	seen := map[string]bool{}
+	sizes := make(limits.Usage)
 	for _, f := range z.File {
 		limit := int64(maxReproducerFile)
 		if f.Name == "server.wasm" {
 			limit = maxReproducerModule
 		}
-		if seen[f.Name] {
+		if _, seen := sizes[f.Name]; seen {
 			return nil, fmt.Errorf("expected %s once in a saved failure, found it twice", f.Name)
 		}
-		seen[f.Name] = true
 
 		data, err := readZipped(f, limit)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %v", f.Name, err)
 		}
+		sizes[f.Name] = int64(len(data))
 		total -= int64(len(data))
 		if total < 0 {
-			return nil, fmt.Errorf("expected files of at most %d MiB together in a saved failure, found more", maxReproducerTotal>>20)
+			return nil, fmt.Errorf("expected files of at most %s together in a saved failure, found more, most of it in %s",
+				limits.Size(maxReproducerTotal), sizes.Most())
 		}
 
 		switch {

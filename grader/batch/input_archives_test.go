@@ -391,7 +391,7 @@ func TestLargeArchiveInADownload(t *testing.T) {
 		Verdict Verdict
 		Reason  string
 	}
-	want := rejection{TooBig, "the archive has 67108881 bytes; the limit is 67108864"}
+	want := rejection{TooBig, "the archive has 64.1 MiB, but the limit is 64 MiB"}
 	for name, err := range map[string]error{"alone": alone, "in a class": inClass} {
 		if r, ok := errors.AsType[*Rejection](err); !ok {
 			t.Errorf("%s: got the error %v, want a *Rejection", name, err)

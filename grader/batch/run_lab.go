@@ -4,13 +4,13 @@ import (
 	"archive/zip"
 	"bytes"
 	"cmp"
-	"fmt"
 	"maps"
 	"os"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -43,7 +43,9 @@ func packLab(lab *grader.Lab) ([]byte, error) {
 
 	var buf bytes.Buffer
 	z := zip.NewWriter(&buf)
+	sizes := make(limits.Usage)
 	for _, name := range slices.Sorted(maps.Keys(files)) {
+		sizes[name] = int64(len(files[name]))
 		w, err := z.Create(name)
 		if err == nil {
 			_, err = w.Write(files[name])
@@ -52,7 +54,8 @@ func packLab(lab *grader.Lab) ([]byte, error) {
 			return nil, err
 		}
 		if buf.Len() > maxLab {
-			return nil, fmt.Errorf("the files of the lab %s have more than %d MiB", lab.Name, maxLab>>20)
+			return nil, i18n.Errorf("the zipped files of the lab %s have more than %s, the limit. Most of that is in %s",
+				"实验 %s 的文件压缩后超过 %s 的上限，大部分在 %s 里", lab.Name, limits.Size(maxLab), sizes.Most())
 		}
 	}
 

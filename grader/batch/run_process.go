@@ -26,6 +26,7 @@ import (
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/checkout/gotest"
 	"github.com/raftlab/raftlab/internal/class/confine"
+	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/similar"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/sandbox/gocheck"
@@ -150,6 +151,9 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	rec := newRecord(&j.Spec, j.Submission)
 	res, err := j.grade(ctx, lab, files, reply, rec)
 	rec.setOutcome(res, err)
+	if rejection := intake.CheckUnpacked(files); rejection != nil && rec.Verdict == Nothing {
+		rec = newRecord(&j.Spec, j.Submission).reject(rejection) // the build can only say that it found no code
+	}
 	if res != nil && res.Go != j.Spec.Go {
 		return nil, fmt.Errorf("the job is for %s, this machine has %s", j.Spec.Go, res.Go)
 	}

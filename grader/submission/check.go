@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/checkout/nodes"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // kitName returns the name of the package in labs/kit that replaces an imported package, such as "tester" for
@@ -85,10 +86,11 @@ type checker struct {
 	gobImports  []gobImport
 	skipped     []Skipped
 
-	fileCount      int   // number of the student's Go files read so far, for Limits.Files
-	otherFileCount int   // number of Go files read so far from other modules
-	totalSize      int64 // bytes read so far, including other modules, for Limits.SourceSize
-	scannedBytes   int64 // bytes parsed so far by scanNames
+	ownFiles     limits.Usage // the student's Go files read so far, for Limits.Files
+	otherFiles   limits.Usage // the Go files read so far from other modules
+	sizes        limits.Usage // totalSize, by display path
+	totalSize    int64        // bytes read so far, including other modules, for Limits.SourceSize
+	scannedBytes int64        // bytes parsed so far by scanNames
 
 	// importers[path][f] exists if file f imports the third-party package with that path. The value is f's alias for
 	// the package, or "".
@@ -107,6 +109,9 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		refusals:       problems{max: f.limits.Problems},
 		machineErrors:  problems{max: f.limits.Problems},
 		tooNew:         problems{max: f.limits.Problems},
+		ownFiles:       make(limits.Usage),
+		otherFiles:     make(limits.Usage),
+		sizes:          make(limits.Usage),
 		omittedNames:   make(map[string]i18n.Text),
 		locations:      make(map[string]location),
 		kitPaths:       make(map[string]string),
@@ -212,14 +217,10 @@ func (c *checker) load(p *pkg) bool {
 		}
 		byLowerName[strings.ToLower(s.name)] = s.name
 
-		c.fileCount++
+		c.ownFiles[shown] = 1
 		switch {
-		case c.fileCount > c.folder.limits.Files:
-			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
-				"is over the limit of %d Go files",
-				"超出 %d 个 Go 文件的上限", c.folder.limits.Files), Advice: i18n.New(
-				"Keep only your server's files in these packages.",
-				"请只在这些包里保留服务器的文件。")})
+		case len(c.ownFiles) > c.folder.limits.Files:
+			c.refusals.add(tooManyFiles(c.folder.limits.Files, c.ownFiles))
 			return false
 		case s.readError != "":
 			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
@@ -244,13 +245,9 @@ func (c *checker) load(p *pkg) bool {
 			continue
 		}
 
-		c.totalSize += int64(len(s.src))
+		c.addSize(shown, len(s.src))
 		if c.totalSize > c.folder.limits.SourceSize {
-			c.refusals.add(Problem{File: shown, Reason: i18n.Sprintf(
-				"takes the Go files over the limit of %d bytes in total",
-				"使 Go 文件的总大小超过 %d 字节的上限", c.folder.limits.SourceSize), Advice: i18n.New(
-				"Remove generated data.",
-				"请去掉生成的数据。")})
+			c.refusals.add(c.tooMuchSource())
 			return false
 		}
 

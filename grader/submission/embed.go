@@ -20,12 +20,9 @@ import (
 // An embedReader returns the file that a //go:embed names, or sentences that explain why it can't be embedded.
 type embedReader func(name string) (data []byte, why i18n.Text)
 
-var (
-	embedOneFile = i18n.New(
-		"Name one existing file in or below this folder, directly above a variable of type string or []byte.",
-		"请写出这个文件夹之内的一个现有文件，并紧接着声明一个 string 或 []byte 类型的变量。")
-	embedTooMuch = i18n.New("The Go files and the embedded files are too large together.", "Go 文件和嵌入的文件加起来太大了。")
-)
+var embedOneFile = i18n.New(
+	"Name one existing file in or below this folder, directly above a variable of type string or []byte.",
+	"请写出这个文件夹之内的一个现有文件，并紧接着声明一个 string 或 []byte 类型的变量。")
 
 // embedDataFiles inlines the embedded files of one of the student's Go files. They follow the rules for data files,
 // because a batch stores no others.
@@ -92,7 +89,7 @@ func (c *checker) inlineEmbedded(f *file, read embedReader) ([]edit, *Problem) {
 			data, why := []byte(nil), embedOneFile
 			switch {
 			case c.totalSize > c.folder.limits.SourceSize:
-				why = embedTooMuch
+				why = c.tooMuchEmbedded()
 			case v != nil && fs.ValidPath(name):
 				data, why = read(name)
 			}
@@ -102,7 +99,7 @@ func (c *checker) inlineEmbedded(f *file, read embedReader) ([]edit, *Problem) {
 			}
 
 			value := fmt.Sprintf(" = %s(%q)", gotypes.ExprString(v.Type), data)
-			c.totalSize += int64(len(value))
+			c.addSize(path.Join(path.Dir(f.displayPath), name), len(value))
 			edits = append(edits, f.replacement(line.Pos(), line.End(), "//"), f.replacement(v.End(), v.End(), value))
 		}
 	}

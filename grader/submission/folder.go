@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // A folder gives access to the student's files. It never reads anything outside of fsys, and never follows a symbolic
@@ -208,7 +209,7 @@ func (f *folder) readFile(p string, max int64) ([]byte, error) {
 	defer r.Close()
 	b, err := io.ReadAll(io.LimitReader(r, max+1))
 	if err == nil && int64(len(b)) > max {
-		return b[:max], fmt.Errorf("larger than %d bytes, the limit", max)
+		return b[:max], fmt.Errorf("larger than %s, the limit for one file", limits.Size(max))
 	}
 	return b, err
 }

@@ -448,8 +448,8 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 			src:         s.src,
 			fset:        token.NewFileSet(),
 		}
-		c.otherFileCount++
-		c.totalSize += int64(len(s.src))
+		c.otherFiles[path.Join(p.importPath, s.name)] = 1
+		c.addSize(f.displayPath, len(s.src))
 		if s.readError == "" {
 			c.parseDependency(f, at.module)
 			if f.ast != nil {
@@ -458,21 +458,17 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 		}
 
 		switch most := otherFilesFactor * c.folder.limits.Files; {
-		case c.otherFileCount > most:
-			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
-				"is over the limit of %d Go files in other modules",
-				"超出其他模块共 %d 个 Go 文件的上限", most)})
+		case len(c.otherFiles) > most:
+			c.refusals.add(tooManyModuleFiles(most, c.otherFiles))
 			return false
 		case i >= c.folder.limits.Files:
 			// The folder was read only up to Limits.Files files, so the package may be incomplete and can't be used.
-			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
+			c.refusals.add(Problem{File: at.f.displayPath(at.dir), Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
 				"超出 %d 个 Go 文件的上限", c.folder.limits.Files)})
 			return false
 		case c.totalSize > c.folder.limits.SourceSize:
-			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
-				"takes the Go files over the limit of %d bytes in total",
-				"使 Go 文件的总大小超过 %d 字节的上限", c.folder.limits.SourceSize)})
+			c.refusals.add(c.tooMuchSource())
 			return false
 		case s.readError != "":
 			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf("can't be graded: %s", "无法评分：%s", s.readError)})

@@ -54,14 +54,13 @@ func (t *importer) addTree(ctx context.Context, dir, tree, unreadable string) er
 	}
 	defer objects.stop()
 
-	left := int64(MaxUnpacked)
 	for {
 		line, err := list.out.ReadString(0)
 		if err == io.EOF && line == "" {
 			break
 		}
 		if err == nil {
-			err = objects.importFile(t, strings.TrimSuffix(line, "\x00"), &left)
+			err = objects.importFile(t, strings.TrimSuffix(line, "\x00"))
 		}
 		if err != nil {
 			return err
@@ -164,9 +163,8 @@ func (g *gitCommand) stop() {
 }
 
 // importFile adds one file to imp. line is the file's line from git ls-tree, "MODE TYPE OBJECT\tNAME". g must be
-// running "git cat-file --batch", which supplies the contents. *left is the number of bytes that may still be read,
-// and is reduced by the file's size.
-func (g *gitCommand) importFile(imp *importer, line string, left *int64) error {
+// running "git cat-file --batch", which supplies the contents.
+func (g *gitCommand) importFile(imp *importer, line string) error {
 	what, name, _ := strings.Cut(line, "\t")
 	words := strings.Fields(what)
 	if len(words) != 3 {
@@ -200,11 +198,8 @@ func (g *gitCommand) importFile(imp *importer, line string, left *int64) error {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("%s is not in its git repository", "它的 git 仓库里没有 %s", quoteName(name)))
 	}
 
-	*left -= size
-	if *left < 0 {
-		return errTooBig(adviceOnlyServer, i18n.Sprintf(
-			"it unpacks to more than %d bytes, the limit",
-			"解压后超过上限 %d 字节", int64(MaxUnpacked)))
+	if !imp.unpacked.spend(name, size) {
+		return errUnpacksToTooMuch(imp.unpacked.usage)
 	}
 
 	data := io.LimitReader(g.out, size)

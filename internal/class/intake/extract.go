@@ -27,6 +27,9 @@ func Extract(name, dir string, keep ...string) error {
 	if err != nil {
 		return err
 	}
+	if rejection := CheckUnpacked(files); rejection != nil {
+		return rejection
+	}
 
 	root, err := os.OpenRoot(dir)
 	if err != nil {

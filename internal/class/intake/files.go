@@ -20,13 +20,13 @@ import (
 	"github.com/raftlab/raftlab/internal/checkout/datafile"
 	"github.com/raftlab/raftlab/internal/class/archive"
 	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // Files is an immutable submission in memory. It has the names of all files, but stores contents only for .go files,
 // go.mod and the data files that the code names.
 type Files struct {
 	entries map[string]entry // by slash-separated path; folders have no entry
-	size    int64            // the total bytes of data in entries
 	hash    string           // set by importer.finish
 
 	hashWithoutData string // see HashWithoutData
@@ -38,30 +38,8 @@ type entry struct {
 	data []byte      // contents, or the target of a link
 }
 
-// Limits on a submission. A larger one is not graded.
-const (
-	MaxEntries  = 10_000    // files and folders looked at
-	MaxUnpacked = 256 << 20 // bytes that an archive unpacks to
-	MaxArchive  = 64 << 20  // bytes of an archive
-	maxKept     = 32 << 20  // bytes of Go files and go.mod kept
-	maxFile     = 2 << 20   // bytes kept of one file; the build refuses more than 1 MiB
-	maxName     = 512       // bytes of a path
-	maxDepth    = 32        // folders in a path
-	maxArchives = 3         // nesting depth of archives
-)
-
 func errUnreadable(advice, reason i18n.Text) *verdict.Rejection {
 	return &verdict.Rejection{Verdict: verdict.Unreadable, Reason: reason, Advice: advice}
-}
-
-func errTooBig(advice, reason i18n.Text) *verdict.Rejection {
-	return &verdict.Rejection{Verdict: verdict.TooBig, Reason: reason, Advice: advice}
-}
-
-func errArchiveTooBig(size int64) *verdict.Rejection {
-	return errTooBig(adviceOnlyServer, i18n.Sprintf(
-		"the archive has %d bytes; the limit is %d",
-		"压缩包有 %d 字节；上限为 %d", size, int64(MaxArchive)))
 }
 
 var (
@@ -75,16 +53,19 @@ var (
 
 // importer collects the files of one submission.
 type importer struct {
-	files     Files
-	nameCount int // the names seen so far, including ignored ones; limited by MaxEntries
+	files Files
 	// innerArchives holds the archives found inside the submission, by path. They are unpacked only if the submission
 	// contains no Go files.
 	innerArchives map[string][]byte
-	oversizeBytes int64  // the size of the inner archives if it exceeds MaxArchive, otherwise 0
-	innerBytes    int64  // the total size of the inner archives kept so far
-	tarBudget     int64  // bytes that tar archives may still unpack to
 	depth         int    // the nesting depth of the archive being unpacked; 0 for the submission itself
 	prefix        string // the folder that is prepended to the names being added, or ""
+
+	entries, skipped budget // count names
+	kept, unpacked   budget // count bytes
+
+	innerBytes int64        // the total size of the inner archives kept so far
+	innerSizes limits.Usage // the sizes of these archives, and of those that didn't fit
+	oversize   error        // the rejection for the first inner archive that didn't fit into MaxArchive, or nil
 
 	folders   map[string]bool // the visible folders, even if they are empty or have only hidden files
 	dataFiles map[string]bool // the paths of the data files to keep; nil in the first pass
@@ -98,7 +79,11 @@ func newImporter() *importer {
 	return &importer{
 		files:         Files{entries: make(map[string]entry)},
 		innerArchives: make(map[string][]byte),
-		tarBudget:     MaxUnpacked,
+		entries:       newBudget(MaxEntries),
+		skipped:       newBudget(maxSkipped),
+		kept:          newBudget(maxKept),
+		unpacked:      newBudget(MaxUnpacked),
+		innerSizes:    make(limits.Usage),
 		folders:       make(map[string]bool),
 	}
 }
@@ -106,13 +91,6 @@ func newImporter() *importer {
 // checkName validates the name of a file or folder, and returns its path within the submission. wanted is false for
 // names that a build never reads, such as dot files and vendored packages.
 func (t *importer) checkName(name string) (clean string, wanted bool, err error) {
-	t.nameCount++
-	if t.nameCount > MaxEntries {
-		return "", false, errTooBig(adviceOnlyServer, i18n.Sprintf(
-			"it contains more than %d files and folders, the limit",
-			"文件和文件夹超过 %d 个的上限", MaxEntries))
-	}
-
 	clean = strings.TrimSuffix(strings.TrimPrefix(archive.DecodeName(name), "./"), "/")
 	full := clean
 	if t.prefix != "" {
@@ -122,9 +100,9 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 	hasControl := strings.ContainsFunc(clean, func(r rune) bool { return r < ' ' || r == 0x7f })
 	switch {
 	case clean == "" || clean == ".":
-		return "", false, nil
+		return "", false, t.countSkipped(t.prefix)
 	case hasControl && !IsSource(clean): // such as "Icon\r", in which macOS stores a folder's icon
-		return "", false, nil
+		return "", false, t.countSkipped(t.prefix)
 	case len(full) > maxName || strings.Count(full, "/") >= maxDepth:
 		return "", false, errUnreadable(adviceResubmit, i18n.Sprintf(
 			"the name %s is longer than %d bytes or deeper than %d folders",
@@ -145,16 +123,25 @@ func (t *importer) checkName(name string) (clean string, wanted bool, err error)
 	for dir := range strings.SplitSeq(clean, "/") {
 		switch {
 		case dir[0] == '.', dir == "__MACOSX", dir == "node_modules", dir == "vendor" && !t.keepsVendor:
-			t.folders[visible] = true
-			return clean, false, nil
+			return clean, false, t.skip(visible, dir)
 		}
 		visible = path.Join(visible, dir)
 	}
 	if strings.HasSuffix(name, `\`) { // a folder, even if the archive doesn't mark it as one
 		t.folders[full] = true
-		return clean, false, nil
+		return clean, false, t.countEntry(full)
 	}
-	return full, true, nil
+	return full, true, t.countEntry(full)
+}
+
+// skip notes a name that lies in the skipped entry `base` of the visible folder dir.
+func (t *importer) skip(dir, base string) error {
+	if t.folders[dir] {
+		return t.countSkipped(path.Join(dir, base))
+	}
+	// An archive needn't list its folders, so this name may be all that shows the folder.
+	t.folders[dir] = true
+	return t.countEntry(dir)
 }
 
 func hasDrive(name string) bool { return len(name) > 1 && name[1] == ':' }
@@ -192,13 +179,8 @@ func (t *importer) add(name string, e entry) error {
 		return errUnreadable(adviceResubmit, i18n.Sprintf("it contains two files named %s", "其中有两个名为 %s 的文件", quoteName(name)))
 	}
 
-	t.files.size += int64(len(e.data))
-	if t.files.size > maxKept {
-		return errTooBig(i18n.New(
-			"Remove generated code.",
-			"请去掉生成的代码。"), i18n.Sprintf(
-			"its Go files have more than %d bytes, the limit",
-			"Go 文件总共超过 %d 字节的上限", maxKept))
+	if !t.kept.spend(name, int64(len(e.data))) {
+		return errTooMuchCode(t.kept.usage)
 	}
 	t.files.entries[name] = e
 	return nil
@@ -228,19 +210,16 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 		}
 
 		if size := int64(len(b)); size > limit {
-			if f, ok := r.(fs.File); ok {
-				if info, err := f.Stat(); err == nil {
-					size = info.Size()
-				}
-			}
-			if hasUsualExtension(name) {
-				t.oversizeBytes = max(t.oversizeBytes, t.innerBytes+size)
+			if hasUsualExtension(name) && t.oversize == nil {
+				t.innerSizes[name] = size
+				t.oversize = errInnerTooBig(r, t.innerSizes)
 			}
 		} else if len(b) > 0 {
 			// Don't try to unpack an empty archive. Empty archives occur in stored submissions, because Files.Zip
 			// writes only the name of an archive that wasn't opened.
 			t.innerArchives[name] = b
-			t.innerBytes += int64(len(b))
+			t.innerSizes[name] = size
+			t.innerBytes += size
 		}
 		return t.add(name, entry{})
 	}
@@ -265,8 +244,8 @@ func (t *importer) unpackInner() error {
 				return nil
 			}
 		}
-		if t.oversizeBytes > 0 {
-			return errArchiveTooBig(t.oversizeBytes)
+		if t.oversize != nil {
+			return t.oversize
 		}
 
 		inner := t.takeInnerArchives()

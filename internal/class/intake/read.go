@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/archive"
 	"github.com/raftlab/raftlab/internal/class/verdict"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
 
 // ReadSubmission reads a submission from a folder, a zip, a tar or a tar.gz. It follows no links inside the
@@ -285,11 +286,12 @@ const encryptedFlag = 1
 // addZip adds the files in a zip archive.
 func (t *importer) addZip(b []byte) error {
 	// zip.NewReader loads all entries before we can count them. So first estimate their number from the signature that
-	// starts each entry of the central directory.
-	if bytes.Count(b, []byte("PK\x01\x02")) > 4*MaxEntries {
+	// starts each entry of the central directory. The margin lets the exact count reject most archives, because it can
+	// name the folder.
+	if bytes.Count(b, []byte("PK\x01\x02")) > 2*maxSkipped {
 		return errTooBig(adviceOnlyServer, i18n.Sprintf(
-			"it contains more than %d files and folders, the limit",
-			"文件和文件夹超过 %d 个的上限", MaxEntries))
+			"it contains more than %d files and folders, the limit with hidden and vendored ones",
+			"连同隐藏文件和第三方文件在内，文件和文件夹超过 %d 个的上限", MaxEntries+maxSkipped))
 	}
 
 	z, err := zip.NewReader(bytes.NewReader(b), int64(len(b)))
@@ -342,7 +344,7 @@ type boundedReader struct {
 	remaining int64
 }
 
-var errUnpacked = errors.New("unpacks to too much")
+var errUnpacked = errors.New("the archive unpacks to more than " + limits.Size(MaxUnpacked) + ", the limit")
 
 func (b *boundedReader) Read(p []byte) (int, error) {
 	if b.remaining <= 0 {
@@ -355,8 +357,8 @@ func (b *boundedReader) Read(p []byte) (int, error) {
 
 // addTar adds the files in a tar archive.
 func (t *importer) addTar(r io.Reader) error {
-	limit := &boundedReader{r: r, remaining: t.tarBudget}
-	defer func() { t.tarBudget = limit.remaining }()
+	limit := &boundedReader{r: r, remaining: t.unpacked.left}
+	defer func() { t.unpacked.left = limit.remaining }()
 
 	in := tar.NewReader(limit)
 	for {
@@ -365,9 +367,7 @@ func (t *importer) addTar(r io.Reader) error {
 		case err == io.EOF:
 			return nil
 		case errors.Is(err, errUnpacked):
-			return errTooBig(adviceOnlyServer, i18n.Sprintf(
-				"the archive unpacks to more than %d bytes, the limit",
-				"压缩包解压后超过 %d 字节的上限", int64(MaxUnpacked)))
+			return errUnpacksToTooMuch(t.unpacked.usage)
 		case err != nil:
 			return errUnreadable(adviceResubmit, i18n.Sprintf(
 				"it is not a tar archive, or it is incomplete: %v",
@@ -382,6 +382,8 @@ func (t *importer) addTar(r io.Reader) error {
 		if err != nil {
 			return err
 		}
+		// A tar has no index, so even a skipped file is unpacked. The reader enforces the limit, headers included.
+		t.unpacked.usage[name] += min(h.Size, MaxUnpacked)
 		if !wanted {
 			continue
 		}

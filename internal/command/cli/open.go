@@ -11,6 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/steps"
 )
@@ -89,7 +90,8 @@ func (c *Session) ReadLimited(file string, limit int64, errFormat string) ([]byt
 	case !info.Mode().IsRegular():
 		return nil, ErrNotSaved(file)
 	case info.Size() > limit:
-		return nil, i18n.Errorf("%s is larger than %d MiB", "%s 超过 %d MiB", file, limit>>20)
+		return nil, i18n.Errorf("%s has %s, but the limit is %s", "%s 有 %s，而上限为 %s",
+			file, limits.Size(info.Size()), limits.Size(limit))
 	}
 
 	b, err := os.ReadFile(file)
