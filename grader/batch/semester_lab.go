@@ -121,6 +121,7 @@ func (l *labRun) read(ctx context.Context) error {
 	if err != nil {
 		return asInputError(err)
 	}
+	l.outcome.LargeFiles = l.semester.course.LargeFiles(l.files)
 	l.outcome.Started = slices.ContainsFunc(inputs, func(in *ledger.Input) bool { return len(in.Attempts) > 0 })
 	if !l.outcome.Started {
 		return l.applyRequest()

@@ -61,6 +61,8 @@ type LabOutcome struct {
 	// SameUploads means that the upload files have no rows, because each grade equals the export's or is in Kept.
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
+	// LargeFiles can't be pushed. They change no grade, so they are no open question.
+	LargeFiles []LargeFile `json:"largeFiles,omitempty"`
 }
 
 // A KeptGrade is a student whom the upload leaves out, because the export of the grade book has another grade, such as

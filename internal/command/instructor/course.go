@@ -249,6 +249,11 @@ func (c *Commands) printCourseSteps(t *courseTarget, r *semester.Request, o *sem
 	if o.Questions() != nil {
 		c.Print("Check %s\n", "请检查 %s\n", inResults(semester.QuestionsFile))
 	}
+	for _, lab := range o.Labs {
+		for _, file := range lab.LargeFiles {
+			fmt.Fprintln(c.Stdout, cli.Printable(file.Note().In(c.Lang)))
+		}
+	}
 	if o.Written != nil {
 		c.Print("Commit these files in %s: %s\n", "请提交（commit）%s 里的这些文件：%s\n",
 			cli.Printable(semester.Name(t.dir)), cli.Printable(strings.Join(o.Written, " ")))
