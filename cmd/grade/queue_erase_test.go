@@ -51,12 +51,32 @@ func TestEraseFromQueue(t *testing.T) {
 		return len(objects)
 	}
 
-	for _, step := range []struct {
+	type step struct {
 		args, answer    string
 		exit            int
 		says            string
 		inputs, results int // the inputs include the lab
-	}{
+	}
+	play := func(steps []step) {
+		for _, step := range steps {
+			cmd := exec.Command("grade", strings.Fields("batch --out results "+step.args)...)
+			cmd.Dir = dir
+			cmd.Stdin = strings.NewReader(step.answer)
+			out, _ := cmd.CombinedOutput()
+			inputs, results := count("RAFTLAB_inputs"), count("RAFTLAB_results")
+			if code := cmd.ProcessState.ExitCode(); code != step.exit {
+				t.Fatalf("%+v: got the exit code %d, want %d\n%s", step, code, step.exit, out)
+			}
+			if !strings.Contains(string(out), step.says) {
+				t.Fatalf("%+v: want %q in:\n%s", step, step.says, out)
+			}
+			if inputs != step.inputs || results != step.results {
+				t.Fatalf("%+v: got %d inputs and %d results, want %d and %d\n%s",
+					step, inputs, results, step.inputs, step.results, out)
+			}
+		}
+	}
+	play([]step{
 		{"class " + queue, "", cli.ExitPassed, "3 students", 3, 2},
 		{"--regrade --course other.toml " + queue, "", cli.ExitPassed, "Changed grades: 0", 3, 4},
 		{"--erase cyd", "no", cli.ExitUsage, "stay on its server for 30 days", 3, 4},
@@ -65,21 +85,25 @@ func TestEraseFromQueue(t *testing.T) {
 		{"--erase cyd --queue " + natstest.Start(t).URL(), "yes", cli.ExitInternal, "has no queue", 3, 4},
 		{"--erase cyd " + queue, "yes", cli.ExitPassed, "(code, jobs and results): 3\n", 2, 2},
 		{"--erase ana " + queue, "yes", cli.ExitPassed, "also counts for others stays", 2, 2},
-	} {
-		cmd := exec.Command("grade", strings.Fields("batch --out results "+step.args)...)
-		cmd.Dir = dir
-		cmd.Stdin = strings.NewReader(step.answer)
-		out, _ := cmd.CombinedOutput()
-		inputs, results := count("RAFTLAB_inputs"), count("RAFTLAB_results")
-		if code := cmd.ProcessState.ExitCode(); code != step.exit {
-			t.Fatalf("%+v: got the exit code %d, want %d\n%s", step, code, step.exit, out)
-		}
-		if !strings.Contains(string(out), step.says) {
-			t.Fatalf("%+v: want %q in:\n%s", step, step.says, out)
-		}
-		if inputs != step.inputs || results != step.results {
-			t.Fatalf("%+v: got %d inputs and %d results, want %d and %d\n%s",
-				step, inputs, results, step.inputs, step.results, out)
-		}
+	})
+
+	// A course erases in the same way, once the student is gone from its files.
+	course := filepath.Join(dir, "course")
+	if err := os.CopyFS(filepath.Join(course, "lab1", "week1"), os.DirFS(filepath.Join(dir, "class"))); err != nil {
+		t.Fatal(err)
 	}
+	write(t, filepath.Join(course, "semester.toml"), "")
+	write(t, filepath.Join(course, "lab1", "grade.toml"), "lab = 'raft'\n")
+	write(t, filepath.Join(course, "roster.csv"), "student\nana\nben\ncyd\n")
+	const ofCourse = "course --out course/results "
+	play([]step{{ofCourse + queue, "", cli.ExitPassed, "== lab1", 3, 3}})
+
+	write(t, filepath.Join(course, "roster.csv"), "student\nana\nben\n")
+	if err := os.RemoveAll(filepath.Join(course, "lab1", "week1", "cyd")); err != nil {
+		t.Fatal(err)
+	}
+	play([]step{
+		{ofCourse + "--erase cyd --queue " + natstest.Start(t).URL(), "", cli.ExitInternal, "has no queue", 3, 3},
+		{ofCourse + "--erase cyd " + queue, "", cli.ExitPassed, "(code, jobs and results): 2\n", 2, 2},
+	})
 }

@@ -25,7 +25,7 @@ func (s *semesterRun) checkErasure() error {
 	}
 	if student != nil {
 		// Print the ID for the second command. By then the name is gone from the files, and history.json stores no names.
-		return &InputError{semester.ErasingSteps(student.ID, s.request.Dir, s.o.Store.dir)}
+		return &InputError{semester.ErasingSteps(student.ID, s.request.Dir, s.request.EraseElsewhere != nil)}
 	}
 
 	// The gradings of a withdrawn download would look like those of the erased student.
@@ -51,15 +51,20 @@ func (s *semesterRun) findInFiles(name string) (*roster.Student, error) {
 	return student, err
 }
 
-// erase removes the student from the histories, and forgets the gradings whose code is no longer in a download. The
-// files change at the end of the run. It returns an error if the name matches nothing that the course stores.
+// erase removes the student from the histories, and forgets the gradings whose code is no longer in a download. Their
+// copies in the results are deleted at once. The course's files change at the end of the run, so an interrupted erasure
+// can be repeated. It returns an error if the name matches nothing that the course stores.
 func (s *semesterRun) erase() error {
 	name := s.request.Erase
 	if name == "" {
 		return nil
 	}
 
-	hadEntry, hadGrading := false, false
+	copies, err := s.findUnusedCopies()
+	if err != nil {
+		return err
+	}
+	hadEntry, hadGrading := false, copies.hasGrading
 	for _, l := range s.labs {
 		entries := len(l.history.Students)
 		maps.DeleteFunc(l.history.Students, func(id string, h studentHistory) bool {
@@ -95,7 +100,7 @@ func (s *semesterRun) erase() error {
 		return asInputError(i18n.Errorf("nothing was erased, because the course stores nothing about %q",
 			"没有抹除任何内容，因为课程里没有保存 %q 的信息", name))
 	}
-	return nil
+	return copies.remove(s.request.EraseElsewhere)
 }
 
 // forgetUnusedGradings removes the gradings from l.kept whose code is in no download, and reports whether there were any.

@@ -6,12 +6,15 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
@@ -282,6 +285,64 @@ func TestCourseErasesWhatItHasStored(t *testing.T) {
 		if strings.Contains(string(data), `"bob`) {
 			t.Errorf("%s still names Bob", name)
 		}
+	}
+}
+
+func TestCourseErasesItsCopiesInTheResults(t *testing.T) {
+	c := newTestCourse(t)
+	c.grade(func(_ *Options, r *semester.Request) { r.Formats = export.Formats() })
+
+	// Bob's code is also in the results of a lab that has got another name since.
+	c.rename("lab2", "final")
+	c.grade(gradeNothing)
+	hashesOf := func(student string) (all []string) {
+		for _, lab := range []string{"lab1", "final"} {
+			files, err := ReadSubmission(filepath.Join(c.dir, lab, "week1", student))
+			if err != nil {
+				t.Fatal(err)
+			}
+			all = append(all, files.Hash())
+		}
+		return slices.Sorted(slices.Values(all))
+	}
+	adas, bobs := hashesOf("ada"), hashesOf("bob")
+	c.edit(map[string]string{
+		"roster.csv": "student\nada\n", "lab1/week1/bob": "DELETE", "final/week1/bob": "DELETE",
+		"lab1/week1/times.csv":  "student,submitted\nada,2026-10-01 10:00\n",
+		"final/week1/times.csv": "student,submitted\nada,2026-11-01 10:00\n",
+	})
+
+	// If the queue fails, the next try still knows Bob's submissions.
+	var inQueue []string
+	erase := func(failure error) func(*Options, *semester.Request) {
+		return func(_ *Options, r *semester.Request) {
+			r.Erase = "bob"
+			r.EraseElsewhere = func(submissions []string) error {
+				inQueue = submissions
+				return failure
+			}
+		}
+	}
+	c.expectError("no queue", erase(&InputError{i18n.Verbatim("no queue")}))
+	c.expectTable(c.grade(gradeNothing, erase(nil)), "ada,100,100,200,2")
+	if d := cmp.Diff(bobs, inQueue); d != "" {
+		t.Errorf("the submissions to erase from the queue (-want +got):\n%s", d)
+	}
+
+	namesBob := regexp.MustCompile(`\b[Bb]ob\b|` + strings.Join(bobs, "|")).MatchString
+	var code []string
+	for name, data := range snapshot(t, c.out) {
+		folder := filepath.Base(filepath.Dir(name))
+		if folder != "labs" && (namesBob(name) || namesBob(string(data))) { // the zipped tests can have any bytes
+			t.Errorf("%s still has Bob's name or the hash of his code", name)
+		}
+		if folder == "submissions" {
+			code = append(code, strings.TrimSuffix(filepath.Base(name), ".zip"))
+		}
+	}
+	slices.Sort(code)
+	if d := cmp.Diff(adas, code); d != "" {
+		t.Errorf("the code in the results (-want +got):\n%s", d)
 	}
 }
 

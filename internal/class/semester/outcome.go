@@ -31,6 +31,8 @@ type Request struct {
 
 	RegradeOnly []string // the labs to which a regrade applies; nil stands for all
 	Erase       string   // the student whose stored gradings and histories are to be deleted, or ""
+	// EraseElsewhere deletes the submissions with the given hashes from a queue. It is nil without a queue.
+	EraseElsewhere func(submissions []string) error
 }
 
 // An Outcome is the result of grading a course.

@@ -145,6 +145,9 @@ func (c *Commands) batchCourse(ctx context.Context, f *batchFlags, t *courseTarg
 		return err
 	}
 	o.Store = batch.ReadStore(f.out)
+	if sender != nil {
+		r.EraseElsewhere = func(submissions []string) error { return c.eraseFromQueue(ctx, sender, submissions) }
+	}
 
 	labs := make(map[string]gradedLab)
 	outcome, err := batch.RunSemester(ctx, o, r, func(lab string, book *batch.GradeBook, s *batch.Summary) {
@@ -193,7 +196,7 @@ func (c *Commands) finishCourse(t *courseTarget, r *semester.Request, o *semeste
 	}
 	c.printCourseSteps(t, r, o, labs)
 	if r.Erase != "" {
-		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(t.out).In(c.Lang)))
+		fmt.Fprintf(c.Stdout, "\n%s\n", cli.Printable(semester.RemainingCopies(r.EraseElsewhere != nil).In(c.Lang)))
 	}
 	return exit
 }

@@ -105,16 +105,21 @@ func (c *Commands) erase(ctx context.Context, r *resultsFolder, student string, 
 	ask := askWith(i18n.New(" The student's code and results are also erased from the queue's server.",
 		"该学生的代码和结果也会从队列的服务器上抹除。"))
 	return r.store.EraseEverywhere(student, r.lab, ask, func(submissions []string) error {
-		removed, err := sender.Erase(ctx, submissions)
-		if err != nil {
-			c.Note("The results folder is unchanged. Run the command again when the queue works.\n",
-				"结果文件夹没有改变。队列恢复后，请再运行这条命令。\n")
-			return c.queueError(err)
-		}
-		c.Note("Objects removed from the queue's server (code, jobs and results): %d\n",
-			"已从队列的服务器上删除的对象（代码、任务和结果）：%d\n", removed)
-		return nil
+		return c.eraseFromQueue(ctx, sender, submissions)
 	})
+}
+
+// eraseFromQueue deletes the submissions with the given hashes, and their results, from the queue's server.
+func (c *Commands) eraseFromQueue(ctx context.Context, sender *queue.Sender, submissions []string) error {
+	removed, err := sender.Erase(ctx, submissions)
+	if err != nil {
+		c.Note("The results folder is unchanged. Run the command again when the queue works.\n",
+			"结果文件夹没有改变。队列恢复后，请再运行这条命令。\n")
+		return c.queueError(err)
+	}
+	c.Note("Objects removed from the queue's server (code, jobs and results): %d\n",
+		"已从队列的服务器上删除的对象（代码、任务和结果）：%d\n", removed)
+	return nil
 }
 
 // formatQueueEvent formats an event as a line, or returns "" if there is nothing to print.
