@@ -145,6 +145,10 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 			return err
 		}
 	}
+	if g.checksLab && g.reference && res.Status == grader.Failed && res.Points < res.Max {
+		fmt.Fprint(c.HumanOutput(), c.Tr("\nA correct Raft would lose points in this lab. Fix the tests above before students use them.\n",
+			"\n正确的 Raft 在这个实验里也会丢分。请先改正上面的测试，再交给学生使用。\n"))
+	}
 	if unlisted != nil && res.Status == grader.Failed {
 		return cli.ExitWith(cli.ExitBuild)
 	}

@@ -128,12 +128,7 @@ func (c *Commands) labCheck(ctx context.Context, f *labCheckFlags, args []string
 		}
 	}
 
-	err := c.gradeReference(ctx, f, args)
-	if err == cli.ExitWith(cli.ExitFailed) {
-		fmt.Fprint(c.HumanOutput(), c.Tr("\nA correct Raft would lose points in this lab. Fix the tests above before students use them.\n",
-			"\n正确的 Raft 在这个实验里也会丢分。请先改正上面的测试，再交给学生使用。\n"))
-	}
-	return err
+	return c.gradeReference(ctx, f, args)
 }
 
 // checkOnSolution runs the tests of a service on the author's solution, whose folder must be among args.
