@@ -23,6 +23,9 @@ import (
 type Verification struct {
 	Same        bool     `json:"same"`
 	Differences []string `json:"differences,omitempty"`
+	// ComparedTexts is set if the explanations, the messages and all other fields were compared too. That is possible
+	// only for a stored batch result with the same grader, lab and Go release.
+	ComparedTexts bool `json:"comparedTexts"`
 	// Was and Is are hashes over the events of all runs: Was for the stored result, and Is for the new result.
 	Was string `json:"was,omitempty"`
 	Is  string `json:"is,omitempty"`
@@ -201,6 +204,7 @@ func (v *Verification) compareRecords(lab *grader.Lab, was, is *Record) {
 	if len(v.Differences) == 0 && len(v.Other) == 0 {
 		// With the same grader, lab and Go release, all other fields must be equal too.
 		v.compareJSON("", decodeJSON(was.JSON()), decodeJSON(is.JSON()))
+		v.ComparedTexts = true
 	}
 }
 

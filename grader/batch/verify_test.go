@@ -94,6 +94,14 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	if len(v.Differences) > 0 {
 		t.Fatalf("untouched: %q", v.Differences)
 	}
+	if !v.ComparedTexts {
+		t.Error("untouched: ComparedTexts = false, want true")
+	}
+	v = &Verification{Other: []string{"another release"}}
+	v.compareRecords(lab, cloneRecord(t, r), cloneRecord(t, r))
+	if v.ComparedTexts {
+		t.Error("another release: ComparedTexts = true, want false")
+	}
 
 	// compareAsOlder compares an altered record that claims to be from another release, which built another module.
 	compareAsOlder := func(alter func(r *Record)) []string {

@@ -147,6 +147,10 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 			c.Print("Different:\n\n", "有不同之处：\n\n")
 			printList(c, v.Differences)
 		}
+		if v.Same && !v.ComparedTexts {
+			c.Print("Explanations and other texts were not compared. That needs a batch's result with the same versions and tests.\n",
+				"没有比较解释等文字。只有批次保存的结果，在版本和测试都相同时，才会比较这些文字。\n")
+		}
 		if v.Left > 0 {
 			c.Print("%d tests are not in the result, so they were not compared.\n",
 				"结果里没有另外 %d 项测试，所以没有比较。\n", v.Left)
