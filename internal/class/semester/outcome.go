@@ -31,6 +31,8 @@ type Request struct {
 
 	RegradeOnly []string // the labs to which a regrade applies; nil stands for all
 	Erase       string   // the student whose stored gradings and histories are to be deleted, or ""
+	// EraseElsewhere deletes the submissions with the given hashes from a queue. It is nil without a queue.
+	EraseElsewhere func(submissions []string) error
 }
 
 // An Outcome is the result of grading a course.
@@ -62,6 +64,8 @@ type LabOutcome struct {
 	SameUploads bool        `json:"sameUploads,omitempty"`
 	Kept        []KeptGrade `json:"kept,omitempty"`
 	Waiting     Waiting     `json:"waiting,omitzero"`
+	// LargeFiles can't be pushed. They change no grade, so they are no open question.
+	LargeFiles []LargeFile `json:"largeFiles,omitempty"`
 }
 
 // A KeptGrade is a student whom the upload leaves out, because the export of the grade book has another grade, such as

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -145,6 +146,10 @@ func (c *Commands) verify(ctx context.Context, args []string, interpreter bool) 
 		} else {
 			c.Print("Different:\n\n", "有不同之处：\n\n")
 			printList(c, v.Differences)
+		}
+		if v.Same && !v.ComparedTexts {
+			c.Print("Explanations and other texts were not compared. That needs a batch's result with the same versions and tests.\n",
+				"没有比较解释等文字。只有批次保存的结果，在版本和测试都相同时，才会比较这些文字。\n")
 		}
 		if v.Left > 0 {
 			c.Print("%d tests are not in the result, so they were not compared.\n",
@@ -302,5 +307,5 @@ func errNoResult(file string, err error) error {
 
 func errNeedFolder(file string) error {
 	return i18n.Errorf("%s does not contain the submission. Name its folder: grade batch verify %s DIR",
-		"%s 里没有提交的代码。请给出它的文件夹：grade batch verify %s DIR", file, file)
+		"%s 里没有提交的代码。请给出它的文件夹：grade batch verify %s DIR", file, shell.Quote(file))
 }
