@@ -1,5 +1,14 @@
-// Package disk writes files atomically, so that a killed process never leaves a partial file. It writes to a temporary
-// file in the same folder, and then renames that file.
+// Package disk changes files completely or not at all, so that a full disk or a killed process never leaves a partial
+// file.
+//
+// [Writer.Apply] makes a list of edits in two stages. First it writes all new contents to hidden temporary files, which
+// is the stage that takes time and needs space. Then it renames them. If a rename fails, it undoes the earlier ones.
+// Only a process that is killed between two renames leaves some of the edits unmade, and each file is whole even then.
+//
+// The result looks as if the files had been written in place. A replaced file keeps its permissions, a symbolic link
+// still points to its file, and a new file respects the umask. Errors name the caller's file, never a temporary one.
+//
+// [Write], [Create] and [Copy] are shorthands for a single edit.
 package disk
 
 import (
@@ -8,7 +17,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 )
 
@@ -17,40 +25,13 @@ func Write(name string, b []byte) error {
 	if hasContents(name, b) {
 		return nil
 	}
-	return Create(name, func(w io.Writer) error {
-		_, err := w.Write(b)
-		return err
-	})
+	return Writer{}.Apply(Put(name, b))
 }
 
 // Create atomically replaces the named file with the data that the callback writes, and creates missing folders. Use
 // it instead of Write if the contents may not fit into memory.
 func Create(name string, write func(io.Writer) error) error {
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return err
-	}
-	f, err := os.CreateTemp(filepath.Dir(name), ".writing-*")
-	if err != nil {
-		return err
-	}
-
-	tmp := f.Name()
-	err = write(f)
-	if err == nil {
-		err = f.Chmod(0o644)
-	}
-	if err == nil {
-		err = f.Sync() // the contents must reach the disk before the rename does
-	}
-	err = errors.Join(err, f.Close())
-
-	if err == nil {
-		err = os.Rename(tmp, name)
-	}
-	if err != nil {
-		os.Remove(tmp)
-	}
-	return err
+	return Writer{}.Apply(Edit{name: name, write: write, perm: 0o666})
 }
 
 // WriteOnce is like Write, but leaves an existing file alone. It is meant for files that are named after the hash of
@@ -64,7 +45,7 @@ func WriteOnce(name string, b []byte) error {
 
 // Remove removes a file if it exists.
 func Remove(name string) error {
-	if err := os.Remove(name); !errors.Is(err, fs.ErrNotExist) {
+	if err := remove(name); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	return nil

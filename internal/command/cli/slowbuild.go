@@ -6,6 +6,8 @@ import (
 	"runtime/debug"
 	"slices"
 	"testing"
+
+	"github.com/raftlab/raftlab/internal/class/disk"
 )
 
 // NoteSlowBuild tells the user how to get a faster command, if this one comes from a plain "go install".
@@ -28,7 +30,7 @@ func (c *Session) noteSlowBuild(info *debug.BuildInfo, dir string) {
 	if noted, err := os.ReadFile(file); err == nil && string(noted) == info.Main.Version {
 		return
 	}
-	if os.MkdirAll(dir, 0o777) != nil || os.WriteFile(file, []byte(info.Main.Version), 0o666) != nil {
+	if disk.Write(file, []byte(info.Main.Version)) != nil {
 		return
 	}
 	c.Note("This build of grade is slow after each edit. For a faster one with the same\n"+

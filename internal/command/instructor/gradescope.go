@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/sandbox/gorelease"
@@ -95,7 +96,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 		return err
 	}
 	// Only the owner may read the zip, because it can contain the secret seed for the tests.
-	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil {
+	if err := (disk.Writer{}).WriteFile(out, b.Bytes(), 0o600); err != nil {
 		return err
 	}
 

@@ -1,8 +1,6 @@
 package student
 
 import (
-	"os"
-
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader"
@@ -39,7 +37,7 @@ the same bytes.`,
 			if err != nil {
 				return cli.NoVerdict(err)
 			}
-			if err := os.WriteFile(out, m.Wasm, 0o666); err != nil {
+			if err := c.disk.WriteFile(out, m.Wasm, 0o666); err != nil {
 				return errCannotWrite(out, err)
 			}
 

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -73,16 +74,9 @@ func (c *Commands) initCI(dir, service string) error {
 	}
 
 	name := filepath.Join(root, filepath.FromSlash(ciPaths[service]))
-	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-		return errNoSkeleton(err)
-	}
-	f, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o666)
+	err = c.disk.Apply(disk.Add(name, b.Bytes()))
 	if errors.Is(err, fs.ErrExist) {
 		return i18n.Errorf("%s already exists. Remove it first", "%s 已经存在，请先删除它", name)
-	}
-	if err == nil {
-		_, err = f.Write(b.Bytes())
-		err = errors.Join(err, f.Close())
 	}
 	if err != nil {
 		return errNoSkeleton(err)

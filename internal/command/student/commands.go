@@ -18,10 +18,14 @@
 // A folder created by "grade init --step" contains small exercises and gets a different report (exercise.go).
 package student
 
-import "github.com/raftlab/raftlab/internal/command/cli"
+import (
+	"github.com/raftlab/raftlab/internal/class/disk"
+	"github.com/raftlab/raftlab/internal/command/cli"
+)
 
 // Commands builds and runs the commands for students and lab authors.
 type Commands struct {
 	*cli.Session
 	archive *unpackedArchive // nil unless the command line names an archive instead of a folder
+	disk    disk.Writer      // makes every change to the user's files, each completely or not at all
 }

@@ -252,7 +252,7 @@ func (e *editorSession) printInstructions(s *live.Session) {
 	c.printDifferences(s, e.sandboxCommand)
 
 	c.say("The servers wait for your debugger at 127.0.0.1:%d\n", "服务器正在 127.0.0.1:%d 等待你的调试器\n", e.port)
-	if folder, err := writeLaunch(cmp.Or(e.dir, "."), e.port); err != nil {
+	if folder, err := c.writeLaunch(cmp.Or(e.dir, "."), e.port); err != nil {
 		c.say("  VS Code, Neovim  %v\n", "  VS Code、Neovim  %v\n", i18n.Message(err))
 	} else {
 		c.say("  VS Code   open %s, press F5 and choose %q\n", "  VS Code   打开 %s，按 F5，选择 %q\n", folder, launchName)

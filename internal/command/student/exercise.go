@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/learn/steps"
@@ -26,8 +27,9 @@ import (
 // download from the website includes this file too.
 const exerciseFile = "raft-step.txt"
 
-func writeExerciseNumber(dir string, n int) error {
-	return os.WriteFile(filepath.Join(dir, exerciseFile), fmt.Appendln(nil, n), 0o666)
+// setExercise returns the edit that makes n the current exercise in dir.
+func setExercise(dir string, n int) disk.Edit {
+	return disk.Put(filepath.Join(dir, exerciseFile), fmt.Appendln(nil, n))
 }
 
 // readExerciseNumber returns the number of the current exercise in dir, or 0 if dir is not an exercise folder.
@@ -65,7 +67,8 @@ func (c *Commands) initExercise(dir string, n int) error {
 	if err := cmp.Or(checkExerciseNumber("--step", n), c.checkEmpty(dir)); err != nil {
 		return err
 	}
-	if err := cmp.Or(steps.Folder(n-1, c.Lang).Write(dir), writeExerciseNumber(dir, n)); err != nil {
+	edits := append(steps.Folder(n-1, c.Lang).AddTo(dir), setExercise(dir, n))
+	if err := c.disk.Apply(edits...); err != nil {
 		return errNoSkeleton(err)
 	}
 

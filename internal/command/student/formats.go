@@ -127,9 +127,9 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 		case out.file == "":
 			_, err = c.Stdout.Write(b)
 		case out.append:
-			err = appendTo(out.file, b)
+			err = c.disk.Append(out.file, b)
 		default:
-			err = os.WriteFile(out.file, b, 0o666)
+			err = c.disk.WriteFile(out.file, b, 0o666)
 		}
 		if err != nil {
 			return cli.NoVerdict(i18n.Errorf("--format: cannot write %s: %v", "--format：无法写入 %s：%v", out.file, err))
@@ -192,13 +192,4 @@ func pathInRepository(dir, repository string) string {
 		}
 	}
 	return filepath.ToSlash(dir)
-}
-
-func appendTo(name string, b []byte) error {
-	f, err := os.OpenFile(name, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o666)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	return errors.Join(err, f.Close())
 }

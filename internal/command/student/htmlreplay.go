@@ -6,7 +6,6 @@ package student
 import (
 	"bytes"
 	"context"
-	"os"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/report"
@@ -103,7 +102,7 @@ func (c *Commands) writePage(p *report.ReplayPage, file string) error {
 	var b bytes.Buffer
 	err := report.WriteReplayPage(&b, p)
 	if err == nil {
-		err = os.WriteFile(file, b.Bytes(), 0o666)
+		err = c.disk.WriteFile(file, b.Bytes(), 0o666)
 	}
 	if err != nil {
 		return errNoPage(err)

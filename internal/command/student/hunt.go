@@ -8,7 +8,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -19,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/wording"
@@ -188,32 +188,27 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 // --save. If dir is set, the script goes into that folder, along with NAME.zip, which includes the compiled server.
 func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
+	edits := []disk.Edit{disk.Put(file, []byte(p.Script))}
 	if dir != "" {
-		if _, err := c.writeReproducer(dir, name, p.Reproducer); err != nil {
+		zip, err := putReproducer(filepath.Join(dir, name+".zip"), p.Reproducer)
+		if err != nil {
 			return "", err
 		}
+		edits = append(edits, zip)
 	}
-	if err := os.WriteFile(file, []byte(p.Script), 0o666); err != nil {
+	if err := c.disk.Apply(edits...); err != nil {
 		return "", errCannotWrite(file, err)
 	}
 	return file, nil
 }
 
-// writeReproducer saves a failure as NAME.zip in the folder dir, and returns the path.
-func (c *Commands) writeReproducer(dir, name string, d *grader.Reproducer) (string, error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", errCannotWrite(dir, err)
-	}
-
-	file := filepath.Join(dir, name+".zip")
+// putReproducer returns the edit that saves a failure in a file.
+func putReproducer(file string, d *grader.Reproducer) (disk.Edit, error) {
 	var b bytes.Buffer
 	if _, err := d.WriteTo(&b); err != nil {
-		return "", errCannotWrite(file, err)
+		return disk.Edit{}, errCannotWrite(file, err)
 	}
-	if err := os.WriteFile(file, b.Bytes(), 0o666); err != nil {
-		return "", errCannotWrite(file, err)
-	}
-	return file, nil
+	return disk.Put(file, b.Bytes()), nil
 }
 
 // printScript prints a summary line, followed by the scenario script src without comments and blank lines.
@@ -229,6 +224,8 @@ func (c *Commands) printScript(out io.Writer, what, file, src string) {
 
 // saveFailures saves the first failing run of each test to a folder.
 func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *gradeFlags) error {
+	var files []string
+	var edits []disk.Edit
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]
@@ -243,12 +240,20 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 				return cli.NoVerdict(err)
 			}
 			part := partAsTyped(program.Lab(), f.run, t.Part, t.Name)
-			file, err := c.writeReproducer(f.save, fmt.Sprintf("%s-%s-%d", part, t.Name, r.Seed), r)
+			file := filepath.Join(f.save, fmt.Sprintf("%s-%s-%d.zip", part, t.Name, r.Seed))
+			zip, err := putReproducer(file, r)
 			if err != nil {
 				return err
 			}
-			fmt.Fprint(c.HumanOutput(), c.Tr("Saved %s\n", "已保存 %s\n", file))
+			files, edits = append(files, file), append(edits, zip)
 		}
+	}
+
+	if err := c.disk.Apply(edits...); err != nil {
+		return errCannotWrite(f.save, err)
+	}
+	for _, file := range files {
+		fmt.Fprint(c.HumanOutput(), c.Tr("Saved %s\n", "已保存 %s\n", file))
 	}
 	return nil
 }

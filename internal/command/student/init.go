@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/steps"
@@ -123,7 +124,7 @@ func (c *Commands) init(dir string) error {
 	if err != nil {
 		return errNoSkeleton(err)
 	}
-	if err := os.CopyFS(dir, skeleton); err != nil {
+	if err := c.addFiles(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
 	}
 
@@ -146,6 +147,15 @@ func (c *Commands) init(dir string) error {
 			filepath.Base(dir), meant.initCommand(filepath.Dir(dir))+c.LangFlag())
 	}
 	return nil
+}
+
+// addFiles creates all the files in dir, or none. It overwrites nothing.
+func (c *Commands) addFiles(dir string, files fs.FS) error {
+	edits, err := disk.AddFS(dir, files)
+	if err != nil {
+		return err
+	}
+	return c.disk.Apply(edits...)
 }
 
 // initJSON is the output of "grade init --json".
@@ -233,7 +243,7 @@ func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 // checkEmpty returns an error if dir contains anything but hidden files. A missing folder counts as empty.
 func (c *Commands) checkEmpty(dir string) error {
 	if dir == "" {
-		// This comes from an unset variable in a shell. os.CopyFS would write to the root of the file system.
+		// This comes from an unset variable in a shell. It must not stand for the current folder.
 		return i18n.Errorf("the folder's name is empty. Name a new folder, such as: grade init mylab",
 			"文件夹名为空。请给出一个新文件夹，例如：grade init mylab")
 	}

@@ -10,7 +10,6 @@ import (
 	"go/format"
 	"io/fs"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -59,7 +58,7 @@ func (c *Commands) initWithoutStarter(lab *grader.Lab, dir string) error {
 	if err != nil {
 		return errNoSkeleton(err)
 	}
-	if err := os.CopyFS(dir, files); err != nil {
+	if err := c.addFiles(dir, files); err != nil {
 		return errNoSkeleton(err)
 	}
 

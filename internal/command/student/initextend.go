@@ -99,10 +99,13 @@ func (c *Commands) extend(dir string, notEmpty error) error {
 		return err
 	}
 
+	var edits []disk.Edit
 	for _, name := range slices.Sorted(maps.Keys(added)) {
-		if err := disk.Write(filepath.Join(dir, filepath.FromSlash(name)), []byte(added[name])); err != nil {
-			return errNoSkeleton(err)
-		}
+		file := filepath.Join(dir, filepath.FromSlash(name))
+		edits = append(edits, disk.Update(file, []byte(existing[name]), []byte(added[name])))
+	}
+	if err := c.disk.Apply(edits...); err != nil {
+		return errNoSkeleton(err)
 	}
 
 	if conflict != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/tailscale/hujson"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
 )
 
 // launchName is the name of our entry in VS Code's launch.json.
@@ -25,7 +26,7 @@ var launchPort = regexp.MustCompile(`"port"\s*:\s*(\d+)`)
 
 // writeLaunch adds or updates our entry in .vscode/launch.json. It returns the folder to open in VS Code, which is the
 // root of the Git repository that contains dir. Outside a repository, it is dir itself.
-func writeLaunch(dir string, port int) (folder string, err error) {
+func (c *Commands) writeLaunch(dir string, port int) (folder string, err error) {
 	folder, err = filepath.Abs(dir)
 	if err != nil {
 		return "", err
@@ -45,10 +46,7 @@ func writeLaunch(dir string, port int) (folder string, err error) {
 	if bytes.Equal(old, updated) {
 		return folder, nil
 	}
-	if err := os.MkdirAll(filepath.Dir(file), 0o777); err != nil {
-		return "", err
-	}
-	return folder, os.WriteFile(file, updated, 0o666)
+	return folder, c.disk.Apply(disk.Update(file, old, updated))
 }
 
 // withLaunchEntry returns the text of launch.json with our entry added or updated. It changes only the necessary bytes

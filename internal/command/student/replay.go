@@ -455,7 +455,7 @@ func (c *Commands) reportReplay(
 	}
 
 	if shrunk != nil {
-		if err := os.WriteFile(f.shrink, []byte(shrunk.Script), 0o666); err != nil {
+		if err := c.disk.WriteFile(f.shrink, []byte(shrunk.Script), 0o666); err != nil {
 			return errCannotWrite(f.shrink, err)
 		}
 		c.printScript(out, c.Tr("Shrunk from %d actions to %d.", "从 %d 个动作缩减到 %d 个。",

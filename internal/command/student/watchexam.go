@@ -229,7 +229,7 @@ func (s *examWatch) navigate(key rune) error {
 	case key == 's' && s.rewrites, key == 'r' && !s.rewrites:
 		s.steps.openExam(s.after, !s.rewrites)
 	case key == 't' && s.rewrites:
-		return s.after.Rewrite.TakeOver(s.g.source.Dir) // the changed files trigger a grading
+		return s.after.Rewrite.TakeOver(s.c.disk, s.g.source.Dir) // the changed files trigger a grading
 	}
 	return nil
 }

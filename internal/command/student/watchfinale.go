@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -115,7 +114,7 @@ func (s *finaleWatch) save(course steps.Course) error {
 	}
 	file := filepath.Join(s.g.source.Dir, "raft-"+course.Name+".zip")
 	files := course.Convert(own)
-	if err := os.WriteFile(file, files.Zip(), 0o666); err != nil {
+	if err := s.c.disk.WriteFile(file, files.Zip(), 0o666); err != nil {
 		return err
 	}
 

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/learn/steps"
 )
@@ -16,10 +17,8 @@ import (
 func finishedFolder(t *testing.T) (*Commands, *grading) {
 	dir := t.TempDir()
 	last := len(steps.All())
-	if err := steps.Folder(last, "en").Write(dir); err != nil {
-		t.Fatal(err)
-	}
-	if err := writeExerciseNumber(dir, last); err != nil {
+	edits := append(steps.Folder(last, "en").AddTo(dir), setExercise(dir, last))
+	if err := (disk.Writer{}).Apply(edits...); err != nil {
 		t.Fatal(err)
 	}
 

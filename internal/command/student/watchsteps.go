@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/command/screen"
 	"github.com/raftlab/raftlab/internal/explain/wording"
@@ -66,20 +67,19 @@ func (s *watchSession) chooseSubject(hintLevel int, resumesExam bool) (*stepsWat
 // moveTo makes exercise n the folder's current exercise, and opens it.
 func (w *stepsWatch) moveTo(n int) error {
 	// Save the number before the screen shows the exercise. A learner who sees it may quit, or run grade elsewhere.
-	if err := steps.Grow(w.g.source.Dir, n, w.c.Lang); err != nil {
-		return err
-	}
-	if err := writeExerciseNumber(w.g.source.Dir, n); err != nil {
-		return err
-	}
-	return w.openExercise(n)
+	return w.openExercise(n, setExercise(w.g.source.Dir, n))
 }
 
-// openExercise opens exercise n, and adds its code to the folder.
-func (w *stepsWatch) openExercise(n int) error {
-	if err := steps.Grow(w.g.source.Dir, n, w.c.Lang); err != nil {
+// openExercise opens exercise n, and adds its code to the folder. The other edits are part of the same change.
+func (w *stepsWatch) openExercise(n int, other ...disk.Edit) error {
+	edits, err := steps.Grow(w.g.source.Dir, n, w.c.Lang)
+	if err != nil {
 		return err
 	}
+	if err := w.c.disk.Apply(append(edits, other...)...); err != nil {
+		return err
+	}
+
 	w.selectLab(nil, "")
 	if err := w.g.selectExercise(n); err != nil {
 		return err
@@ -94,7 +94,7 @@ func (w *stepsWatch) openExam(after steps.Exercise, rewrites bool) {
 	exam := &examWatch{labWatch: labWatch{watchSession: w.watchSession}, steps: w, after: after}
 	exam.showsOwnCode = w.hintLevel >= 3 // like the solution of an exercise
 	if rewrites {
-		exam.refusal = after.Rewrite.Begin(w.g.source.Dir, w.c.Lang)
+		exam.refusal = after.Rewrite.Begin(w.c.disk, w.g.source.Dir, w.c.Lang)
 		exam.rewrites = exam.refusal == nil
 	}
 

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/internal/learn/steps"
 	"github.com/raftlab/raftlab/labs"
@@ -78,7 +79,7 @@ func edited(t *testing.T, files steps.Files, name, old, new string) steps.Files 
 
 func write(t *testing.T, files steps.Files) string {
 	dir := t.TempDir()
-	must(t, files.Write(dir))
+	must(t, disk.Writer{}.Apply(files.AddTo(dir)...))
 	return dir
 }
 

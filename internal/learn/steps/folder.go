@@ -17,6 +17,7 @@ import (
 
 	"golang.org/x/tools/txtar"
 
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/learn/realcluster"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -180,40 +181,33 @@ func readMatching(dir, pattern string) (Files, error) {
 	return files, nil
 }
 
-// Grow adds the code that the first n exercises need to the folder dir. It keeps everything that the learner wrote.
-func Grow(dir string, n int, lang string) error {
+// Grow returns the edits that add the code for the first n exercises to the folder dir. They keep everything that the
+// learner wrote.
+func Grow(dir string, n int, lang string) ([]disk.Edit, error) {
 	old, err := Read(dir)
 	if err != nil {
-		return err
+		return nil, err
 	}
-
 	files := maps.Clone(old)
 	files.grow(n, lang)
-	for name, code := range files {
-		if name != laterFile && code != old[name] {
-			if err := appendTo(filepath.Join(dir, name), code[len(old[name]):]); err != nil {
-				return err
-			}
+
+	var edits []disk.Edit
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if name != laterFile && files[name] != old[name] {
+			edits = append(edits, disk.Update(filepath.Join(dir, name), []byte(old[name]), []byte(files[name])))
 		}
 	}
 
+	// This edit is the last, because a folder without raft/later.go counts as complete. If the process is killed before
+	// it, the next call adds the remaining code.
 	switch later := filepath.Join(dir, laterFile); files[laterFile] {
 	case old[laterFile]:
-		return nil
+		return edits, nil
 	case "":
-		return os.Remove(later)
+		return append(edits, disk.Delete(later)), nil
 	default:
-		return os.WriteFile(later, []byte(files[laterFile]), 0o666)
+		return append(edits, disk.Put(later, []byte(files[laterFile]))), nil
 	}
-}
-
-func appendTo(file, text string) error {
-	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o666)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteString(text)
-	return cmp.Or(err, f.Close())
 }
 
 // Skeleton returns the supporting files of a learner's folder: the Raft lab's skeleton without raft.go and the
@@ -251,11 +245,10 @@ func (files Files) fill(s Exercise, code string) {
 	files[s.File] = files[s.File][:from] + code + files[s.File][to:]
 }
 
-// Write creates the files in a folder. It overwrites nothing.
-func (files Files) Write(dir string) error {
-	var a txtar.Archive
-	for name, code := range files {
-		a.Files = append(a.Files, txtar.File{Name: name, Data: []byte(code)})
+// AddTo returns the edits that create the files in a folder. They overwrite nothing.
+func (files Files) AddTo(dir string) (edits []disk.Edit) {
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		edits = append(edits, disk.Add(filepath.Join(dir, name), []byte(files[name])))
 	}
-	return os.CopyFS(dir, must(txtar.FS(&a)))
+	return edits
 }

@@ -7,7 +7,6 @@ import (
 	"go/parser"
 	"go/token"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -15,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
 )
 
 // A Rewrite is the task of an exam: to write whole methods again, in a copy of package raft. Only runs of whole
@@ -119,7 +119,7 @@ func (r *Rewrite) emptied(old Files, lang string) Files {
 func (r *Rewrite) Read(dir string) (Files, error) { return readMatching(dir, r.Folder+"/*.go") }
 
 // Begin creates the copy in the learner's folder dir, unless it exists.
-func (r *Rewrite) Begin(dir, lang string) error {
+func (r *Rewrite) Begin(w disk.Writer, dir, lang string) error {
 	if existing, err := r.Read(dir); err != nil || len(existing) > 0 {
 		return err
 	}
@@ -135,7 +135,7 @@ func (r *Rewrite) Begin(dir, lang string) error {
 	for name, code := range r.emptied(own, lang) {
 		copied[path.Join(r.Folder, path.Base(name))] = code
 	}
-	return copied.Write(dir)
+	return w.Apply(copied.AddTo(dir)...)
 }
 
 // Unwritten returns the methods whose bodies are still empty in the copy, apart from comments.
@@ -196,23 +196,27 @@ func (files Files) writtenCode(s Exercise) string {
 
 // TakeOver replaces the code of the differing exercises in the copy with their current code. The rest of the copy
 // stays as it is.
-func (r *Rewrite) TakeOver(dir string) error {
+func (r *Rewrite) TakeOver(w disk.Writer, dir string) error {
 	own, copied, err := r.readBoth(dir)
 	if err != nil {
 		return err
 	}
 
+	before := maps.Clone(copied)
 	for _, s := range r.Differing(dir) {
 		old := copied[s.File]
 		from, to := own.span(s)
 		snippet := own[s.File][from:to]
 		copied.fill(s, snippet)
 		copied[s.File] = addImports(dropUnusedImports(old, copied[s.File]), snippet, own[s.File])
+	}
 
-		file := filepath.Join(dir, r.Folder, path.Base(s.File))
-		if err := os.WriteFile(file, []byte(copied[s.File]), 0o666); err != nil {
-			return err
+	var edits []disk.Edit
+	for _, name := range slices.Sorted(maps.Keys(copied)) {
+		if copied[name] != before[name] {
+			file := filepath.Join(dir, r.Folder, path.Base(name))
+			edits = append(edits, disk.Update(file, []byte(before[name]), []byte(copied[name])))
 		}
 	}
-	return nil
+	return w.Apply(edits...)
 }

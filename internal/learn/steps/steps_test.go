@@ -20,6 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/internal/class/disk"
 )
 
 var (
@@ -29,7 +31,7 @@ var (
 
 func write(t *testing.T, files Files) string {
 	dir := t.TempDir()
-	if err := files.Write(dir); err != nil {
+	if err := (disk.Writer{}).Apply(files.AddTo(dir)...); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -234,7 +236,7 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 	dir := write(t, start)
 	for _, n := range []int{1, 2, 2, 9, 3, 25, 26, 1} {
 		old := must(Read(dir))
-		if err := Grow(dir, n, "en"); err != nil {
+		if err := (disk.Writer{}).Apply(must(Grow(dir, n, "en"))...); err != nil {
 			t.Fatal(err)
 		}
 		files := must(Read(dir))

@@ -1,0 +1,11 @@
+//go:build !unix
+
+package disk
+
+import (
+	"io/fs"
+	"os"
+)
+
+// keepOwner does nothing. On Windows, a file inherits its access rights from its folder.
+func keepOwner(*os.File, fs.FileInfo) {}
