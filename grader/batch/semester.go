@@ -37,11 +37,16 @@ func RunSemester(
 ) (*semester.Outcome, error) {
 	o.Workers = cmp.Or(max(o.Workers, 0), runtime.GOMAXPROCS(0))
 	s := &semesterRun{o: o, request: r, canvasFiles: make(map[string]string)}
-	unlock, err := s.openResults(ctx)
+	unlockCourse, err := s.openCourse(ctx)
 	if err != nil {
 		return nil, err
 	}
-	defer unlock()
+	defer unlockCourse()
+	unlockResults, err := s.openResults(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer unlockResults()
 
 	if err := s.readCourse(); err != nil {
 		return nil, asInputError(err)
@@ -129,18 +134,59 @@ func asInputError(err error) error {
 	return &InputError{i18n.Message(err)}
 }
 
-// openResults reads the course's layout, and creates and locks the top of the results folder.
+// openCourse locks the course, and reads its layout.
+func (s *semesterRun) openCourse(ctx context.Context) (unlock func(), err error) {
+	course, results := s.request.Dir, s.o.Store.dir
+	if err := semester.CheckResults(course, results); err != nil {
+		return nil, asInputError(err)
+	}
+	// Check the layout before creating anything. If the folder turns out to hold submissions and not a course, a
+	// results folder inside it would be taken for a student's.
+	if _, err := semester.Read(course, results); err != nil {
+		return nil, asInputError(err)
+	}
+
+	unlock, err = lockCourse(ctx, course, s.tell)
+	if err != nil {
+		return nil, errCannotLock(course, err)
+	}
+	// The instructor may have added a download while this run waited.
+	s.course, err = semester.Read(course, results)
+	if err != nil {
+		unlock()
+		return nil, asInputError(err)
+	}
+	return unlock, nil
+}
+
+// lockCourse waits until no other run uses the course in dir. Every run writes gradings and histories into the course,
+// whatever its results folder is.
+//
+// The lock is a separate file, because Windows can't lock a folder, and lets nobody else read a locked file. That file
+// is never removed, because another run may be waiting for it.
+func lockCourse(ctx context.Context, dir string, notify func(i18n.Text)) (unlock func(), err error) {
+	lock := folderLock{dir: dir, file: filepath.Join(semester.LockDir, "lock"), notify: notify}
+	err = disk.WriteOnce(filepath.Join(dir, semester.LockDir, ".gitignore"), []byte("*\n"))
+	if err == nil {
+		unlock, err = lock.acquire(ctx)
+	}
+	if !errors.Is(err, fs.ErrPermission) && !errors.Is(err, syscall.EROFS) {
+		return unlock, err
+	}
+
+	// The course is read-only, which is enough to preview a regrade, or to write the reports into another folder.
+	lock.readOnly = true
+	unlock, err = lock.acquire(ctx)
+	if errors.Is(err, fs.ErrNotExist) {
+		return func() {}, nil // no run has ever locked this course, so there is none to wait for
+	}
+	return unlock, err
+}
+
+// openResults creates and locks the top of the results folder. The course's lock doesn't cover that folder, because two
+// clones of a course may share it.
 func (s *semesterRun) openResults(ctx context.Context) (unlock func(), err error) {
 	dir := s.o.Store.dir
-	if err := semester.CheckResults(s.request.Dir, dir); err != nil {
-		return nil, asInputError(err)
-	}
-	// Read the layout before creating the results folder. If the folder turns out to hold submissions and not a course,
-	// a results folder inside it would be taken for a student's.
-	s.course, err = semester.Read(s.request.Dir, dir)
-	if err != nil {
-		return nil, asInputError(err)
-	}
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, asInputError(errCreateResults(dir, err))
 	}

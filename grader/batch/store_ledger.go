@@ -12,13 +12,8 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
-	"syscall"
-	"time"
-
-	"github.com/gofrs/flock"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
@@ -50,21 +45,11 @@ func (s *Store) lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 		notify = func(i18n.Text) {}
 	}
 
-	lock := flock.New(filepath.Join(s.dir, ".lock"), flock.SetPermissions(0o666), flock.SetFlag(os.O_CREATE|os.O_RDWR))
-	switch ok, err := lock.TryLock(); {
-	case errors.Is(err, errors.ErrUnsupported), errors.Is(err, syscall.ENOLCK):
-		notify(i18n.Sprintf("The file system of %s has no locks. Run one command at a time.",
-			"%s 所在的文件系统不支持加锁。请一次只运行一条命令。", s.dir))
-	case err != nil:
-		return nil, nil, i18n.Errorf("cannot lock %s: %v", "无法锁定 %s：%v", s.dir, intake.Cause(err))
-	case !ok:
-		notify(i18n.Sprintf("Waiting for another command that uses %s.", "正在等待另一条使用 %s 的命令结束。", s.dir))
-		if _, err := lock.TryLockContext(ctx, 20*time.Millisecond); err != nil {
-			return nil, nil, err
-		}
+	unlock, err = folderLock{dir: s.dir, file: ".lock", notify: notify}.acquire(ctx)
+	if err != nil {
+		return nil, nil, errCannotLock(s.dir, err)
 	}
-
-	return &Store{dir: s.dir, records: new(sync.Map), notify: notify}, func() { lock.Close() }, nil
+	return &Store{dir: s.dir, records: new(sync.Map), notify: notify}, unlock, nil
 }
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }

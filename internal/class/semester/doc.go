@@ -5,6 +5,7 @@
 //	  semester.lock     the versions of grade and Go that a CI job installs
 //	  roster.csv        the students
 //	  results/          the reports and the uploads, which Git ignores
+//	  .lock/            makes a second run wait for the first; Git ignores it too
 //	  lab3/
 //	    grade.toml      the lab's course file
 //	    .gradings/      the test results of each submission, and the tests
@@ -22,8 +23,8 @@
 // the exceptions to these facts. So the grades are the same on a laptop and in a new clone, and the results folder can
 // be deleted. Nothing here may depend on modification times or on the machine's time zone.
 //
-// Besides the results, grade writes only the gradings, the histories, semester.lock and a missing .gitattributes into the
-// course. It never edits the instructor's files.
+// Besides the results and .lock, grade writes only the gradings, the histories, semester.lock and a missing
+// .gitattributes into the course. It never edits the instructor's files.
 //
 // A file that the instructor misplaced would cost a student points if it were skipped. So every file in a course must
 // have a known purpose, or a name that marks it as ignored.
@@ -34,6 +35,7 @@ const (
 	SettingsFile = "semester.toml"
 	VersionsFile = "semester.lock"
 	ResultsDir   = "results" // unless --out names another folder
+	LockDir      = ".lock"
 	CourseFile   = "grade.toml"
 	GradingsDir  = ".gradings"
 	LabLockFile  = "grade.lock" // release 0.12 wrote it instead of GradingsDir
