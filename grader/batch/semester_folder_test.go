@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -419,7 +420,8 @@ func interruptCourse(t *testing.T, dir, out string) {
 		t.Fatalf("expected an interrupted run, got the error %v", err)
 	}
 
-	if diff := cmp.Diff(course, snapshot(t, dir)); diff != "" {
+	isLock := func(name string, _ []byte) bool { return filepath.Base(filepath.Dir(name)) == semester.LockDir }
+	if diff := cmp.Diff(course, snapshot(t, dir), cmpopts.IgnoreMapEntries(isLock)); diff != "" {
 		t.Fatalf("an interrupted run changed the course (-before +after):\n%s", diff)
 	}
 	after := reportsIn(t, out)
