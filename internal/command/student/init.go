@@ -44,7 +44,7 @@ exception is a folder that has your Raft already. There, grade init adds the pro
 for "go run ." if it is missing, and --lab kv adds that lab. Your code isn't changed.
 
 If --lab names a lab's folder, the skeleton gets a copy of that lab in _lab. Students
-can read it, so use a lab without hidden tests.`,
+can read it, so grade init refuses a lab with tests that its course file hides.`,
 			`把实验的代码骨架和实验说明写入 DIR（省略时写入当前文件夹）。骨架可以直接编译，gopls 和
 go vet 不联网也不会报错。
 
@@ -62,7 +62,7 @@ go vet 不联网也不会报错。
 grade init 会补上 “go run .” 所需的程序，--lab kv 则会添加该实验。你的代码保持不变。
 
 如果 --lab 指定的是实验所在的文件夹，该实验会被复制到骨架的 _lab 里。学生可以阅读它，
-所以请使用不含隐藏测试的实验。`),
+所以如果其中有被课程文件隐藏的测试，grade init 会拒绝生成。`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := append(args, ".")[0]
@@ -95,6 +95,11 @@ func (c *Commands) init(dir string) error {
 	lab, err := c.OpenLab(c.Lab)
 	if err != nil {
 		return err
+	}
+	if !isBuiltinLab(c.Lab) {
+		if err := checkHiddenTests(lab, c.Lab); err != nil {
+			return err
+		}
 	}
 	if needsOwnStarter(lab) {
 		return c.initWithoutStarter(lab, dir)

@@ -216,7 +216,7 @@ func (r recordingFS) Open(name string) (fs.File, error) {
 // Stat keeps fs.Stat from opening the file.
 func (r recordingFS) Stat(name string) (fs.FileInfo, error) { return fs.Stat(r.files, name) }
 
-// printBundled lists the copied files, and the tests that they declare, so that an instructor notices a hidden test.
+// printBundled lists the copied files, and the tests that they declare.
 func (c *Commands) printBundled(lab *grader.Lab, copied []string) {
 	c.Print("Copied the lab %s into the skeleton. Students can read these files:\n\n",
 		"已把实验 %s 复制到代码骨架里。学生可以阅读这些文件：\n\n", lab.Name)
@@ -224,7 +224,7 @@ func (c *Commands) printBundled(lab *grader.Lab, copied []string) {
 		var tests []string
 		for _, p := range lab.Parts {
 			for _, t := range p.Tests {
-				if file, _, _ := strings.Cut(t.Pos, ":"); path.Join(bundledLabDir, file) == name {
+				if path.Join(bundledLabDir, scriptOf(t)) == name {
 					tests = append(tests, p.Name+"/"+t.Name)
 				}
 			}
@@ -234,6 +234,5 @@ func (c *Commands) printBundled(lab *grader.Lab, copied []string) {
 		}
 		fmt.Fprintf(c.Stdout, "    %s\n", name)
 	}
-	c.Print("\nIf they contain hidden tests, start again with a copy of the lab that lacks them.\n\n",
-		"\n如果其中有隐藏测试，请改用一份不含这些测试的实验副本重新生成。\n\n")
+	fmt.Fprintln(c.Stdout)
 }
