@@ -1,0 +1,49 @@
+package conventions_test
+
+import (
+	"go/ast"
+	"go/types"
+	"path"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// userFolders contains the packages that write into the folders of learners and instructors.
+const userFolders = "cmd/grade internal/command internal/learn internal/class grader/batch grader/report grader/debug"
+
+// writesInPlace lists the functions that leave a partial file or folder behind if they fail.
+var writesInPlace = []string{"os.WriteFile", "os.Create", "os.CopyFS", "os.OpenFile"}
+
+// mayWriteInPlace has the exceptions, which are folders or single functions, and their reasons.
+var mayWriteInPlace = map[string]string{
+	"internal/class/disk":                   "implements the atomic writes",
+	"internal/learn/realcluster/lab":        "is copied into learners' modules, and can't import our packages",
+	"grader/batch.writeJPlag":               "fills a folder that is deleted and written again as a whole",
+	"grader/batch/gradescope.writeSkeleton": "writes into a temporary folder",
+}
+
+// A full disk must never cost users their work, so their files are changed only through package disk.
+func TestUsersFilesAreWrittenAtomically(t *testing.T) {
+	for _, src := range parseSources(t) {
+		pkg := path.Dir(src.name)
+		if !isInside(pkg, userFolders) || strings.HasSuffix(src.name, "_test.go") || isExempt(pkg) {
+			continue
+		}
+		for _, decl := range src.Decls {
+			if f, ok := decl.(*ast.FuncDecl); ok && mayWriteInPlace[pkg+"."+f.Name.Name] != "" {
+				continue
+			}
+			for n := range ast.Preorder(decl) {
+				if e, ok := n.(*ast.SelectorExpr); ok && slices.Contains(writesInPlace, types.ExprString(e)) {
+					t.Errorf("%s: %s can leave a partial file. Use package disk", src.lines.Position(e.Pos()), types.ExprString(e))
+				}
+			}
+		}
+	}
+}
+
+// isExempt reports whether mayWriteInPlace lists a package, or a folder above it.
+func isExempt(pkg string) bool {
+	return pkg != "." && (mayWriteInPlace[pkg] != "" || isExempt(path.Dir(pkg)))
+}
