@@ -27,7 +27,8 @@ func TestASecondRunWaitsWhateverItsResultsFolderIs(t *testing.T) {
 		})
 	}
 
-	// The second run begins while the first one grades. While it waits, Bob gets an extension.
+	// The second run begins while the first one grades. While it waits, Bob gets an extension. A run that doesn't
+	// wait has other messages, but has read the course by then, and misses the extension.
 	interfere := sync.OnceFunc(func() {
 		go runSecond()
 		select {

@@ -105,9 +105,11 @@ func TestAFailedWriteChangesNothing(t *testing.T) {
 	}
 	withAdapter := maps.Clone(ownLab)
 	withAdapter["ours/adapter/main.go.txt"] = "package main\n"
+	withLaunch := steps.Files{".git/HEAD": "", ".vscode/launch.json": `{"configurations": []}`}
 	last := len(steps.All())
 
 	opens := func(*stepsWatch) error { return nil }
+	takesOver := func(w *stepsWatch) error { return w.subject.navigate('t') }
 	beginsExam := func(w *stepsWatch) error {
 		w.openExam(steps.All()[8], true)
 		return w.subject.(*examWatch).refusal
@@ -144,12 +146,12 @@ func TestAFailedWriteChangesNothing(t *testing.T) {
 		{"watch moves on", atStep(10, "11"), inWatch(func(w *stepsWatch) error { return w.moveTo(12) })},
 		{"watch reaches the last step", atStep(0, "1"), inWatch(func(w *stepsWatch) error { return w.moveTo(last) })},
 		{"watch begins an exam", atStep(9, "9"), inWatch(beginsExam)},
-		{"watch takes a step over", outdatedExam(), inWatch(func(w *stepsWatch) error { return w.subject.navigate('t') })},
+		{"watch takes a step over", outdatedExam(), inWatch(takesOver)},
 		{"watch saves the finale's zip", atStep(last, "1"), inWatch(savesZip)},
 		{"hunt saves a finding", steps.Files{"saved/hunt.star": "# an earlier one"}, savesFinding},
 		{"clinic", nil, command("clinic 1")},
 		{"debug creates launch.json", steps.Files{".git/HEAD": ""}, attaches},
-		{"debug edits launch.json", steps.Files{".git/HEAD": "", ".vscode/launch.json": `{"configurations": []}`}, attaches},
+		{"debug edits launch.json", withLaunch, attaches},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			enterFolder(t, tc.folder)

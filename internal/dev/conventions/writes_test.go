@@ -36,7 +36,8 @@ func TestUsersFilesAreWrittenAtomically(t *testing.T) {
 			}
 			for n := range ast.Preorder(decl) {
 				if e, ok := n.(*ast.SelectorExpr); ok && slices.Contains(writesInPlace, types.ExprString(e)) {
-					t.Errorf("%s: %s can leave a partial file. Use package disk", src.lines.Position(e.Pos()), types.ExprString(e))
+					t.Errorf("%s: %s can leave a partial file. Use package disk",
+						src.lines.Position(e.Pos()), types.ExprString(e))
 				}
 			}
 		}
