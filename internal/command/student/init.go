@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/steps"
@@ -43,7 +44,7 @@ exception is a folder that has your Raft already. There, grade init adds the pro
 for "go run ." if it is missing, and --lab kv adds that lab. Your code isn't changed.
 
 If --lab names a lab's folder, the skeleton gets a copy of that lab in _lab. Students
-can read it, so use a lab without hidden tests.`,
+can read it, so grade init refuses a lab with tests that its course file hides.`,
 			`把实验的代码骨架和实验说明写入 DIR（省略时写入当前文件夹）。骨架可以直接编译，gopls 和
 go vet 不联网也不会报错。
 
@@ -61,7 +62,7 @@ go vet 不联网也不会报错。
 grade init 会补上 “go run .” 所需的程序，--lab kv 则会添加该实验。你的代码保持不变。
 
 如果 --lab 指定的是实验所在的文件夹，该实验会被复制到骨架的 _lab 里。学生可以阅读它，
-所以请使用不含隐藏测试的实验。`),
+所以如果其中有被课程文件隐藏的测试，grade init 会拒绝生成。`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dir := append(args, ".")[0]
@@ -95,6 +96,11 @@ func (c *Commands) init(dir string) error {
 	if err != nil {
 		return err
 	}
+	if !isBuiltinLab(c.Lab) {
+		if err := checkHiddenTests(lab, c.Lab); err != nil {
+			return err
+		}
+	}
 	if needsOwnStarter(lab) {
 		return c.initWithoutStarter(lab, dir)
 	}
@@ -123,7 +129,7 @@ func (c *Commands) init(dir string) error {
 	if err != nil {
 		return errNoSkeleton(err)
 	}
-	if err := os.CopyFS(dir, skeleton); err != nil {
+	if err := c.addFiles(dir, skeleton); err != nil {
 		return errNoSkeleton(err)
 	}
 
@@ -146,6 +152,15 @@ func (c *Commands) init(dir string) error {
 			filepath.Base(dir), meant.initCommand(filepath.Dir(dir))+c.LangFlag())
 	}
 	return nil
+}
+
+// addFiles creates all the files in dir, or none. It overwrites nothing.
+func (c *Commands) addFiles(dir string, files fs.FS) error {
+	edits, err := disk.AddFS(dir, files)
+	if err != nil {
+		return err
+	}
+	return c.disk.Apply(edits...)
 }
 
 // initJSON is the output of "grade init --json".
@@ -233,7 +248,7 @@ func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 // checkEmpty returns an error if dir contains anything but hidden files. A missing folder counts as empty.
 func (c *Commands) checkEmpty(dir string) error {
 	if dir == "" {
-		// This comes from an unset variable in a shell. os.CopyFS would write to the root of the file system.
+		// This comes from an unset variable in a shell. It must not stand for the current folder.
 		return i18n.Errorf("the folder's name is empty. Name a new folder, such as: grade init mylab",
 			"文件夹名为空。请给出一个新文件夹，例如：grade init mylab")
 	}
