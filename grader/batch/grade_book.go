@@ -31,7 +31,7 @@ type GradeBook struct {
 	Due      time.Time `json:"due,omitzero"`
 	Students []*Grade  `json:"students"`
 	// Missing lists the IDs of the students whose code has no stored result yet. Either the batch is unfinished, or it
-	// was split into shards, and not all of their results were merged. These students do not appear in Students.
+	// is one of several shards. These students do not appear in Students.
 	Missing []string `json:"missing,omitempty"`
 	Class   *Class   `json:"-"` // describes the input files; nil if unknown
 	// Notes are messages about things that the instructor should check.

@@ -153,4 +153,9 @@ func TestUnusedColumnOfACoursesRoster(t *testing.T) {
 	expect(false, "lab1")
 	writeFile(t, filepath.Join(dir, "roster.csv"), []byte("student,Team name\nada,red\nbob,red\nchen,blue\n"))
 	expect(false)
+
+	// The confirmation also covers a lab that starts later.
+	writeFile(t, filepath.Join(dir, "lab2/grade.toml"), []byte("lab = '../_tests'"))
+	writeFile(t, filepath.Join(dir, "lab2/week1/ada.zip"), submissionZip(t, "++--"))
+	expect(false)
 }

@@ -21,6 +21,7 @@ func (l *labRun) review(r *review) {
 	l.checkGitFiles(r)
 	l.checkNewTeams(r)
 	l.semester.roster.checkUnspentDays(r)
+	l.semester.roster.dropConfirmedColumns(r)
 }
 
 // checkSecretSeed warns if later labs have the same secret seed. This lab's feedback shows it after the deadline.

@@ -161,6 +161,14 @@ func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 	}
 }
 
+// dropConfirmedColumns takes the unused columns that a lab's review has found confirmed out of the roster. Each lab
+// stores its own confirmations, so every later lab would otherwise ask about them again.
+func (c *courseRoster) dropConfirmedColumns(r *review) {
+	c.list.UnusedColumns = slices.DeleteFunc(slices.Clone(c.list.UnusedColumns), func(column string) bool {
+		return r.isConfirmed(wholeClass, unusedColumnNote, unusedColumnSubject(c.list.Source, column))
+	})
+}
+
 // gradesIn returns the final points in a lab, by the IDs that the roster gives to the students.
 func (r *courseRoster) gradesIn(b *GradeBook) map[string]float64 {
 	grades := make(map[*roster.Student]*Grade)

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -194,11 +195,7 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil || o.Check {
 		return err
 	}
-	results := filepath.Join(o.Root, "results")
-	if err := os.MkdirAll(results, 0o777); err != nil {
-		return err
-	}
-	return os.WriteFile(filepath.Join(results, "results.json"), b, 0o666)
+	return disk.Write(filepath.Join(o.Root, "results", "results.json"), b)
 }
 
 // loadCourse reads the course file, if there is one, and adapts it to Gradescope.

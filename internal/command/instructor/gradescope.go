@@ -18,7 +18,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/gradescope"
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
@@ -172,8 +171,7 @@ func (c *Commands) noteIgnoredSettings(file string) error {
 		return err
 	}
 
-	text, _, _ := table.Text(data) // gradescope.Pack already checked the file
-	settings, err := coursefile.Decode(text)
+	settings, err := coursefile.Decode(string(data))
 	for _, f := range append(settings.Check(), settings.Gradescope(), settings.GradescopeNames()) {
 		if len(f.Keys) > 0 {
 			fmt.Fprintln(c.Stderr, cli.Printable(f.Message().In(c.Lang)))

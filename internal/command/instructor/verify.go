@@ -33,12 +33,13 @@ func (c *Commands) MergeCommand() *cobra.Command {
 		Long: c.Tr(`Copy the results of other results folders into the folder --out and write the grade
 book. The other folders come from grade batch --shard or from assistants. merge rejects
 results that were graded with other settings, and results that contradict each other.
+If a shard is missing or unfinished, merge fails and changes nothing.
 
 The --out folder keeps its own course file and list of removed students, and merge reports
 any differences. A new folder adopts the settings on which the other folders agree.`,
 			`把别的结果文件夹里的结果复制到 --out 文件夹，并写出成绩册。那些文件夹来自助教或
 grade batch --shard。如果测试或评分设置不同，或结果互相矛盾，merge 会拒绝；grade 的
-版本可以不同。
+版本可以不同。如果缺少分片，或有分片尚未完成，merge 会失败，且不做任何改动。
 
 --out 文件夹保留自己的课程文件和删除记录，merge 会列出不同之处。新文件夹则采用各文件夹一致的设置。`),
 		Args: cobra.ArbitraryArgs,

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/textfile"
 )
 
 // exerciseFile marks an exercise folder and contains the number of the current exercise. The zip that learners
@@ -40,8 +41,8 @@ func readExerciseNumber(dir string) (int, error) {
 		return 0, nil
 	}
 
-	// Learners may edit the file, so tolerate a byte order mark and the zero bytes of UTF-16.
-	n, _ := strconv.Atoi(strings.Trim(strings.ReplaceAll(string(b), "\x00", ""), " \t\r\n\ufeff\ufffd"))
+	text, _ := textfile.Decode(b) // an invalid text is no number either
+	n, _ := strconv.Atoi(strings.TrimSpace(textfile.Clean(text)))
 	return n, checkExerciseNumber(file, n)
 }
 

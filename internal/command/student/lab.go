@@ -10,7 +10,6 @@ import (
 	"fmt"
 	"io/fs"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/lab/frozen"
 	"github.com/raftlab/raftlab/labs"
@@ -230,11 +230,7 @@ lab(
 `, from, filepath.Base(abs), from, frozen.Current(), parts.String(), checks, points.String())
 
 	file := filepath.Join(dir, "lab.star")
-	err = os.MkdirAll(dir, 0o777)
-	if err == nil {
-		err = os.WriteFile(file, []byte(text), 0o666)
-	}
-	if err != nil {
+	if err := c.disk.Apply(disk.Add(file, []byte(text))); err != nil {
 		return errNoSkeleton(err)
 	}
 

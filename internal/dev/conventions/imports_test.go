@@ -15,7 +15,8 @@ const module = "github.com/raftlab/raftlab/"
 // It belongs to the closest folder that is listed.
 var layers = []struct{ name, folders string }{
 	{"base", `raft labs grader/i18n internal/lab/frozen internal/learn/action internal/checkout/courseyear
-		internal/checkout/datafile internal/sandbox/goenv internal/sandbox/gorelease internal/sandbox/limits`},
+		internal/checkout/datafile internal/sandbox/goenv internal/sandbox/gorelease internal/sandbox/limits
+		internal/textfile`},
 	{"simulation", "grader/sim grader/check grader/script grader/reference internal/protocol internal/sandbox labs/lessons"},
 	{"build", "grader/submission grader/build grader/vet grader/editor internal/checkout"},
 	{"grading", `grader internal/hunt internal/lab/score internal/learn/livecluster internal/dev/acceptance
