@@ -157,8 +157,7 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 			all[i].LocalTime = s.LocalTime
 		}
 	}
-	rows.report(t)
-	return all, nil
+	return all, rows.report(t)
 }
 
 // repositoryPage matches the path of a page in a repository on GitHub or GitLab, and captures the repository's path.

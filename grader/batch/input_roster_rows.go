@@ -12,9 +12,13 @@ import (
 // This file merges the rows of a student who appears several times in a roster. It also notes the rows that are
 // ignored.
 
-// noTeam lists the cells of the team column that mean no team, normalized with table.Fold. Any other word names a team.
-// If that is a mistake, review.checkReplacedWork notices its effect, so this list needs no more words.
-var noTeam = []string{"noteam", "nogroup", "nogroups", "无", "无小组", "未分组"}
+// Special values in the team column, normalized with table.Fold. The values in noTeam mean that the student has no
+// team. The values in maybeNoTeam could also be the name of a team. Any other word names a team. If that is a mistake,
+// review.checkReplacedWork notices its effect, so these lists need no more words.
+var (
+	noTeam      = []string{"noteam", "nogroup", "nogroups", "无", "无小组", "未分组"}
+	maybeNoTeam = []string{"none", "na", "nan", "null", "nil", "no", "solo", "alone", "individual", "tbd", "个人"}
+)
 
 // teamIn returns the team that a cell names, or "".
 func teamIn(cell string) string {
@@ -71,8 +75,17 @@ func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	}
 }
 
-// report adds the warnings to t.Notes.
-func (l *rosterRows) report(t *table.Table) {
+// report adds the warnings to t.Notes. It returns an error if several students have a team name such as "none". If only
+// one of them submitted, the others would get those points, and no question could tell them from a real team.
+func (l *rosterRows) report(t *table.Table) error {
+	for _, name := range maybeNoTeam {
+		if lines := l.teamLines[name]; len(lines) > 1 {
+			return i18n.Errorf(
+				"lines %d and %d: can't tell whether %q is a team or means no team. Empty these cells, or write %q",
+				"第 %d 行和第 %d 行：无法确定 %q 是小组的名称，还是表示没有小组。请清空这些单元格，或写成 %q", lines[0], lines[1], name, "team "+name)
+		}
+	}
+
 	t.Note(l.skippedLines, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
 	t.Note(l.conflictLines, i18n.New("an earlier row gives the student another team or folder, and that row counts",
 		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
@@ -81,6 +94,7 @@ func (l *rosterRows) report(t *table.Table) {
 			"there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
 			"没有写小组，而且每个小组都只有一名成员。如果这些单元格原来是合并的，请在每一行都写上小组"))
 	}
+	return nil
 }
 
 // lookLikeMergedCells reports whether the team column seems to come from merged spreadsheet cells. In a CSV export of

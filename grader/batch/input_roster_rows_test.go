@@ -94,6 +94,7 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 		"Autumn\n\nstudent,team\nana,\nstudent,team\nTotal,1":         "lines 1, 5-6: not used, because it looks like a title or a total",
 		"student,team\nana,#N/A\n#N/A,#N/A":                           `line 2: #N/A in the column "team" counts as empty`,
 		"student,team\nana,#REF!":                                     `line 2: the column "team" has the spreadsheet error #REF!. Correct or empty the cell`,
+		"student,team\nana,none\nben,None":                            `lines 2 and 3: can't tell whether "none" is a team or means no team. Empty these cells, or write "team none"`,
 		"student,team\nana,red\nben,\ncyd,blue\ndev,":                 "lines 3, 5: there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
 		"student,team,role\nana,,\n,red,\ngrace,,teacher":             "lines 3-4: not used, because it names no student or has a staff role",
 		"student,team\nana,red\nana,blue":                             "line 3: an earlier row gives the student another team or folder, and that row counts",
