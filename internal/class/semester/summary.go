@@ -6,9 +6,9 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // maxSection limits the size of each section in bytes, because GitHub rejects a job's summary of more than 1 MiB.
@@ -17,7 +17,7 @@ const maxSection = 240 << 10
 // Markdown returns the contents of SummaryFile, or of PreviewFile. What needs the instructor's attention comes first.
 func (o *Outcome) Markdown() []byte {
 	p := &page{lang: o.Lang}
-	p.WriteString("# " + escape(cmp.Or(o.Title, i18n.New("Grades", "成绩").In(o.Lang))) + "\n")
+	p.WriteString("# " + wording.EscapeMarkdown(cmp.Or(o.Title, i18n.New("Grades", "成绩").In(o.Lang))) + "\n")
 	if o.Preview {
 		p.paragraph(i18n.New("This is a preview. To use these grades, run the same command with --regrade=accept.",
 			"这只是预览。要采用这些成绩，请用 --regrade=accept 再运行同一条命令。"))
@@ -116,7 +116,7 @@ func (o *Outcome) writeTable(p *page) {
 	for i, row := range o.Table(func(points float64) string { return formatRounded(points, 100) }) {
 		row = slices.Delete(row, 2, 3) // everyone who can read the job sees the page, so omit the email addresses
 		for k, cell := range row {
-			row[k] = escape(cell)
+			row[k] = wording.EscapeMarkdown(cell)
 		}
 		lines = append(lines, "| "+strings.Join(row, " | ")+" |")
 		if i == 0 {
@@ -136,14 +136,16 @@ type page struct {
 	lang string
 }
 
-func (p *page) heading(t i18n.Text)   { p.WriteString("\n## " + t.In(p.lang) + "\n") }
-func (p *page) paragraph(t i18n.Text) { p.WriteString("\n" + escape(t.In(p.lang)) + "\n") }
+func (p *page) heading(t i18n.Text) { p.WriteString("\n## " + t.In(p.lang) + "\n") }
+func (p *page) paragraph(t i18n.Text) {
+	p.WriteString("\n" + wording.EscapeMarkdown(t.In(p.lang)) + "\n")
+}
 
 // list writes plain texts as a list. `complete` says where the reader finds the items that don't fit.
 func (p *page) list(items []string, complete string) {
 	var lines []string
 	for _, item := range items {
-		lines = append(lines, "- "+escape(item))
+		lines = append(lines, "- "+wording.EscapeMarkdown(item))
 	}
 	p.lines(lines, complete)
 }
@@ -161,23 +163,4 @@ func (p *page) lines(lines []string, complete string) {
 		}
 		p.WriteString(line + "\n")
 	}
-}
-
-// escape returns text as one line that Markdown shows literally. Students choose their names and file names, which must
-// not turn into links, images or mentions.
-func escape(text string) string {
-	var b strings.Builder
-	previous := ' '
-	for _, r := range text {
-		startsLink := (r == '/' && previous == ':') || (r == '.' && unicode.ToLower(previous) == 'w')
-		switch {
-		case unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r):
-			r = ' '
-		case startsLink || strings.ContainsRune("\\`*_[]<>#|~&@$!", r):
-			b.WriteByte('\\')
-		}
-		b.WriteRune(r)
-		previous = r
-	}
-	return b.String()
 }
