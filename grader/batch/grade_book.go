@@ -3,7 +3,6 @@ package batch
 import (
 	"bytes"
 	"cmp"
-	"encoding/csv"
 	"errors"
 	"io"
 	"path/filepath"
@@ -19,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/class/spreadsheet"
 )
 
 // GradeBook contains the grades of all students in a results folder. Report stores it as grades.json.
@@ -193,11 +193,9 @@ func (b *GradeBook) CSV() []byte {
 		parts = slices.Compact(parts)
 	}
 
-	var buf bytes.Buffer
-	w := csv.NewWriter(&buf)
 	head := []string{"student", "name", "email", "verdict", "points", "max", "late_days", "final"}
 	head = append(append(head, parts...), "reason", "submitted", "submission", "key", "hash", "exceptions")
-	w.Write(head)
+	rows := [][]string{head}
 
 	for _, g := range b.Students {
 		submitted := ""
@@ -211,7 +209,7 @@ func (b *GradeBook) CSV() []byte {
 			}
 			return formatNumber(points)
 		}
-		row := []string{safeCell(g.ID), safeCell(g.Name), safeCell(g.Email), string(g.Verdict),
+		row := []string{g.ID, g.Name, g.Email, string(g.Verdict),
 			cell(g.Points), formatNumber(g.Max), strconv.Itoa(g.LateDays), cell(g.Final)}
 
 		for _, p := range parts {
@@ -224,12 +222,10 @@ func (b *GradeBook) CSV() []byte {
 			row = append(row, cell(round(sum)))
 		}
 
-		w.Write(append(row, safeCell(g.Reason.En), submitted, g.Submission, g.Key, g.Hash,
-			safeCell(i18n.Join(g.Exceptions, semicolon).En)))
+		exceptions := i18n.Join(g.Exceptions, semicolon).En
+		rows = append(rows, append(row, g.Reason.En, submitted, g.Submission, g.Key, g.Hash, exceptions))
 	}
-
-	w.Flush()
-	return buf.Bytes()
+	return spreadsheet.CSV(rows)
 }
 
 // writeOrRemove writes a file of the results folder if `want` is true, and removes the file otherwise. It also removes
