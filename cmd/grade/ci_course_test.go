@@ -179,9 +179,9 @@ func runGitLabCourseJob(t *testing.T, clone string, env ...string) jobResult {
 
 // exampleGrades follows from the example's files. Bob passes one of two parts of lab 1, which costs him two of three
 // free days. Both students are two days late for the 20 points of lab 2, so Bob loses 10%.
-const exampleGrades = `student,name,email,lab1,lab2,lab3,total,free days left
-ada,Ada Example,ada@example.org,100,20,,120,1
-bob,Bob Example,bob@example.org,50,18,,68,0
+const exampleGrades = "\ufeff" + `"student","name","email","lab1","lab2","lab3","total","free days left"
+"ada","Ada Example","ada@example.org",100,20,,120,1
+"bob","Bob Example","bob@example.org",50,18,,68,0
 `
 
 func TestCourseJobsGradeTheExample(t *testing.T) {

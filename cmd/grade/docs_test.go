@@ -206,7 +206,7 @@ func (g *guide) shell(command string) (string, error) {
 	if stdout.Len() == 0 {
 		return stderr.String(), err
 	}
-	return stdout.String(), err
+	return strings.TrimPrefix(stdout.String(), "\ufeff"), err // a terminal doesn't show a byte order mark
 }
 
 // updateExcerpt updates a guide's excerpt of a command's output. The parameter `shown` is the old excerpt, and `now`

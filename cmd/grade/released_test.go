@@ -40,7 +40,7 @@ func expectColumn(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: column CSV NAME CELL...")
 	}
 	file, name, want := args[0], args[1], args[2:]
-	text := ts.ReadFile(file)
+	text := strings.TrimPrefix(ts.ReadFile(file), "\ufeff")
 	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	ts.Check(err)
 	if len(rows) == 0 || !slices.Contains(rows[0], name) {

@@ -94,7 +94,8 @@ func semesterCommands(t *testing.T) map[string]func(*testscript.TestScript, bool
 			ts.Check(os.CopyFS(ts.MkAbs(args[1]), z))
 		},
 		"finals": func(ts *testscript.TestScript, _ bool, args []string) {
-			rows, err := csv.NewReader(strings.NewReader(ts.ReadFile(args[0] + "/grades.csv"))).ReadAll()
+			text := strings.TrimPrefix(ts.ReadFile(args[0]+"/grades.csv"), "\ufeff")
+			rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 			ts.Check(err)
 			var all []string
 			for _, row := range rows[1:] {

@@ -71,7 +71,7 @@ func openRelease(t *testing.T, release, results, courseFile string) (*Store, *Co
 // gradeColumns parses a grades.csv and returns the columns before "reason", which contain all points.
 func gradeColumns(t *testing.T, book []byte) [][]string {
 	t.Helper()
-	rows, err := csv.NewReader(bytes.NewReader(book)).ReadAll()
+	rows, err := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(book, []byte("\ufeff")))).ReadAll()
 	if err != nil || len(rows) < 2 {
 		t.Fatalf("%d rows, %v", len(rows), err)
 	}

@@ -110,10 +110,12 @@ func TestOutcomeKeepsNamesAsText(t *testing.T) {
 		Labs:     []*LabOutcome{{Name: "lab3", Started: true}, {Name: "lab4", Started: true}},
 		Students: []*Student{{ID: "ada", Name: "=1|![x](https://x)\n@all", Grades: map[string]float64{"lab3": 12.345}}},
 	}
-	if want := `| ada | =1\|\!\[x\](https:\//x) \@all | 12.35 |  |  |`; !strings.Contains(string(o.Markdown()), want) {
+	if want := `| ada | =1\|\!\[x\](https\://x) \@all | 12.35 |  |  |`; !strings.Contains(string(o.Markdown()), want) {
 		t.Errorf("expected the row %s in:\n%s", want, o.Markdown())
 	}
-	want := "student,name,email,lab3,lab4,total\nada,'=1|![x](https://x) @all,,12.345,,\n"
+	want := "\ufeff" + `"student","name","email","lab3","lab4","total"
+"ada","'=1|![x](https://x) @all",,12.345,,
+`
 	if diff := cmp.Diff(want, string(o.CSV())); diff != "" {
 		t.Errorf("wrong CSV (-want +got):\n%s", diff)
 	}
