@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"io"
+	"math"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
@@ -29,23 +30,24 @@ type (
 	}
 )
 
-// WriteClassroom writes one student's results as JSON for GitHub Classroom's autograding reporter. Each test is worth
-// one point, because some versions of the reporter count passed tests and others add up scores. Hidden tests count but
-// show no details.
+// WriteClassroom writes one student's results as JSON for GitHub Classroom's autograding reporter. The reporter adds up
+// the tests' scores, so they are whole numbers whose sum is s.Final, rounded. Hidden tests count but show no details.
 func WriteClassroom(w io.Writer, s *Sheet) error {
-	c := classroom{Version: 1, Status: "pass", MaxScore: len(s.Tests), Tests: []classroomTest{}}
+	s = s.Redacted()
+	c := classroom{Version: 1, Status: "pass", MaxScore: int(math.Round(s.Max)), Tests: []classroomTest{}}
 	if s.State != Graded {
 		c.Status = "error"
 	} else if s.hasUnlistedBuildError() {
 		c.Status = "fail"
 	}
 
-	hidden := 0
+	scores := s.sharesOfTotal()
 	for i := range s.Tests {
 		t := &s.Tests[i]
 		x := classroomTest{
 			Name:     safeLine(t.ID()),
 			Status:   "fail",
+			Score:    scores[i],
 			Message:  safeBlock(t.Story),
 			Filename: safeLine(t.File),
 			LineNo:   t.Line,
@@ -55,7 +57,6 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 		switch {
 		case t.Status == grader.Passed:
 			x.Status = "pass"
-			x.Score = 1
 			x.Message = ""
 		case s.State != Graded || t.Kind == check.Engine:
 			x.Status = "error"
@@ -72,18 +73,37 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 			x.Message = safeBlock(s.Why)
 		}
 		if t.Hidden && s.Secret {
-			hidden++
-			x.Name = s.tr("hidden test %d", "隐藏的测试 %d", hidden)
-			x.Message = ""
 			x.TestCode = ""
-			x.Filename = ""
-			x.LineNo = 0
-			x.Duration = 0
 		}
 		c.Tests = append(c.Tests, x)
 	}
 
 	return writeJSON(w, &c)
+}
+
+// sharesOfTotal divides s.Final, rounded to a whole number, among the tests in proportion to their points.
+func (s *Sheet) sharesOfTotal() []int {
+	sum := 0.0
+	for _, t := range s.Tests {
+		sum += t.Points
+	}
+
+	// Round the running total instead of each share, so that the rounding errors don't add up.
+	shares := make([]int, len(s.Tests))
+	earned, given := 0.0, 0
+	for i, t := range s.Tests {
+		earned += t.Points
+		due := 0.0
+		switch {
+		case earned > 0:
+			due = s.Final * (earned / sum)
+		case i == len(s.Tests)-1: // the instructor may give points although no test earned any
+			due = s.Final
+		}
+		shares[i] = int(math.Round(due)) - given
+		given += shares[i]
+	}
+	return shares
 }
 
 // ClassroomOutput returns the line to append to the file $GITHUB_OUTPUT. It passes the result to the workflow step

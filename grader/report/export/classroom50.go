@@ -41,15 +41,16 @@ type (
 // is the time of the graded commit. If the submission was not graded, WriteClassroom50 writes nothing and returns
 // [ErrUngraded], so that the runner reports an error.
 //
-// Classroom 50 accepts only whole numbers as scores. Each test's maximum is rounded up or down to preserve the total,
-// so three tests worth 3.33 points become 3, 4 and 3. A passing test gets its maximum, and the points of other tests
-// are rounded down.
+// Classroom 50 accepts only whole numbers. The score is s.Final, rounded. The tests' scores are only for display, and
+// needn't add up to it. Each test's maximum is rounded up or down to preserve the sum, so three tests worth 3.33 points
+// become 3, 4 and 3. A passing test gets its maximum, and the points of other tests are rounded down.
 func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committed time.Time) error {
 	if s.State == Ungraded {
 		return ErrUngraded
 	}
 
-	c := classroom50{Schema: "classroom50/result/v1",
+	s = s.Redacted()
+	c := classroom50{Schema: "classroom50/result/v1", Score: int(math.Round(s.Final)), MaxScore: int(math.Round(s.Max)),
 		Datetime: committed.UTC().Format("2006-01-02T15:04:05Z"), Tests: []classroom50Test{}}
 	for _, v := range []struct {
 		name  string
@@ -67,13 +68,13 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 	c.Review = cmp.Or(getenv("REVIEW_URL"), c.Commit)
 	c.Type = cmp.Or(getenv("MODE"), "individual")
 
-	sum := 0.0
-	owed := 0.0 // points of failed tests that no score includes yet, because scores are whole numbers
+	sum, roundedSum := 0.0, 0 // of the tests' maximums so far
+	owed := 0.0               // points of failed tests that no score includes yet, because scores are whole numbers
 	for i := range s.Tests {
 		t := &s.Tests[i]
 		sum += t.Max
 		x := classroom50Test{Name: safeLine(t.ID()), Passed: t.Status == grader.Passed,
-			MaxScore: int(math.Round(sum)) - c.MaxScore, Output: safeBlock(t.Story)}
+			MaxScore: int(math.Round(sum)) - roundedSum, Output: safeBlock(t.Story)}
 		if x.Passed {
 			x.Score = x.MaxScore
 			x.Output = ""
@@ -86,8 +87,7 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 			x.Output = safeBlock(s.Why)
 		}
 
-		c.Score += x.Score
-		c.MaxScore += x.MaxScore
+		roundedSum += x.MaxScore
 		c.Tests = append(c.Tests, x)
 	}
 

@@ -62,8 +62,8 @@ type (
 )
 
 // WriteJUnit writes grading results as JUnit XML. Each Sheet holds the results of one submission. A Sheet with a
-// student ID becomes one test suite, and any other Sheet becomes one suite for each part of the lab. The file includes
-// the hidden tests, because it is for the instructor.
+// student ID becomes one test suite, and any other Sheet becomes one suite for each part of the lab. The property
+// "final" is the total. The file includes the hidden tests, so pass [Sheet.Redacted] if students will see it.
 func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 	all := &suites{Name: safeLine(name)}
 	total := 0.0
@@ -181,8 +181,10 @@ func (s *Sheet) briefError() string {
 func (s *Sheet) properties() *properties {
 	p := &properties{[]property{{"points", formatPoints(s.Points)}, {"max", formatPoints(s.Max)}}}
 	if s.LateDays > 0 {
-		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)},
-			property{"final", formatPoints(s.Final)})
+		p.Property = append(p.Property, property{"lateDays", fmt.Sprint(s.LateDays)})
+	}
+	if s.State != Ungraded {
+		p.Property = append(p.Property, property{"final", formatPoints(s.Final)})
 	}
 	for _, f := range s.Facts {
 		p.Property = append(p.Property, property{safeLine(f.Name), safeLine(f.Value)})

@@ -92,7 +92,7 @@ func (s *Sheet) formatScore() string {
 // describeHidden returns a sentence that says that n tests are hidden.
 func (s *Sheet) describeHidden(n int) string {
 	if n == 1 {
-		return s.tr("1 test is hidden until the deadline.", "有 1 项测试在截止时间之后才显示。")
+		return s.tr("1 test is hidden until submissions close.", "有 1 项测试在停止接受提交之后才显示。")
 	}
-	return s.tr("%d tests are hidden until the deadline.", "有 %d 项测试在截止时间之后才显示。", n)
+	return s.tr("%d tests are hidden until submissions close.", "有 %d 项测试在停止接受提交之后才显示。", n)
 }
