@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
 	"regexp"
 	"strings"
 	"testing"
@@ -55,7 +56,7 @@ func checkClassroom50(s *Sheet) error {
 	if r.Schema != "classroom50/result/v1" || r.Datetime != "2026-10-01T19:40:00Z" || r.Type != "individual" || r.Review != classroom50Env["COMMIT_URL"] {
 		return fmt.Errorf("classroom50: %.500s", b.String())
 	}
-	if r.Score > r.MaxScore || float64(r.MaxScore) != s.Max || len(r.Tests) != len(s.Tests) {
+	if float64(r.Score) != math.Round(s.Final) || float64(r.MaxScore) != s.Max || len(r.Tests) != len(s.Tests) {
 		return fmt.Errorf("classroom50: %d of %d points, %d tests", r.Score, r.MaxScore, len(r.Tests))
 	}
 	for _, t := range r.Tests {
@@ -67,7 +68,7 @@ func checkClassroom50(s *Sheet) error {
 }
 
 func TestClassroom50Scores(t *testing.T) {
-	s := &Sheet{Lang: "en", Points: 2.5, Max: 5}
+	s := &Sheet{Lang: "en", Points: 2.5, Final: 2.5, Max: 5}
 	for i := range 10 { // ten tests worth half a point each
 		x := Test{Part: "p", Name: fmt.Sprint(i), Status: grader.Passed, Points: 0.5, Max: 0.5}
 		if i >= 5 {

@@ -258,8 +258,8 @@ func checkFields(m map[string]any, rule map[string]func(any) bool, need ...strin
 	return nil
 }
 
-// checkClassroom checks that GitHub Classroom's reporter can read the output for s, and that counting passed tests
-// gives the same score as adding up points. The reporter is at
+// checkClassroom checks that GitHub Classroom's reporter can read the output for s, and that the tests' scores add
+// up to the total. The reporter is at
 // https://github.com/classroom-resources/autograding-grading-reporter.
 func checkClassroom(s *Sheet) error {
 	name, value, _ := strings.Cut(ClassroomOutput(s), "=")
@@ -281,7 +281,7 @@ func checkClassroom(s *Sheet) error {
 	}
 
 	tests := got["tests"].([]any)
-	passed, sum := 0.0, 0.0
+	sum := 0.0
 	for _, x := range tests {
 		m := x.(map[string]any)
 		if err := checkFields(m, map[string]func(any) bool{
@@ -289,14 +289,11 @@ func checkClassroom(s *Sheet) error {
 		}, "name", "status", "score", "message", "test_code", "filename", "line_no", "duration"); err != nil {
 			return fmt.Errorf("classroom: %w", err)
 		}
-		if m["status"] == "pass" {
-			passed++
-		}
 		sum += m["score"].(float64)
 	}
 
-	if most := got["max_score"].(float64); sum != passed/float64(len(tests))*most || len(tests) != len(s.Tests) {
-		return fmt.Errorf("classroom: the sum is %v, the share %v of %v", sum, passed, most)
+	if most := got["max_score"].(float64); sum != math.Round(s.Final) || most != s.Max || len(tests) != len(s.Tests) {
+		return fmt.Errorf("classroom: %v of %v points, expected %v of %v", sum, most, s.Final, s.Max)
 	}
 	if (got["status"] == "pass") != (s.State == Graded && s.Passed() == len(s.Tests)) {
 		return fmt.Errorf("classroom: the status is %v", got["status"])
