@@ -141,11 +141,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Extra tests: \d+ of \d+\.`)
 
 	for _, secret := range []bool{true, false} {
-		now := course.Due.Add(time.Hour)
-		if secret {
-			now = course.Due.Add(-time.Hour)
-		}
-		v := course.studentView(now)
+		v := course.studentView(!secret)
 		var markdown, gradescope bytes.Buffer
 		if err := export.WriteMarkdown(&markdown, g.sheet("", v)); err != nil {
 			t.Fatal(err)

@@ -130,16 +130,6 @@ func (c *Course) latePolicy() policy.Late {
 	}
 }
 
-// hidesTestsAt reports whether hidden tests are still withheld from students at the given time. They are withheld
-// until the last deadline or extension in the class has passed, plus the free late days.
-func (c *Course) hidesTestsAt(now time.Time, extensions ...time.Time) bool {
-	all := append(c.allDeadlines(), extensions...)
-	for _, s := range c.Students {
-		all = append(slices.AppendSeq(all, maps.Values(s.deadlines)), s.due)
-	}
-	return c.hasDeadline() && now.Before(c.latePolicy().End(slices.MaxFunc(all, time.Time.Compare), c.Late.FreeDays))
-}
-
 const (
 	lateDaysFile        = "late-days.csv"
 	freeDaysColumn      = "free days left"

@@ -101,26 +101,30 @@ func TestFirstSeed(t *testing.T) {
 // The students' view of hidden tests and seeds depends on the course file and the time.
 func TestWhatStudentsMaySee(t *testing.T) {
 	due := time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
-	head := fmt.Sprintf("due = %s\n", due.Format(time.RFC3339))
+	head := fmt.Sprintf("due = %s\nlate.per_day = 100\n", due.Format(time.RFC3339))
+	const secret = "seeds.first_env = 'SEED'\n"
 	for _, x := range []struct {
 		text string
-		// The expected views before and after the deadline, as {lang, hints, hideTests, showSeeds}.
+		// The expected views at and after the deadline, as {lang, hints, hideTests, showSeeds}.
 		before, after view
 	}{
 		{head, view{"en", 1, true, true}, view{"en", 1, false, true}},
-		{"", view{"en", 1, false, true}, view{"en", 1, false, true}},
+		{"", view{"en", 1, true, true}, view{"en", 1, true, true}},
 		{head + "[feedback]\nlang = \"zh\"\nhints = 0", view{"zh", 0, true, true}, view{"zh", 0, false, true}},
 		{head + "[feedback]\nhide_seeds = true", view{"en", 1, true, false}, view{"en", 1, false, true}},
-		{"[feedback]\nhide_seeds = true", view{"en", 1, false, false}, view{"en", 1, false, false}},
+		{"[feedback]\nhide_seeds = true", view{"en", 1, true, false}, view{"en", 1, true, false}},
+		{head + secret, view{"en", 1, true, false}, view{"en", 1, false, true}},
+		{head + secret + "feedback.hide_seeds = false", view{"en", 1, true, true}, view{"en", 1, false, true}},
+		{"due = 2026-10-01T00:00:00Z\n" + secret, view{"en", 1, true, false}, view{"en", 1, true, false}},
 	} {
 		c, err := ParseCourse("grade.toml", []byte(x.text))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.studentView(due.Add(-time.Second)); got != x.before {
+		if got := c.studentView(c.isClosed(due)); got != x.before {
 			t.Errorf("%q before: %+v", x.text, got)
 		}
-		if got := c.studentView(due.Add(time.Second)); got != x.after {
+		if got := c.studentView(c.isClosed(due.Add(time.Second))); got != x.after {
 			t.Errorf("%q after: %+v", x.text, got)
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
+	"unicode"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -19,11 +19,13 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
 // feedbackHints is the number of hints that students see, unless the course file sets it.
 const feedbackHints = 1
+
+// maxNameLength is the number of characters after which reports cut a student's name.
+const maxNameLength = 200
 
 // writeFeedback writes a student's feedback.txt and, if a failing run can be shown, feedback.html. The text gives the
 // number of hidden tests, but not their names. `kept` is nil if the grading has no stored trace.
@@ -44,7 +46,16 @@ func (s *Store) writeFeedback(g *Grade, kept *storedTrace, v view, b *GradeBook)
 
 // displayName returns the student's name, or the ID if the name is unknown. An ID never changes, so it may still
 // contain a name that the student no longer uses.
-func (g *Grade) displayName() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
+func (g *Grade) displayName() string {
+	// Students choose their names, which must not move a terminal's cursor or reverse the text that follows.
+	name := strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.Cc, unicode.Bidi_Control, unicode.Zl, unicode.Zp) {
+			return ' '
+		}
+		return r
+	}, fmt.Sprintf("%.*s", maxNameLength, g.Name))
+	return cmp.Or(strings.TrimSpace(name), g.ID)
+}
 
 // onlyDueParts returns the grade without the tests of the parts that aren't due yet.
 func (g *Grade) onlyDueParts() *Grade {
@@ -119,9 +130,9 @@ func (g *Grade) explainResult(v view) []byte {
 // explainHiddenTests says that n tests are hidden, and why the score at the top of the feedback differs from the points
 // of the visible tests.
 func (g *Grade) explainHiddenTests(shown *grader.Result, n int) i18n.Text {
-	count := i18n.Sprintf("%d tests are hidden until the deadline.", "有 %d 项测试在截止时间之后才显示。", n)
+	count := i18n.Sprintf("%d tests are hidden until submissions close.", "有 %d 项测试在停止接受提交之后才显示。", n)
 	if n == 1 {
-		count = i18n.New("1 test is hidden until the deadline.", "有 1 项测试在截止时间之后才显示。")
+		count = i18n.New("1 test is hidden until submissions close.", "有 1 项测试在停止接受提交之后才显示。")
 	}
 	if g.Verdict == Ungraded {
 		return count // the feedback has no score
@@ -191,21 +202,16 @@ func (g *Grade) explainNoResult(v view) []byte {
 		report.New(&b, v.options()).Error(&submission.Error{Kind: kind, Problems: problems, More: g.record.More})
 		return b.Bytes()
 	}
+	// The grader's own error can name the test and the seed of the run in which it happened.
+	hasSecrets := !v.showSeeds || (v.hideTests && len(g.course.Feedback.Hidden) > 0)
+	if machineFailed && hasSecrets {
+		return []byte(g.Verdict.Text().In(v.lang) + "\n")
+	}
 	fmt.Fprintf(&b, "%s: %s\n", g.Verdict.Text().In(v.lang), g.record.Reason.In(v.lang))
 	if !g.record.Advice.IsZero() {
 		fmt.Fprintf(&b, "%s\n", g.record.Advice.In(v.lang))
 	}
 	return b.Bytes()
-}
-
-// Apply returns a copy of res that is scored with the points from the course file. The copy omits the tests that are
-// still hidden from students at the given time. The second result is the number of these tests. A build error makes
-// the copy fail even if it affects only hidden tests.
-func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
-	a := c.assignmentFor(lab)
-	lab = withoutParts(lab.ForEdition(res.Edition), absentIn(res))
-	g := a.score(lab, Entry{}, &Record{Verdict: Graded, Result: res, Spec: Spec{Rules: res.Rules}})
-	return g.cappedResult(c.hidesTestsAt(now))
 }
 
 // cappedResult is like visibleResult, but also applies the caps for the safety violations in the visible tests.
@@ -214,23 +220,38 @@ func (g *Grade) cappedResult(hideTests bool) (*grader.Result, int) {
 	shown, hidden := g.visibleResult(hideTests)
 
 	var tests []TestGrade
-	for _, t := range g.Tests {
+	for _, t := range g.testsIn(shown) {
 		if !hideTests || !t.Hidden {
 			tests = append(tests, g.visibleTest(t, hideTests))
 		}
 	}
 	for i := range shown.Parts {
 		p := &shown.Parts[i]
-		if points, caps := c.cappedPoints(tests, []string{p.Name}); caps != nil {
-			shown.Points = round(shown.Points - p.Points + points)
-			p.Points = points
-			shown.PointNotes = append(shown.PointNotes, caps...)
-		}
+		p.Points, _ = c.cappedPoints(tests, []string{p.Name})
 	}
-	total, caps := c.cappedTotal(tests, shown.Points, g.Max)
+	total, caps := c.cappedSum(tests, g.Max)
 	shown.Points = total
 	shown.PointNotes = append(shown.PointNotes, caps...)
 	return shown, hidden
+}
+
+// testsIn returns g.Tests with points only for the tests that res lists. A test with full marks has points even if the
+// command line didn't select it.
+func (g *Grade) testsIn(res *grader.Result) []TestGrade {
+	listed := make(map[string]bool)
+	for _, p := range res.Parts {
+		for _, t := range p.Tests {
+			listed[t.Part+"/"+t.Name] = true
+		}
+	}
+
+	tests := slices.Clone(g.Tests)
+	for i := range tests {
+		if t := &tests[i]; !listed[t.Part+"/"+t.Name] {
+			t.Points, t.floorPoints = 0, 0
+		}
+	}
+	return tests
 }
 
 // visibleResult returns the test results, scored with the points from the course file. It omits the tests that the
@@ -359,48 +380,4 @@ func (s *Store) writeReplayPage(file string, g *Grade, kept *storedTrace, v view
 		}
 	}
 	return false, nil
-}
-
-// studentView returns what the students may see at the given time.
-func (f *folder) studentView(now time.Time) view { return f.course.studentView(now, f.lastDeadline()) }
-
-// lastDeadline returns the latest deadline of any student, including students who have no grade yet. Free late days
-// beyond those of the course file count as an extension.
-func (f *folder) lastDeadline() (last time.Time) {
-	c := f.course
-	extraDays := 0
-	for _, s := range enrolledStudents(f.Roster) {
-		extraDays = max(extraDays, c.freeDays(s)-c.Late.FreeDays)
-		for _, p := range f.assignment.lab.Parts {
-			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
-		}
-	}
-	return c.latePolicy().End(last, extraDays)
-}
-
-// A view determines how much of a result a reader may see, and in which language.
-type view struct {
-	lang      string
-	hints     int  // the number of hint levels to show
-	hideTests bool // whether to withhold the tests listed in the setting feedback.hidden
-	showSeeds bool
-}
-
-// studentView returns what students may see at the given time. `extensions` are the extended deadlines from rosters
-// and grade books. Hidden tests stay hidden until these deadlines pass too.
-func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
-	v := view{lang: cmp.Or(c.Feedback.Lang, "en"), hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
-	pastDeadline := c.hasDeadline() && !v.hideTests
-	v.showSeeds = !c.Feedback.HideSeeds || pastDeadline
-	if c.Feedback.Hints != nil {
-		v.hints = *c.Feedback.Hints
-	}
-	return v
-}
-
-// forInstructor returns a copy of v that shows all tests and seeds.
-func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
-
-func (v view) options() report.Options {
-	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// Students see hidden tests only after the deadline.
+// Students see hidden tests only once work earns no points any more.
 func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	subs := t.TempDir()
 	out := t.TempDir()
@@ -27,6 +27,7 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	o.Player = true
 	o.Course.Due.Time = time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 	o.Course.Feedback = FeedbackRules{Lang: "zh", Hidden: []string{"election/two_cand*", "election/voter_*", "persistence/copies", "persistence/walk"}}
+	o.Course.Late.PerDay = 100
 	o.Course.Parts = []string{"persistence"}
 	o.Course.Points = map[string]float64{"persistence": 40}
 	if _, err := Run(t.Context(), o); err != nil {
@@ -48,13 +49,27 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 		if strings.Contains(text, "two_candidates") != x.shown {
 			t.Errorf("at %v, want shown %v:\n%s", x.now, x.shown, text)
 		}
-		// The Chinese texts mean "out of 40" and "shown only after the deadline".
-		if !strings.Contains(text, "满分 40）\n") || strings.Contains(text, "截止时间之后才显示") == x.shown {
+		// The Chinese texts mean "out of 40" and "shown only after submissions close".
+		if !strings.Contains(text, "满分 40）\n") || strings.Contains(text, "停止接受提交之后才显示") == x.shown {
 			t.Errorf("at %v:\n%s", x.now, text)
 		}
 		_, err = os.Stat(filepath.Join(out, "students", "bob", "feedback.html"))
 		if (err == nil) != x.shown {
 			t.Errorf("at %v the page: %v", x.now, err)
+		}
+	}
+}
+
+func TestFeedbackShowsTheNameAsWritten(t *testing.T) {
+	for name, want := range map[string]string{
+		`Robert "Bob" Müller Jr.`: `Robert "Bob" Müller Jr.`,
+		"A/B: <C>?":               "A/B: <C>?",
+		"Eve\x1b[2J\n\u202eevil":  "Eve [2J  evil",
+		"":                        "bob",
+	} {
+		g := &Grade{Entry: Entry{Student: Student{ID: "bob", Name: name}}, Verdict: Nothing, record: &Record{}, course: &Course{}}
+		if got, _, _ := strings.Cut(string(g.feedbackText(view{lang: "en"})), "\n"); got != want {
+			t.Errorf("the feedback for %q begins with %q, expected %q", name, got, want)
 		}
 	}
 }

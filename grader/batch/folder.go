@@ -88,6 +88,7 @@ type folder struct {
 	unknownNames []string                          // names in the course file that match no student
 
 	confirmedVanished []string // the IDs after --confirm that only the history of uploads still has
+	neededElsewhere   secrets  // withheld even if the lab is closed, because an open lab of the course shares them
 }
 
 // open computes the state of the results folder from its stored log of inputs.

@@ -136,7 +136,7 @@ func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGr
 	for k, a := range attempts {
 		points, _ := c.cappedPoints(a.Tests, group.parts)
 		if isOnlyGroup {
-			points, _ = c.cappedTotal(a.Tests, points, a.Max)
+			points, _ = c.cappedSum(a.Tests, a.Max)
 		}
 		o := policy.Option{Attempt: k, Points: points, Days: c.latePolicy().Days(group.deadlines[k], a.Submitted)}
 		if group.chosenAttempt != nil && group.chosenAttempt == a.attempt {
@@ -310,6 +310,18 @@ func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, s
 		sum += points
 	}
 	return round(sum), steps
+}
+
+// cappedSum returns the total of one submission's tests before any late penalty. maxPoints is the maximum of the
+// parts that the course grades. `steps` has a line of explanation for each cap that lowers the total.
+func (c *Course) cappedSum(tests []TestGrade, maxPoints float64) (total float64, steps []i18n.Text) {
+	var parts []string
+	for _, t := range tests {
+		parts = append(parts, t.Part)
+	}
+	sum, partCaps := c.cappedPoints(tests, slices.Compact(parts))
+	total, totalCap := c.cappedTotal(tests, sum, maxPoints)
+	return total, append(partCaps, totalCap...)
 }
 
 // cappedTotal limits `points` to a percentage of maxPoints (the course setting safety.total_cap) if any test found a

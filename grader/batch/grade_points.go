@@ -91,7 +91,7 @@ type TestGrade struct {
 	Status grader.Status `json:"status"`
 	Points float64       `json:"points"`
 	Max    float64       `json:"max"`
-	// Hidden means that students see the test only after the deadline.
+	// Hidden means that students see the test only once no work can earn points any more.
 	Hidden bool `json:"hidden,omitempty"`
 	// FullMarks means that the test failed, but the course gives its points to everyone.
 	FullMarks bool `json:"fullMarks,omitempty"`

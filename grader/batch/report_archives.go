@@ -206,11 +206,12 @@ func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	if slices.ContainsFunc(members, differs) {
 		all := b.folder.candidates(g.student)
 		team = *b.score(g.student, all[len(all)-1])
-		team.Final = team.Points
+		var caps []i18n.Text
+		team.Final, caps = b.folder.course.cappedSum(team.Tests, team.Max)
 		team.partsNotDue = g.partsNotDue
-		team.Steps = []i18n.Text{i18n.New(
+		team.Steps = append(caps, i18n.New(
 			"These are the points of the team's last submission. Your own grade is in the grade book.",
-			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。")}
+			"这是小组最后一次提交的得分。你自己的成绩请看成绩册。"))
 		if team.record == g.record {
 			team.replayPage = g.replayPage
 		}

@@ -54,9 +54,9 @@ func TestFeedbackExplainsHiddenTests(t *testing.T) {
 		hidden []string
 		want   string
 	}{
-		{"en", []string{"election/many"}, "1 test is hidden until the deadline. " +
+		{"en", []string{"election/many"}, "1 test is hidden until submissions close. " +
 			"The table and the verdict above cover only the visible tests.\nThe score at the top also includes the hidden tests."},
-		{"en", []string{"election/initial", "election/reelection"}, "2 tests are hidden until the deadline. The verdict above"},
+		{"en", []string{"election/initial", "election/reelection"}, "2 tests are hidden until submissions close. The verdict above"},
 		{"zh", []string{"election/many"}, "上面的表格和结论只统计可见的测试。\n开头的总分还包含隐藏的测试。"},
 	} {
 		course := Course{Feedback: FeedbackRules{Hidden: c.hidden}}

@@ -65,20 +65,26 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 	s.Facts = append(s.Facts, export.Fact{Name: "submission", Value: g.Submission},
 		export.Fact{Name: "record", Value: g.Key})
 
+	s.Tests = g.sheetTests(o, v.hideTests)
+	return s
+}
+
+// sheetTests converts g.Tests to the entries of a Sheet.
+func (g *Grade) sheetTests(o report.Options, hideTests bool) (all []export.Test) {
 	for _, t := range g.Tests {
-		x := export.Test{Part: t.Part, Name: t.Name, Title: t.Title.In(v.lang)}
+		x := export.Test{Part: t.Part, Name: t.Name, Title: t.Title.In(o.Lang)}
 		if t.result != nil {
 			x = export.TestOf(t.result, o)
 		}
 		if t.result == nil || t.result.BuildError == nil {
 			x.Status = t.Status
 		}
-		x.Points = round(g.visibleTest(t, v.hideTests).Points)
+		x.Points = round(g.visibleTest(t, hideTests).Points)
 		x.Max = round(t.Max)
 		x.Hidden = t.Hidden
-		s.Tests = append(s.Tests, x)
+		all = append(all, x)
 	}
-	return s
+	return all
 }
 
 // studentFiles and classFiles give the path of each format in the results folder. A * stands for the student's ID.

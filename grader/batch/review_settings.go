@@ -38,6 +38,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 				"没有效果，因为所有人都使用第一个批次的测试和设置：你对%s的修改。请用 --regrade 预览，用 --regrade=accept 采用", i18n.Join(changes, comma)))
 		}
 	}
+	r.noteEndlessSecrets(now)
 	r.checkRules()
 	misread := r.checkLegacyNames()
 
@@ -58,6 +59,19 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 		if len(finding.Keys) > 0 {
 			r.addUnresolved(finding.Message().Add(r.confirmHint()))
 		}
+	}
+}
+
+// noteEndlessSecrets explains why the secrets are still withheld after the deadline of a lab that never closes.
+func (r *review) noteEndlessSecrets(now time.Time) {
+	c := r.folder.course
+	hasSecrets := len(c.Feedback.Hidden) > 0 || c.hidesSeeds()
+	if hasSecrets && c.hasDeadline() && !c.hasLatePenalty() && now.After(c.LastDeadline()) {
+		r.Notes = append(r.Notes, i18n.New(
+			"The feedback still omits hidden tests and secret seeds, because late work earns full points. To reveal them, "+
+				"set late.per_day or late.max_days, or delete feedback.hidden and set feedback.hide_seeds = false",
+			"迟交仍可得满分，所以反馈里仍然没有隐藏的测试和保密的种子。要公开它们，"+
+				"请设置 late.per_day 或 late.max_days，或者删除 feedback.hidden 并设置 feedback.hide_seeds = false"))
 	}
 }
 

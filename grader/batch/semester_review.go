@@ -4,8 +4,6 @@ package batch
 
 import (
 	"cmp"
-	"slices"
-	"strings"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -16,7 +14,6 @@ func (l *labRun) review(r *review) {
 	l.semester.roster.checkStrangers(r)
 	l.checkDroppedInTables(r)
 	l.checkUnappliedSettings(r)
-	l.checkSecretSeed(r)
 	l.checkRepeatedFiles(r)
 	l.checkLaterTimes(r)
 	l.checkGitFiles(r)
@@ -38,28 +35,6 @@ func (l *labRun) checkUnappliedSettings(r *review) {
 		"没有效果，因为这个实验沿用第一次评分时的测试和设置：你对%s的修改。"+
 			"要预览新成绩，请运行 grade batch COURSE/%s --regrade 并加上你的 --out。要保持不变：%s",
 		i18n.Join(changes, comma), l.files.Name, r.confirmFlag()))
-}
-
-// checkSecretSeed warns if later labs have the same secret seed. This lab's feedback shows it after the deadline.
-func (l *labRun) checkSecretSeed(r *review) {
-	var names []string
-	for _, later := range l.semester.labs[slices.Index(l.semester.labs, l)+1:] {
-		seeds := later.course.Seeds
-		isSecret := seeds.FirstEnv != "" || (seeds.First > 1 && later.course.Feedback.HideSeeds)
-		isShared := later.spec.Seed == l.spec.Seed
-		if !later.outcome.Started {
-			isShared = seeds.FirstEnv == l.course.Seeds.FirstEnv && seeds.First == l.course.Seeds.First
-		}
-		if isSecret && isShared && !r.updateConfirmation(wholeClass, "shared-seed", later.files.Name) {
-			names = append(names, later.files.Name)
-		}
-	}
-	if names != nil {
-		r.addUnresolved(i18n.Sprintf(
-			"The feedback reveals the secret seed of %s, because it is the same. Set another seeds.first_env in each lab's course file",
-			"反馈会泄露 %s 的保密种子，因为它们的种子相同。请在每个实验的课程文件里设置不同的 seeds.first_env",
-			strings.Join(names, ", ")).Add(r.confirmHint()))
-	}
 }
 
 // checkRepeatedFiles lists the files from Canvas that an earlier lab has too. Their names contain the ID of the upload.

@@ -385,14 +385,6 @@ func TestCourseListsANewTimeThatCostsOnlyFreeDays(t *testing.T) {
 	c.expectQuestion(c.grade(), "")
 }
 
-func TestCourseAsksAboutOneSecretSeedForSeveralLabs(t *testing.T) {
-	c := newTestCourse(t)
-	c.edit(map[string]string{"semester.toml": ">>[seeds]\nfirst = 987654321\n[feedback]\nhide_seeds = true\n",
-		"lab3/grade.toml": "lab = '../tests'\ndue = 2026-12-01T23:59:59\n",
-		"lab4/grade.toml": "lab = '../tests'\ndue = 2026-12-02T23:59:59\nseeds.first = 123456789\n"})
-	c.expectQuestion(c.grade(), "lab1: The feedback reveals the secret seed of lab2, lab3, because")
-}
-
 func TestCourseRemembersLoweredGrades(t *testing.T) {
 	c := newTestCourse(t)
 	c.grade()

@@ -48,6 +48,12 @@ func (l Late) Kept(days int) float64 {
 	return max(0, 1-float64(days)*l.PerDay/100)
 }
 
+// IsTooLate reports whether work that is submitted at the given time earns nothing, even after the free days. It
+// returns false if there is no deadline.
+func (l Late) IsTooLate(due, submitted time.Time, freeDays int) bool {
+	return l.Kept(max(0, l.Days(due, submitted)-freeDays)) == 0
+}
+
 // An Option is an attempt that could count for a deadline.
 type Option struct {
 	Attempt int     // identifies the attempt for the caller

@@ -15,6 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
@@ -128,6 +130,34 @@ func (g *grading) visibleResult(res *grader.Result) (*grader.Result, int) {
 	return g.course.Apply(g.lab, res, time.Now())
 }
 
+// hideSecretSeed keeps the course file's secret seed out of the report and the formats, which students may see in CI.
+// It does so even after the deadline, because only a batch knows all extensions and the course's other labs.
+func (g *grading) hideSecretSeed(f *gradeFlags) error {
+	f.show.HideSeeds = g.course != nil && g.course.HasSecretSeed() && g.seed == 0
+	if f.show.HideSeeds && (f.save != "" || f.html != "" || f.prints.enabled) {
+		return i18n.Errorf(
+			"--save, --html and --prints would reveal the course file's secret seed. Choose a seed with --seed, or use grade view",
+			"--save、--html 和 --prints 会泄露课程文件的保密种子。请用 --seed 指定种子，或改用 grade view")
+	}
+	return nil
+}
+
+// sheet returns the input of the output formats for the result of all tests, including the hidden ones.
+func (g *grading) sheet(res *grader.Result, o report.Options) *export.Sheet {
+	if g.course == nil {
+		return export.Of(res, o)
+	}
+	return g.course.Sheet(g.lab, res, time.Now(), o)
+}
+
+// sheetOfError is like sheet, for a grading that ended with err. `lab` is the version for the code's course year.
+func (g *grading) sheetOfError(err error, lab *grader.Lab, o report.Options) *export.Sheet {
+	if g.course == nil {
+		return export.OfError(err, lab, o)
+	}
+	return g.course.SheetOfError(err, lab, time.Now(), o)
+}
+
 // unlistedBuildError returns the build error in res if no visible test has it, because the tests that need the broken
 // package are hidden or have full marks. The error itself is no secret.
 func (g *grading) unlistedBuildError(res *grader.Result) *submission.Error {
@@ -149,8 +179,8 @@ func (c *Commands) hiddenTestsLine(hidden int) string {
 	if hidden == 0 {
 		return ""
 	}
-	return c.Tr("Tests that are hidden until the deadline: %d. The points above cover only the visible tests.\n",
-		"截止时间之后才显示的测试：%d 项。上面的分数只统计可见的测试。\n", hidden)
+	return c.Tr("Tests that are hidden until submissions close: %d. The points above cover only the visible tests.\n",
+		"停止接受提交之后才显示的测试：%d 项。上面的分数只统计可见的测试。\n", hidden)
 }
 
 // visibleSpec returns g.spec without the tests that the course file hides or drops. It serves the commands that have no

@@ -1,0 +1,61 @@
+package batch
+
+// This file decides how much of a result a reader of the feedback may see.
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/internal/class/roster"
+)
+
+// isClosed is like Course.isClosed, but also knows the extensions and free days in the folder's tables. They count
+// even for students who have submitted nothing.
+func (f *folder) isClosed(now time.Time) bool {
+	// A student may join a team and so gain its extension. Therefore combine the latest deadline of any student with
+	// the most free days of any student.
+	c := f.course
+	last, freeDays := c.LastDeadline(), c.Late.FreeDays
+	for _, s := range enrolledStudents(f.Roster) {
+		freeDays = max(freeDays, c.freeDays(s))
+		for _, p := range f.assignment.lab.Parts {
+			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))
+		}
+	}
+	return c.latePolicy().IsTooLate(last, now, freeDays)
+}
+
+// A view determines how much of a result a reader may see, and in which language.
+type view struct {
+	lang      string
+	hints     int  // the number of hint levels to show
+	hideTests bool // whether to withhold the tests listed in the setting feedback.hidden
+	showSeeds bool
+}
+
+// studentView returns what the students may see at the given time.
+func (f *folder) studentView(now time.Time) view {
+	v := f.course.studentView(f.isClosed(now))
+	v.hideTests = v.hideTests || f.neededElsewhere.tests
+	v.showSeeds = v.showSeeds && !f.neededElsewhere.seed
+	return v
+}
+
+// studentView returns what the students may see while the lab is open, or once it is closed.
+func (c *Course) studentView(closed bool) view {
+	v := view{lang: cmp.Or(c.Feedback.Lang, "en"), hints: feedbackHints}
+	v.hideTests = !closed
+	v.showSeeds = closed || !c.hidesSeeds()
+	if c.Feedback.Hints != nil {
+		v.hints = *c.Feedback.Hints
+	}
+	return v
+}
+
+// forInstructor returns a copy of v that shows all tests and seeds.
+func (v view) forInstructor() view { return view{lang: v.lang, hints: v.hints, showSeeds: true} }
+
+func (v view) options() report.Options {
+	return report.Options{Lang: v.lang, Width: 100, Verbose: true, Hints: v.hints, HideSeeds: !v.showSeeds}
+}

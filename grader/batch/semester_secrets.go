@@ -1,0 +1,108 @@
+package batch
+
+// This file finds the secrets that the labs of a course share. One lab's feedback must not reveal a seed or a hidden
+// test with which another lab is still graded.
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
+	"github.com/raftlab/raftlab/internal/class/semester"
+)
+
+// secretsNeededElsewhere returns the secrets of l that another lab has too, unless that lab is closed. `a` is the
+// assignment of l.
+func (l *labRun) secretsNeededElsewhere(a *assignment, now time.Time) (needed secrets) {
+	for _, other := range l.semester.labs {
+		shared := secrets{tests: a.sharesHiddenTest(other.course), seed: l.sharesSecretSeed(other)}
+		if other == l || shared == (secrets{}) || other.isClosed(now) {
+			continue
+		}
+		needed.tests = needed.tests || shared.tests
+		needed.seed = needed.seed || shared.seed
+	}
+	return needed
+}
+
+// isClosed reports whether no work for the lab can earn points any more. A lab without submissions counts as open,
+// because its first download may bring extensions.
+func (l *labRun) isClosed(now time.Time) bool {
+	if !l.outcome.Started {
+		return false
+	}
+
+	// The lab may not have been reported yet, so its folder may lack the assignment. Its students then still have the
+	// free days that earlier labs will use, which can only keep the lab open for longer.
+	f := *l.batch.updated
+	f.assignment = l.batch.assignment
+	return f.isClosed(now)
+}
+
+// sharesSecretSeed reports whether the gradings of l have the seed that the other lab keeps secret.
+func (l *labRun) sharesSecretSeed(other *labRun) bool {
+	switch {
+	case !other.course.HasSecretSeed():
+		return false
+	case other.outcome.Started:
+		return other.spec.Seed == l.spec.Seed
+	}
+	return other.course.Seeds.mayGive(l.spec.Seed, l.course.Seeds.FirstEnv, os.Getenv)
+}
+
+// mayGive reports whether a lab with the rules r may get the given seed of another lab. That seed comes from the
+// environment variable `variable`, or from a course file if that is "".
+func (r *SeedRules) mayGive(seed uint64, variable string, getenv func(string) string) bool {
+	own, err := r.FirstSeed(getenv) // the variable of a later lab is often still unset
+	return (err == nil && own == seed) || (variable != "" && r.FirstEnv == variable)
+}
+
+// sharesHiddenTest reports whether another lab, which has the course file `other`, grades and hides a test that a
+// grades and hides too.
+func (a *assignment) sharesHiddenTest(other *Course) bool {
+	if other.Lab != a.course.Lab || len(other.Feedback.Hidden) == 0 {
+		return false
+	}
+	b := newAssignment(other, a.lab, a.year)
+	return slices.ContainsFunc(labTests(a.lab), func(t *script.Test) bool { return a.hides(t) && b.hides(t) })
+}
+
+// hides reports whether t is a hidden test of a graded part.
+func (a *assignment) hides(t *script.Test) bool {
+	return a.gradesPart(t.Part) && a.matchesTest(a.course.Feedback.Hidden, t)
+}
+
+// SharesSeed reports whether another lab of the same course folder has the seed of c, and keeps it secret. It returns
+// false unless ReadCourse read c from a course folder. getenv looks up the variables that seeds.first_env names.
+func (c *Course) SharesSeed(getenv func(string) string) (bool, error) {
+	if !c.ofSemester {
+		return false, nil
+	}
+	seed, err := c.Seeds.FirstSeed(getenv)
+	if err != nil {
+		return false, err
+	}
+
+	labDir := filepath.Dir(c.file.Source)
+	names, err := semester.OtherCourseFiles(labDir)
+	if err != nil {
+		return false, err
+	}
+	for _, name := range names {
+		text, err := semester.CourseText(name)
+		if err != nil {
+			return false, &CourseError{File: name, Msg: i18n.Message(err)}
+		}
+		other, _, err := decodeCourse(name, text) // a later lab may still lack other settings, such as its deadline
+		if err != nil {
+			return false, err
+		}
+		if other.HasSecretSeed() && other.Seeds.mayGive(seed, c.Seeds.FirstEnv, getenv) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
