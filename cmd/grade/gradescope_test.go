@@ -3,6 +3,7 @@ package main
 import (
 	"archive/zip"
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -43,7 +44,6 @@ persistence = 20
 per_day = 50
 [feedback]
 hidden = ["persistence/two_*"]
-hide_seeds = true
 `)
 
 	archive := filepath.Join(tmp, "autograder.zip")
@@ -121,15 +121,18 @@ hide_seeds = true
 	if score, _ := got["score"].(float64); score < 15 || score >= 20 {
 		t.Errorf("a bug: got the score %v, want at least 15 and less than 20", got["score"])
 	}
-	hidden := 0
+	byVisibility := make(map[any][]any)
 	for _, x := range got["tests"].([]any) {
-		if x.(map[string]any)["visibility"] == "after_due_date" {
-			hidden++
-		}
+		visibility := x.(map[string]any)["visibility"]
+		byVisibility[visibility] = append(byVisibility[visibility], x)
 	}
-	if hidden != 2 {
+	if hidden := len(byVisibility["after_due_date"]); hidden != 2 {
 		t.Errorf("%d hidden tests, expected 2", hidden)
 	}
+	if published := fmt.Sprint(byVisibility["after_published"]); !strings.Contains(published, "--seed 4711") {
+		t.Errorf("expected the seed once the grades are published, got %s", published)
+	}
+	got["tests"] = slices.Concat(byVisibility["visible"], byVisibility["after_due_date"])
 	if text, _ := json.Marshal(got); strings.Contains(string(text), "4711") || strings.Contains(string(text), "--seed") {
 		t.Errorf("the secret seed is in the results: %s", text)
 	}

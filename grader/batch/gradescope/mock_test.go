@@ -1,9 +1,11 @@
 package gradescope
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -22,7 +24,8 @@ import (
 //
 //   - submission_metadata.md: each previous submission has a time, a score and autograder_error. Only the
 //     latest has results. A rerun keeps created_at.
-//   - specs.md: results.json needs a score, and may store extra_data.
+//   - specs.md: results.json needs a score, and may store extra_data. A test with the visibility after_due_date
+//     appears after the late due date, and one with after_published when the instructor publishes the grades.
 //   - troubleshooting.md: a run that times out scores 0. A run without valid results.json has failed.
 //   - getting_started.md: an instructor can rerun the autograder on a submission.
 //
@@ -33,6 +36,9 @@ type mock struct {
 	lab        *grader.Lab
 	course     string // the contents of grade.toml
 	due, users string // for submission_metadata.json: due_date, and the elements of users as JSON
+
+	root string    // the autograder's folder, which has the unpacked zip in source/; "" is a folder without files
+	now  time.Time // the autograder's clock
 
 	shuffle  func(n int, swap func(i, j int)) // reorders previous_submissions; nil keeps the oldest first
 	listsAll bool                             // in a rerun, previous_submissions lists even the current and later ones
@@ -70,10 +76,14 @@ func newMock(t *testing.T, lab *grader.Lab, course string) *mock {
 // october returns 10:00 UTC on the given day of October 2026. Days above 31 continue into November.
 func october(day int) time.Time { return time.Date(2026, 10, day, 10, 0, 0, 365935000, time.UTC) }
 
+// queueTime is the time between a submission and the start of its autograder.
+const queueTime = 5 * time.Minute
+
 func (g *mock) submit(at time.Time, code string) *submission {
 	g.t.Helper()
 	s := &submission{at: at, code: code}
 	g.submissions = append(g.submissions, s)
+	g.now = at.Add(queueTime)
 	g.run(s)
 	return s
 }
@@ -147,7 +157,7 @@ func (g *mock) run(s *submission) {
 		Course: course, Lab: g.lab, Store: store, Executor: executor{g.lab, s.code}})
 	must(t, err)
 
-	b, err := buildResults(store, course, g.lab, &meta, &Options{})
+	b, err := buildResults(store, course, g.lab, &meta, &Options{Root: cmp.Or(g.root, t.TempDir()), Now: g.now})
 	_, s.failed = errors.AsType[*ErrNotGraded](err)
 	if s.failed {
 		return
@@ -163,6 +173,22 @@ func (g *mock) run(s *submission) {
 		t.Fatalf("results.json has no score:\n%s", b)
 	}
 	s.results, s.score, s.output = b, *results.Score, results.Output
+}
+
+// shown returns the texts of s that the student sees if Gradescope shows the tests with the given visibilities.
+func (s *submission) shown(t *testing.T, visibilities ...string) string {
+	var results struct {
+		Tests []struct{ Name, Output, Visibility string }
+	}
+	must(t, json.Unmarshal(s.results, &results))
+
+	text := s.output
+	for _, test := range results.Tests {
+		if slices.Contains(visibilities, test.Visibility) {
+			text += "\n" + test.Name + "\n" + test.Output
+		}
+	}
+	return text
 }
 
 // An executor is a fake batch.Executor. Instead of running tests, it makes up the result that submission.code
@@ -212,7 +238,7 @@ func (e executor) result(spec batch.Spec) *grader.Result {
 			if !slices.Contains(strings.Fields(e.code), part.Name) {
 				x.Status = grader.Failed
 				x.Points = 0
-				x.Failure = &grader.Failure{Seed: spec.Seed}
+				x.Failure = &grader.Failure{Seed: spec.Seed, Replay: fmt.Sprint("grade --seed ", spec.Seed)}
 			}
 			if e.code == breaksScript && x.Failure != nil {
 				x.Status, res.Status = grader.NotGraded, grader.NotGraded

@@ -84,17 +84,8 @@ func Pack(w io.Writer, c *Contents) error {
 	}
 
 	if c.Course != "" {
-		b, secret, err := readCourse(c)
-		if err != nil {
+		if err := packCourse(c, put); err != nil {
 			return err
-		}
-		if err := put("grade.toml", 0o644, b); err != nil {
-			return err
-		}
-		if secret != "" {
-			if err := put("secret.env", 0o600, []byte(secret)); err != nil {
-				return err
-			}
 		}
 	}
 
@@ -120,31 +111,44 @@ func Pack(w io.Writer, c *Contents) error {
 	return z.Close()
 }
 
-// readCourse returns the contents of the course file. If that file takes the tests' random seed from an environment
-// variable, the result `secret` is the shell line "NAME=SEED" that sets the variable. Otherwise it is "".
-func readCourse(c *Contents) (file []byte, secret string, err error) {
-	b, err := semester.CourseText(c.Course)
+// sharedSeedFile is an empty file in the zip. It tells the autograder never to show the seed, because another lab of
+// the course has it too, and the autograder can't know when that lab closes.
+const sharedSeedFile = "shared-seed"
+
+// packCourse calls put for the course file, and for the files about its seed.
+func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) error) error {
+	text, err := semester.CourseText(c.Course)
 	if err != nil {
-		return nil, "", err
+		return err
 	}
-	course, err := batch.ParseCourse(c.Course, b)
+	course, err := batch.ReadCourse(c.Course)
 	if err != nil {
-		return nil, "", err
+		return err
+	}
+	if err := put("grade.toml", 0o644, text); err != nil {
+		return err
 	}
 
 	if name := course.Seeds.FirstEnv; name != "" {
 		if !isVariable(name) {
-			return nil, "", i18n.Errorf("%s: seeds.first_env: expected the name of a variable, found %q",
+			return i18n.Errorf("%s: seeds.first_env: expected the name of a variable, found %q",
 				"%s：seeds.first_env：应为变量名，实为 %q", c.Course, name)
 		}
 		seed, err := course.Seeds.FirstSeed(c.Getenv)
 		if err != nil {
-			return nil, "", i18n.Errorf("%s: %v", "%s：%v", c.Course, err)
+			return i18n.Errorf("%s: %v", "%s：%v", c.Course, err)
 		}
 		// Store the numeric seed instead of the variable's text, so that nothing needs quoting for the shell.
-		secret = fmt.Sprintf("%s=%d\n", name, seed)
+		if err := put("secret.env", 0o600, fmt.Appendf(nil, "%s=%d\n", name, seed)); err != nil {
+			return err
+		}
 	}
-	return b, secret, nil
+
+	isShared, err := course.SharesSeed(c.Getenv)
+	if err != nil || !isShared {
+		return err
+	}
+	return put(sharedSeedFile, 0o644, nil)
 }
 
 var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString

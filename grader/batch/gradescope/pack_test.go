@@ -4,7 +4,10 @@ import (
 	"archive/zip"
 	"bytes"
 	"io/fs"
+	"os"
+	"path/filepath"
 	"testing"
+	"testing/fstest"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/labs"
@@ -29,6 +32,41 @@ func TestZipHasBuiltInLab(t *testing.T) {
 		packed, err := grader.ReadLab(files)
 		if want, _ := grader.OpenLab(name); err != nil || packed.Hash != want.Hash {
 			t.Errorf("the zip doesn't have the lab %s: %v", name, err)
+		}
+	}
+}
+
+// The course has two labs. Gradescope can't know when the second one closes, so it must never show a seed of both.
+func TestAutograderNeverShowsASharedSeed(t *testing.T) {
+	if checkLinuxBinary("/bin/sh") != nil {
+		t.Skip("needs a small program for linux/amd64")
+	}
+	t.Setenv("FIRST", "987654321")
+	t.Setenv("COPY", "987654321")
+	t.Setenv("OTHER", "123456789")
+	lab, err := grader.OpenLab("raft")
+	must(t, err)
+
+	const first = "lab = 'raft'\nparts = ['election']\nseeds.first_env = 'FIRST'\n"
+	for variable, wantSeed := range map[string]bool{"FIRST": false, "COPY": false, "OTHER": true, "UNSET": true} {
+		course := t.TempDir()
+		must(t, os.CopyFS(course, fstest.MapFS{
+			"semester.toml":   {},
+			"lab1/grade.toml": {Data: []byte(first)},
+			"lab2/grade.toml": {Data: []byte("lab = 'kv'\nseeds.first_env = '" + variable + "'\n")},
+		}))
+		var b bytes.Buffer
+		file := filepath.Join(course, "lab1", "grade.toml")
+		must(t, Pack(&b, &Contents{Command: "/bin/sh", Course: file, Go: "go1.26.0", Getenv: os.Getenv}))
+		z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
+		must(t, err)
+
+		g := newMock(t, lab, first)
+		g.root = t.TempDir()
+		must(t, os.CopyFS(filepath.Join(g.root, "source"), z))
+		s := g.submit(october(1), "")
+		if got := bytes.Contains(s.results, []byte("987654321")); got != wantSeed {
+			t.Errorf("lab2 uses %s: the result has the seed: %v, expected %v", variable, got, wantSeed)
 		}
 	}
 }

@@ -3,7 +3,6 @@ package gradescope
 // This file is the part of the autograder that runs in Gradescope's container, once for each submission.
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -288,7 +287,14 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		return nil, err
 	}
 
-	record, feedback, err := withholdIfIncomplete(store, course, lab, record, o.Now)
+	// Only Gradescope knows whether anybody may still submit, and it reveals the secrets itself. So the result must
+	// withhold them, however late the autograder runs.
+	now := o.Now
+	if now.After(course.LastDeadline()) {
+		now = course.LastDeadline()
+	}
+
+	record, feedback, err := withholdIfIncomplete(store, course, lab, record, now)
 	if err != nil {
 		return nil, err
 	}
@@ -305,9 +311,13 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		// Write a result anyway. The next submission can learn the earlier attempts' outcomes only from this result.
 		fmt.Fprintln(os.Stderr, err) // only instructors see this
 	}
+	seed := seedEntry(course, record.Spec, o)
 	if !comparesAttempts {
-		b, _, err := exportGrade(store, course, lab, o.Now)
-		return b, err
+		fields, _, err := exportGrade(store, course, lab, now, seed)
+		if err != nil {
+			return nil, err
+		}
+		return json.MarshalIndent(fields, "", "  ")
 	}
 
 	// Pack the history first, because addTo modifies it.
@@ -318,15 +328,11 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if err := earlier.addTo(store, lab, record); err != nil {
 		return nil, err
 	}
-	b, grade, err := exportGrade(store, course, lab, o.Now)
+	fields, grade, err := exportGrade(store, course, lab, now, seed)
 	if err != nil {
 		return nil, err
 	}
 
-	var fields map[string]any
-	if err := json.Unmarshal(b, &fields); err != nil {
-		return nil, err
-	}
 	warning := ""
 	for _, line := range earlier.warning(record, grade.Tests) {
 		warning += line.In(course.Feedback.Lang) + "\n"
@@ -345,9 +351,32 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	return json.MarshalIndent(fields, "", "  ")
 }
 
-// exportGrade computes the grade for the attempts in store. It returns the grade both in the format of results.json
-// and as a batch.Grade.
-func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time) ([]byte, *batch.Grade, error) {
+// seedEntry returns an entry for the tests in results.json that shows the secret seed once the instructor publishes the
+// grades. It returns nil if there is no secret seed, or if another lab needs it too.
+func seedEntry(course *batch.Course, spec batch.Spec, o *Options) map[string]any {
+	_, err := os.Stat(filepath.Join(o.Root, "source", sharedSeedFile))
+	if !course.HasSecretSeed() || err == nil {
+		return nil
+	}
+
+	flags := fmt.Sprintf("--seed %d", spec.Seed)
+	if spec.Seeds > 0 {
+		flags += fmt.Sprintf(" --seeds %d", spec.Seeds)
+	}
+	lang := course.Feedback.Lang
+	return map[string]any{
+		"name": i18n.New("The seed", "种子").In(lang),
+		"output": i18n.Sprintf("To repeat these runs, use %s and add these flags to grade: %s",
+			"要重现这些运行，请使用 %s，并给 grade 加上这些参数：%s", spec.Go, flags).In(lang),
+		"visibility": "after_published",
+	}
+}
+
+// exportGrade computes the grade for the attempts in store. It returns the grade both as the fields of results.json and
+// as a batch.Grade. Unless `seed` is nil, it becomes the last entry of the tests.
+func exportGrade(
+	store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time, seed map[string]any,
+) (fields map[string]any, _ *batch.Grade, _ error) {
 	book, err := batch.MakeGradeBook(store, course, lab)
 	if err != nil {
 		return nil, nil, err
@@ -373,12 +402,22 @@ func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now 
 		return nil, nil, err
 	}
 	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", grade.ID+".json"))
-	// Gradescope reveals hidden tests after its own due date, but the course file may give students more time. In that
-	// case, keep the tests hidden until the instructor publishes the grades.
-	if extended {
-		b = bytes.ReplaceAll(b, []byte(`"visibility": "after_due_date"`), []byte(`"visibility": "after_published"`))
+	if err := cmp.Or(err, json.Unmarshal(b, &fields)); err != nil {
+		return nil, nil, err
 	}
-	return b, grade, err
+
+	// Gradescope reveals hidden tests after its own late due date, but the course file may give students more time. In
+	// that case, keep the tests hidden until the instructor publishes the grades.
+	tests := fields["tests"].([]any)
+	for _, t := range tests {
+		if t := t.(map[string]any); extended && t["visibility"] == "after_due_date" {
+			t["visibility"] = "after_published"
+		}
+	}
+	if seed != nil {
+		fields["tests"] = append(tests, seed)
+	}
+	return fields, grade, nil
 }
 
 // writeSkeleton copies the Raft lab's skeleton into tmp, and returns a class with one student who submitted it.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
 )
@@ -46,22 +47,72 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 		g.submit(october(1), "election")
 		s := g.submit(october(12), "agreement")
 
-		got := string(s.results)
-		if s.score != c.score || !strings.Contains(got, c.visibility) {
-			t.Errorf("%s: score %g, expected %g and %s", c.rule, s.score, c.score, c.visibility)
+		if s.score != c.score {
+			t.Errorf("%s: score %g, expected %g", c.rule, s.score, c.score)
+		}
+		if !strings.Contains(s.shown(t, c.visibility), "agreement/") {
+			t.Errorf("%s: expected the hidden tests with the visibility %s:\n%s", c.rule, c.visibility, s.results)
 		}
 
-		// The results must not reveal the seed or the instructor's reasons. That includes the compressed data about
-		// earlier submissions.
+		// Only the entry for the published grades may have the seed, and nothing may have the instructor's reasons. That
+		// includes the compressed data about earlier submissions.
 		var results struct {
 			Extra extraData `json:"extra_data"`
 		}
 		must(t, json.Unmarshal(s.results, &results))
 		earlier, err := json.Marshal(unpackHistory(results.Extra.Earlier))
 		must(t, err)
-		got += string(earlier)
-		if strings.Contains(got, "987654321") || strings.Contains(got, "private") {
+		got := string(s.results) + string(earlier)
+		if strings.Count(got, "987654321") != 1 || !strings.Contains(s.shown(t, "after_published"), "987654321") || strings.Contains(got, "private") {
 			t.Errorf("%s: the result has a secret:\n%s", c.rule, got)
+		}
+	}
+}
+
+// Gradescope may accept work for longer than the course file says, so the autograder must never reveal a secret itself.
+func TestOnlyGradescopeRevealsSecrets(t *testing.T) {
+	t.Setenv("LAB_SEED", "987654321")
+	const common = `parts = ["election", "agreement"]
+points = {election = 50, agreement = 50}
+seeds.first_env = "LAB_SEED"
+feedback.hidden = ["agreement/basic"]
+`
+	lab, err := batch.OpenLab("")
+	must(t, err)
+	due := october(10)
+
+	for _, c := range []struct {
+		name, rules string
+		submitted   time.Time
+		score       float64
+	}{
+		{"early", "late.per_day = 10", due.Add(-time.Hour), 50},
+		{"on time, but graded after the deadline", "late.per_day = 100", due.Add(-time.Minute), 50},
+		{"a minute late", "late.per_day = 10", due.Add(time.Minute), 45},
+		{"after the last late day", "late.per_day = 10\nattempts = 'best'", october(30), 0},
+		{"late without a penalty", "", october(30), 50},
+	} {
+		g := newMock(t, lab, "due = 2026-01-01T00:00:00Z\n"+common+c.rules)
+		g.due = due.Format(time.RFC3339Nano)
+		s := g.submit(c.submitted, "election")
+		if s.score != c.score {
+			t.Errorf("%s: score %g, expected %g", c.name, s.score, c.score)
+		}
+
+		for _, stage := range []struct {
+			visibilities []string
+			test, seed   bool
+		}{
+			{[]string{"visible"}, false, false},
+			{[]string{"visible", "after_due_date"}, true, false},
+			{[]string{"visible", "after_due_date", "after_published"}, true, true},
+		} {
+			text := s.shown(t, stage.visibilities...)
+			test, seed := strings.Contains(text, "agreement/basic:"), strings.Contains(text, "987654321")
+			if test != stage.test || seed != stage.seed {
+				t.Errorf("%s, %v: the hidden test is shown: %v, and the seed: %v; expected %v and %v",
+					c.name, stage.visibilities, test, seed, stage.test, stage.seed)
+			}
 		}
 	}
 }
