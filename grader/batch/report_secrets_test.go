@@ -465,20 +465,23 @@ func TestFeedbackWithholdsAnErrorOfTheGrader(t *testing.T) {
 	}
 }
 
-// An instructor may copy a grades.csv, and use it as the roster of the next course.
+// The course's grades.csv can serve as a roster, and a lab's as a table of times.
 func TestGradesCanBeReadAsATable(t *testing.T) {
-	const name = `Robert "Bob" Müller; Jr.`
 	c := newTestCourse(t)
-	c.edit(map[string]string{"roster.csv": "student,name\nada,Ada\nbob,\"" + strings.ReplaceAll(name, `"`, `""`) + "\"\n"})
+	c.edit(map[string]string{
+		"semester.toml": "time_zone = 'UTC'\nlate.per_day = 10\n",
+		"roster.csv":    "student,name\nada,Ada\n" + `bob,"Robert ""Bob"" Müller; Jr."`,
+	})
 	c.grade()
-	for _, file := range []string{"grades.csv", "lab1/grades.csv"} {
-		var class Class
-		if err := class.addTable(filepath.Join(c.out, file)); err != nil {
-			t.Fatal(err)
-		}
-		if got := class.tables[0].Rows[1].Name; got != name {
-			t.Errorf("%s has the name %q, expected %q", file, got, name)
-		}
+	c.edit(map[string]string{
+		"roster.csv":           c.read(c.out, "grades.csv"),
+		"lab1/week1/times.csv": c.read(c.out, "lab1/grades.csv"),
+	})
+
+	c.expectTable(c.grade(), "ada,100,100,200", "bob,80,90,170")
+	const name = `Robert "Bob" Müller; Jr.`
+	if got, _, _ := strings.Cut(c.read(c.out, "lab1/students/bob/feedback.txt"), "\n"); got != name {
+		t.Errorf("the feedback has the name %q, expected %q", got, name)
 	}
 }
 
