@@ -32,6 +32,7 @@ func (r *review) checkSettings(current *grader.Lab, now time.Time) {
 			"%s 已被修改。在你用 --course 给出它之前，结果文件夹仍使用自己保存的副本", filepath.Base(c.stored.Source)))
 	}
 	r.checkUnappliedSettings(current)
+	r.noteEndlessSecrets(now)
 	r.checkRules()
 	misread := r.checkLegacyNames()
 
@@ -73,6 +74,19 @@ func (r *review) checkUnappliedSettings(current *grader.Lab) {
 			"To preview them, %v, and then use --regrade=accept. To keep the lab as it is: %s",
 		"没有效果，因为这个实验沿用第一次评分时的测试和设置：你对%s的修改。要预览新成绩，请%v，然后用 --regrade=accept 采用。要保持不变：%s",
 		i18n.Join(changes, comma), preview, r.confirmFlag()))
+}
+
+// noteEndlessSecrets explains why the secrets are still withheld after the deadline of a lab that never closes.
+func (r *review) noteEndlessSecrets(now time.Time) {
+	c := r.folder.course
+	hasSecrets := len(c.Feedback.Hidden) > 0 || c.hidesSeeds()
+	if hasSecrets && c.hasDeadline() && !c.hasLatePenalty() && now.After(c.LastDeadline()) {
+		r.Notes = append(r.Notes, i18n.New(
+			"The feedback still omits hidden tests and secret seeds, because late work earns full points. To reveal them, "+
+				"set late.per_day or late.max_days, or delete feedback.hidden and set feedback.hide_seeds = false",
+			"迟交仍可得满分，所以反馈里仍然没有隐藏的测试和保密的种子。要公开它们，"+
+				"请设置 late.per_day 或 late.max_days，或者删除 feedback.hidden 并设置 feedback.hide_seeds = false"))
+	}
 }
 
 // unappliedSpec returns f.spec with the instructor's changes to how the tests run, such as their seeds and limits. A
