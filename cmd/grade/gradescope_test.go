@@ -34,7 +34,6 @@ func TestGradescopeZipWorks(t *testing.T) {
 	write(t, course, `
 title = "A course"
 parts = ["persistence"]
-due = 2026-10-01T00:00:00Z
 [seeds]
 first_env = "COURSE_SEED"
 count = 1

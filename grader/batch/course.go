@@ -174,11 +174,11 @@ func (r LateRules) dayBasedSetting() string {
 type FeedbackRules struct {
 	Lang  string `toml:"lang"`  // "en" or "zh"
 	Hints *int   `toml:"hints"` // the number of hint levels that students see; nil means 1
-	// Hidden lists parts and tests that students see only after the deadline. A name may contain the wildcard *. The
-	// points of hidden tests count even before the deadline.
+	// Hidden lists parts and tests that students see only once no work can earn points any more. A name may contain the
+	// wildcard *. The points of hidden tests always count.
 	Hidden []string `toml:"hidden" kind:"tests"`
-	// HideSeeds hides seeds, and everything that reveals them, until the deadline. Without
-	// a deadline, they stay hidden.
+	// HideSeeds hides seeds, and everything that reveals them, for as long as the tests in Hidden. A seed from
+	// SeedRules.FirstEnv is hidden too, unless the course file sets hide_seeds to false.
 	HideSeeds bool `toml:"hide_seeds"`
 	// HideLines withholds the source lines that caused a failure, even after the deadline.
 	HideLines bool `toml:"hide_lines"`
@@ -237,15 +237,19 @@ func (e *CourseError) Message() i18n.Text {
 
 // ReadCourse reads a course file. If it belongs to a lab of a course folder, the result also has the settings that the
 // lab inherits from semester.toml.
-func ReadCourse(name string) (*Course, error) {
+func ReadCourse(name string) (*Course, error) { return ReadCourseWithDue(name, time.Time{}) }
+
+// ReadCourseWithDue is like ReadCourse, but uses the deadline `due` if the file sets none. It serves a system such as
+// Gradescope, which has its own deadline.
+func ReadCourseWithDue(name string, due time.Time) (*Course, error) {
 	if shared := semester.SharedSettingsOf(name); shared != "" {
-		return readCourseOfLab(name, shared)
+		return readCourseOfLab(name, shared, due)
 	}
 	text, err := readCourseFile(name)
 	if err != nil {
 		return nil, err
 	}
-	c, err := ParseCourse(name, []byte(text))
+	c, err := parseCourse(name, []byte(text), due)
 	if err == nil {
 		c.file = &ledger.Course{Source: absolutePath(name), Text: text}
 	}
@@ -290,7 +294,10 @@ func decodeCourse(name string, b []byte) (*Course, []byte, error) {
 
 // ParseCourse parses the contents b of a course file. The file's name is used in messages and to resolve relative
 // paths. Unknown settings are errors, because a misspelled deadline would otherwise be ignored silently.
-func ParseCourse(name string, b []byte) (*Course, error) {
+func ParseCourse(name string, b []byte) (*Course, error) { return parseCourse(name, b, time.Time{}) }
+
+// parseCourse implements ParseCourse. `due` is the deadline if the file sets none.
+func parseCourse(name string, b []byte, due time.Time) (*Course, error) {
 	c, b, err := decodeCourse(name, b)
 	if err != nil {
 		return nil, err
@@ -309,6 +316,9 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	}
 
 	err = c.readDeadlines()
+	if c.Due.IsZero() {
+		c.Due.Time = due
+	}
 	if err == nil {
 		err = c.readExceptions()
 	}

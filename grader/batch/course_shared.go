@@ -5,6 +5,7 @@ package batch
 import (
 	"errors"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
@@ -44,8 +45,8 @@ func readSharedSettings(name string) (*Course, error) {
 	return c, nil
 }
 
-// readCourseOfLab implements ReadCourse for a lab of a course. sharedFile is the path of semester.toml.
-func readCourseOfLab(name, sharedFile string) (*Course, error) {
+// readCourseOfLab implements ReadCourseWithDue for a lab of a course. sharedFile is the path of semester.toml.
+func readCourseOfLab(name, sharedFile string, due time.Time) (*Course, error) {
 	shared, err := readSharedSettings(sharedFile)
 	if err != nil {
 		return nil, err
@@ -59,7 +60,7 @@ func readCourseOfLab(name, sharedFile string) (*Course, error) {
 		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
 
-	c, err := ParseCourse(name, merged)
+	c, err := parseCourse(name, merged, due)
 	if mistake, ok := errors.AsType[*CourseError](err); ok {
 		// The instructor never sees the merged text, so point to the file and the line that have the value.
 		if own.rawSettings.Text(mistake.Key) == "" && shared.rawSettings.Text(mistake.Key) != "" {

@@ -225,7 +225,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 		t.Fatalf("%d rows after grading one student again, %d before", len(b), len(a))
 	}
 	for i := range a {
-		if changed := a[i] != b[i]; changed != strings.HasPrefix(a[i], "s0,") {
+		if changed := a[i] != b[i]; changed != strings.HasPrefix(a[i], `"s0",`) {
 			t.Errorf("row %d:\n%s\n%s", i, a[i], b[i])
 		}
 	}

@@ -532,6 +532,7 @@ func (l *labRun) writeReports(book *GradeBook, past *pastBook) error {
 		confirmScope: l.files.Name,
 		ownsFolder:   true, skipsUnchanged: true, passesFreeDaysOn: true,
 	}
+	f.neededElsewhere = l.secretsNeededElsewhere(f.assignment, request.Now)
 	f.confirmedVanished = l.vanished
 	r := book.newReview(l.history.reviewStates(book, l.renewed))
 	if err := r.checkGrades(l.batch.o.Lab, past, request.Now); err != nil {

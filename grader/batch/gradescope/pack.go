@@ -111,6 +111,18 @@ func Pack(w io.Writer, c *Contents) error {
 	return z.Close()
 }
 
+// unknownDue stands in for Gradescope's deadline until a submission's metadata has it.
+var unknownDue = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// ReadCourse reads a course file for an autograder. Unlike other course files, it may have a late policy or hidden
+// tests without a deadline, because Gradescope supplies one. For "", ReadCourse returns the default settings.
+func ReadCourse(name string) (*batch.Course, error) {
+	if name == "" {
+		return &batch.Course{}, nil
+	}
+	return batch.ReadCourseWithDue(name, unknownDue)
+}
+
 // sharedSeedFile is an empty file in the zip. It tells the autograder never to show the seed, because another lab of
 // the course has it too, and the autograder can't know when that lab closes.
 const sharedSeedFile = "shared-seed"
@@ -121,7 +133,7 @@ func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) e
 	if err != nil {
 		return err
 	}
-	course, err := batch.ReadCourse(c.Course)
+	course, err := ReadCourse(c.Course)
 	if err != nil {
 		return err
 	}

@@ -139,6 +139,9 @@ func Run(ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
+	if o.Check {
+		meta.Assignment.Due.Time = unknownDue // the self-test runs before there is a submission
+	}
 	file := filepath.Join(source, "grade.toml")
 	course, err := loadCourse(file, meta)
 	if err != nil {
@@ -201,7 +204,7 @@ func Run(ctx context.Context, o Options) error {
 func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 	course := &batch.Course{}
 	if _, err := os.Stat(file); err == nil {
-		course, err = batch.ReadCourse(file)
+		course, err = batch.ReadCourseWithDue(file, meta.due())
 		if err != nil {
 			return nil, err
 		}

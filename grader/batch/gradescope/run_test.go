@@ -92,7 +92,7 @@ feedback.hidden = ["agreement/basic"]
 		{"after the last late day", "late.per_day = 10\nattempts = 'best'", october(30), 0},
 		{"late without a penalty", "", october(30), 50},
 	} {
-		g := newMock(t, lab, "due = 2026-01-01T00:00:00Z\n"+common+c.rules)
+		g := newMock(t, lab, common+c.rules) // the only deadline is Gradescope's
 		g.due = due.Format(time.RFC3339Nano)
 		s := g.submit(c.submitted, "election")
 		if s.score != c.score {

@@ -4,15 +4,14 @@ package semester
 
 import (
 	"bytes"
-	"encoding/csv"
 	"fmt"
 	"math"
 	"strconv"
 	"time"
 
-	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report/export"
+	"github.com/raftlab/raftlab/internal/class/spreadsheet"
 )
 
 // A Request holds the arguments for grading a course that batch.Options lacks.
@@ -135,15 +134,7 @@ func cellIf(known bool, text string) string {
 
 // CSV returns the contents of GradesFile. Like the grades.csv of a lab, it has four decimals.
 func (o *Outcome) CSV() []byte {
-	rows := o.Table(func(points float64) string { return formatRounded(points, 1e4) })
-	for _, row := range rows {
-		for i, cell := range row {
-			row[i] = table.Safe(cell)
-		}
-	}
-	var b bytes.Buffer
-	csv.NewWriter(&b).WriteAll(rows) // writing to a buffer can't fail
-	return b.Bytes()
+	return spreadsheet.CSV(o.Table(func(points float64) string { return formatRounded(points, 1e4) }))
 }
 
 func formatRounded(points, scale float64) string {

@@ -67,7 +67,7 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 // gradescopeZip fills in defaults for the unset fields of its first argument, and writes the autograder zip to the
 // path `out`.
 func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error {
-	course, err := c.ReadCourse(content.Course)
+	course, err := gradescope.ReadCourse(content.Course)
 	if err != nil {
 		return err
 	}

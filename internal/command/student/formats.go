@@ -90,13 +90,14 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 		return nil
 	}
 
-	o := report.Options{Lang: c.Lang, Width: 100, Verbose: true, Hints: show.Hints, Replay: show.Replay}
+	o := report.Options{Lang: c.Lang, Width: 100, Verbose: true, Hints: show.Hints, Replay: show.Replay,
+		HideSeeds: show.HideSeeds}
 	if c.Code != nil {
 		o.Code = c.Code
 	}
 	var s *export.Sheet
 	if res != nil {
-		s = export.Of(res, o)
+		s = g.sheet(res, o)
 		if gradeErr != nil && s.State == export.Graded { // a build error that no test in res has
 			failed := export.OfError(gradeErr, g.lab, o)
 			s.Why, s.Where = failed.Why, failed.Where
@@ -106,7 +107,7 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 		if edition := recognizeCode(lab.Submission(), g.source.Dir, g.edition); edition != nil {
 			lab = lab.ForEdition(edition.Name)
 		}
-		s = export.OfError(gradeErr, lab, o)
+		s = g.sheetOfError(gradeErr, lab, o)
 	}
 
 	for _, out := range list {

@@ -65,6 +65,9 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return err
 	}
 
+	if err := g.hideSecretSeed(f); err != nil {
+		return err
+	}
 	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
 	f.show.WholeParts = g.showsWholeParts()
@@ -110,14 +113,16 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return err
 	}
 	fmt.Fprint(c.HumanOutput(), c.bundledLabLine(g))
-	c.showPrinted(res, g.checksLab || f.show.Verbose)
+	if !f.show.HideSeeds {
+		c.showPrinted(res, g.checksLab || f.show.Verbose)
+	}
 	fmt.Fprint(c.HumanOutput(), c.hiddenTestsLine(hidden))
 
 	var unlisted error
 	if e := g.unlistedBuildError(whole); e != nil {
 		unlisted = e
 	}
-	if err := c.writeOutputs(outs, g, f.show, res, unlisted); err != nil {
+	if err := c.writeOutputs(outs, g, f.show, whole, unlisted); err != nil {
 		return err
 	}
 	if err := c.writeArtifacts(ctx, program, res, g.unlistedBuildError(whole), f); err != nil {
