@@ -212,6 +212,7 @@ edge-dry-run: edge ## show what wrangler would publish (npx fetches wrangler)
 # The scripts of cmd/grade print the stored reports and the clinic's studies, so those come first.
 golden: reports ## rewrite the expected outputs in testdata and in the guides
 	$(GO_TEST) ./raft ./grader/submission -update
+	$(GO_TEST) ./grader/batch -run '^Test(UploadCases|RealMoodleFiles|RefusedTablesAndSettings|WordingOfQuestionsAboutTables)$$' -update
 	$(GO_TEST) ./internal/dev/acceptance -run '^Test(ExampleBugIsFresh|ClinicRuns|HomeExample|Handouts|Situations)' -update
 	$(GO_TEST) ./cmd/grade -run '^Test(Scripts|Tour|Guides)$$' -update
 

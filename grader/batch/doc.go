@@ -40,7 +40,8 @@
 //
 // Input files often leave something open, such as which attempt a time belongs to. [Report] lists every assumption
 // that a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can
-// confirm an assumption only after a command has shown it. A suspicious setting such as max_days = 0 causes a warning
+// confirm an assumption only after a command has shown it. Until then, the uploads leave out the students whom it may
+// affect. A suspicious setting such as max_days = 0 causes a warning
 // instead of an error, because course files that are already stored must still open.
 //
 // # Stages

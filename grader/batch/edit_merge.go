@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Merge adds the submissions, rosters and results of other results folders to s, and returns the number of new
@@ -74,7 +75,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 			return 0, i18n.Errorf(
 				"%s was graded differently from the other folders. Differences: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
-				dir, i18n.Join(a.changes(&b), comma), dir, first.store.dir)
+				dir, i18n.Join(a.changes(&b), comma), shell.Quote(dir), shell.Quote(first.store.dir))
 		}
 
 		others = append(others, other)

@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // checkSettings adds a note for each setting or extension that can't change a grade, or that has a surprising effect,
@@ -67,7 +68,8 @@ func (r *review) checkUnappliedSettings(current *grader.Lab) {
 
 	preview := i18n.New("add --regrade", "加上 --regrade")
 	if lab := r.options.confirmScope; lab != "" {
-		preview = i18n.Sprintf("run grade batch COURSE/%s --regrade with your --out", "运行 grade batch COURSE/%s --regrade 并加上你的 --out", lab)
+		preview = i18n.Sprintf("run grade batch %s --regrade with your --out", "运行 grade batch %s --regrade 并加上你的 --out",
+			shell.Quote("COURSE/"+lab))
 	}
 	r.askAboutClass(i18n.Sprintf(
 		"No effect, because the lab keeps the tests and settings of its first grading: your changes to %s. "+

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/internal/textfile"
 )
 
@@ -253,7 +254,7 @@ func (l *labRun) withdrawGrades() {
 			"The lab has no submissions any more, so these students have lost their grades: %s. "+
 				"Restore the download, and commit it. If you have withdrawn it on purpose: --confirm %s",
 			"这个实验已经没有任何提交，所以这些学生失去了成绩：%s。请恢复下载的文件并提交（commit）。如果是有意撤回的：--confirm %s",
-			joinFirstTen(lost), l.files.Name)}
+			joinFirstTen(lost), shell.Quote(l.files.Name))}
 	}
 	l.outcome.Compared = h.Format > 0
 	h.setGrades(nil)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // review adds the course's questions to those of an ordinary batch. It runs before the lab's history is updated.
@@ -78,7 +79,7 @@ func (l *labRun) checkGitFiles(r *review) {
 			"Git may leave out or change students' code, and so give other grades in a clone, because of %s. "+
 				"Replace those students' folders with zips. If you don't keep the course in Git: --confirm %s",
 			"由于 %s，Git 可能漏掉或改动学生的代码，使克隆里的成绩不同。"+
-				"请把这些学生的文件夹换成 zip。如果课程不保存在 Git 里：--confirm %s", joinFirstTen(files), l.files.Name))
+				"请把这些学生的文件夹换成 zip。如果课程不保存在 Git 里：--confirm %s", joinFirstTen(files), shell.Quote(l.files.Name)))
 	}
 }
 

@@ -369,7 +369,7 @@ func TestCourseKeepsTheGradeOfATeammateWhoStays(t *testing.T) {
 			c.edit(map[string]string{"roster.csv": regexp.MustCompile(`.*MARK\n`).ReplaceAllString(roster, "")})
 			o = c.grade()
 			c.expectQuestion(o, "holds back the grades of bob.")
-			c.expectQuestion(o, `If nobody is affected: --confirm "lab1/`)
+			c.expectQuestion(o, `If nobody is affected: --confirm 'lab1/`)
 		})
 	}
 }

@@ -64,8 +64,8 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 	return nil
 }
 
-// afterAllDeadlines is a time at which no student in any test can still submit.
-var afterAllDeadlines = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
+// longAfterDeadlines is a time at which no student in any test can still submit.
+var longAfterDeadlines = time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // gradeClass runs a batch with passingExecutor. It returns a text with the grades, the notes, and each upload file
 // with its changes. If rows wait, it names their students, and shows the files after --confirm all.
@@ -86,7 +86,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
-	b, err := Report(o.Store, course, o.Lab, afterAllDeadlines, nil)
+	b, err := Report(o.Store, course, o.Lab, longAfterDeadlines, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +106,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 		fmt.Fprintf(&s, "waiting until --confirm all: %s\n", strings.Join(b.Waiting.Students, ", "))
 		confirmed := *course
 		confirmed.Confirm = []string{everyone}
-		b, err = Report(o.Store, &confirmed, o.Lab, afterAllDeadlines, nil)
+		b, err = Report(o.Store, &confirmed, o.Lab, longAfterDeadlines, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // The JSON that GitHub Classroom's autograding reporter reads.
@@ -52,7 +53,7 @@ func WriteClassroom(w io.Writer, s *Sheet) error {
 			Filename: safeLine(t.File),
 			LineNo:   t.Line,
 			Duration: t.Virtual.Milliseconds(),
-			TestCode: safeLine("grade --run " + t.ID()),
+			TestCode: safeLine("grade --run " + shell.Quote(t.ID())),
 		}
 		switch {
 		case t.Status == grader.Passed:

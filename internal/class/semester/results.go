@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // MarkerFile is in a course's results folder, and in its subfolder for each lab. The name isn't hidden, because CI
@@ -77,9 +78,10 @@ func CheckResults(course, out string) error {
 	if lab := filepath.Base(Name(out)); isMarkedAsLab || exists(filepath.Join(course, lab, CourseFile)) {
 		return i18n.Errorf(
 			"%s is a folder for a single lab, but --out must name the results of the whole course. "+
-				"To decide for one lab, write --confirm %s/STUDENT or --replace-grades=%[2]s",
+				"To decide for one lab, write --confirm %s or --replace-grades=%s",
 			"%s 是单个实验的文件夹，而 --out 必须是整门课程的结果文件夹。"+
-				"只针对一个实验时，请写 --confirm %s/STUDENT 或 --replace-grades=%[2]s", out, lab)
+				"只针对一个实验时，请写 --confirm %s 或 --replace-grades=%s",
+			out, shell.Quote(lab+"/STUDENT"), shell.Quote(lab))
 	}
 	if marker != nil {
 		return nil

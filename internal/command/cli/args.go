@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Args returns a validator that checks that the number of positional arguments is in the range [least, most]. A
@@ -38,7 +39,7 @@ func (c *Session) Args(least, most int) cobra.PositionalArgs {
 		if n := len(args); n > 0 {
 			var words []string
 			for _, a := range args[:min(n, 4)] {
-				words = append(words, Quote(Printable(a)))
+				words = append(words, shell.Quote(Printable(a)))
 			}
 			if n > 4 {
 				words = append(words, "…")

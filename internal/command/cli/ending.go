@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain/wording"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // FinalReport returns the Report with which a command ends. It sets the fields of e that depend on the session.
@@ -25,7 +26,7 @@ func (c *Session) WriteEnding() { c.ending.WriteTo(c.HumanOutput()) }
 func (c *Session) CommandLine() string {
 	words := []string{"grade"}
 	for _, arg := range c.args {
-		words = append(words, Quote(arg))
+		words = append(words, shell.Quote(arg))
 	}
 	return strings.Join(words, " ")
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain/wording"
-	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Tr formats the English text en or the Chinese text zh, depending on the session's language.
@@ -104,6 +103,3 @@ func Printable(s string) string {
 		return r
 	}, s)
 }
-
-// Quote is [shell.Quote].
-func Quote(s string) string { return shell.Quote(s) }

@@ -29,6 +29,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // batchFlags holds the flags of grade batch.
@@ -347,7 +348,7 @@ func (c *Commands) explanation(r *resultsFolder, f *batchFlags) ([]i18n.Text, er
 	if marker := semester.ReadMarker(f.out); marker != nil && errors.Is(err, fs.ErrNotExist) {
 		return nil, i18n.Errorf("%s has only reports. First run: grade batch %s --out %s",
 			"%s 里只有报告。请先运行：grade batch %s --out %s",
-			f.out, cli.Quote(marker.CourseDir(f.out)), cli.Quote(filepath.Join(f.out, "..")))
+			f.out, shell.Quote(marker.CourseDir(f.out)), shell.Quote(filepath.Join(f.out, "..")))
 	}
 
 	if err := c.loadStoredSettings(r, &f.bookFlags); err != nil {

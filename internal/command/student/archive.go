@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/archive"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // An unpackedArchive is the temporary copy of an archive. Its methods accept nil, which means that there is no archive.
@@ -83,7 +84,7 @@ func (c *Commands) unpackArgs(args []string) ([]string, error) {
 func (c *Commands) unpack(file string) (*unpackedArchive, error) {
 	if isSavedFailure(file) {
 		return nil, i18n.Errorf("%s is a saved failure. To repeat it: grade replay %[1]s%s",
-			"%s 是一份失败记录。要重现它：grade replay %[1]s%s", cli.Quote(file), c.LangFlag())
+			"%s 是一份失败记录。要重现它：grade replay %[1]s%s", shell.Quote(file), c.LangFlag())
 	}
 	root, err := c.TempDir()
 	if err != nil {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // bundledLabDir is the folder of a bundled lab. Because of the underscore, Go and the grader don't take the Go files
@@ -68,7 +69,7 @@ func ignoredLabNote(builtin, path string) i18n.Text {
 	return i18n.Sprintf(
 		"Using the built-in lab %s, not the lab in %s. If this is your own folder, you can pass --lab %[2]s",
 		"使用内置实验 %s，而不是 %s 中的实验。如果这是你自己的文件夹，可以加上 --lab %[2]s",
-		builtin, cli.Quote(path))
+		builtin, shell.Quote(path))
 }
 
 // bundledLabLine returns the line below the points that says whether they come from the checkout's bundled lab. It
@@ -82,7 +83,7 @@ func (c *Commands) bundledLabLine(g *grading) string {
 			cli.Printable(g.lab.Name), g.choice.name)
 	case g.choice.ignoredLab != "":
 		return c.Tr("  These are the tests of the built-in lab %s, not of the lab in %s.\n",
-			"  以上是内置实验 %s 的测试，不是 %s 中的实验的测试。\n", g.lab.Name, cli.Quote(g.choice.ignoredLab))
+			"  以上是内置实验 %s 的测试，不是 %s 中的实验的测试。\n", g.lab.Name, shell.Quote(g.choice.ignoredLab))
 	}
 	return ""
 }

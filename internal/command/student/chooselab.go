@@ -14,6 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // A labChoice is the result of chooseLab.
@@ -93,7 +94,7 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 			choice.name = chosen.Name // that folder may have another default
 		}
 		choice.note = i18n.Sprintf("Using the lab %s in the folder %s", "使用文件夹 %[2]s 中的实验 %[1]s",
-			chosen.Name, cli.Quote(c.archive.userPath(dir)))
+			chosen.Name, shell.Quote(c.archive.userPath(dir)))
 	}
 	choice.ignoredLab = co.findBundledLab()
 	if choice.ignoredLab != "" {

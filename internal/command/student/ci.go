@@ -18,6 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -175,7 +176,7 @@ func (c *Commands) labForCI(root, lab string) (string, error) {
 	rel, err := filepath.Rel(root, dir)
 	if err != nil || !filepath.IsLocal(rel) {
 		c.Note("The job can't use the lab %s, which is outside of the repository. Commit a copy as %s in the root.\n",
-			"CI 任务无法使用实验 %s，因为它不在仓库里。请把它复制到仓库根目录下的 %s 并提交。\n", cli.Quote(lab), bundledLabDir)
+			"CI 任务无法使用实验 %s，因为它不在仓库里。请把它复制到仓库根目录下的 %s 并提交。\n", shell.Quote(lab), bundledLabDir)
 		rel = bundledLabDir
 	}
 	return strconv.Quote("./" + filepath.ToSlash(rel)), nil // without ./, a folder kv would mean the built-in lab

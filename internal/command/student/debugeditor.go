@@ -26,6 +26,7 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/sandbox/goenv"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // editorFlags are the flags of grade debug --editor.
@@ -100,7 +101,7 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 
 	sandboxCommand := "grade debug " + wording.RunArguments(failed.Part+"/"+failed.Test, failed.Seed)
 	if t.file != "" {
-		sandboxCommand = "grade debug " + cli.Quote(t.file)
+		sandboxCommand = "grade debug " + shell.Quote(t.file)
 	}
 
 	src := g.source

@@ -21,6 +21,7 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/internal/textfile"
 )
 
@@ -77,7 +78,7 @@ func (c *Commands) initExercise(dir string, n int) error {
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
 	c.Print("This command shows step %d, and checks it after every save:\n\n    grade watch %s\n",
-		"这个命令会显示第 %d 步，并在每次保存后检查：\n\n    grade watch %s\n", n, cli.Quote(folderArg(checks, dir))+c.LangFlag())
+		"这个命令会显示第 %d 步，并在每次保存后检查：\n\n    grade watch %s\n", n, shell.Quote(folderArg(checks, dir))+c.LangFlag())
 	return nil
 }
 

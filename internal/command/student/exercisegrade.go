@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/learn/repair"
 	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // gradeExerciseFolder grades the folder's current exercise and the exams that the learner has reached. It prints a
@@ -211,5 +212,5 @@ func (c *Commands) continueCommand(g *grading) string {
 	case g.dir == "":
 		return command
 	}
-	return command + " " + cli.Quote(g.dir)
+	return command + " " + shell.Quote(g.dir)
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/learn/steps"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // An exerciseReport writes an exercise's task, its hints, and the outcome of its tests.
@@ -106,7 +107,7 @@ func (r *exerciseReport) writeNextSteps(w io.Writer, g *grading) {
 		_, err := os.Stat(filepath.Join(g.source.Dir, name))
 		return err == nil
 	}
-	folder := cli.Quote(cmp.Or(g.dir, "."))
+	folder := shell.Quote(cmp.Or(g.dir, "."))
 	if g.archive != nil {
 		folder = r.c.Tr("UNPACKED_FOLDER", "解压后的文件夹")
 	}

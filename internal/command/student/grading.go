@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/learn/repair"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // A grading describes the work that a command line requests: the code to build, and the tests and seeds to run.
@@ -219,21 +220,21 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 	case g.course == nil: // a course file may have another default seed
 		return g.withFlags("grade " + wording.RunArguments(name, t.Failure.Seed))
 	}
-	return g.withFlags(fmt.Sprintf("%s %s --seed %d", command, name, t.Failure.Seed))
+	return g.withFlags(fmt.Sprintf("%s %s --seed %d", command, shell.Quote(name), t.Failure.Seed))
 }
 
 // withFlags completes a command that a report suggests, so that it works on the same code as this grading. It appends
 // --lab, --edition, --raft, the folder and --lang, each only if needed.
 func (g *grading) withFlags(command string) string {
 	if g.labName != "" {
-		command += " --lab " + cli.Quote(g.labName)
+		command += " --lab " + shell.Quote(g.labName)
 	}
 	if g.edition != "" {
 		command += " --edition " + g.edition
 	}
 	command += grader.Raft(g.raft).Flag()
 	if dir := cmp.Or(g.courseDir, g.dir); dir != "" {
-		command += " " + cli.Quote(folderArg(g.lab, g.archive.userPath(dir)))
+		command += " " + shell.Quote(folderArg(g.lab, g.archive.userPath(dir)))
 	}
 	return command + g.langFlag
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 	"github.com/raftlab/raftlab/labs/steps"
 )
@@ -226,7 +227,7 @@ func firstFile(lab *grader.Lab, dir string) string {
 // firstPartCommand returns the command that tests the first part that can run on the lab's skeleton.
 func (c *Commands) firstPartCommand(lab *grader.Lab) string {
 	part := lab.Parts[slices.IndexFunc(lab.Parts, func(p *script.Part) bool { return len(p.Requires) == 0 })]
-	return "grade --lab " + cli.Quote(c.Lab) + " " + part.Name
+	return "grade --lab " + shell.Quote(c.Lab) + " " + shell.Quote(part.Name)
 }
 
 // cdLine returns the line of an example that changes to dir, or "" for the current folder.
@@ -234,7 +235,7 @@ func cdLine(dir string) string {
 	if dir == "." {
 		return ""
 	}
-	return "    cd " + cli.Quote(dir) + "\n"
+	return "    cd " + shell.Quote(dir) + "\n"
 }
 
 // hasSkeleton reports whether the given starter code fits the lab. It fits if the lab itself defines it. Starter code

@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/lab/frozen"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -136,7 +137,7 @@ func (c *Commands) checkOnSolution(ctx context.Context, f *labCheckFlags, labNam
 	if !slices.ContainsFunc(args, isDir) {
 		return i18n.Errorf("the lab %s tests a service, and the reference is only a Raft. Add the folder of a correct solution: grade lab check %s SOLUTION",
 			"实验 %s 测试的是服务，而参考实现只有 Raft。请再给出正确解答所在的文件夹：grade lab check %s SOLUTION",
-			labName, "--lab "+cli.Quote(cmp.Or(c.Lab, ".")))
+			labName, "--lab "+shell.Quote(cmp.Or(c.Lab, ".")))
 	}
 
 	g := &grading{runFlags: f.runFlags, serverFlags: serverFlags{workers: f.workers}, checksLab: true}
@@ -240,11 +241,11 @@ lab(
 
 	if base.Service.Model != "" {
 		c.Print("Edit %s. Then check the lab on a correct solution:\n\n    grade lab check %s SOLUTION\n",
-			"请编辑 %s，然后用一份正确的解答检查实验：\n\n    grade lab check %s SOLUTION\n", file, cli.Quote(dir)+c.LangFlag())
+			"请编辑 %s，然后用一份正确的解答检查实验：\n\n    grade lab check %s SOLUTION\n", file, shell.Quote(dir)+c.LangFlag())
 		return nil
 	}
 	c.Print("Edit %s. Then check the lab:\n\n    grade lab check %s\n",
-		"请编辑 %s，然后检查实验：\n\n    grade lab check %s\n", file, cli.Quote(dir)+c.LangFlag())
+		"请编辑 %s，然后检查实验：\n\n    grade lab check %s\n", file, shell.Quote(dir)+c.LangFlag())
 	return nil
 }
 

@@ -11,7 +11,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -71,7 +71,7 @@ func labWithSkeleton(name string) (pathLab, bool) {
 
 // initCommand returns the command that creates the lab's folder inside parent.
 func (l pathLab) initCommand(parent string) string {
-	return "grade init --lab " + l.name + " " + cli.Quote(filepath.Join(parent, l.folder))
+	return "grade init --lab " + l.name + " " + shell.Quote(filepath.Join(parent, l.folder))
 }
 
 // nextLabLine returns a line that names the next lab if res is a full score, and otherwise "". It is always "" for the

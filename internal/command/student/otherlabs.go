@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
-	"github.com/raftlab/raftlab/internal/command/cli"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // This file builds the messages that tell students which labs their checkout contains, and how to grade each lab. A
@@ -117,7 +117,7 @@ func (co *checkout) command(l *courselabs.CheckoutLab) string {
 		command += " --edition " + co.editionFlag
 	}
 	if co.dir != "." {
-		command += " " + cli.Quote(folderArg(l.Open(), co.archive.userPath(co.dir)))
+		command += " " + shell.Quote(folderArg(l.Open(), co.archive.userPath(co.dir)))
 	}
 	return command
 }
@@ -156,6 +156,6 @@ func (c *Commands) noteNestedLabs(co *checkout) {
 			below = "." + string(filepath.Separator) + below // without ./, it could be taken for a part's name
 		}
 		c.Note("\n%s belongs to another lab. To grade it: grade %s\n", "\n%s 属于另一个实验。要评它：grade %s\n",
-			below, cli.Quote(below)+co.langFlag)
+			below, shell.Quote(below)+co.langFlag)
 	}
 }

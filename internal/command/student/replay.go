@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
 	"github.com/raftlab/raftlab/internal/explain/wording"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // replayFlags are the flags of grade replay.
@@ -172,9 +173,9 @@ func (c *Commands) programFor(
 
 // fileReplayCommand returns a callback for report.Options.Replay that suggests "grade replay FILE".
 func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.TestResult) string {
-	command := "grade replay " + cli.Quote(file)
+	command := "grade replay " + shell.Quote(file)
 	if len(dirs) > 0 {
-		command += " " + cli.Quote(dirs[0])
+		command += " " + shell.Quote(dirs[0])
 	}
 	if g.replacesSavedSeed() {
 		command += fmt.Sprintf(" --seed %d --seeds 1", g.seed)

@@ -16,6 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/protocol/propertyname"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // SoakCommand returns grade soak, which runs each test with many seeds and reports the failure rates.
@@ -169,12 +170,15 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, g *grading) {
 func (g *grading) continueSoakCommand(res *grader.FailureRates, courseFile string) string {
 	words := []string{fmt.Sprintf("grade soak --seed %d --seeds %d", res.Next, g.seeds-res.Seeds)}
 	if g.spec.Match != nil {
-		words = append(words, "--run", cli.Quote(cmp.Or(g.run, g.spec.Match.String())))
+		words = append(words, "--run", shell.Quote(cmp.Or(g.run, g.spec.Match.String())))
 	}
 	if courseFile != "" {
-		words = append(words, "--course", cli.Quote(courseFile))
+		words = append(words, "--course", shell.Quote(courseFile))
 	}
-	return g.withFlags(strings.Join(append(words, g.spec.Parts...), " "))
+	for _, part := range g.spec.Parts {
+		words = append(words, shell.Quote(part))
+	}
+	return g.withFlags(strings.Join(words, " "))
 }
 
 func seedList(seeds []uint64) string {

@@ -16,7 +16,7 @@ const module = "github.com/raftlab/raftlab/"
 var layers = []struct{ name, folders string }{
 	{"base", `raft labs grader/i18n internal/lab/frozen internal/learn/action internal/checkout/courseyear
 		internal/checkout/datafile internal/sandbox/goenv internal/sandbox/gorelease internal/sandbox/limits
-		internal/textfile`},
+		internal/shell internal/textfile`},
 	{"simulation", "grader/sim grader/check grader/script grader/reference internal/protocol internal/sandbox labs/lessons"},
 	{"build", "grader/submission grader/build grader/vet grader/editor internal/checkout"},
 	{"grading", `grader internal/hunt internal/lab/score internal/learn/livecluster internal/dev/acceptance
