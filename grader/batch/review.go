@@ -115,21 +115,14 @@ func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjec
 }
 
 // noteWiderAssumption is like noteAssumption, for an assumption that may also affect the students whom othersOf returns
-// for the listed ones. The question names these too.
+// for the listed ones.
 func (r *review) noteWiderAssumption(
 	noteID string, message, remedy i18n.Text, subjectOf subjectFunc, othersOf func([]*roster.Student) []*roster.Student,
 ) {
 	open, hint := r.unconfirmed(noteID, subjectOf)
-	listed, list := r.listStudents(open)
-	if listed == nil {
-		return
+	if listed, list := r.listStudents(open); listed != nil {
+		r.askAbout(append(listed, othersOf(listed)...), i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, list, remedy.Add(hint)))
 	}
-
-	others := othersOf(listed)
-	if others != nil {
-		remedy = remedy.Add(i18n.Sprintf(". This also holds back the grades of %s", "。这也会暂缓 %s 的成绩", formatStudents(others...)))
-	}
-	r.askAbout(append(listed, others...), i18n.Sprintf("%s: %s. %s", "%s：%s。%s", message, list, remedy.Add(hint)))
 }
 
 // unconfirmed records that a question applies to the students for whom subjectOf returns a nonempty text. It returns a
