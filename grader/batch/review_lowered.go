@@ -6,6 +6,7 @@ package batch
 
 import (
 	"maps"
+	"math"
 	"strings"
 	"time"
 
@@ -20,16 +21,20 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	before := past.gradesByID()
 
 	// In a course, a confirmation can be meant for another lab, so it covers only a grade that the last run has shown.
-	shown := make(map[string]bool)
+	shown, rescored := make(map[string]bool), make(map[string]bool)
 	for _, g := range r.Students {
 		was := before[g.ID]
 		shown[g.ID] = was != nil && was.Final == g.Final && was.Submission == g.Submission
+		rescored[g.ID] = was != nil && c.ReplaceGrades && was.isRescoredAs(g)
 	}
 
 	for _, s := range r.folder.Students {
 		switch state, ok := r.storedStates[s.ID]; {
 		case r.confirms(s.ID) && (shown[s.ID] || r.options.confirmScope == ""):
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
+		case rescored[s.ID] && state.Final == before[s.ID].Final:
+			// The instructor has changed the tests' points, and asks in the same command to replace the grades. An
+			// earlier fall that is still unconfirmed doesn't lead here.
 		case ok:
 			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
 		case before[s.ID] != nil:
@@ -62,7 +67,14 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 }
 
-// acceptReduction implements acceptRequestedReductions for a student whose grade has changed from `was` to g.
+// isRescoredAs reports whether a grade has fallen to g only because the same code earns fewer points in the tests, and not
+// through a higher penalty.
+func (was *pastGrade) isRescoredAs(g *Grade) bool {
+	sameShare := math.Abs(g.Final*was.Points-was.Final*g.Points) < 0.01*was.Points
+	return was.Submission == g.Submission && g.Points < was.Points && sameShare
+}
+
+// acceptReduction lowers the best grade by a loss that the instructor has asked for, as the grade changes from `was` to g.
 func (state reviewState) acceptReduction(was *recordedGrade, g *Grade, regraded bool) reviewState {
 	switch {
 	case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
