@@ -212,7 +212,7 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 		if size := int64(len(b)); size > limit {
 			if hasUsualExtension(name) && t.oversize == nil {
 				t.innerSizes[name] = size
-				t.oversize = errInnerTooBig(r, t.innerSizes)
+				t.oversize = errInnerTooBig(r, io.MultiReader(bytes.NewReader(b), contents), t.innerSizes)
 			}
 		} else if len(b) > 0 {
 			// Don't try to unpack an empty archive. Empty archives occur in stored submissions, because Files.Zip

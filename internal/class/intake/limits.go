@@ -3,6 +3,9 @@ package intake
 // This file has the limits on a submission, and the rejections for exceeding them.
 
 import (
+	"archive/zip"
+	"bufio"
+	"bytes"
 	"io"
 	"io/fs"
 	"path"
@@ -67,18 +70,58 @@ func errTooBig(advice, reason i18n.Text) *verdict.Rejection {
 	return &verdict.Rejection{Verdict: verdict.TooBig, Reason: reason, Advice: advice}
 }
 
-func errArchiveTooBig(size int64) *verdict.Rejection {
-	return errTooBig(adviceOnlyServer, i18n.Sprintf(
+// errArchiveTooBig returns the rejection for an archive of more than MaxArchive bytes, which it reads from r.
+func errArchiveTooBig(r io.Reader, size int64) *verdict.Rejection {
+	reason := i18n.Sprintf(
 		"the archive has %s, but the limit is %s",
-		"压缩包有 %s，而上限为 %s", limits.Size(size), limits.Size(MaxArchive)))
+		"压缩包有 %s，而上限为 %s", limits.Size(size), limits.Size(MaxArchive))
+
+	// The list of files is incomplete if the archive is damaged, and then it may lack the large ones.
+	if sizes := sizesInLargeArchive(r, size); sizes.Total() > MaxArchive/2 {
+		reason = reason.Add(i18n.Sprintf(". Most of that is in %s", "，大部分在 %s 里", sizes.Most()))
+	}
+	return errTooBig(adviceOnlyServer, reason)
+}
+
+// sizesInLargeArchive returns the sizes of the files in an archive, as far as a bounded part of it shows them.
+func sizesInLargeArchive(r io.Reader, size int64) limits.Usage {
+	const (
+		largestZip   = 1 << 30 // reading up to the index takes a few seconds
+		largestIndex = 8 << 20
+	)
+	contents := bufio.NewReaderSize(r, archive.HeadSize)
+	if head, _ := contents.Peek(archive.HeadSize); archive.Detect(head) != archive.Zip {
+		// A tar has each file's size before its contents, so its beginning shows the files that reach the limit.
+		b, _ := io.ReadAll(io.LimitReader(contents, MaxArchive))
+		t := newImporter()
+		t.unpack("", b) // fails where b ends
+		return t.unpacked.usage
+	}
+
+	// A zip ends with its index, which can be read without the rest.
+	if size > largestZip {
+		return nil
+	}
+	io.CopyN(io.Discard, contents, size-largestIndex)
+	end, _ := io.ReadAll(io.LimitReader(contents, largestIndex))
+	z, err := zip.NewReader(bytes.NewReader(end), int64(len(end)))
+	if err != nil {
+		return nil
+	}
+	sizes := make(limits.Usage)
+	for _, f := range z.File {
+		sizes[archive.DecodeName(f.Name)] += int64(min(f.CompressedSize64, largestZip))
+	}
+	return sizes
 }
 
 // errInnerTooBig returns the rejection for an archive inside a submission that didn't fit next to the others in `sizes`.
-func errInnerTooBig(r io.Reader, sizes limits.Usage) *verdict.Rejection {
+// `contents` reads all of `file` from its beginning.
+func errInnerTooBig(file, contents io.Reader, sizes limits.Usage) *verdict.Rejection {
 	// In the download of a class, the archive is the student's upload, whose size is known.
-	if f, ok := r.(fs.File); ok {
+	if f, ok := file.(fs.File); ok {
 		if info, err := f.Stat(); err == nil && info.Size() > MaxArchive {
-			return errArchiveTooBig(info.Size())
+			return errArchiveTooBig(contents, info.Size())
 		}
 	}
 	return errTooBig(adviceOnlyServer, i18n.Sprintf(

@@ -4,6 +4,7 @@ import (
 	"archive/tar"
 	"archive/zip"
 	"bytes"
+	"compress/flate"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"github.com/raftlab/raftlab/internal/class/verdict"
 	"github.com/raftlab/raftlab/internal/dev/golden"
@@ -125,6 +127,19 @@ func TestRejectionsNameTheLimitAndTheFiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	write("a large file in a tar", newImporter().addTar(io.MultiReader(&header, zeros{})))
+
+	// A tar and a zip list their files in different places.
+	var largeTar, largeZip bytes.Buffer
+	lab := fstest.MapFS{"lab/a.go": {}, "lab/main/server": {Data: make([]byte, MaxArchive)}, "lab/z.go": {}}
+	z := zip.NewWriter(&largeZip)
+	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, flate.NoCompression) })
+	if err := errors.Join(tar.NewWriter(&largeTar).AddFS(lab), z.AddFS(lab), z.Close()); err != nil {
+		t.Fatal(err)
+	}
+	write("a large tar", errArchiveTooBig(&largeTar, int64(largeTar.Len())))
+	upload := fstest.MapFS{"lab.zip": {Data: largeZip.Bytes()}}
+	_, err := collect(func(t *importer) error { return t.addFolder(upload, ".") })
+	write("a large zip in a download", err)
 
 	golden.Check(t, "testdata/rejections.txt", out.String())
 }

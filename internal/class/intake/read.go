@@ -48,8 +48,6 @@ func readArchive(name string) ([]byte, error) {
 		return nil, err
 	case !info.Mode().IsRegular():
 		return nil, errUnreadable(adviceResubmit, i18n.New("it is neither a folder nor a file", "它既不是文件夹也不是文件"))
-	case info.Size() > MaxArchive:
-		return nil, errArchiveTooBig(info.Size())
 	}
 
 	f, err := os.Open(name)
@@ -57,6 +55,9 @@ func readArchive(name string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
+	if info.Size() > MaxArchive {
+		return nil, errArchiveTooBig(f, info.Size())
+	}
 	return io.ReadAll(io.LimitReader(f, MaxArchive))
 }
 

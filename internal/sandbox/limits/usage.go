@@ -25,6 +25,14 @@ func Size(bytes int64) string {
 // Usage records how much of a limit each file uses, by its slash-separated path. The unit may be bytes or files.
 type Usage map[string]int64
 
+// Total returns the usage of all files together.
+func (u Usage) Total() (total int64) {
+	for _, n := range u {
+		total += n
+	}
+	return total
+}
+
 // Most returns a quoted list of the files or folders that together have more than half of the usage, as in
 // `"raft/gen1.go", "raft/gen2.go"`. If no few entries of a folder have that much, it names the folder, as in `"logs/"`.
 //
@@ -35,11 +43,7 @@ func (u Usage) Most() string {
 		smallestShare = 20  // the list leaves out an entry with less than a twentieth
 		longestPath   = 200 // the paths are untrusted, and each folder in them costs a pass over all files
 	)
-	var total int64
-	for _, n := range u {
-		total += n
-	}
-
+	total := u.Total()
 	for dir := ""; ; {
 		entries := u.entriesOf(dir)
 		names := slices.SortedFunc(maps.Keys(entries), func(a, b string) int {
