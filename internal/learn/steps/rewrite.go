@@ -135,7 +135,10 @@ func (r *Rewrite) Begin(w disk.Writer, dir, lang string) error {
 	for name, code := range r.emptied(own, lang) {
 		copied[path.Join(r.Folder, path.Base(name))] = code
 	}
-	return w.Apply(copied.AddTo(dir)...)
+	if err := w.Apply(copied.AddTo(dir)...); err != nil {
+		return i18n.Errorf("cannot copy your code for the exam: %v", "无法为测验复制你的代码：%v", err)
+	}
+	return nil
 }
 
 // Unwritten returns the methods whose bodies are still empty in the copy, apart from comments.
@@ -218,5 +221,9 @@ func (r *Rewrite) TakeOver(w disk.Writer, dir string) error {
 			edits = append(edits, disk.Update(file, []byte(before[name]), []byte(copied[name])))
 		}
 	}
-	return w.Apply(edits...)
+	if err := w.Apply(edits...); err != nil {
+		return i18n.Errorf("cannot take over your corrections, and your rewrite is unchanged: %v",
+			"无法同步你的改正，你重写的代码没有改动：%v", err)
+	}
+	return nil
 }
