@@ -132,7 +132,9 @@ func TestRejectionsNameTheLimitAndTheFiles(t *testing.T) {
 	var largeTar, largeZip bytes.Buffer
 	lab := fstest.MapFS{"lab/a.go": {}, "lab/main/server": {Data: make([]byte, MaxArchive)}, "lab/z.go": {}}
 	z := zip.NewWriter(&largeZip)
-	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) { return flate.NewWriter(w, flate.NoCompression) })
+	z.RegisterCompressor(zip.Deflate, func(w io.Writer) (io.WriteCloser, error) {
+		return flate.NewWriter(w, flate.NoCompression)
+	})
 	if err := errors.Join(tar.NewWriter(&largeTar).AddFS(lab), z.AddFS(lab), z.Close()); err != nil {
 		t.Fatal(err)
 	}

@@ -77,7 +77,8 @@ func (w *stepsWatch) openExercise(n int, other ...disk.Edit) error {
 		return err
 	}
 	if err := w.c.disk.Apply(append(edits, other...)...); err != nil {
-		return i18n.Errorf("cannot open step %d, and your code is unchanged: %v", "无法打开第 %d 步，你的代码没有改动：%v", n, err)
+		return i18n.Errorf("cannot open step %d, and your code is unchanged: %v",
+			"无法打开第 %d 步，你的代码没有改动：%v", n, err)
 	}
 
 	w.selectLab(nil, "")
