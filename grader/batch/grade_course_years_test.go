@@ -38,7 +38,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 			}
 		}
 
-		(&review{GradeBook: b, states: make(map[string]reviewState)}).checkYear()
+		b.newReview(nil).checkYear()
 		if len(b.Unresolved) != c.notes {
 			t.Errorf("%+v: got the notes %v, want %d", c.spec, b.Unresolved, c.notes)
 		}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/lab/score"
 )
 
@@ -87,7 +88,8 @@ func TestAClassWithMixedRulesGetsAWarning(t *testing.T) {
 
 	for _, a := range []*Grade{stored, late, regraded} {
 		for _, b := range []*Grade{stored, late, regraded} {
-			r := &review{GradeBook: &GradeBook{Students: []*Grade{a, b}}, states: make(map[string]reviewState)}
+			book := &GradeBook{Students: []*Grade{a, b}, folder: &folder{Roster: new(roster.Roster), course: new(Course)}}
+			r := book.newReview(nil)
 			r.checkRules()
 			if warns := len(r.Unresolved) > 0; warns != (a != b) {
 				t.Errorf("the same rules: %v, but the warnings are %q", a == b, r.Unresolved)
