@@ -165,7 +165,7 @@ func (s *semesterRun) openCourse(ctx context.Context) (unlock func(), err error)
 // The lock is a separate file, because Windows can't lock a folder, and lets nobody else read a locked file. That file
 // is never removed, because another run may be waiting for it.
 func lockCourse(ctx context.Context, dir string, notify func(i18n.Text)) (unlock func(), err error) {
-	lock := folderLock{dir: semester.Name(dir), file: filepath.Join(semester.LockDir, "lock"), notify: notify}
+	lock := folderLock{dir: semester.Name(dir), file: semester.LockFile, notify: notify}
 	err = disk.WriteOnce(filepath.Join(dir, semester.LockDir, ".gitignore"), []byte("*\n"))
 	if err == nil {
 		unlock, err = lock.acquire(ctx)

@@ -85,7 +85,7 @@ func TestAReadOnlyCourseCanBePreviewed(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newTestCourse(t)
 			c.grade()
-			readOnly := filepath.Join(c.dir, semester.LockDir, "lock")
+			readOnly := filepath.Join(c.dir, semester.LockFile)
 			if !hasLock {
 				c.edit(map[string]string{semester.LockDir: "DELETE"})
 				readOnly = c.dir

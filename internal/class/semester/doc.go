@@ -36,6 +36,7 @@ const (
 	VersionsFile = "semester.lock"
 	ResultsDir   = "results" // unless --out names another folder
 	LockDir      = ".lock"
+	LockFile     = LockDir + "/lock"
 	CourseFile   = "grade.toml"
 	GradingsDir  = ".gradings"
 	LabLockFile  = "grade.lock" // release 0.12 wrote it instead of GradingsDir
