@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 )
 
@@ -126,6 +127,12 @@ func (r *redactor) redact(entry *ledger.Entry, sources map[string]string) {
 		t := &entry.Input.Tables[i]
 		t.Source = sources[t.Source]
 		t.UnusedColumns = r.redactAll(t.UnusedColumns)
+		t.Doubts = slices.Clone(t.Doubts)
+		for k, d := range t.Doubts {
+			if d.Kind == table.UnusedSheet { // a sheet may be named after a student
+				t.Doubts[k].Where = r.redactPath(d.Where, "")
+			}
+		}
 		for k, row := range t.Rows {
 			t.Rows[k].Commits = r.redactCommits(row.Commits)
 		}

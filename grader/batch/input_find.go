@@ -319,7 +319,7 @@ func (c *Class) addTable(name string, course *Course) error {
 func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true, HasFreeDays: t.Column("free days") >= 0}
 	list.CarriedOver = t.Column("total free days") >= 0
-	list.UnusedColumns = lms.UnusedColumns(t)
+	list.UnusedColumns, list.Doubts = lms.UnusedColumns(t), t.Doubts
 	// Choose the column that identifies a student. If the roster has several of these columns, the last in this list
 	// wins.
 	for _, key := range []string{"email", "number", "login", "student"} {
@@ -350,7 +350,7 @@ func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 // addGradeBook adds the students of a grade book, which was read from `cells`.
 func (c *Class) addGradeBook(book *lms.GradeBook, cells *table.Table, source string) {
 	t, unknown := bookTable(book)
-	t.UnusedColumns = lms.UnusedColumns(cells)
+	t.UnusedColumns, t.Doubts = lms.UnusedColumns(cells), cells.Doubts
 	t.Source = source
 	c.Books = append(c.Books, book)
 	c.tables = append(c.tables, t)

@@ -135,7 +135,7 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		}
 		switch {
 		case s.ID == "":
-			rows.skippedLines = append(rows.skippedLines, r.Line)
+			rows.skip(&s, r.Line)
 		case !again:
 			rows.add(&s, r.Line)
 			seen[key] = len(all)
@@ -156,6 +156,12 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 			all[i].Submitted = s.Submitted
 			all[i].LocalTime = s.LocalTime
 		}
+	}
+
+	// A course ignores a table without students, so no question could be asked about this one.
+	if all == nil && rows.unnamedLines != nil {
+		return nil, i18n.Errorf("line %d: the row names no student. Name the student, or delete the row",
+			"第 %d 行：没有写学生。请写上学生，或删除这一行", rows.unnamedLines[0])
 	}
 	return all, rows.report(t)
 }

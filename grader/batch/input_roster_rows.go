@@ -30,10 +30,27 @@ func teamIn(cell string) string {
 
 // rosterRows collects the line numbers of the roster rows that may need a warning.
 type rosterRows struct {
-	skippedLines  []int            // rows that name nobody, or name a staff member
+	skippedLines  []int            // rows that name a staff member, or that name nobody and would change no grade
+	unnamedLines  []int            // rows that name nobody, but have data such as a team or an extension
 	conflictLines []int            // rows that contradict the student's team or folder in an earlier row
 	teamLines     map[string][]int // the rows of each team's members, by normalized team name
 	noTeamLines   []int            // rows of students without a team
+}
+
+// The doubts about a roster's rows. review.checkDoubts asks about them.
+const (
+	unnamedRow  table.DoubtKind = "unnamed-row"
+	mergedTeams table.DoubtKind = "merged-teams"
+)
+
+// skip records a row for which parseRosterRow has found no student.
+func (l *rosterRows) skip(s *Student, line int) {
+	changesGrades := s.Group != "" || !s.stamp().IsZero() || !s.row().Extension.IsZero() || s.freeDays != nil
+	if changesGrades {
+		l.unnamedLines = append(l.unnamedLines, line)
+	} else {
+		l.skippedLines = append(l.skippedLines, line)
+	}
 }
 
 // add records the first row of a student.
@@ -75,8 +92,8 @@ func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	}
 }
 
-// report adds the warnings to t.Notes. It returns an error if several students have a team name such as "none". If only
-// one of them submitted, the others would get those points, and no question could tell them from a real team.
+// report adds the notes and doubts to t. It returns an error if several students have a team name such as "none". If
+// only one of them submitted, the others would get those points, and no question could tell them from a real team.
 func (l *rosterRows) report(t *table.Table) error {
 	for _, name := range maybeNoTeam {
 		if lines := l.teamLines[name]; len(lines) > 1 {
@@ -89,10 +106,9 @@ func (l *rosterRows) report(t *table.Table) error {
 	t.Note(l.skippedLines, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
 	t.Note(l.conflictLines, i18n.New("an earlier row gives the student another team or folder, and that row counts",
 		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
-	if l.lookLikeMergedCells() {
-		t.Note(l.noTeamLines, i18n.New(
-			"there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
-			"没有写小组，而且每个小组都只有一名成员。如果这些单元格原来是合并的，请在每一行都写上小组"))
+	t.Doubt(l.unnamedLines, unnamedRow)
+	if l.lookLikeMergedCells() && !hasExportedGroups(t) {
+		t.Doubt(l.noTeamLines, mergedTeams)
 	}
 	return nil
 }
@@ -110,6 +126,13 @@ func (l *rosterRows) lookLikeMergedCells() bool {
 		}
 	}
 	return startsWithTeam
+}
+
+// hasExportedGroups reports whether the column of teams has the header that Canvas or Moodle gives it. Their exports
+// merge no cells, and can have groups of one student.
+func hasExportedGroups(t *table.Table) bool {
+	col := t.Column("group")
+	return col >= 0 && slices.Contains([]string{"group_name", "Groups"}, t.Header[col])
 }
 
 // noteTable copies the notes of a table to c.Notes, prefixed with the file's name.

@@ -83,7 +83,7 @@ func TestMergedTeamCountsForAllMembers(t *testing.T) {
 }
 
 // The instructor is told about every row or cell that is ignored. Each case maps the text of a CSV file to the
-// expected notes or error.
+// expected notes and doubts, or to the error.
 func TestTablesNameWhatIsNotUsed(t *testing.T) {
 	const (
 		canvas = "Student,ID,Section,Raft lab (77),Homework (78),Final Score"
@@ -95,15 +95,18 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 		"student,team\nana,#N/A\n#N/A,#N/A":                           `line 2: #N/A in the column "team" counts as empty`,
 		"student,team\nana,#REF!":                                     `line 2: the column "team" has the spreadsheet error #REF!. Correct or empty the cell`,
 		"student,team\nana,none\nben,None":                            `lines 2 and 3: can't tell whether "none" is a team or means no team. Empty these cells, or write "team none"`,
-		"student,team\nana,red\nben,\ncyd,blue\ndev,":                 "lines 3, 5: there is no team, and every team has only one member. If the cells were merged, repeat the team in each row",
-		"student,team,role\nana,,\n,red,\ngrace,,teacher":             "lines 3-4: not used, because it names no student or has a staff role",
+		"student,team\nana,red\nben,\ncyd,blue\ndev,":                 "merged-teams: 3, 5",
+		"student,team,role\nana,,\n,red,\ngrace,,teacher":             "line 4: not used, because it names no student or has a staff role; unnamed-row: 3",
+		"student,team\n,red":                                          "line 2: the row names no student. Name the student, or delete the row",
+		"student,Groups\nana,red\nben,":                               "",
 		"student,team\nana,red\nana,blue":                             "line 3: an earlier row gives the student another team or folder, and that row counts",
 
 		canvas + "\n,,,Manual Posting,,\nPoints Possible,,,50,10,(read only)\nAna,812,A,,9,90\n\"Student, Test\",9,A,,,": "",
-		canvas + "\nAna,812,A,,,\nBen,#N/A,A,,,":                     `line 3: #N/A in the column "ID" counts as empty; line 3: not used, because the student's ID is missing or invalid`,
-		moodle + "\nParticipant 5,Ana,No submission,,-":              "",
-		moodle + ",Due date\nParticipant 5,Ana,,,-,5. Okt 2026 9:00": "line 2: the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
-		moodle + "\nParticipant 5,Ana,,,yesterday":                   `1 times of submissions can't be read, such as "yesterday". Switch the system to English and download the file again`,
+		canvas + "\nAna,812,A,,,\nBen,#N/A,A,,,":                                                  `line 3: #N/A in the column "ID" counts as empty; line 3: not used, because the student's ID is missing or invalid`,
+		moodle + "\nParticipant 5,Ana,No submission,,-":                                           "",
+		moodle + ",Due date\nParticipant 5,Ana,,,-,5. Okt 2026 9:00":                              "unreadable-due-date: 2",
+		moodle + "\nParticipant 5,Ana,No submission - Extension granted until: 5. Okt 2026 - ,,-": `1 times of submissions can't be read, such as "5. Okt 2026". Switch the system to English and download the file again; unreadable-due-date: 2`,
+		moodle + "\nParticipant 5,Ana,,,yesterday":                                                `1 times of submissions can't be read, such as "yesterday". Switch the system to English and download the file again`,
 	} {
 		name := filepath.Join(t.TempDir(), "list.csv")
 		writeFile(t, name, []byte(table))
@@ -113,6 +116,9 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 		} else {
 			for _, note := range class.Notes {
 				got = append(got, strings.TrimPrefix(note.En, "list.csv: "))
+			}
+			for _, d := range class.tables[0].Doubts {
+				got = append(got, string(d.Kind)+": "+d.Where)
 			}
 		}
 		if strings.Join(got, "; ") != want {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
@@ -29,6 +30,7 @@ func (r *review) checkTables() {
 		if file := latest[source]; len(file.Tables) == 1 {
 			r.checkUnusedTimes(file)
 			r.checkUnusedColumns(file)
+			r.checkDoubts(file)
 		}
 	}
 
@@ -101,6 +103,45 @@ func (r *review) checkUnusedColumns(file *ledger.File) {
 		"%s: these columns are not used: %s. %s. If none should: %s",
 		"%s：这些列没有使用：%s。%s。如果它们都不影响成绩：%s",
 		filepath.Base(file.Source), joinFirstTen(open), remedy, r.confirmFlag()))
+}
+
+// doubtSubject identifies a doubt for its confirmation. Like unusedColumnSubject, it leaves out the table's folder.
+func doubtSubject(source string, d table.Doubt) string { return filepath.Base(source) + ": " + d.Where }
+
+// checkDoubts asks about the sheets and rows of a table that may have been misread. As with an unused column, it can't
+// tell whom they affect.
+func (r *review) checkDoubts(file *ledger.File) {
+	for _, d := range file.Tables[0].Doubts {
+		if !r.updateConfirmation(wholeClass, string(d.Kind), doubtSubject(file.Source, d)) {
+			r.askAboutClass(i18n.Sprintf("%s: %s. If the table is right as it is: %s", "%s：%s。如果表格无需修改：%s",
+				filepath.Base(file.Source), describeDoubt(d), r.confirmFlag()))
+		}
+	}
+}
+
+// describeDoubt returns the cause of a doubt, and its remedy.
+func describeDoubt(d table.Doubt) i18n.Text {
+	switch d.Kind {
+	case table.UnusedSheet:
+		return i18n.Sprintf(
+			`the sheet %q is not used. If it should change grades, save it as a separate table with the column "student"`,
+			`工作表 %q 没有使用。如果它应当影响成绩，请把它另存为含有 "student" 列的表格`, d.Where)
+	case unnamedRow:
+		return i18n.Sprintf(
+			"a row names no student, so its team, times and free days are not used (line %s). Name the student in each row",
+			"第 %s 行没有写学生，所以其中的小组、时间和免罚天数没有使用。请在每一行都写上学生", d.Where)
+	case mergedTeams:
+		return i18n.Sprintf(
+			"every team has only one member, and the other students have no team (line %s). "+
+				"If the cells were merged, repeat the team in each row",
+			"每个小组都只有一名成员，其他学生没有小组（第 %s 行）。如果这些单元格原来是合并的，请在每一行都写上小组", d.Where)
+	case lms.UnreadableDueDate:
+		return i18n.Sprintf(
+			"a student's due date or extension can't be read, so it is not used (line %s). "+
+				"Switch Moodle to English, download the worksheet again, and save it over the old file",
+			"第 %s 行的截止时间或延期无法读取，所以没有使用。请把 Moodle 切换成英文，再重新下载评分表，并覆盖原来的文件", d.Where)
+	}
+	return i18n.Sprintf("%s (%s)", "%s（%s）", d.Kind, d.Where) // a later release has stored this doubt
 }
 
 // checkReplacedWork lists the teams in which one member's code replaces another's from the same download. They may be

@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 )
@@ -34,6 +36,17 @@ func TestWordingOfQuestionsAboutTables(t *testing.T) {
 		fmt.Fprintf(&text, "%s\n%s\n", question.En, question.Zh)
 	}
 	golden.NewTranscript(t).Add("two unused columns, an added one, lost work and a wrong year", text.String())
+}
+
+func TestWordingOfDoubts(t *testing.T) {
+	transcript := golden.NewTranscript(t)
+	for _, d := range []table.Doubt{
+		{Kind: table.UnusedSheet, Where: "Extensions"}, {Kind: unnamedRow, Where: "3"},
+		{Kind: mergedTeams, Where: "3, 5"}, {Kind: lms.UnreadableDueDate, Where: "2-4"},
+	} {
+		text := describeDoubt(d)
+		transcript.Add(string(d.Kind), text.En+"\n"+text.Zh)
+	}
 }
 
 // These tables have all the columns that Canvas and Moodle export. Ada is on time, Bob is a day late, and Chen has

@@ -19,7 +19,7 @@ func (l *labRun) review(r *review) {
 	l.checkGitFiles(r)
 	l.checkNewTeams(r)
 	l.semester.roster.checkUnspentDays(r)
-	l.semester.roster.dropConfirmedColumns(r)
+	l.semester.roster.dropConfirmed(r)
 }
 
 // checkRepeatedFiles lists the files from Canvas that an earlier lab has too. Their names contain the ID of the upload.

@@ -67,7 +67,7 @@ func (s *semesterRun) readRoster() (*courseRoster, error) {
 	// HasFreeDays stays unset, because it turns on the checks for tables of late days that are passed by hand.
 	r := &courseRoster{notes: class.Notes, inDoubtIn: make(map[int]string)}
 	r.list = ledger.Table{Source: s.relative(name), List: true, Rows: t.Rows, Grouping: t.Grouping, KeyColumn: t.KeyColumn}
-	r.list.UnusedColumns = t.UnusedColumns
+	r.list.UnusedColumns, r.list.Doubts = t.UnusedColumns, t.Doubts
 	r.class = new(Course).buildRoster(ledger.Log{{Input: r.input()}}, nil)
 
 	var err error
@@ -161,11 +161,14 @@ func (r *courseRoster) spendFreeDays(lab string, b *GradeBook) {
 	}
 }
 
-// dropConfirmedColumns takes the unused columns that a lab's review has found confirmed out of the roster. Each lab
-// stores its own confirmations, so every later lab would otherwise ask about them again.
-func (c *courseRoster) dropConfirmedColumns(r *review) {
+// dropConfirmed removes the roster's unused columns and doubts if they are confirmed in a lab's review. Each lab stores
+// its own confirmations, so every later lab would otherwise ask about them again.
+func (c *courseRoster) dropConfirmed(r *review) {
 	c.list.UnusedColumns = slices.DeleteFunc(slices.Clone(c.list.UnusedColumns), func(column string) bool {
 		return r.isConfirmed(wholeClass, unusedColumnNote, unusedColumnSubject(c.list.Source, column))
+	})
+	c.list.Doubts = slices.DeleteFunc(slices.Clone(c.list.Doubts), func(d table.Doubt) bool {
+		return r.isConfirmed(wholeClass, string(d.Kind), doubtSubject(c.list.Source, d))
 	})
 }
 

@@ -112,6 +112,9 @@ func applyOverrides(t *table.Table, people []Person) {
 	}
 }
 
+// UnreadableDueDate is a student's due date or extension in a worksheet that can't be read.
+const UnreadableDueDate table.DoubtKind = "unreadable-due-date"
+
 // noteWorksheet adds notes that tell the instructor how the due dates were interpreted, which students share a
 // submission because they are in Moodle's "Default group", and whether the grades must be released.
 func noteWorksheet(t *table.Table, people []Person) {
@@ -136,16 +139,18 @@ func noteWorksheet(t *table.Table, people []Person) {
 	t.Note(lineNumbers(d.undated), i18n.New(
 		"there is no due date, so the course's deadline applies",
 		"没有截止时间，所以使用课程的截止时间"))
-	t.Note(lineNumbers(d.unreadable), i18n.New(
-		"the due date can't be read, and was not used. Switch Moodle to English and download the worksheet again",
-		"截止时间无法读取，没有使用。请把 Moodle 切换成英文，再重新下载评分表"))
 
 	var ungrouped []int
+	unreadable := lineNumbers(d.unreadable)
 	for _, p := range people {
+		if _, _, err := table.Time(p.Extension); p.Extension != "" && err != nil {
+			unreadable = append(unreadable, p.row.Line)
+		}
 		if p.Group == defaultGroup {
 			ungrouped = append(ungrouped, p.row.Line)
 		}
 	}
+	t.Doubt(unreadable, UnreadableDueDate)
 	if len(ungrouped) > 1 {
 		t.Note(ungrouped, i18n.New(
 			"these students are in Moodle's default group, so they share one submission",

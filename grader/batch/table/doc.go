@@ -6,6 +6,6 @@
 // [Time] parse cells.
 //
 // Placeholders such as "-", "n/a" and "#N/A" count as empty, and a merged cell counts for each of its rows. Skipped
-// sheets and rows are listed in Table.Notes. If an expected column contains a spreadsheet error such as #REF!, or a
-// formula without a stored result, Read fails.
+// sheets and rows are listed in Table.Notes or Table.Doubts. If an expected column contains a spreadsheet error such as
+// #REF!, or a formula without a stored result, Read fails.
 package table

@@ -10,10 +10,44 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file reports the rows and cells of a table that can't be used, as notes for the user or as errors.
+// This file reports the rows and cells of a table that can't be used, as notes for the user, as doubts or as errors.
+
+// A Doubt is a part of a file that may have been misread. Unlike a note, it is stored with the table, so that the caller
+// can ask about it until it is corrected or confirmed. It has no message, because a stored message would go out of date.
+type Doubt struct {
+	Kind  DoubtKind `json:"kind"`
+	Where string    `json:"where"` // the name of a sheet, or line numbers such as "3-5, 9"
+}
+
+// A DoubtKind names the cause of a [Doubt]. Callers that know the meaning of a table add their own kinds.
+type DoubtKind string
+
+// UnusedSheet is a visible sheet that has text, but no header row of a table.
+const UnusedSheet DoubtKind = "unused-sheet"
+
+// Doubt adds a doubt about some lines to t.Doubts. It does nothing if lines is empty.
+func (t *Table) Doubt(lines []int, kind DoubtKind) {
+	if ranges, n := formatLines(lines); n > 0 {
+		t.Doubts = append(t.Doubts, Doubt{kind, ranges})
+	}
+}
 
 // Note adds a note such as "lines 3-5, 9: text" to t.Notes. It does nothing if lines is empty.
 func (t *Table) Note(lines []int, text i18n.Text) {
+	switch ranges, n := formatLines(lines); {
+	case n == 1:
+		t.Notes = append(t.Notes, i18n.Sprintf("line %s: %s", "第 %s 行：%s", ranges, text))
+	case strings.HasSuffix(ranges, ellipsis):
+		t.Notes = append(t.Notes, i18n.Sprintf("lines %s (%d in all): %s", "第 %s 行（共 %d 行）：%s", ranges, n, text))
+	case n > 1:
+		t.Notes = append(t.Notes, i18n.Sprintf("lines %s: %s", "第 %s 行：%s", ranges, text))
+	}
+}
+
+const ellipsis = "…"
+
+// formatLines returns a text such as "3-5, 9", and the number of distinct lines. A long list ends with an ellipsis.
+func formatLines(lines []int) (text string, n int) {
 	const maxRanges = 20
 	lines = slices.Compact(slices.Sorted(slices.Values(lines)))
 
@@ -30,15 +64,10 @@ func (t *Table) Note(lines []int, text i18n.Text) {
 		ranges = append(ranges, span)
 	}
 
-	switch {
-	case len(lines) == 1:
-		t.Notes = append(t.Notes, i18n.Sprintf("line %d: %s", "第 %d 行：%s", lines[0], text))
-	case len(ranges) > maxRanges:
-		t.Notes = append(t.Notes, i18n.Sprintf("lines %s, … (%d in all): %s", "第 %s、… 行（共 %d 行）：%s",
-			strings.Join(ranges[:maxRanges], ", "), len(lines), text))
-	case len(ranges) > 0:
-		t.Notes = append(t.Notes, i18n.Sprintf("lines %s: %s", "第 %s 行：%s", strings.Join(ranges, ", "), text))
+	if len(ranges) > maxRanges {
+		ranges = append(ranges[:maxRanges], ellipsis)
 	}
+	return strings.Join(ranges, ", "), len(lines)
 }
 
 // failedLookups lists the values that a formula such as VLOOKUP returns when it finds no match, in several languages.

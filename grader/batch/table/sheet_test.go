@@ -62,7 +62,7 @@ func mergeXML(ranges ...string) string {
 }
 
 // describe reads a table with the columns "id" and "at". It returns each row as "ID=AT", followed by the table's
-// notes. If reading fails, it returns the error message.
+// notes and doubts. If reading fails, it returns the error message.
 func describe(b []byte) string {
 	t, err := Read(b, times)
 	if err != nil {
@@ -75,6 +75,9 @@ func describe(b []byte) string {
 	}
 	for _, note := range t.Notes {
 		all = append(all, note.En)
+	}
+	for _, d := range t.Doubts {
+		all = append(all, string(d.Kind)+": "+d.Where)
 	}
 	return strings.Join(all, " ")
 }
@@ -148,7 +151,7 @@ func TestOtherSheetsAreNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	if got, want := describe(b.Bytes()), `a= sheets not used: "Extensions"`; got != want {
+	if got, want := describe(b.Bytes()), "a= unused-sheet: Extensions"; got != want {
 		t.Errorf("%s, expected %s", got, want)
 	}
 }

@@ -43,8 +43,10 @@ type Table struct {
 	Kind   *Kind
 	Header []string // the cells of the header row, without extra white space
 	Rows   []Row
-	// Notes tells the user which parts of the file were ignored, or needed an assumption.
+	// Notes tells the user which parts of the file were ignored, or needed an assumption. None needs an answer.
 	Notes []i18n.Text
+	// Doubts lists the ignored parts of the file that may be meant to change grades.
+	Doubts []Doubt
 
 	columns map[string]int // indexes in Header, by Column.Key
 }

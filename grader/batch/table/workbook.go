@@ -32,10 +32,11 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 	var found *Table
 	var foundIn string
 	var firstErr error
-	var others []string
+	var hidden []string
+	var unused []Doubt
 	for _, name := range f.GetSheetList() {
 		if visible, err := f.GetSheetVisible(name); err != nil || !visible {
-			others = append(others, strconv.Quote(name))
+			hidden = append(hidden, strconv.Quote(name))
 			continue
 		}
 
@@ -47,7 +48,7 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 		case t == nil:
 			firstErr = cmp.Or(firstErr, err)
 			if !s.isEmpty() {
-				others = append(others, strconv.Quote(name))
+				unused = append(unused, Doubt{UnusedSheet, name})
 			}
 		case err != nil:
 			return nil, err
@@ -63,9 +64,10 @@ func readWorkbook(b []byte, kinds []*Kind) (*Table, error) {
 	if found == nil {
 		return nil, cmp.Or(firstErr, errWorkbook(errors.New("no sheets")))
 	}
-	if others != nil {
-		found.Notes = append(found.Notes, i18n.Sprintf("sheets not used: %s", "没有使用的工作表：%s", strings.Join(others, ", ")))
+	if hidden != nil {
+		found.Notes = append(found.Notes, i18n.Sprintf("sheets not used: %s", "没有使用的工作表：%s", strings.Join(hidden, ", ")))
 	}
+	found.Doubts = append(found.Doubts, unused...)
 	return found, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
@@ -197,18 +198,21 @@ type Table struct {
 	CarriedOver bool `json:"carriedOver,omitempty"`
 	// UnusedColumns names the columns whose data was ignored.
 	UnusedColumns []string `json:"unusedColumns,omitempty"`
+	// Doubts lists the other parts of the file that may have been misread.
+	Doubts []table.Doubt `json:"doubts,omitempty"`
 
 	hash string // caches Hash; "" before the first call
 }
 
-// Hash returns a hash of the table's contents, ignoring Source, List and the unused columns. The result is cached, so
-// the table must not change afterwards.
+// Hash returns a hash of the table's contents, ignoring Source, List, UnusedColumns and Doubts. The result is cached,
+// so the table must not change afterwards.
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
 		contents.Source = ""
 		contents.List = false
 		contents.UnusedColumns = nil
+		contents.Doubts = nil
 		t.hash = Hash(encode(contents))
 	}
 	return t.hash

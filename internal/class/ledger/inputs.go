@@ -384,7 +384,7 @@ func (l Log) Repeats(in *Input) bool {
 		return true
 	}
 
-	if r.lastInputCorrects || slices.ContainsFunc(in.Files(), r.log[:len(l)].hasOtherUnusedColumns) {
+	if r.lastInputCorrects || slices.ContainsFunc(in.Files(), r.log[:len(l)].hasOtherIgnoredParts) {
 		return false
 	}
 	return slices.ContainsFunc(r.log[:len(l)], func(e *Entry) bool {
@@ -396,13 +396,13 @@ func (l Log) Repeats(in *Input) bool {
 	})
 }
 
-// hasOtherUnusedColumns reports whether the instructor has added or deleted only unused columns since a table was last
+// hasOtherIgnoredParts reports whether the instructor has changed only the ignored parts of a table since it was last
 // passed. That leaves File.Contents as it is, but opens or closes a question.
-func (l Log) hasOtherUnusedColumns(file *File) bool {
+func (l Log) hasOtherIgnoredParts(file *File) bool {
 	for _, e := range slices.Backward(l) {
 		if old := e.Input.findFile(file.Source); old != nil && old.Contents == file.Contents {
 			return !slices.EqualFunc(old.Tables, file.Tables, func(a, b *Table) bool {
-				return slices.Equal(a.UnusedColumns, b.UnusedColumns)
+				return slices.Equal(a.UnusedColumns, b.UnusedColumns) && slices.Equal(a.Doubts, b.Doubts)
 			})
 		}
 	}
