@@ -55,7 +55,9 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 			t.Fatal(s.compare(b, done), b.Notes)
 		}
 
-		// Pass some files of another course, and withdraw them.
+		// Pass some files of another course, and withdraw them. That can lower a grade again, whose row then waits, so
+		// compare the files after confirming the open questions.
+		run("--confirm=all")
 		before := gradeFiles(t, out)
 		others := slices.Clone(wrong.commands[r.IntN(len(wrong.commands))])
 		others = others[r.IntN(2):]
@@ -69,6 +71,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 			others[i] = "--withdraw=" + name
 		}
 		run(others...)
+		run("--confirm=all")
 		if !maps.Equal(gradeFiles(t, out), before) {
 			t.Fatalf("%v leaves\n%v\nexpected\n%v", others, gradeFiles(t, out), before)
 		}
