@@ -25,7 +25,8 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	for _, g := range r.Students {
 		was := before[g.ID]
 		shown[g.ID] = was != nil && was.Final == g.Final && was.Submission == g.Submission
-		rescored[g.ID] = was != nil && c.ReplaceGrades && was.isRescoredAs(g)
+		// With several deadlines, Submission is only one of the attempts that count. Another one may have been lost.
+		rescored[g.ID] = was != nil && c.ReplaceGrades && len(c.deadlines) == 0 && was.isRescoredAs(g)
 	}
 
 	for _, s := range r.folder.Students {
