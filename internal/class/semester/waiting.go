@@ -37,9 +37,12 @@ func (w Waiting) Summary() i18n.Text {
 }
 
 func (w Waiting) describe(names string) i18n.Text {
-	return i18n.Sprintf(
-		"Rows that wait: %d. Open questions hold back the grades and reports of %s. "+
-			"To release them, correct or confirm what %s lists, and grade again.",
-		"暂缓上传的行：%d 行。因为还有待解决的问题，上传文件不含 %s 的成绩和报告。请改正或确认 %s 列出的问题，再重新评分。",
-		w.Rows, names, QuestionsFile)
+	state := i18n.Sprintf("Rows that wait: %d. Open questions hold back the grades and reports of %s. ",
+		"暂缓上传的行：%d 行。因为还有待解决的问题，上传文件不含 %s 的成绩和报告。", w.Rows, names)
+	if w.Rows == 0 { // the export already has these students' grades
+		state = i18n.Sprintf("No row waits, but open questions hold back the reports of %s. ",
+			"没有暂缓上传的行，但因为还有待解决的问题，上传文件不含 %s 的报告。", names)
+	}
+	return state.Add(i18n.Sprintf("To release them, correct or confirm what %s lists, and grade again.",
+		"请改正或确认 %s 列出的问题，再重新评分。", QuestionsFile))
 }
