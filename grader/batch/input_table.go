@@ -31,8 +31,8 @@ func (c *Course) readTable(r io.Reader) (*lms.GradeBook, *table.Table, error) {
 			where = i18n.Verbatim(semester.SettingsFile)
 		}
 		return nil, nil, i18n.Errorf(
-			`%v. Or name the file's encoding in %s, such as encoding = "windows-1252" or encoding = "gbk"`,
-			`%v。也可以在 %s 里写明文件的编码，例如 encoding = "gbk" 或 encoding = "windows-1252"`, err, where)
+			`%v. Or name the file's encoding at the top of %s, such as encoding = "windows-1252" or encoding = "gbk"`,
+			`%v。也可以在 %s 的开头写明文件的编码，例如 encoding = "gbk" 或 encoding = "windows-1252"`, err, where)
 	}
 
 	legacy, err := c.tableEncoding()
