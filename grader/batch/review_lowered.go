@@ -25,8 +25,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	for _, g := range r.Students {
 		was := before[g.ID]
 		shown[g.ID] = was != nil && was.Final == g.Final && was.Submission == g.Submission
-		// With several deadlines, Submission is only one of the attempts that count. Another one may have been lost.
-		rescored[g.ID] = was != nil && c.ReplaceGrades && len(c.deadlines) == 0 && was.isRescoredAs(g)
+		rescored[g.ID] = was != nil && c.ReplaceGrades && was.isRescoredAs(g, len(c.deadlines) > 0)
 	}
 
 	for _, s := range r.folder.Students {
@@ -69,8 +68,13 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 }
 
 // isRescoredAs reports whether a grade has fallen to g only because the same code earns fewer points in the tests, and not
-// through a higher penalty.
-func (was *pastGrade) isRescoredAs(g *Grade) bool {
+// through a higher penalty. byPart is set if the parts have separate deadlines.
+func (was *pastGrade) isRescoredAs(g *Grade, byPart bool) bool {
+	// Submission is then only one of the attempts that count, and another one may have been withdrawn. Only a new
+	// maximum shows that the tests have changed.
+	if byPart && g.Max == was.Max {
+		return false
+	}
 	sameShare := math.Abs(g.Final*was.Points-was.Final*g.Points) < 0.01*was.Points
 	return was.Submission == g.Submission && g.Points < was.Points && sameShare
 }
