@@ -11,13 +11,14 @@ import (
 )
 
 // isClosed is like Course.isClosed, but also knows the extensions and free days in the folder's tables. They count
-// even for students who have submitted nothing.
+// even for people who have submitted nothing, or who get no grade: a student who has left passes an extension on to the
+// team, and a name that isn't in the roster may be a misspelling.
 func (f *folder) isClosed(now time.Time) bool {
 	// A student may join a team and so gain its extension. Therefore combine the latest deadline of any student with
 	// the most free days of any student.
 	c := f.course
 	last, freeDays := c.LastDeadline(), c.Late.FreeDays
-	for _, s := range enrolledStudents(f.Roster) {
+	for _, s := range f.Students {
 		freeDays = max(freeDays, c.freeDays(s))
 		for _, p := range f.assignment.lab.Parts {
 			last = laterTime(last, f.teamDeadline([]*roster.Student{s}, p))

@@ -454,6 +454,32 @@ func TestLabWithoutSubmissionsKeepsASharedSeedSecret(t *testing.T) {
 	}
 }
 
+// In both cases the extension belongs to a person without a grade, but lets Bob submit until the end of 2027.
+func TestEveryExtensionKeepsSecrets(t *testing.T) {
+	for name, files := range map[string]map[string]string{
+		"a misspelled name": {"lab1/extensions.csv": "student,extended until\nbobb,2027-12-31 10:00\n"},
+		"a teammate who has left": {
+			"roster.csv":          "student,team,dropped\nada,,\nbob,red,\ncy,red,yes\n",
+			"lab1/extensions.csv": "student,extended until\ncy,2027-12-31 10:00\n",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{
+				"lab1/grade.toml":                 ">>feedback.hidden = ['a/two']\n",
+				"lab1/week1/ada/lab/raft/raft.go": "+-++",
+			})
+			c.edit(files)
+			for year, wantTest := range map[int]bool{2027: false, 2028: true} {
+				c.grade(gradeOn(year, 6, 1))
+				if feedback := c.read(c.out, "lab1/students/ada/feedback.txt"); strings.Contains(feedback, "a/two") != wantTest {
+					t.Errorf("in %d, expected the hidden test: %v, got:\n%s", year, wantTest, feedback)
+				}
+			}
+		})
+	}
+}
+
 func TestFeedbackWithholdsAnErrorOfTheGrader(t *testing.T) {
 	course := &Course{Feedback: FeedbackRules{HideSeeds: true}}
 	record := &Record{Verdict: Ungraded, Reason: i18n.Verbatim("a/two, seed 987654321: out of memory")}
