@@ -383,6 +383,9 @@ func (l *secretLab) checkOwnReports(c *testCourse, now time.Time) {
 			all = append(all, output{name: "the terminal", text: fmt.Sprint(shown.Points)})
 		}
 		expectOutputs(c.T, all, want, withheld)
+		if markdown := all[0].text; strings.Count(markdown, "caps the total") > 1 {
+			c.Errorf("the cap of the total is explained twice:\n%s", markdown)
+		}
 	}
 }
 

@@ -47,8 +47,8 @@ func (a *assignment) gradedParts() (names []string) {
 func (c *Course) Sheet(lab *grader.Lab, res *grader.Result, now time.Time, o report.Options) *export.Sheet {
 	g := c.scoreResult(lab, res)
 	hideTests := !c.isClosed(now)
-	shown, _ := g.cappedResult(hideTests)
-	all, _ := g.cappedResult(false)
+	shown, _ := g.visibleResult(hideTests)
+	all, _ := g.visibleResult(false)
 
 	// The texts about the whole submission must come from the visible tests alone.
 	s := export.Of(shown, o)
