@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/batch"
@@ -102,7 +103,7 @@ func coursesNear(dir string) (all []foundCourse, err error) {
 	}
 
 	for _, file := range tomlFilesNear(dir) {
-		course, err := batch.ReadCourse(file)
+		course, err := batch.ReadCourseWithDue(file, time.Now()) // a course file for Gradescope may have no deadline
 		switch {
 		case err == nil:
 			all = append(all, foundCourse{course, file})
