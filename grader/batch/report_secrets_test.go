@@ -457,6 +457,42 @@ func TestLabWithoutSubmissionsKeepsASharedSeedSecret(t *testing.T) {
 	}
 }
 
+func TestLabThatReusesARevealedSeedWaits(t *testing.T) {
+	for name, answer := range map[string]struct {
+		setting string
+		flags   func(*Options, *semester.Request)
+	}{
+		"a new seed":    {"seeds.first = 123456789\n", func(o *Options, _ *semester.Request) { o.Regrade = AcceptRegrade }},
+		"the same seed": {"", func(_ *Options, r *semester.Request) { r.Confirm = []string{"lab3"} }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{"semester.toml": ">>[seeds]\nfirst = 987654321\n[feedback]\nhide_seeds = true\n"})
+			c.grade(gradeOn(2026, 1, 1))
+			if history := c.read(c.dir, "lab1/history.json"); strings.Contains(history, "987654321") {
+				t.Errorf("the history has a seed that is still secret:\n%s", history)
+			}
+
+			later := gradeOn(2027, 6, 1)
+			for range 2 { // the first two labs reveal their seed together
+				c.expectQuestion(c.grade(later), "")
+			}
+			c.edit(map[string]string{
+				"lab3/grade.toml":                 "lab = '../tests'\ndue = 2027-05-01T23:59:59\n",
+				"lab3/week1/times.csv":            "student,submitted\nada,2027-05-01 10:00\n",
+				"lab3/week1/ada/lab/raft/raft.go": "++++lab3",
+			})
+			for range 2 {
+				c.expectQuestion(c.grade(later), "lab3: Students may know the secret seed, because the feedback of lab1")
+			}
+
+			c.edit(map[string]string{"lab3/grade.toml": ">>" + answer.setting})
+			c.expectQuestion(c.grade(later, answer.flags), "")
+			c.expectQuestion(c.grade(later), "")
+		})
+	}
+}
+
 // In both cases the extension belongs to a person without a grade, but lets Bob submit until the end of 2027.
 func TestEveryExtensionKeepsSecrets(t *testing.T) {
 	for name, files := range map[string]map[string]string{

@@ -29,10 +29,13 @@ import (
 const historyFormat = 2
 
 // A history is the content of history.json. The file is indented and sorted, and contains no time of a run. It changes
-// only where a student's data does, so Git can merge the runs of two assistants.
+// only where a fact does, so Git can merge the runs of two assistants.
 type history struct {
 	Format int    `json:"format"`
 	Lab    string `json:"lab"` // the name of the lab's folder, which reveals a history that was copied from another lab
+	// RevealedSeed is the last seed that the lab's feedback has shown, or 0. The default seed doesn't count. A seed that
+	// is still secret never gets here.
+	RevealedSeed uint64 `json:"revealedSeed,omitempty"`
 	// Class has the notes that concern no single student, in the form of reviewState.Notes.
 	Class    map[string]bool           `json:"class,omitempty"`
 	Students map[string]studentHistory `json:"students"` // by ID

@@ -32,6 +32,8 @@ type labRun struct {
 	lastName string // the name of the lab's folder when its history was written
 	outcome  *semester.LabOutcome
 
+	// revealedEarlier is history.RevealedSeed as it was before this run.
+	revealedEarlier uint64
 	// vanished lists the IDs after --confirm that only the history still has.
 	vanished []string
 
@@ -64,6 +66,7 @@ func (s *semesterRun) newLabRun(files *semester.Lab) (l *labRun, err error) {
 	if err != nil {
 		return nil, err
 	}
+	l.revealedEarlier = l.history.RevealedSeed
 	l.lastName = cmp.Or(l.history.Lab, files.Name)
 	if l.isCopy() {
 		return nil, l.errCopied()

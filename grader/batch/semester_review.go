@@ -14,6 +14,7 @@ import (
 func (l *labRun) review(r *review) {
 	l.semester.roster.checkStrangers(r)
 	l.checkDroppedInTables(r)
+	l.trackRevealedSeed(r)
 	l.checkRepeatedFiles(r)
 	l.checkLaterTimes(r)
 	l.checkGitFiles(r)

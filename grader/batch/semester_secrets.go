@@ -4,6 +4,7 @@ package batch
 // test with which another lab is still graded.
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -51,6 +52,30 @@ func (l *labRun) sharesSecretSeed(other *labRun) bool {
 		return other.spec.Seed == l.spec.Seed
 	}
 	return other.course.Seeds.mayGive(l.spec.Seed, l.course.Seeds.FirstEnv, os.Getenv)
+}
+
+// trackRevealedSeed asks about a secret seed that another lab's feedback has shown in an earlier run. That happens if l
+// joins the course after the other lab has closed. Without such a question, it records whether l now shows its seed.
+func (l *labRun) trackRevealedSeed(r *review) {
+	// The default seed is no secret. And if l has shown the seed itself, it has closed together with the other lab, or
+	// the instructor has answered the question.
+	seed := l.spec.Seed
+	if seed <= 1 || l.revealedEarlier == seed {
+		return
+	}
+
+	i := slices.IndexFunc(l.semester.labs, func(other *labRun) bool { return other.revealedEarlier == seed })
+	if i >= 0 && l.course.HasSecretSeed() && !r.updateConfirmation(wholeClass, "revealed-seed", fmt.Sprint(seed)) {
+		r.askAboutClass(i18n.Sprintf(
+			"Students may know the secret seed, because the feedback of %s has shown it. "+
+				"Give this lab a new secret, and regrade it. To keep the seed: %s",
+			"学生可能已经知道保密种子，因为 %s 的反馈显示过它。请给这个实验换一个保密种子，再重新评分。要保留这个种子：%s",
+			l.semester.labs[i].files.Name, r.confirmFlag()))
+		return
+	}
+	if r.folder.studentView(l.semester.request.Now).showSeeds {
+		l.history.RevealedSeed = seed
+	}
 }
 
 // mayGive reports whether a lab with the rules r may get the given seed of another lab. That seed comes from the
