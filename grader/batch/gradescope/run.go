@@ -388,12 +388,10 @@ func exportGrade(
 		return nil, nil, &ErrNotGraded{grade.Reason.En}
 	}
 	gradesDiffer := slices.ContainsFunc(book.Students, func(g *batch.Grade) bool { return g.Final != grade.Final })
-	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
-	for _, s := range course.Students {
-		extended = extended || s.When != nil
-		// Gradescope gives a whole team one score. If the members' grades differ, ignore the points that the
-		// instructor set or adjusted for single students.
-		if gradesDiffer {
+	if gradesDiffer {
+		// Gradescope gives a whole team one score, so ignore the points that the instructor set or adjusted for single
+		// students.
+		for _, s := range course.Students {
 			s.Points, s.Adjust = nil, 0
 		}
 	}
@@ -406,16 +404,8 @@ func exportGrade(
 		return nil, nil, err
 	}
 
-	// Gradescope reveals hidden tests after its own late due date, but the course file may give students more time. In
-	// that case, keep the tests hidden until the instructor publishes the grades.
-	tests := fields["tests"].([]any)
-	for _, t := range tests {
-		if t := t.(map[string]any); extended && t["visibility"] == "after_due_date" {
-			t["visibility"] = "after_published"
-		}
-	}
 	if seed != nil {
-		fields["tests"] = append(tests, seed)
+		fields["tests"] = append(fields["tests"].([]any), seed)
 	}
 	return fields, grade, nil
 }
