@@ -125,13 +125,11 @@ hidden = ["persistence/two_*"]
 		visibility := x.(map[string]any)["visibility"]
 		byVisibility[visibility] = append(byVisibility[visibility], x)
 	}
-	if hidden := len(byVisibility["after_due_date"]); hidden != 2 {
-		t.Errorf("%d hidden tests, expected 2", hidden)
+	published := byVisibility["after_published"]
+	if len(published) != 3 || !strings.Contains(fmt.Sprint(published[2]), "--seed 4711") {
+		t.Fatalf("expected 2 hidden tests and the seed once the grades are published, got %s", published)
 	}
-	if published := fmt.Sprint(byVisibility["after_published"]); !strings.Contains(published, "--seed 4711") {
-		t.Errorf("expected the seed once the grades are published, got %s", published)
-	}
-	got["tests"] = slices.Concat(byVisibility["visible"], byVisibility["after_due_date"])
+	got["tests"] = slices.Concat(byVisibility["visible"], published[:2])
 	if text, _ := json.Marshal(got); strings.Contains(string(text), "4711") || strings.Contains(string(text), "--seed") {
 		t.Errorf("the secret seed is in the results: %s", text)
 	}

@@ -29,17 +29,16 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 	for _, c := range []struct {
 		rule, users string
 		score       float64
-		visibility  string
 	}{
-		{"", ana, 40, "after_due_date"},
-		{"", ana + `, {"assignment": {"due_date": "2026-10-13T12:00:00Z"}}`, 50, "after_due_date"},
-		{"attempts = 'best'", team, 50, "after_due_date"},
-		{"deadlines.election = 2026-10-01T12:00:00Z", ana, 90, "after_published"},
-		{"late.free_days = 1", ana, 45, "after_published"},
-		{"students.'Ben Brook' = {due = 2026-10-13T12:00:00Z, reason = 'private'}", team, 50, "after_published"},
-		{"students.'ana@example.org' = {points = 80, reason = 'private'}", ana, 80, "after_due_date"},
-		{"students.17 = {adjust = 5, reason = 'private'}", ana, 45, "after_due_date"},
-		{"students.17 = {adjust = 5, reason = 'private'}", team, 40, "after_due_date"},
+		{"", ana, 40},
+		{"", ana + `, {"assignment": {"due_date": "2026-10-13T12:00:00Z"}}`, 50},
+		{"attempts = 'best'", team, 50},
+		{"deadlines.election = 2026-10-01T12:00:00Z", ana, 90},
+		{"late.free_days = 1", ana, 45},
+		{"students.'Ben Brook' = {due = 2026-10-13T12:00:00Z, reason = 'private'}", team, 50},
+		{"students.'ana@example.org' = {points = 80, reason = 'private'}", ana, 80},
+		{"students.17 = {adjust = 5, reason = 'private'}", ana, 45},
+		{"students.17 = {adjust = 5, reason = 'private'}", team, 40},
 	} {
 		g := newMock(t, lab, common+c.rule)
 		g.due = "2026-10-10T12:00:00Z"
@@ -50,8 +49,8 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 		if s.score != c.score {
 			t.Errorf("%s: score %g, expected %g", c.rule, s.score, c.score)
 		}
-		if !strings.Contains(s.shown(t, c.visibility), "agreement/") {
-			t.Errorf("%s: expected the hidden tests with the visibility %s:\n%s", c.rule, c.visibility, s.results)
+		if !strings.Contains(s.shown(t, "after_published"), "agreement/") {
+			t.Errorf("%s: expected the hidden tests once the grades are published:\n%s", c.rule, s.results)
 		}
 
 		// Only the entry for the published grades may have the seed, and nothing may have the instructor's reasons. That
@@ -104,7 +103,7 @@ feedback.hidden = ["agreement/basic"]
 			test, seed   bool
 		}{
 			{[]string{"visible"}, false, false},
-			{[]string{"visible", "after_due_date"}, true, false},
+			{[]string{"visible", "after_due_date"}, false, false},
 			{[]string{"visible", "after_due_date", "after_published"}, true, true},
 		} {
 			text := s.shown(t, stage.visibilities...)

@@ -217,7 +217,7 @@ func checkGradescope(s *Sheet) error {
 		if err := checkFields(m, testRule, "score", "max_score", "status", "name", "number", "visibility"); err != nil {
 			return fmt.Errorf("gradescope: test %d: %w", i, err)
 		}
-		if later := m["visibility"] == "after_due_date"; later != s.Tests[i].Hidden {
+		if later := m["visibility"] == "after_published"; later != s.Tests[i].Hidden {
 			return fmt.Errorf("gradescope: test %d is %v, hidden %v", i, m["visibility"], s.Tests[i].Hidden)
 		}
 		if strings.ContainsAny(m["name"].(string), "\n\r\x00") {
