@@ -457,6 +457,24 @@ func TestLabWithoutSubmissionsKeepsASharedSeedSecret(t *testing.T) {
 	}
 }
 
+func TestCopyOfTheTestsKeepsAHiddenTestSecret(t *testing.T) {
+	c := newTestCourse(t)
+	files := map[string]string{
+		"lab1/grade.toml":                 ">>feedback.hidden = ['a/two']\n",
+		"lab1/week1/ada/lab/raft/raft.go": "+-++",
+		"lab3/grade.toml":                 "lab = '../_copy/tests'\ndue = 2027-12-01T23:59:59\nfeedback.hidden = ['a']\n",
+	}
+	for name, text := range tinyTests {
+		files["_copy/"+name] = text
+	}
+	c.edit(files)
+
+	c.grade(gradeOn(2027, 6, 1))
+	if feedback := c.read(c.out, "lab1/students/ada/feedback.txt"); strings.Contains(feedback, "a/two") {
+		t.Errorf("the feedback reveals a hidden test of lab3:\n%s", feedback)
+	}
+}
+
 func TestLabThatReusesARevealedSeedWaits(t *testing.T) {
 	for name, answer := range map[string]struct {
 		setting string

@@ -10,8 +10,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/class/semester"
 )
 
@@ -88,46 +88,59 @@ func (r *SeedRules) mayGive(seed uint64, variable string, getenv func(string) st
 // sharesHiddenTest reports whether another lab, which has the course file `other`, grades and hides a test that a
 // grades and hides too.
 func (a *assignment) sharesHiddenTest(other *Course) bool {
-	if other.Lab != a.course.Lab || len(other.Feedback.Hidden) == 0 {
+	if len(a.course.Feedback.Hidden) == 0 || len(other.Feedback.Hidden) == 0 {
 		return false
 	}
-	b := newAssignment(other, a.lab, a.year)
-	return slices.ContainsFunc(labTests(a.lab), func(t *script.Test) bool { return a.hides(t) && b.hides(t) })
+	// Each lab of a course may have its own copy of the tests, so they are compared by name, and not by folder.
+	lab := a.lab
+	if other.Lab != a.course.Lab {
+		var err error
+		lab, err = OpenLab(other.Lab)
+		if err != nil || lab.Name != a.lab.Name {
+			return false
+		}
+	}
+
+	own := a.hiddenTestIDs()
+	return slices.ContainsFunc(newAssignment(other, lab, a.year).hiddenTestIDs(), func(id string) bool {
+		return slices.Contains(own, id)
+	})
 }
 
-// hides reports whether t is a hidden test of a graded part.
-func (a *assignment) hides(t *script.Test) bool {
-	return a.gradesPart(t.Part) && a.matchesTest(a.course.Feedback.Hidden, t)
+// hiddenTestIDs returns the hidden tests of the graded parts, in the form "part/name".
+func (a *assignment) hiddenTestIDs() (ids []string) {
+	for _, t := range labTests(a.lab) {
+		if a.gradesPart(t.Part) && a.matchesTest(a.course.Feedback.Hidden, t) {
+			ids = append(ids, t.Part.Name+"/"+t.Name)
+		}
+	}
+	return ids
 }
 
-// SharesSeed reports whether another lab of the same course folder has the seed of c, and keeps it secret. It returns
-// false unless ReadCourse read c from a course folder. getenv looks up the variables that seeds.first_env names.
-func (c *Course) SharesSeed(getenv func(string) string) (bool, error) {
+// SharedSecrets reports whether another lab of the same course folder keeps the seed of c secret too, and whether one
+// hides the same test. Both are false unless c was read from a course folder. `lab` has the tests of c, and getenv looks
+// up the variables that seeds.first_env names.
+func (c *Course) SharedSecrets(lab *grader.Lab, getenv func(string) string) (seed, tests bool, err error) {
 	if !c.ofSemester {
-		return false, nil
+		return false, false, nil
 	}
-	seed, err := c.Seeds.FirstSeed(getenv)
+	ownSeed, err := c.Seeds.FirstSeed(getenv)
 	if err != nil {
-		return false, err
+		return false, false, err
+	}
+	names, err := semester.OtherCourseFiles(filepath.Dir(c.file.Source))
+	if err != nil {
+		return false, false, err
 	}
 
-	labDir := filepath.Dir(c.file.Source)
-	names, err := semester.OtherCourseFiles(labDir)
-	if err != nil {
-		return false, err
-	}
+	a := c.assignmentFor(lab)
 	for _, name := range names {
-		text, err := semester.CourseText(name)
+		other, err := ReadCourseWithDue(name, c.Due.Time) // a lab on Gradescope needs no deadline of its own
 		if err != nil {
-			return false, &CourseError{File: name, Msg: i18n.Message(err)}
+			return false, false, err
 		}
-		other, _, err := decodeCourse(name, text) // a later lab may still lack other settings, such as its deadline
-		if err != nil {
-			return false, err
-		}
-		if other.HasSecretSeed() && other.Seeds.mayGive(seed, c.Seeds.FirstEnv, getenv) {
-			return true, nil
-		}
+		seed = seed || (other.HasSecretSeed() && other.Seeds.mayGive(ownSeed, c.Seeds.FirstEnv, getenv))
+		tests = tests || a.sharesHiddenTest(other)
 	}
-	return false, nil
+	return seed, tests, nil
 }

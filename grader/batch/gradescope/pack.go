@@ -123,11 +123,14 @@ func ReadCourse(name string) (*batch.Course, error) {
 	return batch.ReadCourseWithDue(name, unknownDue)
 }
 
-// sharedSeedFile is an empty file in the zip. It tells the autograder never to show the seed, because another lab of
-// the course has it too, and the autograder can't know when that lab closes.
-const sharedSeedFile = "shared-seed"
+// These empty files in the zip tell the autograder never to show a secret. Another lab of the course has it too, and the
+// autograder can't know when that lab closes.
+const (
+	sharedSeedFile  = "shared-seed"
+	sharedTestsFile = "shared-tests"
+)
 
-// packCourse calls put for the course file, and for the files about its seed.
+// packCourse calls put for the course file, and for the files about its secrets.
 func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) error) error {
 	text, err := semester.CourseText(c.Course)
 	if err != nil {
@@ -156,11 +159,18 @@ func packCourse(c *Contents, put func(name string, mode fs.FileMode, b []byte) e
 		}
 	}
 
-	isShared, err := course.SharesSeed(c.Getenv)
-	if err != nil || !isShared {
+	lab, err := batch.OpenLab(c.Lab)
+	if err != nil {
 		return err
 	}
-	return put(sharedSeedFile, 0o644, nil)
+	sharesSeed, sharesTests, err := course.SharedSecrets(lab, c.Getenv)
+	if err == nil && sharesSeed {
+		err = put(sharedSeedFile, 0o644, nil)
+	}
+	if err == nil && sharesTests {
+		err = put(sharedTestsFile, 0o644, nil)
+	}
+	return err
 }
 
 var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString

@@ -36,8 +36,8 @@ func TestZipHasBuiltInLab(t *testing.T) {
 	}
 }
 
-// The course has two labs. Gradescope can't know when the second one closes, so it must never show a seed of both.
-func TestAutograderNeverShowsASharedSeed(t *testing.T) {
+// The course has two labs. Gradescope can't know when the second one closes, so it must never show a secret of both.
+func TestAutograderNeverShowsASharedSecret(t *testing.T) {
 	if checkLinuxBinary("/bin/sh") != nil {
 		t.Skip("needs a small program for linux/amd64")
 	}
@@ -47,13 +47,27 @@ func TestAutograderNeverShowsASharedSeed(t *testing.T) {
 	lab, err := grader.OpenLab("raft")
 	must(t, err)
 
-	const first = "lab = 'raft'\nparts = ['election']\nseeds.first_env = 'FIRST'\n"
-	for variable, wantSeed := range map[string]bool{"FIRST": false, "COPY": false, "OTHER": true, "UNSET": true} {
+	const first = `lab = 'raft'
+parts = ['election']
+seeds.first_env = 'FIRST'
+feedback.hidden = ['election/many']
+`
+	for _, c := range []struct {
+		second             string
+		wantSeed, wantTest bool
+	}{
+		{"lab = 'kv'\nseeds.first_env = 'FIRST'", false, true},
+		{"lab = 'kv'\nseeds.first_env = 'COPY'", false, true},
+		{"lab = 'kv'\nseeds.first_env = 'OTHER'", true, true},
+		{"lab = 'kv'\nseeds.first_env = 'UNSET'", true, true},
+		{"lab = 'raft'\nfeedback.hidden = ['election']", true, false},
+		{"lab = 'raft'\nfeedback.hidden = ['agreement']", true, true},
+	} {
 		course := t.TempDir()
 		must(t, os.CopyFS(course, fstest.MapFS{
 			"semester.toml":   {},
 			"lab1/grade.toml": {Data: []byte(first)},
-			"lab2/grade.toml": {Data: []byte("lab = 'kv'\nseeds.first_env = '" + variable + "'\n")},
+			"lab2/grade.toml": {Data: []byte(c.second)},
 		}))
 		var b bytes.Buffer
 		file := filepath.Join(course, "lab1", "grade.toml")
@@ -62,11 +76,14 @@ func TestAutograderNeverShowsASharedSeed(t *testing.T) {
 		must(t, err)
 
 		g := newMock(t, lab, first)
+		g.due = "2026-10-10T12:00:00Z"
 		g.root = t.TempDir()
 		must(t, os.CopyFS(filepath.Join(g.root, "source"), z))
 		s := g.submit(october(1), "")
-		if got := bytes.Contains(s.results, []byte("987654321")); got != wantSeed {
-			t.Errorf("lab2 uses %s: the result has the seed: %v, expected %v", variable, got, wantSeed)
+		seed, test := bytes.Contains(s.results, []byte("987654321")), bytes.Contains(s.results, []byte("election/many"))
+		if seed != c.wantSeed || test != c.wantTest {
+			t.Errorf("%q: the result has the seed: %v, and the hidden test: %v; expected %v and %v",
+				c.second, seed, test, c.wantSeed, c.wantTest)
 		}
 	}
 }

@@ -311,12 +311,12 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		// Write a result anyway. The next submission can learn the earlier attempts' outcomes only from this result.
 		fmt.Fprintln(os.Stderr, err) // only instructors see this
 	}
-	seed := seedEntry(course, record.Spec, o)
 	if !comparesAttempts {
-		fields, _, err := exportGrade(store, course, lab, now, seed)
+		fields, _, err := exportGrade(store, course, lab, now)
 		if err != nil {
 			return nil, err
 		}
+		o.scheduleSecrets(fields, course, record.Spec)
 		return json.MarshalIndent(fields, "", "  ")
 	}
 
@@ -328,10 +328,11 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if err := earlier.addTo(store, lab, record); err != nil {
 		return nil, err
 	}
-	fields, grade, err := exportGrade(store, course, lab, now, seed)
+	fields, grade, err := exportGrade(store, course, lab, now)
 	if err != nil {
 		return nil, err
 	}
+	o.scheduleSecrets(fields, course, record.Spec)
 
 	warning := ""
 	for _, line := range earlier.warning(record, grade.Tests) {
@@ -351,19 +352,36 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	return json.MarshalIndent(fields, "", "  ")
 }
 
-// seedEntry returns an entry for the tests in results.json that shows the secret seed once the instructor publishes the
-// grades. It returns nil if there is no secret seed, or if another lab needs it too.
-func seedEntry(course *batch.Course, spec batch.Spec, o *Options) map[string]any {
-	_, err := os.Stat(filepath.Join(o.Root, "source", sharedSeedFile))
-	if !course.HasSecretSeed() || err == nil {
-		return nil
+// scheduleSecrets decides what the fields of results.json reveal once the instructor publishes the grades: the hidden
+// tests and the secret seed, unless another lab needs them too.
+func (o *Options) scheduleSecrets(fields map[string]any, course *batch.Course, spec batch.Spec) {
+	isPacked := func(name string) bool {
+		_, err := os.Stat(filepath.Join(o.Root, "source", name))
+		return err == nil
 	}
 
+	tests := fields["tests"].([]any)
+	if isPacked(sharedTestsFile) {
+		// The visibility "hidden" won't do, because Gradescope would then never show the total.
+		for _, t := range tests {
+			if t := t.(map[string]any); t["visibility"] != "visible" {
+				t["name"] = i18n.New("a hidden test", "隐藏的测试").In(course.Feedback.Lang)
+				delete(t, "output")
+				delete(t, "tags")
+			}
+		}
+	}
+	if course.HasSecretSeed() && !isPacked(sharedSeedFile) {
+		fields["tests"] = append(tests, seedEntry(spec, course.Feedback.Lang))
+	}
+}
+
+// seedEntry returns an entry for the tests in results.json that shows the seed once the grades are published.
+func seedEntry(spec batch.Spec, lang string) map[string]any {
 	flags := fmt.Sprintf("--seed %d", spec.Seed)
 	if spec.Seeds > 0 {
 		flags += fmt.Sprintf(" --seeds %d", spec.Seeds)
 	}
-	lang := course.Feedback.Lang
 	return map[string]any{
 		"name": i18n.New("The seed", "种子").In(lang),
 		"output": i18n.Sprintf("To repeat these runs, use %s and add these flags to grade: %s",
@@ -373,9 +391,9 @@ func seedEntry(course *batch.Course, spec batch.Spec, o *Options) map[string]any
 }
 
 // exportGrade computes the grade for the attempts in store. It returns the grade both as the fields of results.json and
-// as a batch.Grade. Unless `seed` is nil, it becomes the last entry of the tests.
+// as a batch.Grade.
 func exportGrade(
-	store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time, seed map[string]any,
+	store *batch.Store, course *batch.Course, lab *grader.Lab, now time.Time,
 ) (fields map[string]any, _ *batch.Grade, _ error) {
 	book, err := batch.MakeGradeBook(store, course, lab)
 	if err != nil {
@@ -402,10 +420,6 @@ func exportGrade(
 	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", grade.ID+".json"))
 	if err := cmp.Or(err, json.Unmarshal(b, &fields)); err != nil {
 		return nil, nil, err
-	}
-
-	if seed != nil {
-		fields["tests"] = append(fields["tests"].([]any), seed)
 	}
 	return fields, grade, nil
 }
