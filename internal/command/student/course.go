@@ -5,6 +5,7 @@ package student
 
 import (
 	"cmp"
+	"math"
 	"os"
 	"path"
 	"path/filepath"
@@ -132,12 +133,13 @@ func (g *grading) visibleResult(res *grader.Result) (*grader.Result, int) {
 
 // hideSecretSeed keeps the course file's secret seed out of the report and the formats, which students may see in CI.
 // It does so even after the deadline, because only a batch knows all extensions and the course's other labs.
-func (g *grading) hideSecretSeed(f *gradeFlags) error {
+func (c *Commands) hideSecretSeed(g *grading, f *gradeFlags) error {
 	f.show.HideSeeds = g.course != nil && g.course.HasSecretSeed() && g.seed == 0
-	if f.show.HideSeeds && (f.save != "" || f.html != "" || f.prints.enabled) {
+	if f.show.HideSeeds && (c.JSON || f.save != "" || f.html != "" || f.prints.enabled) {
 		return i18n.Errorf(
-			"--save, --html and --prints would reveal the course file's secret seed. Choose a seed with --seed, or use grade view",
-			"--save、--html 和 --prints 会泄露课程文件的保密种子。请用 --seed 指定种子，或改用 grade view")
+			"--json, --save, --html and --prints would reveal the course file's secret seed. "+
+				"Choose a seed with --seed, or use --format or grade view",
+			"--json、--save、--html 和 --prints 会泄露课程文件的保密种子。请用 --seed 指定种子，或改用 --format 或 grade view")
 	}
 	return nil
 }
@@ -181,6 +183,15 @@ func (c *Commands) hiddenTestsLine(hidden int) string {
 	}
 	return c.Tr("Tests that are hidden until submissions close: %d. The points above cover only the visible tests.\n",
 		"停止接受提交之后才显示的测试：%d 项。上面的分数只统计可见的测试。\n", hidden)
+}
+
+// totalLine returns the sentence with the total of res, which includes the hidden tests, as in a batch and the formats.
+func (c *Commands) totalLine(g *grading, res *grader.Result) string {
+	course := *g.course
+	course.Feedback.Hidden = nil
+	all, _ := course.Apply(g.lab, res, time.Now())
+	return c.Tr("With the hidden tests, the total is %g of %g points.", "加上隐藏的测试，总分为 %g 分（满分 %g）。",
+		math.Round(all.Points*100)/100, math.Round(all.Max*100)/100)
 }
 
 // visibleSpec returns g.spec without the tests that the course file hides or drops. It serves the commands that have no

@@ -65,7 +65,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		return err
 	}
 
-	if err := g.hideSecretSeed(f); err != nil {
+	if err := c.hideSecretSeed(g, f); err != nil {
 		return err
 	}
 	f.show.Replay = g.replayCommand

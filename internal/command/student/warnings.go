@@ -64,6 +64,9 @@ func (c *Commands) showResult(
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
 	end := wording.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
+	if hidden > 0 && res.Status != grader.NotGraded {
+		end.Remark = c.totalLine(g, res)
+	}
 	c.FinalReport(o, end).Result(withElapsed(shown, time.Since(c.Started)))
 	if err != nil {
 		return nil, 0, cli.NoVerdict(err)
