@@ -383,6 +383,9 @@ func (l *secretLab) checkOwnReports(c *testCourse, now time.Time) {
 			all = append(all, output{name: "the terminal", text: fmt.Sprint(shown.Points)})
 		}
 		expectOutputs(c.T, all, want, withheld)
+		if markdown := all[0].text; strings.Count(markdown, "caps the total") > 1 {
+			c.Errorf("the cap of the total is explained twice:\n%s", markdown)
+		}
 	}
 }
 
@@ -451,6 +454,86 @@ func TestLabWithoutSubmissionsKeepsASharedSeedSecret(t *testing.T) {
 			t.Errorf("expected the seed: %v, got:\n%s", wantSeed, feedback)
 		}
 		c.edit(map[string]string{"lab3/grade.toml": ">>seeds.first = 123456789\n"})
+	}
+}
+
+func TestCopyOfTheTestsKeepsAHiddenTestSecret(t *testing.T) {
+	c := newTestCourse(t)
+	files := map[string]string{
+		"lab1/grade.toml":                 ">>feedback.hidden = ['a/two']\n",
+		"lab1/week1/ada/lab/raft/raft.go": "+-++",
+		"lab3/grade.toml":                 "lab = '../_copy/tests'\ndue = 2027-12-01T23:59:59\nfeedback.hidden = ['a']\n",
+	}
+	for name, text := range tinyTests {
+		files["_copy/"+name] = text
+	}
+	c.edit(files)
+
+	c.grade(gradeOn(2027, 6, 1))
+	if feedback := c.read(c.out, "lab1/students/ada/feedback.txt"); strings.Contains(feedback, "a/two") {
+		t.Errorf("the feedback reveals a hidden test of lab3:\n%s", feedback)
+	}
+}
+
+func TestLabThatReusesARevealedSeedWaits(t *testing.T) {
+	for name, answer := range map[string]struct {
+		setting string
+		flags   func(*Options, *semester.Request)
+	}{
+		"a new seed":    {"seeds.first = 123456789\n", func(o *Options, _ *semester.Request) { o.Regrade = AcceptRegrade }},
+		"the same seed": {"", func(_ *Options, r *semester.Request) { r.Confirm = []string{"lab3"} }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{"semester.toml": ">>[seeds]\nfirst = 987654321\n[feedback]\nhide_seeds = true\n"})
+			c.grade(gradeOn(2026, 1, 1))
+			if history := c.read(c.dir, "lab1/history.json"); strings.Contains(history, "987654321") {
+				t.Errorf("the history has a seed that is still secret:\n%s", history)
+			}
+
+			later := gradeOn(2027, 6, 1)
+			for range 2 { // the first two labs reveal their seed together
+				c.expectQuestion(c.grade(later), "")
+			}
+			c.edit(map[string]string{
+				"lab3/grade.toml":                 "lab = '../tests'\ndue = 2027-05-01T23:59:59\n",
+				"lab3/week1/times.csv":            "student,submitted\nada,2027-05-01 10:00\n",
+				"lab3/week1/ada/lab/raft/raft.go": "++++lab3",
+			})
+			for range 2 {
+				c.expectQuestion(c.grade(later), "lab3: Students may know the secret seed, because the feedback of lab1")
+			}
+
+			c.edit(map[string]string{"lab3/grade.toml": ">>" + answer.setting})
+			c.expectQuestion(c.grade(later, answer.flags), "")
+			c.expectQuestion(c.grade(later), "")
+		})
+	}
+}
+
+// In both cases the extension belongs to a person without a grade, but lets Bob submit until the end of 2027.
+func TestEveryExtensionKeepsSecrets(t *testing.T) {
+	for name, files := range map[string]map[string]string{
+		"a misspelled name": {"lab1/extensions.csv": "student,extended until\nbobb,2027-12-31 10:00\n"},
+		"a teammate who has left": {
+			"roster.csv":          "student,team,dropped\nada,,\nbob,red,\ncy,red,yes\n",
+			"lab1/extensions.csv": "student,extended until\ncy,2027-12-31 10:00\n",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newTestCourse(t)
+			c.edit(map[string]string{
+				"lab1/grade.toml":                 ">>feedback.hidden = ['a/two']\n",
+				"lab1/week1/ada/lab/raft/raft.go": "+-++",
+			})
+			c.edit(files)
+			for year, wantTest := range map[int]bool{2027: false, 2028: true} {
+				c.grade(gradeOn(year, 6, 1))
+				if feedback := c.read(c.out, "lab1/students/ada/feedback.txt"); strings.Contains(feedback, "a/two") != wantTest {
+					t.Errorf("in %d, expected the hidden test: %v, got:\n%s", year, wantTest, feedback)
+				}
+			}
+		})
 	}
 }
 
