@@ -20,6 +20,7 @@ import (
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 	"github.com/raftlab/raftlab/internal/class/semester"
+	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // Class describes the files that the instructor passed to one command: the students, the locations of their
@@ -145,7 +146,7 @@ func (c *Class) addFolder(dir string) error {
 		if intake.IsSource(u.Path) && !d.Recognised() {
 			return i18n.Errorf(
 				"%s contains %s, so it is a submission and not a folder of submissions. To grade it: grade %s",
-				"%s 里有 %s，所以它是一份提交，而不是存放提交的文件夹。要为它评分：grade %s", dir, u.Path, dir)
+				"%s 里有 %s，所以它是一份提交，而不是存放提交的文件夹。要为它评分：grade %s", dir, u.Path, shell.Quote(dir))
 		}
 	}
 	c.addDownload(d, dir)
