@@ -81,7 +81,7 @@ grade:
           git diff --binary --no-renames HEAD >results/course.patch
           echo "Unpack the artifact, run git apply --index --3way results/course.patch, and commit."
         fi
-        [ ! -e results/unresolved.txt ] || fail "Some grades may be wrong. Read the open questions before you upload."
+        [ ! -e results/unresolved.txt ] || fail "Answer the open questions. The uploads leave out the grades in doubt."
       fi
       exit "${code:-0}"
 

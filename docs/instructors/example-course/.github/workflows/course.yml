@@ -137,5 +137,5 @@ jobs:
     steps:
       - name: Report the open questions
         run: |
-          echo "::error::Some grades may be wrong. Read the open questions in the summary before you upload."
+          echo "::error::Answer the open questions in the summary. The uploads leave out the grades in doubt."
           exit 1
