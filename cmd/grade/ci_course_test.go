@@ -235,7 +235,7 @@ func TestCourseJobsGradeTheExample(t *testing.T) {
 			push(applyPatch, "", 0, true, "Changed grades: 0")
 			mustRunScript(t, clone, "test ! -e results/course.patch")
 			mustRunScript(t, clone, "rmdir results/*/costs") // a grading would have left its cost
-			mustRunScript(t, course, `diff -r -x .git -x results -x traces . "$LAPTOP"`, "LAPTOP="+laptop)
+			mustRunScript(t, course, `diff -r -x .git -x .lock -x results -x traces . "$LAPTOP"`, "LAPTOP="+laptop)
 
 			// A lowered grade is an open question, until a confirmation reaches the repository.
 			push("echo 'late.free_days = 0' >>lab2/grade.toml", "", 1, true, "lab2, bob: 18 → 16")
