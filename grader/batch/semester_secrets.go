@@ -135,7 +135,7 @@ func (c *Course) SharedSecrets(lab *grader.Lab, getenv func(string) string) (see
 
 	a := c.assignmentFor(lab)
 	for _, name := range names {
-		other, err := ReadCourseWithDue(name, c.Due.Time) // a lab on Gradescope needs no deadline of its own
+		other, err := ReadCourseWithDue(name, c.Due.Time) // Gradescope may supply the deadline
 		if err != nil {
 			return false, false, err
 		}
