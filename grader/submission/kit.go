@@ -24,17 +24,10 @@ import (
 func (t *Tree) addKit() error {
 	own := t.code.testerPersister
 	err := fs.WalkDir(kit.FS, ".", func(p string, e fs.DirEntry, err error) error {
-		if err == nil && e.Name() == "testdata" {
-			return fs.SkipDir
-		}
-		isSource := path.Ext(p) == ".go" && !strings.HasSuffix(p, "_test.go")
-		if err != nil || e.IsDir() || !isSource {
+		if err != nil || e.IsDir() {
 			return err
 		}
-		name, rest, ok := strings.Cut(p, "/")
-		if !ok {
-			return nil // the top-level files of labs/kit only embed its packages
-		}
+		name, rest, _ := strings.Cut(p, "/")
 
 		src, err := fs.ReadFile(kit.FS, p)
 		if err != nil {
@@ -143,7 +136,7 @@ func kitDir(name string) *dir {
 	d := new(dir)
 	files, _ := fs.Glob(kit.FS, name+"/*.go") // the pattern is well-formed
 	for _, file := range files {
-		if src, err := fs.ReadFile(kit.FS, file); err == nil && !strings.HasSuffix(file, "_test.go") {
+		if src, err := fs.ReadFile(kit.FS, file); err == nil {
 			d.sources = append(d.sources, source{name: file, src: src})
 		}
 	}

@@ -5,7 +5,12 @@ import "embed"
 // FS contains the source of the kit's packages, with one folder for each package. Their import paths start with the
 // constant Import.
 //
-//go:embed guest kvapi labgob labrpc raftapi rand sched sync tester wire
+// It has no tests, which every browser would download. A pattern can't exclude "_test.go", so a folder with tests
+// leaves out the names that end in "t.go", and lists its other files with that ending.
+//
+//go:embed kvapi labrpc raftapi sched tester
+//go:embed guest/*[^t].go labgob/*[^t].go rand/*[^t].go sync/*[^t].go wire/*[^t].go
+//go:embed guest/state_element.go wire/digest.go
 var FS embed.FS
 
 // Core contains the source of package coreraft. It is only compiled into modules in which the reference Raft replaces

@@ -5,11 +5,35 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/raftlab/raftlab/internal/dev/tier"
 )
+
+func TestFSHasExactlyTheSources(t *testing.T) {
+	var want, got []string
+	for _, pkg := range slices.Sorted(slices.Values(append(Framework(), Runtime()...))) {
+		files, _ := fs.Glob(os.DirFS("."), pkg+"/*.go") // the pattern is well-formed
+		want = append(want, slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "_test.go") })...)
+	}
+
+	err := fs.WalkDir(FS, ".", func(p string, e fs.DirEntry, err error) error {
+		if err == nil && !e.IsDir() {
+			got = append(got, p)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("correct the go:embed lines of FS (-sources +embedded):\n%s", diff)
+	}
+}
 
 // The kit is compiled as part of the student's Go module, so it must work with the language version in the student's
 // go.mod.
@@ -30,8 +54,7 @@ func TestKitCompilesWithOldVersionsOfTheLanguage(t *testing.T) {
 
 			// Copy the kit into a module that is named like MIT's, and rewrite its imports.
 			err := fs.WalkDir(FS, ".", func(p string, e fs.DirEntry, err error) error {
-				if err != nil || e.IsDir() || !strings.HasSuffix(p, ".go") ||
-					strings.HasSuffix(p, "_test.go") || strings.Contains(p, "testdata") {
+				if err != nil || e.IsDir() {
 					return err
 				}
 				b, err := fs.ReadFile(FS, p)
