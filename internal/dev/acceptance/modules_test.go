@@ -89,7 +89,7 @@ func TestModuleProblemNamesTheImport(t *testing.T) {
 		"a ported file":     {set("x_linux.go", "package note\n//go:linkname a b\n"), "//go:linkname is not allowed"},
 		"too many files":    {func(f fstest.MapFS) { addModuleFiles(f, 4, 150) }, "600 Go files in other modules"},
 		"a crowded package": {func(f fstest.MapFS) { addModuleFiles(f, 1, 300) }, "200 Go files"},
-		"too much data":     {set("verb.txt", strings.Repeat("\x00", 1<<20)), "bytes in total"},
+		"too much data":     {set("verb.txt", strings.Repeat("\x00", 1<<20)), "4 MiB in total"},
 		"an embedded link": {func(f fstest.MapFS) {
 			f[note+"verb.txt"] = &fstest.MapFile{Data: []byte("posix.go"), Mode: fs.ModeSymlink}
 			set("use.go", "package note\nvar _ = verb")(f)
