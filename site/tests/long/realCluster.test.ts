@@ -91,7 +91,7 @@ test('the finished steps run as a cluster, and grade batch accepts their zip', a
     cwd: dir,
     timeout: COMMAND_TIMEOUT_MS,
   });
-  assert.match(readFileSync(join(dir, 'results/grades.csv'), 'utf8'), /^ada,,,graded,20,20,/m);
+  assert.match(readFileSync(join(dir, 'results/grades.csv'), 'utf8'), /^"ada",,,"graded",20,20,/m);
 });
 
 test('the zip of the key/value lab has the store, and a failed download of the program loses no code', async () => {
