@@ -70,7 +70,8 @@ func TestGitIgnoresTheLockOfACourse(t *testing.T) {
 	var listed []byte
 	for _, args := range [][]string{{"init", "-q"}, {"ls-files", "--others", "--exclude-standard"}} {
 		var err error
-		if listed, err = exec.Command("git", append([]string{"-C", c.dir}, args...)...).Output(); err != nil {
+		listed, err = exec.Command("git", append([]string{"-C", c.dir}, args...)...).Output()
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

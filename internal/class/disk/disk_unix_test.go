@@ -40,7 +40,7 @@ func TestPermissions(t *testing.T) {
 	}
 }
 
-// Root may write any file, and give it away. Other users may do neither.
+// Only root may write a read-only file, or change the owner of a file.
 func TestTheFileOfItsOwner(t *testing.T) {
 	enter(t, map[string]string{"file": "old"})
 	if os.Getuid() != 0 {

@@ -35,7 +35,8 @@ type step struct {
 func (s *step) prepare(needsBackup bool) (err error) {
 	s.target = s.name
 	if s.write != nil {
-		if s.target, err = resolve(s.name); err != nil {
+		s.target, err = resolve(s.name)
+		if err != nil {
 			return pathError(s.name, err)
 		}
 	}
@@ -50,7 +51,8 @@ func (s *step) prepare(needsBackup bool) (err error) {
 		return i18n.Errorf("%s is not a regular file", "%s 不是普通文件", s.name)
 	case needsBackup:
 		// With a copy on the disk, undo needs no space. Renaming the file instead would make it vanish for a moment.
-		if s.backup, err = s.writeTemp(s.copyOld); err != nil {
+		s.backup, err = s.writeTemp(s.copyOld)
+		if err != nil {
 			return err
 		}
 	}

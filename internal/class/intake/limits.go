@@ -38,7 +38,7 @@ type budget struct {
 
 func newBudget(limit int64) budget { return budget{limit, make(limits.Usage)} }
 
-// spend charges an amount to a path, and reports whether the limit still holds.
+// spend adds an amount to the usage of the named file, and reports whether the total is still within the limit.
 func (b *budget) spend(name string, amount int64) bool {
 	b.usage[name] += amount
 	b.left -= amount

@@ -15,7 +15,7 @@ const userFolders = "cmd/grade internal/command internal/learn internal/class gr
 // writesInPlace lists the functions that leave a partial file or folder behind if they fail.
 var writesInPlace = []string{"os.WriteFile", "os.Create", "os.CopyFS", "os.OpenFile"}
 
-// mayWriteInPlace has the exceptions, which are folders or single functions, and their reasons.
+// mayWriteInPlace maps each folder or function that may call one of writesInPlace to the reason.
 var mayWriteInPlace = map[string]string{
 	"internal/class/disk":                   "implements the atomic writes",
 	"internal/learn/realcluster/lab":        "is copied into learners' modules, and can't import our packages",
