@@ -83,13 +83,13 @@ func TestEveryMITTestHasACounterpart(t *testing.T) {
 	}
 }
 
-// The tests of the lab shardkv differ between course years. A test name from an earlier release of raftlab must still
-// select exactly one test.
-func TestReleasedNamesOfShardTestsWorkInEveryYear(t *testing.T) {
+// The tests of the lab shardkv differ between course years. A name that a course file may have for several years
+// must select exactly one test in each.
+func TestNamesOfShardTestsWorkInEveryYear(t *testing.T) {
 	always := strings.Fields(`shards/static shards/join_leave shards/snapshot shards/miss_change shards/concurrent
 		shards/crashes shards/unreliable shards/shared shards/walk shards/interrupted challenges/delete challenges/unaffected`)
-	old := strings.Fields("controller/basic controller/move controller/concurrent controller/few_moves controller/same_everywhere")
-	recent := strings.Fields("recovery/unfinished recovery/crashes fencing/returns fencing/rivals fencing/overtaken")
+	old := strings.Fields("controller/basic controller/concurrent")
+	recent := strings.Fields("recovery/unfinished fencing/returns fencing/rivals")
 
 	lab := mustOpen(t, "shardkv")
 	for edition, names := range map[string][]string{

@@ -24,7 +24,6 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
-	"github.com/raftlab/raftlab/internal/lab/frozen"
 	"github.com/raftlab/raftlab/internal/lab/score"
 	"github.com/raftlab/raftlab/internal/sandbox/limits"
 )
@@ -178,19 +177,11 @@ func (r *Reproducer) Lab() (*Lab, error) {
 	if err != nil {
 		return nil, &script.Error{Pos: "lab", Msg: err.Error()}
 	}
-	if lab, err := ReadLab(files); err == nil {
+	return ReadStoredLab(files, func(lab *Lab) bool {
 		part, name, _ := strings.Cut(r.Test, "/")
-		if _, err := lab.test(part, name); err == nil {
-			return lab, nil
-		}
-	}
-
-	// An earlier release may have run a test that the lab now drops under the name of its predecessor.
-	files, err = frozen.WithLegacyRule(files)
-	if err != nil {
-		return nil, err
-	}
-	return ReadLab(files)
+		_, err := lab.test(part, name)
+		return err == nil
+	})
 }
 
 // Program loads the server that failed. The machine code is cached in cacheDir, unless that is "".
@@ -396,6 +387,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 			return nil, fmt.Errorf("failure.json: %v", err)
 		}
 	}
+	r.addMissingBaseLabs()
 
 	wasm := r.wasm
 	sum := sha256.Sum256(wasm)

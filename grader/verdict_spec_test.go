@@ -25,7 +25,7 @@ func plannedTests(t *testing.T, edition submission.Edition, s Spec) (names []str
 
 func plannedTestsIn(t *testing.T, files fs.FS, edition submission.Edition, s Spec) (names []string, skipped int) {
 	t.Helper()
-	lab, err := ReadLab(files)
+	lab, err := ReadStoredLab(files, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,8 +124,8 @@ func TestMovedTestKeepsItsName(t *testing.T) {
 	}
 }
 
-// A test declared with after = "persistence" needs part 3C, so "3A" alone doesn't select it. raftlab's own name for
-// the part or the test does select it.
+// In a stored lab, a test with after = "persistence" needs part 3C, so "3A" alone doesn't select it. raftlab's own name
+// for the part or the test does select it.
 func TestCourseNamesSkipTestsOfLaterParts(t *testing.T) {
 	edition := submission.Edition{Name: "6.5840-2024", Number: "3"}
 	lab := fstest.MapFS{
@@ -155,6 +155,11 @@ test(lambda c: None, name = "two_of_three", after = "persistence")`)},
 // The test persistence/copies replaces the removed test election/voter_restarts, so the old name selects it. A broader
 // pattern that only happens to match the old name doesn't.
 func TestOldNamesLeadToReplacements(t *testing.T) {
+	files := fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "own", parts = ["raft/election.star", "p.star"])`)},
+		"p.star": {Data: []byte(`part("persistence")
+test(lambda c: None, name = "copies", replaces = ["election/voter_restarts"])`)},
+	}
 	for _, c := range []struct {
 		match string
 		want  bool
@@ -164,35 +169,14 @@ func TestOldNamesLeadToReplacements(t *testing.T) {
 		{"election/", false},
 		{"election", false},
 	} {
-		names, _ := plannedTests(t, submission.Edition{}, Spec{Match: regexp.MustCompile(c.match)})
+		names, _ := plannedTestsIn(t, files, submission.Edition{}, Spec{Match: regexp.MustCompile(c.match)})
 		if got := slices.Contains(names, "persistence/copies"); got != c.want {
 			t.Errorf("%s: selected %v, expected persistence/copies: %v", c.match, names, c.want)
 		}
 	}
 
-	lab, err := OpenLab("raft")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if x, err := lab.test("election", "late_votes"); err != nil || x.Name != "votes_of_old_terms" {
-		t.Errorf("expected election/votes_of_old_terms, found %+v, %v", x, err)
-	}
-}
-
-func TestSweepsReplaceTestsOfServices(t *testing.T) {
-	for _, old := range []struct{ lab, part, test string }{
-		{"kv", "faults", "lost_index"},
-		{"kv", "snapshots", "restarts"},
-		{"lock", "leases", "next_lease"},
-		{"lock", "leases", "walk"},
-	} {
-		lab, err := OpenLab(old.lab)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if x, err := lab.test(old.part, old.test); err != nil || x.Part.Name != old.part || x.Name != "sweep" {
-			t.Errorf("%v: expected the part's sweep, found %+v, %v", old, x, err)
-		}
+	if x, err := mustReadLab(t, files).test("election", "voter_restarts"); err != nil || x.Name != "copies" {
+		t.Errorf("expected persistence/copies, found %+v, %v", x, err)
 	}
 }
 

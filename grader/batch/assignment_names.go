@@ -16,7 +16,6 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/class/coursefile"
-	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // resolvedNames holds the meaning of a course file's names in one lab and course year.
@@ -162,7 +161,7 @@ func (r *nameResolver) resolveReplaced(use nameUse, patterns []string) (names []
 			stillExists := func(other *script.Test) bool { return slices.Contains(other.Names(), old) }
 			if matchesAny(patterns, old) && !matchesAny(patterns, t.Names()...) && !slices.ContainsFunc(tests, stillExists) {
 				names = append(names, old)
-				r.names.notes = append(r.names.notes, frozen.ReplacedNote(use.setting, old, t.Names()[0]))
+				r.names.notes = append(r.names.notes, script.ReplacedNote(use.setting, old, t.Names()[0]))
 			}
 		}
 	}
@@ -217,5 +216,5 @@ func (a *assignment) matchesTest(patterns []string, t *script.Test) bool {
 
 // testPoints returns the points that the course file gives to the single test t, and whether it gives any.
 func (a *assignment) testPoints(t *script.Test) (points float64, ok bool) {
-	return frozen.ReplacedPoints(a.names.points, t.Names(), t.Replaces)
+	return script.ReplacedPoints(a.names.points, t.Names(), t.Replaces)
 }

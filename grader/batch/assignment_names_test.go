@@ -2,7 +2,6 @@ package batch
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,7 +15,6 @@ import (
 	"github.com/raftlab/raftlab/internal/checkout/courselabs"
 	"github.com/raftlab/raftlab/internal/checkout/courseyear"
 	"github.com/raftlab/raftlab/internal/class/ledger"
-	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -146,7 +144,7 @@ func TestNamesOutsideTheCourseYear(t *testing.T) {
 		err = c.Validate("grade.toml", lab)
 		spec, _ := NewSpec(c, lab, "")
 		slices.Sort(spec.Parts)
-		if got := fmt.Sprint(spec.Parts, c.Renamed, err); !strings.Contains(got, want) {
+		if got := fmt.Sprint(spec.Parts, c.NameNotes, err); !strings.Contains(got, want) {
 			t.Errorf("%s\ngot %s, want %s", text, got, want)
 		}
 	}
@@ -239,23 +237,6 @@ func markAsLegacy(t *testing.T, s *Store) {
 	}
 }
 
-// releasedTests returns the contents of testdata/released-tests.txt as "part/test", by lab.
-func releasedTests(t *testing.T) map[string][]string {
-	text, err := os.ReadFile("testdata/released-tests.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := make(map[string][]string)
-	for line := range strings.Lines(string(text)) {
-		if words := strings.Fields(line); len(words) > 0 && words[0] != "#" {
-			for _, test := range words[2:] {
-				all[words[0]] = append(all[words[0]], words[1]+"/"+test)
-			}
-		}
-	}
-	return all
-}
-
 // extendLab returns a lab with all parts of a built-in one, and with more arguments for lab(...).
 func extendLab(t *testing.T, base *grader.Lab, arguments string) *grader.Lab {
 	t.Helper()
@@ -271,47 +252,30 @@ func extendLab(t *testing.T, base *grader.Lab, arguments string) *grader.Lab {
 	return lab
 }
 
-// Each name that a release gave to a test has an effect, and the same one in a course file and in a lab.
-func TestReleasedTestNamesKeepWorking(t *testing.T) {
+// A test's name has the same effect in a course file and in a lab, also if another test replaces it in some years.
+func TestNamesMeanTheSameInCourseFilesAndLabs(t *testing.T) {
 	t.Parallel()
-	released := releasedTests(t)
-	for _, labName := range labs.Names {
+	weights := func(lab *grader.Lab, course string) (all string) {
+		for _, g := range emptyGrade(t, lab, validCourse(t, lab, course)).Tests {
+			all += fmt.Sprintf("%s/%s:%g ", g.Part, g.Name, round(g.Max))
+		}
+		return all
+	}
+
+	for labName, name := range map[string]string{"raft": "election/initial", "shardkv": "shards/join_leave"} {
 		lab := mustOpenLab(t, labName)
-		weights := func(lab *grader.Lab, course string) (all string) {
-			for _, g := range emptyGrade(t, lab, validCourse(t, lab, course)).Tests {
-				all += fmt.Sprintf("%s/%s:%g ", g.Part, g.Name, round(g.Max))
-			}
-			return all
-		}
-
-		current := make(map[string]bool)
-		for _, p := range lab.Parts {
-			for _, test := range p.Tests {
-				name := test.Names()[0]
-				current[name] = true
-				if !slices.Contains(released[labName], name) {
-					t.Errorf("add %s of the lab %s to testdata/released-tests.txt", name, labName)
-				}
-			}
-		}
-
 		usual := weights(lab, "")
-		for i, name := range released[labName] {
-			if current[name] && i > 0 && !tier.All() {
-				continue // each name needs two labs, so try only the first name and the former ones, which are at risk
+		dropped := weights(extendLab(t, lab, fmt.Sprintf("drop = [%q]", name)), "")
+		raised := weights(extendLab(t, lab, fmt.Sprintf("points = {%q: 77}", name)), "")
+		for course, want := range map[string]string{
+			fmt.Sprintf("tests.drop = [%q]", name): dropped,
+			fmt.Sprintf("points.%q = 77", name):    raised,
+		} {
+			if got := weights(lab, course); got != want || got == usual {
+				t.Errorf("%s, %s:\nthe course file gives %s\nthe lab gives %s", labName, course, got, want)
 			}
-			dropped := weights(extendLab(t, lab, fmt.Sprintf("drop = [%q]", name)), "")
-			raised := weights(extendLab(t, lab, fmt.Sprintf("points = {%q: 77}", name)), "")
-			for course, want := range map[string]string{
-				fmt.Sprintf("tests.drop = [%q]", name): dropped,
-				fmt.Sprintf("points.%q = 77", name):    raised,
-			} {
-				if got := weights(lab, course); got != want || got == usual {
-					t.Errorf("%s, %s:\nthe course file gives %s\nthe lab gives %s", labName, course, got, want)
-				}
-			}
-			validCourse(t, lab, fmt.Sprintf("tests.drop = [%q]", name+"*"))
 		}
+		validCourse(t, lab, fmt.Sprintf("tests.drop = [%q]", name+"*"))
 	}
 }
 
@@ -343,7 +307,7 @@ func TestStoredLabKeepsItsRuleForReplacedTests(t *testing.T) {
 
 		packed, _ = packLab(stored)
 		files, _ := zipFS(packed)
-		received, err := grader.ReadLab(files)
+		received, err := grader.ReadStoredLab(files, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

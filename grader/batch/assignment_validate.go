@@ -23,8 +23,8 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 	}
 
 	for _, note := range a.names.notes {
-		if !slices.Contains(c.Renamed, note) {
-			c.Renamed = append(slices.Clip(c.Renamed), note)
+		if !slices.Contains(c.NameNotes, note) {
+			c.NameNotes = append(slices.Clip(c.NameNotes), note)
 		}
 	}
 	return nil

@@ -90,9 +90,9 @@ type Course struct {
 	// these warnings. They are about lowered grades, and about assumptions that were made for unclear input.
 	Confirm []string `toml:"-"`
 
-	// Renamed contains a hint for each outdated setting name or value in the file. [Course.Validate] adds hints for
-	// outdated names of parts and tests.
-	Renamed []i18n.Text `toml:"-"`
+	// NameNotes explains each name that stands for another part or test than the instructor may expect.
+	// [Course.Validate] sets it.
+	NameNotes []i18n.Text `toml:"-"`
 
 	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
 	zone        *time.Location       // nil without a TimeZone
@@ -273,22 +273,17 @@ func decodeCourse(name string, b []byte) (*Course, []byte, error) {
 	}
 	b = coursefile.CleanPasted(text)
 
-	var file struct {
-		Course
-		OldProfile string `toml:"profile"`
-	}
+	var c Course
 	d := toml.NewDecoder(bytes.NewReader(b)).DisallowUnknownFields()
-	if err := d.Decode(&file); err != nil {
-		return nil, nil, courseError(name, text, reflect.TypeOf(file), err)
+	if err := d.Decode(&c); err != nil {
+		return nil, nil, courseError(name, text, reflect.TypeFor[Course](), err)
 	}
 
-	c := file.Course
 	c.rawSettings, err = coursefile.Decode(norm.NFC.String(text))
 	if err != nil {
 		// Unicode normalization merged two keys that differ only in how they encode an accent. Use the original text.
 		c.rawSettings, _ = coursefile.Decode(text)
 	}
-	c.applyOldNames(name, b, file.OldProfile)
 	return &c, b, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/fstest"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
@@ -125,16 +126,19 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 }
 
-// A course file may name tests that no longer exist. Its settings then apply to the tests that replaced them. Here,
-// "two_of_three" and "copies" replace the tests in tests.drop. "votes_of_old_terms" replaces "stale_votes" and
-// "late_votes", and so is worth 3 + 4 points.
+// A course file may name tests that no longer exist. Its settings then apply to the tests that replaced them.
 func TestCourseKnowsReplacedTests(t *testing.T) {
-	lab, err := OpenLab("")
+	lab, err := grader.ReadLab(fstest.MapFS{
+		"lab.star": {Data: []byte(`lab(name = "mine", parts = ["p.star"])`)},
+		"p.star": {Data: []byte(`part("p", points = 10)
+test(lambda c: None, name = "dropped", replaces = ["q/a"])
+test(lambda c: None, name = "merged", replaces = ["p/b", "p/c"])`)},
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	c, err := ParseCourse("grade.toml", []byte(`tests.drop = ["election/restarts", "election/term_survives"]
-points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
+	c, err := ParseCourse("grade.toml", []byte(`tests.drop = ["q/a"]
+points = {"p/b" = 3, "p/c" = 4}`))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -146,7 +150,7 @@ points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
 	for _, x := range c.assignmentFor(lab).score(lab, Entry{}, &Record{}).Tests {
 		points[x.Name] = x.Max
 	}
-	for name, want := range map[string]float64{"two_of_three": 0, "copies": 0, "votes_of_old_terms": 7} {
+	for name, want := range map[string]float64{"dropped": 0, "merged": 7} {
 		if points[name] != want {
 			t.Errorf("%s: Max = %g, want %g", name, points[name], want)
 		}

@@ -75,7 +75,6 @@ func readCourseOfLab(name, sharedFile string, due time.Time) (*Course, error) {
 	}
 
 	c.ofSemester = true
-	c.Renamed = append(shared.Renamed, own.Renamed...)
 	c.file = &ledger.Course{Source: absolutePath(name), Text: string(merged)}
 	return c, nil
 }

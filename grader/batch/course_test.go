@@ -1,9 +1,9 @@
 package batch
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -27,7 +27,7 @@ func TestCourseFile(t *testing.T) {
 		{"[students]\nann = {why = 1}\n", "x.toml:2: unknown setting students.ann.why; expected one of due"},
 		{"[students.ann]\nwhy = 1\n", "x.toml:2: unknown setting students.ann.why; expected one of due, points, reason"},
 		{"[\"\"]\nx = 1\n", "x.toml:1: unknown setting ; expected one of title"},
-		{"profile = \"6.5840-1999\"\n", "x.toml: edition: expected one of"},
+		{"edition = \"6.5840-1999\"\n", "x.toml:1: edition: expected one of"},
 		{"[seeds]\nfirst = \"one\"\n", "x.toml:2: "},
 		{"time_zone = 'New York'", "x.toml:1: time_zone: expected a time zone"},
 		{"time_zone = 'UTC'\ndue = 2026-10-01", "x.toml:2: due: expected a time"},
@@ -59,21 +59,28 @@ func TestCourseFile(t *testing.T) {
 	}
 }
 
-// A course file that uses the old names of settings keeps its meaning, and gets hints about the new names.
-func TestRenamedSettings(t *testing.T) {
-	c, err := ParseCourse("x.toml", []byte("lab = 'kv'\nprofile = '6.5840-2024'\nraft = 'core'\n"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if c.Profile != "6.5840-2024" || c.Raft != grader.ReferenceRaft {
-		t.Errorf("edition %q and Raft %q, expected 6.5840-2024 and reference", c.Profile, c.Raft)
-	}
-	hints := []i18n.Text{
-		{En: "x.toml:2: profile is now edition", Zh: "x.toml:2：profile 现在写作 edition"},
-		{En: "x.toml:3: raft = core is now raft = reference", Zh: "x.toml:3：raft = core 现在写作 raft = reference"},
-	}
-	if !slices.Equal(c.Renamed, hints) {
-		t.Errorf("hints %v, expected %v", c.Renamed, hints)
+// Only the results folder's copy of a course file may have the old names of settings.
+func TestStoredCourseWithOldNames(t *testing.T) {
+	const rest = "\nlab = 'kv'\ndue = 2026-10-01T23:59:00+02:00\n[points]\n'faults/walk' = 3\n"
+	for _, x := range []struct {
+		text, year string
+		raft       grader.Raft
+	}{
+		{"profile = '6.5840-2024'\nraft = 'core'", "6.5840-2024", grader.ReferenceRaft},
+		{"Profile = '6.5840-2024'\nEdition = 'raftlab'", "raftlab", ""},
+		{"Raft = 'own'", "", grader.SubmittedRaft},
+	} {
+		if _, err := ParseCourse("x.toml", []byte(x.text+rest)); err == nil {
+			t.Errorf("%q: got no error for a maintained file", x.text)
+		}
+		c, err := ReadStore(t.TempDir()).storedCourse(&ledger.Course{Source: "x.toml", Text: x.text + rest})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := fmt.Sprintf("%s %s %v %v", c.Profile, c.Raft, c.Due.UTC(), c.Points)
+		if want := fmt.Sprintf("%s %s 2026-10-01 21:59:00 +0000 UTC map[faults/walk:3]", x.year, x.raft); got != want {
+			t.Errorf("%q: got %s, want %s", x.text, got, want)
+		}
 	}
 }
 

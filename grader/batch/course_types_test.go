@@ -23,7 +23,7 @@ func TestWrongTypesInACourseFile(t *testing.T) {
 		"[students]\nann = 3":                 "2: students.ann: expected a table",
 		"[students.ann.team]\na = \"bob\"":    "2: students.ann.team.a: expected a list",
 		"title = 1\nlab = 2":                  "1: title: expected a text",
-		"profile = 2024":                      "1: profile: expected a text",
+		"edition = 2024":                      "1: edition: expected a text",
 		"seeds = 3":                           "1: seeds: expected a table",
 		"[[late]]\nper_day = 1":               "1: late: expected a table",
 		"[title]\nen = \"x\"":                 "1: title: expected a text",

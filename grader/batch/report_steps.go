@@ -60,7 +60,7 @@ func (h *hasher) addSettings(f *folder, v view, formats []export.Format) {
 	settings := *f.course
 	settings.Students = nil
 	settings.Confirm, settings.ReplaceGrades, settings.ReplaceOnly = nil, false, nil
-	settings.Lab, settings.Given, settings.Renamed = "", "", nil
+	settings.Lab, settings.Given, settings.NameNotes = "", "", nil
 
 	h.addLab(f.assignment.lab)
 	h.add(settings, f.spec, f.assignment.year.ofNames, f.assignment.year.ofTests)

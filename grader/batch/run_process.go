@@ -367,7 +367,7 @@ func (j *Job) lab() (*grader.Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the job's lab: %w", err)
 	}
-	return grader.ReadLab(files)
+	return grader.ReadStoredLab(files, nil)
 }
 
 // gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.

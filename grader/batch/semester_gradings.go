@@ -58,12 +58,28 @@ func (l *labRun) storedKeys() (keys []string) {
 
 // storedTests returns the tests of the lab's stored gradings, or nil if it has none that load.
 func (l *labRun) storedTests() *grader.Lab {
+	if l.storedKeys() == nil && l.history.Format == 1 {
+		return l.testsInResults()
+	}
 	if l.storedKeys() == nil {
 		return nil // the gradings were deleted, so the next grading is a first one
 	}
 	for _, name := range l.storedFiles() {
 		if path.Dir(name) == "labs" {
 			tests, _ := ReadStore(l.path(semester.GradingsDir)).Lab(keyInName(name)) // readGradings reports any damage
+			return tests
+		}
+	}
+	return nil
+}
+
+// testsInResults is like storedTests, but for a course of release 0.12, which has its gradings and their tests only in
+// the results folder.
+func (l *labRun) testsInResults() *grader.Lab {
+	results := ReadStore(l.semester.output(l.files.Name))
+	for _, key := range slices.Sorted(maps.Values(l.history.gradings())) {
+		if record := results.Record(key); record != nil {
+			tests, _ := results.Lab(record.Spec.Hash)
 			return tests
 		}
 	}

@@ -25,7 +25,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/intake"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/semester"
-	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // Store is a results folder. Files are written under a temporary name and then renamed, so every file is complete,
@@ -337,7 +336,7 @@ func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	name := s.path("labs", hash, ".zip")
 	b, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {
-		if lab := releasedLab(hash); lab != nil {
+		if lab := grader.ReleasedLab(hash); lab != nil {
 			return lab, nil
 		}
 	}
@@ -349,16 +348,7 @@ func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	if lab, err := grader.ReadLab(files); err == nil && lab.Hash == hash {
-		return lab, nil
-	}
-
-	// A lab that names a replaced test had other points, and another hash, in earlier releases.
-	files, err = frozen.WithLegacyRule(files)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", name, err)
-	}
-	lab, err := grader.ReadLab(files)
+	lab, err := grader.ReadStoredLab(files, func(lab *grader.Lab) bool { return lab.Hash == hash })
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -6,9 +6,15 @@ package batch
 import (
 	"os"
 	"slices"
+	"strings"
 
+	"github.com/pelletier/go-toml/v2"
+
+	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/internal/class/coursefile"
 	"github.com/raftlab/raftlab/internal/class/ledger"
+	"github.com/raftlab/raftlab/internal/class/semester"
 	"github.com/raftlab/raftlab/labs"
 )
 
@@ -53,12 +59,11 @@ func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course 
 // starter code) may name folders that no longer exist. That is no error, because the results folder contains copies of
 // both.
 func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
-	c, err := ParseCourse(stored.Source, []byte(stored.Text))
+	c, err := ParseCourse(stored.Source, translateStoredCourse(stored.Text))
 	if err != nil {
 		return nil, err
 	}
 	c.stored = stored
-	c.Renamed = nil
 
 	if _, err := os.Stat(c.Lab); err != nil && !slices.Contains(labs.Names, c.Lab) && c.Lab != "" {
 		c.Lab = s.dir // OpenLab accepts a results folder, and opens the lab that is stored there
@@ -69,6 +74,46 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	return c, err
 }
 
+// translateStoredCourse returns the text of a stored course file with today's names. Release 0.1 called the setting
+// "edition" "profile", and its values of "raft" were "own" and "core". The names of tests need no translation, because
+// the results folder also stores the lab that has them.
+func translateStoredCourse(text string) []byte {
+	settings, err := coursefile.Decode(text)
+	if err != nil {
+		return []byte(text) // ParseCourse reports the mistake
+	}
+	// The parser ignores the case of keys.
+	keyOf := func(name string) string {
+		for key := range settings {
+			if strings.EqualFold(key, name) {
+				return key
+			}
+		}
+		return name
+	}
+
+	profile, edition, raft := keyOf("profile"), keyOf("edition"), keyOf("raft")
+	year, hasProfile := settings[profile]
+	oldRafts := map[string]grader.Raft{"own": grader.SubmittedRaft, "core": grader.ReferenceRaft}
+	current, hasOldRaft := oldRafts[settings.Text(raft)]
+	if !hasProfile && !hasOldRaft {
+		return []byte(text) // messages then have the line numbers of the instructor's file
+	}
+	if hasProfile && settings.Text(edition) == "" {
+		settings[edition] = year
+	}
+	delete(settings, profile)
+	if hasOldRaft {
+		settings[raft] = string(current)
+	}
+
+	translated, err := toml.Marshal(settings)
+	if err != nil {
+		return []byte(text)
+	}
+	return translated
+}
+
 // wasEdited reports whether c is the results folder's copy of a course file, and the original file has been edited
 // since. A deleted original doesn't count as edited.
 func (c *Course) wasEdited() bool {
@@ -76,8 +121,8 @@ func (c *Course) wasEdited() bool {
 		return false
 	}
 	_, statErr := os.Stat(c.stored.Source)
-	now, err := ReadCourse(c.stored.Source)
-	return statErr == nil && (err != nil || now.file.Text != c.stored.Text)
+	text, err := semester.CourseText(c.stored.Source)
+	return statErr == nil && (err != nil || string(text) != c.stored.Text)
 }
 
 // newCourseVersion prepares the course file c for being stored in the results folder. It also copies the starter code

@@ -3,10 +3,7 @@ package batch
 import (
 	"bytes"
 	"cmp"
-	"embed"
-	"io/fs"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,62 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
-	"github.com/raftlab/raftlab/labs"
 )
 
 // This file keeps the results folders of earlier releases working, with unchanged grades. Such a folder may lack its
 // labs, its ledger (the log of inputs in facts/) and its course file. Releases are named by their commit hashes. The
 // packages ledger and roster contain more compatibility code.
-
-// released contains the built-in labs of the releases that did not yet copy the lab into the results folder. Each
-// archive holds the files labs/*/*.star of one release.
-//
-//go:embed released/*.zip
-var released embed.FS
-
-// releasedLab returns a built-in lab of a former release by its Hash, or nil.
-func releasedLab(hash string) *grader.Lab {
-	releases, _ := fs.Glob(released, "released/*.zip") // the pattern is valid
-	for _, name := range releases {
-		b, err := released.ReadFile(name)
-		if err != nil {
-			panic(err) // it was listed a moment ago
-		}
-		all, err := zipFS(b)
-		if err != nil {
-			panic(err) // the archives are embedded, and a test checks that they are valid
-		}
-
-		// The labs in this old archive don't name the lab that they extend. Hide the archive's other labs, so that the
-		// current built-in lab serves as the base.
-		alone := path.Base(name) == "2a099c0.zip"
-		for _, name := range labs.Names {
-			lab, err := grader.ReadLab(releasedFiles{all, name, alone})
-			if err == nil && lab.Hash == hash {
-				return lab
-			}
-		}
-	}
-	return nil
-}
-
-// releasedFiles presents one lab of a release archive as a file system, in the layout of Lab.KeepFiles. The lab's own
-// files are at the root, and the labs that it may extend are under "extends/".
-type releasedFiles struct {
-	all       fs.FS  // the archive, with a folder for each lab
-	name      string // the lab's folder in the archive
-	noExtends bool   // whether to hide the folder "extends/"
-}
-
-func (r releasedFiles) Open(name string) (fs.File, error) {
-	if base, ok := strings.CutPrefix(name, "extends/"); ok {
-		if r.noExtends {
-			return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
-		}
-		return r.all.Open(base)
-	}
-	return r.all.Open(path.Join(r.name, name))
-}
 
 // labOfResults reconstructs a lab's list of tests from grading results, for a results folder that lacks the lab
 // itself. Among the results with the given lab hash, it uses the one with the most tests. If there are none, it

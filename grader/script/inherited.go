@@ -1,6 +1,8 @@
 package script
 
-// This file keeps an instructor's lab working when a release adds or replaces the built-in tests that the lab loads.
+// This file resolves the names of tests that clash with a built-in test, or that another test replaces. A replaced
+// test's name stands for its successor, in labs and in course files alike. For example, shards/rejoin replaces
+// shards/join_leave from 2025 on, so dropping shards/join_leave drops shards/rejoin too.
 
 import (
 	"fmt"
@@ -8,7 +10,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
-	"github.com/raftlab/raftlab/internal/lab/frozen"
 )
 
 // inheritedFrom returns the built-in lab whose file declares t, or "" if t is one of the lab's own tests.
@@ -35,7 +36,7 @@ func (ld *loader) addTest(p *Part, t *Test) error {
 		}
 
 		inherited.Name = newName
-		ld.lab.nameNotes = append(ld.lab.nameNotes, i18n.Sprintf(
+		ld.lab.NameNotes = append(ld.lab.NameNotes, i18n.Sprintf(
 			"%s: %s/%s is this lab's own test, so the built-in test of that name is called %[2]s/%[4]s here",
 			"%s：%s/%s 是本实验自己的测试，所以同名的内置测试在这里叫作 %[2]s/%[4]s", own.Pos, p.Name, own.Name, newName))
 	}
@@ -59,7 +60,7 @@ func (ld *loader) resolveReplacedNames(existing map[string]*Test) {
 			isOwnTest := func(old string) bool { return existing[old] != nil && ld.inheritedFrom(existing[old]) == "" }
 			if ld.inheritedFrom(t) != "" && slices.ContainsFunc(t.Replaces, isOwnTest) {
 				t.Replaces = slices.DeleteFunc(t.Replaces, isOwnTest)
-				ld.differsFromLegacy = true
+				ld.namesReplacedTest = true
 			}
 
 			for i, old := range t.Replaces {
@@ -70,8 +71,8 @@ func (ld *loader) resolveReplacedNames(existing map[string]*Test) {
 					if ld.isDropped(old) {
 						setting = "lab.star: drop"
 					}
-					ld.lab.nameNotes = append(ld.lab.nameNotes, frozen.ReplacedNote(setting, old, t.Names()[0]))
-					ld.differsFromLegacy = true
+					ld.lab.NameNotes = append(ld.lab.NameNotes, ReplacedNote(setting, old, t.Names()[0]))
+					ld.namesReplacedTest = true
 				}
 			}
 		}
@@ -80,28 +81,36 @@ func (ld *loader) resolveReplacedNames(existing map[string]*Test) {
 
 // override returns the effect of lab(drop = ..., points = ...) on t. `set` is false if t keeps its declared points.
 func (ld *loader) override(t *Test, existing map[string]*Test) (points float64, set, dropped bool) {
-	if ld.legacy {
-		return ld.legacyOverride(t, existing)
+	if ld.addsReplacedPoints() {
+		return ld.overrideByAdding(t, existing)
 	}
-	points, set = frozen.ReplacedPoints(ld.points, t.Names(), t.Replaces)
+	points, set = ReplacedPoints(ld.points, t.Names(), t.Replaces)
 	return points, set, slices.ContainsFunc(slices.Concat(t.Names(), t.Replaces), ld.isDropped)
 }
 
-// legacyOverride is like override, but follows the rule that frozen.LegacyFile describes.
-func (ld *loader) legacyOverride(t *Test, existing map[string]*Test) (points float64, set, dropped bool) {
-	names := t.Names()
-	added := 0.0
-	for _, old := range t.Replaces {
-		if existing[old] != nil {
-			names = append(names, old)
-		} else {
-			added += ld.points[old]
+// ReplacedPoints returns the points that an instructor's overrides give to a test, and whether they name the test at
+// all. Points under one of the test's own names take precedence. Otherwise the replaced tests' points are added up.
+func ReplacedPoints(overrides map[string]float64, own, replaced []string) (points float64, ok bool) {
+	for _, name := range own {
+		if n, set := overrides[name]; set {
+			return n, true
 		}
 	}
 
-	points, set = frozen.ReplacedPoints(ld.points, names, nil)
-	if !set {
-		points = t.Points
+	for _, name := range replaced {
+		n, set := overrides[name]
+		points += n
+		ok = ok || set
 	}
-	return points + added, set || added > 0, slices.ContainsFunc(names, ld.isDropped)
+	return points, ok
+}
+
+// ReplacedNote tells an instructor that a setting, such as "tests.drop", names the replaced test `old`.
+func ReplacedNote(setting, old, successor string) i18n.Text {
+	note := i18n.Sprintf("%s: %s was replaced by %s, and now stands for that test",
+		"%s：%s 已被 %s 取代，现在指后者", setting, old, successor)
+	if strings.HasSuffix(setting, "points") || strings.HasSuffix(setting, "drop") {
+		note = note.Add(i18n.New(". Check that the total is still right", "。请检查总分是否仍然正确"))
+	}
+	return note
 }

@@ -56,13 +56,15 @@ type Lab struct {
 	First []string
 	// Races lists the parts and tests that the grader repeats to find data races.
 	Races []string
+	// NameNotes tells the lab's author about each name that stands for another test than they may expect.
+	NameNotes []i18n.Text
 
 	sources         map[string][]string // lines of each loaded file, by file name
 	workPerFollower bool                // the limit on computation grows with the size of a Raft group
 	printed         printLog            // the output of print while the files were loaded
 	files           fs.FS               // the lab's own folder
 	builtIn         fs.FS               // the folder of the built-in lab with the same name, or nil
-	nameNotes       []i18n.Text         // explanations of replaced and renamed tests, for Renamed
+	stored          bool                // the lab was loaded by LoadStored
 	targetedFaults  []*targetedFault
 	periods         []period // the parts for each range of years; nil if all years have the same tests
 }
@@ -135,11 +137,10 @@ type Test struct {
 	// Otherwise it is nil. The test can be selected under the name of either part.
 	MovedFrom *Part
 	// RequiresPart names a later part whose code this test needs. If a student selects parts by their MIT names, such
-	// as "3A", the test is skipped unless that later part is selected too. Only labs of earlier releases set this
-	// field.
+	// as "3A", the test is skipped unless that later part is selected too. Only stored labs set this field.
 	RequiresPart string
-	// Replaces lists the removed tests that this test replaces, such as "election/late_votes". Their names now select
-	// this test.
+	// Replaces lists the tests that this test replaces, such as "shards/join_leave". Where those don't exist, their
+	// names select this test.
 	Replaces []string
 	// Pos is the position of the test's declaration, such as "election.star:12".
 	Pos string

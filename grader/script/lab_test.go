@@ -107,27 +107,31 @@ func TestLabErrors(t *testing.T) {
 	}
 }
 
-// An instructor's lab may still name built-in tests that have since been removed, and must load anyway. Here,
-// votes_of_old_terms replaced the tests late_votes and stale_votes, so their names stand for it.
+// The test "new" replaces two removed tests, so their names stand for it.
 func TestRemovedTestsKeepTheirNames(t *testing.T) {
 	load := func(more string) *script.Test {
-		files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = ["raft/election.star"]` + more + `)`)}}
+		files := fstest.MapFS{
+			"lab.star": {Data: []byte(`lab(name = "own", parts = ["p.star"]` + more + `)`)},
+			"p.star": {Data: []byte(`part("p", points = 10)
+test(lambda c: None, name = "other")
+test(lambda c: None, name = "new", replaces = ["p/a", "p/b"])`)},
+		}
 		lab, err := script.Load(files, labs.Named)
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, x := range lab.Parts[0].Tests {
-			if x.Name == "votes_of_old_terms" {
+			if x.Name == "new" {
 				return x
 			}
 		}
 		return nil
 	}
 
-	if load(`, drop = ["election/late_votes"]`) != nil {
-		t.Error("votes_of_old_terms was not dropped")
+	if load(`, drop = ["p/a"]`) != nil {
+		t.Error("p/new was not dropped")
 	}
-	if got := load(`, points = {"election/late_votes": 5, "election/stale_votes": 2}`).Points; got != 7 {
+	if got := load(`, points = {"p/a": 5, "p/b": 2}`).Points; got != 7 {
 		t.Errorf("got %g points, expected 7", got)
 	}
 }

@@ -54,10 +54,15 @@ func (ld *loader) declareScenario(
 		return nil, fmt.Errorf("expected one call of scenario(...), found a second")
 	}
 
+	kw, err := translateScenario(b, kw)
+	if err != nil {
+		return nil, err
+	}
+
 	t := &Test{Servers: 3, Seeds: 1, TimeLimit: 600 * sim.Second, Link: sim.Reliable, Scenario: &Scenario{}}
 	var seed starlark.Int
 	net := linkValue{t.Link}
-	breaks, service, habits := "", "", ""
+	breaks, habits := "", ""
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "run", &t.fn, "seed", &seed, "servers?", &t.Servers,
 		"net?", &net,
 		"snapshot_every?", &t.Config.SnapshotEvery, "preempt?", &t.Config.Preempt, "breaks?", &breaks,
@@ -65,24 +70,14 @@ func (ld *loader) declareScenario(
 		"course_network?", &ld.lab.Service.CourseNetwork,
 		"clients?", &t.Clients, "max_state?", &t.Config.MaxRaftState, "component?", &t.Config.Component,
 		"group_size?", &t.Config.GroupSize, "only_harm?", &t.OnlyHarm, "habits?", &habits,
-		"service?", &service, "work_per_follower?", &t.workPerFollower, "allow_index_0?", &t.allowsIndex0); err != nil {
+		"work_per_follower?", &t.workPerFollower, "allow_index_0?", &t.allowsIndex0); err != nil {
 		return nil, err
 	}
 
-	// In scenario files that older versions of raftlab wrote, the argument "service" stands for "lab", "model" and
-	// "course_network" together.
-	if service != "" {
-		var ok bool
-		ld.lab.Service, ok = renamedServices[service]
-		if !ok {
-			return nil, fmt.Errorf("service: expected kv, lock or kvraft, found %q. Use lab and model instead", service)
-		}
-	}
 	if err := ld.lab.Service.validate(); err != nil {
 		return nil, err
 	}
 
-	var err error
 	t.Config.Habits, err = tester.ParseHabits(strings.Fields(habits))
 	if err != nil {
 		return nil, err

@@ -32,7 +32,7 @@ func (t *textValue) Unpack(v starlark.Value) error {
 	case starlark.String:
 		t.Text = i18n.Verbatim(string(v))
 	case *starlark.Dict:
-		return t.unpackDict(v)
+		return t.unpackStoredDict(v)
 	default:
 		return fmt.Errorf("expected a string or text(en, zh), found %s", v.Type())
 	}

@@ -3,6 +3,7 @@ package script
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -64,4 +65,20 @@ func (l *Lab) Warnings() []Warning {
 		list = append(list, Warning{fmt.Sprintf("%s:%d", n.file, n.line), n.text})
 	}
 	return list
+}
+
+// visitCalls passes each call expression in the lab's files to a callback, in source order. The callback also receives
+// the source position, such as "mine.star:12".
+func (l *Lab) visitCalls(visit func(at string, call *syntax.CallExpr)) {
+	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
+		file, err := dialect.Parse(name, l.File(name), 0)
+		if err != nil {
+			continue // cannot happen, because the file was already loaded
+		}
+		walk(file, func(n syntax.Node) {
+			if call, ok := n.(*syntax.CallExpr); ok {
+				visit(lineOf(call), call)
+			}
+		})
+	}
 }

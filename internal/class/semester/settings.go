@@ -73,9 +73,6 @@ func CourseText(courseFile string) ([]byte, error) {
 
 	// A lab's title names its assignment in Canvas, so a shared title would send all grades to one column.
 	delete(shared, "title")
-	if own["profile"] != nil {
-		delete(shared, "edition") // the lab overrides this setting under its old name
-	}
 	return toml.Marshal(merge(shared, own))
 }
 

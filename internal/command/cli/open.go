@@ -38,7 +38,7 @@ func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 		return nil, NoVerdict(err)
 	}
 
-	c.NoteOnce(lab.Renamed()...)
+	c.NoteOnce(lab.NameNotes...)
 	return lab, nil
 }
 
@@ -67,17 +67,13 @@ func (c *Session) ReadCourse(file string) (*batch.Course, error) {
 		return &batch.Course{}, nil
 	}
 	c.Private = append(c.Private, file, semester.SharedSettingsOf(file))
-	course, err := batch.ReadCourse(file)
-	if err == nil {
-		c.NoteOnce(course.Renamed...)
-	}
-	return course, err
+	return batch.ReadCourse(file)
 }
 
-// ValidateCourse checks the names in a course file, and prints a note for each outdated name.
+// ValidateCourse checks the names in a course file, and prints a note for each surprising name.
 func (c *Session) ValidateCourse(course *batch.Course, file string, lab *grader.Lab) error {
 	err := course.Validate(file, lab)
-	c.NoteOnce(course.Renamed...)
+	c.NoteOnce(course.NameNotes...)
 	return err
 }
 

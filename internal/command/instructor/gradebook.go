@@ -91,7 +91,7 @@ func (c *Commands) openLabFor(r *resultsFolder, f *bookFlags) (*grader.Lab, erro
 	usesStoredLab := manifestErr == nil && f.regrade == ""
 	lab, err := c.OpenCourseLab(f.course, r.course)
 	if err == nil && (!usesStoredLab || lab.Hash == m.LabHash) {
-		c.NoteOnce(lab.Renamed()...)
+		c.NoteOnce(lab.NameNotes...)
 	}
 
 	isBroken := errors.As(err, new(*script.Error))

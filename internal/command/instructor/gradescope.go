@@ -139,7 +139,7 @@ func (c *Commands) labToPack(course *batch.Course, file string) (name string, er
 	if err != nil {
 		return "", err
 	}
-	c.NoteOnce(lab.Renamed()...)
+	c.NoteOnce(lab.NameNotes...)
 	if err := c.ValidateCourse(course, file, lab); err != nil {
 		return "", err
 	}

@@ -113,9 +113,7 @@ func TestATestsNameMeansThatOfTheYear(t *testing.T) {
 		{"6.5840-2024", "shards/static", "controller/static"},
 		{"6.5840-2025", "5a/static", "shards/second_group"},
 		{"6.5840-2024", "5B/crashes", "shards/crashes"},
-		{"6.5840-2025", "5B/crashes", "recovery/sweep_join"},
-		{"6.5840-2025", "recovery/crashes", "recovery/sweep_join"},
-		{"6.5840-2025", "5C/overtaken", "fencing/sweep_overtaken"},
+		{"6.5840-2025", "shards/crashes", "shards/group_crashes"},
 	} {
 		for _, isRun := range []bool{false, true} {
 			spec, err := selector{x.name, isRun}.spec(lab)

@@ -110,7 +110,7 @@ func TestSweepNamesItsRound(t *testing.T) {
 	p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, "shardkv").Files()}.mustBuild(t)
 
 	// This is the test's name in earlier releases.
-	test := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^fencing/overtaken$")}).Parts[0].Tests[0]
+	test := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^fencing/sweep_overtaken$")}).Parts[0].Tests[0]
 	if test.Failure == nil {
 		t.Fatalf("%s passes", test.Name)
 	}

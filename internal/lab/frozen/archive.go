@@ -1,8 +1,0 @@
-//go:build !js
-
-package frozen
-
-import _ "embed"
-
-//go:embed labs.txtar.gz
-var archive []byte
