@@ -294,9 +294,6 @@ func checkCommandLine(line string) error {
 	if err != nil {
 		return err
 	}
-	if cmd.Hidden && cmd.DisableFlagParsing {
-		return fmt.Errorf("%s has a new name", cmd.Name())
-	}
 
 	var flags []string
 	for _, a := range rest {

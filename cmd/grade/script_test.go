@@ -73,6 +73,7 @@ func TestScripts(t *testing.T) {
 //	released RELEASE        extracts the sample files of an earlier release
 //	trace PAGE FILE         extracts the trace from an HTML replay
 //	column CSV NAME CELL... checks all cells of the named column, from top to bottom
+//	fields FILE             checks that the JSON on stdout has each field that FILE lists, such as .parts[].name
 //
 // A script doesn't quote the sentences of a report. It uses the commands in script_wording_test.go instead.
 func runScripts(t *testing.T, scripts []string) {
@@ -105,7 +106,8 @@ func runScripts(t *testing.T, scripts []string) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": expectExit, "server": writeServer, "edit": editFile, "trace": extractTrace, "zip": zipFolder,
-			"column": expectColumn, "report": expectReport, "says": expectText, "golden": addToTranscript,
+			"column": expectColumn, "fields": expectFields,
+			"report": expectReport, "says": expectText, "golden": addToTranscript,
 			"released": func(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(unpackReleased(args[0], ts.MkAbs(".")))
 			},

@@ -240,8 +240,7 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 			if err != nil {
 				return cli.NoVerdict(err)
 			}
-			part := partAsTyped(program.Lab(), f.run, t.Part, t.Name)
-			file := filepath.Join(f.save, fmt.Sprintf("%s-%s-%d.zip", part, t.Name, r.Seed))
+			file := filepath.Join(f.save, fmt.Sprintf("%s-%s-%d.zip", t.Part, t.Name, r.Seed))
 			zip, err := putReproducer(file, r)
 			if err != nil {
 				return err
@@ -257,16 +256,4 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 		fmt.Fprint(c.HumanOutput(), c.Tr("Saved %s\n", "已保存 %s\n", file))
 	}
 	return nil
-}
-
-// partAsTyped returns the name of a test's part, for use in the file name of a saved failure. Some tests were in a
-// different part in an earlier release. If the value of --run names the test's old part, partAsTyped returns the old
-// name, because users' scripts expect the old file name.
-func partAsTyped(lab *grader.Lab, run, part, test string) string {
-	for _, t := range partNamed(lab, part).Tests {
-		if t.Name == test && t.MovedFrom != nil && strings.Contains(run, t.MovedFrom.Name+"/") {
-			return t.MovedFrom.Name
-		}
-	}
-	return part
 }

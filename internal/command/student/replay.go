@@ -154,12 +154,7 @@ func (c *Commands) programFor(
 	g.raft = cmp.Or(g.raft, string(r.Raft))
 
 	for _, arg := range dirs {
-		switch {
-		case isDir(arg):
-		case testNamed(g.lab, arg) != nil:
-			// Earlier releases accepted a test name here, so it must not become an error.
-			c.Note("%s is ignored, because the file has its own test.\n", "文件里已经有测试，所以忽略 %s。\n", arg)
-		case partNamed(g.lab, arg) != nil:
+		if !isDir(arg) && (testNamed(g.lab, arg) != nil || partNamed(g.lab, arg) != nil) {
 			return nil, errSelectsSaved(arg, file)
 		}
 	}
