@@ -11,9 +11,10 @@ import (
 )
 
 // LoadStage is like [Load], but also returns a live cluster: an interactive simulation of the program, in which a
-// learner on the website can crash servers and send commands. The cluster's methods are internal, and may change with
-// any release. Close the cluster before the program.
-func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livecluster.Cluster, error) {
+// learner on the website can crash servers and send commands. Close the cluster before the program.
+func LoadStage(
+	ctx context.Context, lab *Lab, m *build.Module, cacheDir string,
+) (*Program, *livecluster.Cluster, error) {
 	wasm, code, err := withProbes(m)
 	if err != nil {
 		// The probes that record which statements run can't be added. The cluster still works, but shows no source
@@ -21,7 +22,7 @@ func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livec
 		wasm = m.Wasm
 		code = exectrace.Parse(nil)
 	}
-	p, err := load(ctx, lab, m, wasm, host.Options{CacheDir: livecluster.CacheDir(ctx), Probed: err == nil})
+	p, err := load(ctx, lab, m, wasm, host.Options{CacheDir: cacheDir, Probed: err == nil})
 	if err != nil {
 		return nil, nil, err
 	}

@@ -31,7 +31,7 @@ func (c *closing) addToSummary(s string) {
 
 // writeClosing writes the next command and the verdict.
 func (r *Report) writeClosing(c closing) {
-	if c.command != "" && c.command != r.end.Command {
+	if c.command != "" && c.command != r.opts.Ending.Command {
 		// A command is never wrapped, so that it can be copied.
 		r.printf("%s %s\n", r.style.bold(c.label), r.style.command(sanitize(c.command)))
 	}

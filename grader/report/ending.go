@@ -1,7 +1,13 @@
 package report
 
-// This file orders a report for a terminal, which keeps only the last rows on the screen (see wording.Ending). The
-// points and the other rows of the list come first. The first row follows, with its words last.
+// This file orders a report for a terminal. A file is read from the top, but a terminal keeps only the last rows on the
+// screen. So the points and the other rows of the list come first. The first failure's code follows, and then its words:
+//
+//	persistence/crash_points (a crash at any step) failed: term 2 has two leaders
+//	  The vote isn't saved in time, or isn't restored (raft/election.go:41)
+//	  Hint 1  Save the term, the vote and the log after each change.
+//	Run it: grade persistence/crash_points --seed 2
+//	FAILED  94.39 of 100 points, other failures above
 
 import (
 	"cmp"
@@ -17,6 +23,31 @@ import (
 	"github.com/raftlab/raftlab/internal/explain/ranking"
 	"github.com/raftlab/raftlab/internal/protocol/propertyname"
 )
+
+// An Ending holds what only the command knows about the end of a report in a terminal. Its texts are in the report's
+// language.
+type Ending struct {
+	// Out receives the first problem and the verdict, and the Report's own writer receives everything before them. If
+	// Out is a buffer, the command can print its own notes between the two parts.
+	Out io.Writer
+	// Command is the command line that the user typed. The report never suggests it.
+	Command string
+	// Rows is the height of the terminal, or 0 if there is none. The report cuts code that would not fit above the words.
+	Rows int
+	// ChecksLab is set if the reader is the lab's author, who needs the line of a failing test's script.
+	ChecksLab bool
+	// ShowsEvents adds the event log, which otherwise needs a verbose report.
+	ShowsEvents bool
+	// Summary, if set, takes the place of the points next to the verdict. The report then has no table of points either.
+	// It is for a command that runs too few tests for a grade.
+	Summary string
+	// Remark is a further row above the verdict. For example, it tells how the points have changed.
+	Remark string
+	// HiddenTests is the number of tests that a course file hides, and that the points therefore don't cover.
+	HiddenTests int
+	// BuildError is a build error that none of the result's tests has, because a course file hides those tests.
+	BuildError *submission.Error
+}
 
 // writingTo returns a copy of the Report that writes to w.
 func (r *Report) writingTo(w io.Writer) *Report {
@@ -37,12 +68,12 @@ func (r *Report) endWithResult(res *grader.Result) {
 	problems := r.withChosenExample(ranking.Problems(res))
 	withheld := failuresOf(res)
 	r = r.skippingWithheld(withheld)
-	if r.end.Summary == "" {
+	if r.opts.Ending.Summary == "" {
 		r.writeOverview(res)
 	}
 
 	// A failing test comes before a build error, because it belongs to an earlier part of the lab.
-	buildError := cmp.Or(advice.BuildError(res), r.end.BuildError)
+	buildError := cmp.Or(advice.BuildError(res), r.opts.Ending.BuildError)
 	endsWithBuild := buildError != nil && ranking.FixFirst(res) == nil
 	others := 1 // the index of the first problem that doesn't end the report
 	if endsWithBuild {
@@ -58,7 +89,7 @@ func (r *Report) endWithResult(res *grader.Result) {
 	}
 	c.addToSummary(r.localize(describeRowsAbove(res, problems[min(others, len(problems)):])))
 
-	end := r.writingTo(r.end.Out)
+	end := r.writingTo(r.opts.Ending.Out)
 	switch {
 	case endsWithBuild:
 		end.writeUnbuilt(res, buildError, true)
@@ -110,7 +141,7 @@ func (r *Report) writeOverview(res *grader.Result) {
 // closingFor returns a closing that has only the verdict of res.
 func (r *Report) closingFor(res *grader.Result) closing {
 	c := closing{verdict: r.verdictOf(res), took: r.formatDuration(res)}
-	switch summary := r.end.Summary; {
+	switch summary := r.opts.Ending.Summary; {
 	case summary != "":
 		c.summary = sanitize(summary)
 	case res.Status == grader.Failed && countTests(res.Parts...).skipped > 0:
@@ -118,7 +149,7 @@ func (r *Report) closingFor(res *grader.Result) closing {
 	}
 
 	// The sentences that qualify the verdict are above the first problem, so they may have left the screen.
-	if n := r.end.HiddenTests; n > 0 {
+	if n := r.opts.Ending.HiddenTests; n > 0 {
 		c.addToSummary(r.localize(i18n.Sprintf("hidden tests not counted: %d", "未计入 %d 项隐藏的测试", n)))
 	}
 	if res.Raft.IsReference() {
@@ -138,7 +169,7 @@ func (r *Report) endWithFailure(res *grader.Result, p ranking.Problem, c closing
 
 		// Repeating a test that ran alone adds nothing, except that grade race shows the stacks. An interrupted grading has
 		// no Command, and only seems to have one test.
-		isRepeat := hasOneTest(res) && r.end.Command != "" && f.Property != propertyname.RaceFreedom
+		isRepeat := hasOneTest(res) && r.opts.Ending.Command != "" && f.Property != propertyname.RaceFreedom
 		if next := r.debugCommand(t); next != "" || isRepeat {
 			c.label, c.command = r.localize(nextLabel), next
 		}
@@ -190,7 +221,7 @@ func (r *Report) endWithWarning(res *grader.Result, p ranking.Problem, c closing
 	r.writeClosing(c)
 }
 
-func (r *Report) writeRemark() { r.writeSentence(i18n.Verbatim(r.end.Remark), r.style.plain) }
+func (r *Report) writeRemark() { r.writeSentence(i18n.Verbatim(r.opts.Ending.Remark), r.style.plain) }
 
 // closeWithBuildError repeats the first error of e above the verdict.
 func (r *Report) closeWithBuildError(e *submission.Error, c closing) {
@@ -210,7 +241,7 @@ func (r *Report) closeWithBuildError(e *submission.Error, c closing) {
 
 // endWithBuildError implements Error for a terminal, if the student's code is at fault.
 func (r *Report) endWithBuildError(e *submission.Error) {
-	end := r.writingTo(r.end.Out)
+	end := r.writingTo(r.opts.Ending.Out)
 	end.writeBuildError(e, true)
 
 	summary := r.localize(i18n.New("the code doesn't build", "代码无法构建"))
@@ -219,8 +250,8 @@ func (r *Report) endWithBuildError(e *submission.Error) {
 
 // endWithRaces implements Races for a terminal.
 func (r *Report) endWithRaces(list []grader.Race) {
-	end := r.writingTo(r.end.Out)
-	c := closing{verdict: verdict{summary: sanitize(r.end.Summary), style: r.style.plain}}
+	end := r.writingTo(r.opts.Ending.Out)
+	c := closing{verdict: verdict{summary: sanitize(r.opts.Ending.Summary), style: r.style.plain}}
 	if len(list) > 0 {
 		r.listRaces(list[1:])
 		end.writeSection(r.localize(list[0].Title()), "")

@@ -16,18 +16,19 @@ import (
 )
 
 // renderForTerminal returns the output of write, with a note of the command between the report and its ending.
-func renderForTerminal(o report.Options, e wording.Ending, write func(*report.Report)) string {
+func renderForTerminal(o report.Options, e report.Ending, write func(*report.Report)) string {
 	var out, last strings.Builder
-	e.Writer, e.Out, e.Command = &out, &last, "grade 'my lab'"
+	e.Out, e.Command = &last, "grade 'my lab'"
+	o.Ending = &e
 	o.Replay = func(t *grader.TestResult) string {
 		return fmt.Sprintf("grade %s/%s --seed %d", t.Part, t.Name, t.Failure.Seed)
 	}
-	write(report.New(&e, o))
+	write(report.New(&out, o))
 	return out.String() + "Saved a file\n" + last.String()
 }
 
 func renderResultForTerminal(o report.Options, res *grader.Result) string {
-	return renderForTerminal(o, wording.Ending{}, func(r *report.Report) { r.Result(res) })
+	return renderForTerminal(o, report.Ending{}, func(r *report.Report) { r.Result(res) })
 }
 
 // closingBlock returns the last paragraph of out.
@@ -135,7 +136,7 @@ func TestTheVerdictSaysHowFarItHolds(t *testing.T) {
 	res := withTests(7)
 	pass(res)
 	res.Raft, res.Seeds = grader.ReferenceRaft, 1
-	out := renderForTerminal(report.Options{}, wording.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
+	out := renderForTerminal(report.Options{}, report.Ending{HiddenTests: 5}, func(r *report.Report) { r.Result(res) })
 	golden.NewTranscript(t).Add("hidden tests and the reference Raft", closingBlock(out))
 }
 
@@ -180,7 +181,7 @@ func withMarkedLine() *grader.Result {
 func TestAShortScreenCutsTheCodeBelowTheMark(t *testing.T) {
 	const rows = 15
 	write := func(r *report.Report) { r.Result(withMarkedLine()) }
-	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, wording.Ending{Rows: rows}, write), "\n")
+	lines := strings.Split(renderForTerminal(report.Options{Hints: 1}, report.Ending{Rows: rows}, write), "\n")
 	checkReport(t, oneLine(strings.Join(lines[len(lines)-rows:], " ")), `▶ 12 │ .* symptom 0 .* Hint 1 .* FAILED`)
 	checkReport(t, oneLine(strings.Join(lines, " ")), `in marked \([^)]*: 1\d, .* 10 │`)
 }

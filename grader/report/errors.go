@@ -50,7 +50,7 @@ func (r *Report) Error(err error) {
 	switch {
 	case errors.Is(err, context.Canceled):
 		r.writeHeadline(r.tr("Interrupted", "已中断"))
-	case errors.As(err, &be) && CauseOf(err) == Build && r.end != nil:
+	case errors.As(err, &be) && CauseOf(err) == Build && r.opts.Ending != nil:
 		r.endWithBuildError(be)
 	case errors.As(err, &be):
 		r.writeBuildError(be, false)

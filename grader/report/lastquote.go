@@ -77,7 +77,7 @@ func functionLast(lines []opening.Line, place string) []opening.Line {
 // fitAbove cuts the lines below the place in a result of placeLast, until the place fits on the screen together with
 // the words. Earlier lines merely scroll away.
 func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quote, place string) []opening.Quote {
-	if len(quotes) == 0 || r.end.Rows == 0 {
+	if len(quotes) == 0 || r.opts.Ending.Rows == 0 {
 		return quotes
 	}
 	q := &quotes[len(quotes)-1]
@@ -86,7 +86,7 @@ func (r *Report) fitAbove(words string, f *grader.Failure, quotes []opening.Quot
 		// The row of the heading stands for that of the shell's prompt.
 		rest := opening.Quote{Lines: q.Lines[at:], Whole: q.Lines[at:], Sends: q.Sends}
 		code := r.render(func(r *Report) { r.writeCode(f, []opening.Quote{rest}) })
-		return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.end.Rows
+		return r.countRows(strings.TrimPrefix(code, "\n")+words) <= r.opts.Ending.Rows
 	}
 
 	for at >= 0 && len(q.Lines) > at+1 && !fits() {

@@ -24,7 +24,7 @@ const (
 // Races describes the first few data races in the list. For the remaining races, it only names the variables. A
 // verbose report describes all races, with their stacks.
 func (r *Report) Races(list []grader.Race) {
-	if r.end != nil {
+	if r.opts.Ending != nil {
 		r.endWithRaces(list)
 	} else {
 		r.listRaces(list)

@@ -32,10 +32,6 @@ type Options struct {
 	// report then explains First instead of the test that [FixFirst] chooses. The caller must make sure that both
 	// tests fail for the same cause.
 	First *grader.TestResult
-	// Early is a failing test whose cause was shown while the grading ran.
-	//
-	// Deprecated: Reports ignore it, because they must not depend on which test finished first.
-	Early *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool
@@ -50,6 +46,8 @@ type Options struct {
 	// WithFlags, if not nil, completes a suggested command such as "grade race" with the arguments that select the
 	// student's lab and folder.
 	WithFlags func(command string) string
+	// Ending, if not nil, orders the report for a terminal, which gets the first problem last.
+	Ending *Ending
 }
 
 // A Report renders results and errors to an io.Writer, with fixed [Options].
@@ -58,9 +56,6 @@ type Report struct {
 	opts  Options
 	style palette
 	glyph glyphs
-
-	// end is set if the Report was created for a terminal, which gets the first problem last (see wording.Ending).
-	end *wording.Ending
 
 	// brief is set during [Report.Brief], which omits unhelpful stacks, events and waits even if opts.Verbose is set.
 	brief bool
@@ -103,8 +98,7 @@ func New(w io.Writer, o Options) *Report {
 	if o.ASCII {
 		g = asciiGlyphs
 	}
-	end, _ := w.(*wording.Ending)
-	return &Report{w: w, opts: o, style: newPalette(o.Color), glyph: g, end: end}
+	return &Report{w: w, opts: o, style: newPalette(o.Color), glyph: g}
 }
 
 func (r *Report) printf(format string, args ...any) {

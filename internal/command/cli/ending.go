@@ -7,15 +7,15 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
 // FinalReport returns the Report with which a command ends. It sets the fields of e that depend on the session.
-func (c *Session) FinalReport(o report.Options, e wording.Ending) *report.Report {
-	e.Writer, e.Out, e.Command = c.HumanOutput(), &c.ending, c.CommandLine()
-	e.Rows = terminalHeight(e.Writer)
-	return report.New(&e, c.WithStyle(e.Writer, o))
+func (c *Session) FinalReport(o report.Options, e report.Ending) *report.Report {
+	w := c.HumanOutput()
+	e.Out, e.Command, e.Rows = &c.ending, c.CommandLine(), terminalHeight(w)
+	o.Ending = &e
+	return report.New(w, c.WithStyle(w, o))
 }
 
 // WriteEnding prints the part of the final report that was held back. ExitCode calls it, so a command needs it only if

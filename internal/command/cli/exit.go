@@ -6,7 +6,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // Exit codes. `grade help exit-codes` explains them.
@@ -59,8 +58,8 @@ func (c *Session) ExitCode(err error) int {
 		if c.JSON {
 			c.Stdout.Write(report.ErrorJSON(err))
 		} else {
-			end := &wording.Ending{Writer: c.Stderr, Out: c.Stderr, Command: c.CommandLine()}
-			report.New(end, c.WithStyle(c.Stderr, report.Options{})).Error(err)
+			end := &report.Ending{Out: c.Stderr, Command: c.CommandLine()}
+			report.New(c.Stderr, c.WithStyle(c.Stderr, report.Options{Ending: end})).Error(err)
 		}
 
 		switch report.CauseOf(err) {

@@ -21,7 +21,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -177,7 +176,7 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 	result.Status = found.Test.Status
 
 	f.show.Replay = g.fileReplayCommand(file, dirs)
-	c.FinalReport(f.show, wording.Ending{
+	c.FinalReport(f.show, report.Ending{
 		ShowsEvents: true, // only the event log tells which faults the scenario contains
 		Remark:      c.Tr("After a fix: %s", "修复之后：%s", f.show.Replay(found.Test)),
 		Summary:     c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file),

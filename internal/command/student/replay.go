@@ -23,7 +23,6 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -431,7 +430,7 @@ func (c *Commands) reportReplay(
 
 	out := c.HumanOutput()
 	// Only the event log tells which faults a saved file contains.
-	rep := c.FinalReport(f.show, wording.Ending{Summary: p.conclusion().In(c.Lang), ShowsEvents: p.fromFile})
+	rep := c.FinalReport(f.show, report.Ending{Summary: p.conclusion().In(c.Lang), ShowsEvents: p.fromFile})
 	if p.savedServer {
 		code, err := r.Code()
 		if err != nil {

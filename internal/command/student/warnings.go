@@ -13,7 +13,6 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/command/screen"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 )
 
 // findWarnings adds data races to res. If all visible tests passed, it also adds the findings of grade vet.
@@ -63,7 +62,7 @@ func (c *Commands) showResult(
 
 	// A student who interrupts the search still gets the report of the failures.
 	shown, hidden = g.visibleResult(res)
-	end := wording.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
+	end := report.Ending{HiddenTests: hidden, BuildError: g.unlistedBuildError(res), ChecksLab: g.checksLab}
 	if hidden > 0 && res.Status != grader.NotGraded {
 		end.Remark = c.totalLine(g, res)
 	}

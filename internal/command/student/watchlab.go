@@ -13,7 +13,6 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/progress"
 	"github.com/raftlab/raftlab/internal/explain/ranking"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -104,8 +103,8 @@ func (s *labWatch) text() string { return s.formatReport(fromEnd) }
 // formatReport returns the report of the last result.
 func (s *labWatch) formatReport(order reportOrder) string {
 	var b, last strings.Builder
-	end := &wording.Ending{
-		Writer: &b, Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
+	end := &report.Ending{
+		Out: &last, Remark: s.summarizeChange(), HiddenTests: s.last.hidden, BuildError: s.last.unlisted,
 	}
 	if s.screen != nil {
 		end.Rows = s.screen.BodyRows()
@@ -115,10 +114,10 @@ func (s *labWatch) formatReport(order reportOrder) string {
 	if s.showsDetails && failed == nil {
 		o.Verbose = true // without a failure, the details are the list of all tests
 	}
-	r := report.New(&b, o)
 	if order == fromEnd {
-		r = report.New(end, o)
+		o.Ending = end
 	}
+	r := report.New(&b, o)
 
 	showsRetry := order == fromEnd && s.last.retried && failed != nil
 	switch {

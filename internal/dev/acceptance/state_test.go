@@ -11,7 +11,6 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/internal/explain/sampler"
 )
 
 // revealingFields maps the names of some bugs in testdata/bugs to the server variable whose values reveal the bug.
@@ -83,7 +82,7 @@ func TestStateTableHasTheRelevantField(t *testing.T) {
 				t.Errorf("%s: the table shows %q, expected %s among them", failed.Failure.Property, shown, want)
 			}
 
-			sampled, err := grader.FindState(sampler.Allow(t.Context()), p, failed)
+			sampled, err := grader.SampleState(t.Context(), p, failed)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -51,7 +51,8 @@ func (g *Grading) Report(o report.Options) string {
 	}
 
 	var out strings.Builder
-	r := report.New(&wording.Ending{Writer: &out, Out: &out, Command: "grade"}, o)
+	o.Ending = &report.Ending{Out: &out, Command: "grade"}
+	r := report.New(&out, o)
 	if g.BuildError != nil {
 		r.Error(g.BuildError)
 		return out.String()

@@ -9,7 +9,6 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
-	"github.com/raftlab/raftlab/internal/learn/livecluster"
 )
 
 func TestLoadStageCachesMachineCode(t *testing.T) {
@@ -19,7 +18,7 @@ func TestLoadStageCachesMachineCode(t *testing.T) {
 	m := must(build.Build(t.Context(), src, build.Options{}))
 
 	dir := t.TempDir()
-	p, s, err := grader.LoadStage(livecluster.WithCacheDir(t.Context(), dir), lab, m)
+	p, s, err := grader.LoadStage(t.Context(), lab, m, dir)
 	check(err)
 	defer p.Close()
 	defer s.Close()

@@ -82,8 +82,8 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 
 // buildCluster compiles a program, and returns it with its live cluster. Both are closed when the test ends.
 func buildCluster(t *testing.T, lab *grader.Lab, src submission.Source) (*grader.Program, *livecluster.Cluster) {
-	ctx := livecluster.WithCacheDir(t.Context(), testkit.ModuleCache(t))
-	p, s, err := grader.LoadStage(ctx, lab, must(build.Build(ctx, src, build.Options{})))
+	m := must(build.Build(t.Context(), src, build.Options{}))
+	p, s, err := grader.LoadStage(t.Context(), lab, m, testkit.ModuleCache(t))
 	check(err)
 	t.Cleanup(func() {
 		s.Close()
