@@ -41,7 +41,7 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		"no-disk", "6.824-2016", "6.824-2020", "6.824-2021", "6.824-2022",
 		"6.5840-2023", "6.5840-2024", "6.5840-2025", "6.5840-2026", "raftlab",
 	}
-	if len(editions) != len(slices.DeleteFunc(submission.Editions(), courseyear.Inherits)) {
+	if len(editions) != len(slices.DeleteFunc(submission.Editions(), inherits)) {
 		t.Fatalf("add the new one of %v here and to the labs' %s", submission.Editions(), courseFile)
 	}
 
@@ -57,7 +57,7 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		lab := mustOpen(t, name)
 		for _, edition := range submission.Editions() {
 			i := slices.Index(editions, edition)
-			if courseyear.Inherits(edition) {
+			if inherits(edition) {
 				// TestEveryMITTestHasACounterpart checks a later year by name, if its tests are listed.
 				isListed := func(l mitList) bool { return l.lab == name && l.edition == edition }
 				if slices.ContainsFunc(readMITLists(t), isListed) {
@@ -227,4 +227,9 @@ func TestNamesWithoutAPartCountIfTheCheckoutHasThem(t *testing.T) {
 	if tests, err := selected("TestFigure82C"); err == nil {
 		t.Errorf("got %+v, but go test would run nothing", tests)
 	}
+}
+
+// inherits reports whether a course year is later than courseyear.Newest, and so has that year's parts and tests.
+func inherits(edition string) bool {
+	return edition != courseyear.Newest && courseyear.Listed([]string{courseyear.Newest}, edition)
 }

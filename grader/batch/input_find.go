@@ -58,7 +58,7 @@ var errEmptyTable = i18n.Errorf("there are no students in the table. To take bac
 //   - a download from a learning management system
 //   - a folder that contains a folder or an archive for each student
 //   - the archive of a single student
-//   - an exported grade book, or a roster (see [ReadRoster])
+//   - an exported grade book, or a roster
 //
 // The result includes every student in a grade book or a roster, even without a submission.
 func FindStudents(args []string) (*Class, error) { return findStudents(args, new(Course)) }

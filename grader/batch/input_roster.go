@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"net/url"
 	"os"
 	"path"
@@ -82,22 +81,9 @@ func (s *Student) read(ctx context.Context, downloads *intake.DownloadReader) (*
 	return ReadSubmission(s.Path)
 }
 
-// ReadRoster reads a roster, which is a table with a row for each student. It has the column "student" and,
+// studentsInRoster parses a roster, which is a table with a row for each student. It has the column "student" and,
 // optionally, "path", "name", "email", "group", "commit", "folder" and "submitted". [lms.ClassList] defines the other
 // accepted column names. Paths are relative to dir.
-func ReadRoster(r io.Reader, dir string) ([]Student, error) {
-	b, err := io.ReadAll(io.LimitReader(r, table.MaxSize+1))
-	if err != nil {
-		return nil, err
-	}
-	t, err := table.Read(b, lms.ClassList)
-	if err != nil {
-		return nil, err
-	}
-	return studentsInRoster(t, dir)
-}
-
-// studentsInRoster parses the rows of a roster. Paths are relative to dir.
 func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	if t.Column("total free days") >= 0 && t.Column("free days") < 0 {
 		return nil, i18n.Errorf("the column %q needs the column %q. Add it, or check its spelling",

@@ -3,10 +3,13 @@ package batch
 import (
 	"bytes"
 	"cmp"
+	"io"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/xuri/excelize/v2"
 )
 
@@ -138,4 +141,17 @@ func TestFurtherRowCompletesAStudent(t *testing.T) {
 	if want := evening(5); !all[0].Extension.Equal(want) {
 		t.Errorf("Extension = %v, want %v", all[0].Extension, want)
 	}
+}
+
+// ReadRoster parses the text of a roster. Paths are relative to dir.
+func ReadRoster(r io.Reader, dir string) ([]Student, error) {
+	b, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	t, err := table.Read(b, lms.ClassList)
+	if err != nil {
+		return nil, err
+	}
+	return studentsInRoster(t, dir)
 }

@@ -123,9 +123,7 @@ func (b *batchRun) checkInput() error {
 	if err := b.updated.ambiguityError(); err != nil {
 		return err
 	}
-	// The first result is a warning. Ignore it, because Report tells the instructor about the same problem later.
-	_, err := checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course, b.lab)
-	return err
+	return checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course, b.lab)
 }
 
 // readAttempt reads and stores the code of an attempt, and sets a.Submission to its hash. Unreadable code is recorded

@@ -24,7 +24,6 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/internal/class/disk"
-	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/class/roster"
 )
 
@@ -38,18 +37,10 @@ func (u *Upload) Count(o lms.Outcome) (n int) {
 	return n
 }
 
-// CheckUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
-// get no points. Call it before grading, which can take hours. It returns only a warning if it can't tell which column
-// of the grade book is the assignment, and the course file names none.
-//
-// [Run] performs the same check, and also considers the files that were added to the results folder earlier.
-func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
-	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}, nil), c.Books, course, lab)
-}
-
-// checkUpload implements CheckUpload. The slice `books` contains only the newly passed grade books, not those that the
-// results folder already has.
-func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
+// checkUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
+// get no points. The slice `books` contains only the newly passed grade books, not those that the results folder
+// already has.
+func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *grader.Lab) (err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
@@ -59,16 +50,16 @@ func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *
 		var choose *lms.ColumnError
 		switch {
 		case errors.As(err, &choose) && choose.Wanted == "":
-			warning = i18n.Sprintf("There will be no file for upload: %v", "不会有可以上传的文件：%v", choose)
+			// It is unclear which column is the assignment. The grading can go on, and Report mentions the problem.
 		case err != nil:
-			return warning, i18n.Errorf("%s: %v", "%s：%v", book.System, err)
+			return i18n.Errorf("%s: %v", "%s：%v", book.System, err)
 		}
 	}
 
 	if len(books) > 0 {
 		_, err = findUnmatched(r, course)
 	}
-	return warning, err
+	return err
 }
 
 // assignmentNames returns the column names under which a grade book may list the assignment. They are used if the

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/internal/class/intake"
+	"github.com/raftlab/raftlab/internal/class/ledger"
 	"github.com/raftlab/raftlab/internal/dev/golden"
 )
 
@@ -74,7 +75,7 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	o := mockOptions(t, out)
 	class, err := course.FindStudents(args)
 	if err == nil {
-		_, err = class.CheckUpload(course, o.Lab)
+		err = checkUpload(course.buildRoster(ledger.Log{class.trialEntry()}, nil), class.Books, course, o.Lab)
 	}
 	if err != nil {
 		return "error: " + strings.ReplaceAll(err.Error(), filepath.Dir(args[0])+string(filepath.Separator), "") + "\n"

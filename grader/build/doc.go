@@ -2,7 +2,7 @@
 //
 // [Build] is the main entry point. It calls [submission.Prepare] to turn the student's folder into a source tree, runs
 // the go command on that tree within [Limits], and returns a [Module]. [Commands] plans the same build for an
-// environment without the go command, such as a browser. [Debug] and [Race] compile a [Native] executable instead.
+// environment without the go command, such as a browser. [Debug] compiles a [Native] executable instead.
 // Build errors have the type [*submission.Error].
 //
 // The package deals with the go command, its caches and its resource limits. It must not depend on the rules for

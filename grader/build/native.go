@@ -1,7 +1,7 @@
 package build
 
-// This file contains the code that Debug and Race share. Both compile a native executable with a patched standard
-// library. The patches are applied through go build -overlay, so the Go installation stays unchanged.
+// This file compiles a native executable with a patched standard library, for Debug. The patches are applied through
+// go build -overlay, so the Go installation stays unchanged.
 
 import (
 	"context"
@@ -52,11 +52,11 @@ func newNative(t *submission.Tree, program string) (*Native, error) {
 	return n, nil
 }
 
-// nativeBuild compiles t to n.Path, with the patches ps applied to the standard library. cgo is the value of
-// CGO_ENABLED, and flags are additional flags for go build. It returns the go command's output and error. If preparing
-// the files fails or ctx ends, the error is a *submission.Error instead.
+// nativeBuild compiles t to n.Path, with the patches ps applied to the standard library. flags are additional flags
+// for go build. It returns the go command's output and error. If preparing the files fails or ctx ends, the error is a
+// *submission.Error instead.
 func (tc *toolchain) nativeBuild(
-	ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, cgo string, flags ...string,
+	ctx context.Context, t *submission.Tree, n *Native, ps []goruntime.Patch, flags ...string,
 ) (string, error) {
 	src := filepath.Join(n.dir, "src")
 	if err := writeTree(src, t); err != nil {
@@ -78,7 +78,7 @@ func (tc *toolchain) nativeBuild(
 	c := exec.CommandContext(ctx, tc.cmd, append(args, "./"+t.Main)...)
 	c.Dir = src
 	c.Env = append(os.Environ(), tc.settings()...)
-	c.Env = append(c.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH, "CGO_ENABLED="+cgo, "PWD="+src)
+	c.Env = append(c.Env, "GOOS="+runtime.GOOS, "GOARCH="+runtime.GOARCH, "CGO_ENABLED=0", "PWD="+src)
 	// Go refuses an overlay for files in the module cache, and a downloaded Go release is stored there. So point
 	// GOMODCACHE at another folder.
 	c.Env = append(c.Env, "GOMODCACHE="+filepath.Join(n.dir, "modules"))

@@ -16,21 +16,6 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Parts are the parts of the Raft lab, in order.
-var Parts = []string{"election", "agreement", "persistence", "partition", "compaction"}
-
-// PartsOf maps the name of a lab with planted bugs to its parts, in order.
-//
-// Deprecated: Read the parts from the lab.
-var PartsOf = map[string][]string{
-	"raft": Parts,
-	"kv":   {"service", "faults", "snapshots"},
-	"lock": {"lock", "leases"},
-
-	"kvlock":  {"mutex", "loss"},
-	"shardkv": {"controller", "shards", "recovery", "fencing", "challenges"},
-}
-
 // labParts maps the name of each built-in lab to a function that returns the names of its parts. The function loads
 // the lab on its first call.
 var labParts = func() map[string]func() ([]string, error) {

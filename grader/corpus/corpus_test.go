@@ -103,7 +103,7 @@ func TestEveryPartHasBugs(t *testing.T) {
 		count[b.Part]++
 	}
 
-	for _, part := range corpus.Parts {
+	for _, part := range []string{"election", "agreement", "persistence", "partition", "compaction"} {
 		if count[part] < 4 {
 			t.Errorf("%d bugs in part %s, expected 4 or more", count[part], part)
 		}

@@ -23,25 +23,11 @@ type Access struct {
 	In string `json:"in,omitempty"`
 	// Stack contains the frames in the student's code, starting with the innermost one.
 	Stack []Place `json:"stack"`
-	// Entry tells how the goroutine entered the student's code. It is one of the Entry constants.
+	// Entry tells how the goroutine entered the student's code. It is one of racedetector's Entry constants.
 	Entry string `json:"entry"`
 	// Started is the line where the student's code started the goroutine, for EntryGo and EntryTimer.
 	Started *Place `json:"started,omitempty"`
 }
-
-// Values of Access.Entry. EntryMake, EntryStart, EntrySnapshot and EntryGetState mean that the grader called the Raft
-// function of that name.
-const (
-	EntryMake     = racedetector.EntryMake
-	EntryRPC      = racedetector.EntryRPC // the outermost frame is an RPC handler
-	EntryStart    = racedetector.EntryStart
-	EntrySnapshot = racedetector.EntrySnapshot
-	EntryGetState = racedetector.EntryGetState
-	EntryMaker    = racedetector.EntryMaker // the outermost frame creates a service, a clerk or a lock
-	EntryCall     = racedetector.EntryCall  // the outermost frame is an operation of a client, or a method of a server
-	EntryTimer    = racedetector.EntryTimer // the goroutine runs a callback of time.AfterFunc
-	EntryGo       = racedetector.EntryGo    // a go statement in the student's code started the goroutine
-)
 
 // accessesOf converts the accesses of r to this package's type, and sorts them by file and line.
 func accessesOf(r racedetector.Race) (list [2]Access) {

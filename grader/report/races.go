@@ -108,19 +108,6 @@ func (r *Report) joinFirstFew(texts []string) string {
 	return strings.Join(texts, comma)
 }
 
-// RaceNote writes two lines about the data races of a failing result, unless the report is verbose. It is for a caller
-// that writes the report first, and searches for races while the student reads it.
-func (r *Report) RaceNote(res *grader.Result) {
-	list := res.Races()
-	if len(list) == 0 || r.opts.Verbose || res.Status != grader.Failed {
-		return
-	}
-
-	text := i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))
-	r.writeText("  ", r.localize(text), r.style.bold)
-	r.writeRacesCommand(list)
-}
-
 // writeRacesCommand suggests the quickest command that explains all of the races.
 func (r *Report) writeRacesCommand(list []grader.Race) {
 	command := "grade race"

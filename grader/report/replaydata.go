@@ -86,7 +86,7 @@ type Decoded struct {
 	Values []any         `json:"values"`
 	At     map[int][]int `json:"at"`
 	// Shards lists the changes in the placement of shards. It is empty unless the run is of a sharded service.
-	Shards []ShardStep `json:"shards,omitempty"`
+	Shards []shards.ShardStep `json:"shards,omitempty"`
 }
 
 func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
@@ -216,6 +216,3 @@ func compactValue(v payload.Value) any {
 	}
 	return v.Text
 }
-
-// ShardStep describes which group holds each shard of a sharded key/value service at one point of a run.
-type ShardStep = shards.ShardStep

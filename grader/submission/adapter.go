@@ -399,10 +399,6 @@ func isHandler(fn *ast.FuncDecl) bool {
 	return exportedMethod && fn.Type.Params.NumFields() == 2 && fn.Type.Results.NumFields() == 0
 }
 
-// IsPackage reports whether a folder on disk is one of the lab's packages other than
-// raft.
-func (l Lab) IsPackage(dir string) bool { return l.Fit(dir) > 0 }
-
 // packageInSignature matches a qualified type such as labrpc.ClientEnd, and captures the package name.
 var packageInSignature = regexp.MustCompile(`\b([a-z]\w*)\.[A-Z]`)
 

@@ -26,7 +26,7 @@ const (
 	Unsupported Kind = "unsupported"
 	// Toolchain means that Go is missing on this machine, too old, or broken.
 	Toolchain Kind = "toolchain"
-	// Detector means that Go works, but its race detector can't be used with this Go release or on this machine.
+	// Detector means that Go works, but the race detector can't be used with this Go release or this program.
 	Detector Kind = "detector"
 	// Internal means a bug in the grader, or a problem with this machine.
 	Internal Kind = "internal"

@@ -41,7 +41,7 @@ func TestStoredColumnsThatAreStandard(t *testing.T) {
 		t.Errorf("a roster: got %s, want %s", got, want)
 	}
 
-	book := ParseGradeBook([]byte("Identifier,Grade,Online text,team\nParticipant 5,,Hello,red"))
+	book := parseGradeBook([]byte("Identifier,Grade,Online text,team\nParticipant 5,,Hello,red"))
 	got = WithoutStandardColumns([]string{`"Online text"`, `"team"`}, book)
 	if want := []string{`"team"`}; !slices.Equal(got, want) {
 		t.Errorf("a worksheet: got %s, want %s", got, want)

@@ -70,12 +70,6 @@ func ReadTable(b []byte) (*GradeBook, *table.Table, error) {
 	return g, t, nil
 }
 
-// ParseGradeBook parses a CSV or .xlsx file. It returns nil if the file is not a grade book.
-func ParseGradeBook(b []byte) *GradeBook {
-	g, _, _ := ReadTable(b)
-	return g
-}
-
 // table parses g.Rows into a table whose columns can be looked up by key.
 func (g *GradeBook) table() *table.Table {
 	for _, kind := range []*table.Kind{canvasTable, moodleTable, classroomTable} {

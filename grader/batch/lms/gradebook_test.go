@@ -26,7 +26,7 @@ Points Possible,,,,,50
 Participant 9812,Ada Lovelace,ada@x.edu,96.82,100,Yes,-
 `},
 	} {
-		g := ParseGradeBook([]byte(c.book))
+		g := parseGradeBook([]byte(c.book))
 		if g == nil {
 			t.Fatalf("%s: not recognised", c.name)
 		}
@@ -36,18 +36,18 @@ Participant 9812,Ada Lovelace,ada@x.edu,96.82,100,Yes,-
 		}
 
 		// Ada gets 96.82 of 100 points. Bob's grade is nil, so he gets no row.
-		got, _, err := g.Fill(c.titles, []*Points{{96.82, 100}, nil})
+		got, err := fill(g, c.titles, []*Points{{96.82, 100}, nil})
 		if err != nil || string(got) != c.want {
 			t.Errorf("%s: %v\n%s\nexpected\n%s", c.name, err, got, c.want)
 		}
 	}
 
-	_, _, err := ParseGradeBook([]byte(canvas)).Fill([]string{"kv"}, make([]*Points, 2))
+	_, err := fill(parseGradeBook([]byte(canvas)), []string{"kv"}, make([]*Points, 2))
 	if err == nil || !strings.Contains(err.Error(), "The grade book has: Homework 1 (70), Raft lab (77). Choose one") {
 		t.Error(err)
 	}
 
-	if ParseGradeBook([]byte("student,path\nada,x\n")) != nil {
+	if parseGradeBook([]byte("student,path\nada,x\n")) != nil {
 		t.Error("a class list was taken for a grade book")
 	}
 }
@@ -56,16 +56,38 @@ Participant 9812,Ada Lovelace,ada@x.edu,96.82,100,Yes,-
 // doesn't apply to the student (lib/gradebook_exporter.rb in https://github.com/instructure/canvas-lms, at commit
 // 0140a2ef). "#N/A" is just a failed lookup in a spreadsheet.
 func TestOnlyAFailedLookupIsNoGrade(t *testing.T) {
-	g := ParseGradeBook([]byte("Student,ID,Section,Raft (77)\nPoints Possible,,,100\nAda,812,A,N/A\nBob,813,A,#N/A\n"))
-	out, _, err := g.Fill([]string{"raft"}, []*Points{{90, 100}, {80, 100}})
+	g := parseGradeBook([]byte("Student,ID,Section,Raft (77)\nPoints Possible,,,100\nAda,812,A,N/A\nBob,813,A,#N/A\n"))
+	out, err := fill(g, []string{"raft"}, []*Points{{90, 100}, {80, 100}})
 	if err != nil || !strings.HasSuffix(string(out), ",100\nBob,813,A,80\n") {
 		t.Errorf("%v\n%s", err, out)
 	}
 }
 
 func TestPlaceholdersIdentifyNobody(t *testing.T) {
-	g := ParseGradeBook([]byte("Identifier,Full name,ID number,Email address,Group,Grade\nParticipant 5,Ada,-,#N/A,-,\n"))
+	g := parseGradeBook([]byte("Identifier,Full name,ID number,Email address,Group,Grade\nParticipant 5,Ada,-,#N/A,-,\n"))
 	if p := g.People()[0]; p.Email+p.Group+p.Names[0] != "" {
 		t.Errorf("%+v", p)
 	}
+}
+
+// parseGradeBook returns nil if the file is not a grade book.
+func parseGradeBook(b []byte) *GradeBook {
+	g, _, _ := ReadTable(b)
+	return g
+}
+
+// fill returns an upload that replaces old grades. The points are in the order of g.People(), and nil keeps a grade.
+func fill(g *GradeBook, titles []string, points []*Points) ([]byte, error) {
+	grades := make([]*Grade, len(points))
+	for i, p := range points {
+		if p != nil {
+			grades[i] = &Grade{Points: *p, Submitted: true}
+		}
+	}
+
+	u, err := g.Upload("", titles, grades, true)
+	if err != nil {
+		return nil, err
+	}
+	return u.CSV, nil
 }

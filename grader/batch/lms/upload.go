@@ -84,23 +84,6 @@ func NewGradeBook(system System, title string, people []Person) *GradeBook {
 	return g
 }
 
-// Fill is a simpler form of Upload that replaces old grades. It returns the CSV file and the assignment's maximum
-// points. The grades must be in the order of g.People(), and a nil grade leaves the old one unchanged.
-func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most float64, err error) {
-	all := make([]*Grade, len(grades))
-	for i, p := range grades {
-		if p != nil {
-			all[i] = &Grade{Points: *p, Submitted: true}
-		}
-	}
-
-	u, err := g.Upload("", titles, all, true)
-	if err != nil {
-		return nil, 0, err
-	}
-	return u.CSV, u.Max, nil
-}
-
 // Upload returns a file with a row for each grade that is New or Changed, and the change for each student. It has no
 // other rows, because a row that is copied from the export undoes later edits, and in Canvas also grades the student's
 // group. The grades must be in the order of g.People(), and may be nil. They are scaled to the assignment's maximum

@@ -26,7 +26,6 @@ type Class struct {
 	Tests         []Bar     // the number of students who passed each test
 	Students      []Row
 	Better, Worse []Row // students whose points changed since the class was last graded
-	Similar       []Similar
 	Notes         []string
 	Unresolved    []string // the open questions: grades that may be wrong until the instructor has checked them
 }
@@ -86,24 +85,6 @@ type Mistake struct {
 
 	id      string
 	example string // the mistake in the first student's run
-}
-
-// Similar is a group of students whose programs have matching code.
-type Similar struct {
-	Students []Row
-	Evidence []string
-}
-
-// AddSimilar records that the students with the given IDs have similar programs. Each item of evidence describes a
-// similarity. The report then names these students, so it must stay private. Package batch doesn't call AddSimilar.
-func (c *Class) AddSimilar(students, evidence []string) {
-	s := Similar{Evidence: evidence}
-	for _, r := range c.Students {
-		if slices.Contains(students, r.Student) {
-			s.Students = append(s.Students, r)
-		}
-	}
-	c.Similar = append(c.Similar, s)
 }
 
 // helpThreshold is the fraction of the points below which a student is listed as needing help.
@@ -283,15 +264,6 @@ func (c *Class) overview() string {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", t.Help, escapeMarkdown(listStudents(c.Help)))
 	}
 
-	if len(c.Similar) > 0 {
-		fmt.Fprintf(&b, "\n## %s\n\n%s\n\n", t.Similar, t.SimilarWhy)
-		for _, s := range c.Similar {
-			for _, e := range s.Evidence {
-				b.WriteString("- " + escapeMarkdown(e) + "\n")
-			}
-		}
-	}
-
 	if len(c.Better)+len(c.Worse) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n- %s: %d\n- %s: %d\n", t.Changes, t.Better, len(c.Better), t.Worse, len(c.Worse))
 	}
@@ -324,7 +296,7 @@ type classTexts struct {
 	Lecture, Mistakes, Mistake, Watch, Help     string
 	HelpWhy, Tests, Test, Passed, Changes       string
 	Better, Worse, Student, Points, Reason, All string
-	Similar, SimilarWhy, Interview, Verdict     string
+	Interview, Verdict                          string
 	Unresolved, UnresolvedWhy, Notes, Hardest   string
 }
 
@@ -337,10 +309,7 @@ var classEnglish = classTexts{
 	Tests: "Tests", Test: "Test", Passed: "Passed", Changes: "Changes since the last batch",
 	Better: "Better", Worse: "Worse",
 	Student: "Student", Points: "Points", Reason: "Reason", All: "All students",
-	Verdict: "Result", Interview: "Questions", Similar: "Similar programs",
-	SimilarWhy: "These programs have matching code. Names, comments and the order of functions don't count. " +
-		"It doesn't say who wrote the code, or whether working together was allowed, so talk to the students first. " +
-		"Copies that were rewritten are not found.",
+	Verdict: "Result", Interview: "Questions",
 	Unresolved: "Open questions", UnresolvedWhy: "Check these before you publish the grades.",
 	Notes: "Notes", Hardest: "lowest pass rate:",
 }
@@ -351,9 +320,7 @@ var classChinese = classTexts{
 	Help: "需要帮助的学生", HelpWhy: "没有结果，或者扣分前的得分不到一半的学生",
 	Tests: "测试", Test: "测试", Passed: "通过", Changes: "与上次批次相比", Better: "提高", Worse: "下降",
 	Student: "学生", Points: "分数", Reason: "原因", All: "全部学生",
-	Verdict: "结果", Interview: "面谈题目", Similar: "相似的程序",
-	SimilarWhy: "这些程序有雷同的代码。比较时不看命名、注释和函数的顺序。这并不说明代码是谁写的，也不说明是否允许合作，" +
-		"所以请先和学生谈一谈。重写过的抄袭无法发现。",
+	Verdict: "结果", Interview: "面谈题目",
 	Unresolved: "待核对的问题", UnresolvedWhy: "公布成绩之前，请先核对这些问题。",
 	Notes: "提示", Hardest: "最低通过率：",
 }

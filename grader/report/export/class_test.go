@@ -90,12 +90,11 @@ func TestClassReport(t *testing.T) {
 
 	var b bytes.Buffer
 	zh := ClassOf("Raft", sampleClass("zh"))
-	zh.AddSimilar([]string{"s01", "s02"}, []string{"s01, s02: <same>"})
 	if err := WriteSummary(&b, zh, sampleClass("zh"), MaxSummary); err != nil {
 		t.Fatal(err)
 	}
 	for _, want := range []string{"## 下次课值得讲解", "| p/vote | 14/19 |",
-		"| s19 | nothing to grade | 0 / 10 | nothing was submitted |", "## 相似的程序", "- s01, s02: "} {
+		"| s19 | nothing to grade | 0 / 10 | nothing was submitted |"} {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the summary has no %s:\n%s", want, b.String())
 		}

@@ -15,9 +15,6 @@ import (
 // new year, and then add that year to the labs too.
 const Newest = "6.5840-2026"
 
-// Inherits reports whether a course year is later than Newest, and so inherits the parts and tests of Newest.
-func Inherits(edition string) bool { return yearOf(edition) > yearOf(Newest) }
-
 // Listed reports whether a list of course years covers the year `edition`. The list covers each year that it contains.
 // Future years inherit: a listed year that is Newest or later also covers all years after it.
 func Listed(list []string, edition string) bool {

@@ -379,9 +379,6 @@ func (r *Roster) Persons(s *Student) (all []ledger.Person) {
 	return all
 }
 
-// IsListed reports whether a roster file names the student. Tables of times don't count.
-func (s *Student) IsListed() bool { return s.lists != nil }
-
 // ListedApart reports whether a roster file lists two different students in separate rows, which shows that they are
 // two people.
 func ListedApart(x, y *Student) bool {

@@ -18,9 +18,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/corpus"
-	"github.com/raftlab/raftlab/grader/submission"
 	"github.com/raftlab/raftlab/internal/dev/tier"
 	"github.com/raftlab/raftlab/labs"
 )
@@ -213,20 +211,6 @@ func TestRacesInTheBenchmarkSetAreFound(t *testing.T) {
 			t.Errorf("%s has no race", name)
 		}
 	}
-}
-
-// raftlab itself doesn't call build.Race, but the function is part of the released API and must keep working.
-func TestNativeBuildWithGosDetectorStarts(t *testing.T) {
-	tier.Long(t)
-	native, err := build.Race(t.Context(), submission.Source{
-		Dir: "testdata/correct", Lab: labNamed(t, "").Submission(),
-	}, build.Options{})
-	if e, ok := err.(*submission.Error); ok && e.Kind == submission.Detector {
-		t.Skip(err)
-	} else if err != nil {
-		t.Fatal(err)
-	}
-	native.Close()
 }
 
 func TestRacesDoNotDependOnWorkers(t *testing.T) {

@@ -12,15 +12,11 @@ import (
 //go:embed patches/*.txtar
 var archives embed.FS
 
-// Race returns the patches for a native build with the race detector.
-func Race() []Patch { return load("virtual-time") }
-
 // Record returns the patches for a WebAssembly build that records its goroutine order and random numbers, so that the
 // debugger can replay a run.
 func Record() []Patch { return load("turns", "draws") }
 
-// Debug returns the patches for a native build that replays a recorded run. They include the patches of Race and
-// Record.
+// Debug returns the patches for a native build that replays a recorded run. They include the patches of Record.
 func Debug() []Patch { return load("virtual-time", "bubbles", "turns", "follow-turns", "draws") }
 
 // A Patch changes a file of Go's standard library.

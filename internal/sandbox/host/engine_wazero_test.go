@@ -109,7 +109,7 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	}
 
 	// Run the same program on the interpreter.
-	code, err := instrument.Module(wasm, 512)
+	code, _, err := instrument.Module(wasm, 512, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

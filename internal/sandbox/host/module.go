@@ -98,7 +98,7 @@ func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
 		like = opt.Like.model
 	}
 	instrumented := func() (code []byte, err error) {
-		code, model, err = instrument.ModuleLike(wasm, opt.MemoryPages, like)
+		code, model, err = instrument.Module(wasm, opt.MemoryPages, like)
 		return code, err
 	}
 	sum := sha256.Sum256(wasm)

@@ -36,7 +36,7 @@ func TestComparisonOfAndWithZero(t *testing.T) {
 				s.names = append(s.names, "main.compare")
 				s.bodies = append(s.bodies, cat(operands, []byte{op, opIf, blockEmpty, opI32Const, 1, opReturn, opEnd, opI32Const, 0}))
 				s.locals = []byte{1, 1, w.locals}
-				wasm, err := Module(s.build(), 16)
+				wasm, err := fromScratch(s.build(), 16)
 				if err != nil {
 					t.Fatal(err)
 				}

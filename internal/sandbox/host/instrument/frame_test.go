@@ -102,7 +102,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		), stackFunction(r, i, leaf, callee))
 		s.locals = []byte{1, 1, 0x7f}
 		before := s.build()
-		after, err := Module(before, 16)
+		after, err := fromScratch(before, 16)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -103,7 +103,7 @@ func run(t *testing.T, wasm []byte, fn string, fuel int64) (api.Module, error) {
 }
 
 func TestFuel(t *testing.T) {
-	wasm, err := Module(program.build(), 16)
+	wasm, err := fromScratch(program.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -134,7 +134,7 @@ func TestFuel(t *testing.T) {
 // like a nil dereference. So it leaves two return addresses on Go's stack: the lower one is in runtime.sigpanic, and
 // the upper one is in the interrupted function.
 func TestHookCallLooksLikePanicInBlock(t *testing.T) {
-	wasm, err := Module(program.build(), 16)
+	wasm, err := fromScratch(program.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -155,7 +155,7 @@ func TestHookCallLooksLikePanicInBlock(t *testing.T) {
 // Module makes runtime.runqget call the hook raftlabTurn, which shuffles the run queue. The hook must get runqget's
 // argument, and the stack pointer must be restored afterwards.
 func TestTurnHookGetsRunQueue(t *testing.T) {
-	wasm, err := Module(program.build(), 16)
+	wasm, err := fromScratch(program.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -175,7 +175,7 @@ func TestTurnHookGetsRunQueue(t *testing.T) {
 // A request for the default stack of 2 KiB gets 8 KiB. Larger requests, which Go makes for its own goroutines, stay
 // unchanged.
 func TestStackSize(t *testing.T) {
-	wasm, err := Module(program.build(), 16)
+	wasm, err := fromScratch(program.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -195,7 +195,7 @@ func TestStackSize(t *testing.T) {
 }
 
 func TestMemoryIsLimited(t *testing.T) {
-	wasm, err := Module(program.build(), 3)
+	wasm, err := fromScratch(program.build(), 3)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -239,21 +239,21 @@ func TestOtherModulesAreRejected(t *testing.T) {
 		{"large data", nil, ""},
 	} {
 		if c.name == "large data" {
-			if _, err := Module(good, 0); err == nil || !strings.Contains(err.Error(), "64 KiB of memory; 0 KiB are allowed") {
+			if _, err := fromScratch(good, 0); err == nil || !strings.Contains(err.Error(), "64 KiB of memory; 0 KiB are allowed") {
 				t.Errorf("%s: got %v", c.name, err)
 			}
 			continue
 		}
-		if _, err := Module(c.wasm, 16); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := fromScratch(c.wasm, 16); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: want an error with %q, got %v", c.name, c.want, err)
 		}
 	}
 
-	once, err := Module(good, 16)
+	once, err := fromScratch(good, 16)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Module(once, 16); err == nil || !strings.Contains(err.Error(), "already instrumented") {
+	if _, err := fromScratch(once, 16); err == nil || !strings.Contains(err.Error(), "already instrumented") {
 		t.Errorf("an instrumented module: %v", err)
 	}
 }
@@ -264,7 +264,7 @@ func FuzzModule(f *testing.F) {
 	f.Add(good)
 	f.Add(good[:40])
 	f.Fuzz(func(t *testing.T, b []byte) {
-		out, err := Module(b, 16)
+		out, err := fromScratch(b, 16)
 		if err != nil {
 			return
 		}
@@ -279,4 +279,10 @@ func FuzzModule(f *testing.F) {
 			t.Fatalf("a valid module became invalid: %v", err)
 		}
 	})
+}
+
+// fromScratch instruments a module without a Model.
+func fromScratch(wasm []byte, maxPages uint32) ([]byte, error) {
+	out, _, err := Module(wasm, maxPages, nil)
+	return out, err
 }

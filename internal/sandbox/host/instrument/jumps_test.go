@@ -98,7 +98,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 		s := program.clone()
 		s.names, s.bodies = append(s.names, "main.blocks"), append(s.bodies, jumpingFunction(r, targets))
 		before := s.build()
-		after, err := Module(before, 16)
+		after, err := fromScratch(before, 16)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -165,7 +165,7 @@ func TestNilPointerLeavesFunction(t *testing.T) {
 		opBlock, blockEmpty, opI32Const, 0, opCall, 2, opGlobalGet, sp, opLocalSet, 0, opBrIf, 0,
 		opI32Const, 7, opReturn, opEnd, opI32Const, 1,
 	})
-	wasm, err := Module(s.build(), 16)
+	wasm, err := fromScratch(s.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // A Model holds the sections of a WebAssembly module before and after instrumenting. It speeds up instrumenting a
-// second module that differs in only some functions: ModuleLike copies the unchanged functions and the data from the
+// second module that differs in only some functions: Module copies the unchanged functions and the data from the
 // Model. A Model is immutable.
 type Model struct {
 	original   []section

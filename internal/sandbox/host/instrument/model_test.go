@@ -11,8 +11,8 @@ func withData(s sample, text string) []byte {
 	return cat(s.build(), sec(secData, data.body...))
 }
 
-// ModuleLike saves time by copying unchanged parts from a module that was instrumented earlier, the "model". Its
-// result must equal that of Module, which instruments everything from scratch.
+// Module saves time by copying unchanged parts from a module that was instrumented earlier, the "model". Its
+// result must equal that of instrumenting everything from scratch.
 func TestAModelChangesNoResult(t *testing.T) {
 	const loop = 3 // the index of the function main.loop
 	edited := program.clone()
@@ -25,7 +25,7 @@ func TestAModelChangesNoResult(t *testing.T) {
 	longer.bodies = append(longer.bodies, program.bodies[loop])
 	invalid.bodies[loop] = []byte{0xff}
 
-	_, model, err := ModuleLike(withData(program, "a"), 16, nil)
+	_, model, err := Module(withData(program, "a"), 16, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,8 +38,8 @@ func TestAModelChangesNoResult(t *testing.T) {
 		"other data":          withData(program, "b"),
 		"no data":             program.build(),
 	} {
-		want, wantErr := Module(wasm, 32)
-		got, _, err := ModuleLike(wasm, 32, model)
+		want, wantErr := fromScratch(wasm, 32)
+		got, _, err := Module(wasm, 32, model)
 		if !bytes.Equal(got, want) || (err == nil) != (wantErr == nil) {
 			t.Errorf("%s: the results differ. The errors are %v without the model, and %v with it", name, wantErr, err)
 		}
@@ -47,19 +47,19 @@ func TestAModelChangesNoResult(t *testing.T) {
 }
 
 func TestEqualPartsComeFromTheModel(t *testing.T) {
-	_, model, err := ModuleLike(withData(program, "original"), 16, nil)
+	_, model, err := Module(withData(program, "original"), 16, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	// Put marker texts into the earlier instrumented module (`model`), to see which of its parts ModuleLike copies.
+	// Put marker texts into the earlier instrumented module (`model`), to see which of its parts Module copies.
 	copy(model.functions()[3].instrumented, "edited")
 	copy(model.functions()[4].instrumented, "equal")
 	model.data = []byte("data")
 
 	edited := program.clone()
 	edited.bodies[3] = []byte{opI32Const, 7}
-	got, _, err := ModuleLike(withData(edited, "original"), 16, model)
+	got, _, err := Module(withData(edited, "original"), 16, model)
 	if err != nil {
 		t.Fatal(err)
 	}

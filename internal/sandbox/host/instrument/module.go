@@ -78,14 +78,9 @@ type module struct {
 
 // Module returns an instrumented version of wasm. Its memory is limited to maxPages pages, each 64 KiB. Module returns
 // an error for code that Go does not generate, or if the lab framework (labs/kit) is not linked in.
-func Module(wasm []byte, maxPages uint32) ([]byte, error) {
-	out, _, err := ModuleLike(wasm, maxPages, nil)
-	return out, err
-}
-
-// ModuleLike returns the same bytes as Module, but saves time by reusing the work done for an earlier module. `like`
-// is the Model that ModuleLike returned for that module, or nil.
-func ModuleLike(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
+//
+// like is the Model that Module returned for a similar module, or nil. It saves time, and doesn't change the result.
+func Module(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
 	out, model, err := instrumentModule(wasm, maxPages, like)
 	if err != nil {
 		return nil, nil, fmt.Errorf("instrumenting the module: %w", err)
