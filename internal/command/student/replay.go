@@ -112,9 +112,6 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 		if err != nil {
 			return nil, cli.NoVerdict(err)
 		}
-		if lab, err := r.Lab(); err == nil {
-			c.NoteOnce(lab.Renamed()...)
-		}
 		return r, nil
 	case ".zip":
 		r, err := grader.ReadReproducer(b)
