@@ -11,7 +11,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/shards"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -101,7 +100,6 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 		n := min(max(p.Hints, 0), len(f.Hints))
 		shown.Hints = f.Hints[:n]
 		info.MoreHints = len(f.Hints) - n
-		shown.Activity = diagnosis.MarkIdleWaits(f.Activity) // earlier releases stored no marks
 		info.Failure = opening.ForPage(&shown)
 	}
 
