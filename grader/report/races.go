@@ -24,7 +24,7 @@ const (
 // Races describes the first few data races in the list. For the remaining races, it only names the variables. A
 // verbose report describes all races, with their stacks.
 func (r *Report) Races(list []grader.Race) {
-	if r.end != nil {
+	if r.opts.Ending != nil {
 		r.endWithRaces(list)
 	} else {
 		r.listRaces(list)
@@ -106,19 +106,6 @@ func (r *Report) joinFirstFew(texts []string) string {
 			strings.Join(texts[:shownListItems], comma), more))
 	}
 	return strings.Join(texts, comma)
-}
-
-// RaceNote writes two lines about the data races of a failing result, unless the report is verbose. It is for a caller
-// that writes the report first, and searches for races while the student reads it.
-func (r *Report) RaceNote(res *grader.Result) {
-	list := res.Races()
-	if len(list) == 0 || r.opts.Verbose || res.Status != grader.Failed {
-		return
-	}
-
-	text := i18n.Sprintf("Your code has data races on %s.", "你的代码在 %s 上有数据竞争。", r.formatRaceVariables(list))
-	r.writeText("  ", r.localize(text), r.style.bold)
-	r.writeRacesCommand(list)
 }
 
 // writeRacesCommand suggests the quickest command that explains all of the races.

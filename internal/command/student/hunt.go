@@ -21,7 +21,6 @@ import (
 	"github.com/raftlab/raftlab/internal/class/disk"
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -177,7 +176,7 @@ func (c *Commands) reportFound(g *grading, f *huntFlags, res *grader.HuntResult,
 	result.Status = found.Test.Status
 
 	f.show.Replay = g.fileReplayCommand(file, dirs)
-	c.FinalReport(f.show, wording.Ending{
+	c.FinalReport(f.show, report.Ending{
 		ShowsEvents: true, // only the event log tells which faults the scenario contains
 		Remark:      c.Tr("After a fix: %s", "修复之后：%s", f.show.Replay(found.Test)),
 		Summary:     c.Tr("Found in scenario %d. Script: %s", "在第 %d 个场景中发现。脚本：%s", found.Scenario, file),
@@ -240,8 +239,7 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 			if err != nil {
 				return cli.NoVerdict(err)
 			}
-			part := partAsTyped(program.Lab(), f.run, t.Part, t.Name)
-			file := filepath.Join(f.save, fmt.Sprintf("%s-%s-%d.zip", part, t.Name, r.Seed))
+			file := filepath.Join(f.save, fmt.Sprintf("%s-%s-%d.zip", t.Part, t.Name, r.Seed))
 			zip, err := putReproducer(file, r)
 			if err != nil {
 				return err
@@ -257,16 +255,4 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 		fmt.Fprint(c.HumanOutput(), c.Tr("Saved %s\n", "已保存 %s\n", file))
 	}
 	return nil
-}
-
-// partAsTyped returns the name of a test's part, for use in the file name of a saved failure. Some tests were in a
-// different part in an earlier release. If the value of --run names the test's old part, partAsTyped returns the old
-// name, because users' scripts expect the old file name.
-func partAsTyped(lab *grader.Lab, run, part, test string) string {
-	for _, t := range partNamed(lab, part).Tests {
-		if t.Name == test && t.MovedFrom != nil && strings.Contains(run, t.MovedFrom.Name+"/") {
-			return t.MovedFrom.Name
-		}
-	}
-	return part
 }

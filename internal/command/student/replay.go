@@ -23,7 +23,6 @@ import (
 	"github.com/raftlab/raftlab/internal/command/cli"
 	"github.com/raftlab/raftlab/internal/explain"
 	"github.com/raftlab/raftlab/internal/explain/advice"
-	"github.com/raftlab/raftlab/internal/explain/wording"
 	"github.com/raftlab/raftlab/internal/shell"
 )
 
@@ -113,9 +112,6 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 		if err != nil {
 			return nil, cli.NoVerdict(err)
 		}
-		if lab, err := r.Lab(); err == nil {
-			c.NoteOnce(lab.Renamed()...)
-		}
 		return r, nil
 	case ".zip":
 		r, err := grader.ReadReproducer(b)
@@ -154,12 +150,7 @@ func (c *Commands) programFor(
 	g.raft = cmp.Or(g.raft, string(r.Raft))
 
 	for _, arg := range dirs {
-		switch {
-		case isDir(arg):
-		case testNamed(g.lab, arg) != nil:
-			// Earlier releases accepted a test name here, so it must not become an error.
-			c.Note("%s is ignored, because the file has its own test.\n", "文件里已经有测试，所以忽略 %s。\n", arg)
-		case partNamed(g.lab, arg) != nil:
+		if !isDir(arg) && (testNamed(g.lab, arg) != nil || partNamed(g.lab, arg) != nil) {
 			return nil, errSelectsSaved(arg, file)
 		}
 	}
@@ -436,7 +427,7 @@ func (c *Commands) reportReplay(
 
 	out := c.HumanOutput()
 	// Only the event log tells which faults a saved file contains.
-	rep := c.FinalReport(f.show, wording.Ending{Summary: p.conclusion().In(c.Lang), ShowsEvents: p.fromFile})
+	rep := c.FinalReport(f.show, report.Ending{Summary: p.conclusion().In(c.Lang), ShowsEvents: p.fromFile})
 	if p.savedServer {
 		code, err := r.Code()
 		if err != nil {
