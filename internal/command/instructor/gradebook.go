@@ -98,13 +98,37 @@ func (c *Commands) openLabFor(r *resultsFolder, f *bookFlags) (*grader.Lab, erro
 	isGone := errors.As(err, new(*batch.CourseError))
 	if usesStoredLab && (isBroken || isGone) {
 		if stored, storedErr := r.store.Lab(m.LabHash); storedErr == nil {
-			c.NoteOnce(i18n.Sprintf(
-				"The results folder uses its own copy of the lab. Before a regrade, correct this: %s",
-				"结果文件夹使用自己保存的实验副本。重新评分之前，请先改正：%s", cli.Printable(i18n.Message(err).In(c.Lang))))
+			c.noteStoredLab(err)
 			return stored, nil
 		}
 	}
 	return lab, err
+}
+
+// labOfStoredCourse returns r.lab, unless the stored course file fits only the results folder's copy of that lab. That
+// happens if the file names a test that the lab no longer has.
+func (c *Commands) labOfStoredCourse(r *resultsFolder) *grader.Lab {
+	m, err := r.store.Manifest()
+	if err != nil || m.LabHash == r.lab.Hash {
+		return r.lab
+	}
+	mistake := r.course.Validate("", r.lab)
+	if mistake == nil {
+		return r.lab
+	}
+	stored, err := r.store.Lab(m.LabHash)
+	if err != nil || r.course.Validate("", stored) != nil {
+		return r.lab
+	}
+	c.noteStoredLab(mistake)
+	return stored
+}
+
+// noteStoredLab tells the instructor about the mistake that keeps a results folder from using the current lab.
+func (c *Commands) noteStoredLab(mistake error) {
+	c.NoteOnce(i18n.Sprintf(
+		"The results folder uses its own copy of the lab. Before a regrade, correct this: %s",
+		"结果文件夹使用自己保存的实验副本。重新评分之前，请先改正：%s", cli.Printable(i18n.Message(mistake).In(c.Lang))))
 }
 
 // courseOfInput returns the course whose encoding applies to the command's tables. They are read before the results
@@ -152,6 +176,9 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 	r.course.Confirm = f.confirm
 
 	r.lab, err = c.labOfResults(r.store, r.course, r.lab)
+	if err == nil && f.course == "" && f.regrade == "" && c.Lab == "" {
+		r.lab = c.labOfStoredCourse(r)
+	}
 	return err
 }
 
