@@ -11,7 +11,6 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/internal/explain/diagnosis"
 	"github.com/raftlab/raftlab/internal/explain/opening"
 	"github.com/raftlab/raftlab/internal/explain/shards"
 	"github.com/raftlab/raftlab/internal/protocol/payload"
@@ -86,7 +85,7 @@ type Decoded struct {
 	Values []any         `json:"values"`
 	At     map[int][]int `json:"at"`
 	// Shards lists the changes in the placement of shards. It is empty unless the run is of a sharded service.
-	Shards []ShardStep `json:"shards,omitempty"`
+	Shards []shards.ShardStep `json:"shards,omitempty"`
 }
 
 func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
@@ -101,7 +100,6 @@ func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
 		n := min(max(p.Hints, 0), len(f.Hints))
 		shown.Hints = f.Hints[:n]
 		info.MoreHints = len(f.Hints) - n
-		shown.Activity = diagnosis.MarkIdleWaits(f.Activity) // earlier releases stored no marks
 		info.Failure = opening.ForPage(&shown)
 	}
 
@@ -216,6 +214,3 @@ func compactValue(v payload.Value) any {
 	}
 	return v.Text
 }
-
-// ShardStep describes which group holds each shard of a sharded key/value service at one point of a run.
-type ShardStep = shards.ShardStep
